@@ -17,7 +17,7 @@ internal sealed record EncryptedKey(string Label, ulong? Handle, string Cipherte
     private static readonly byte[] Purpose = "strongroom data protection 1"u8.ToArray();
 
     /// <summary>Returns null if the key is not encrypted, or if another provider has encrypted it.</summary>
-    public static EncryptedKey? In(XElement key) =>
+    public static EncryptedKey? FindIn(XElement key) =>
         key.Descendants(ElementName).Where(element => element.Attribute("label") is not null).Select(Read).FirstOrDefault();
 
     public static EncryptedKey Read(XElement element)
@@ -31,7 +31,7 @@ internal sealed record EncryptedKey(string Label, ulong? Handle, string Cipherte
     public static EncryptedKey Seal(ProtectionCalls calls, HsmAesGcm key, string label, byte[] plaintext) =>
         new(label, key.Handle, Convert.ToBase64String(calls.Run((_, cancel) => key.EncryptAsync(plaintext, Purpose, cancel))));
 
-    public XElement Write() => new(ElementName, new XAttribute("label", Label), new XAttribute("handle", $"0x{Handle:x16}"), Ciphertext);
+    public XElement ToXml() => new(ElementName, new XAttribute("label", Label), new XAttribute("handle", $"0x{Handle:x16}"), Ciphertext);
 
     /// <summary>Tries the key with the handle, then all keys with the label. GCM's tag rejects wrong keys.</summary>
     /// <exception cref="KeyNotFoundException">The user has no key that decrypts the secret.</exception>
@@ -70,7 +70,7 @@ internal sealed record EncryptedKey(string Label, ulong? Handle, string Cipherte
     }
 
     /// <summary>Finds the AES key by decrypting the secret with <see cref="Open"/>.</summary>
-    public HsmAesGcm FindKey(ProtectionCalls calls)
+    public HsmAesGcm FindAesKey(ProtectionCalls calls)
     {
         var (key, plaintext) = Open(calls);
         CryptographicOperations.ZeroMemory(plaintext);

@@ -20,7 +20,7 @@ internal sealed class HsmHealthCheck(IServiceProvider services) : IHealthCheck
                 return HealthCheckResult.Healthy();
             }
 
-            return await Task.Run(() => Check(stored), deadline.Token).WaitAsync(deadline.Token).ConfigureAwait(false);
+            return await Task.Run(() => CheckStoredKeys(stored), deadline.Token).WaitAsync(deadline.Token).ConfigureAwait(false);
         }
         catch (Exception failed) when (!cancellationToken.IsCancellationRequested)
         {
@@ -31,7 +31,7 @@ internal sealed class HsmHealthCheck(IServiceProvider services) : IHealthCheck
         }
     }
 
-    private static HealthCheckResult Check(StoredKeys stored)
+    private static HealthCheckResult CheckStoredKeys(StoredKeys stored)
     {
         var keys = stored.Read();
         stored.RequireReadable(keys);

@@ -15,7 +15,7 @@ internal sealed class HsmXmlEncryptor(ProtectionCalls calls, StoredKeys stored, 
         var plaintext = Encoding.UTF8.GetBytes(plaintextElement.ToString(SaveOptions.DisableFormatting));
         using var clearedOnExit = new ClearedBytes(plaintext);
         var key = FindKeyInUse() ?? calls.Run((keys, cancel) => keys.GetOrCreateAesGcmAsync(label, cancel));
-        return new(EncryptedKey.Seal(calls, key, label, plaintext).Write(), new DecryptorWithoutVersion());
+        return new(EncryptedKey.Seal(calls, key, label, plaintext).ToXml(), new DecryptorWithoutVersion());
     }
 
     // Returns the AES key of the newest stored key, or null. Applications with other users can use that AES key too.
@@ -26,7 +26,7 @@ internal sealed class HsmXmlEncryptor(ProtectionCalls calls, StoredKeys stored, 
         var newest = withLabel.MaxBy(entry => (!entry.Key.IsRevoked, entry.Key.CreationDate));
         try
         {
-            return newest?.Secret!.FindKey(calls);
+            return newest?.Secret!.FindAesKey(calls);
         }
         catch (Exception lost) when (lost is (KeyNotFoundException or FormatException) && newest!.Key.IsRevoked)
         {

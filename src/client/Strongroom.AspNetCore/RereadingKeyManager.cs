@@ -42,7 +42,7 @@ internal sealed class RereadingKeyManager : IDeletableKeyManager, IDisposable
     public IReadOnlyCollection<IKey> GetAllKeys()
     {
         var keys = ReadKeys();
-        _stored.WarnAboutNew(keys);
+        _stored.WarnAboutUnencryptedKeys(keys);
         return keys;
     }
 
@@ -56,7 +56,7 @@ internal sealed class RereadingKeyManager : IDeletableKeyManager, IDisposable
 
     private IKey[] ReadKeys() => [.. _keys.GetAllKeys().Select(key => new RereadKey(key, this))];
 
-    private T Use<T>(IKey key, Func<IKey, T> use)
+    private T UseOrReread<T>(IKey key, Func<IKey, T> use)
     {
         try
         {
@@ -84,8 +84,8 @@ internal sealed class RereadingKeyManager : IDeletableKeyManager, IDisposable
 
         public bool IsRevoked => key.IsRevoked;
 
-        public IAuthenticatedEncryptorDescriptor Descriptor => manager.Use(key, inner => inner.Descriptor);
+        public IAuthenticatedEncryptorDescriptor Descriptor => manager.UseOrReread(key, inner => inner.Descriptor);
 
-        public IAuthenticatedEncryptor? CreateEncryptor() => manager.Use(key, inner => inner.CreateEncryptor());
+        public IAuthenticatedEncryptor? CreateEncryptor() => manager.UseOrReread(key, inner => inner.CreateEncryptor());
     }
 }

@@ -30,12 +30,12 @@ internal sealed class StoredKeys(IServiceProvider services, ProtectionCalls call
         [
             .. from key in keys
             join element in elements.Where(node => node.Name == "key") on key.KeyId equals IdOf(element)
-            select new Entry(key, EncryptedKey.In(element), element.Descendants().Any(node => (bool?)node.Attribute(RequiresEncryption) == true)),
+            select new Entry(key, EncryptedKey.FindIn(element), element.Descendants().Any(node => (bool?)node.Attribute(RequiresEncryption) == true)),
         ];
     }
 
     /// <summary>Logs one warning for each unencrypted key that is in use.</summary>
-    public void WarnAboutNew(IKey[] keys)
+    public void WarnAboutUnencryptedKeys(IKey[] keys)
     {
         if (keys.All(key => _checkedKeys.ContainsKey(key.KeyId)))
         {
@@ -94,7 +94,7 @@ internal sealed class StoredKeys(IServiceProvider services, ProtectionCalls call
 
         if (!isKnown || !usableHandles.Contains(handle))
         {
-            _handles[secret] = secret.FindKey(calls).Handle;
+            _handles[secret] = secret.FindAesKey(calls).Handle;
         }
     }
 }

@@ -44,7 +44,7 @@ public sealed class AuditReader(IReadOnlyList<HsmHistory> hsms, AuditArchive arc
         {
             foreach (var member in members)
             {
-                hsms.Add(await reader.AskAsync(admin, member, answerWithin, cancel));
+                hsms.Add(await reader.AskForHistoryAsync(admin, member, answerWithin, cancel));
             }
         }
         catch
@@ -63,7 +63,7 @@ public sealed class AuditReader(IReadOnlyList<HsmHistory> hsms, AuditArchive arc
     /// <summary>Returns the matching events in the order of their time.</summary>
     /// <param name="firstOf">Returns the number of the first wanted event of an HSM. Null: all events.</param>
     public IAsyncEnumerable<AuditEntry> ReadAsync(EntryFilter filter, Func<string, ulong>? firstOf, CancellationToken cancel) =>
-        EventOrder.MergeAsync(BeginSearches(filter, firstOf).Select(search => search.OldestAsync(cancel)), cancel);
+        EventOrder.MergeAsync(BeginSearches(filter, firstOf).Select(search => search.ReadOldestFirstAsync(cancel)), cancel);
 
     /// <summary>Returns the newest matching events, oldest first.</summary>
     /// <param name="takes">A condition that events must meet in addition to the filter.</param>
@@ -79,7 +79,7 @@ public sealed class AuditReader(IReadOnlyList<HsmHistory> hsms, AuditArchive arc
         List<IAsyncEnumerable<AuditEntry>> newestOfEachHsm = [];
         foreach (var search in BeginSearches(filter, firstOf))
         {
-            newestOfEachHsm.Add((await search.NewestAsync(count, takes, cancel)).ToAsyncEnumerable());
+            newestOfEachHsm.Add((await search.ReadNewestAsync(count, takes, cancel)).ToAsyncEnumerable());
         }
 
         return await EventOrder.MergeAsync(newestOfEachHsm, cancel).TakeLast(count).ToListAsync(cancel);
@@ -126,7 +126,7 @@ public sealed class AuditReader(IReadOnlyList<HsmHistory> hsms, AuditArchive arc
         return isIdReused ? new() : archive;
     }
 
-    private async Task<HsmHistory> AskAsync(HsmClient admin, WireHsmPlace place, TimeSpan answerWithin, CancellationToken cancel)
+    private async Task<HsmHistory> AskForHistoryAsync(HsmClient admin, WireHsmPlace place, TimeSpan answerWithin, CancellationToken cancel)
     {
         try
         {
@@ -136,7 +136,7 @@ public sealed class AuditReader(IReadOnlyList<HsmHistory> hsms, AuditArchive arc
         }
         catch (SocketException unknown)
         {
-            return new(place.Hsm) { Silence = unknown.Message };
+            return new(place.Hsm) { UnreachableReason = unknown.Message };
         }
     }
 

@@ -21,7 +21,7 @@ public sealed class AuditSource(HsmClient client) : IAuditFeed
     /// <summary>Downloads the written part of a segment into a temporary file, and rewinds that file.</summary>
     public async Task<FileStream> FetchAsync(WireAuditSegment segment, CancellationToken cancel)
     {
-        var file = NamelessFile();
+        var file = CreateNamelessFile();
         try
         {
             await CopyAsync(segment, file, cancel);
@@ -60,7 +60,7 @@ public sealed class AuditSource(HsmClient client) : IAuditFeed
     }
 
     /// <summary>Creates a temporary file for data that may be too large for memory.</summary>
-    public static FileStream NamelessFile()
+    public static FileStream CreateNamelessFile()
     {
         var path = Path.Combine(Path.GetTempPath(), Path.GetRandomFileName());
         var options = new FileStreamOptions
@@ -75,7 +75,7 @@ public sealed class AuditSource(HsmClient client) : IAuditFeed
     }
 
     /// <summary>Returns the segments that may contain entries from the given number and time on.</summary>
-    public static IEnumerable<WireAuditSegment> Wanted(WireAuditSegment[] segments, ulong first, DateTimeOffset? since) =>
+    public static IEnumerable<WireAuditSegment> SelectSegmentsFrom(WireAuditSegment[] segments, ulong first, DateTimeOffset? since) =>
         segments.Where((_, i) => i == segments.Length - 1 || !EndsBefore(next: segments[i + 1], first, since));
 
     public async ValueTask<AuditPart?> ReadAsync(uint segment, long offset, CancellationToken cancel)

@@ -19,7 +19,7 @@ public static class FilterText
         var filter = new EntryFilter(
             user?.ToLowerInvariant(),
             Operation: operation is null ? null : ParseOperation(operation),
-            Result: result is null ? null : ResultOf(result),
+            Result: result is null ? null : ParseResult(result),
             From: since is null ? null : RequireTime(TypedTime.Parse(since, DateTimeOffset.UtcNow), "--since", since),
             Until: until is null ? null : RequireTime(TypedTime.ParseEnd(until, DateTimeOffset.UtcNow), "--until", until)
         );
@@ -34,7 +34,7 @@ public static class FilterText
     }
 
     // The prefix is optional, so that "ok" means the same as in `strongroom trail list`.
-    private static uint ResultOf(string name) => StandardNames.ResultOf(name) ?? StandardNames.ResultOf("CKR_" + name) ?? ParseResultNumber(name);
+    private static uint ParseResult(string name) => StandardNames.ResultOf(name) ?? StandardNames.ResultOf("CKR_" + name) ?? ParseResultNumber(name);
 
     private static AuditOperation ParseOperation(string name)
     {
@@ -49,12 +49,12 @@ public static class FilterText
     }
 
     private static uint ParseResultNumber(string text) =>
-        TryNumber(text, out var number) && number <= uint.MaxValue
+        TryParseNumber(text, out var number) && number <= uint.MaxValue
             ? (uint)number
             : throw new FormatException($"--result: {text} is neither a 32-bit number nor a known name");
 
     /// <summary>Parses a decimal number, or a hexadecimal one after 0x.</summary>
-    public static bool TryNumber(string text, out ulong number)
+    public static bool TryParseNumber(string text, out ulong number)
     {
         var isHex = text.StartsWith("0x", StringComparison.OrdinalIgnoreCase);
         var style = isHex ? NumberStyles.AllowHexSpecifier : NumberStyles.None;

@@ -13,7 +13,7 @@ public sealed record HsmHistory(string Hsm)
     public IReadOnlyList<SegmentCopy> Segments { get; init; } = [];
 
     /// <summary>Why a present HSM does not answer. Otherwise null.</summary>
-    public string? Silence { get; set; }
+    public string? UnreachableReason { get; set; }
 
     /// <summary>The time by which a former HSM had left. Null for a present HSM, and for one that the cluster has forgotten in a restore.</summary>
     public DateTimeOffset? Left { get; init; }
@@ -34,7 +34,7 @@ public sealed record HsmHistory(string Hsm)
         }
         catch (Exception failed) when (failed is HsmUnreachableException or HsmRefusedException or HsmNotTrustedException)
         {
-            history.Silence = failed.Message;
+            history.UnreachableReason = failed.Message;
         }
 
         return history;
@@ -65,9 +65,9 @@ public sealed record HsmHistory(string Hsm)
 
     private async Task CopyAsync(AuditSource source, WireAuditSegment segment, Stream to, CancellationToken cancel)
     {
-        if (Silence is not null)
+        if (UnreachableReason is not null)
         {
-            throw new IOException(Silence);
+            throw new IOException(UnreachableReason);
         }
 
         try
@@ -76,7 +76,7 @@ public sealed record HsmHistory(string Hsm)
         }
         catch (Exception failed) when (failed is HsmUnreachableException or HsmRefusedException)
         {
-            Silence = (failed as HsmUnreachableException)?.Message; // Null after a refusal, so the HSM is asked again.
+            UnreachableReason = (failed as HsmUnreachableException)?.Message; // Null after a refusal, so the HSM is asked again.
             throw new IOException(failed.Message, failed);
         }
     }

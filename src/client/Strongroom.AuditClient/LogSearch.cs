@@ -19,21 +19,21 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
     private readonly List<LogGap> _gaps = [];
 
     /// <summary>Can include gaps outside the filter's period.</summary>
-    public IEnumerable<LogGap> Gaps => _gaps.Concat(_outline.Losses(history.Left));
+    public IEnumerable<LogGap> Gaps => _gaps.Concat(_outline.FindLosses(history.Left));
 
-    public async IAsyncEnumerable<AuditEntry> OldestAsync([EnumeratorCancellation] CancellationToken cancel)
+    public async IAsyncEnumerable<AuditEntry> ReadOldestFirstAsync([EnumeratorCancellation] CancellationToken cancel)
     {
         foreach (var index in await PlanAsync(cancel))
         {
-            await foreach (var entry in ReadAsync(index, cancel))
+            await foreach (var entry in ReadSegmentAsync(index, cancel))
             {
                 yield return entry;
             }
         }
     }
 
-    public async Task<IReadOnlyList<AuditEntry>> NewestAsync(int count, Func<AuditEntry, bool> takes, CancellationToken cancel) =>
-        await NewestEntries.FindAsync(await PlanAsync(cancel), index => ReadAsync(index, cancel), takes, count);
+    public async Task<IReadOnlyList<AuditEntry>> ReadNewestAsync(int count, Func<AuditEntry, bool> takes, CancellationToken cancel) =>
+        await NewestEntries.FindAsync(await PlanAsync(cancel), index => ReadSegmentAsync(index, cancel), takes, count);
 
     /// <summary>Notes a missing log, or its missing beginning. Returns the indexes of the segments to read.</summary>
     public async Task<int[]> PlanAsync(CancellationToken cancel)
@@ -48,7 +48,7 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
         var lacksBeginning = _segments[0][0].Number > 1; // Segments are numbered from 1.
         if (wanted is [0, ..] && lacksBeginning)
         {
-            var start = await _segments.StartAsync(0, cancel);
+            var start = await _segments.GetStartAsync(0, cancel);
             if (start is null || start.Value.Sequence > first)
             {
                 AddAbsentGap(since: null, start?.Time, "the HSM no longer has them");
@@ -59,7 +59,7 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
     }
 
     // Reads one segment from its copies until a copy is whole, and then notes any gap that follows it.
-    private async IAsyncEnumerable<AuditEntry> ReadAsync(int index, [EnumeratorCancellation] CancellationToken cancel)
+    private async IAsyncEnumerable<AuditEntry> ReadSegmentAsync(int index, [EnumeratorCancellation] CancellationToken cancel)
     {
         EventRecord? last = null;
         var isEarlyExport = false;
@@ -74,8 +74,8 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
             foreach (var entry in notYetRead)
             {
                 last = entry.Event;
-                _outline.Take(entry);
-                if (entry.Event.Sequence >= first && filter.Takes(entry))
+                _outline.Add(entry);
+                if (entry.Event.Sequence >= first && filter.Matches(entry))
                 {
                     yield return entry;
                 }
@@ -117,8 +117,8 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
 
         // A crash leaves a segment unclosed. Nothing is missing if the next segment continues the event numbers.
         var failure = _segments.Failure;
-        var gapStart = last is null ? await _segments.StartAsync(index, cancel) : (last.Sequence + 1, last.Time);
-        var nextStart = await _segments.StartAsync(index + 1, cancel);
+        var gapStart = last is null ? await _segments.GetStartAsync(index, cancel) : (last.Sequence + 1, last.Time);
+        var nextStart = await _segments.GetStartAsync(index + 1, cancel);
         if (gapStart?.Sequence >= nextStart?.Sequence)
         {
             return;
@@ -143,7 +143,7 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
     private void AddGapAtEnd()
     {
         var lastEventTime = _outline.Last?.Event.Time;
-        if (history.Silence is { } silence)
+        if (history.UnreachableReason is { } silence)
         {
             AddGap(GapCause.Unreachable, lastEventTime, until: null, $"the HSM does not answer: {silence}");
         }

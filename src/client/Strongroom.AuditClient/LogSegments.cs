@@ -40,7 +40,7 @@ internal sealed class LogSegments(IEnumerable<SegmentCopy> copies)
         var startTimes = new DateTimeOffset?[Count];
         for (var index = firstIndex; index < Count; index++)
         {
-            startTimes[index] = (needsStarts ? await StartAsync(index, cancel) : ListedStart(index))?.Time;
+            startTimes[index] = (needsStarts ? await GetStartAsync(index, cancel) : ListedStart(index))?.Time;
         }
 
         return [.. Enumerable.Range(firstIndex, Count - firstIndex).Where(IsWanted)];
@@ -59,7 +59,7 @@ internal sealed class LogSegments(IEnumerable<SegmentCopy> copies)
     }
 
     /// <summary>Returns the number of a segment's first event, and when it was opened. Null if no copy can be read.</summary>
-    public async Task<(ulong Sequence, DateTimeOffset Time)?> StartAsync(int index, CancellationToken cancel)
+    public async Task<(ulong Sequence, DateTimeOffset Time)?> GetStartAsync(int index, CancellationToken cancel)
     {
         if (!_starts.ContainsKey(index))
         {
@@ -72,7 +72,7 @@ internal sealed class LogSegments(IEnumerable<SegmentCopy> copies)
     /// <summary>Downloads a copy. After an error, <see cref="Failure"/> is set and the copy is incomplete.</summary>
     public async Task<SegmentReader> OpenAsync(SegmentCopy copy, long neededBytes, CancellationToken cancel)
     {
-        var file = AuditSource.NamelessFile();
+        var file = AuditSource.CreateNamelessFile();
         try
         {
             await copy.CopyAsync(file, neededBytes, cancel);
@@ -115,7 +115,7 @@ internal sealed class LogSegments(IEnumerable<SegmentCopy> copies)
         while (low < high)
         {
             var middle = (low + high) / 2;
-            var start = await StartAsync(middle, cancel);
+            var start = await GetStartAsync(middle, cancel);
             if (start?.Sequence <= sequence)
             {
                 low = middle + 1;

@@ -33,7 +33,7 @@ public sealed class ApprovalKey : IDisposable
     /// <exception cref="CryptographicException">It is not a key of these kinds.</exception>
     public static ApprovalKey FromPkcs8(ReadOnlySpan<byte> pkcs8)
     {
-        var (algorithm, key) = Read(pkcs8.ToArray());
+        var (algorithm, key) = ParsePkcs8(pkcs8.ToArray());
         switch (algorithm)
         {
             case RsaOid:
@@ -69,7 +69,7 @@ public sealed class ApprovalKey : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _key.Dispose();
 
-    private static (string Algorithm, byte[] Key) Read(byte[] pkcs8)
+    private static (string Algorithm, byte[] Key) ParsePkcs8(byte[] pkcs8)
     {
         try
         {

@@ -37,7 +37,7 @@ internal static class ClusterConfigurationFile
     public static DnsEndPoint[] ReadAddresses(JsonNode hsms, string hostMember)
     {
         var enabled = hsms.AsArray().Where(hsm => (bool?)hsm!["enable"] ?? true);
-        return [.. enabled.Select(hsm => new DnsEndPoint(Text(hsm!, hostMember)!, Port(hsm!["port"])))];
+        return [.. enabled.Select(hsm => new DnsEndPoint(ReadText(hsm!, hostMember)!, ParsePort(hsm!["port"])))];
     }
 
     /// <exception cref="InvalidDataException">The file does not have the content that <paramref name="read"/> expects.</exception>
@@ -71,7 +71,7 @@ internal static class ClusterConfigurationFile
     private static JsonNode SelectCluster(JsonNode root, string path, string? id)
     {
         var entries = root["clusters"]!.AsArray().OfType<JsonNode>();
-        JsonNode[] matches = [.. entries.Where(entry => id is null || Text(entry["cluster"] ?? entry, "cluster_id") == id)];
+        JsonNode[] matches = [.. entries.Where(entry => id is null || ReadText(entry["cluster"] ?? entry, "cluster_id") == id)];
         var detail = id is null ? "; specify the id of one of them" : $" with the id {id}";
         return matches is [var only] ? only : throw new InvalidDataException($"{path} has {matches.Length} clusters{detail}.");
     }
@@ -80,9 +80,9 @@ internal static class ClusterConfigurationFile
     {
         var cluster = entry["cluster"] ?? entry;
         var caMember = entry["cluster"] is null ? "ca_file" : "hsm_ca_file";
-        var key = Text(cluster, "cluster_key_sha256");
-        var caFile = Text(cluster, caMember)!;
-        return key is null ? ClusterTrust.FromFile(caFile, key) : ClusterTrust.FromFile(caFile, key, Text(cluster, "next_cluster_key_sha256"));
+        var key = ReadText(cluster, "cluster_key_sha256");
+        var caFile = ReadText(cluster, caMember)!;
+        return key is null ? ClusterTrust.FromFile(caFile, key) : ClusterTrust.FromFile(caFile, key, ReadText(cluster, "next_cluster_key_sha256"));
     }
 
     private static HsmClientOptions ReadOptions(JsonNode entry)
@@ -91,10 +91,10 @@ internal static class ClusterConfigurationFile
         var (cluster, hsmsMember, hostMember) = entry["cluster"] is { } inner ? (inner, "servers", "hostname") : (entry, "hsms", "address");
         return new()
         {
-            ClusterId = Text(cluster, "cluster_id"),
+            ClusterId = ReadText(cluster, "cluster_id"),
             Hsms = Resolve(ReadAddresses(cluster[hsmsMember]!, hostMember)),
-            Zone = Text(cluster, "zone"),
-            TriesAgain = cluster["options"] is not JsonObject options || Text(options, "retry_mode") != "off",
+            Zone = ReadText(cluster, "zone"),
+            TriesAgain = cluster["options"] is not JsonObject options || ReadText(options, "retry_mode") != "off",
             Trust = ReadTrust(entry),
             ClientCertificate = ReadClientCertificate(cluster),
         };
@@ -102,8 +102,8 @@ internal static class ClusterConfigurationFile
 
     private static SslStreamCertificateContext? ReadClientCertificate(JsonNode cluster)
     {
-        var certificate = Text(cluster, "client_cert_hsm_tls_path") ?? Text(cluster, "client_cert_path");
-        string? KeyPath() => Text(cluster, "client_key_hsm_tls_path") ?? Text(cluster, "client_key_path");
+        var certificate = ReadText(cluster, "client_cert_hsm_tls_path") ?? ReadText(cluster, "client_cert_path");
+        string? KeyPath() => ReadText(cluster, "client_key_hsm_tls_path") ?? ReadText(cluster, "client_key_path");
         return certificate is null ? null : ClientCertificateFile.Read(certificate, KeyPath());
     }
 
@@ -128,7 +128,7 @@ internal static class ClusterConfigurationFile
     }
 
     // Some tools write the port as a string.
-    private static int Port(JsonNode? port) => port is null ? DefaultPort : int.Parse(port.ToString(), NumberStyles.None, CultureInfo.InvariantCulture);
+    private static int ParsePort(JsonNode? port) => port is null ? DefaultPort : int.Parse(port.ToString(), NumberStyles.None, CultureInfo.InvariantCulture);
 
-    private static string? Text(JsonNode node, string name) => (string?)node[name] is { Length: > 0 } text ? text : null;
+    private static string? ReadText(JsonNode node, string name) => (string?)node[name] is { Length: > 0 } text ? text : null;
 }

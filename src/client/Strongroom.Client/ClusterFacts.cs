@@ -45,7 +45,7 @@ public sealed class ClusterFacts
 
     /// <summary>Applies learned facts to these configured ones. Values that were configured later win.</summary>
     /// <param name="basis">What was configured when the facts were learned.</param>
-    internal ClusterFacts With(ClusterFacts basis, ClusterFacts learned)
+    internal ClusterFacts MergeLearned(ClusterFacts basis, ClusterFacts learned)
     {
         if (Key != basis.Key)
         {
@@ -58,7 +58,7 @@ public sealed class ClusterFacts
     }
 
     /// <summary>Returns the facts in an HSM's reply. Keeps the old addresses if they use host names or NAT.</summary>
-    internal ClusterFacts After(GetClusterTrustReply reply, IPEndPoint asked)
+    internal ClusterFacts UpdateFrom(GetClusterTrustReply reply, IPEndPoint asked)
     {
         var listed = Array.ConvertAll(reply.Hsms, hsm => new DnsEndPoint(hsm.Address, (int)hsm.Port));
         var isBehindNat = !listed.Contains(new DnsEndPoint(asked.Address.ToString(), asked.Port));

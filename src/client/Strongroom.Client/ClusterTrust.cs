@@ -9,9 +9,9 @@ namespace Strongroom.Client;
 /// </summary>
 public sealed class ClusterTrust
 {
-    internal const string Stale = "If the cluster's key was replaced, this client's bundle is stale: see `strongroom connect --help`";
+    internal const string StaleBundleHint = "If the cluster's key was replaced, this client's bundle is stale: see `strongroom connect --help`";
 
-    private const string Renewal = ". On an HSM's machine, `strongroom certificate list` shows how to renew it";
+    private const string RenewalHint = ". On an HSM's machine, `strongroom certificate list` shows how to renew it";
 
     private readonly X509Certificate2Collection _anchors;
     private readonly string? _keySha256;
@@ -120,7 +120,7 @@ public sealed class ClusterTrust
     }
 
     /// <summary>Returns a policy that trusts only the customer's CA.</summary>
-    internal X509ChainPolicy ChainPolicy()
+    internal X509ChainPolicy CreateChainPolicy()
     {
         var policy = new X509ChainPolicy
         {
@@ -141,7 +141,7 @@ public sealed class ClusterTrust
     }
 
     /// <summary>Returns why a server's certificate is refused, or null if the server belongs to the cluster.</summary>
-    internal string? Refuse(X509Certificate2? certificate)
+    internal string? FindRefusal(X509Certificate2? certificate)
     {
         if (certificate is null)
         {
@@ -150,17 +150,17 @@ public sealed class ClusterTrust
 
         if (_anchors.Count == 0)
         {
-            return RefuseByKey(certificate);
+            return FindRefusalByKey(certificate);
         }
 
-        using var chain = new X509Chain { ChainPolicy = ChainPolicy() };
+        using var chain = new X509Chain { ChainPolicy = CreateChainPolicy() };
 
         // Under Wine, Build also succeeds if the chain does not reach a root.
         if (!chain.Build(certificate) || chain.ChainStatus.Any(s => s.Status.HasFlag(X509ChainStatusFlags.PartialChain)))
         {
             var reasons = string.Join("; ", chain.ChainStatus.Select(s => s.StatusInformation.Trim()).Distinct());
             var isExpired = chain.ChainElements.Any(element => element.Certificate.NotAfter < DateTime.Now);
-            return $"its certificate ({certificate.Subject}) is not valid under the customer CA: {reasons}{(isExpired ? Renewal : "")}";
+            return $"its certificate ({certificate.Subject}) is not valid under the customer CA: {reasons}{(isExpired ? RenewalHint : "")}";
         }
 
         var key = KeySha256(certificate);
@@ -174,17 +174,17 @@ public sealed class ClusterTrust
     private bool IsConfiguredKey(string key) =>
         string.Equals(key, _keySha256, StringComparison.OrdinalIgnoreCase) || string.Equals(key, _nextKeySha256, StringComparison.OrdinalIgnoreCase);
 
-    private string? RefuseByKey(X509Certificate2 certificate)
+    private string? FindRefusalByKey(X509Certificate2 certificate)
     {
         var key = KeySha256(certificate);
         if (!IsConfiguredKey(key))
         {
-            return $"its key has the SHA-256 {key}. {Stale}";
+            return $"its key has the SHA-256 {key}. {StaleBundleHint}";
         }
 
         if (!_ignoresDates && certificate.NotAfter < DateTime.Now)
         {
-            return $"its certificate has expired{Renewal}";
+            return $"its certificate has expired{RenewalHint}";
         }
 
         return !_ignoresDates && certificate.NotBefore > DateTime.Now ? "its certificate is not valid yet. Check this machine's clock" : null;

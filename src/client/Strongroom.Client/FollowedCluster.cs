@@ -89,7 +89,7 @@ public sealed class FollowedCluster
             };
             try
             {
-                Replace(file, content.ToJsonString() + "\n");
+                ReplaceFile(file, content.ToJsonString() + "\n");
                 _stored = _stored with { Facts = facts };
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -101,7 +101,7 @@ public sealed class FollowedCluster
 
     // Replaces the file atomically. The folder is not synced, because this package must not make native calls.
     // If a power cut undoes the rename, the client learns the change again.
-    private static void Replace(string file, string text)
+    private static void ReplaceFile(string file, string text)
     {
         var draft = $"{file}.{Guid.NewGuid():N}";
         try
@@ -110,7 +110,7 @@ public sealed class FollowedCluster
             {
                 if (!OperatingSystem.IsWindows())
                 {
-                    File.SetUnixFileMode(stream.SafeFileHandle, ReadableByAll | WritersOf(Path.GetDirectoryName(Path.GetFullPath(file))!));
+                    File.SetUnixFileMode(stream.SafeFileHandle, ReadableByAll | InheritedWriteBits(Path.GetDirectoryName(Path.GetFullPath(file))!));
                 }
 
                 stream.Write(Encoding.UTF8.GetBytes(text));
@@ -127,7 +127,7 @@ public sealed class FollowedCluster
     // Returns the write permissions that the file gets from its folder, because programs under a seccomp filter can
     // only overwrite the file. The group counts only with the setgid bit: changing it would need a native call.
     [UnsupportedOSPlatform("windows")]
-    private static UnixFileMode WritersOf(string folder)
+    private static UnixFileMode InheritedWriteBits(string folder)
     {
         var mode = File.GetUnixFileMode(folder);
         var inherited = mode.HasFlag(UnixFileMode.SetGroup) ? UnixFileMode.GroupWrite | UnixFileMode.OtherWrite : UnixFileMode.OtherWrite;
@@ -161,7 +161,7 @@ public sealed class FollowedCluster
         }
 
         ClusterFacts ApplyLearned(JsonNode root) =>
-            (int?)root["format"] == Format ? configured.With(ClusterFacts.Read(root["configured"]!), ClusterFacts.Read(root["learned"]!)) : configured;
+            (int?)root["format"] == Format ? configured.MergeLearned(ClusterFacts.Read(root["configured"]!), ClusterFacts.Read(root["learned"]!)) : configured;
     }
 
     private sealed record Stored(string? LearnedFile, ClusterFacts Configured, ClusterFacts Facts)

@@ -64,7 +64,7 @@ public sealed partial class HsmClient
         await CallAsync<ChangeMfaRequest, ChangeMfaReply>(change, cancel).InContext();
 
         // If the caller changed its own second factor, its login continues, but the old ticket is no longer valid.
-        await RenewAsync(cancel).InContext();
+        await RenewTicketAsync(cancel).InContext();
     }
 
     /// <summary>Sets a user's password. Allowed for the user and for admins. All logins of the user end.</summary>

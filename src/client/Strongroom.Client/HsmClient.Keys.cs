@@ -23,5 +23,5 @@ public sealed partial class HsmClient
     public async Task<ReadOnlyMemory<byte>> EchoAsync(ReadOnlyMemory<byte> data, CancellationToken cancel = default) =>
         (await CallAsync<EchoRequest, EchoReply>(new(data), cancel).InContext()).Data;
 
-    internal ulong NextCreation() => _pool.Connector.NextId();
+    internal ulong NextCreationNumber() => _pool.Connector.NextId();
 }

@@ -18,7 +18,7 @@ public sealed partial class HsmClient
     /// <param name="password">In UTF-8.</param>
     public async Task LoginAsync(UserType role, string user, ReadOnlyMemory<byte> password, CancellationToken cancel = default)
     {
-        var pin = PinOf(user, password);
+        var pin = BuildPin(user, password);
         using var clearedOnExit = new ClearedBytes(pin);
         await CallAsync<LoginRequest, LoginReply>(new((ulong)role, pin), cancel).InContext();
     }
@@ -26,11 +26,11 @@ public sealed partial class HsmClient
     /// <summary>Logs a crypto user in. The HSMs count a wrong password only once for each request id.</summary>
     internal async Task LoginAsync(string user, ReadOnlyMemory<byte> password, ulong requestId)
     {
-        var pin = PinOf(user, password);
+        var pin = BuildPin(user, password);
         using var clearedOnExit = new ClearedBytes(pin);
         try
         {
-            var type = IsOfKeyStore ? UserType.UnattendedUser : UserType.User;
+            var type = BelongsToKeyStore ? UserType.UnattendedUser : UserType.User;
             await SendAsync<LoginRequest, LoginReply>(new((ulong)type, pin), CancellationToken.None, requestId).InContext();
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.UserTypeInvalid)
@@ -59,7 +59,7 @@ public sealed partial class HsmClient
         CancellationToken cancel = default
     )
     {
-        var pin = PinOf(user, password);
+        var pin = BuildPin(user, password);
         using var clearedOnExit = new ClearedBytes(pin);
         await CallAsync<LoginWithMfaRequest, LoginWithMfaReply>(new((ulong)role, pin, challenge, signature), cancel).InContext();
     }
@@ -68,12 +68,12 @@ public sealed partial class HsmClient
     private async Task<LoginReply> FetchLostTicketAsync(CancellationToken cancel)
     {
         var reply = await SendAsync<RenewTicketRequest, RenewTicketReply>(new(), cancel).InContext();
-        _pool.AdoptLogin(_pool.Connector.TicketOf(reply.Ticket, reply.Lifetime));
+        _pool.AdoptLogin(_pool.Connector.CreateTicket(reply.Ticket, reply.Lifetime));
         return new(reply.Ticket, reply.Lifetime);
     }
 
     // Returns "user:password". The caller must clear it.
-    private static byte[] PinOf(string user, ReadOnlyMemory<byte> password)
+    private static byte[] BuildPin(string user, ReadOnlyMemory<byte> password)
     {
         ArgumentNullException.ThrowIfNull(user);
         var prefix = Encoding.UTF8.GetBytes(user + ":");
@@ -103,12 +103,12 @@ public sealed partial class HsmClient
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>
     {
-        await RenewAsync(cancel).InContext();
+        await RenewTicketAsync(cancel).InContext();
         return await SendAsync<TRequest, TReply>(request, cancel).InContext();
     }
 
     // Requests a ticket that contains the user's newest credentials.
-    private async Task RenewAsync(CancellationToken cancel)
+    private async Task RenewTicketAsync(CancellationToken cancel)
     {
         if (Login.Ticket is not { } ticket || Interlocked.Exchange(ref _renewing, 1) == 1)
         {
@@ -118,7 +118,7 @@ public sealed partial class HsmClient
         try
         {
             var reply = await SendAsync<RenewTicketRequest, RenewTicketReply>(new(), cancel).InContext();
-            Login.Renew(ticket, _pool.Connector.TicketOf(reply.Ticket, reply.Lifetime));
+            Login.Renew(ticket, _pool.Connector.CreateTicket(reply.Ticket, reply.Lifetime));
         }
         catch (HsmRefusedException)
         {

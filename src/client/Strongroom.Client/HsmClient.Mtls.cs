@@ -26,7 +26,7 @@ public sealed partial class HsmClient
         // The HSM did not ask for a certificate on connections that were opened before the trust anchor was registered. So replace them.
         if (_options.ClientCertificate is not null)
         {
-            _pool.Renew();
+            _pool.RenewConnections();
         }
 
         return CallAsync<SetMtlsEnforcementRequest, SetMtlsEnforcementReply>(new(enforced), cancel);

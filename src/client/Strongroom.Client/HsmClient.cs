@@ -38,7 +38,7 @@ public sealed partial class HsmClient : IAsyncDisposable
 
     internal TimeSpan ReachWithin => _options.ReachWithin;
 
-    internal bool IsOfKeyStore => _options.HasOwnThreads;
+    internal bool BelongsToKeyStore => _options.HasOwnThreads;
 
     internal ILogger Logger => _pool.Connector.Logger;
 
@@ -60,7 +60,7 @@ public sealed partial class HsmClient : IAsyncDisposable
     public Task<TReply> CallAsync<TRequest, TReply>(TRequest request, CancellationToken cancel = default)
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply> =>
-        Login.Ticket is { IsAging: true } ? RenewAndSendAsync<TRequest, TReply>(request, cancel) : SendAsync<TRequest, TReply>(request, cancel);
+        Login.Ticket is { IsDueForRenewal: true } ? RenewAndSendAsync<TRequest, TReply>(request, cancel) : SendAsync<TRequest, TReply>(request, cancel);
 
     /// <summary>Makes another HSM home, as if this one had failed.</summary>
     internal void LeaveHome() => _pool.LeaveHome(_pool.Moves);
@@ -123,13 +123,13 @@ public sealed partial class HsmClient : IAsyncDisposable
                 behindReplies++;
                 if (behindReplies % 2 == 0)
                 {
-                    _pool.NoteBehind(movesBefore);
+                    _pool.HandleLaggingHome(movesBefore);
                 }
 
                 await OwnThreads.DelayAsync(HomeSearch.FirstPause.Length, cancel).InContext();
             }
         }
 
-        static bool MayRepeat(HsmUnreachableException lost) => lost.IsRecognised || ProtocolRepeats.MayRepeat(TRequest.Function);
+        static bool MayRepeat(HsmUnreachableException lost) => lost.IsRepetitionRecognised || ProtocolRepeats.MayRepeat(TRequest.Function);
     }
 }

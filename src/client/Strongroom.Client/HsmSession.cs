@@ -29,7 +29,7 @@ public sealed class HsmSession : IAsyncDisposable
     /// <summary>Like the other overload. The key can be shared or need approvals from the moment it exists.</summary>
     public async Task<ulong> GenerateKeyAsync(WireMechanism mechanism, WireAttribute[] template, KeyTerms terms, CancellationToken cancel = default)
     {
-        var request = new GenerateKeyRequest(Id, Client.NextCreation(), mechanism, template, terms.Users, terms.ManageQuorum, terms.UseQuorum);
+        var request = new GenerateKeyRequest(Id, Client.NextCreationNumber(), mechanism, template, terms.Users, terms.ManageQuorum, terms.UseQuorum);
         return (await Client.CallAsync<GenerateKeyRequest, GenerateKeyReply>(request, cancel).InContext()).Handle;
     }
 
@@ -50,17 +50,17 @@ public sealed class HsmSession : IAsyncDisposable
         CancellationToken cancel = default
     ) =>
         Client.CallAsync<GenerateKeyPairRequest, GenerateKeyPairReply>(
-            new(Id, Client.NextCreation(), mechanism, publicTemplate, privateTemplate, terms.Users, terms.ManageQuorum, terms.UseQuorum),
+            new(Id, Client.NextCreationNumber(), mechanism, publicTemplate, privateTemplate, terms.Users, terms.ManageQuorum, terms.UseQuorum),
             cancel
         );
 
     /// <summary>C_CreateObject. Returns the handle.</summary>
     public async Task<ulong> CreateObjectAsync(WireAttribute[] template, CancellationToken cancel = default) =>
-        (await Client.CallAsync<CreateObjectRequest, CreateObjectReply>(new(Id, Client.NextCreation(), template), cancel).InContext()).Handle;
+        (await Client.CallAsync<CreateObjectRequest, CreateObjectReply>(new(Id, Client.NextCreationNumber(), template), cancel).InContext()).Handle;
 
     /// <summary>C_DestroyObject.</summary>
     public Task DestroyObjectAsync(ulong handle, CancellationToken cancel = default) =>
-        Client.CallAsync<DestroyObjectRequest, DestroyObjectReply>(new(Id, Client.NextCreation(), handle), cancel);
+        Client.CallAsync<DestroyObjectRequest, DestroyObjectReply>(new(Id, Client.NextCreationNumber(), handle), cancel);
 
     /// <summary>Returns the data of C_GetTokenInfo.</summary>
     public Task<GetTokenInfoReply> GetTokenAsync(CancellationToken cancel = default) => Client.CallAsync<GetTokenInfoRequest, GetTokenInfoReply>(new(), cancel);
@@ -166,14 +166,16 @@ public sealed class HsmSession : IAsyncDisposable
         CancellationToken cancel = default
     )
     {
-        var creation = Client.NextCreation();
+        var creation = Client.NextCreationNumber();
         var request = new UnwrapKeyRequest(Id, creation, mechanism, unwrappingKey, wrapped, template, terms.Users, terms.ManageQuorum, terms.UseQuorum);
         return (await Client.CallAsync<UnwrapKeyRequest, UnwrapKeyReply>(request, cancel).InContext()).Handle;
     }
 
     /// <summary>C_DeriveKey. Returns the handle.</summary>
     public async Task<ulong> DeriveKeyAsync(WireMechanism mechanism, ulong baseKey, WireAttribute[] template, CancellationToken cancel = default) =>
-        (await Client.CallAsync<DeriveKeyRequest, DeriveKeyReply>(new(Id, Client.NextCreation(), mechanism, baseKey, template), cancel).InContext()).Handle;
+        (
+            await Client.CallAsync<DeriveKeyRequest, DeriveKeyReply>(new(Id, Client.NextCreationNumber(), mechanism, baseKey, template), cancel).InContext()
+        ).Handle;
 
     /// <summary>Returns the HSM's statement about a key, signed with the HSM's identity key and the cluster's key.</summary>
     /// <param name="handle">The key's handle.</param>

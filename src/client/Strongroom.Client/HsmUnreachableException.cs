@@ -18,5 +18,5 @@ public sealed class HsmUnreachableException(string message, bool mayHaveTakenEff
     internal bool IsCertificateExpired { get; init; }
 
     /// <summary>Whether the HSM is new enough to recognise a repetition of the request.</summary>
-    internal bool IsRecognised { get; set; }
+    internal bool IsRepetitionRecognised { get; set; }
 }

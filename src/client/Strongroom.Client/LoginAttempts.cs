@@ -24,7 +24,7 @@ internal sealed class LoginAttempts(HsmClient client, string user, Func<Cancella
     private volatile int _count;
 
     /// <summary>Whether a wrong password is checked again. If false, it is never sent again.</summary>
-    public bool ChecksAgain { get; init; }
+    public bool RechecksWrongPasswords { get; init; }
 
     public int Count => _count;
 
@@ -105,7 +105,7 @@ internal sealed class LoginAttempts(HsmClient client, string user, Func<Cancella
         // After disposal the password may have been cleared, and would count as a wrong attempt.
         ObjectDisposedException.ThrowIf(_disposed.IsCancellationRequested, typeof(HsmClient));
         var hash = Convert.ToHexString(SHA256.HashData(password));
-        if (_wrongPasswords.TryGetValue(hash, out var refusedEarlier) && ChecksAgain)
+        if (_wrongPasswords.TryGetValue(hash, out var refusedEarlier) && RechecksWrongPasswords)
         {
             await refusedEarlier.CheckIfDueAsync(client, user, password).InContext();
         }
@@ -116,7 +116,7 @@ internal sealed class LoginAttempts(HsmClient client, string user, Func<Cancella
         }
 
         _wrongPasswords.Remove(hash);
-        var requestNumber = client.NextCreation();
+        var requestNumber = client.NextCreationNumber();
 
         try
         {

@@ -142,16 +142,16 @@ public static class QuorumTokenFile
     }
 
     private static WireApproval ReadApproval(JsonNode? node, string path) =>
-        new(Text(node, "username", path).ToLowerInvariant(), (ulong)RoleOf(node, path), Bytes(node, "signature", path));
+        new(ReadText(node, "username", path).ToLowerInvariant(), (ulong)ReadRole(node, path), Bytes(node, "signature", path));
 
-    private static Role RoleOf(JsonNode? signature, string path) =>
-        Text(signature, "role", path) switch
+    private static Role ReadRole(JsonNode? signature, string path) =>
+        ReadText(signature, "role", path) switch
         {
             "admin" => Role.Admin,
             "crypto-user" => Role.CryptoUser,
             var other => throw new InvalidDataException($"{path}: unknown role {other}; the roles are admin and crypto-user"),
         };
 
-    private static string Text(JsonNode? node, string name, string path) =>
+    private static string ReadText(JsonNode? node, string name, string path) =>
         (string?)node?[name] ?? throw new InvalidDataException($"{path}: a signature has no \"{name}\"");
 }

@@ -43,7 +43,7 @@ public sealed class StandingLogin : IAsyncDisposable
         _client = client;
         _user = user;
         _password = password.ToArray();
-        _logins = new(client, user, _ => new([.. _password])) { ChecksAgain = client.IsOfKeyStore };
+        _logins = new(client, user, _ => new([.. _password])) { RechecksWrongPasswords = client.BelongsToKeyStore };
     }
 
     /// <param name="readPassword">Called for each login. It returns a new array, which is cleared afterwards.</param>
@@ -51,7 +51,7 @@ public sealed class StandingLogin : IAsyncDisposable
     {
         _client = client;
         _user = user;
-        _logins = new(client, user, readPassword) { ChecksAgain = true };
+        _logins = new(client, user, readPassword) { RechecksWrongPasswords = true };
     }
 
     /// <summary>Whether to ignore shared keys. They can have any label, even that of one of the user's keys.</summary>
@@ -76,7 +76,7 @@ public sealed class StandingLogin : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(ask);
         var loginCount = _logins.Count;
-        var session = SessionAsync();
+        var session = GetSessionAsync();
         try
         {
             return await ask(await session.WaitAsync(cancel).InContext()).InContext();
@@ -102,11 +102,11 @@ public sealed class StandingLogin : IAsyncDisposable
             _ = Interlocked.CompareExchange(ref _session, null, session);
         }
 
-        return await ask(await SessionAsync().WaitAsync(cancel).InContext()).InContext();
+        return await ask(await GetSessionAsync().WaitAsync(cancel).InContext()).InContext();
     }
 
     /// <summary>Logs in, unless this has succeeded before.</summary>
-    internal Task StartAsync(CancellationToken cancel) => LogInAsync(countBefore: 0, cancel);
+    internal Task EnsureFirstLoginAsync(CancellationToken cancel) => LogInAsync(countBefore: 0, cancel);
 
     /// <summary>Returns the cluster's settings. This also checks the login, and leaves no audit log entry.</summary>
     /// <exception cref="HsmRefusedException">The user can't log in.</exception>
@@ -114,7 +114,7 @@ public sealed class StandingLogin : IAsyncDisposable
     public Task<GetSettingsReply> GetSettingsAsync(CancellationToken cancel = default) => AskAsync(_ => _client.GetSettingsAsync(cancel), cancel);
 
     /// <summary>Returns the handles of all secret keys with a label.</summary>
-    public Task<IReadOnlyList<ulong>> FindAsync(string label, CancellationToken cancel = default) => FindAsync(SecretKeys(label), cancel);
+    public Task<IReadOnlyList<ulong>> FindAsync(string label, CancellationToken cancel = default) => FindAsync(SecretKeyTemplate(label), cancel);
 
     /// <summary>Returns the handles of all objects that match.</summary>
     public async Task<IReadOnlyList<ulong>> FindAsync(WireAttribute[] template, CancellationToken cancel = default)
@@ -138,7 +138,7 @@ public sealed class StandingLogin : IAsyncDisposable
     }
 
     /// <summary>Returns the handles of the user's own secret keys with a label.</summary>
-    public Task<IReadOnlyList<ulong>> FindOwnAsync(string label, CancellationToken cancel = default) => FindOwnAsync(SecretKeys(label), cancel);
+    public Task<IReadOnlyList<ulong>> FindOwnAsync(string label, CancellationToken cancel = default) => FindOwnAsync(SecretKeyTemplate(label), cancel);
 
     /// <summary>Returns the handles of the user's own keys that match.</summary>
     public async Task<IReadOnlyList<ulong>> FindOwnAsync(WireAttribute[] template, CancellationToken cancel = default)
@@ -151,7 +151,7 @@ public sealed class StandingLogin : IAsyncDisposable
     /// <summary>Returns the only secret key with a label, or null. An own key is preferred to shared ones.</summary>
     /// <exception cref="HsmRefusedException">Several keys have the label, and they are not interchangeable.</exception>
     public Task<ulong?> FindOneAsync(string label, CancellationToken cancel = default) =>
-        FindOneAsync(SecretKeys(label), $"secret keys with the label {label}", cancel);
+        FindOneAsync(SecretKeyTemplate(label), $"secret keys with the label {label}", cancel);
 
     /// <summary>Like the other overload, for any kind of key.</summary>
     /// <param name="template">The attributes of the key.</param>
@@ -236,7 +236,7 @@ public sealed class StandingLogin : IAsyncDisposable
     {
         lock (_lock)
         {
-            return new(_disposal ??= OwnThreads.Start(EndAsync));
+            return new(_disposal ??= OwnThreads.Start(LogOutAndCloseAsync));
         }
     }
 
@@ -258,7 +258,7 @@ public sealed class StandingLogin : IAsyncDisposable
         return handle;
     }
 
-    private async Task EndAsync()
+    private async Task LogOutAndCloseAsync()
     {
         _logins.Dispose();
         try
@@ -275,7 +275,7 @@ public sealed class StandingLogin : IAsyncDisposable
         CryptographicOperations.ZeroMemory(_password);
     }
 
-    private static WireAttribute[] SecretKeys(string label) =>
+    private static WireAttribute[] SecretKeyTemplate(string label) =>
         [new(Cka.Class, BitConverter.GetBytes(Cko.SecretKey)), new(Cka.Label, Encoding.UTF8.GetBytes(label))];
 
     private async Task RequireSizeAsync(string label, ulong key, int size, CancellationToken cancel)
@@ -309,7 +309,7 @@ public sealed class StandingLogin : IAsyncDisposable
             : throw new HsmRefusedException("Login", Ckr.PinIncorrect, RefusedBefore);
 
     // Returns the session, or opens it. Calls share one attempt, so that they don't wait in turn during an outage.
-    private Task<HsmSession> SessionAsync()
+    private Task<HsmSession> GetSessionAsync()
     {
         ObjectDisposedException.ThrowIf(_disposal is not null, typeof(HsmClient));
         if (_session is { IsCompletedSuccessfully: true } open)

@@ -15,7 +15,7 @@ public sealed record CreatedCluster(Module Module, string Code)
     private const int CodeLength = 32;
 
     /// <summary>Creates the first records: the properties and settings of the cluster, and its unactivated admin.</summary>
-    internal static async ValueTask<(IReadOnlyList<Change> Changes, string Code)> DrawAsync(
+    internal static async ValueTask<(IReadOnlyList<Change> Changes, string Code)> CreateRecordsAsync(
         ClusterMode mode,
         bool hasFipsProvider,
         PasswordCost cost,
@@ -23,15 +23,15 @@ public sealed record CreatedCluster(Module Module, string Code)
         CancellationToken cancel
     )
     {
-        string code = DrawCode();
+        string code = GenerateCode();
         byte[] hash = await PasswordHash.CreateAsync(System.Text.Encoding.ASCII.GetBytes(code), cost, mode == ClusterMode.Fips, cancel);
-        var admin = new UserRecord(Accounts.DrawId(), UserNames.FirstAdmin, Role.UnactivatedAdmin, hash, RandomNumber.Draw());
+        var admin = new UserRecord(Accounts.GenerateUserId(), UserNames.FirstAdmin, Role.UnactivatedAdmin, hash, RandomNumber.Draw());
         ClusterSettings fipsSettings = ClusterSettings.Default with { StrictFips = true, RequireFipsProvider = hasFipsProvider };
         Change[] settings = mode == ClusterMode.Fips ? [Change.Put(ClusterSettings.Path, fipsSettings.Write())] : [];
         return ([Change.Put(CreationRecord.Path, new CreationRecord(mode, now).Write()), Change.Put(admin.Path, admin.Write()), .. settings], code);
     }
 
-    private static string DrawCode()
+    private static string GenerateCode()
     {
         Span<byte> bytes = stackalloc byte[CodeLength];
         RandomSource.FillSecret(bytes);

@@ -40,10 +40,10 @@ public sealed partial class Module
     {
         var live = new LiveKeys(options.LiveKeys);
         var clock = new Clock(options.Clock, options.BootClock);
-        var state = new ClusterView(clock) { Membership = { TakeKey = options.TakeEpochKey } };
+        var state = new ClusterView(clock) { Membership = { OnEpochKey = options.TakeEpochKey } };
         SealedStore store = await openStore(new RecordFollower(state, live, clock, options.FetchEpochKeys), cancel);
         DateTimeOffset now = options.Clock.GetUtcNow();
-        var (changes, code) = await CreatedCluster.DrawAsync(mode, options.FipsProvider, options.Passwords, now, cancel);
+        var (changes, code) = await CreatedCluster.CreateRecordsAsync(mode, options.FipsProvider, options.Passwords, now, cancel);
         CommitResult<bool> created = await store.Committer.CommitAsync(
             _ => state.Cluster is null ? Proposal.Write(true, changes) : Proposal.Refuse(false),
             cancel
@@ -67,12 +67,12 @@ public sealed partial class Module
     {
         var live = new LiveKeys(options.LiveKeys);
         var clock = new Clock(options.Clock, options.BootClock);
-        var state = new ClusterView(clock) { Membership = { TakeKey = options.TakeEpochKey } };
+        var state = new ClusterView(clock) { Membership = { OnEpochKey = options.TakeEpochKey } };
         SealedStore store = await openStore(new RecordFollower(state, live, clock, options.FetchEpochKeys), cancel);
         if (begin?.Invoke([.. state.Membership.Members.Values]) is { } epoch)
         {
             // Admins have accepted a store that may be an older copy. So discard its reports, requests and jobs.
-            string[] deleted = [.. store.Damaged, .. AcceptedKmsRecords.Reports(state.Kms)];
+            string[] deleted = [.. store.Damaged, .. AcceptedKmsRecords.ListReportPaths(state.Kms)];
             await EpochStart.CommitAsync(store.Committer, state.Membership, epoch.Key, epoch.Members, deleted, cancel);
             await AcceptedRequests.EndAsync(store.Committer, state, cancel);
             await JobRules.CancelAllAsync(store.Committer, state, cancel);
@@ -108,22 +108,22 @@ public sealed partial class Module
             return Refusals.FipsProviderRequired;
         }
 
-        byte[] statementHash = SignerKey.ValueOf(Encoding.UTF8.GetBytes(statement));
+        byte[] statementHash = SignerKey.HashToSign(Encoding.UTF8.GetBytes(statement));
         var admins = new HashSet<string>(StringComparer.Ordinal);
         foreach ((int index, AdminCredential credential) in credentials.Index())
         {
-            if (state.Users.FindTyped(Role.Admin, credential.Name) is not { Locked: false } admin)
+            if (state.Users.FindByRawName(Role.Admin, credential.Name) is not { Locked: false } admin)
             {
                 return AdminRefusals.WrongAdmin(index);
             }
 
             SecondFactor factor = credential.Signature.IsEmpty ? SecondFactor.NotShown : SecondFactor.Of(statementHash, credential.Signature);
-            if (factor.Refusal(admin) is { } refusal)
+            if (factor.RefuseMethod(admin) is { } refusal)
             {
                 return refusal == Refusals.MfaNeeded ? AdminRefusals.SecondFactorMissing(admin.Name, statement) : refusal;
             }
 
-            if (!await PasswordHash.VerifyAsync(credential.Password, admin.PasswordHash, cancel) || !factor.Holds(admin))
+            if (!await PasswordHash.VerifyAsync(credential.Password, admin.PasswordHash, cancel) || !factor.IsValidFor(admin))
             {
                 return AdminRefusals.WrongAdmin(index);
             }

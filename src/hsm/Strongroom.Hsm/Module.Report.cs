@@ -35,9 +35,9 @@ public sealed partial class Module
                 IsSkipping: log is { IsFull: true } or { Failure: not null },
                 IsRefusing: !Audit.Admits
             ),
-            Approvals = new((ulong)state.Quorum.Highest, CountApprovers(), state.Settings.NamedApprovals, [.. FindSharingUsers()])
+            Approvals = new((ulong)state.Quorum.Highest, CountApprovers(), state.Settings.NamedApprovals, [.. FindUsersSharingAKey()])
             {
-                RefusesPasswords = !_parts.AdminCredentials.MayApprove(QuorumService.Cluster),
+                RefusesPasswords = !_parts.AdminCredentials.PasswordsMayApprove(QuorumService.Cluster),
             },
             Rotation = new(
                 (ulong)rotation.RecordsLeft,
@@ -54,13 +54,13 @@ public sealed partial class Module
 
     private ulong CountApprovers() => (ulong)_parts.State.Users.All.Count(user => user is { Role: Role.Admin, Approves: true });
 
-    private IEnumerable<string> FindSharingUsers() =>
+    private IEnumerable<string> FindUsersSharingAKey() =>
         Strongroom.Hsm.Quorum.Approvers.WithSharedKeys(_parts.State.Users.All).Select(user => user.Name).Distinct().Take(MaxNamedUsers);
 
     private ulong LagSecondsOf(string server) => (ulong)_parts.TokenEpochs.LagOf(server).TotalSeconds;
 
     private IEnumerable<StoreMemberReport> ReadStoreMembers() =>
         from member in StoreMembers
-        let name = Label(member.Name, 30) // name and address share 80 characters of a metric's name
-        select new StoreMemberReport(name, Label(member.Address, 80 - name.Length), member.Trouble is null);
+        let name = ToMetricLabel(member.Name, 30) // name and address share 80 characters of a metric's name
+        select new StoreMemberReport(name, ToMetricLabel(member.Address, 80 - name.Length), member.Trouble is null);
 }

@@ -22,7 +22,7 @@ public sealed partial class Module : IAsyncDisposable
     private const int MaxNamedUsers = 16;
 
     // Longer than etcd needs to change its leader.
-    private static readonly TimeSpan StoreAnswersWithin = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan StoreTimeout = TimeSpan.FromSeconds(2);
 
     private readonly SealedStore _store;
     private readonly ModuleParts _parts;
@@ -250,7 +250,7 @@ public sealed partial class Module : IAsyncDisposable
     /// The newest commit of which a reply may already show a part. Every reply contains it, so that no other HSM answers this client with
     /// older data.
     /// </summary>
-    public Position Shown => new(_store.Shown.Epoch, _store.Shown.Sequence);
+    public Position Shown => new(_store.VisiblePosition.Epoch, _store.VisiblePosition.Sequence);
 
     /// <summary>Position and hash of the newest commit that this HSM has applied.</summary>
     public (HeadPosition Position, HeadHash Hash) Newest => _store.Newest;
@@ -269,7 +269,7 @@ public sealed partial class Module : IAsyncDisposable
     public TimeSpan CurrentFor => _view.Remaining;
 
     /// <summary>Whether another HSM may have just created one of these token objects, unknown to this HSM.</summary>
-    public bool MayMiss(ReadOnlySpan<ulong> handles) => _view.MayMiss(handles);
+    public bool MayLackObjects(ReadOnlySpan<ulong> handles) => _view.MayLackObjects(handles);
 
     /// <summary>Whether the cluster has other HSMs. They may have created objects that this one does not know.</summary>
     public bool HasOtherHsms => !_parts.State.Membership.IsAlone;
@@ -282,7 +282,7 @@ public sealed partial class Module : IAsyncDisposable
     /// <returns>Why the store could not be read; null if it was read.</returns>
     public async ValueTask<string?> FindStoreTroubleAsync(CancellationToken cancel)
     {
-        using var deadline = new AnswerDeadline(StoreAnswersWithin, _parts.Options.Clock, cancel);
+        using var deadline = new AnswerDeadline(StoreTimeout, _parts.Options.Clock, cancel);
         try
         {
             await _view.ReadAsync().WaitAsync(deadline.Token);
@@ -290,7 +290,7 @@ public sealed partial class Module : IAsyncDisposable
         }
         catch (OperationCanceledException) when (deadline.IsOver)
         {
-            return $"the store does not answer within {StoreAnswersWithin.TotalSeconds:0} s";
+            return $"the store does not answer within {StoreTimeout.TotalSeconds:0} s";
         }
         catch (StoreException failure)
         {
@@ -302,16 +302,16 @@ public sealed partial class Module : IAsyncDisposable
     public IReadOnlyList<StoreMember> StoreMembers => _store.Members;
 
     /// <summary>Completes with the cause when something is broken. The HSM must then stop serving.</summary>
-    public Task<Exception> Fault => _fault ??= WatchAsync();
+    public Task<Exception> Fault => _fault ??= WaitForFaultAsync();
 
     /// <summary>Returns the most important counters of this HSM. strongroom_operations_total is exact.</summary>
-    public IReadOnlyList<Counter> ReadCounters() => [.. _parts.Counters.Read(), .. ReadState()];
+    public IReadOnlyList<Counter> ReadCounters() => [.. _parts.Counters.Read(), .. ReadStateCounters()];
 
     /// <summary>Returns all counters for /metrics, including roles, refusal codes and this HSM's position.</summary>
     public IReadOnlyList<Counter> ReadMetrics() =>
         [
             .. _parts.Counters.ReadByRole(),
-            .. ReadState(),
+            .. ReadStateCounters(),
             Gauge("strongroom_epoch", Position.Epoch),
             Gauge("strongroom_sequence", Position.Sequence),
             .. Membership.Members.Select(member =>
@@ -341,7 +341,7 @@ public sealed partial class Module : IAsyncDisposable
         _stopping.Dispose();
     }
 
-    private IEnumerable<Counter> ReadState() =>
+    private IEnumerable<Counter> ReadStateCounters() =>
         [
             .. _parts.Log?.ReadStatus().ToCounters() ?? [],
             .. Logins.ReadCounters(),
@@ -351,7 +351,7 @@ public sealed partial class Module : IAsyncDisposable
             Gauge("strongroom_users", (ulong)_parts.State.Users.Count),
             Gauge("strongroom_users_max", Accounts.MaxUsers),
             Gauge("strongroom_approvers", CountApprovers()),
-            .. FindSharingUsers().Select(user => Gauge($"strongroom_shared_approval_key{{user=\"{user}\"}}", 1)),
+            .. FindUsersSharingAKey().Select(user => Gauge($"strongroom_shared_approval_key{{user=\"{user}\"}}", 1)),
             Gauge("strongroom_named_approvals", Convert.ToUInt64(_parts.State.Settings.NamedApprovals)),
             Gauge("strongroom_approvals_needed", (ulong)_parts.State.Quorum.Highest),
             Gauge("strongroom_kms_servers", (ulong)_parts.State.Kms.Servers.Count),
@@ -371,14 +371,14 @@ public sealed partial class Module : IAsyncDisposable
 
     // Makes untrusted text from the store fit a metric label, because a counter's whole name has at most 128
     // characters. Long text ends with "..." and its last 6 characters, which tell members apart.
-    private static string Label(string text, int maxLength)
+    private static string ToMetricLabel(string text, int maxLength)
     {
         var allowed = string.Concat(text.Where(letter => char.IsAsciiLetterOrDigit(letter) || "-_.:/[]".Contains(letter, StringComparison.Ordinal)));
         return allowed.Length <= maxLength ? allowed : $"{allowed[..(maxLength - 9)]}...{allowed[^6..]}";
     }
 
     // Waits until the store stops, a background task fails or the audit log breaks, and returns the cause.
-    private async Task<Exception> WatchAsync()
+    private async Task<Exception> WaitForFaultAsync()
     {
         Task[] logBroken = _parts.Log is null ? [] : [_parts.Log.Broken];
         Task[] watched = [_store.Stopped, .. _background, .. logBroken];

@@ -32,7 +32,7 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
         TrustAnchorRecord.Prefix,
         SharedRecord.Prefix,
         RequestRecord.Prefix,
-        ApprovalRequests.Newest,
+        ApprovalRequests.NewestRequestPath,
         SharedRecords.JobRules.MarkPrefix,
         FormerPassword.Prefix,
         GcmUnwrapRecord.Path,
@@ -42,7 +42,7 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
     ];
 
     public object? Prepare(string path, ReadOnlyMemory<byte> content) =>
-        KindOf(path) switch
+        PrefixOf(path) switch
         {
             ObjectRecord.Prefix => ObjectRecord.Read(path, content), // Put sets the version
             UserRecord.Prefix => UserRecord.Read(path, content),
@@ -76,7 +76,7 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
     {
         foreach (RecordChange change in changes)
         {
-            if (!IsTraceOfUse(change))
+            if (!RecordsOnlyActivity(change))
             {
                 view.LastChange = position.Sequence;
             }
@@ -93,7 +93,7 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
     }
 
     // Returns the path up to and including its first slash, or the whole path if it has none.
-    private static ReadOnlySpan<char> KindOf(string path)
+    private static ReadOnlySpan<char> PrefixOf(string path)
     {
         int slash = path.IndexOf('/', StringComparison.Ordinal);
         return path.AsSpan(0, slash < 0 ? path.Length : slash + 1);
@@ -101,7 +101,7 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
 
     // Whether a change only records activity, so that it needs no new backup. Each backup is itself logged, so
     // counting the audit logs' heads would cause endless backups.
-    private bool IsTraceOfUse(in RecordChange change)
+    private bool RecordsOnlyActivity(in RecordChange change)
     {
         if (change.Prepared is UserRecord user)
         {
@@ -176,7 +176,7 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
 
     private void Remove(string path)
     {
-        switch (KindOf(path))
+        switch (PrefixOf(path))
         {
             case ObjectRecord.Prefix:
                 ObjectHandle handle = ObjectRecord.HandleOf(path);

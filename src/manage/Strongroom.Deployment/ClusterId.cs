@@ -7,11 +7,11 @@ public readonly record struct ClusterId
 
     public string Value { get; }
 
-    public static ClusterId New() => new("cluster-" + ResourceName.Draw());
+    public static ClusterId New() => new("cluster-" + ResourceName.Generate());
 
     /// <exception cref="RefusalException">The text is not a cluster id.</exception>
     public static ClusterId Parse(string text) =>
-        ResourceName.IsOf(text, "cluster-")
+        ResourceName.IsValid(text, "cluster-")
             ? new(text)
             : throw new RefusalException($"'{text}' is not a cluster id. A cluster id looks like cluster-abcdefghijk.");
 

@@ -12,7 +12,7 @@ public static class HsmAddress
     private const int Tries = 64;
 
     // 224.0.0.0/4 is multicast (RFC 5771). 240.0.0.0/4 is reserved, and contains the broadcast address.
-    private const int FirstMulticast = 224;
+    private const int FirstMulticastOctet = 224;
 
     /// <summary>Throws if a new HSM can't serve at an address.</summary>
     /// <param name="taken">The addresses of the deployment's other HSMs, including HSMs that don't run now.</param>
@@ -20,7 +20,7 @@ public static class HsmAddress
     {
         var isAny = address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
         var isIPv4 = address.AddressFamily == AddressFamily.InterNetwork;
-        if (isAny || address.IsIPv6Multicast || (isIPv4 && address.GetAddressBytes()[0] >= FirstMulticast))
+        if (isAny || address.IsIPv6Multicast || (isIPv4 && address.GetAddressBytes()[0] >= FirstMulticastOctet))
         {
             throw new RefusalException($"{address} is not a unicast address.", Problem.AddressUnusable);
         }
@@ -32,7 +32,7 @@ public static class HsmAddress
 
         foreach (var port in (int[])[Port, MetricsPort])
         {
-            if (TryBind(address, port) is { } error)
+            if (FindBindError(address, port) is { } error)
             {
                 throw new RefusalException($"An HSM can't serve on {address}, port {port}: {error.Message}", Problem.AddressUnusable, inner: error);
             }
@@ -67,7 +67,7 @@ public static class HsmAddress
                 (byte)RandomNumberGenerator.GetInt32(256),
                 (byte)RandomNumberGenerator.GetInt32(1, 255),
             ]);
-            if (!taken.Contains(address.ToString()) && ports.All(port => TryBind(address, port) is null))
+            if (!taken.Contains(address.ToString()) && ports.All(port => FindBindError(address, port) is null))
             {
                 return address;
             }
@@ -81,7 +81,7 @@ public static class HsmAddress
     }
 
     /// <summary>Returns why a server can't listen there now; null if it can.</summary>
-    public static SocketException? TryBind(IPAddress address, int port)
+    public static SocketException? FindBindError(IPAddress address, int port)
     {
         using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try

@@ -7,11 +7,11 @@ public readonly record struct HsmId
 
     public string Value { get; }
 
-    public static HsmId New() => new("hsm-" + ResourceName.Draw());
+    public static HsmId New() => new("hsm-" + ResourceName.Generate());
 
     /// <exception cref="RefusalException">The text is not an HSM id.</exception>
     public static HsmId Parse(string text) =>
-        ResourceName.IsOf(text, "hsm-") ? new(text) : throw new RefusalException($"'{text}' is not an HSM id. An HSM id looks like hsm-abcdefghijk.");
+        ResourceName.IsValid(text, "hsm-") ? new(text) : throw new RefusalException($"'{text}' is not an HSM id. An HSM id looks like hsm-abcdefghijk.");
 
     public override string ToString() => Value;
 }

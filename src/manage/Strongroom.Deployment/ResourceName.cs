@@ -13,10 +13,10 @@ public static class ResourceName
     /// <summary>Whether an id has this kind, and the form that the CloudHSM v2 API requires.</summary>
     /// <param name="id">For example backup-abcdefghijk.</param>
     /// <param name="kind">The beginning of the id, with the hyphen.</param>
-    public static bool IsOf(string id, string kind) =>
+    public static bool IsValid(string id, string kind) =>
         id.StartsWith(kind, StringComparison.Ordinal)
         && id.Length - kind.Length is >= Length and <= MaxLength
         && id[kind.Length..].All(letter => char.IsAsciiLetter(letter) || letter is >= '2' and <= '7');
 
-    public static string Draw() => RandomNumberGenerator.GetString(Alphabet, Length);
+    public static string Generate() => RandomNumberGenerator.GetString(Alphabet, Length);
 }

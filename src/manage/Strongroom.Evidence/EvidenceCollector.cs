@@ -47,8 +47,8 @@ public sealed class EvidenceCollector(Layout? layout, string cluster, TimeProvid
     {
         StoredLog[] stored =
         [
-            .. Exports.SelectMany(export => StoredLog.InExport(export, cluster, isRestoreTest: false)),
-            .. RestoreTests.SelectMany(export => StoredLog.InExport(export, cluster, isRestoreTest: true)),
+            .. Exports.SelectMany(export => StoredLog.ReadExport(export, cluster, isRestoreTest: false)),
+            .. RestoreTests.SelectMany(export => StoredLog.ReadExport(export, cluster, isRestoreTest: true)),
             .. layout is null ? [] : StoredLog.OfRemovedHsms(layout, cluster).Concat(StoredLog.OfBackupTests(layout, cluster)),
         ];
         using var folder = new EvidenceFolder(path);
@@ -67,7 +67,7 @@ public sealed class EvidenceCollector(Layout? layout, string cluster, TimeProvid
                 null
             );
         string[] receipts = [.. remote?.Receipts ?? []];
-        var sentTests = StoredLog.KeptIn(Path.Combine(folder.Draft, SentEvidence.RestoreTests), cluster, isRestoreTest: true);
+        var sentTests = StoredLog.ReadSubfolders(Path.Combine(folder.Draft, SentEvidence.RestoreTests), cluster, isRestoreTest: true);
         var backfill = new LogBackfill(archive, period.Since);
         var logs = await LogCopies.GatherAsync(admin, state.Hsms, [.. stored, .. sentTests], backfill, folder.Draft, gaps, cancel);
         var seal = EvidenceSeal.Find(admin, logs);
@@ -128,6 +128,6 @@ public sealed class EvidenceCollector(Layout? layout, string cluster, TimeProvid
             folder.Write("seal.json", to => seal.Write(to, admin.SignStatement(checksums)));
         }
 
-        folder.Keep();
+        folder.Commit();
     }
 }

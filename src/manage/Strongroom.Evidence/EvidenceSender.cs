@@ -27,14 +27,14 @@ public sealed class EvidenceSender(Layout layout, HealthReader health, TimeProvi
         var folder = Path.Combine(layout.Root, "evidence.unfinished");
         try
         {
-            Delete(folder);
+            DeleteIfExists(folder);
             return JsonSerializer.SerializeToElement(await CollectAsync(query, folder, cancel), SentJson.Default.SentEvidence);
         }
         finally
         {
             try
             {
-                Delete(folder);
+                DeleteIfExists(folder);
             }
             finally
             {
@@ -43,7 +43,7 @@ public sealed class EvidenceSender(Layout layout, HealthReader health, TimeProvi
         }
     }
 
-    private static void Delete(string folder)
+    private static void DeleteIfExists(string folder)
     {
         if (Directory.Exists(folder))
         {

@@ -17,19 +17,19 @@ public sealed record Period(DateTimeOffset? Since, DateTimeOffset Until)
         DateTimeOffset? start = since is null ? null : TypedTime.Parse(since, now) ?? throw NotATime("--since", since);
         var period = new Period(start, end < now ? end : now);
         return period.Since >= period.Until
-            ? throw new RefusalException($"The period is empty: --since {since} is not before {Text(period.Until)}.", "Give an earlier --since.")
+            ? throw new RefusalException($"The period is empty: --since {since} is not before {Format(period.Until)}.", "Give an earlier --since.")
             : period;
     }
 
     /// <summary>Formats a time for people.</summary>
-    public static string Text(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);
+    public static string Format(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);
 
     /// <summary>Formats a time as the entries of the audit log do. Such texts can be compared as texts.</summary>
-    public static string? Iso(DateTimeOffset? time) => time?.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ss.ffffffZ", CultureInfo.InvariantCulture);
+    public static string? FormatIso(DateTimeOffset? time) => time?.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ss.ffffffZ", CultureInfo.InvariantCulture);
 
     public bool Contains(DateTimeOffset time) => (Since is null || time >= Since) && time < Until;
 
-    public override string ToString() => $"{(Since is { } since ? Text(since) : "the beginning of the logs")} to {Text(Until)}";
+    public override string ToString() => $"{(Since is { } since ? Format(since) : "the beginning of the logs")} to {Format(Until)}";
 
     private static RefusalException NotATime(string option, string text) =>
         new($"{option}: '{text}' is not a date or a time.", $"Write a date such as 2026-12-31, or {TypedTime.Forms}.");

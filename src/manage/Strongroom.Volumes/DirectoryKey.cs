@@ -25,7 +25,7 @@ internal static unsafe partial class DirectoryKey
         try
         {
             key.CopyTo(new Span<byte>(argument.Key, KeySize));
-            Control(directory, AddKey, &argument);
+            CallIoctl(directory, AddKey, &argument);
             return new Span<byte>(argument.Identifier, 16).ToArray();
         }
         finally
@@ -46,10 +46,10 @@ internal static unsafe partial class DirectoryKey
             Flags = 3, // names are padded to 32 bytes
         };
         identifier.CopyTo(new Span<byte>(policy.Identifier, 16));
-        Control(directory, SetPolicy, &policy);
+        CallIoctl(directory, SetPolicy, &policy);
     }
 
-    private static void Control(string directory, nuint request, void* argument)
+    private static void CallIoctl(string directory, nuint request, void* argument)
     {
         using var handle = open(directory, ReadOnly);
         if (handle.IsInvalid || ioctl(handle, request, argument) != 0)

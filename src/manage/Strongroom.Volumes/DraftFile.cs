@@ -21,7 +21,7 @@ internal sealed class DraftFile : IDisposable
         Path = target + ".unfinished";
         if (File.Exists(Path))
         {
-            using var leftoverLock = VolumeHeader.Lock(Path); // Fails if another command is still writing the file.
+            using var leftoverLock = VolumeHeader.OpenLocked(Path); // Fails if another command is still writing the file.
             File.Delete(Path);
         }
 

@@ -7,14 +7,14 @@ namespace Strongroom.Volumes;
 internal static class LoopDevices
 {
     /// <summary>Returns the devices of a volume. There is more than one only after an interrupted attempt.</summary>
-    public static async Task<string[]> OfAsync(string volume)
+    public static async Task<string[]> ListAsync(string volume)
     {
         var names = await HostProgram.RunAsync("losetup", ["--associated", volume, "--noheadings", "--output", "NAME"]);
         return names.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
     }
 
     /// <summary>Returns a device whose file had this path, but was deleted or replaced. Null if there is none.</summary>
-    /// <remarks><see cref="OfAsync"/> misses such a device, because losetup compares inodes.</remarks>
+    /// <remarks><see cref="ListAsync"/> misses such a device, because losetup compares inodes.</remarks>
     public static async Task<string?> FindReplacedAsync(string volume, string devicesFolder = "/sys/block")
     {
         var deletedName = $"{await ResolveAsync(volume)} (deleted)";
@@ -24,7 +24,9 @@ internal static class LoopDevices
     }
 
     public static async Task<string> AddAsync(string volume) =>
-        (await HostProgram.RunAsync("losetup", ["--find", "--show", "--offset", VolumeHeader.ContentAt.ToString(CultureInfo.InvariantCulture), volume])).Trim();
+        (
+            await HostProgram.RunAsync("losetup", ["--find", "--show", "--offset", VolumeHeader.ContentOffset.ToString(CultureInfo.InvariantCulture), volume])
+        ).Trim();
 
     /// <summary>Removes a device as soon as it is no longer in use.</summary>
     public static Task RemoveAsync(string device) => HostProgram.RunAsync("losetup", ["--detach", device]);
@@ -33,25 +35,25 @@ internal static class LoopDevices
     public static async Task<string[]> WaitForRemovalAsync(string volume)
     {
         var poll = new PollTimer(TimeSpan.FromSeconds(5));
-        var devices = await OfAsync(volume);
+        var devices = await ListAsync(volume);
         while (devices.Length > 0 && !poll.IsOver)
         {
             await poll.PauseAsync(CancellationToken.None);
-            devices = await OfAsync(volume);
+            devices = await ListAsync(volume);
         }
 
         return devices;
     }
 
     /// <summary>Returns the size of a block device in bytes. The size of its file is always 0.</summary>
-    public static async Task<long> SizeAsync(string device) =>
+    public static async Task<long> GetSizeAsync(string device) =>
         long.Parse(await HostProgram.RunAsync("blockdev", ["--getsize64", device]), CultureInfo.InvariantCulture);
 
     /// <summary>Returns where a block device is mounted. The newest mount is first.</summary>
-    public static string[] MountsOf(string device) => MountsIn(File.ReadLines("/proc/self/mountinfo"), device);
+    public static string[] MountsOf(string device) => ParseMounts(File.ReadLines("/proc/self/mountinfo"), device);
 
     /// <summary>Whether a folder is one of these mount points, which the kernel lists without symbolic links.</summary>
-    public static async Task<bool> IsAmongAsync(string folder, string[] mounts)
+    public static async Task<bool> IsOneOfMountsAsync(string folder, string[] mounts)
     {
         if (!Directory.Exists(folder))
         {
@@ -63,7 +65,7 @@ internal static class LoopDevices
     }
 
     // proc(5): the mount point is the fifth field; type and source follow after a hyphen.
-    internal static string[] MountsIn(IEnumerable<string> lines, string device)
+    internal static string[] ParseMounts(IEnumerable<string> lines, string device)
     {
         var mounts =
             from line in lines

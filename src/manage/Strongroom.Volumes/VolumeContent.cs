@@ -21,7 +21,7 @@ internal static class VolumeContent
         volume.Kind == VolumeKind.Luks2 ? MountLuksAsync(volume, device, key, mountPoint) : MountExt4Async(device, key, mountPoint);
 
     /// <summary>Returns the block device that the device mapper creates for a volume.</summary>
-    public static string Mapped(VolumeHeader volume) => $"/dev/mapper/{volume.Id}";
+    public static string MappedDeviceOf(VolumeHeader volume) => $"/dev/mapper/{volume.Id}";
 
     // The data key is random. So it does not need the many iterations that protect a password and take time.
     private static async Task FormatLuksAsync(VolumeHeader volume, string device, ReadOnlyMemory<byte> key)
@@ -29,36 +29,36 @@ internal static class VolumeContent
         string[] cipher = ["--type", "luks2", "--cipher", "aes-xts-plain64", "--key-size", "512"];
         string[] keyDerivation = ["--pbkdf", "pbkdf2", "--pbkdf-force-iterations", "1000"];
         await HostProgram.RunAsync("cryptsetup", ["luksFormat", "--batch-mode", .. cipher, .. keyDerivation, "--key-file", "-", device], key);
-        await OpenAsync(volume, device, key);
+        await OpenLuksAsync(volume, device, key);
         try
         {
-            await HostProgram.RunAsync("mkfs.ext4", ["-q", "-F", "-E", "nodiscard", Mapped(volume)]);
+            await HostProgram.RunAsync("mkfs.ext4", ["-q", "-F", "-E", "nodiscard", MappedDeviceOf(volume)]);
         }
         finally
         {
-            await CloseAsync(volume);
+            await CloseLuksAsync(volume);
         }
     }
 
     private static async Task MountLuksAsync(VolumeHeader volume, string device, ReadOnlyMemory<byte> key, string mountPoint)
     {
-        await OpenAsync(volume, device, key);
+        await OpenLuksAsync(volume, device, key);
         try
         {
-            await HostProgram.RunAsync("mount", [Mapped(volume), mountPoint]);
+            await HostProgram.RunAsync("mount", [MappedDeviceOf(volume), mountPoint]);
         }
         catch
         {
-            await CloseAsync(volume);
+            await CloseLuksAsync(volume);
             throw;
         }
     }
 
-    private static Task<string> OpenAsync(VolumeHeader volume, string device, ReadOnlyMemory<byte> key) =>
+    private static Task<string> OpenLuksAsync(VolumeHeader volume, string device, ReadOnlyMemory<byte> key) =>
         HostProgram.RunAsync("cryptsetup", ["open", "--type", "luks2", "--key-file", "-", device, volume.Id], key);
 
     /// <summary>Makes the kernel forget the key of a LUKS volume.</summary>
-    public static Task CloseAsync(VolumeHeader volume) => HostProgram.RunAsync("cryptsetup", ["close", volume.Id]);
+    public static Task CloseLuksAsync(VolumeHeader volume) => HostProgram.RunAsync("cryptsetup", ["close", volume.Id]);
 
     private static async Task FormatExt4Async(string device, ReadOnlyMemory<byte> key)
     {

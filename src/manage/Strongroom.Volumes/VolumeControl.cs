@@ -73,13 +73,13 @@ public sealed class VolumeControl(VolumeKeys kms)
     public async Task AttachAsync(string path, string at, CancellationToken cancel)
     {
         RequireRoot();
-        using var file = VolumeHeader.Lock(path);
+        using var file = VolumeHeader.OpenLocked(path);
         var volume = VolumeHeader.Read(file.SafeFileHandle, path);
-        var devices = await LoopDevices.OfAsync(path);
+        var devices = await LoopDevices.ListAsync(path);
         if (devices.Length > 0)
         {
             var mounts = FindMounts(devices, volume);
-            if (await LoopDevices.IsAmongAsync(at, mounts))
+            if (await LoopDevices.IsOneOfMountsAsync(at, mounts))
             {
                 return;
             }
@@ -124,7 +124,7 @@ public sealed class VolumeControl(VolumeKeys kms)
     public static async Task DetachAsync(string path)
     {
         RequireRoot();
-        using var file = VolumeHeader.Lock(path);
+        using var file = VolumeHeader.OpenLocked(path);
         var volume = VolumeHeader.Read(file.SafeFileHandle, path);
         if (await LoopDevices.FindReplacedAsync(path) is { } stale)
         {
@@ -135,7 +135,7 @@ public sealed class VolumeControl(VolumeKeys kms)
             );
         }
 
-        var devices = await LoopDevices.OfAsync(path);
+        var devices = await LoopDevices.ListAsync(path);
         if (devices.Length == 0)
         {
             return; // Not attached. Mounts with this volume's id would belong to a copy of the file, and must stay.
@@ -146,19 +146,19 @@ public sealed class VolumeControl(VolumeKeys kms)
             await HostProgram.RunAsync("umount", [mountPoint]);
         }
 
-        if (File.Exists(VolumeContent.Mapped(volume)))
+        if (File.Exists(VolumeContent.MappedDeviceOf(volume)))
         {
             try
             {
-                await VolumeContent.CloseAsync(volume);
+                await VolumeContent.CloseLuksAsync(volume);
             }
             catch (VolumeException failed) when (failed.Remedy is null) // cryptsetup is installed, but has failed
             {
-                throw new VolumeException(failed.Message, $"{HowToFree(VolumeContent.Mapped(volume))} Then run this command again.");
+                throw new VolumeException(failed.Message, $"{HowToFree(VolumeContent.MappedDeviceOf(volume))} Then run this command again.");
             }
         }
 
-        foreach (var device in await LoopDevices.OfAsync(path))
+        foreach (var device in await LoopDevices.ListAsync(path))
         {
             await LoopDevices.RemoveAsync(device);
         }
@@ -174,14 +174,14 @@ public sealed class VolumeControl(VolumeKeys kms)
     /// <exception cref="VolumeException">The copy was not created.</exception>
     public async Task<(string Id, bool HasRoom)> CopyAsync(string path, string copy, string? key, CancellationToken cancel)
     {
-        using var file = VolumeHeader.Lock(path);
+        using var file = VolumeHeader.OpenLocked(path);
         var volume = VolumeHeader.Read(file.SafeFileHandle, path);
-        if ((await LoopDevices.OfAsync(path)).Length > 0)
+        if ((await LoopDevices.ListAsync(path)).Length > 0)
         {
             throw new VolumeException($"{path} is mounted, so a copy of it would not be consistent.", "Unmount it first.");
         }
 
-        var size = IsDevice(path) ? await LoopDevices.SizeAsync(path) : file.Length;
+        var size = IsDevice(path) ? await LoopDevices.GetSizeAsync(path) : file.Length;
         using var draft = new DraftFile(copy, size);
         var id = NewId();
         var (arn, encrypted) = await kms.ReEncryptAsync(volume, id, key ?? volume.Key, cancel);
@@ -195,14 +195,14 @@ public sealed class VolumeControl(VolumeKeys kms)
     public static async Task<(string Id, VolumeKind Kind, string Key, string[] Mounts)> DescribeAsync(string path)
     {
         var volume = VolumeHeader.Read(path);
-        return (volume.Id, volume.Kind, volume.Key, FindMounts(await LoopDevices.OfAsync(path), volume));
+        return (volume.Id, volume.Kind, volume.Key, FindMounts(await LoopDevices.ListAsync(path), volume));
     }
 
     private static string HowToFree(string device) =>
         $"Stop the programs and containers that use it. To find their process ids, run `fuser {device}` and `grep -lw {device} /proc/*/mountinfo`.";
 
     private static string[] FindMounts(string[] devices, VolumeHeader volume) =>
-        [.. devices.Append(VolumeContent.Mapped(volume)).SelectMany(LoopDevices.MountsOf)];
+        [.. devices.Append(VolumeContent.MappedDeviceOf(volume)).SelectMany(LoopDevices.MountsOf)];
 
     private static bool FileContains(string file, string text) =>
         File.Exists(file) && File.ReadLines(file).Any(line => line.Contains(text, StringComparison.Ordinal));
@@ -223,7 +223,7 @@ public sealed class VolumeControl(VolumeKeys kms)
     // Whether the first MiB has only zeros. Any other data on a device would show there.
     private static bool IsEmpty(string device)
     {
-        var start = new byte[VolumeHeader.ContentAt];
+        var start = new byte[VolumeHeader.ContentOffset];
         using var file = File.OpenHandle(device);
         return RandomAccess.Read(file, start, 0) == start.Length && !start.AsSpan().ContainsAnyExcept((byte)0);
     }

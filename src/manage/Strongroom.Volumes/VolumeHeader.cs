@@ -7,7 +7,7 @@ using Strongroom.Files;
 
 namespace Strongroom.Volumes;
 
-/// <summary>A volume's first 4096 bytes: JSON, then zeros. The encrypted part starts at <see cref="ContentAt"/>.</summary>
+/// <summary>A volume's first 4096 bytes: JSON, then zeros. The encrypted part starts at <see cref="ContentOffset"/>.</summary>
 /// <param name="Id">vol- and 17 hexadecimal digits. It is the encryption context of the data key.</param>
 /// <param name="Key">ARN of the KMS key</param>
 /// <param name="DataKey">64 bytes, encrypted with the KMS key</param>
@@ -15,14 +15,14 @@ namespace Strongroom.Volumes;
 internal sealed record VolumeHeader(string Id, VolumeKind Kind, string Key, byte[] DataKey, bool IsFormatted)
 {
     public const int Size = 4096;
-    public const long ContentAt = 1 << 20;
+    public const long ContentOffset = 1 << 20;
     private const int Version = 1;
     private const string VersionMember = "strongroom_volume";
     private static readonly JsonSerializerOptions Readable = new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>Opens a volume and locks it (flock(2)), so that no other command can change it meanwhile.</summary>
     /// <exception cref="VolumeException">Another command has locked the volume.</exception>
-    public static FileStream Lock(string path)
+    public static FileStream OpenLocked(string path)
     {
         RequireNoDirectory(path);
         try
@@ -49,7 +49,7 @@ internal sealed record VolumeHeader(string Id, VolumeKind Kind, string Key, byte
         var bytes = new byte[Size];
         if (RandomAccess.Read(file, bytes, 0) != Size)
         {
-            throw NoVolume(path);
+            throw NotAVolumeError(path);
         }
 
         try
@@ -58,7 +58,7 @@ internal sealed record VolumeHeader(string Id, VolumeKind Kind, string Key, byte
             var members = JsonNode.Parse(bytes.AsSpan(0, Math.Max(length, 0)), documentOptions: new JsonDocumentOptions { MaxDepth = 2 })?.AsObject();
             if (members?[VersionMember] is not JsonValue version)
             {
-                throw NoVolume(path);
+                throw NotAVolumeError(path);
             }
 
             if (version.GetValue<int>() != Version)
@@ -74,7 +74,7 @@ internal sealed record VolumeHeader(string Id, VolumeKind Kind, string Key, byte
         }
         catch (Exception damaged) when (damaged is JsonException or InvalidOperationException or FormatException or ArgumentException or NullReferenceException)
         {
-            throw NoVolume(path);
+            throw NotAVolumeError(path);
         }
     }
 
@@ -117,5 +117,5 @@ internal sealed record VolumeHeader(string Id, VolumeKind Kind, string Key, byte
         }
     }
 
-    private static VolumeException NoVolume(string path) => new($"{path} is not a Strongroom volume.");
+    private static VolumeException NotAVolumeError(string path) => new($"{path} is not a Strongroom volume.");
 }

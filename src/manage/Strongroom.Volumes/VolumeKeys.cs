@@ -19,7 +19,7 @@ public sealed class VolumeKeys(KmsAccess access, TimeProvider time, KmsRetries? 
         {
             ["KeyId"] = key,
             ["NumberOfBytes"] = length,
-            ["EncryptionContext"] = Context(volumeId),
+            ["EncryptionContext"] = EncryptionContextOf(volumeId),
         };
         return await AskForDataKeyAsync("GenerateDataKeyWithoutPlaintext", input, cancel);
     }
@@ -31,11 +31,11 @@ public sealed class VolumeKeys(KmsAccess access, TimeProvider time, KmsRetries? 
         {
             ["KeyId"] = volume.Key,
             ["CiphertextBlob"] = Convert.ToBase64String(volume.DataKey),
-            ["EncryptionContext"] = Context(volume.Id),
+            ["EncryptionContext"] = EncryptionContextOf(volume.Id),
         };
         var answer = await _kms.CallAsync("Decrypt", input, cancel);
         using var clearedOnExit = new ClearedBytes(answer);
-        return Plaintext(answer);
+        return ParsePlaintext(answer);
     }
 
     /// <summary>Encrypts a volume's data key for a copy of the volume. The plaintext does not leave the KMS.</summary>
@@ -45,9 +45,9 @@ public sealed class VolumeKeys(KmsAccess access, TimeProvider time, KmsRetries? 
         {
             ["CiphertextBlob"] = Convert.ToBase64String(volume.DataKey),
             ["SourceKeyId"] = volume.Key,
-            ["SourceEncryptionContext"] = Context(volume.Id),
+            ["SourceEncryptionContext"] = EncryptionContextOf(volume.Id),
             ["DestinationKeyId"] = key,
-            ["DestinationEncryptionContext"] = Context(copyId),
+            ["DestinationEncryptionContext"] = EncryptionContextOf(copyId),
         };
         return await AskForDataKeyAsync("ReEncrypt", input, cancel);
     }
@@ -67,7 +67,7 @@ public sealed class VolumeKeys(KmsAccess access, TimeProvider time, KmsRetries? 
             ["Name"] = volume.Id, // a repeated request with a name creates no second grant
             ["GranteePrincipal"] = grantee,
             ["Operations"] = new JsonArray("Decrypt"),
-            ["Constraints"] = new JsonObject { ["EncryptionContextEquals"] = Context(volume.Id) },
+            ["Constraints"] = new JsonObject { ["EncryptionContextEquals"] = EncryptionContextOf(volume.Id) },
         };
         return (await _kms.CallJsonAsync("CreateGrant", input, cancel))["GrantId"]!.GetValue<string>();
     }
@@ -75,10 +75,10 @@ public sealed class VolumeKeys(KmsAccess access, TimeProvider time, KmsRetries? 
     public void Dispose() => _kms.Dispose();
 
     // The same encryption context as for EBS, so that existing policies and grants for EBS also work.
-    private static JsonObject Context(string volume) => new() { ["aws:ebs:id"] = volume };
+    private static JsonObject EncryptionContextOf(string volume) => new() { ["aws:ebs:id"] = volume };
 
     // Decodes the member Plaintext of a JSON answer. It avoids strings, because they can't be cleared.
-    internal static byte[] Plaintext(ReadOnlySpan<byte> answer)
+    internal static byte[] ParsePlaintext(ReadOnlySpan<byte> answer)
     {
         var reader = new Utf8JsonReader(answer);
         while (reader.Read())

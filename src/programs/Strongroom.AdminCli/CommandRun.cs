@@ -12,9 +12,9 @@ internal static class CommandRun
 {
     public static async Task<int> RunAsync(RootCommand root, string[] args, CancellationToken cancel)
     {
-        args = TypedCommand.Arrange(root, TypedCommand.ExpandFiles(args));
+        args = TypedCommand.Normalize(root, TypedCommand.ExpandFiles(args));
         var parsed = root.Parse(args);
-        if (TypedCommand.Refuse(parsed))
+        if (TypedCommand.ReportSyntaxError(parsed))
         {
             return 1;
         }
@@ -34,7 +34,7 @@ internal static class CommandRun
                 return RefuseEmptyValues(parsed);
             }
 
-            if (await DeploymentOwner.RunAsync(parsed, args) is { } codeOfRunAsOwner)
+            if (await DeploymentOwner.RunAsOwnerIfRootAsync(parsed, args) is { } codeOfRunAsOwner)
             {
                 return codeOfRunAsOwner;
             }
@@ -73,7 +73,7 @@ internal static class CommandRun
         {
             Screen.Error($"The HSM refused: {refused.Message}", AdminCredentialsInput.NextStepAfter(refused, parsed));
         }
-        catch (ArgumentException error) when (error.GetType() == typeof(ArgumentException) && TypedCommand.ListEmpty(parsed) is not [])
+        catch (ArgumentException error) when (error.GetType() == typeof(ArgumentException) && TypedCommand.ListNamesOfEmptyValues(parsed) is not [])
         {
             // .NET throws this for an empty path. The parser can't refuse empty values, because some options accept them.
             return RefuseEmptyValues(parsed);
@@ -88,7 +88,7 @@ internal static class CommandRun
 
     private static int RefuseEmptyValues(ParseResult parsed)
     {
-        var faults = TypedCommand.ListEmpty(parsed).Select(name => $"{name} is empty");
+        var faults = TypedCommand.ListNamesOfEmptyValues(parsed).Select(name => $"{name} is empty");
         Screen.Error(string.Join(", ", faults), "Give it a value. In a script, check that the variable is set.");
         return 1;
     }

@@ -20,5 +20,5 @@ KeypadMode.LeaveUnchanged();
 OwnCommand.Program = CalledCommand.Program;
 PrintedLogs.OfProcess = Environment.GetEnvironmentVariable("STRONGROOM_PRINT_LOGS") == "1" ? new(Console.OpenStandardError()) : null;
 var root = CommandTree.Create();
-OwnCommand.Respell = words => TypedCommand.Arrange(root, words);
+OwnCommand.Respell = words => TypedCommand.Normalize(root, words);
 return await CommandRun.RunAsync(root, args, CancellationToken.None);

@@ -24,7 +24,7 @@ public sealed record AwsCall(string Operation, JsonObject Input, Caller Caller, 
     /// <summary>ARNs of the resources that the request concerns, for an API's trail.</summary>
     public IList<string> Resources { get; } = [];
 
-    public void IsAbout(string arn)
+    public void AddResource(string arn)
     {
         if (!Resources.Contains(arn))
         {

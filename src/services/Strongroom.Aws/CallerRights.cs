@@ -47,7 +47,7 @@ public sealed class CallerRights
     /// Adds a value of a condition key that ends with a name chosen by clients, such as the name of a tag. Names that differ only in upper
     /// and lower case are one condition key with several values.
     /// </summary>
-    public void AddNamed(string key, string value)
+    public void AddConditionValue(string key, string value)
     {
         var others = Context.GetValueOrDefault(key) ?? [];
         Context[key] = others.Contains(value) ? others : [.. others, value];
@@ -75,25 +75,25 @@ public sealed class CallerRights
     public Decision Forecast(string action, string resource, Outlook outlook) =>
         !NeedsValues && outlook.Known.HasFlag(Known.Arn)
             ? Decide(action, resource)
-            : Policy.Decide([Policy.For(_policies, outlook)], new PolicyRequest(action, resource, Context));
+            : Policy.Decide([Policy.RewriteForForecast(_policies, outlook)], new PolicyRequest(action, resource, Context));
 
     /// <inheritdoc cref="Forecast(string, string, Outlook)"/>
     /// <param name="request">Has the values of <see cref="Context"/>, if <see cref="NeedsValues"/>.</param>
     public Decision Forecast(PolicyRequest request, Outlook outlook) =>
-        NeedsValues ? Policy.Decide([Policy.For(_policies, outlook)], request) : Forecast(request.Action, request.Resource, outlook);
+        NeedsValues ? Policy.Decide([Policy.RewriteForForecast(_policies, outlook)], request) : Forecast(request.Action, request.Resource, outlook);
 
     /// <summary>Returns a function that predicts the decisions of many requests. It does not authorise calls.</summary>
     public Func<PolicyRequest, Decision> PrepareForecasts(Outlook outlook)
     {
-        var rewritten = Array.ConvertAll(_policies, policy => policy.For(outlook));
+        var rewritten = Array.ConvertAll(_policies, policy => policy.RewriteForForecast(outlook));
         return request => Policy.Decide(rewritten, request);
     }
 
     /// <summary>Describes the conditions of the caller's own policies that a forecast can't decide.</summary>
-    public IEnumerable<string> DescribeOpen(Outlook outlook, PolicyRequest request) => Policy.DescribeOpen(_policies, outlook, request);
+    public IEnumerable<string> DescribeUndecided(Outlook outlook, PolicyRequest request) => Policy.DescribeUndecided(_policies, outlook, request);
 
     /// <summary>Returns another caller's rights at the same time and place, for forecasts.</summary>
-    public CallerRights Of(Caller other) => new(_identities!, other, Origin ?? default, _now, _service!);
+    public CallerRights ForCaller(Caller other) => new(_identities!, other, Origin ?? default, _now, _service!);
 
     /// <summary>Returns an account's users, a placeholder session for each role, and the named sessions.</summary>
     /// <param name="named">ARNs. Those that don't name a session of one of the account's roles are ignored.</param>
@@ -101,7 +101,7 @@ public sealed class CallerRights
     {
         var roles = _identities!.Record.AllRoles().Where(role => role.Account == account).ToDictionary(role => role.Name);
         var namedSessions =
-            from arn in named.Select(Partitions.Stored).Distinct()
+            from arn in named.Select(Partitions.ToStored).Distinct()
             // A session's ARN is arn:aws:sts::ACCOUNT:assumed-role/ROLE/SESSION.
             let parts = arn.Split(':', 6) is ["arn", _, "sts", "", var owner, var resource] && owner == account ? resource.Split('/') : []
             where parts is ["assumed-role", _, _] && roles.ContainsKey(parts[1])
@@ -151,7 +151,7 @@ public sealed class CallerRights
         _identities?.Record.FindDeleted(stored, ids) ?? [];
 
     /// <summary>Returns a principal as clients in a region see it. A deleted user or role is shown by its unique id.</summary>
-    public string ShowPrincipal(string arn, string? boundId, string region) => _identities?.Record.IdIfDeleted(arn, boundId) ?? Partitions.Shown(arn, region);
+    public string ShowPrincipal(string arn, string? boundId, string region) => _identities?.Record.IdIfDeleted(arn, boundId) ?? Partitions.ToShown(arn, region);
 
     /// <summary>Returns a resource's policy as clients see it. Deleted users and roles are shown by their unique id.</summary>
     /// <param name="ids">The result of <see cref="Bind"/> when the policy was stored.</param>
@@ -164,7 +164,7 @@ public sealed class CallerRights
     public void RequireByName(string action, string resource)
     {
         Require(action, resource);
-        if (Policy.Decide(_policies.Select(policy => policy.Naming(action)), new PolicyRequest(action, resource, Context)) != Decision.Allowed)
+        if (Policy.Decide(_policies.Select(policy => policy.FilterByExactAction(action)), new PolicyRequest(action, resource, Context)) != Decision.Allowed)
         {
             throw Denied(action, resource, "because no identity-based policy allows this action without a wildcard");
         }
@@ -184,7 +184,7 @@ public sealed class CallerRights
 
     private Dictionary<string, string[]> CreateContext()
     {
-        var context = ConditionKeys.Of(_caller!, Origin!.Value, _now, _service);
+        var context = ConditionKeys.CreateContext(_caller!, Origin!.Value, _now, _service);
         context.SetTags("aws:PrincipalTag", _identities!.TagsOf(_caller!));
         if (_caller!.Scope is { } scope)
         {
@@ -211,6 +211,6 @@ public sealed class CallerRights
     public AwsException Denied(string action, string resource, string reason) =>
         new(
             "AccessDeniedException",
-            $"User: {Partitions.Shown(_caller?.Arn ?? "", Origin?.Region ?? "")} is not authorized to perform: {action} on resource: {resource} {reason}"
+            $"User: {Partitions.ToShown(_caller?.Arn ?? "", Origin?.Region ?? "")} is not authorized to perform: {action} on resource: {resource} {reason}"
         );
 }

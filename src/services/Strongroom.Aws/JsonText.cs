@@ -9,7 +9,7 @@ namespace Strongroom.Aws;
 /// <summary>Writes JSON like AWS: + and non-ASCII letters are not escaped, as it is never shown as HTML.</summary>
 public static class JsonText
 {
-    private const int KeptSize = 16 * 1024;
+    private const int ReusedBufferSize = 16 * 1024;
     private static readonly AnswerNodes Nodes = new(new JsonSerializerOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
 
     // JsonSerializer's own buffer would return to a pool with the plaintexts in it.
@@ -32,13 +32,13 @@ public static class JsonText
         var bytes = output.WrittenSpan.ToArray();
         output.Clear();
         writer.Reset();
-        _idleWriter = output.Capacity == KeptSize ? (output, writer) : null; // A buffer that has grown is not kept.
+        _idleWriter = output.Capacity == ReusedBufferSize ? (output, writer) : null; // A buffer that has grown is not kept.
         return bytes;
     }
 
     private static (ArrayBufferWriter<byte>, Utf8JsonWriter) NewWriter()
     {
-        var output = new ArrayBufferWriter<byte>(KeptSize);
+        var output = new ArrayBufferWriter<byte>(ReusedBufferSize);
         return (output, new Utf8JsonWriter(output, new JsonWriterOptions { Encoder = Nodes.Options.Encoder, SkipValidation = true }));
     }
 }

@@ -22,7 +22,7 @@ public static class Partitions
         };
 
     /// <summary>Returns an ARN with the partition aws. Other texts are returned unchanged.</summary>
-    public static string Stored(string arn)
+    public static string ToStored(string arn)
     {
         var partitionEnd = arn.StartsWith("arn:aws-", StringComparison.Ordinal) ? arn.IndexOf(':', Default.Length) : -1;
         return partitionEnd > 0 ? string.Concat(Default, arn.AsSpan(partitionEnd + 1)) : arn;
@@ -32,10 +32,10 @@ public static class Partitions
     /// Returns a policy's pattern for users, roles or sessions with the partition aws. Otherwise a caller could avoid a Deny by signing its
     /// request for a region of another partition. Other texts are returned unchanged.
     /// </summary>
-    internal static string StoredIfGlobal(string pattern) => pattern.Split(':', 4) is [_, _, "iam" or "sts", _] ? Stored(pattern) : pattern;
+    internal static string ToStoredIfGlobal(string pattern) => pattern.Split(':', 4) is [_, _, "iam" or "sts", _] ? ToStored(pattern) : pattern;
 
     /// <summary>Returns a stored ARN as clients in a region see it. Other texts are returned unchanged.</summary>
-    public static string Shown(string arn, string region)
+    public static string ToShown(string arn, string region)
     {
         var partition = Of(region);
         return partition != "aws" && arn.StartsWith(Default, StringComparison.Ordinal) ? $"arn:{partition}:{arn[Default.Length..]}" : arn;

@@ -7,12 +7,12 @@ namespace Strongroom.Aws;
 /// <summary>The secret members of requests and answers. They are bytes, because a string can't be cleared.</summary>
 public static class Plaintexts
 {
-    private static readonly string[] Secret = ["Plaintext", "PrivateKeyPlaintext", "SharedSecret"];
+    private static readonly string[] SecretNames = ["Plaintext", "PrivateKeyPlaintext", "SharedSecret"];
 
-    public static IReadOnlyList<string> Names => Secret;
+    public static IReadOnlyList<string> Names => SecretNames;
 
     /// <summary>Returns a member with these bytes, and clears the original.</summary>
-    public static JsonValue Move(ReadOnlyMemory<byte> secret)
+    public static JsonValue MoveToJson(ReadOnlyMemory<byte> secret)
     {
         using var original = new ClearedBytes(secret);
         return JsonText.Blob(secret.ToArray());
@@ -23,7 +23,7 @@ public static class Plaintexts
         for (var i = 0; i < members.Count; i++)
         {
             var (name, value) = members.GetAt(i);
-            if (Secret.Contains(name) && value is JsonValue member && member.TryGetValue(out byte[]? secret))
+            if (SecretNames.Contains(name) && value is JsonValue member && member.TryGetValue(out byte[]? secret))
             {
                 CryptographicOperations.ZeroMemory(secret);
             }

@@ -14,7 +14,7 @@ public sealed class UserCalls(IdentityStore identities, IAwsApi api, TimeProvide
     public Task<JsonObject> AskAsync(string userId, string operation, JsonObject input, CallOrigin origin, CancellationToken cancel)
     {
         var knownIdentities = identities.Read();
-        var user = Find(knownIdentities, userId);
+        var user = RequireUser(knownIdentities, userId);
         var operationModel = api.Model.Operations[operation];
         var parsed = JsonInput.Read(JsonText.Bytes(input), operationModel.Input);
         var signer = (user.ToCaller(), knownIdentities);
@@ -25,7 +25,7 @@ public sealed class UserCalls(IdentityStore identities, IAwsApi api, TimeProvide
     public ValueTask FollowAsync(CancellationToken cancel) => identities.Records.FollowAsync(needsKms: true, cancel);
 
     /// <summary>Builds a call with the caller's rights, for another protocol. Authorises nothing.</summary>
-    public AwsCall Begin(Caller caller, string operation, JsonObject input, CallOrigin origin) =>
+    public AwsCall CreateCall(Caller caller, string operation, JsonObject input, CallOrigin origin) =>
         new(operation, input, caller, origin.Region, RequestId.Next())
         {
             Rights = new CallerRights(identities.Read(), caller, origin, time.GetUtcNow(), api.Model.SigningName),
@@ -35,9 +35,9 @@ public sealed class UserCalls(IdentityStore identities, IAwsApi api, TimeProvide
     public Caller? FindCaller(string userId) => Array.Find(identities.Read().Record.Users, user => user.Id == userId)?.ToCaller();
 
     /// <exception cref="AwsException">The user no longer exists.</exception>
-    public string AccountOf(string userId) => Find(identities.Read(), userId).Account;
+    public string AccountOf(string userId) => RequireUser(identities.Read(), userId).Account;
 
-    private static User Find(KnownIdentities current, string userId) =>
+    private static User RequireUser(KnownIdentities current, string userId) =>
         Array.Find(current.Record.Users, user => user.Id == userId)
         ?? throw new AwsException("AccessDeniedException", "The user of this token no longer exists.");
 }

@@ -16,7 +16,7 @@ internal static class ActivationCodes
             var rights = call.Rights.ForOtherResource();
             foreach (var tag in record.Find(id)?.Tags ?? [])
             {
-                rights.AddNamed($"aws:ResourceTag/{tag.Key}", tag.Value);
+                rights.AddConditionValue($"aws:ResourceTag/{tag.Key}", tag.Value);
             }
 
             if (rights.Decide("cloudhsm:InitializeCluster", Arns.Of(call.Region, call.Caller.AccountId, $"cluster/{id}")) != Decision.Allowed)

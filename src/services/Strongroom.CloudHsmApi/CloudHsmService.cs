@@ -58,24 +58,24 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
         var policies = new ResourcePolicyOperations(records);
         _operations = new(StringComparer.Ordinal)
         {
-            ["CreateCluster"] = Sync(clusters.Create),
+            ["CreateCluster"] = AsAsync(clusters.Create),
             ["DescribeClusters"] = new DescribeClusters(records, fleet, _watch, time, troubles).AnswerAsync,
             ["InitializeCluster"] = new InitializeCluster(records, fleet, _watch).AnswerAsync,
             ["ModifyCluster"] = clusters.ModifyAsync,
-            ["DeleteCluster"] = Sync(clusters.Delete),
+            ["DeleteCluster"] = AsAsync(clusters.Delete),
             ["CreateHsm"] = hsms.CreateAsync,
             ["DeleteHsm"] = hsms.DeleteAsync,
-            ["DescribeBackups"] = Sync(backups.Describe),
+            ["DescribeBackups"] = AsAsync(backups.Describe),
             ["DeleteBackup"] = backups.DeleteAsync,
             ["RestoreBackup"] = backups.RestoreAsync,
-            ["ModifyBackupAttributes"] = Sync(backups.ModifyAttributes),
-            ["CopyBackupToRegion"] = Sync(backups.CopyToRegion),
-            ["PutResourcePolicy"] = Sync(policies.Put),
-            ["GetResourcePolicy"] = Sync(policies.Get),
-            ["DeleteResourcePolicy"] = Sync(policies.Delete),
-            ["TagResource"] = Sync(tags.Tag),
-            ["UntagResource"] = Sync(tags.Untag),
-            ["ListTags"] = Sync(tags.List),
+            ["ModifyBackupAttributes"] = AsAsync(backups.ModifyAttributes),
+            ["CopyBackupToRegion"] = AsAsync(backups.CopyToRegion),
+            ["PutResourcePolicy"] = AsAsync(policies.Put),
+            ["GetResourcePolicy"] = AsAsync(policies.Get),
+            ["DeleteResourcePolicy"] = AsAsync(policies.Delete),
+            ["TagResource"] = AsAsync(tags.Tag),
+            ["UntagResource"] = AsAsync(tags.Untag),
+            ["ListTags"] = AsAsync(tags.List),
         };
     }
 
@@ -92,7 +92,7 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
         try
         {
             records.IsAccount = isAccount;
-            Ownership.Take(records, layout, account, region);
+            Ownership.AssignToAccount(records, layout, account, region);
             return Open(records, layout, account, region, time, log);
         }
         catch
@@ -116,10 +116,10 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
 
     public IReadOnlyList<string> ResourcesOf(AwsCall call) => NamedResources.Of(call);
 
-    public string NameOfError(string code) => OwnNameOf(code);
+    public string NameOfError(string code) => CloudHsmErrorName(code);
 
     /// <inheritdoc cref="IAwsApi.NameOfError"/>
-    public static string OwnNameOf(string code) =>
+    public static string CloudHsmErrorName(string code) =>
         code switch
         {
             "AccessDeniedException" => "CloudHsmAccessDeniedException",
@@ -130,7 +130,7 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
     public void AddConditions(AwsCall call)
     {
         _watch.FollowDeployment();
-        _backupSteps.FollowFiles();
+        _backupSteps.ImportFoundBackups();
         _records.FollowSettings();
         TagConditions.Add(call, _records.Current);
     }
@@ -138,7 +138,7 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
     public async Task<JsonObject> AnswerAsync(AwsCall call, CancellationToken cancel)
     {
         _watch.FollowDeployment();
-        _backupSteps.FollowFiles();
+        _backupSteps.ImportFoundBackups();
         try
         {
             var answer = await _operations[call.Operation](call, cancel);
@@ -175,7 +175,7 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
         _records.Dispose();
     }
 
-    private static Func<AwsCall, CancellationToken, Task<JsonObject>> Sync(Func<AwsCall, JsonObject> answer) => (call, _) => Task.FromResult(answer(call));
+    private static Func<AwsCall, CancellationToken, Task<JsonObject>> AsAsync(Func<AwsCall, JsonObject> answer) => (call, _) => Task.FromResult(answer(call));
 
     private static CloudHsmService Open(ApiFile records, Layout layout, string account, string region, TimeProvider time, ILogger log)
     {
@@ -189,20 +189,20 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
     internal Task SettleAsync(CancellationToken cancel) => _work.SettleAsync(ListDueSteps, cancel);
 
     // An empty change commits the settings that only this machine has, so that the other machines get them.
-    private Func<CancellationToken, Task>? Share(string cluster) => _ => Task.FromResult(_records.ChangeSettings(cluster, unchanged => unchanged));
+    private Func<CancellationToken, Task>? CreateShareStep(string cluster) => _ => Task.FromResult(_records.ChangeSettings(cluster, unchanged => unchanged));
 
     private IEnumerable<BackgroundWork.Step> ListDueSteps()
     {
         _passed.Look();
         _watch.FollowDeployment();
-        _backupSteps.FollowFiles();
+        _backupSteps.ImportFoundBackups();
         var unshared = _records.FollowSettings();
         var record = _records.Current;
         return record
-            .Clusters.Select(cluster => (Subject: cluster.Cluster, Run: _clusterSteps.Next(cluster)))
-            .Concat(record.Backups.Select(backup => (Subject: backup.Backup, Run: _backupSteps.Next(backup))))
-            .Concat(_files.StoredRegions.Select(region => (Subject: region, Run: _regionSteps.Next(region))))
-            .Concat(unshared.Select(cluster => (Subject: $"the settings of {cluster}", Run: Share(cluster))))
+            .Clusters.Select(cluster => (Subject: cluster.Cluster, Run: _clusterSteps.FindNextStep(cluster)))
+            .Concat(record.Backups.Select(backup => (Subject: backup.Backup, Run: _backupSteps.FindNextStep(backup))))
+            .Concat(_files.StoredRegions.Select(region => (Subject: region, Run: _regionSteps.FindNextStep(region))))
+            .Concat(unshared.Select(cluster => (Subject: $"the settings of {cluster}", Run: CreateShareStep(cluster))))
             .Where(step => step.Run is not null)
             .Select(step => new BackgroundWork.Step(step.Subject, step.Run!));
     }

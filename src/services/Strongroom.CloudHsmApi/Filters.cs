@@ -15,5 +15,5 @@ internal sealed class Filters(Dictionary<string, HashSet<string>> values)
         return new Filters(given.ToDictionary(filter => filter.Key, filter => given.Texts(filter.Key).ToHashSet(StringComparer.OrdinalIgnoreCase)));
     }
 
-    public bool Admit(string filter, string? value) => !values.TryGetValue(filter, out var wanted) || (value is not null && wanted.Contains(value));
+    public bool Matches(string filter, string? value) => !values.TryGetValue(filter, out var wanted) || (value is not null && wanted.Contains(value));
 }

@@ -31,5 +31,5 @@ internal static class ListPage
         return rest.Length > size ? new ListPage<T>(rest[..size], PageToken.Write(call, keyOf(rest[size - 1]))) : new ListPage<T>(rest, NextToken: null);
     }
 
-    public static string ByTime(DateTimeOffset time, string id) => $"{time.UtcTicks:D19} {id}";
+    public static string SortKeyByTime(DateTimeOffset time, string id) => $"{time.UtcTicks:D19} {id}";
 }

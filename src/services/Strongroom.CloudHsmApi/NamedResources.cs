@@ -7,18 +7,18 @@ public static class NamedResources
 
     public static IReadOnlyList<string> Of(AwsCall call)
     {
-        if (Named(call) is not { } name)
+        if (FindIdOrArn(call) is not { } name)
         {
             return ["*"];
         }
 
         var isArn = name.StartsWith("arn:", StringComparison.Ordinal);
         var kind = name.Split('-')[0]; // Ids begin with cluster- or backup-.
-        return [isArn ? Arns.In(call, name) : Arns.Of(call.Region, call.Caller.AccountId, $"{kind}/{name}")];
+        return [isArn ? Arns.InPartitionOf(call, name) : Arns.Of(call.Region, call.Caller.AccountId, $"{kind}/{name}")];
     }
 
     /// <summary>The id of the cluster or backup that the request names; null if it names none.</summary>
-    public static string? IdOf(AwsCall call) => Named(call)?.Split('/')[^1];
+    public static string? IdOf(AwsCall call) => FindIdOrArn(call)?.Split('/')[^1];
 
-    private static string? Named(AwsCall call) => Members.Select(member => call.Input.OptionalText(member)).FirstOrDefault(id => id is not null);
+    private static string? FindIdOrArn(AwsCall call) => Members.Select(member => call.Input.OptionalText(member)).FirstOrDefault(id => id is not null);
 }

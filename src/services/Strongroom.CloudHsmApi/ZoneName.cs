@@ -7,6 +7,6 @@ internal static class ZoneName
     public static string InRegion(string region, string zone) => zone.Length == 1 ? region + zone : zone;
 
     /// <summary>The zone as HSMs name it; null if it is in another region.</summary>
-    public static string? OfHsm(string region, string name) =>
+    public static string? ToHsmZone(string region, string name) =>
         name.Length == region.Length + 1 && name.StartsWith(region, StringComparison.Ordinal) ? name[^1..] : null;
 }

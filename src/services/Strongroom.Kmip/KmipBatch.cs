@@ -28,7 +28,7 @@ public sealed class KmipBatch : IDisposable
         return buffer;
     }
 
-    public ReadOnlyMemory<byte> Own(ReadOnlyMemory<byte> secret)
+    public ReadOnlyMemory<byte> ClearAfterResponse(ReadOnlyMemory<byte> secret)
     {
         _secrets.Add(secret);
         return secret;
@@ -37,13 +37,13 @@ public sealed class KmipBatch : IDisposable
     public void Dispose() => _secrets.ForEach(secret => CryptographicOperations.ZeroMemory(MemoryMarshal.AsMemory(secret).Span));
 
     /// <summary>Returns the given id, or else KMIP's ID Placeholder: the result of an earlier batch item.</summary>
-    internal string Resolve(Ttlv? id) =>
+    internal string ResolveId(Ttlv? id) =>
         id is null or { Type: ItemType.Enumeration, Number: IdPlaceholder }
             ? _placeholder ?? throw Refusals.Of(Reason.ItemNotFound, "The request names no object, and no earlier item of its batch returned exactly one.")
             : id.Expect(ItemType.TextString).Text;
 
     /// <summary>Updates the ID Placeholder. A failure (null) clears it, so later items use no older object.</summary>
-    internal void Remember(Operation operation, Ttlv? response)
+    internal void UpdateIdPlaceholder(Operation operation, Ttlv? response)
     {
         var createsKey = operation is Operation.Create or Operation.CreateKeyPair or Operation.ReKey;
         var storesObject = operation is Operation.Register or Operation.Import;

@@ -30,7 +30,9 @@ internal sealed class KmipConnections(
     private static readonly TimeSpan Linger = TimeSpan.FromSeconds(1);
 
     // Handshakes have their own limit, so strangers can't make the server close the connections of clients.
-    private readonly ListenerLoad _load = calls.Watch(new("kmip", MaxConnections, MaxFromOneAddress) { Handshakes = new(MaxHandshakes, MaxFromOneAddress) });
+    private readonly ListenerLoad _load = calls.AddListener(
+        new("kmip", MaxConnections, MaxFromOneAddress) { Handshakes = new(MaxHandshakes, MaxFromOneAddress) }
+    );
     private readonly ServedContext _context = new(
         () => certificate.Current,
         new() { AllowsTls12 = true, RefuseClient = sent => service.RefuseCertificate(KmipPeer.FingerprintOf(sent[0])) },
@@ -66,7 +68,7 @@ internal sealed class KmipConnections(
         }
         catch (AwsException unavailable)
         {
-            Refuse(address, unavailable.Message);
+            ReportRefusal(address, unavailable.Message);
         }
         catch (Exception ended) when (ended is IOException or SocketException or OperationCanceledException)
         {
@@ -103,7 +105,7 @@ internal sealed class KmipConnections(
             using var admitted = _load.Connections.Admit(OpenConnections.EndReading(socket), address);
             if (admitted is null)
             {
-                Refuse(address, "the limit of connections is reached, and none is idle");
+                ReportRefusal(address, "the limit of connections is reached, and none is idle");
             }
             else
             {
@@ -120,7 +122,7 @@ internal sealed class KmipConnections(
             {
                 _load.CountFailedHandshake();
                 var cause = failed is TlsException ? failed.Message : "the client has disconnected. It may lack the endpoint's CA";
-                Refuse(address, $"TLS handshake failed: {cause}");
+                ReportRefusal(address, $"TLS handshake failed: {cause}");
             }
         }
         finally
@@ -152,7 +154,7 @@ internal sealed class KmipConnections(
         head.CopyTo(request, 0);
         await connection.FillAsync(request.AsMemory(head.Length), deadline.Token);
         deadline.CancelAfter(Timeout.Infinite);
-        var response = buffers.Own(await messages.AnswerAsync(request, peer, deadline.Token));
+        var response = buffers.ClearAfterResponse(await messages.AnswerAsync(request, peer, deadline.Token));
         deadline.CancelAfter(TransferWithin);
         await connection.WriteAsync(response, deadline.Token);
         admitted.EndRequest();
@@ -172,7 +174,7 @@ internal sealed class KmipConnections(
     }
 
     // Strangers must not fill the disk, so the metrics have every refusal, but the log has only one a second.
-    private void Refuse(string address, string cause)
+    private void ReportRefusal(string address, string cause)
     {
         var call = new ServedCall("kmip")
         {

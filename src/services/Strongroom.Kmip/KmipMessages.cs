@@ -19,7 +19,7 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
         using var batch = new KmipBatch();
         var header = ReadHeader(bytes);
         List<Ttlv> answers = [];
-        var room = header.MaxSize - TtlvCodec.SizeOf(Response(header, []));
+        var room = header.MaxSize - TtlvCodec.SizeOf(CreateResponse(header, []));
         foreach (var item in header.Items)
         {
             var request = new KmipRequest(Operation.Unknown, header.Version, Ttlv.Of(RequestPayload), peer, batch, room) { Fault = header.Fault };
@@ -32,7 +32,7 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
             }
         }
 
-        return TtlvCodec.WriteSecret(Response(header, answers));
+        return TtlvCodec.WriteSecret(CreateResponse(header, answers));
     }
 
     // Never throws a refusal. It returns it as Fault, with as much of the header as was read, for the response.
@@ -136,14 +136,14 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
         try
         {
             var payload = await Refusals.GuardAsync(() => service.AnswerAsync(request, users, cancel));
-            request.Batch.Remember(request.Operation, payload);
+            request.Batch.UpdateIdPlaceholder(request.Operation, payload);
             calls.Count(call, isOwnFault: false);
             return (Answer(Success, payload), true);
         }
         catch (AwsException refusal)
         {
             var reason = Refusals.ReasonOf(refusal, request.Version);
-            request.Batch.Remember(request.Operation, response: null);
+            request.Batch.UpdateIdPlaceholder(request.Operation, response: null);
             request.Peer.EndCipher();
             request.Peer.IsRefused |= reason == Reason.AuthenticationNotSuccessful;
             call.Error = refusal.Code;
@@ -153,7 +153,7 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
         }
     }
 
-    private Ttlv Response(Header header, List<Ttlv> answers) =>
+    private Ttlv CreateResponse(Header header, List<Ttlv> answers) =>
         Ttlv.Of(
             ResponseMessage,
             [Ttlv.Of(ResponseHeader, Versions.Write(header.Version), Ttlv.Of(TimeStamp, time.GetUtcNow()), Ttlv.Of(BatchCount, answers.Count)), .. answers]

@@ -7,13 +7,13 @@ namespace Strongroom.Kmip;
 public sealed record KmipRequest(Operation Operation, int Version, Ttlv Payload, KmipPeer Peer, KmipBatch Batch, int Room)
 {
     // Two identifiers, and the fields around a payload.
-    private const int RoomOfChange = 256;
+    private const int MaxChangeResponseSize = 256;
 
     /// <summary>Why the message around this item is refused. Such a request is only logged.</summary>
     public AwsException? Fault { get; init; }
 
     /// <summary>The object that the request names, or else that of the batch's previous item.</summary>
-    public string Id => Batch.Resolve(Payload.Find(KmipTag.UniqueIdentifier, Version < 20 ? ItemType.TextString : null));
+    public string Id => Batch.ResolveId(Payload.Find(KmipTag.UniqueIdentifier, Version < 20 ? ItemType.TextString : null));
 
     /// <summary>Refuses what can't succeed. A change does not begin if its response might not fit.</summary>
     public void Check()
@@ -24,7 +24,7 @@ public sealed record KmipRequest(Operation Operation, int Version, Ttlv Payload,
         }
 
         Operations.Check(Operation, Version, Payload);
-        RequireRoom(Operations.IsReadOnly(Operation) ? 0 : RoomOfChange);
+        RequireRoom(Operations.IsReadOnly(Operation) ? 0 : MaxChangeResponseSize);
     }
 
     public void RequireRoom(int size)

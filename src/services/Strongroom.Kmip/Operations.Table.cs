@@ -66,7 +66,7 @@ public static class Operations
 
     public static bool IsReadOnly(Operation operation) => !Table[operation].Changes;
 
-    public static IEnumerable<Operation> In(int version) => Table.Where(row => row.Value.Since <= version).Select(row => row.Key);
+    public static IEnumerable<Operation> AvailableIn(int version) => Table.Where(row => row.Value.Since <= version).Select(row => row.Key);
 
     /// <summary>Refuses an unknown operation, and a field that the operation does not have.</summary>
     internal static void Check(Operation operation, int version, Ttlv payload)
@@ -74,7 +74,10 @@ public static class Operations
         // DiscoverVersions is allowed in every version, because clients send it in the oldest one that they have.
         if (Table[operation].Since > version && operation != Operation.DiscoverVersions)
         {
-            throw Refusals.Of(Reason.OperationNotSupported, $"In KMIP {Versions.Show(version)}, this server has only {string.Join(", ", In(version))}.");
+            throw Refusals.Of(
+                Reason.OperationNotSupported,
+                $"In KMIP {Versions.Show(version)}, this server has only {string.Join(", ", AvailableIn(version))}."
+            );
         }
 
         foreach (var field in payload.Only(Table[operation].Fields).Items)

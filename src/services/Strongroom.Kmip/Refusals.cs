@@ -28,7 +28,7 @@ public static class Refusals
     /// <summary>Returns the nearest reason that the client's version has. Version 14 is KMIP 1.4.</summary>
     internal static Reason ReasonOf(AwsException refusal, int version)
     {
-        var exact = Enum.TryParse<Reason>(refusal.Code, out var kmipReason) ? kmipReason : OfKms(refusal.Code);
+        var exact = Enum.TryParse<Reason>(refusal.Code, out var kmipReason) ? kmipReason : ReasonOfKmsError(refusal.Code);
         return (exact, version) switch
         {
             (Reason.Sensitive or Reason.NotExtractable, < 14) => Reason.PermissionDenied,
@@ -43,6 +43,6 @@ public static class Refusals
     }
 
     // Maps an error of the KMS. Never to Item Not Found, because a database would then create a new master key.
-    private static Reason OfKms(string code) =>
+    private static Reason ReasonOfKmsError(string code) =>
         code is "AccessDeniedException" or "DisabledException" or "KMSInvalidStateException" ? Reason.PermissionDenied : Reason.GeneralFailure;
 }

@@ -9,12 +9,12 @@ public static class ServerFacts
     private const int AskObjects = 2;
     private const int AskInformation = 3;
     private const int AskCapabilities = 0xB;
-    private const int LastQuestion = 0xE;
+    private const int LastQueryFunction = 0xE;
 
     /// <summary>Answers Query. Query functions that are not handled here ask for lists, which are empty.</summary>
     public static IEnumerable<Ttlv?> Query(Ttlv request, int version)
     {
-        if (request.Items.FirstOrDefault(item => item.Expect(ItemType.Enumeration).Number is < 1 or > LastQuestion) is { } unknown)
+        if (request.Items.FirstOrDefault(item => item.Expect(ItemType.Enumeration).Number is < 1 or > LastQueryFunction) is { } unknown)
         {
             throw Refusals.Invalid($"QueryFunction 0x{unknown.Number:X} is not supported.");
         }
@@ -31,7 +31,7 @@ public static class ServerFacts
         ];
         return
         [
-            .. IfAsked(AskOperations, Operations.In(version).Select(operation => Ttlv.Of(KmipTag.Operation, operation))),
+            .. IfAsked(AskOperations, Operations.AvailableIn(version).Select(operation => Ttlv.Of(KmipTag.Operation, operation))),
             .. IfAsked(AskObjects, types.Select(type => Ttlv.Of(KmipTag.ObjectType, type))),
             .. IfAsked(AskInformation, Ttlv.Of(VendorIdentification, "Strongroom"), Ttlv.Of(ServerInformation)),
             .. IfAsked(AskCapabilities, Ttlv.Of(CapabilityInformation, IfAsked(AskCapabilities, capabilities))),
@@ -39,7 +39,7 @@ public static class ServerFacts
 
         // Also drops the answers that the client's version lacks.
         IEnumerable<Ttlv> IfAsked(int question, params IEnumerable<Ttlv> answers) =>
-            answers.Where(answer => asked.Contains(question) && Versions.Has(version, answer.Tag));
+            answers.Where(answer => asked.Contains(question) && Versions.HasTag(version, answer.Tag));
     }
 
     public static IEnumerable<Ttlv> DiscoverVersions(Ttlv request)

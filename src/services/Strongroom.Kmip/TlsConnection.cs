@@ -22,7 +22,7 @@ internal sealed class TlsConnection(Socket socket, TlsContext context) : IDispos
     {
         while (!_session.Accept())
         {
-            await ExchangeAsync(cancel);
+            await SendThenReceiveAsync(cancel);
         }
 
         return _session.UncheckedClientCertificates()[0];
@@ -39,7 +39,7 @@ internal sealed class TlsConnection(Socket socket, TlsContext context) : IDispos
             }
             else
             {
-                await ExchangeAsync(cancel);
+                await SendThenReceiveAsync(cancel);
             }
         }
     }
@@ -64,7 +64,7 @@ internal sealed class TlsConnection(Socket socket, TlsContext context) : IDispos
 
     public void Dispose() => _session.Dispose();
 
-    private async Task ExchangeAsync(CancellationToken cancel)
+    private async Task SendThenReceiveAsync(CancellationToken cancel)
     {
         await FlushAsync(cancel);
         var length = await socket.ReceiveAsync(_received, cancel);

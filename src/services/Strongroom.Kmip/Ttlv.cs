@@ -39,7 +39,7 @@ public sealed class Ttlv(KmipTag tag, ItemType type, long number, ReadOnlyMemory
 
     public static string NameOf(KmipTag tag) => Enum.GetName(tag) ?? $"0x{(int)tag:X6}";
 
-    public Ttlv As(KmipTag tag) => new(tag, Type, Number, Bytes, Items);
+    public Ttlv WithTag(KmipTag tag) => new(tag, Type, Number, Bytes, Items);
 
     public Ttlv Expect(ItemType type) => Type == type ? this : throw Refusals.Invalid($"{NameOf(Tag)} must have the type {type}, not {Type}.");
 

@@ -37,11 +37,11 @@ public static class TtlvCodec
 
     public static byte[] Write(Ttlv item) => Write(item, new byte[SizeOf(item)]);
 
-    public static int SizeOf(Ttlv item) => HeadSize + (int)Padded(LengthOf(item));
+    public static int SizeOf(Ttlv item) => HeadSize + (int)RoundUpTo8(LengthOf(item));
 
     private static int LengthOf(Ttlv item) => FixedLength(item.Type) ?? (item.Bytes.Length + item.Items.Sum(SizeOf));
 
-    private static long Padded(long length) => (length + 7) & ~7;
+    private static long RoundUpTo8(long length) => (length + 7) & ~7;
 
     private static int? FixedLength(ItemType type) =>
         type switch
@@ -72,7 +72,7 @@ public static class TtlvCodec
 
         // The head has 3 bytes of tag, 1 of type and 4 of length. An incomplete head also fails the next check.
         var length = rest.Length < HeadSize ? 0u : ReadUInt32BigEndian(rest.Span[4..]);
-        if (HeadSize + Padded(length) > rest.Length)
+        if (HeadSize + RoundUpTo8(length) > rest.Length)
         {
             throw Malformed("ends inside an item");
         }
@@ -80,7 +80,7 @@ public static class TtlvCodec
         var tag = (KmipTag)(ReadUInt32BigEndian(rest.Span) >> 8);
         var type = (ItemType)rest.Span[3];
         var value = rest.Slice(HeadSize, (int)length);
-        rest = rest[(HeadSize + (int)Padded(length))..];
+        rest = rest[(HeadSize + (int)RoundUpTo8(length))..];
         if (type == ItemType.Structure)
         {
             List<Ttlv> items = [];
@@ -129,7 +129,7 @@ public static class TtlvCodec
 
         WriteInt32BigEndian(destination, ((int)item.Tag << 8) | (int)item.Type);
         WriteInt32BigEndian(destination[4..], length);
-        return HeadSize + (int)Padded(length);
+        return HeadSize + (int)RoundUpTo8(length);
     }
 
     private static AwsException Malformed(string fault) => Refusals.Of(Reason.InvalidMessage, $"The message {fault}.");

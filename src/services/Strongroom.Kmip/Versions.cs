@@ -25,7 +25,7 @@ public static class Versions
     public static string Show(int version) => $"{version / 10}.{version % 10}";
 
     /// <summary>Whether a version has a tag. Each version has added its tags after those of the version before it.</summary>
-    internal static bool Has(int version, KmipTag tag)
+    internal static bool HasTag(int version, KmipTag tag)
     {
         var lastTag = version switch
         {

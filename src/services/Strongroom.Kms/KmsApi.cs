@@ -51,20 +51,20 @@ internal sealed class KmsApi(
         try
         {
             quotas.Count(call);
-            var recipient = recipients.Of(call);
-            call = recipient is null ? call : call with { Proof = recipient.Prove };
-            await store.FollowAsync();
+            var recipient = recipients.FindRecipient(call);
+            call = recipient is null ? call : call with { Proof = recipient.VerifyAttestation };
+            await store.EnsureFreshAsync();
             answer = await operation(call, cancel);
             if (recipient is not null)
             {
-                Recipients.Seal(answer, recipient.Key);
+                Recipients.EncryptAnswer(answer, recipient.Key);
             }
         }
         catch (AwsException refused)
         {
             answer = null;
             refusal = refused;
-            NamedKeys.Note(call, State);
+            NamedKeys.AddToResources(call, State);
         }
 
         try
@@ -81,7 +81,7 @@ internal sealed class KmsApi(
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
-            throw NoteTrailFailure(failed);
+            throw RecordTrailFailure(failed);
         }
 
         if (_trouble is not null)
@@ -96,7 +96,7 @@ internal sealed class KmsApi(
     /// <summary>Logs a request that is not valid. The event has its keys, but none of the unchecked parameters.</summary>
     public async Task LogInvalidAsync(AwsCall call, AwsException refusal)
     {
-        NamedKeys.Note(call, State);
+        NamedKeys.AddToResources(call, State);
         try
         {
             var written = TrailEvent.Write(call with { Input = [] }, time.GetUtcNow(), answer: null, refusal);
@@ -118,7 +118,7 @@ internal sealed class KmsApi(
         }
         catch (AwsException refusal) when (MayBeOutdated(refusal.Code, call.Operation))
         {
-            await store.LookAsync();
+            await store.ReadNewestAsync();
         }
 
         return await operations[call.Operation](call, cancel);
@@ -134,15 +134,15 @@ internal sealed class KmsApi(
         try
         {
             var withoutOutcome = TrailEvent.Write(call, time.GetUtcNow(), answer: null, refusal: null);
-            return trail.Promise(withoutOutcome.Length + Aws.Logging.CallLog.MaxOutcomeLength);
+            return trail.Reserve(withoutOutcome.Length + Aws.Logging.CallLog.MaxOutcomeLength);
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
-            throw NoteTrailFailure(failed);
+            throw RecordTrailFailure(failed);
         }
     }
 
-    private AwsException NoteTrailFailure(Exception failed)
+    private AwsException RecordTrailFailure(Exception failed)
     {
         if (trail.IsClosed)
         {

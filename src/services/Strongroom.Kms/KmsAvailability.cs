@@ -6,7 +6,7 @@ namespace Strongroom.Kms;
 /// <summary>Knows whether the KMS serves, and lets calls wait until it does. <see cref="KmsRunner"/> changes it, and all threads read it.</summary>
 internal sealed class KmsAvailability : IDisposable
 {
-    private static readonly TimeSpan CallsWait = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MaxCallWait = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan BriefWait = TimeSpan.FromSeconds(0.5);
 
     private readonly SemaphoreSlim _wake = new(0);
@@ -64,7 +64,7 @@ internal sealed class KmsAvailability : IDisposable
             return (false, trouble);
         }
 
-        string?[] parts = [running.Work.Keys == 1 ? "1 key" : $"{running.Work.Keys} keys", running.Api.Advice, _sync?.Advice];
+        string?[] parts = [running.Work.KeyCount == 1 ? "1 key" : $"{running.Work.KeyCount} keys", running.Api.Advice, _sync?.Advice];
         return (true, string.Join("; ", parts.OfType<string>()));
     }
 
@@ -86,7 +86,7 @@ internal sealed class KmsAvailability : IDisposable
 
             // After one call has timed out, later calls wait only briefly if clients can try another server.
             var isKnownOutage = _awaitedInVain == serving && Records?.Local.Home == RecordHome.SharedKms && !IsStarting;
-            await Task.WhenAny(serving, Task.Delay(isKnownOutage ? BriefWait : CallsWait, cancel));
+            await Task.WhenAny(serving, Task.Delay(isKnownOutage ? BriefWait : MaxCallWait, cancel));
             var hasTimedOut = !serving.IsCompleted && !cancel.IsCancellationRequested;
             _awaitedInVain = hasTimedOut ? serving : _awaitedInVain;
         }

@@ -124,7 +124,7 @@ internal sealed class KmsRunner(Func<CancellationToken, Task<KmsSetup?>> setup, 
         var trail = ownTrail ?? Calls!.Open();
         if (await fleet.GetMetadataKeyAsync(stop) is not { } metadataKey)
         {
-            Keeper?.Withdraw();
+            Keeper?.MarkWithdrawn();
             throw new KmsObstacleException(KmsObstacle.NotEnrolled, KmsServer.NotEnrolled);
         }
 
@@ -153,21 +153,21 @@ internal sealed class KmsRunner(Func<CancellationToken, Task<KmsSetup?>> setup, 
                 .. sync?.Loops ?? [],
             ]
         );
-        Versions.Follow(records.State);
+        Versions.UseState(records.State);
         log.Serves(settings.Hsms.ClusterId!, records.State.KeyCount);
         if (LoggedSecrets.Advise(records.State.Stores) is { } advice)
         {
             log.MustAct(advice);
         }
 
-        Keeper?.Enrol();
+        Keeper?.ClearWithdrawal();
         availability.BeginServing(running);
         try
         {
             Task[] restartCauses =
             [
                 records.Stopped,
-                fleet.Unknown,
+                fleet.HsmsChanged,
                 enrolment.Withdrawn,
                 running.Rotation.Outdated,
                 forks.Found,
@@ -183,7 +183,7 @@ internal sealed class KmsRunner(Func<CancellationToken, Task<KmsSetup?>> setup, 
             if (enrolment.Withdrawn.IsCompleted)
             {
                 availability.Outage = new(KmsServer.NotEnrolled, KmsObstacle.NotEnrolled);
-                Keeper?.Withdraw();
+                Keeper?.MarkWithdrawn();
                 return;
             }
 

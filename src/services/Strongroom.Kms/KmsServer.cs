@@ -131,7 +131,7 @@ public sealed class KmsServer : IKmipService, IDisposable
 
     public Task RequireServingAsync(CancellationToken cancel) => _availability.WaitAsync(cancel);
 
-    public string? RefuseCertificate(string fingerprint) => Running is { Api: var api } ? api.Kmip.Refuse(fingerprint) : _availability.Outage.Sentence;
+    public string? RefuseCertificate(string fingerprint) => Running is { Api: var api } ? api.Kmip.FindRefusal(fingerprint) : _availability.Outage.Sentence;
 
     /// <summary>Null if the keys of all KMIP clients can be used. Not for load balancers, because the other clients still work.</summary>
     public Trouble? FindTroubleOfClients(UserCalls? users) => Running?.Databases.FindTroubleOfClients(users);
@@ -176,7 +176,7 @@ public sealed class KmsServer : IKmipService, IDisposable
     public async Task DoDueAsync(CancellationToken cancel) => await (await _availability.Serving.WaitAsync(cancel)).Work.DoDueAsync(cancel);
 
     /// <inheritdoc cref="BackgroundWork.KeyReset"/>
-    public async Task<bool> TryResetAsync(CancellationToken cancel) => Running?.Reset is { } reset && await reset.TryAsync(cancel);
+    public async Task<bool> TryResetAsync(CancellationToken cancel) => Running?.Reset is { } reset && await reset.TryDeleteAllAsync(cancel);
 
     private async Task<JsonObject> WaitAndAnswerAsync(AwsCall call, CancellationToken cancel) =>
         await (await _availability.WaitAsync(cancel)).AnswerAsync(call, cancel);

@@ -12,14 +12,21 @@ internal static class Paging
     /// <param name="next">Returns the names after a given name, up to a given number of them. An empty name returns the first names.</param>
     /// <param name="show">Returns the item with a name; null omits it.</param>
     /// <exception cref="AwsException">The marker does not belong to this list, or the limit is too high.</exception>
-    public static JsonObject Of(AwsCall call, string member, int defaultLimit, Func<string, int, string[]> next, Func<string, JsonNode?> show, int most = 1000)
+    public static JsonObject CreatePage(
+        AwsCall call,
+        string member,
+        int defaultLimit,
+        Func<string, int, string[]> next,
+        Func<string, JsonNode?> show,
+        int most = 1000
+    )
     {
-        var limit = LimitOf(call, defaultLimit, most);
-        return Of(call, member, limit, next(After(call), limit + 1), name => name, show);
+        var limit = ReadLimit(call, defaultLimit, most);
+        return CreatePage(call, member, limit, next(ReadStartAfter(call), limit + 1), name => name, show);
     }
 
     /// <summary>Returns an answer with one page of a list that is in memory. The list must be in the ordinal order of its names.</summary>
-    public static JsonObject Of<T>(
+    public static JsonObject CreatePage<T>(
         AwsCall call,
         string member,
         int defaultLimit,
@@ -29,13 +36,13 @@ internal static class Paging
         int most = 1000
     )
     {
-        var limit = LimitOf(call, defaultLimit, most);
-        var after = After(call);
-        return Of(call, member, limit, [.. all.SkipWhile(item => string.CompareOrdinal(name(item), after) <= 0).Take(limit + 1)], name, show);
+        var limit = ReadLimit(call, defaultLimit, most);
+        var after = ReadStartAfter(call);
+        return CreatePage(call, member, limit, [.. all.SkipWhile(item => string.CompareOrdinal(name(item), after) <= 0).Take(limit + 1)], name, show);
     }
 
     // If another page follows, the items include one more than this page has.
-    private static JsonObject Of<T>(AwsCall call, string member, int limit, T[] items, Func<T, string> name, Func<T, JsonNode?> show)
+    private static JsonObject CreatePage<T>(AwsCall call, string member, int limit, T[] items, Func<T, string> name, Func<T, JsonNode?> show)
     {
         var answer = new JsonObject { [member] = Members.Array(items.Take(limit).Select(show).OfType<JsonNode>()), ["Truncated"] = items.Length > limit };
         if (items.Length > limit)
@@ -46,7 +53,7 @@ internal static class Paging
         return answer;
     }
 
-    private static int LimitOf(AwsCall call, int defaultLimit, int most)
+    private static int ReadLimit(AwsCall call, int defaultLimit, int most)
     {
         var limit = call.Input.Number("Limit") ?? defaultLimit;
         return limit <= most
@@ -57,7 +64,7 @@ internal static class Paging
     }
 
     // Returns the name after which the page begins. The first page begins after the empty name.
-    private static string After(AwsCall call) =>
+    private static string ReadStartAfter(AwsCall call) =>
         call.Input.OptionalText("Marker") is { } marker
             ? PageToken.Read(call, marker) ?? throw new AwsException("InvalidMarkerException", "Could not deserialize marker")
             : "";

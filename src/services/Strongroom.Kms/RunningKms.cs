@@ -120,7 +120,7 @@ internal sealed class RunningKms : IAsyncDisposable
     {
         try
         {
-            await Task.Run(_setAside.Share, CancellationToken.None);
+            await Task.Run(_setAside.CommitPending, CancellationToken.None);
         }
         catch (IdentityException)
         {

@@ -38,7 +38,7 @@ internal sealed class EndpointService(
     private volatile ChildReport? _report;
 
     // Written by the loop, and read by the console's calls.
-    private volatile IAwsApi? _clusters;
+    private volatile IAwsApi? _clusterApi;
 
     /// <summary>Null except in development mode, which has a listener of its own.</summary>
     internal DevelopmentRun? Development { get; init; }
@@ -56,7 +56,7 @@ internal sealed class EndpointService(
     public Func<Trouble?> FindOutage { get; init; } = () => null;
 
     /// <summary>The APIs that are served now, without STS.</summary>
-    public IEnumerable<IAwsApi> Apis => _clusters is { } clusters ? [clusters, .. apis] : apis;
+    public IEnumerable<IAwsApi> Apis => _clusterApi is { } clusters ? [clusters, .. apis] : apis;
 
     /// <summary>The endpoint's state. Null without an endpoint, and until the first attempt to serve it.</summary>
     public ChildReport? Report => _report;
@@ -71,7 +71,7 @@ internal sealed class EndpointService(
         {
             try
             {
-                _clusters = null;
+                _clusterApi = null;
                 if (_files.Read() is { } endpoint)
                 {
                     await ServeAsync(endpoint, starts, stop);
@@ -111,14 +111,14 @@ internal sealed class EndpointService(
         IAwsApi[] all = [clusters, .. apis];
 
         // Development mode has its own web server, which needs only a handler.
-        using var handler = Development?.Serve(unknown => new(identities, all, loggers, time, calls, ReadOrigins, unknown, Calls, Issuers, readers));
+        using var handler = Development?.CreateHandler(unknown => new(identities, all, loggers, time, calls, ReadOrigins, unknown, Calls, Issuers, readers));
         await using var server = handler is not null
             ? null
             : ApiServer.Start(endpoint.Listens, certificate, identities, all, loggers, time, calls, ReadOrigins, Calls, Issuers, readers);
         Uses = handler?.Uses ?? server!.Uses;
         _report = new ChildReport(ChildReport.EndpointName, ChildState.Running, Pid: 0, starts, Cause: "");
         _log.EndpointServes(endpoint.Url);
-        _clusters = clusters;
+        _clusterApi = clusters;
         await WaitForChangeAsync(() => HasChanged(IsOutdated), stop);
 
         // Changes of Origins, Names and AwaitsCertificate need no restart.

@@ -15,7 +15,7 @@ internal sealed class ForwardedClusterApi(ControlPlaneClient control, Func<Troub
 
     public IReadOnlyList<string> ResourcesOf(AwsCall call) => NamedResources.Of(call);
 
-    public string NameOfError(string code) => CloudHsmService.OwnNameOf(code);
+    public string NameOfError(string code) => CloudHsmService.CloudHsmErrorName(code);
 
     public void AddConditions(AwsCall call)
     {

@@ -45,7 +45,7 @@ internal sealed class NetworkServers : IDisposable
     private readonly TimeProvider _time;
     private readonly ILogger _log;
     private readonly WatchedLoops _loops;
-    private readonly CallLog _logged;
+    private readonly CallLog _callLog;
     private readonly TrailService _trail;
     private readonly EndpointService _endpoint;
     private readonly ServersHealth _health;
@@ -61,34 +61,34 @@ internal sealed class NetworkServers : IDisposable
         var calls = new CallCounters();
         var files = new EndpointFiles(layout);
         _loops = new WatchedLoops(_log, TimeProvider.System);
-        _logged = new CallLog(new TrailFolders(layout).Prepare, time);
-        kms.Calls = _logged;
-        _trail = new TrailService(layout, _logged, control, loggers.CreateLogger("trail"), time);
+        _callLog = new CallLog(new TrailFolders(layout).Prepare, time);
+        kms.Calls = _callLog;
+        _trail = new TrailService(layout, _callLog, control, loggers.CreateLogger("trail"), time);
         _endpoint = new EndpointService(layout, control, [kms], loggers, time, calls)
         {
             Development = development,
-            Calls = _logged,
+            Calls = _callLog,
             FindOutage = () => FindOutage(Calls.Aws),
         };
         var xks = new XksServer(XksSetup.FileOf(layout), files.Records, (id, cancel) => ClusterAccess.AskAsync(control, id, cancel), loggers, time, calls)
         {
-            Calls = _logged,
+            Calls = _callLog,
             FindOutage = () => FindOutage(Calls.Xks),
             FindFile = new LentFiles(layout).Find,
         };
         var vault = new VaultServer(files.Records, () => files.Read() is { PlainHttp: false } own ? own.Listens.Address : null, kms, loggers, time, calls)
         {
             Versions = kms.Versions,
-            NoteUse = (token, region) => _endpoint.Uses?.Note(token.UseId, "vault", region),
+            NoteUse = (token, region) => _endpoint.Uses?.RecordUse(token.UseId, "vault", region),
             FindOutage = () => FindOutage(Calls.Vault),
-            Calls = _logged,
+            Calls = _callLog,
         };
         var kmip = new KmipServer(files.Records, () => files.AddressOf(ServiceSettings.Kmip), kms, calls, loggers.CreateLogger("kmip"), time)
         {
-            Calls = _logged,
+            Calls = _callLog,
         };
-        _health = new ServersHealth(_endpoint, kms, xks, vault, kmip, calls, DescribeLoops, FindOutage, time);
-        var metrics = new MetricsServer(() => AddressOf(xks), calls, _health, control, loggers, time);
+        _health = new ServersHealth(_endpoint, kms, xks, vault, kmip, calls, DescribeControlState, FindOutage, time);
+        var metrics = new MetricsServer(() => FindMetricsAddress(xks), calls, _health, control, loggers, time);
         _servers =
         [
             ("the endpoint", _endpoint.RunAsync),
@@ -102,7 +102,7 @@ internal sealed class NetworkServers : IDisposable
                 new KmipCertificateDates(layout).RunAsync(() => kms.KmipClients, loggers.CreateLogger("kmip"), time, ending)
             ),
             ("serving metrics", ending => development is null ? metrics.RunAsync(ending) : Task.CompletedTask), // its port is fixed
-            ("answering the console", new ConsoleCalls(layout, control, () => _endpoint.Apis, calls, _logged, loggers.CreateLogger("console"), time).RunAsync),
+            ("answering the console", new ConsoleCalls(layout, control, () => _endpoint.Apis, calls, _callLog, loggers.CreateLogger("console"), time).RunAsync),
         ];
     }
 
@@ -168,7 +168,7 @@ internal sealed class NetworkServers : IDisposable
     public void Dispose()
     {
         _endpoint.Dispose();
-        _logged.Dispose();
+        _callLog.Dispose();
     }
 
     private Task AnswerRepairAsync(Socket connection, CancellationToken cancel) =>
@@ -177,7 +177,7 @@ internal sealed class NetworkServers : IDisposable
     private Task ServeAsync(UnixSocketServer server, Func<Socket, CancellationToken, Task> answer, CancellationToken stop) =>
         server.ServeAsync(answer, MaxChanges, failed => _log.CommitNotAnswered(failed.Message), stop);
 
-    private ControlState DescribeLoops()
+    private ControlState DescribeControlState()
     {
         try
         {
@@ -218,7 +218,7 @@ internal sealed class NetworkServers : IDisposable
     }
 
     // Returns the address for the metrics: that of the endpoint, or else of the XKS proxy, or else of the first HSM.
-    private IPAddress? AddressOf(XksServer xks)
+    private IPAddress? FindMetricsAddress(XksServer xks)
     {
         if (new EndpointFiles(_layout).Read() is { } endpoint)
         {

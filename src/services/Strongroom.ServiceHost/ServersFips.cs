@@ -19,12 +19,12 @@ public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
 
     /// <summary>The variable for <see cref="ApplyPassed"/>.</summary>
     public static KeyValuePair<string, string> Passed =>
-        new(Variable, new JsonObject { ["fips_mode"] = Present.IsFipsMode, ["fips"] = Present.Module?.ToJson() }.ToJsonString());
+        new(Variable, new JsonObject { ["fips_mode"] = Applied.IsFipsMode, ["fips"] = Applied.Module?.ToJson() }.ToJsonString());
 
     // The module's configuration contains its checksum, so it tells two modules at the same path apart.
     private string? Installation { get; init; }
 
-    private static ServersFips Present { get; set; } = new(IsFipsMode: false, Module: null);
+    private static ServersFips Applied { get; set; } = new(IsFipsMode: false, Module: null);
 
     /// <summary>Applies the FIPS settings from the control plane. Call this before any cryptography.</summary>
     /// <exception cref="RefusalException">The module does not load.</exception>
@@ -41,7 +41,7 @@ public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
     /// <exception cref="RefusalException">The module does not load.</exception>
     public static void Follow(Layout layout, Action restart, CancellationToken stop)
     {
-        (TryFind(layout)?.Choice ?? Present).Apply();
+        (TryFind(layout)?.Choice ?? Applied).Apply();
         _ = Task.Run(() => WatchAsync(layout, restart, stop), stop);
     }
 
@@ -71,11 +71,11 @@ public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
     private static bool NeedsRestart(ServersFips choice, bool hasKms)
     {
         // Without a KMS, a new mode causes no restart, which would interrupt the calls that create the first cluster.
-        var compared = hasKms ? choice : choice with { IsFipsMode = Present.IsFipsMode };
+        var compared = hasKms ? choice : choice with { IsFipsMode = Applied.IsFipsMode };
 
         // In FIPS mode, running servers never give up their module, because the cluster may require one.
-        var losesModule = choice is { Module: null, IsFipsMode: true } && Present.Module is not null;
-        return compared != Present && !losesModule;
+        var losesModule = choice is { Module: null, IsFipsMode: true } && Applied.Module is not null;
+        return compared != Applied && !losesModule;
     }
 
     // Reads the FIPS settings that the servers should use. Returns null for a damaged file, which the servers report.
@@ -128,7 +128,7 @@ public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
             throw new RefusalException($"The servers do not start: {refused.Message}", inner: refused);
         }
 
-        Present = this;
+        Applied = this;
         TlsOptions.IsFipsMode = IsFipsMode;
     }
 }

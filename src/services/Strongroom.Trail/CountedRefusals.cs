@@ -57,7 +57,7 @@ public sealed class CountedRefusals
     }
 
     /// <summary>Removes the kind that has waited longest, and returns its newest event with the count of the others.</summary>
-    internal JsonObject Take()
+    internal JsonObject TakeNextEvent()
     {
         var (kind, (newest, others, since)) = _kinds.GetAt(0);
         _kinds.RemoveAt(0);

@@ -69,14 +69,14 @@ internal static class EventCut
             case JsonArray items:
                 return new JsonArray([.. items.DistinctBy(item => item?.ToJsonString()).Take(max.Items).Select(item => Cut(item, max, depth + 1))]);
             case JsonValue scalar when scalar.TryGetValue(out string? text):
-                return depth == 1 && IsName(text) ? text : Shorten(text, max.Text);
+                return depth == 1 && LooksLikeName(text) ? text : Shorten(text, max.Text);
             default:
                 return value?.DeepClone();
         }
     }
 
     // Whether a text looks like a name, id or ARN. Such parameters stay whole, because searches find calls by them.
-    private static bool IsName(string text) =>
+    private static bool LooksLikeName(string text) =>
         text.Length <= MaxName && text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is ':' or '/' or '_' or '-' or '.' or '@' or '=' or ',');
 
     private static string Shorten(string text, int max)

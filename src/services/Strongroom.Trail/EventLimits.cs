@@ -20,7 +20,7 @@ public sealed class EventLimits(TimeProvider time)
     public const int MaxStrangers = 100;
 
     // After an error with one of these words, a change may be stored.
-    private static readonly string[] Uncertain = ["Internal", "Unavailable", "Timeout", "OutcomeUnknown"];
+    private static readonly string[] UncertainErrorWords = ["Internal", "Unavailable", "Timeout", "OutcomeUnknown"];
 
     // An action of the console can fail after some of its steps. These errors come before the first one.
     private static readonly string[] RefusedByConsole = ["AccessDenied", "LoginRefused", "Validation"];
@@ -29,7 +29,7 @@ public sealed class EventLimits(TimeProvider time)
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Refusals> _callers = [];
 
-    private long Second => time.GetTimestamp() / time.TimestampFrequency;
+    private long CurrentSecond => time.GetTimestamp() / time.TimestampFrequency;
 
     /// <summary>Returns the event to log, cut if it is too long.</summary>
     /// <returns>For a rate-limited refusal, nothing or an earlier refusal that was waiting.</returns>
@@ -48,13 +48,13 @@ public sealed class EventLimits(TimeProvider time)
                 return json;
             }
 
-            NoteCut(logged, json.Length);
+            AddOriginalLength(logged, json.Length);
             return BytesOf(logged);
         }
 
         if (json.Length > MaxBytes)
         {
-            NoteCut(logged, json.Length);
+            AddOriginalLength(logged, json.Length);
             EventCut.Apply(logged, MaxBytes);
         }
 
@@ -67,16 +67,16 @@ public sealed class EventLimits(TimeProvider time)
     {
         lock (_lock)
         {
-            var now = Second;
+            var now = CurrentSecond;
             var events = new List<byte[]>();
             foreach (var (caller, refusals) in _callers)
             {
-                while (refusals.IsWaiting && (isLast || refusals.HasRoom(now)))
+                while (refusals.IsWaiting && (isLast || refusals.HasAllowance(now)))
                 {
                     events.Add(refusals.Take(now));
                 }
 
-                if (refusals.IsRested(now))
+                if (refusals.HasFullAllowance(now))
                 {
                     _callers.Remove(caller);
                 }
@@ -100,7 +100,7 @@ public sealed class EventLimits(TimeProvider time)
 
         return (string?)logged["eventType"] switch
         {
-            "AwsApiCall" => Array.Exists(Uncertain, word => error.Contains(word, StringComparison.Ordinal)),
+            "AwsApiCall" => Array.Exists(UncertainErrorWords, word => error.Contains(word, StringComparison.Ordinal)),
             "AwsConsoleAction" => !Array.Exists(RefusedByConsole, word => error.StartsWith(word, StringComparison.Ordinal)),
             _ => true,
         };
@@ -117,7 +117,8 @@ public sealed class EventLimits(TimeProvider time)
         return (string?)(identity?["sessionContext"]?["sessionIssuer"]?["arn"] ?? identity?["identityProvider"] ?? identity?["arn"]);
     }
 
-    private static void NoteCut(JsonObject logged, long fullLength) => (logged["additionalEventData"] ??= new JsonObject())["cutFromBytes"] = fullLength;
+    private static void AddOriginalLength(JsonObject logged, long fullLength) =>
+        (logged["additionalEventData"] ??= new JsonObject())["cutFromBytes"] = fullLength;
 
     private static byte[] BytesOf(JsonObject logged) => Encoding.UTF8.GetBytes(logged.ToJsonString());
 
@@ -134,9 +135,9 @@ public sealed class EventLimits(TimeProvider time)
                 _callers[name] = refusals;
             }
 
-            var now = Second;
+            var now = CurrentSecond;
             refusals.Add(refused);
-            return refusals.HasRoom(now) ? refusals.Take(now) : [];
+            return refusals.HasAllowance(now) ? refusals.Take(now) : [];
         }
     }
 
@@ -144,21 +145,21 @@ public sealed class EventLimits(TimeProvider time)
     private sealed class Refusals(int max)
     {
         // Each logged refusal moves this time ahead.
-        private long _restedAt = long.MinValue;
+        private long _fullAllowanceAt = long.MinValue;
         private readonly CountedRefusals _counted = new();
 
         public bool IsWaiting => !_counted.IsEmpty;
 
-        public bool HasRoom(long now) => _restedAt < now + max;
+        public bool HasAllowance(long now) => _fullAllowanceAt < now + max;
 
-        public bool IsRested(long now) => _restedAt <= now;
+        public bool HasFullAllowance(long now) => _fullAllowanceAt <= now;
 
         public void Add(JsonObject refused) => _counted.Add(refused);
 
         public byte[] Take(long now)
         {
-            var bytes = BytesOf(_counted.Take());
-            _restedAt = Math.Max(_restedAt, now) + Math.Max(1, bytes.Length / 1024); // One second for each KiB.
+            var bytes = BytesOf(_counted.TakeNextEvent());
+            _fullAllowanceAt = Math.Max(_fullAllowanceAt, now) + Math.Max(1, bytes.Length / 1024); // One second for each KiB.
             return bytes;
         }
     }

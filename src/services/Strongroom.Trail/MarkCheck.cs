@@ -15,7 +15,7 @@ internal sealed class MarkCheck(string folder, TrailTrust trust)
     public HashSet<string> Servers { get; } = [];
 
     /// <summary>Verifies that the next part's marks continue the signed chain.</summary>
-    public void Take(TrailPart part, List<SignedMark> marks)
+    public void VerifyPart(TrailPart part, List<SignedMark> marks)
     {
         foreach (var (index, signed) in marks.Index())
         {
@@ -68,7 +68,7 @@ internal sealed class MarkCheck(string folder, TrailTrust trust)
     }
 
     /// <summary>Verifies that the marks include the newest one that the cluster knows.</summary>
-    public void End()
+    public void RequireAnchor()
     {
         if (trust.Anchor is { } anchor && !_hasAnchor && !trust.EarlierEnds.Contains(anchor.Chain))
         {

@@ -11,9 +11,9 @@ public sealed record SignedMark(TrailMark Mark, MarkSignature? Signature);
 /// <summary>The marks of a part, each in one line, and its signature in the next. Each read throws <see cref="InvalidDataException"/> for a damaged line.</summary>
 public static class MarkFile
 {
-    public static List<SignedMark> Read(TrailPart part) => Read(part, TrailLines.Of);
+    public static List<SignedMark> Read(TrailPart part) => Read(part, TrailLines.Read);
 
-    public static SignedMark? ReadLast(TrailPart part) => Read(part, content => NewestPair(TrailLines.FromEnd(content))).LastOrDefault();
+    public static SignedMark? ReadLast(TrailPart part) => Read(part, content => TakeLinesOfLastMark(TrailLines.ReadFromEnd(content))).LastOrDefault();
 
     /// <summary>Also returns null for a damaged mark, which the verification reports.</summary>
     public static SignedMark? TryReadLast(TrailPart part)
@@ -29,16 +29,16 @@ public static class MarkFile
     }
 
     /// <summary>Returns the newest signed mark in a log's folder, or null.</summary>
-    public static SignedMark? FindSigned(string folder) => TrailPart.In(folder).Reverse().Select(ReadLastSigned).FirstOrDefault(mark => mark is not null);
+    public static SignedMark? FindSigned(string folder) => TrailPart.ListIn(folder).Reverse().Select(ReadLastSigned).FirstOrDefault(mark => mark is not null);
 
     /// <summary>Returns the length of the complete lines in the part's file of marks. These never change.</summary>
     public static long FinalLength(TrailPart part)
     {
         using var file = (part with { Form = PartForm.Gone }).OpenFile(); // This form's file is the file of marks.
-        return EndOfLines(file);
+        return FindEndOfLastLine(file);
     }
 
-    internal static SignedMark? ReadFirst(TrailPart part) => Read(part, content => TrailLines.Of(content).Take(2)).FirstOrDefault();
+    internal static SignedMark? ReadFirst(TrailPart part) => Read(part, content => TrailLines.Read(content).Take(2)).FirstOrDefault();
 
     internal static SignedMark? ReadLastSigned(TrailPart part)
     {
@@ -50,7 +50,7 @@ public static class MarkFile
     internal static void Append(TrailPart part, string line)
     {
         using var file = TrailLog.OpenAtEnd(part.Marks);
-        var end = EndOfLines(file);
+        var end = FindEndOfLastLine(file);
         file.SetLength(end);
         file.Position = end;
         file.Write(Encoding.UTF8.GetBytes(line + "\n"));
@@ -61,7 +61,7 @@ public static class MarkFile
         }
     }
 
-    private static long EndOfLines(FileStream file)
+    private static long FindEndOfLastLine(FileStream file)
     {
         for (var end = file.Length; end > 0; end--)
         {
@@ -77,7 +77,7 @@ public static class MarkFile
 
     private static bool IsSignature(ReadOnlyMemory<byte> line) => line.Span.StartsWith("{\"previous\":"u8);
 
-    private static ReadOnlyMemory<byte>[] NewestPair(IEnumerable<ReadOnlyMemory<byte>> fromEnd)
+    private static ReadOnlyMemory<byte>[] TakeLinesOfLastMark(IEnumerable<ReadOnlyMemory<byte>> fromEnd)
     {
         var lines = fromEnd.Take(2).ToArray();
         return lines is [var last, var mark] && IsSignature(last) ? [mark, last] : [.. lines.Take(1)];

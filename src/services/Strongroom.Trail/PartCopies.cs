@@ -7,28 +7,28 @@ namespace Strongroom.Trail;
 /// <param name="local">Names the part in the local folder, which need not have it.</param>
 internal sealed class PartCopies(TrailPart local, ITrailArchive? archive)
 {
-    private readonly TrailPart? _stored = archive is null ? null : local with { Folder = archive.Location, Archive = archive };
+    private readonly TrailPart? _inRepository = archive is null ? null : local with { Folder = archive.Location, Archive = archive };
 
     public TrailPart Local => local;
 
     /// <summary>The lines that reached the repository while the part grew, or null.</summary>
-    public TrailPart? StoredPrefix => Existing(_stored, PartForm.Plain).FirstOrDefault();
+    public TrailPart? StoredPrefix => ListExisting(_inRepository, PartForm.Plain).FirstOrDefault();
 
     /// <summary>The parts with this name in the log's earlier branches.</summary>
     public PartCopies[] Earlier { get; init; } = [];
 
     /// <summary>The copy that has the most marks.</summary>
-    public TrailPart Marked
+    public TrailPart WithMostMarks
     {
         get
         {
-            if (_stored is null || !_stored.Has(_stored.Marks))
+            if (_inRepository is null || !_inRepository.Has(_inRepository.Marks))
             {
                 return local;
             }
 
             var file = new FileInfo(local.Marks);
-            return !file.Exists || file.Length < _stored.Archive!.FindFinalLength(file.Name) ? _stored : local;
+            return !file.Exists || file.Length < _inRepository.Archive!.FindFinalLength(file.Name) ? _inRepository : local;
         }
     }
 
@@ -49,7 +49,7 @@ internal sealed class PartCopies(TrailPart local, ITrailArchive? archive)
     public IEnumerable<(TrailPart Part, GapCause? Lack)> ListForms()
     {
         List<TrailPart> shortened = [];
-        foreach (var part in Existing(local, PartForm.Plain, PartForm.Compressed).Concat(Existing(_stored, PartForm.Compressed, PartForm.Plain)))
+        foreach (var part in ListExisting(local, PartForm.Plain, PartForm.Compressed).Concat(ListExisting(_inRepository, PartForm.Compressed, PartForm.Plain)))
         {
             if (IsShortened(part))
             {
@@ -66,7 +66,7 @@ internal sealed class PartCopies(TrailPart local, ITrailArchive? archive)
             yield return form;
         }
 
-        foreach (var part in Existing(local, PartForm.Changes).Concat(Existing(_stored, PartForm.Changes)))
+        foreach (var part in ListExisting(local, PartForm.Changes).Concat(ListExisting(_inRepository, PartForm.Changes)))
         {
             yield return (part, GapCause.UsesDeleted);
         }
@@ -87,7 +87,7 @@ internal sealed class PartCopies(TrailPart local, ITrailArchive? archive)
     public T Read<T>(Func<TrailPart, T> read, bool needsOnlyChanges = false)
     {
         GapCause? noGap = null;
-        var thinned = needsOnlyChanges ? Existing(local, PartForm.Changes).Select(part => (part, noGap)) : [];
+        var thinned = needsOnlyChanges ? ListExisting(local, PartForm.Changes).Select(part => (part, noGap)) : [];
         Exception? firstError = null;
         foreach (var (part, gap) in thinned.Concat(ListForms()))
         {
@@ -118,7 +118,7 @@ internal sealed class PartCopies(TrailPart local, ITrailArchive? archive)
         throw new UnreachableException("A part without lines can always be read.");
     }
 
-    private static IEnumerable<TrailPart> Existing(TrailPart? place, params PartForm[] forms) =>
+    private static IEnumerable<TrailPart> ListExisting(TrailPart? place, params PartForm[] forms) =>
         place is null ? [] : forms.Select(form => place with { Form = form }).Where(part => part.Has(part.File));
 
     // Whether a plain file is shorter than its last mark says.
@@ -145,7 +145,7 @@ internal sealed class PartCopies(TrailPart local, ITrailArchive? archive)
     {
         try
         {
-            var marked = Marked;
+            var marked = WithMostMarks;
             return marked.Has(marked.Marks) ? read(marked) : null;
         }
         catch (InvalidDataException)

@@ -17,7 +17,7 @@ internal sealed record TrailBlock(long Offset, int Length, long First, long Last
     private const int LengthToSeconds = 19; // yyyy-MM-ddTHH:mm:ss
 
     /// <summary>Builds the index entry for these lines. Without valid times, it covers all times.</summary>
-    public static TrailBlock Of(long offset, int length, MemoryStream lines)
+    public static TrailBlock Create(long offset, int length, MemoryStream lines)
     {
         var terms = new List<ulong>();
         var distinct = new HashSet<ulong>();
@@ -26,7 +26,7 @@ internal sealed record TrailBlock(long Offset, int Length, long First, long Last
         var last = long.MinValue;
         var previousSecond = Array.Empty<byte>();
         lines.Position = 0;
-        foreach (var line in TrailLines.Of(lines))
+        foreach (var line in TrailLines.Read(lines))
         {
             terms.Clear();
             var time = TrailTerms.Collect(line.Span, terms);
@@ -45,7 +45,7 @@ internal sealed record TrailBlock(long Offset, int Length, long First, long Last
             if (time.Length >= LengthToSeconds && !time[..LengthToSeconds].SequenceEqual(previousSecond))
             {
                 previousSecond = time[..LengthToSeconds].ToArray();
-                var isTime = DateTimeOffset.TryParse(TrailLines.Text(time), CultureInfo.InvariantCulture, out var parsed);
+                var isTime = DateTimeOffset.TryParse(TrailLines.Decode(time), CultureInfo.InvariantCulture, out var parsed);
                 first = isTime ? Math.Min(first, parsed.ToUnixTimeSeconds()) : long.MinValue;
                 last = isTime ? Math.Max(last, parsed.ToUnixTimeSeconds()) : long.MaxValue;
             }
@@ -114,7 +114,7 @@ internal sealed record TrailBlock(long Offset, int Length, long First, long Last
         return bytes.ToArray();
     }
 
-    public bool MayHave(ulong term) =>
+    public bool MayContain(ulong term) =>
         Enumerable.Range(0, Probes).Select(probe => BitOf(term, probe, Filter)).All(bit => (Filter[bit >> 3] & (1 << (bit & 7))) != 0);
 
     /// <exception cref="InvalidDataException">The block is damaged.</exception>

@@ -28,18 +28,18 @@ internal sealed class TrailChain
     public static int AddedLength => Separator.Length + (2 * HashSize) + 2;
 
     /// <summary>Continues the chain from an earlier line's hash, given in hexadecimal digits.</summary>
-    public void Continue(ReadOnlySpan<byte> value) => Convert.FromHexString(value, Value, out _, out _);
+    public void ContinueFrom(ReadOnlySpan<byte> value) => Convert.FromHexString(value, Value, out _, out _);
 
     /// <summary>Advances the chain by a line, and returns whether the line ends with the right hash.</summary>
-    public bool Follows(ReadOnlySpan<byte> line)
+    public bool AdvanceAndVerify(ReadOnlySpan<byte> line)
     {
-        var text = TrailLines.TextOf(line);
+        var text = TrailLines.HashedTextOf(line);
         Advance(text);
-        return !text.IsEmpty && Is(TrailLines.ValueOf(line));
+        return !text.IsEmpty && HasValue(TrailLines.ChainValueOf(line));
     }
 
     /// <summary>Whether these hexadecimal digits are the value of the newest line.</summary>
-    public bool Is(ReadOnlySpan<byte> digits)
+    public bool HasValue(ReadOnlySpan<byte> digits)
     {
         Span<byte> current = stackalloc byte[2 * HashSize];
         Convert.TryToHexStringLower(Value, current, out _);

@@ -50,16 +50,16 @@ public static class TrailExcerpt
         using var source = part.Open();
         using var target = new GZipStream(File.Create(path), CompressionLevel.Fastest);
         var previousHash = new byte[64];
-        foreach (var line in TrailLines.Of(source))
+        foreach (var line in TrailLines.Read(source))
         {
             if (TrailLines.IsChange(line.Span))
             {
-                target.Write(TrailLines.Continuing(previousHash));
+                target.Write(TrailLines.CreateContinuation(previousHash));
                 target.Write(line.Span);
                 target.WriteByte((byte)'\n');
             }
 
-            TrailLines.ValueOf(line.Span).CopyTo(previousHash);
+            TrailLines.ChainValueOf(line.Span).CopyTo(previousHash);
         }
 
         return true;

@@ -23,7 +23,7 @@ internal sealed class TrailGaps(TrailSource log, DateTimeOffset expiredBefore)
 
             // If a log's oldest parts are gone, its start time is unknown.
             DateTimeOffset? from = first == 0 && cause == GapCause.Deleted ? null : StartOf(_parts[first]);
-            gaps.Add(GapOf(cause, from, EndOf(_parts[last]), _parts[first].Failure));
+            gaps.Add(CreateGap(cause, from, EndOf(_parts[last]), _parts[first].Failure));
             first = last;
         }
 
@@ -70,14 +70,14 @@ internal sealed class TrailGaps(TrailSource log, DateTimeOffset expiredBefore)
             var firstSigned = part.First?.Signature?.Head.Time;
             DateTimeOffset? since = index == 0 ? null : StartOf(_parts[index - 1]);
             var until = firstSigned >= expiredBefore ? firstSigned.Value : EndOf(part);
-            return GapOf(GapCause.Deleted, since, until);
+            return CreateGap(GapCause.Deleted, since, until);
         }
 
-        return index == 0 && part.Read(FindLateStart) is { } oldest ? GapOf(GapCause.Deleted, since: null, oldest) : null;
+        return index == 0 && part.Read(FindStartAfterLostParts) is { } oldest ? CreateGap(GapCause.Deleted, since: null, oldest) : null;
     }
 
     // Returns the oldest event's time if the first line's hash is not zero, which means that earlier parts are lost.
-    private static DateTimeOffset? FindLateStart(TrailPart part)
+    private static DateTimeOffset? FindStartAfterLostParts(TrailPart part)
     {
         if (part.Archive is not null || part.Form > PartForm.Compressed)
         {
@@ -85,17 +85,17 @@ internal sealed class TrailGaps(TrailSource log, DateTimeOffset expiredBefore)
         }
 
         using var content = part.Open();
-        var lines = TrailLines.Of(content).Take(2).Select(line => line.ToArray()).ToArray();
-        if (lines is [] || !TrailLines.ValueOf(lines[0]).ContainsAnyExcept((byte)'0'))
+        var lines = TrailLines.Read(content).Take(2).Select(line => line.ToArray()).ToArray();
+        if (lines is [] || !TrailLines.ChainValueOf(lines[0]).ContainsAnyExcept((byte)'0'))
         {
             return null;
         }
 
-        var eventTime = TrailLines.Text(TrailTerms.Collect(lines[^1], terms: []));
+        var eventTime = TrailLines.Decode(TrailTerms.Collect(lines[^1], terms: []));
         return DateTimeOffset.TryParse(eventTime, CultureInfo.InvariantCulture, out var time) ? time : part.EndOfDay;
     }
 
-    private LogGap GapOf(GapCause observed, DateTimeOffset? since, DateTimeOffset until, Exception? failure = null)
+    private LogGap CreateGap(GapCause observed, DateTimeOffset? since, DateTimeOffset until, Exception? failure = null)
     {
         var (cause, reason) = observed switch
         {

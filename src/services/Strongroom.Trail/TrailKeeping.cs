@@ -13,7 +13,7 @@ public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExp
     public const int DefaultDays = 400;
 
     // Damaged files are never rewritten, because their new form would replace the good copies on other machines.
-    private readonly HashSet<string> _damaged = [];
+    private readonly HashSet<string> _damagedFiles = [];
 
     /// <summary>Gets a size above the maximum, and confirms that uses may be deleted because of it.</summary>
     public Func<long, bool> IsTooLarge { get; init; } = _ => true;
@@ -26,7 +26,7 @@ public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExp
     public void Run(long maxBytes, CancellationToken cancel)
     {
         // Another part may begin meanwhile. The part that is the newest now is not changed in any case.
-        var finished = TrailPart.In(folder).SkipLast(1);
+        var finished = TrailPart.ListIn(folder).SkipLast(1);
         foreach (var part in finished.Where(NeedsCompression))
         {
             TryRewrite(part, PartForm.Compressed, cancel);
@@ -40,7 +40,7 @@ public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExp
     /// <summary>Deletes the parts whose retention has ended. The marks of the newest one stay: their signed time shows that the log was not cut off early.</summary>
     public void Expire()
     {
-        TrailPart[] expired = [.. Closed().TakeWhile(IsExpired)];
+        TrailPart[] expired = [.. ListClosedParts().TakeWhile(IsExpired)];
         foreach (var part in expired.Where(part => part.Form != PartForm.Gone))
         {
             DeleteForms(part, before: PartForm.Gone);
@@ -72,16 +72,16 @@ public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExp
         {
             var lines = new MemoryStream();
             var previousHash = new byte[64];
-            foreach (var line in TrailLines.Of(source))
+            foreach (var line in TrailLines.Read(source))
             {
                 if (form == PartForm.Compressed || TrailLines.IsChange(line.Span))
                 {
-                    lines.Write(form == PartForm.Changes ? TrailLines.Continuing(previousHash) : []);
+                    lines.Write(form == PartForm.Changes ? TrailLines.CreateContinuation(previousHash) : []);
                     lines.Write(line.Span);
                     lines.WriteByte((byte)'\n');
                 }
 
-                TrailLines.ValueOf(line.Span).CopyTo(previousHash);
+                TrailLines.ChainValueOf(line.Span).CopyTo(previousHash);
                 if (lines.Length >= TrailBlock.PlainBytes)
                 {
                     cancel.ThrowIfCancellationRequested();
@@ -112,28 +112,28 @@ public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExp
             lines.WriteTo(gzip);
         }
 
-        var block = TrailBlock.Of(offset, (int)(target.Position - offset), lines);
+        var block = TrailBlock.Create(offset, (int)(target.Position - offset), lines);
         lines.SetLength(0);
         return block;
     }
 
     // Returns the parts before the newest one with marks. Only these certainly have all their marks.
-    private TrailPart[] Closed()
+    private TrailPart[] ListClosedParts()
     {
-        var parts = TrailPart.In(folder);
+        var parts = TrailPart.ListIn(folder);
         return parts[..Math.Max(0, Array.FindLastIndex(parts, part => File.Exists(part.Marks)))];
     }
 
     private void DeleteUsesAbove(long maxBytes, CancellationToken cancel)
     {
-        var size = TrailPart.In(folder).Where(part => part.Form <= PartForm.Compressed).Sum(part => new FileInfo(part.File).Length);
+        var size = TrailPart.ListIn(folder).Where(part => part.Form <= PartForm.Compressed).Sum(part => new FileInfo(part.File).Length);
         if (size <= maxBytes)
         {
             return;
         }
 
         var inRepository = ListStored().ToHashSet();
-        var compressed = Closed().Where(part => part.Form == PartForm.Compressed);
+        var compressed = ListClosedParts().Where(part => part.Form == PartForm.Compressed);
         foreach (var part in compressed.OrderByDescending(part => inRepository.Contains(part.Name)))
         {
             if (size <= maxBytes || !IsTooLarge(size))
@@ -152,9 +152,9 @@ public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExp
 
     private bool TryRewrite(TrailPart part, PartForm form, CancellationToken cancel)
     {
-        if (_damaged.Contains(part.File) || !TrailVerifier.IsWhole(part))
+        if (_damagedFiles.Contains(part.File) || !TrailVerifier.IsWhole(part))
         {
-            _damaged.Add(part.File);
+            _damagedFiles.Add(part.File);
             return false;
         }
 

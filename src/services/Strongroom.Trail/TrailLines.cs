@@ -13,10 +13,10 @@ public static class TrailLines
 
     private static readonly SearchValues<byte> HexDigits = SearchValues.Create("0123456789abcdef"u8);
 
-    private static ReadOnlySpan<byte> Beginning => "{\"continues\":\""u8;
+    private static ReadOnlySpan<byte> ContinuationPrefix => "{\"continues\":\""u8;
 
     /// <summary>Whether a line is an event. Otherwise it only continues the chain.</summary>
-    public static bool IsEvent(ReadOnlySpan<byte> line) => !line.StartsWith(Beginning) || line.Length != Beginning.Length + HexLength + 2;
+    public static bool IsEvent(ReadOnlySpan<byte> line) => !line.StartsWith(ContinuationPrefix) || line.Length != ContinuationPrefix.Length + HexLength + 2;
 
     /// <summary>Whether a call has tried to change something. Quotation marks in callers' texts are escaped, so those can't match.</summary>
     public static bool IsManagement(ReadOnlySpan<byte> line) => line.IndexOf("\"readOnly\":false"u8) >= 0;
@@ -29,7 +29,7 @@ public static class TrailLines
     /// writer has stopped before the caller got an answer.
     /// </summary>
     /// <exception cref="InvalidDataException">A line is too long, or the compressed data is damaged.</exception>
-    public static IEnumerable<ReadOnlyMemory<byte>> Of(Stream content)
+    public static IEnumerable<ReadOnlyMemory<byte>> Read(Stream content)
     {
         var buffer = new byte[64 * 1024];
         var pending = 0; // the bytes at the buffer's start, whose line has not ended yet
@@ -57,8 +57,8 @@ public static class TrailLines
         }
     }
 
-    /// <summary>Like <see cref="Of"/>, but the newest line is first.</summary>
-    internal static IEnumerable<ReadOnlyMemory<byte>> FromEnd(Stream content)
+    /// <summary>Like <see cref="Read"/>, but the newest line is first.</summary>
+    internal static IEnumerable<ReadOnlyMemory<byte>> ReadFromEnd(Stream content)
     {
         var pending = Array.Empty<byte>(); // the end of a line that begins before the data read so far
         var position = content.Length;
@@ -88,23 +88,23 @@ public static class TrailLines
     }
 
     /// <summary>Returns the chain's hash that a line ends with, in hexadecimal digits. Empty if it has none.</summary>
-    internal static ReadOnlySpan<byte> ValueOf(ReadOnlySpan<byte> line)
+    internal static ReadOnlySpan<byte> ChainValueOf(ReadOnlySpan<byte> line)
     {
         var value = line.Length >= HexLength + 2 && line.EndsWith("\"}"u8) ? line[^(HexLength + 2)..^2] : [];
         return value.ContainsAnyExcept(HexDigits) ? [] : value;
     }
 
     /// <summary>Returns the part of a line that is hashed: all before its chain member. Empty if it has none.</summary>
-    internal static ReadOnlySpan<byte> TextOf(ReadOnlySpan<byte> line)
+    internal static ReadOnlySpan<byte> HashedTextOf(ReadOnlySpan<byte> line)
     {
-        var beforeValue = ValueOf(line).IsEmpty ? [] : line[..^(HexLength + 2)];
+        var beforeValue = ChainValueOf(line).IsEmpty ? [] : line[..^(HexLength + 2)];
         return beforeValue.EndsWith(TrailChain.Separator) ? beforeValue[..^TrailChain.Separator.Length] : [];
     }
 
     /// <summary>Returns the line that continues the chain from a value, with its line feed.</summary>
-    internal static byte[] Continuing(ReadOnlySpan<byte> value) => [.. Beginning, .. value, .. "\"}\n"u8];
+    internal static byte[] CreateContinuation(ReadOnlySpan<byte> value) => [.. ContinuationPrefix, .. value, .. "\"}\n"u8];
 
-    internal static string Text(ReadOnlySpan<byte> line) => Encoding.UTF8.GetString(line);
+    internal static string Decode(ReadOnlySpan<byte> line) => Encoding.UTF8.GetString(line);
 
     private static InvalidDataException LineTooLong() => new($"A line has more than {MaxLength} bytes.");
 

@@ -7,7 +7,7 @@ namespace Strongroom.Trail;
 /// <summary>Writes the trail. The kernel has an event before the caller gets the answer. So the event survives if this process stops.</summary>
 public sealed class TrailLog : IDisposable
 {
-    private const long RoomStep = 1 << 20;
+    private const long AllocationStep = 1 << 20;
 
     private readonly long _maxPart;
     private readonly TimeProvider _time;
@@ -16,11 +16,11 @@ public sealed class TrailLog : IDisposable
     private readonly ArrayBufferWriter<byte> _lines = new(4096);
     private FileStream? _file;
     private DateOnly _day;
-    private int _part;
+    private int _partNumber;
 
     // The position in the part up to which the disk has reserved space, and how many of these bytes are for the events of calls that have begun.
-    private long _reservedUntil;
-    private long _promised;
+    private long _allocatedUntil;
+    private long _reservedForCalls;
 
     // Written under the lock.
     private volatile bool _isClosed;
@@ -35,13 +35,13 @@ public sealed class TrailLog : IDisposable
         _time = time;
         Limits = new(time);
         Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        while (TrailPart.In(folder) is [.., var newest])
+        while (TrailPart.ListIn(folder) is [.., var newest])
         {
             _day = newest.Day;
-            _part = newest.Number;
+            _partNumber = newest.Number;
 
             // Only finished parts get another form. So the part after this one is missing, and the chain must not look complete here.
-            if (newest.Form != PartForm.Plain || Continue(newest.File))
+            if (newest.Form != PartForm.Plain || TryResumePart(newest.File))
             {
                 return;
             }
@@ -67,7 +67,7 @@ public sealed class TrailLog : IDisposable
         lock (_lock)
         {
             Directory.CreateDirectory(Folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-            Begin(DateOnly.FromDateTime(_time.GetUtcNow().UtcDateTime));
+            OpenNextPart(DateOnly.FromDateTime(_time.GetUtcNow().UtcDateTime));
         }
     }
 
@@ -76,7 +76,7 @@ public sealed class TrailLog : IDisposable
     {
         lock (_lock)
         {
-            return (_day, _part) == (part.Day, part.Number);
+            return (_day, _partNumber) == (part.Day, part.Number);
         }
     }
 
@@ -127,10 +127,10 @@ public sealed class TrailLog : IDisposable
         lock (_lock)
         {
             RequireOpen();
-            BeginWhenDue();
-            if (_promised > 0)
+            OpenNextPartIfDue();
+            if (_reservedForCalls > 0)
             {
-                ReserveRoom(json.Length + (lengths.Length * TrailChain.AddedLength) + _promised);
+                AllocateDiskSpace(json.Length + (lengths.Length * TrailChain.AddedLength) + _reservedForCalls);
             }
 
             Write(json, lengths);
@@ -140,26 +140,26 @@ public sealed class TrailLog : IDisposable
     /// <summary>Reserves space for the event of a call that will change something. So a call whose event can't be written changes nothing.</summary>
     /// <param name="length">The maximum length of the event in bytes.</param>
     /// <exception cref="IOException">There is no space, or the file can't be created. Then the call must not begin.</exception>
-    public TrailPlace Promise(int length)
+    public TrailPlace Reserve(int length)
     {
         lock (_lock)
         {
             RequireOpen();
-            BeginWhenDue();
+            OpenNextPartIfDue();
             var bytes = length + TrailChain.AddedLength;
-            ReserveRoom(bytes + _promised);
-            _promised += bytes;
+            AllocateDiskSpace(bytes + _reservedForCalls);
+            _reservedForCalls += bytes;
             return new TrailPlace(this, bytes);
         }
     }
 
-    internal void Keep(TrailPlace place, ReadOnlySpan<byte> json)
+    internal void AppendReserved(TrailPlace place, ReadOnlySpan<byte> json)
     {
         lock (_lock)
         {
             try
             {
-                BeginWhenDue();
+                OpenNextPartIfDue();
             }
             catch (Exception failed) when (failed is IOException or UnauthorizedAccessException && _file is not null)
             {
@@ -167,16 +167,16 @@ public sealed class TrailLog : IDisposable
             }
 
             Write(json, [json.Length]);
-            GiveUp(place);
+            Release(place);
         }
     }
 
     /// <summary>Releases the rest of the space that was reserved for an event.</summary>
-    internal void GiveUp(TrailPlace place)
+    internal void Release(TrailPlace place)
     {
         lock (_lock)
         {
-            _promised -= place.Take();
+            _reservedForCalls -= place.EndReservation();
         }
     }
 
@@ -230,9 +230,9 @@ public sealed class TrailLog : IDisposable
     {
         lock (_lock)
         {
-            if (_promised == 0)
+            if (_reservedForCalls == 0)
             {
-                BeginWhenDue();
+                OpenNextPartIfDue();
                 Write(json, [json.Length]);
                 Boundary = name;
             }
@@ -270,57 +270,57 @@ public sealed class TrailLog : IDisposable
             // Some of the lines may be in the file. Removing them also releases the space that is reserved after them.
             hashBefore.CopyTo(_chain.Value);
             _file.SetLength(end);
-            _reservedUntil = 0;
+            _allocatedUntil = 0;
             throw;
         }
     }
 
     // Ensures that the disk has space for this many bytes after the newest line.
-    private void ReserveRoom(long bytes)
+    private void AllocateDiskSpace(long bytes)
     {
         var end = _file!.Position + bytes;
-        if (end <= _reservedUntil)
+        if (end <= _allocatedUntil)
         {
             return;
         }
 
         try
         {
-            DiskRoom.SetAside(_file.SafeFileHandle, _file.Name, end + RoomStep);
-            _reservedUntil = end + RoomStep;
+            DiskRoom.SetAside(_file.SafeFileHandle, _file.Name, end + AllocationStep);
+            _allocatedUntil = end + AllocationStep;
         }
         catch (IOException)
         {
             DiskRoom.SetAside(_file.SafeFileHandle, _file.Name, end); // No room for a whole step: take the minimum.
-            _reservedUntil = end;
+            _allocatedUntil = end;
         }
     }
 
-    private void BeginWhenDue()
+    private void OpenNextPartIfDue()
     {
         var today = DateOnly.FromDateTime(_time.GetUtcNow().UtcDateTime);
         if (_file is null || today > _day || _file.Position >= _maxPart)
         {
-            Begin(today);
+            OpenNextPart(today);
         }
     }
 
     // Begins the next part. Its day never goes back with the clock, because parts are ordered by name.
-    private void Begin(DateOnly today)
+    private void OpenNextPart(DateOnly today)
     {
-        var (day, part) = today > _day ? (today, 1) : (_day, _part + 1);
+        var (day, part) = today > _day ? (today, 1) : (_day, _partNumber + 1);
         var path = new TrailPart(Folder, day, part, PartForm.Plain).File;
         var file = OpenAtEnd(path);
         try
         {
             if (file.Length == 0)
             {
-                file.Write(TrailLines.Continuing(Encoding.ASCII.GetBytes(_chain.Last)));
+                file.Write(TrailLines.CreateContinuation(Encoding.ASCII.GetBytes(_chain.Last)));
             }
 
-            if (_promised > 0)
+            if (_reservedForCalls > 0)
             {
-                DiskRoom.SetAside(file.SafeFileHandle, path, file.Position + _promised);
+                DiskRoom.SetAside(file.SafeFileHandle, path, file.Position + _reservedForCalls);
             }
         }
         catch
@@ -334,16 +334,16 @@ public sealed class TrailLog : IDisposable
         _file?.Dispose();
         _file = file;
         _day = day;
-        _part = part;
-        _reservedUntil = file.Position + _promised;
+        _partNumber = part;
+        _allocatedUntil = file.Position + _reservedForCalls;
     }
 
     // Reopens the newest part, and drops an incomplete last line, whose call was never answered.
     // Returns false if the part has no complete line.
-    private bool Continue(string path)
+    private bool TryResumePart(string path)
     {
         var file = OpenAtEnd(path);
-        var (line, end) = LastLine(file);
+        var (line, end) = ReadLastLine(file);
         if (end == 0)
         {
             file.Dispose();
@@ -352,19 +352,19 @@ public sealed class TrailLog : IDisposable
 
         file.SetLength(end);
         file.Seek(end, SeekOrigin.Begin);
-        if (TrailLines.ValueOf(line) is { IsEmpty: false } value)
+        if (TrailLines.ChainValueOf(line) is { IsEmpty: false } value)
         {
-            _chain.Continue(value);
+            _chain.ContinueFrom(value);
         }
 
-        Boundary = TrailClosure.BoundaryOf(TrailLines.Text(line));
+        Boundary = TrailClosure.BoundaryOf(TrailLines.Decode(line));
         _isClosed = Boundary is not null;
         _file = file;
         return true;
     }
 
     // Returns the last complete line, and the position of its end. It searches from the end, because a part can be large.
-    private static (byte[] Line, long End) LastLine(FileStream file)
+    private static (byte[] Line, long End) ReadLastLine(FileStream file)
     {
         var size = 64 * 1024L;
         while (true)

@@ -21,7 +21,7 @@ public sealed record TrailMark(string Log, string Machine, string Server, string
 
     /// <summary>Returns <see cref="Changes"/> after one more management event.</summary>
     internal static string AddChange(string changes, ReadOnlySpan<byte> line) =>
-        Convert.ToHexStringLower(SHA256.HashData([.. Encoding.ASCII.GetBytes(changes), .. TrailLines.ValueOf(line)]));
+        Convert.ToHexStringLower(SHA256.HashData([.. Encoding.ASCII.GetBytes(changes), .. TrailLines.ChainValueOf(line)]));
 }
 
 /// <summary>An HSM's signature of the chain of marks.</summary>

@@ -11,7 +11,7 @@ namespace Strongroom.Trail;
 public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken, Task<MarkSignature?>> sign, TimeProvider time)
 {
     // Each mark is a commit in the cluster's store. So only management events are marked at once.
-    private static readonly TimeSpan UsesWait = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan MarkDelayOfUses = TimeSpan.FromSeconds(15);
 
     // Parts before this one need no more marks. _read describes its lines that were read, and _marked those that are marked.
     private TrailPart? _part;
@@ -25,49 +25,49 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
     internal bool HasSignedAll { get; private set; }
 
     /// <summary>Called when somebody has deleted or shortened the newest part.</summary>
-    public Action NoteCut { get; init; } = () => { };
+    public Action ReportTruncation { get; init; } = () => { };
 
     /// <summary>Marks and signs new lines. With <paramref name="isLast"/>, nothing is postponed.</summary>
     public async Task RunAsync(bool isLast, CancellationToken cancel)
     {
         if (log.IsDeleted)
         {
-            NoteCut();
+            ReportTruncation();
             log.BeginPart();
         }
 
-        LogCounted(isLast);
+        LogCountedRefusals(isLast);
 
         // Each round handles one part. The loop ends at the newest part, or when no HSM signs.
-        while (_part is not null || Resume())
+        while (_part is not null || TryResume())
         {
             // Look for the next part before reading this one: once the next exists, this one gets no more lines.
-            var next = Successor(_part!);
-            if (!await SignAsync(cancel))
+            var next = FindNextPart(_part!);
+            if (!await TrySignAsync(cancel))
             {
                 return;
             }
 
             var read = TryScan();
             _read = read;
-            var isMarkDue = next is not null || isLast || read.Changes != _marked!.Changes || time.GetElapsedTime(_markedAt) >= UsesWait;
+            var isMarkDue = next is not null || isLast || read.Changes != _marked!.Changes || time.GetElapsedTime(_markedAt) >= MarkDelayOfUses;
             if (read.Bytes > _marked!.Bytes && isMarkDue)
             {
                 var (machine, server) = Writer();
-                Mark(read with { Machine = machine, Server = server });
+                WriteMark(read with { Machine = machine, Server = server });
             }
 
-            if (!await SignAsync(cancel) || next is null)
+            if (!await TrySignAsync(cancel) || next is null)
             {
                 return;
             }
 
-            Begin(next, read.Log);
+            SwitchToPart(next, read.Log);
             cancel.ThrowIfCancellationRequested();
         }
     }
 
-    private void LogCounted(bool isLast)
+    private void LogCountedRefusals(bool isLast)
     {
         try
         {
@@ -80,13 +80,13 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
     }
 
     // A log can have many thousand parts, so the folder is listed only if the writer has left this part.
-    private TrailPart? Successor(TrailPart part) =>
-        log.IsWriting(part) ? null : Array.Find(TrailPart.In(log.Folder), other => (other.Day, other.Number).CompareTo((part.Day, part.Number)) > 0);
+    private TrailPart? FindNextPart(TrailPart part) =>
+        log.IsWriting(part) ? null : Array.Find(TrailPart.ListIn(log.Folder), other => (other.Day, other.Number).CompareTo((part.Day, part.Number)) > 0);
 
     // Continues at the newest mark, or else begins at the first part. Returns false if the log has no parts.
-    private bool Resume()
+    private bool TryResume()
     {
-        var parts = TrailPart.In(log.Folder);
+        var parts = TrailPart.ListIn(log.Folder);
         var newestFirst = parts.Reverse().Select(part => (part, Last: MarkFile.TryReadLast(part)));
         var (marked, last) = newestFirst.FirstOrDefault(entry => entry.Last is not null);
         if (last is not null)
@@ -98,13 +98,13 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
         }
         else if (parts is [var first, ..])
         {
-            Begin(first, TrailLink.IdPrefix + RandomNumberGenerator.GetHexString(16, lowercase: true));
+            SwitchToPart(first, TrailLink.IdPrefix + RandomNumberGenerator.GetHexString(16, lowercase: true));
         }
 
         return _part is not null;
     }
 
-    private void Begin(TrailPart part, string logId)
+    private void SwitchToPart(TrailPart part, string logId)
     {
         _part = part;
         HasSignedAll = true;
@@ -117,7 +117,7 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
     {
         try
         {
-            return _part!.Use(Scan);
+            return _part!.UseCurrentForm(ScanNewLines);
         }
         catch (InvalidDataException)
         {
@@ -126,7 +126,7 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
     }
 
     // Returns _read, advanced over the lines that the part has gained since the last scan.
-    private TrailMark Scan(TrailPart part)
+    private TrailMark ScanNewLines(TrailPart part)
     {
         if (part.Form is PartForm.Changes or PartForm.Gone)
         {
@@ -141,22 +141,22 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
         using var content = part.Open(bytes);
         if (part.Form == PartForm.Plain && content.Length < bytes && log.IsWriting(part))
         {
-            NoteCut();
+            ReportTruncation();
             log.BeginPart(); // The part was cut, which its marks show.
         }
 
-        foreach (var line in TrailLines.Of(content))
+        foreach (var line in TrailLines.Read(content))
         {
             bytes += line.Length + 1;
             calls += TrailLines.IsEvent(line.Span) ? 1 : 0;
             changes = TrailLines.IsChange(line.Span) ? TrailMark.AddChange(changes, line.Span) : changes;
-            TrailLines.ValueOf(line.Span).CopyTo(chain);
+            TrailLines.ChainValueOf(line.Span).CopyTo(chain);
         }
 
-        return bytes == _read.Bytes ? _read : _read with { Bytes = bytes, Calls = calls, Chain = TrailLines.Text(chain), Changes = changes };
+        return bytes == _read.Bytes ? _read : _read with { Bytes = bytes, Calls = calls, Chain = TrailLines.Decode(chain), Changes = changes };
     }
 
-    private void Mark(TrailMark mark)
+    private void WriteMark(TrailMark mark)
     {
         _part!.Sync();
         MarkFile.Append(_part, mark.Text);
@@ -166,7 +166,7 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
     }
 
     // Returns whether the newest mark is signed now.
-    private async Task<bool> SignAsync(CancellationToken cancel)
+    private async Task<bool> TrySignAsync(CancellationToken cancel)
     {
         if (!HasSignedAll && await sign(_marked!, cancel) is { } signature)
         {

@@ -39,7 +39,7 @@ public sealed record TrailPart(string Folder, DateOnly Day, int Number, PartForm
     public string Index => Path.ChangeExtension(File, ".index");
 
     /// <summary>Returns a folder's parts, oldest first, each in its latest form with lines, or else as Gone.</summary>
-    public static TrailPart[] In(string folder)
+    public static TrailPart[] ListIn(string folder)
     {
         var files = Directory.Exists(folder) ? Directory.EnumerateFiles(folder) : [];
         var formsOfParts = files.Select(Parse).OfType<TrailPart>().GroupBy(part => (part.Day, part.Number));
@@ -63,7 +63,7 @@ public sealed record TrailPart(string Folder, DateOnly Day, int Number, PartForm
     }
 
     /// <summary>Runs a function on this part. If the part has got another form since it was listed, it runs on that form.</summary>
-    public T Use<T>(Func<TrailPart, T> use)
+    public T UseCurrentForm<T>(Func<TrailPart, T> use)
     {
         try
         {
@@ -71,7 +71,7 @@ public sealed record TrailPart(string Folder, DateOnly Day, int Number, PartForm
         }
         catch (FileNotFoundException) when (Form != PartForm.Gone)
         {
-            return (this with { Form = Form + 1 }).Use(use);
+            return (this with { Form = Form + 1 }).UseCurrentForm(use);
         }
     }
 
@@ -102,7 +102,7 @@ public sealed record TrailPart(string Folder, DateOnly Day, int Number, PartForm
     }
 
     public void Sync() =>
-        Use(part =>
+        UseCurrentForm(part =>
         {
             using var file = part.OpenFile();
             DiskSync.File(file.SafeFileHandle, part.File);

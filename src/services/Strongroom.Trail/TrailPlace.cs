@@ -10,12 +10,12 @@ public sealed class TrailPlace(TrailLog log, long bytes) : IDisposable
         var limited = log.Limits.Apply(json);
         if (!limited.IsEmpty)
         {
-            log.Keep(this, limited);
+            log.AppendReserved(this, limited);
         }
     }
 
-    public void Dispose() => log.GiveUp(this);
+    public void Dispose() => log.Release(this);
 
     /// <summary>Ends the reservation, and returns the bytes that were still reserved. Needs the log's lock.</summary>
-    internal long Take() => Interlocked.Exchange(ref bytes, 0);
+    internal long EndReservation() => Interlocked.Exchange(ref bytes, 0);
 }

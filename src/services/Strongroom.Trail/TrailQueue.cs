@@ -40,11 +40,11 @@ public sealed class TrailQueue(TrailLog log)
         }
 
         // The write is queued after all work that already waits for a thread. Calls that end in that work join the write.
-        ThreadPool.UnsafeQueueUserWorkItem(static queue => queue.Write(), this, preferLocal: false);
+        ThreadPool.UnsafeQueueUserWorkItem(static queue => queue.WriteWaitingBatch(), this, preferLocal: false);
         return written;
     }
 
-    private void Write()
+    private void WriteWaitingBatch()
     {
         Batch batch;
         lock (_lock)

@@ -18,10 +18,10 @@ public sealed class TrailSearch(Func<string, bool> matches)
 
     public DateTimeOffset Until { get; init; } = DateTimeOffset.MaxValue;
 
-    public static string? ReadOldest(TrailSource log) => log.Parts.Select(part => part.Read(OldestIn)).FirstOrDefault(line => line is not null);
+    public static string? ReadOldest(TrailSource log) => log.Parts.Select(part => part.Read(ReadOldestIn)).FirstOrDefault(line => line is not null);
 
     /// <summary>Returns the same search, which also collects the periods in which matching refusals may only have been counted.</summary>
-    public TrailSearch NotingCounted(ICollection<(DateTimeOffset Since, DateTimeOffset Until)> periods)
+    public TrailSearch WithCountedPeriods(ICollection<(DateTimeOffset Since, DateTimeOffset Until)> periods)
     {
         return new(Matches)
         {
@@ -49,7 +49,7 @@ public sealed class TrailSearch(Func<string, bool> matches)
         List<string> newest = [];
         foreach (var part in PartsOf(log).Reverse().TakeWhile(_ => newest.Count < count))
         {
-            newest.AddRange(part.Read(form => NewestIn(part, form, count - newest.Count, cancel), NeedsOnlyChanges));
+            newest.AddRange(part.Read(form => FindNewestIn(part, form, count - newest.Count, cancel), NeedsOnlyChanges));
         }
 
         newest.Reverse();
@@ -58,7 +58,8 @@ public sealed class TrailSearch(Func<string, bool> matches)
 
     /// <summary>Returns all events that match, oldest first. Afterwards, <see cref="TrailSource.FindGaps"/> says what the answer lacks.</summary>
     public IEnumerable<string> Read(TrailSource log) =>
-        PartsOf(log).SelectMany(part => Enumerable.Reverse(part.Read(form => NewestIn(part, form, int.MaxValue, CancellationToken.None), NeedsOnlyChanges)));
+        PartsOf(log)
+            .SelectMany(part => Enumerable.Reverse(part.Read(form => FindNewestIn(part, form, int.MaxValue, CancellationToken.None), NeedsOnlyChanges)));
 
     /// <summary>Reads only what a folder has, without a report of gaps.</summary>
     public IEnumerable<string> Read(string folder) => Read(new TrailSource(folder));
@@ -66,18 +67,18 @@ public sealed class TrailSearch(Func<string, bool> matches)
     // A part's day is never before that of its events, except around midnight. It can be much later, if the clock was set back.
     internal static bool CanHaveCalls(TrailPart part, DateTimeOffset since) => part.Day.DayNumber + 1 >= DateOnly.FromDateTime(since.UtcDateTime).DayNumber;
 
-    private static string? OldestIn(TrailPart part)
+    private static string? ReadOldestIn(TrailPart part)
     {
         using var content = part.Open();
-        return TrailLines.Of(content).Where(line => TrailLines.IsEvent(line.Span)).Select(line => TrailLines.Text(line.Span)).FirstOrDefault();
+        return TrailLines.Read(content).Where(line => TrailLines.IsEvent(line.Span)).Select(line => TrailLines.Decode(line.Span)).FirstOrDefault();
     }
 
     private IEnumerable<PartCopies> PartsOf(TrailSource log) => log.Parts.Where(part => CanHaveCalls(part.Local, Since));
 
     // Returns a part's matches. If its uses were deleted during an outage, the repository still has the earlier ones.
-    private List<string> NewestIn(PartCopies copies, TrailPart part, int count, CancellationToken cancel)
+    private List<string> FindNewestIn(PartCopies copies, TrailPart part, int count, CancellationToken cancel)
     {
-        var localMatches = NewestInForm(copies, part, count, cancel);
+        var localMatches = FindNewestInForm(copies, part, count, cancel);
         var needsUses = !NeedsOnlyChanges && part.Day.DayNumber - 1 <= DateOnly.FromDateTime(Until.UtcDateTime).DayNumber;
         if (part.Form != PartForm.Changes || !needsUses || copies.StoredPrefix is not { } prefix)
         {
@@ -87,7 +88,7 @@ public sealed class TrailSearch(Func<string, bool> matches)
         try
         {
             using var lines = prefix.Open();
-            string[] earlier = [.. Matching(TrailLines.FromEnd(lines), cancel)];
+            string[] earlier = [.. SelectMatches(TrailLines.ReadFromEnd(lines), cancel)];
             return [.. localMatches.Except(earlier).Concat(earlier).Take(count)];
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException or InvalidDataException)
@@ -96,7 +97,7 @@ public sealed class TrailSearch(Func<string, bool> matches)
         }
     }
 
-    private List<string> NewestInForm(PartCopies copies, TrailPart part, int count, CancellationToken cancel)
+    private List<string> FindNewestInForm(PartCopies copies, TrailPart part, int count, CancellationToken cancel)
     {
         cancel.ThrowIfCancellationRequested();
         if (part.Form == PartForm.Gone)
@@ -107,19 +108,19 @@ public sealed class TrailSearch(Func<string, bool> matches)
         using var file = part.OpenStored(part.File);
         if (part.Form == PartForm.Plain)
         {
-            return [.. Matching(TrailLines.FromEnd(file), cancel).Take(count)];
+            return [.. SelectMatches(TrailLines.ReadFromEnd(file), cancel).Take(count)];
         }
 
         if (TrailBlock.ReadIndex(part, file.Length) is not { } blocks)
         {
             // Without an index, only the marks show that the file was cut.
-            if (copies.Last is not null && !TrailVerifier.IsWhole(part, copies.Marked))
+            if (copies.Last is not null && !TrailVerifier.IsWhole(part, copies.WithMostMarks))
             {
                 throw new InvalidDataException("It does not have the lines that its marks describe.");
             }
 
             using var content = part.Open();
-            return [.. Matching(TrailLines.Of(content), cancel).TakeLast(count).Reverse()];
+            return [.. SelectMatches(TrailLines.Read(content), cancel).TakeLast(count).Reverse()];
         }
 
         copies.LastSecond = blocks.LastOrDefault()?.Last ?? long.MinValue;
@@ -129,14 +130,14 @@ public sealed class TrailSearch(Func<string, bool> matches)
         [
             .. blocks
                 .Where(block => block.Last >= since && block.First <= until)
-                .Where(block => Array.TrueForAll(Terms, alternatives => Array.Exists(alternatives, block.MayHave)))
+                .Where(block => Array.TrueForAll(Terms, alternatives => Array.Exists(alternatives, block.MayContain)))
                 .Reverse()
-                .SelectMany(block => Matching(TrailLines.Of(block.Read(file)), cancel).Reverse())
+                .SelectMany(block => SelectMatches(TrailLines.Read(block.Read(file)), cancel).Reverse())
                 .Take(count),
         ];
     }
 
-    private IEnumerable<string> Matching(IEnumerable<ReadOnlyMemory<byte>> lines, CancellationToken cancel)
+    private IEnumerable<string> SelectMatches(IEnumerable<ReadOnlyMemory<byte>> lines, CancellationToken cancel)
     {
         List<ulong> terms = [];
         foreach (var line in lines)
@@ -147,7 +148,7 @@ public sealed class TrailSearch(Func<string, bool> matches)
                 continue;
             }
 
-            var text = TrailLines.Text(line.Span);
+            var text = TrailLines.Decode(line.Span);
             if (matches(text))
             {
                 yield return text;

@@ -62,11 +62,11 @@ public sealed class TrailSource(string folder, ITrailArchive? archive = null)
     // Whether the day may have had more parts. Only marks show that, and those of a busy day have megabytes. So they
     // are downloaded only if a search has seen that the part's calls end before midnight.
     private bool MayEndEarly(PartCopies part) =>
-        archive is null || part.Marked.Archive is null || part.LastSecond < (part.Local.EndOfDay - MaxSigningDelay).ToUnixTimeSeconds();
+        archive is null || part.WithMostMarks.Archive is null || part.LastSecond < (part.Local.EndOfDay - MaxSigningDelay).ToUnixTimeSeconds();
 
     private PartCopies[] ListParts()
     {
-        var local = TrailPart.In(folder);
+        var local = TrailPart.ListIn(folder);
         var stored = archive?.Names.Select(name => TrailPart.Parse(Path.Combine(folder, name))).OfType<TrailPart>() ?? [];
         var earlier = EarlierBranches.SelectMany(branch => branch.Parts).ToLookup(part => part.Local.Name);
         var parts = local

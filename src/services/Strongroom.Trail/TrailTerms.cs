@@ -41,7 +41,7 @@ public static class TrailTerms
             }
             else if (IsIndexed(name))
             {
-                Add(line[..Math.Max(0, line.IndexOf((byte)'"'))], terms); // The writers escape a quotation mark as \u0022.
+                AddPieces(line[..Math.Max(0, line.IndexOf((byte)'"'))], terms); // The writers escape a quotation mark as \u0022.
             }
         }
 
@@ -63,7 +63,7 @@ public static class TrailTerms
             _ => false,
         };
 
-    private static void Add(ReadOnlySpan<byte> value, List<ulong> terms)
+    private static void AddPieces(ReadOnlySpan<byte> value, List<ulong> terms)
     {
         foreach (var piece in value.SplitAny(":/"u8))
         {

@@ -37,17 +37,17 @@ public sealed class TrailVerifier
         var at = firstInPeriod < 0 ? Math.Max(0, parts.Length - 1) : firstInPeriod;
         try
         {
-            while (at > 0 && !trust.BeginsBy(parts[at].Local) && !verifier.TryContinue(parts[at - 1].Marked, parts[at].Marked))
+            while (at > 0 && !trust.BeginsBy(parts[at].Local) && !verifier.TryContinue(parts[at - 1].WithMostMarks, parts[at].WithMostMarks))
             {
                 at--; // Step back until the chain has a known start.
             }
 
             for (; at < parts.Length; at++)
             {
-                verifier.Verify(parts[at], isFirst: at == 0 && start is null, isLast: at == parts.Length - 1);
+                verifier.VerifyPart(parts[at], isFirst: at == 0 && start is null, isLast: at == parts.Length - 1);
             }
 
-            verifier._marks.End();
+            verifier._marks.RequireAnchor();
         }
         catch (Exception error) when (error is InvalidDataException or IOException or UnauthorizedAccessException)
         {
@@ -75,7 +75,7 @@ public sealed class TrailVerifier
         {
             var marks = MarkFile.Read(marked);
             using var content = part.Open();
-            new TrailVerifier(part.Folder, new TrailTrust([])).ReadLines(part, content, marks, isFirst: false);
+            new TrailVerifier(part.Folder, new TrailTrust([])).VerifyLines(part, content, marks, isFirst: false);
             return true;
         }
         catch (InvalidDataException)
@@ -112,16 +112,16 @@ public sealed class TrailVerifier
     {
         var fullest = copies.ListForms().First().Part;
         var written = copies.Local with { Form = PartForm.Plain };
-        var isBeingWritten = fullest.Form == PartForm.Plain && copies.Marked.Archive is null && written.Has(written.File);
+        var isBeingWritten = fullest.Form == PartForm.Plain && copies.WithMostMarks.Archive is null && written.Has(written.File);
         return isBeingWritten ? written : fullest;
     }
 
-    private static IEnumerable<ReadOnlyMemory<byte>> LinesOf(TrailPart part, Stream content)
+    private static IEnumerable<ReadOnlyMemory<byte>> ReadLinesCheckingIndex(TrailPart part, Stream content)
     {
         using var file = part.Form is PartForm.Compressed or PartForm.Changes ? part.OpenStored(part.File) : null;
         var blocks = file is null ? null : TrailBlock.ReadIndex(part, file.Length);
-        var linesOfBlocks = blocks?.SelectMany(block => TrailLines.Of(RequireIndexed(block, block.Read(file!))));
-        foreach (var line in linesOfBlocks ?? TrailLines.Of(content))
+        var linesOfBlocks = blocks?.SelectMany(block => TrailLines.Read(RequireIndexed(block, block.Read(file!))));
+        foreach (var line in linesOfBlocks ?? TrailLines.Read(content))
         {
             yield return line;
         }
@@ -129,7 +129,7 @@ public sealed class TrailVerifier
         // A wrong entry would hide events from searches.
         MemoryStream RequireIndexed(TrailBlock block, MemoryStream lines)
         {
-            var expected = TrailBlock.Of(block.Offset, block.Length, lines);
+            var expected = TrailBlock.Create(block.Offset, block.Length, lines);
             var isWhole = lines.Length > 0 && lines.GetBuffer()[lines.Length - 1] == '\n';
             lines.Position = 0;
             var fitsIndex = (expected.First, expected.Last) == (block.First, block.Last) && expected.Filter.AsSpan().SequenceEqual(block.Filter);
@@ -145,27 +145,27 @@ public sealed class TrailVerifier
             return false;
         }
 
-        _marks.Take(before, marks);
-        _chain.Continue(Encoding.ASCII.GetBytes(last.Mark.Chain));
+        _marks.VerifyPart(before, marks);
+        _chain.ContinueFrom(Encoding.ASCII.GetBytes(last.Mark.Chain));
         _isChained = true;
         return true;
     }
 
-    private void Verify(PartCopies copies, bool isFirst, bool isLast)
+    private void VerifyPart(PartCopies copies, bool isFirst, bool isLast)
     {
-        var withMarks = copies.Marked;
+        var withMarks = copies.WithMostMarks;
 
         // The marks are read first, because their lines were written before them.
         var marks = MarkFile.Read(withMarks);
         var hasUnsignedCalls = _calls > _signedCalls;
-        _marks.Take(withMarks, marks);
+        _marks.VerifyPart(withMarks, marks);
         var lastSigned = marks.FindLast(mark => mark.Signature is not null)?.Signature!.Head;
         if (marks is [_, ..] && hasUnsignedCalls)
         {
             throw new InvalidDataException($"{withMarks.Marks}: the part before it has calls without a mark");
         }
 
-        var (part, content) = ChooseForm(copies).Use(form => (form, form.Open()));
+        var (part, content) = ChooseForm(copies).UseCurrentForm(form => (form, form.Open()));
         var lacksLines = part.Form is PartForm.Changes or PartForm.Gone;
         using (content)
         {
@@ -188,7 +188,7 @@ public sealed class TrailVerifier
             }
             else
             {
-                ReadLines(part, content, marks, isFirst);
+                VerifyLines(part, content, marks, isFirst);
             }
         }
 
@@ -196,26 +196,26 @@ public sealed class TrailVerifier
         if (lacksLines)
         {
             _verdict = part.Form == PartForm.Changes ? _verdict with { UsesDeletedUntil = lastSigned!.Time } : _verdict;
-            _chain.Continue(Encoding.ASCII.GetBytes(marks[^1].Mark.Chain));
+            _chain.ContinueFrom(Encoding.ASCII.GetBytes(marks[^1].Mark.Chain));
             _isChained = true;
         }
     }
 
-    private void ReadLines(TrailPart part, Stream content, List<SignedMark> marks, bool isFirst)
+    private void VerifyLines(TrailPart part, Stream content, List<SignedMark> marks, bool isFirst)
     {
         var lineNumber = 0;
         var calls = 0L;
         var changes = "";
         var nextMark = 0;
         var hasAllLines = part.Form != PartForm.Changes;
-        foreach (var line in LinesOf(part, content))
+        foreach (var line in ReadLinesCheckingIndex(part, content))
         {
             lineNumber++;
             if (!TrailLines.IsEvent(line.Span))
             {
                 // This line gives the chain's value: at the start of a part, or before each change of a thinned part.
-                var value = TrailLines.ValueOf(line.Span);
-                var continuesChain = lineNumber == 1 && (!_isChained || _chain.Is(value));
+                var value = TrailLines.ChainValueOf(line.Span);
+                var continuesChain = lineNumber == 1 && (!_isChained || _chain.HasValue(value));
                 if (value.IsEmpty || (hasAllLines && !continuesChain))
                 {
                     throw Broken("the file does not continue the one before");
@@ -224,10 +224,10 @@ public sealed class TrailVerifier
                 // A log's very first line continues from zeros.
                 var lacksStart = isFirst && hasAllLines && value.ContainsAnyExcept((byte)'0');
                 _verdict = lacksStart ? _verdict with { HasStart = false } : _verdict;
-                _chain.Continue(value);
+                _chain.ContinueFrom(value);
                 _isChained = true;
             }
-            else if (lineNumber == 1 || !_chain.Follows(line.Span) || !(hasAllLines || TrailLines.IsChange(line.Span)))
+            else if (lineNumber == 1 || !_chain.AdvanceAndVerify(line.Span) || !(hasAllLines || TrailLines.IsChange(line.Span)))
             {
                 throw Broken("the line was changed, or lines before it were removed or added");
             }

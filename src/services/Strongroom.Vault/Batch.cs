@@ -36,7 +36,7 @@ internal static class Batch
                 kind.Check(item);
                 result = await work(item);
             }
-            catch (Exception wrong) when (Refusal(wrong) is { Status: StatusCodes.Status400BadRequest } refusal)
+            catch (Exception wrong) when (ToRefusal(wrong) is { Status: StatusCodes.Status400BadRequest } refusal)
             {
                 result = new JsonObject { ["error"] = refusal.Message };
                 failed++;
@@ -65,5 +65,5 @@ internal static class Batch
         return wanted is >= 200 and < 600 ? wanted.Value : StatusCodes.Status400BadRequest;
     }
 
-    private static VaultRefusal? Refusal(Exception error) => error is AwsException refusal ? VaultRefusal.Of(refusal) : error as VaultRefusal;
+    private static VaultRefusal? ToRefusal(Exception error) => error is AwsException refusal ? VaultRefusal.Of(refusal) : error as VaultRefusal;
 }

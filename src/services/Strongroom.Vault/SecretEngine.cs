@@ -11,7 +11,7 @@ namespace Strongroom.Vault;
 internal sealed class SecretEngine(DeploymentRecords records, VaultToken token, Func<string, JsonObject, Task<JsonObject>> ask)
 {
     /// <summary>Returns which engine a mount has. Clients request this first.</summary>
-    public static JsonObject Tune() =>
+    public static JsonObject DescribeMount() =>
         new()
         {
             ["default_lease_ttl"] = 0,
@@ -35,7 +35,7 @@ internal sealed class SecretEngine(DeploymentRecords records, VaultToken token, 
         var opened = await ask("Decrypt", new JsonObject { ["CiphertextBlob"] = secret.Ciphertext, ["EncryptionContext"] = secret.ToEncryptionContext() });
         if (secret.IsUnread)
         {
-            NoteFirstRead(secret);
+            RecordFirstRead(secret);
         }
 
         var key = opened.Blob("Plaintext")!;
@@ -53,7 +53,7 @@ internal sealed class SecretEngine(DeploymentRecords records, VaultToken token, 
     }
 
     // An unread secret can be replaced, so the read must be stored before the client gets the data key.
-    private void NoteFirstRead(VaultSecret unread)
+    private void RecordFirstRead(VaultSecret unread)
     {
         var stored = ReplaceIfUnchanged(unread, unread with { IsUnread = false });
         if (stored.Ciphertext != unread.Ciphertext)
@@ -79,10 +79,10 @@ internal sealed class SecretEngine(DeploymentRecords records, VaultToken token, 
 
     // If a path has different secrets, returns that of the token's machine. A wrong one would destroy a database.
     private VaultSecret ChooseAt(RecordSet all, string path) =>
-        VaultSecret.At(all, path) switch
+        VaultSecret.FindAtPath(all, path) switch
         {
             [] => throw VaultRefusal.NotFound,
-            var secrets when !VaultSecret.AreDifferent(secrets) => secrets[0],
+            var secrets when !VaultSecret.HaveDifferentDataKeys(secrets) => secrets[0],
             var secrets => Array.Find(secrets, secret => secret.Machine == token.Machine)
                 ?? throw new VaultRefusal(
                     StatusCodes.Status409Conflict,

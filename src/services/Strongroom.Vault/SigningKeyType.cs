@@ -22,7 +22,7 @@ internal sealed record SigningKeyType(string Name, string Spec, int CurveBits = 
     public bool IsEd25519 => Name == "ed25519";
 
     /// <summary>Returns the type that a request for a new key names. Null for a symmetric key.</summary>
-    public static SigningKeyType? Requested(JsonObject request)
+    public static SigningKeyType? FromRequest(JsonObject request)
     {
         var name = request.Text("type");
         if (name is null or "" or TransitEngine.KeyType)
@@ -37,7 +37,8 @@ internal sealed record SigningKeyType(string Name, string Spec, int CurveBits = 
     }
 
     /// <summary>Returns the type for the metadata of a KMS key, or null.</summary>
-    public static SigningKeyType? Of(JsonNode key) => $"{key["KeyUsage"]}" == Usage ? Array.Find(All, type => type.Spec == $"{key["KeySpec"]}") : null;
+    public static SigningKeyType? FromKmsMetadata(JsonNode key) =>
+        $"{key["KeyUsage"]}" == Usage ? Array.Find(All, type => type.Spec == $"{key["KeySpec"]}") : null;
 
     /// <summary>Describes a version of a key as Vault does.</summary>
     /// <param name="publicKey">SubjectPublicKeyInfo</param>

@@ -40,7 +40,7 @@ internal sealed class SigningScheme
         };
 
         // Vault ignores this older name of the parameter.
-        if (request.Asks("algorithm") && request.Text("algorithm") != $"sha2-{_hashBits}")
+        if (request.IsSet("algorithm") && request.Text("algorithm") != $"sha2-{_hashBits}")
         {
             throw Parameters.Invalid("algorithm has no effect: use hash_algorithm");
         }
@@ -61,7 +61,7 @@ internal sealed class SigningScheme
     private int KmsDigestBits => _type.CurveBits > 0 ? Math.Min(_type.CurveBits, 512) : _hashBits;
 
     /// <summary>Returns the input of Sign or Verify, without key and signature.</summary>
-    public JsonObject InputOf(byte[] input) =>
+    public JsonObject ToKmsInput(byte[] input) =>
         new()
         {
             ["SigningAlgorithm"] = _algorithm,

@@ -32,16 +32,22 @@ internal sealed class TransitEngine(TransitKeys keys)
     public async Task<VaultAnswer> ChangeAsync(string[] route, JsonObject request) =>
         route switch
         {
-            ["datakey", "plaintext" or "wrapped", _, ..] => await GenerateDataKeyAsync(TransitKeyName.Of(route[2..]), request, reveal: route[1] == "plaintext"),
-            ["encrypt", _, ..] => await Batch.AnswerAsync(request, TransitRequest.Encrypt, item => CreateAndEncryptAsync(TransitKeyName.Of(route[1..]), item)),
-            ["decrypt", _, ..] => await Batch.AnswerAsync(request, TransitRequest.Decrypt, item => DecryptAsync(TransitKeyName.Of(route[1..]), item)),
-            ["rewrap", _, ..] => await Batch.AnswerAsync(request, TransitRequest.Rewrap, item => RewrapAsync(TransitKeyName.Of(route[1..]), item)),
+            ["datakey", "plaintext" or "wrapped", _, ..] => await GenerateDataKeyAsync(
+                TransitKeyName.FromPath(route[2..]),
+                request,
+                reveal: route[1] == "plaintext"
+            ),
+            ["encrypt", _, ..] => await Batch.AnswerAsync(request, TransitRequest.Encrypt, item =>
+                CreateAndEncryptAsync(TransitKeyName.FromPath(route[1..]), item)
+            ),
+            ["decrypt", _, ..] => await Batch.AnswerAsync(request, TransitRequest.Decrypt, item => DecryptAsync(TransitKeyName.FromPath(route[1..]), item)),
+            ["rewrap", _, ..] => await Batch.AnswerAsync(request, TransitRequest.Rewrap, item => RewrapAsync(TransitKeyName.FromPath(route[1..]), item)),
             ["sign" or "verify", _, ..] => await TransitSigning.AnswerAsync(keys, route[1..], request, verifies: route[0] == "verify"),
 
             // The path after the name could be an operation of Vault, such as /rotate, so the name can't contain slashes here.
-            ["keys", var name] => await keys.CreateAsync(TransitKeyName.Of([name]), request),
-            ["keys", _, .., "rotate"] => await keys.RotateAsync(TransitKeyName.Of(route[1..^1]), request),
-            ["keys", _, .., "config"] => await keys.ConfigureAsync(TransitKeyName.Of(route[1..^1]), request),
+            ["keys", var name] => await keys.CreateAsync(TransitKeyName.FromPath([name]), request),
+            ["keys", _, .., "rotate"] => await keys.RotateAsync(TransitKeyName.FromPath(route[1..^1]), request),
+            ["keys", _, .., "config"] => await keys.ConfigureAsync(TransitKeyName.FromPath(route[1..^1]), request),
             ["keys", _, .., var operation] when OtherKeyOperations.Contains(operation) => throw Unsupported($"keys/NAME/{operation}"),
             [var operation, ..] when OtherOperations.Contains(operation) => throw Unsupported(operation),
             _ => throw VaultRefusal.NotFound,
@@ -52,9 +58,9 @@ internal sealed class TransitEngine(TransitKeys keys)
         route switch
         {
             ["keys"] => new JsonObject { ["keys"] = await keys.ListAsync() },
-            ["keys", ..] => await keys.DescribeAsync(TransitKeyName.Of(route[1..])),
-            ["export", "public-key", _, .., "1" or "latest"] => await keys.ExportPublicKeyAsync(TransitKeyName.Of(route[2..^1])),
-            ["export", "public-key", _, ..] => await keys.ExportPublicKeyAsync(TransitKeyName.Of(route[2..])),
+            ["keys", ..] => await keys.DescribeAsync(TransitKeyName.FromPath(route[1..])),
+            ["export", "public-key", _, .., "1" or "latest"] => await keys.ExportPublicKeyAsync(TransitKeyName.FromPath(route[2..^1])),
+            ["export", "public-key", _, ..] => await keys.ExportPublicKeyAsync(TransitKeyName.FromPath(route[2..])),
             ["export", ..] => throw Parameters.Invalid("key is not exportable: it never leaves the HSMs"),
             [var operation, ..] when OtherOperations.Contains(operation) => throw Unsupported(operation),
             _ => throw VaultRefusal.NotFound,
@@ -71,7 +77,7 @@ internal sealed class TransitEngine(TransitKeys keys)
 
         var context = ContextBinding.Of(request).Current;
         var input = new JsonObject { ["NumberOfBytes"] = bits / 8, ["EncryptionContext"] = context };
-        var kmsAnswer = await keys.UseAsync(key, reveal ? "GenerateDataKey" : "GenerateDataKeyWithoutPlaintext", input, request);
+        var kmsAnswer = await keys.CallWithKeyAsync(key, reveal ? "GenerateDataKey" : "GenerateDataKeyWithoutPlaintext", input, request);
         var answer = ToCiphertextAnswer(kmsAnswer, value: null, request);
         if (reveal)
         {
@@ -94,7 +100,7 @@ internal sealed class TransitEngine(TransitKeys keys)
         {
             return await EncryptAsync(key, item, plaintext);
         }
-        catch (AwsException missing) when (missing.Code == TransitKeys.NotFound && !key.IsOfKms)
+        catch (AwsException missing) when (missing.Code == TransitKeys.NotFound && !key.IsAliasOrArn)
         {
             if (!await keys.TryCreateAsync(key, ContextBinding.HasContext(item)))
             {
@@ -111,12 +117,12 @@ internal sealed class TransitEngine(TransitKeys keys)
         if (plaintext.Length is > 0 and <= SealedValue.MaxDirectLength)
         {
             var input = new JsonObject { ["Plaintext"] = Convert.ToBase64String(plaintext), ["EncryptionContext"] = context };
-            return ToCiphertextAnswer(await keys.UseAsync(key, "Encrypt", input, item), value: null, item);
+            return ToCiphertextAnswer(await keys.CallWithKeyAsync(key, "Encrypt", input, item), value: null, item);
         }
 
         // The KMS can't encrypt an empty or large value directly, so a data key encrypts it.
         var request = new JsonObject { ["KeySpec"] = "AES_256", ["EncryptionContext"] = context };
-        var dataKey = await keys.UseAsync(key, "GenerateDataKey", request, item);
+        var dataKey = await keys.CallWithKeyAsync(key, "GenerateDataKey", request, item);
         var value = SealedValue.Seal(dataKey.Blob("CiphertextBlob")!, dataKey.Blob("Plaintext")!, plaintext);
         return ToCiphertextAnswer(dataKey, value, item);
     }
@@ -127,7 +133,7 @@ internal sealed class TransitEngine(TransitKeys keys)
         var opened = await OpenWithEitherContextAsync(item, context =>
         {
             var input = new JsonObject { ["CiphertextBlob"] = Convert.ToBase64String(ciphertext.OfKms), ["EncryptionContext"] = context };
-            return keys.UseAsync(key, "Decrypt", input, item);
+            return keys.CallWithKeyAsync(key, "Decrypt", input, item);
         });
         CheckVersion(ciphertext);
         var plaintext = ciphertext.Value is { } value ? Convert.ToBase64String(value.Open(opened.Blob("Plaintext")!)) : opened["Plaintext"]!.DeepClone();
@@ -145,7 +151,7 @@ internal sealed class TransitEngine(TransitKeys keys)
                 ["SourceEncryptionContext"] = context,
                 ["DestinationEncryptionContext"] = ContextBinding.Of(item).Current,
             };
-            return keys.UseAsync(key, "ReEncrypt", input, item);
+            return keys.CallWithKeyAsync(key, "ReEncrypt", input, item);
         });
         CheckVersion(ciphertext);
         return ToCiphertextAnswer(rewrapped, ciphertext.Value, item);

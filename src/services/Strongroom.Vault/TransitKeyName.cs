@@ -17,17 +17,17 @@ internal sealed partial record TransitKeyName(string Text, string[] Candidates)
     public string? NewAlias => ValidAlias().IsMatch(Candidates[^1]) ? Candidates[^1] : null;
 
     /// <summary>Whether the name has a form that only the KMS knows. Such a name refers to an existing key.</summary>
-    public bool IsOfKms => HasFormOfKms(Text);
+    public bool IsAliasOrArn => HasAliasOrArnPrefix(Text);
 
     /// <param name="parts">parts of the path; a name can contain slashes</param>
-    public static TransitKeyName Of(string[] parts)
+    public static TransitKeyName FromPath(string[] parts)
     {
         var text = string.Join('/', parts);
         return new TransitKeyName(text, CandidatesOf(text));
     }
 
     /// <summary>Returns Vault's name for an alias: alias/app becomes app, and alias/dotted/a/b becomes a.b.</summary>
-    public static string OfAlias(string alias)
+    public static string VaultNameOf(string alias)
     {
         var dotted = alias.StartsWith(Dotted, StringComparison.Ordinal) ? alias[Dotted.Length..] : "";
         return dotted.Contains('/', StringComparison.Ordinal) ? dotted.Replace('/', '.') : alias[Alias.Length..];
@@ -36,7 +36,7 @@ internal sealed partial record TransitKeyName(string Text, string[] Candidates)
     // Clients of S3 use every form of name that AWS accepts. A name that looks like an id can also be an alias.
     private static string[] CandidatesOf(string text)
     {
-        if (HasFormOfKms(text))
+        if (HasAliasOrArnPrefix(text))
         {
             return [text];
         }
@@ -50,7 +50,7 @@ internal sealed partial record TransitKeyName(string Text, string[] Candidates)
         return looksLikeId ? [text, Alias + text] : [Alias + text];
     }
 
-    private static bool HasFormOfKms(string text) => text.StartsWith(Alias, StringComparison.Ordinal) || text.StartsWith(Arn, StringComparison.Ordinal);
+    private static bool HasAliasOrArnPrefix(string text) => text.StartsWith(Alias, StringComparison.Ordinal) || text.StartsWith(Arn, StringComparison.Ordinal);
 
     [GeneratedRegex(@"^alias/[A-Za-z0-9/_-]{1,250}\z")]
     private static partial Regex ValidAlias();

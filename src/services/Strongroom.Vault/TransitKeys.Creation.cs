@@ -8,7 +8,7 @@ namespace Strongroom.Vault;
 internal sealed partial class TransitKeys
 {
     // Programs that start at the same time all try to create their key.
-    private static readonly SemaphoreSlim Creating = new(1, 1);
+    private static readonly SemaphoreSlim CreationLock = new(1, 1);
 
     /// <summary>Creates a key if it does not exist. Vault's clients request this before each use, to be sure that the key exists.</summary>
     public async Task<VaultAnswer> CreateAsync(TransitKeyName name, JsonObject request)
@@ -16,13 +16,13 @@ internal sealed partial class TransitKeys
         TransitRequest.CreateKey.Check(request);
         var isDerived = request.Flag("derived");
         var days = RotationPeriod.DaysOf(request) ?? 0;
-        var type = SigningKeyType.Requested(request);
+        var type = SigningKeyType.FromRequest(request);
         if (type is not null && (isDerived || days != 0))
         {
             throw Parameters.Invalid($"{(isDerived ? "derived" : RotationPeriod.Name)} is not supported for {type.Name} here");
         }
 
-        await EnsureAsync(name, type, isDerived, days);
+        await CreateIfMissingAsync(name, type, isDerived, days);
         if (type is null && !isDerived && days == 0)
         {
             return new VaultAnswer(StatusCodes.Status204NoContent, Data: null);
@@ -49,7 +49,7 @@ internal sealed partial class TransitKeys
 
         try
         {
-            await EnsureAsync(name, type: null, isDerived, days: 0);
+            await CreateIfMissingAsync(name, type: null, isDerived, days: 0);
             return true;
         }
         catch (AwsException refusal) when (refusal.Code == "AccessDeniedException")
@@ -74,15 +74,15 @@ internal sealed partial class TransitKeys
         return hasOtherPeriod ? $"has another {RotationPeriod.Name}" : null;
     }
 
-    private async Task EnsureAsync(TransitKeyName name, SigningKeyType? type, bool isDerived, int days)
+    private async Task CreateIfMissingAsync(TransitKeyName name, SigningKeyType? type, bool isDerived, int days)
     {
         if (await ExistsAsync(name))
         {
             return;
         }
 
-        await Creating.WaitAsync();
-        using var releasedOnExit = new EnteredSemaphore(Creating);
+        await CreationLock.WaitAsync();
+        using var releasedOnExit = new EnteredSemaphore(CreationLock);
         if (!await ExistsAsync(name))
         {
             await CreateAsync(name, type, isDerived, days);
@@ -95,7 +95,11 @@ internal sealed partial class TransitKeys
             ?? throw Parameters.Invalid(
                 $"'{name.Text}' can't be the name of a new key here: use at most 240 letters, digits, _ and -, with either dots or slashes"
             );
-        var input = new JsonObject { ["Description"] = $"transit/{name.Text}{(isDerived ? Derived : "")}", ["Policy"] = isDerived ? PolicyOfDerived() : null };
+        var input = new JsonObject
+        {
+            ["Description"] = $"transit/{name.Text}{(isDerived ? DerivedSuffix : "")}",
+            ["Policy"] = isDerived ? CreateDerivedKeyPolicy() : null,
+        };
         input["KeySpec"] = type?.Spec;
         input["KeyUsage"] = type is null ? null : SigningKeyType.Usage;
         var keyId = (await ask("CreateKey", input))["KeyMetadata"]!["KeyId"]!;
@@ -110,7 +114,7 @@ internal sealed partial class TransitKeys
         }
         catch (AwsException refusal)
         {
-            await RemoveAsync(keyId);
+            await TryScheduleDeletionAsync(keyId);
             if (refusal.Code != "AlreadyExistsException")
             {
                 throw;
@@ -121,7 +125,7 @@ internal sealed partial class TransitKeys
     }
 
     // Makes every KMS server refuse uses without a context, also through its own API. Associated data does not count.
-    private string PolicyOfDerived() =>
+    private string CreateDerivedKeyPolicy() =>
         $$"""
             {
               "Version": "2012-10-17",
@@ -136,7 +140,7 @@ internal sealed partial class TransitKeys
             """;
 
     // Deletes a key that has no alias, because nobody could find it.
-    private async Task RemoveAsync(JsonNode key)
+    private async Task TryScheduleDeletionAsync(JsonNode key)
     {
         try
         {

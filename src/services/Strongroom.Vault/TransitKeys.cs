@@ -10,7 +10,7 @@ namespace Strongroom.Vault;
 internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObject>> ask, string account, string region, IKeyVersions versions)
 {
     public const string NotFound = "NotFoundException";
-    private const string Derived = " (derived)";
+    private const string DerivedSuffix = " (derived)";
 
     /// <summary>Returns the version of the key that has encrypted a ciphertext of the KMS.</summary>
     public int? VersionOf(byte[] ciphertext) => versions.VersionOf(region, ciphertext);
@@ -18,7 +18,7 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
     /// <param name="input">input of the operation, without the key</param>
     /// <exception cref="VaultRefusal">The key requires a context, and the request has none.</exception>
     /// <exception cref="AwsException">The KMS refuses.</exception>
-    public async Task<JsonObject> UseAsync(TransitKeyName key, string operation, JsonObject input, JsonObject request)
+    public async Task<JsonObject> CallWithKeyAsync(TransitKeyName key, string operation, JsonObject input, JsonObject request)
     {
         try
         {
@@ -57,7 +57,7 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
             var page = await ask("ListAliases", new JsonObject { ["Marker"] = marker?.DeepClone() });
             foreach (var alias in page["Aliases"]!.AsArray().Where(alias => alias!["TargetKeyId"] is not null))
             {
-                names.Add((JsonNode)TransitKeyName.OfAlias(alias!["AliasName"]!.GetValue<string>()));
+                names.Add((JsonNode)TransitKeyName.VaultNameOf(alias!["AliasName"]!.GetValue<string>()));
             }
 
             marker = page["NextMarker"];
@@ -68,13 +68,13 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
 
     public async Task<JsonObject> DescribeAsync(TransitKeyName name)
     {
-        var key = await FindAsync(name);
+        var key = await ReadMetadataAsync(name);
         var id = key["KeyId"]!.GetValue<string>();
         var versionDates = versions.DatesOf(region, id);
         var dates = versionDates is { Count: > 0 }
             ? versionDates.Select(date => date.ToUnixTimeSeconds()).ToArray()
             : [(long)key["CreationDate"]!.GetValue<double>()];
-        var type = SigningKeyType.Of(key);
+        var type = SigningKeyType.FromKmsMetadata(key);
         return new JsonObject
         {
             ["name"] = name.Text,
@@ -103,8 +103,9 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
     {
         try
         {
-            var key = await FindAsync(name);
-            return SigningKeyType.Of(key) ?? throw Parameters.Invalid($"key type {key["KeySpec"]} for {key["KeyUsage"]} does not support signing in this API");
+            var key = await ReadMetadataAsync(name);
+            return SigningKeyType.FromKmsMetadata(key)
+                ?? throw Parameters.Invalid($"key type {key["KeySpec"]} for {key["KeyUsage"]} does not support signing in this API");
         }
         catch (AwsException missing) when (missing.Code == NotFound)
         {
@@ -126,8 +127,8 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
     public async Task<VaultAnswer> RotateAsync(TransitKeyName name, JsonObject request)
     {
         TransitRequest.Rotate.Check(request);
-        var key = await FindAsync(name);
-        if (SigningKeyType.Of(key) is { } type)
+        var key = await ReadMetadataAsync(name);
+        if (SigningKeyType.FromKmsMetadata(key) is { } type)
         {
             throw Parameters.Invalid($"rotate is not supported for {type.Name} here: create a new key");
         }
@@ -141,7 +142,7 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
     {
         TransitRequest.Configure.Check(request);
         var days = RotationPeriod.DaysOf(request);
-        var keyId = (await FindAsync(name))["KeyId"]!.GetValue<string>();
+        var keyId = (await ReadMetadataAsync(name))["KeyId"]!.GetValue<string>();
         if (request.Number("min_decryption_version") > 1)
         {
             throw Parameters.Invalid("min_decryption_version is not supported here: all versions of a key can decrypt");
@@ -165,7 +166,7 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
             ? ask("DisableKeyRotation", new JsonObject { ["KeyId"] = key })
             : ask("EnableKeyRotation", new JsonObject { ["KeyId"] = key, ["RotationPeriodInDays"] = days });
 
-    private async Task<JsonNode> FindAsync(TransitKeyName key) =>
+    private async Task<JsonNode> ReadMetadataAsync(TransitKeyName key) =>
         (await TryNamesAsync(key, name => ask("DescribeKey", new JsonObject { ["KeyId"] = name })))["KeyMetadata"]!;
 
     private async Task<byte[]> PublicKeyOfAsync(TransitKeyName key) =>
@@ -175,7 +176,7 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
     {
         try
         {
-            await FindAsync(key);
+            await ReadMetadataAsync(key);
             return true;
         }
         catch (AwsException refusal) when (refusal.Code == NotFound)
@@ -189,7 +190,7 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
     {
         try
         {
-            return IsDerived(await FindAsync(key));
+            return IsDerived(await ReadMetadataAsync(key));
         }
         catch (AwsException)
         {
@@ -200,7 +201,7 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
     private static bool IsDerived(JsonNode key) =>
         key["Description"]?.GetValue<string>() is { } description
         && description.StartsWith("transit/", StringComparison.Ordinal)
-        && description.EndsWith(Derived, StringComparison.Ordinal);
+        && description.EndsWith(DerivedSuffix, StringComparison.Ordinal);
 
     // Tries each id or alias that the name can mean, until the KMS finds one.
     private static async Task<JsonObject> TryNamesAsync(TransitKeyName key, Func<string, Task<JsonObject>> ask)

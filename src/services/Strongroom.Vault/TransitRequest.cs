@@ -45,7 +45,7 @@ internal sealed record TransitRequest(string[] Used, string[] Refused)
     public void CheckBatch(JsonObject request)
     {
         Check(request);
-        if (Used.FirstOrDefault(name => name != Type && request.Asks(name)) is { } misplaced)
+        if (Used.FirstOrDefault(name => name != Type && request.IsSet(name)) is { } misplaced)
         {
             throw Parameters.Invalid($"{misplaced} has no effect outside batch_input: put it into each item of the batch");
         }
@@ -54,7 +54,7 @@ internal sealed record TransitRequest(string[] Used, string[] Refused)
     /// <exception cref="VaultRefusal">A parameter is not supported here.</exception>
     public void Check(JsonObject request)
     {
-        if (Array.Find(Refused, request.Asks) is { } refused)
+        if (Array.Find(Refused, request.IsSet) is { } refused)
         {
             throw Parameters.Invalid($"{refused} is not supported here");
         }

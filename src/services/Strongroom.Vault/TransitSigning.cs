@@ -22,7 +22,7 @@ internal sealed class TransitSigning(TransitKeys keys, TransitKeyName key, Signi
     {
         var endsWithHash = route.Length > 1 && SigningScheme.HashesOfVault.Contains(route[^1]);
         var hash = endsWithHash ? route[^1] : null;
-        var key = TransitKeyName.Of(endsWithHash ? route[..^1] : route);
+        var key = TransitKeyName.FromPath(endsWithHash ? route[..^1] : route);
         var type = await keys.SigningTypeOfAsync(key);
         if (request.Number(TransitRequest.KeyVersion) > 1)
         {
@@ -33,7 +33,7 @@ internal sealed class TransitSigning(TransitKeys keys, TransitKeyName key, Signi
         var answer = await Batch.AnswerAsync(request, TransitRequest.Signing, item =>
         {
             var isInBatch = item != request;
-            if (isInBatch && Array.Find(Options, item.Asks) is { } misplaced)
+            if (isInBatch && Array.Find(Options, item.IsSet) is { } misplaced)
             {
                 throw Parameters.Invalid($"{misplaced} has no effect in an item: put it beside batch_input");
             }
@@ -56,11 +56,11 @@ internal sealed class TransitSigning(TransitKeys keys, TransitKeyName key, Signi
     }
 
     private JsonObject InputOf(JsonObject item) =>
-        item["input"] is null ? throw Parameters.Invalid("missing input") : scheme.InputOf(item.Base64("input") ?? []);
+        item["input"] is null ? throw Parameters.Invalid("missing input") : scheme.ToKmsInput(item.Base64("input") ?? []);
 
     private async Task<JsonObject> SignAsync(JsonObject item)
     {
-        var reply = await keys.UseAsync(key, "Sign", InputOf(item), item);
+        var reply = await keys.CallWithKeyAsync(key, "Sign", InputOf(item), item);
         return new JsonObject { ["signature"] = format.Write(reply.Blob("Signature")!), [TransitRequest.KeyVersion] = 1 };
     }
 
@@ -72,7 +72,7 @@ internal sealed class TransitSigning(TransitKeys keys, TransitKeyName key, Signi
         input["Signature"] = signature.Length > 0 ? Convert.ToBase64String(signature) : throw Parameters.Invalid("supplied signature is invalid");
         try
         {
-            await keys.UseAsync(key, "Verify", input, item);
+            await keys.CallWithKeyAsync(key, "Verify", input, item);
             return new JsonObject { ["valid"] = true };
         }
         catch (AwsException wrong) when (wrong.Code == "KMSInvalidSignatureException")

@@ -19,7 +19,7 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
     private const string NoDeletion = "unsupported operation: DELETE. To delete a key, run aws kms schedule-key-deletion";
 
     // Refused, because the client would rely on their effect, such as a one-use answer or separate keys.
-    private static readonly string[] Unsupported = ["X-Vault-Wrap-TTL", "X-Vault-Namespace", "X-Vault-MFA"];
+    private static readonly string[] UnsupportedHeaders = ["X-Vault-Wrap-TTL", "X-Vault-Namespace", "X-Vault-MFA"];
 
     public required Action<VaultToken, string> NoteUse { get; init; }
 
@@ -28,7 +28,7 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
         try
         {
             using var body = new VaultBody(http);
-            var answer = await AskAsync(http, body, call);
+            var answer = await RouteAsync(http, body, call);
             await WriteAsync(http, answer.Status, answer.Data);
         }
         catch (VaultRefusal refusal)
@@ -59,7 +59,7 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
         }
     }
 
-    private async Task<VaultAnswer> AskAsync(HttpContext http, VaultBody body, ServedCall call)
+    private async Task<VaultAnswer> RouteAsync(HttpContext http, VaultBody body, ServedCall call)
     {
         // A slash at the end has no meaning. In the name of a key, a slash may be written as %2F.
         var segments = (http.Request.Path.Value ?? "").Trim('/').Split('/');
@@ -73,12 +73,12 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
         if (route is ["v1", "sys", "health"])
         {
             call.Operation = "sys/health";
-            return DescribeHealth(http.Request.Query, isSealed: await health.AskAsync() is not null);
+            return DescribeHealth(http.Request.Query, isSealed: await health.GetResultAsync() is not null);
         }
 
-        call.Operation = NameOf(route);
+        call.Operation = OperationNameOf(route);
         bool HasDefaultValue(string name) => http.Request.Headers[name].ToString().Trim('/') is "" or "0" or "0s" or "root";
-        if (Array.Find(Unsupported, name => !HasDefaultValue(name)) is { } header)
+        if (Array.Find(UnsupportedHeaders, name => !HasDefaultValue(name)) is { } header)
         {
             throw Parameters.Invalid($"{header} is not supported here");
         }
@@ -111,15 +111,17 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
             }
 
             var changed = await transit.ChangeAsync(path, await body.ReadAsync());
-            return changed.Data is null ? changed : changed with { Data = Wrap(changed.Data, changed.Warning) };
+            return changed.Data is null ? changed : changed with { Data = ToEnvelope(changed.Data, changed.Warning) };
         }
 
         var data = route switch
         {
-            ["v1", "transit", .. var rest] => Wrap(await transit.ReadAsync(rest)),
-            ["v1", "auth", "token", "lookup-self"] => Wrap(DescribeToken(token)),
-            ["v1", "sys", "mounts", var mount, "tune"] when HasMount(mount) => WrapOfSystem(SecretEngine.Tune()),
-            ["v1", var mount, "data", var id] when http.Request.Query["version"].ToString() is "" or "0" or "1" => Wrap(await secrets.ReadAsync(mount, id)),
+            ["v1", "transit", .. var rest] => ToEnvelope(await transit.ReadAsync(rest)),
+            ["v1", "auth", "token", "lookup-self"] => ToEnvelope(DescribeToken(token)),
+            ["v1", "sys", "mounts", var mount, "tune"] when HasMount(mount) => ToSysEnvelope(SecretEngine.DescribeMount()),
+            ["v1", var mount, "data", var id] when http.Request.Query["version"].ToString() is "" or "0" or "1" => ToEnvelope(
+                await secrets.ReadAsync(mount, id)
+            ),
             _ => throw VaultRefusal.NotFound,
         };
         return new VaultAnswer(StatusCodes.Status200OK, data);
@@ -169,7 +171,7 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
     }
 
     // The operation's name for the log: the path as in Vault's policies, without names of keys, secrets and mounts.
-    private static string NameOf(string[] route) =>
+    private static string OperationNameOf(string[] route) =>
         route switch
         {
             ["v1", "transit", "encrypt" or "decrypt" or "rewrap" or "sign" or "verify" or "datakey" or "keys" or "export", ..] => $"transit/{route[2]}",
@@ -203,7 +205,7 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
         return found ?? throw new VaultRefusal(StatusCodes.Status403Forbidden, "permission denied");
     }
 
-    private static JsonObject Wrap(JsonObject data, string? warning = null)
+    private static JsonObject ToEnvelope(JsonObject data, string? warning = null)
     {
         var answer = new JsonObject
         {
@@ -218,9 +220,9 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
     }
 
     // Answers under /v1/sys contain their data twice: as usual, and also directly beside the other members, where some clients read it.
-    private static JsonObject WrapOfSystem(JsonObject data)
+    private static JsonObject ToSysEnvelope(JsonObject data)
     {
-        var answer = Wrap(data.DeepClone().AsObject());
+        var answer = ToEnvelope(data.DeepClone().AsObject());
         foreach (var (name, value) in data)
         {
             answer[name] = value?.DeepClone();

@@ -22,7 +22,7 @@ internal sealed class VaultBody(HttpContext http) : IDisposable
     private const int MaxTokens = RequestBody.Limit;
 
     // For waiting and receiving together. Vault's own limit for a request is the same.
-    private static readonly TimeSpan Within = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan ReceiveTimeout = TimeSpan.FromSeconds(90);
     private static readonly SemaphoreSlim LargeBodyLock = new(1, 1);
 
     private CancellationTokenRegistration _slowReader;
@@ -81,7 +81,7 @@ internal sealed class VaultBody(HttpContext http) : IDisposable
         // A body that is slightly too large is read to its end. Otherwise most clients would see a broken connection instead of the refusal.
         http.Features.Get<IHttpMaxRequestBodySizeFeature>()!.MaxRequestBodySize = 2L * MaxBodyLength;
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted);
-        deadline.CancelAfter(Within);
+        deadline.CancelAfter(ReceiveTimeout);
         var body = new ArrayBufferWriter<byte>();
         var length = 0L;
         try
@@ -116,7 +116,7 @@ internal sealed class VaultBody(HttpContext http) : IDisposable
         {
             throw new VaultRefusal(
                 StatusCodes.Status429TooManyRequests,
-                $"the body was not received within {Within.TotalSeconds:0} s: large requests are handled one at a time"
+                $"the body was not received within {ReceiveTimeout.TotalSeconds:0} s: large requests are handled one at a time"
             );
         }
     }
@@ -127,7 +127,7 @@ internal sealed class VaultBody(HttpContext http) : IDisposable
         _hasLock = true;
 
         // A client that reads its answer slowly must not keep the lock for hours.
-        _deadline = new CancellationTokenSource(2 * Within);
+        _deadline = new CancellationTokenSource(2 * ReceiveTimeout);
         _slowReader = _deadline.Token.Register(http.Abort);
     }
 }

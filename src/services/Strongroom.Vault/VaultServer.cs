@@ -52,7 +52,7 @@ public sealed class VaultServer(
     public Task RunAsync(CancellationToken stop) =>
         LastingServer.RunAsync(
             "Vault's clients",
-            cancel => Settings() is { } settings ? ServeAsync(settings, cancel) : Task.FromResult(false),
+            cancel => ReadSettings() is { } settings ? ServeAsync(settings, cancel) : Task.FromResult(false),
             _log,
             stop,
             State
@@ -60,11 +60,11 @@ public sealed class VaultServer(
 
     /// <summary>Reports conflicting secrets, or null. Not for load balancers: each client still gets its own.</summary>
     public Trouble? FindTroubleOfSecrets() =>
-        VaultSecret.Conflicts(records.Read()) is [_, ..] paths
+        VaultSecret.FindConflictingPaths(records.Read()) is [_, ..] paths
             ? new Trouble("several machines had different secrets at one path", $"{string.Join(", ", paths)}. Run: strongroom vault secret rename")
             : null;
 
-    private (IPEndPoint Listens, string Region)? Settings() =>
+    private (IPEndPoint Listens, string Region)? ReadSettings() =>
         address() is { } endpointAddress && ServiceSettings.Find(records, ServiceSettings.Vault) is { } settings
             ? (new IPEndPoint(endpointAddress, settings.Port), settings.Region!)
             : null;
@@ -73,7 +73,7 @@ public sealed class VaultServer(
     {
         var folder = records.Folder;
         var certificate = new ServedCertificate(Path.Combine(folder, "server.crt"), Path.Combine(folder, "server.key"), _log);
-        var health = WatchedServer.Check(async cancel => FindOutage() ?? await FindTroubleAsync(cancel), time);
+        var health = WatchedServer.CacheHealthCheck(async cancel => FindOutage() ?? await FindTroubleAsync(cancel), time);
         Users = new UserCalls(new IdentityStore(records), kms, time);
         var api = new VaultApi(records, settings.Region, Users, Versions, health, _log) { NoteUse = NoteUse };
         var watched = new WatchedServer("vault", calls ?? new CallCounters(), health, api.AnswerAsync) { Log = Calls };
@@ -83,11 +83,11 @@ public sealed class VaultServer(
             watched.AnswerAsync,
             loggers,
             connections: new ListedProxies(records, _log).ServeAsync,
-            load: calls?.Watch(new("vault"))
+            load: calls?.AddListener(new("vault"))
         );
         await LastingServer.ServeAsync(application, $"Vault's clients at https://{settings.Listens}", HasSameSettings, _log, stop, State);
         return true;
 
-        bool HasSameSettings() => Settings().Equals(settings);
+        bool HasSameSettings() => ReadSettings().Equals(settings);
     }
 }

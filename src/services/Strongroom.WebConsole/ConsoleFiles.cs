@@ -18,7 +18,7 @@ public sealed class ConsoleFiles(Layout layout)
     public string Folder => Path.GetDirectoryName(_settings)!;
 
     /// <summary>The socket on which <c>strongroom serve</c> takes the console's calls.</summary>
-    public string Socket => Path.Combine(layout.OfServers, "console-calls.sock");
+    public string Socket => Path.Combine(layout.ServerFilesFolder, "console-calls.sock");
 
     public bool Exist => File.Exists(_settings);
 
@@ -74,7 +74,7 @@ public sealed class ConsoleFiles(Layout layout)
 
         if (settings?.Provider?.Authorities is { Length: > 0 } authorities)
         {
-            yield return new(CertificateKind.ConsoleProviderCa, "console", _settings, CertificateDates.OfAuthoritiesText(authorities));
+            yield return new(CertificateKind.ConsoleProviderCa, "console", _settings, CertificateDates.ParseLastExpiry(authorities));
         }
     }
 
@@ -90,15 +90,15 @@ public sealed class ConsoleFiles(Layout layout)
     }
 
     /// <summary>Identifies settings. A running console writes this to <see cref="ServedFile"/>, so that commands can wait until it uses new settings.</summary>
-    internal static string MarkOf(ConsoleSettings settings) => Logins.Secrets.Hash(TextOf(settings));
+    internal static string HashOf(ConsoleSettings settings) => Logins.Secrets.Hash(TextOf(settings));
 
-    internal Task MarkServedAsync(ConsoleSettings settings, CancellationToken cancel) => File.WriteAllTextAsync(ServedFile, MarkOf(settings), cancel);
+    internal Task MarkServedAsync(ConsoleSettings settings, CancellationToken cancel) => File.WriteAllTextAsync(ServedFile, HashOf(settings), cancel);
 
     // A file, because the console has no socket for commands, and its public port must not reveal a hash of secrets.
     private string ServedFile => Path.Combine(Folder, "served");
 
     /// <summary>Whether the console has started with these settings. It may have ended since then.</summary>
-    public bool WasServed(ConsoleSettings settings) => File.Exists(ServedFile) && File.ReadAllText(ServedFile) == MarkOf(settings);
+    public bool WasServed(ConsoleSettings settings) => File.Exists(ServedFile) && File.ReadAllText(ServedFile) == HashOf(settings);
 
     private static string TextOf(ConsoleSettings settings) => JsonSerializer.Serialize(settings, ConsoleJson.Default.ConsoleSettings) + "\n";
 }

@@ -10,7 +10,7 @@ internal static class ConsoleRights
     /// <summary>Requires the admins' approval for new proxies. Call this before a command writes the file.</summary>
     /// <param name="present">Null if the console is off.</param>
     /// <exception cref="IdentityException">Admins have not approved a new proxy.</exception>
-    public static void RequireProxies(DeploymentRecords records, ConsoleSettings? present, ConsoleSettings wanted)
+    public static void RequireApprovedProxies(DeploymentRecords records, ConsoleSettings? present, ConsoleSettings wanted)
     {
         var added = string.Join(',', wanted.Proxies.Except(present?.Proxies ?? []));
         if (added.Length == 0)
@@ -24,7 +24,7 @@ internal static class ConsoleRights
     }
 
     /// <summary>Refuses a new identity provider that the KMS has not committed. Just after a restore, commands write the file without a commit.</summary>
-    public static void RequireProvider(RecordSet records, ConsoleSettings? present, ConsoleSettings wanted)
+    public static void RequireApprovedProvider(RecordSet records, ConsoleSettings? present, ConsoleSettings wanted)
     {
         var provider = ProviderOf(wanted);
         var isKnown = JsonNode.DeepEquals(provider, ProviderOf(present)) || JsonNode.DeepEquals(provider, RightsGain.ConsoleProviderIn(records));

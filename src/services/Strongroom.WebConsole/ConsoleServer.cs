@@ -35,7 +35,7 @@ public sealed class ConsoleServer(Layout layout, ILoggerFactory loggers, TimePro
             return false;
         }
 
-        var settingsHash = ConsoleFiles.MarkOf(settings);
+        var settingsHash = ConsoleFiles.HashOf(settings);
         var lent = new LentFiles(layout);
         var certificate = settings.UsesTls
             ? new ServedCertificate(lent.Find(settings.Certificate ?? _endpoint.Certificate), lent.Find(settings.Key ?? _endpoint.Key), _log)
@@ -52,7 +52,7 @@ public sealed class ConsoleServer(Layout layout, ILoggerFactory loggers, TimePro
                 await Background.PauseAsync(Interval, time, stop);
                 await site.Sessions.EndExpiredAsync();
                 await Withdrawals.SweepAsync(site);
-                site.Credentials.Follow(site.Sessions, time.GetUtcNow());
+                site.Credentials.EndOrphaned(site.Sessions, time.GetUtcNow());
                 site.Waiting.ForgetExpired();
                 if (round % RoundsPerReport == 0)
                 {
@@ -65,7 +65,7 @@ public sealed class ConsoleServer(Layout layout, ILoggerFactory loggers, TimePro
         finally
         {
             await site.Sessions.EndAsync(_ => true);
-            site.Credentials.Follow(site.Sessions, time.GetUtcNow());
+            site.Credentials.EndOrphaned(site.Sessions, time.GetUtcNow());
         }
     }
 
@@ -83,7 +83,7 @@ public sealed class ConsoleServer(Layout layout, ILoggerFactory loggers, TimePro
     {
         try
         {
-            return _files.Read() is not { } settings || ConsoleFiles.MarkOf(settings) != settingsHash;
+            return _files.Read() is not { } settings || ConsoleFiles.HashOf(settings) != settingsHash;
         }
         catch (Exception unreadable) when (unreadable is RefusalException or IOException or UnauthorizedAccessException)
         {

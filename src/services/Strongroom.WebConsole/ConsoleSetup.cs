@@ -20,21 +20,22 @@ public sealed class ConsoleSetup(Layout layout, IProgress<ProgressReport> progre
     private static readonly TimeSpan StartsWithin = TimeSpan.FromSeconds(60);
 
     /// <exception cref="RefusalException">The console is off.</exception>
-    public ConsoleSettings Read() => Find() ?? throw new RefusalException($"The console of {layout.Root} is off.", OwnCommand.In(layout, "console enable"));
+    public ConsoleSettings Read() =>
+        InheritAndRead() ?? throw new RefusalException($"The console of {layout.Root} is off.", OwnCommand.In(layout, "console enable"));
 
     /// <param name="change">Gets the present settings, or the defaults if the console is off, and returns the new settings.</param>
     public async Task EnableAsync(Func<ConsoleSettings, ConsoleSettings> change, CancellationToken cancel)
     {
         var endpoint = new EndpointFiles(layout).Read()
             ?? throw new RefusalException($"The console needs an endpoint, and {layout.Root} has none yet.", OwnCommand.In(layout, "endpoint enable"));
-        var present = Find();
+        var present = InheritAndRead();
         var settings = change(present ?? ConsoleFiles.Default(endpoint));
         settings.RequireValid();
         CheckCertificate(settings);
 
         // Lend only the files that this command names: the servers' user can put any path in the stored settings.
         var fromCommand = change(ConsoleFiles.Default(endpoint));
-        ServiceUnit.Lend(layout, [.. new[] { fromCommand.Certificate, fromCommand.Key }.OfType<string>()]);
+        ServiceUnit.LendToServers(layout, [.. new[] { fromCommand.Certificate, fromCommand.Key }.OfType<string>()]);
 
         ListenAddress.RequireFree(IPEndPoint.Parse(settings.Listen), present?.Listen);
         await ApplyAsync(settings, cancel);
@@ -48,7 +49,7 @@ public sealed class ConsoleSetup(Layout layout, IProgress<ProgressReport> progre
         }
 
         new SharedSettings(layout).Set(new SharedConsole(layout), null, new ConsoleFiles(layout).Delete);
-        await new SupervisorControl(layout, time).DropAsync([ConsoleProgram.Name], cancel);
+        await new SupervisorControl(layout, time).AwaitRemovedAsync([ConsoleProgram.Name], cancel);
         progress.Done("the console is off");
     }
 
@@ -59,16 +60,16 @@ public sealed class ConsoleSetup(Layout layout, IProgress<ProgressReport> progre
         var files = new ConsoleFiles(layout);
         var records = new EndpointFiles(layout).Records;
         var present = files.Read();
-        ConsoleRights.RequireProxies(records, present, settings);
+        ConsoleRights.RequireApprovedProxies(records, present, settings);
         new SharedSettings(layout).Set(new SharedConsole(layout), SharedConsole.ValueOf(settings), () =>
         {
-            ConsoleRights.RequireProvider(records.Read(), present, settings);
+            ConsoleRights.RequireApprovedProvider(records.Read(), present, settings);
             files.Write(settings);
         });
         await OwnService.RequireAsync(layout, time, cancel);
         await new SupervisorControl(layout, time).RenewIfOutdatedAsync(cancel);
         await new SupervisorControl(layout, time).StartAsync(cancel);
-        await WaitAsync(settings, cancel);
+        await WaitUntilServingAsync(settings, cancel);
         progress.Done($"the console is at {settings.PublicAddress}");
     }
 
@@ -81,22 +82,22 @@ public sealed class ConsoleSetup(Layout layout, IProgress<ProgressReport> progre
         }
 
         await SupervisorSocket.AskAsync(layout, SupervisorVerb.Reload, cancel); // The console may have been inherited just now.
-        await WaitAsync(settings, cancel);
+        await WaitUntilServingAsync(settings, cancel);
     }
 
     // Inherits the deployment's settings first. Otherwise a command on a new machine would reset them to defaults.
-    private ConsoleSettings? Find()
+    private ConsoleSettings? InheritAndRead()
     {
         new SharedSettings(layout).Inherit(new SharedConsole(layout));
         return new ConsoleFiles(layout).Read();
     }
 
-    private async Task WaitAsync(ConsoleSettings settings, CancellationToken cancel)
+    private async Task WaitUntilServingAsync(ConsoleSettings settings, CancellationToken cancel)
     {
         var files = new ConsoleFiles(layout);
         for (var poll = new PollTimer(StartsWithin, time); !poll.IsOver; await poll.PauseAsync(cancel))
         {
-            if (files.WasServed(settings) && await TakesCallsAsync(files.Socket, cancel) && await AcceptsAsync(IPEndPoint.Parse(settings.Listen), cancel))
+            if (files.WasServed(settings) && await IsSocketOpenAsync(files.Socket, cancel) && await IsPortOpenAsync(IPEndPoint.Parse(settings.Listen), cancel))
             {
                 return;
             }
@@ -108,7 +109,7 @@ public sealed class ConsoleSetup(Layout layout, IProgress<ProgressReport> progre
         );
     }
 
-    private static async Task<bool> TakesCallsAsync(string socket, CancellationToken cancel)
+    private static async Task<bool> IsSocketOpenAsync(string socket, CancellationToken cancel)
     {
         try
         {
@@ -121,7 +122,7 @@ public sealed class ConsoleSetup(Layout layout, IProgress<ProgressReport> progre
         }
     }
 
-    private static async Task<bool> AcceptsAsync(IPEndPoint listen, CancellationToken cancel)
+    private static async Task<bool> IsPortOpenAsync(IPEndPoint listen, CancellationToken cancel)
     {
         using var socket = new Socket(listen.AddressFamily, SocketType.Stream, ProtocolType.Unspecified);
         var isAny = listen.Address.Equals(IPAddress.Any) || listen.Address.Equals(IPAddress.IPv6Any);

@@ -10,7 +10,7 @@ namespace Strongroom.Xks;
 internal sealed class ClientCheck(string authority, string? name)
 {
     /// <summary>Returns why a client is refused, or null. It sends DER certificates, its own first.</summary>
-    public string? Refuse(IReadOnlyList<byte[]> sent)
+    public string? FindRefusalReason(IReadOnlyList<byte[]> sent)
     {
         using var chain = new X509Chain();
         var policy = chain.ChainPolicy;

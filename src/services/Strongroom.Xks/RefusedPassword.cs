@@ -10,7 +10,7 @@ namespace Strongroom.Xks;
 /// </summary>
 internal sealed class RefusedPassword(XksFile file, XksRecord record)
 {
-    private readonly string _settings = string.Create(CultureInfo.InvariantCulture, $"{record.Said?.UtcTicks ?? 0}\n");
+    private readonly string _settingsStamp = string.Create(CultureInfo.InvariantCulture, $"{record.Said?.UtcTicks ?? 0}\n");
 
     /// <summary>The HSM's message; null if this password was not refused.</summary>
     public string? Cause
@@ -18,16 +18,16 @@ internal sealed class RefusedPassword(XksFile file, XksRecord record)
         get
         {
             var text = File.Exists(file.RefusalFile) ? File.ReadAllText(file.RefusalFile) : "";
-            return text.StartsWith(_settings, StringComparison.Ordinal) ? text[_settings.Length..] : null;
+            return text.StartsWith(_settingsStamp, StringComparison.Ordinal) ? text[_settingsStamp.Length..] : null;
         }
     }
 
-    public void Note(string cause)
+    public void Record(string cause)
     {
         try
         {
             // Commands and the servers can be different users, and each may have written the file last.
-            DurableFile.Replace(file.RefusalFile, Encoding.UTF8.GetBytes(_settings + cause), UnixFileMode.UserRead | UnixFileMode.UserWrite);
+            DurableFile.Replace(file.RefusalFile, Encoding.UTF8.GetBytes(_settingsStamp + cause), UnixFileMode.UserRead | UnixFileMode.UserWrite);
         }
         catch (IOException)
         {

@@ -23,7 +23,7 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
     {
         try
         {
-            using var answer = new ClearedBytes(await AskAsync(http, call));
+            using var answer = new ClearedBytes(await HandleRequestAsync(http, call));
             await WriteAsync(http, StatusCodes.Status200OK, answer.Bytes);
         }
         catch (XksRefusal refusal)
@@ -47,22 +47,22 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
         }
     }
 
-    private async Task<byte[]> AskAsync(HttpContext http, ServedCall call)
+    private async Task<byte[]> HandleRequestAsync(HttpContext http, ServedCall call)
     {
         var path = http.Request.Path.Value ?? "";
         await RefreshRecordsAsync(http.RequestAborted);
         var routes = ReadRoutes();
         var store = routes.Find(path) ?? throw XksRefusal.NoPath();
         var segments = path[(store.Path.Length + 1)..].Split('/');
-        call.Operation = NameOf(segments);
+        call.Operation = OperationNameOf(segments);
         if (!HttpMethods.IsPost(http.Request.Method))
         {
             throw new XksRefusal(StatusCodes.Status405MethodNotAllowed, "UnsupportedOperationException", "Only POST is supported.");
         }
 
-        var body = await ReadAsync(http);
+        var body = await ReadBodyAsync(http);
         using var bodyToClear = new ClearedBytes(body);
-        if (IncomingSignature.Refuse(http.Request, body, Service, SelectStoreAndSecret, time.GetUtcNow()) is { } cause)
+        if (IncomingSignature.FindRefusalReason(http.Request, body, Service, SelectStoreAndSecret, time.GetUtcNow()) is { } cause)
         {
             throw new XksRefusal(StatusCodes.Status401Unauthorized, "AuthenticationFailedException", cause);
         }
@@ -75,10 +75,10 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
         using var request = Parse(call.Operation, body);
         return call.Operation switch
         {
-            "Encrypt" => await keys.EncryptAsync(Admit(call, store, segments[1], request), request, http.RequestAborted),
-            "Decrypt" => await keys.DecryptAsync(Admit(call, store, segments[1], request), request, http.RequestAborted),
-            "GetKeyMetadata" => JsonText.Bytes(await keys.DescribeAsync(Admit(call, store, segments[1], request), http.RequestAborted)),
-            _ => JsonText.Bytes(await HealthAsync(request, http.RequestAborted)),
+            "Encrypt" => await keys.EncryptAsync(AuthorizeKeyUse(call, store, segments[1], request), request, http.RequestAborted),
+            "Decrypt" => await keys.DecryptAsync(AuthorizeKeyUse(call, store, segments[1], request), request, http.RequestAborted),
+            "GetKeyMetadata" => JsonText.Bytes(await keys.DescribeAsync(AuthorizeKeyUse(call, store, segments[1], request), http.RequestAborted)),
+            _ => JsonText.Bytes(await GetHealthStatusAsync(request, http.RequestAborted)),
         };
 
         // Several key stores can share a path, so the credential also selects the store.
@@ -116,7 +116,7 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
     }
 
     // Returns the operation's name in the specification.
-    private static string NameOf(string[] route) =>
+    private static string OperationNameOf(string[] route) =>
         route switch
         {
             ["health"] => "GetHealthStatus",
@@ -137,7 +137,7 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
         };
 
     // Authorizes the use of a key, and returns its label. Every use of a key must pass here.
-    private static string Admit(ServedCall call, XksStore store, string key, XksRequest request)
+    private static string AuthorizeKeyUse(ServedCall call, XksStore store, string key, XksRequest request)
     {
         call.Principal = request.Principal;
         call.Parameters = new()
@@ -162,9 +162,9 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
             pattern.EndsWith('*') ? request.Principal.StartsWith(pattern[..^1], StringComparison.Ordinal) : request.Principal == pattern;
     }
 
-    private async Task<JsonObject> HealthAsync(XksRequest request, CancellationToken cancel)
+    private async Task<JsonObject> GetHealthStatusAsync(XksRequest request, CancellationToken cancel)
     {
-        var failure = await keys.CheckAsync(cancel);
+        var failure = await keys.TestEncryptionAsync(cancel);
         if (failure is not null)
         {
             log.NotHealthy(failure, request.Id);
@@ -187,7 +187,7 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
         };
     }
 
-    private static async ValueTask<byte[]> ReadAsync(HttpContext http)
+    private static async ValueTask<byte[]> ReadBodyAsync(HttpContext http)
     {
         try
         {

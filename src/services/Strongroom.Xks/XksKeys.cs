@@ -25,7 +25,7 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
     private static readonly byte[] No = [0];
     private static readonly byte[] Yes = [1];
 
-    private volatile HsmNotTrustedException? _stranger;
+    private volatile HsmNotTrustedException? _trustFailure;
 
     // Whether the newest use of a key failed by the cluster's fault.
     private volatile bool _hasFailed;
@@ -34,23 +34,23 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
     private int _unreachable;
 
     /// <summary>Set when the HSMs fail to prove the cluster's identity, as after a change of its TLS key.</summary>
-    public HsmNotTrustedException? Stranger => _stranger;
+    public HsmNotTrustedException? TrustFailure => _trustFailure;
 
     /// <summary>Returns whether a call has failed to reach an HSM, and resets that flag.</summary>
     public bool TakeUnreachable() => Interlocked.Exchange(ref _unreachable, 0) == 1;
 
     public async Task<JsonObject> DescribeAsync(string key, CancellationToken cancel)
     {
-        var handle = await MapErrorsAsync(hsms.FindOneAsync(key, cancel)) ?? throw Missing(key);
+        var handle = await MapErrorsAsync(hsms.FindOneAsync(key, cancel)) ?? throw KeyNotFound(key);
         var reading = hsms.AskAsync(session => session.GetAttributesAsync(handle, [Cka.KeyType, Cka.ValueLen, Cka.Encrypt, Cka.Decrypt], cancel), cancel);
         var attributes = await MapErrorsAsync(reading);
-        var isAes256 = Number(attributes[0]) == Ckk.Aes && Number(attributes[1]) == KeySize;
+        var isAes256 = ReadNumber(attributes[0]) == Ckk.Aes && ReadNumber(attributes[1]) == KeySize;
         if (!isAes256)
         {
             throw new XksRefusal(400, "InvalidKeyUsageException", $"{key} is not an AES-256 key.");
         }
 
-        string?[] usages = [Number(attributes[2]) == 1 ? "ENCRYPT" : null, Number(attributes[3]) == 1 ? "DECRYPT" : null];
+        string?[] usages = [ReadNumber(attributes[2]) == 1 ? "ENCRYPT" : null, ReadNumber(attributes[3]) == 1 ? "DECRYPT" : null];
         return new JsonObject
         {
             ["keySpec"] = "AES_256",
@@ -64,7 +64,7 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
         CheckAlgorithm(request);
         using var plaintext = new ClearedBytes(request.Bytes("plaintext", isRequired: true));
         var associated = request.Bytes("additionalAuthenticatedData", isRequired: false);
-        var encrypted = await UseAsync(request, Use.Encrypt, key, Bound(associated, []), plaintext.Bytes, cancel);
+        var encrypted = await RunGcmAsync(request, Use.Encrypt, key, EncodeAssociatedData(associated, []), plaintext.Bytes, cancel);
         (string, ReadOnlyMemory<byte>)[] answer =
         [
             ("ciphertext", encrypted[IvSize..^TagSize]),
@@ -83,7 +83,7 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
 
         // AWS KMS compares this value with the data that it received. So send it only after the ciphertext was successfully decrypted again.
         answer = [.. answer, ("ciphertextDataIntegrityValue", SHA256.HashData([.. associated, .. encrypted.Span]))];
-        using var decrypted = new ClearedBytes(await UseAsync(request, Use.Decrypt, key, Bound(associated, []), encrypted, cancel));
+        using var decrypted = new ClearedBytes(await RunGcmAsync(request, Use.Decrypt, key, EncodeAssociatedData(associated, []), encrypted, cancel));
         return decrypted.Bytes.Span.SequenceEqual(plaintext.Bytes.Span)
             ? JsonText.Bytes(answer, WriteBlobs)
             : throw XksRefusal.Internal("Decrypting the new ciphertext did not return the original data.");
@@ -104,12 +104,12 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
         }
 
         byte[] encrypted = [.. iv, .. ciphertext, .. tag];
-        using var plaintext = new ClearedBytes(await UseAsync(request, Use.Decrypt, key, Bound(associated, metadata), encrypted, cancel));
+        using var plaintext = new ClearedBytes(await RunGcmAsync(request, Use.Decrypt, key, EncodeAssociatedData(associated, metadata), encrypted, cancel));
         return JsonText.Bytes(new[] { ("plaintext", plaintext.Bytes) }, WriteBlobs);
     }
 
     /// <summary>Test-encrypts with a temporary key, so no real key is used. Returns the failure, or null.</summary>
-    public async Task<string?> CheckAsync(CancellationToken cancel)
+    public async Task<string?> TestEncryptionAsync(CancellationToken cancel)
     {
         try
         {
@@ -134,7 +134,7 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
                 return null;
             }
 
-            var failure = await CheckAsync(cancel);
+            var failure = await TestEncryptionAsync(cancel);
             _hasFailed = failure is not null;
             return failure;
         }
@@ -145,7 +145,7 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
     }
 
     /// <summary>A ciphertext's associated data: both parts with their lengths, so that no bytes can move from one part to the other.</summary>
-    internal static byte[] Bound(byte[] associated, byte[] metadata)
+    internal static byte[] EncodeAssociatedData(byte[] associated, byte[] metadata)
     {
         var length = new byte[2];
         BinaryPrimitives.WriteUInt16BigEndian(length, (ushort)associated.Length);
@@ -162,7 +162,7 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
     }
 
     // The HSM logs the request's id only if it is a UUID, as AWS's ids are. The trail logs any id.
-    private async Task<ReadOnlyMemory<byte>> UseAsync(
+    private async Task<ReadOnlyMemory<byte>> RunGcmAsync(
         XksRequest request,
         Use use,
         string key,
@@ -176,7 +176,7 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
         {
             var mechanism = new WireMechanism(Ckm.CloudhsmAesGcm, GcmShape, Aad: associatedData, Bits: TagBits);
             var reply = await MapErrorsAsync(hsms.PerformAsync(id, use, mechanism, key, data, cancel));
-            return (reply ?? throw Missing(key)).Data;
+            return (reply ?? throw KeyNotFound(key)).Data;
         }
         catch (XksRefusal refusal) when (refusal.Status >= 500)
         {
@@ -185,7 +185,7 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
         }
     }
 
-    private XksRefusal Missing(string key) => XksRefusal.NoKey($"{user} has no key {key} in the cluster.");
+    private XksRefusal KeyNotFound(string key) => XksRefusal.NoKey($"{user} has no key {key} in the cluster.");
 
     private async Task<T> MapErrorsAsync<T>(Task<T> answer)
     {
@@ -212,7 +212,7 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
         }
         catch (HsmNotTrustedException untrusted)
         {
-            _stranger = untrusted;
+            _trustFailure = untrusted;
             throw XksRefusal.Internal(untrusted.Message);
         }
         catch (HsmUnreachableException unreachable)
@@ -230,7 +230,7 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
         }
     }
 
-    private static ulong? Number(WireAttributeResult attribute) =>
+    private static ulong? ReadNumber(WireAttributeResult attribute) =>
         attribute.Value switch
         {
             { Length: 8 } value => BitConverter.ToUInt64(value.Span),

@@ -14,7 +14,7 @@ public static class XksLogin
         {
             EncryptionKeySize = XksKeys.KeySize,
             RefusedBefore = refused.Cause,
-            NoteWrongPassword = refused.Note,
+            NoteWrongPassword = refused.Record,
         };
     }
 }

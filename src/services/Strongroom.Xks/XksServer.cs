@@ -99,20 +99,20 @@ public sealed class XksServer(
         var keys = new XksKeys(login, record.User);
 
         // Log in now, because this takes longer than AWS KMS would wait for the first answer.
-        await keys.CheckAsync(stop);
-        if (keys.Stranger is { } untrustedHsms)
+        await keys.TestEncryptionAsync(stop);
+        if (keys.TrustFailure is { } untrustedHsms)
         {
             throw untrustedHsms;
         }
 
         var api = new XksApi(records, record.Cluster, keys, _log, time);
-        var health = WatchedServer.Check(async cancel => FindOutage() ?? await FindTroubleAsync(cancel), time);
+        var health = WatchedServer.CacheHealthCheck(async cancel => FindOutage() ?? await FindTroubleAsync(cancel), time);
         var watched = new WatchedServer("xks", _calls, health, api.AnswerAsync) { Log = Calls };
         var listens = IPEndPoint.Parse(record.Listens);
         var authority = record.ClientAuthority;
         var clientCheck = authority is null ? null : new ClientCheck(FindFile(authority), record.ClientName);
-        var tls = new TlsServer(() => certificate.Current, clientCheck is null ? null : clientCheck.Refuse);
-        await using var application = WebServer.Create(listens, tls, watched.AnswerAsync, loggers, load: _calls.Watch(new("xks")));
+        var tls = new TlsServer(() => certificate.Current, clientCheck is null ? null : clientCheck.FindRefusalReason);
+        await using var application = WebServer.Create(listens, tls, watched.AnswerAsync, loggers, load: _calls.AddListener(new("xks")));
         var addressLookup = Task.FromResult(false);
         _keys = keys;
         try
@@ -121,7 +121,7 @@ public sealed class XksServer(
             await LastingServer.ServeAsync(
                 application,
                 $"external key stores at https://{record.Listens}",
-                () => keys.Stranger is null && file.Read() == record && !HaveHsmsMoved(),
+                () => keys.TrustFailure is null && file.Read() == record && !HaveHsmsMoved(),
                 _log,
                 stop,
                 State

@@ -11,7 +11,7 @@ public sealed class SegmentEntries
 
     /// <returns>An entry if the record is an event; else null.</returns>
     /// <exception cref="AuditFormatException">The record is unreadable or at the wrong place.</exception>
-    public AuditEntry? Take(AuditRecord record)
+    public AuditEntry? AddRecord(AuditRecord record)
     {
         switch (record)
         {
@@ -46,7 +46,7 @@ public sealed class SegmentEntries
             var segment = new SegmentEntries();
             while (reader?.Next() == SegmentStep.Record)
             {
-                if (segment.Take(RecordReader.Read(reader.Record)) is { } entry)
+                if (segment.AddRecord(RecordReader.Read(reader.Record)) is { } entry)
                 {
                     yield return entry;
                 }

@@ -32,7 +32,7 @@ public sealed record EntryFilter(
         }
     }
 
-    public bool Takes(AuditEntry entry)
+    public bool Matches(AuditEntry entry)
     {
         var e = entry.Event;
         return (User is null || entry.Subject.User == User || e.Target?.Name == User)

@@ -22,7 +22,7 @@ public sealed class Forwarder(string name, IReceiver receiver, IForwardedLog log
     private RetryPause _retry = FirstRetry;
     private int _batchSize = MaxBatch;
     private long _savedAt;
-    private bool _isUnsaved;
+    private bool _hasSaveFailed;
     private long _rejectedAt;
     private ulong _rejected;
     private ulong _failures;
@@ -58,7 +58,7 @@ public sealed class Forwarder(string name, IReceiver receiver, IForwardedLog log
         catch (Exception failed) when (!cancel.IsCancellationRequested)
         {
             // The log, the network and the file with the CA can all fail. If this loop ended, nobody would notice.
-            return NoteFailure(failed.Message);
+            return RecordFailure(failed.Message);
         }
 
         if (_failure is not null)
@@ -126,7 +126,7 @@ public sealed class Forwarder(string name, IReceiver receiver, IForwardedLog log
         // The receiver does not say which records it has rejected, so sending again would repeat the others.
         if (rejection.Count is { } count)
         {
-            NoteRejection(count, $"{count} of the {batch.Length} records from {batch[0].Describe()} to {batch[^1].Describe()}", rejection);
+            RecordRejection(count, $"{count} of the {batch.Length} records from {batch[0].Describe()} to {batch[^1].Describe()}", rejection);
             return true;
         }
 
@@ -155,10 +155,10 @@ public sealed class Forwarder(string name, IReceiver receiver, IForwardedLog log
             throw new IOException(rejection.Cause);
         }
 
-        NoteRejection(1, $"the record {refused.Describe()}", rejection);
+        RecordRejection(1, $"the record {refused.Describe()}", rejection);
     }
 
-    private void NoteRejection(int count, string records, Rejection rejection)
+    private void RecordRejection(int count, string records, Rejection rejection)
     {
         Volatile.Write(ref _rejectedAt, time.GetTimestamp());
         Interlocked.Add(ref _rejected, (ulong)count);
@@ -166,7 +166,7 @@ public sealed class Forwarder(string name, IReceiver receiver, IForwardedLog log
     }
 
     // Reports the cause if it is new, and returns the pause before the next attempt.
-    private TimeSpan NoteFailure(string cause)
+    private TimeSpan RecordFailure(string cause)
     {
         if (_failure != cause)
         {
@@ -189,16 +189,16 @@ public sealed class Forwarder(string name, IReceiver receiver, IForwardedLog log
         try
         {
             log.SavePosition();
-            _isUnsaved = false;
+            _hasSaveFailed = false;
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
-            if (!_isUnsaved)
+            if (!_hasSaveFailed)
             {
                 report($"the position of {name} can't be saved, so a restart would repeat events: {failed.Message}");
             }
 
-            _isUnsaved = true;
+            _hasSaveFailed = true;
         }
     }
 }

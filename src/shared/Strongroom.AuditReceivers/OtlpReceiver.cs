@@ -27,7 +27,7 @@ internal sealed class OtlpReceiver(Uri to, string? caFile, (string Name, string 
     // A request without records is valid in OTLP. It serves as the probe.
     public async Task<Rejection?> SendAsync(IReadOnlyList<ForwardedMessage> items, CancellationToken cancel)
     {
-        var request = items.Count == 0 ? """{"resourceLogs":[]}"""u8.ToArray() : Body(items).ToArray();
+        var request = items.Count == 0 ? """{"resourceLogs":[]}"""u8.ToArray() : EncodeRequest(items).ToArray();
         using var content = new ByteArrayContent(request);
         content.Headers.ContentType = new MediaTypeHeaderValue("application/json");
         try
@@ -49,7 +49,7 @@ internal sealed class OtlpReceiver(Uri to, string? caFile, (string Name, string 
     }
 
     /// <summary>Returns an ExportLogsServiceRequest in JSON.</summary>
-    private ReadOnlySpan<byte> Body(IReadOnlyList<ForwardedMessage> items)
+    private ReadOnlySpan<byte> EncodeRequest(IReadOnlyList<ForwardedMessage> items)
     {
         var buffer = new ArrayBufferWriter<byte>(items.Count * 1024);
         using var json = new Utf8JsonWriter(buffer);

@@ -16,24 +16,24 @@ internal static class ShortJson
     /// <summary>Shortens an object that is too long, and adds "shortenedFrom" with its length in bytes.</summary>
     public static string Of(string json)
     {
-        if (SizeOf(json) <= MaxBytes)
+        if (Utf8Length(json) <= MaxBytes)
         {
             return json;
         }
 
-        var prefix = string.Create(CultureInfo.InvariantCulture, $"{{\"shortenedFrom\":{SizeOf(json)}");
+        var prefix = string.Create(CultureInfo.InvariantCulture, $"{{\"shortenedFrom\":{Utf8Length(json)}");
         using var parsed = JsonDocument.Parse(json);
         var members = CutMembers(parsed.RootElement, MaxBytes - prefix.Length - 2);
         return members is "" ? prefix + "}" : prefix + "," + members + "}";
     }
 
-    private static int SizeOf(string text) => Encoding.UTF8.GetByteCount(text);
+    private static int Utf8Length(string text) => Encoding.UTF8.GetByteCount(text);
 
     // Shortens a value to `room` bytes. The result is longer if the value can't be cut that far.
     private static string Cut(JsonElement value, int room)
     {
         var text = value.GetRawText();
-        if (SizeOf(text) <= room)
+        if (Utf8Length(text) <= room)
         {
             return text;
         }
@@ -64,11 +64,11 @@ internal static class ShortJson
         foreach (var (index, (name, value)) in members.Index())
         {
             var share = Math.Min(room, Math.Max(MinShare, room / (members.Length - index)));
-            var text = name + Cut(value, share - SizeOf(name) - 1);
-            if (SizeOf(text) < share)
+            var text = name + Cut(value, share - Utf8Length(name) - 1);
+            if (Utf8Length(text) < share)
             {
                 parts.Add(text);
-                room -= SizeOf(text) + 1;
+                room -= Utf8Length(text) + 1;
             }
         }
 

@@ -23,10 +23,10 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
 
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
 
-    private static readonly TimeSpan RefusesWithin = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RefusalWindow = TimeSpan.FromSeconds(1);
 
     // A record counts as read if its connection stays open for this long.
-    private static readonly TimeSpan ReadsWithin = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan ConfirmationDelay = TimeSpan.FromSeconds(8);
 
     // The batches that don't count as read yet, oldest first.
     private readonly Queue<(long Written, byte[] Bytes)> _unconfirmed = new();
@@ -113,7 +113,7 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
             }
 
             // Send nothing new until this connection has stayed open long enough to confirm the repeated records.
-            await RequireOpenAsync(ReadsWithin, cancel);
+            await RequireOpenAsync(ConfirmationDelay, cancel);
             _unconfirmed.Clear();
         }
 
@@ -137,7 +137,7 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
     private void DropConfirmed(long now)
     {
         var size = _unconfirmed.Sum(batch => batch.Bytes.Length);
-        bool CountsAsRead(long writtenAt) => TimeProvider.System.GetElapsedTime(writtenAt, now) > ReadsWithin;
+        bool CountsAsRead(long writtenAt) => TimeProvider.System.GetElapsedTime(writtenAt, now) > ConfirmationDelay;
         while (_unconfirmed.TryPeek(out var oldest) && (size > MaxRecentBytes || CountsAsRead(oldest.Written)))
         {
             size -= _unconfirmed.Dequeue().Bytes.Length;
@@ -156,7 +156,7 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
     {
         _stream = await new Outgoing { ReadTls = () => ReceiverTrust.Options(caFile) }.ConnectTlsAsync(to, cancel);
         _connectionEnd = ReadToEndAsync(_stream);
-        await RequireOpenAsync(RefusesWithin, cancel);
+        await RequireOpenAsync(RefusalWindow, cancel);
     }
 
     // With TLS 1.3 or a proxy, a refusal arrives after the handshake. Until then, writes succeed and are lost.

@@ -23,8 +23,8 @@ public sealed record FipsModule(string Name, string Version)
     /// <exception cref="CryptoException">The module does not load, or users other than root can change it. The process must not continue.</exception>
     public static void LoadForProcess(string module, string configuration)
     {
-        RootFiles.Require(module);
-        RootFiles.Require(configuration);
+        RootFiles.RequireOnlyRootCanWrite(module);
+        RootFiles.RequireOnlyRootCanWrite(configuration);
         FipsContext.Load(module, configuration);
         FipsContext.LoadAsDefault(module, configuration);
     }

@@ -46,13 +46,13 @@ public static unsafe partial class RandomSource
             for (var offset = 0L; offset < output.Length; offset += MaxRequest)
             {
                 var length = (nuint)Math.Min(MaxRequest, output.Length - offset);
-                KernelBytes(fresh, 32);
+                ReadKernelRandom(fresh, 32);
                 LibCrypto.Must(LibCrypto.EVP_RAND_generate(generator, start + offset, length, Strength, 0, fresh, 32), "EVP_RAND_generate");
             }
         }
     }
 
-    private static void KernelBytes(byte* output, int length)
+    private static void ReadKernelRandom(byte* output, int length)
     {
         // After the kernel's generator is seeded, requests of up to 256 bytes are never interrupted (getrandom(2)). Before that, a signal
         // can interrupt them, so the request is repeated.

@@ -18,8 +18,8 @@ internal static class DerFormats
         file is [Sequence, >= 0x80, ..] or [Sequence, _, Integer or Oid, ..] or [Sequence, _, Sequence, _, Oid, ..];
 
     /// <exception cref="AsnContentException">The structure is damaged.</exception>
-    public static DerFormat Of(ReadOnlyMemory<byte> der) =>
-        Tags(der) switch
+    public static DerFormat Recognize(ReadOnlyMemory<byte> der) =>
+        ReadFieldTags(der) switch
         {
             [Integer, Sequence, Octets, ..] => DerFormat.Pkcs8,
             [Integer, Sequence] or [Integer, Sequence, Sequence] => DerFormat.Pkcs12,
@@ -29,16 +29,17 @@ internal static class DerFormats
             [Sequence, Octets] => DerFormat.EncryptedPkcs8,
             [Sequence, Bits] => DerFormat.PublicKey,
             // DH parameters have the same fields, but their second number is 2 or 5.
-            [Integer, Integer] when Fields(der)[1].Span is not [_, 1, 2 or 5] => DerFormat.Pkcs1PublicKey,
+            [Integer, Integer] when ReadFields(der)[1].Span is not [_, 1, 2 or 5] => DerFormat.Pkcs1PublicKey,
             [Oid, Tagged] => DerFormat.Pkcs7,
 
             // Requests and CRLs have the same outer fields, so the signed part decides.
-            [Sequence, Sequence, Bits] when Tags(Fields(der)[0]) is [Tagged, ..] or [Integer, Sequence, Sequence, Sequence, ..] => DerFormat.Certificate,
+            [Sequence, Sequence, Bits] when ReadFieldTags(ReadFields(der)[0]) is [Tagged, ..] or [Integer, Sequence, Sequence, Sequence, ..] =>
+                DerFormat.Certificate,
             _ => DerFormat.Other,
         };
 
     /// <summary>Returns the first fields of a sequence.</summary>
-    public static List<ReadOnlyMemory<byte>> Fields(ReadOnlyMemory<byte> der)
+    public static List<ReadOnlyMemory<byte>> ReadFields(ReadOnlyMemory<byte> der)
     {
         List<ReadOnlyMemory<byte>> fields = [];
         var reader = new AsnReader(der, AsnEncodingRules.BER).ReadSequence();
@@ -50,5 +51,5 @@ internal static class DerFormats
         return fields;
     }
 
-    private static byte[] Tags(ReadOnlyMemory<byte> der) => [.. Fields(der).Select(field => field.Span[0])];
+    private static byte[] ReadFieldTags(ReadOnlyMemory<byte> der) => [.. ReadFields(der).Select(field => field.Span[0])];
 }

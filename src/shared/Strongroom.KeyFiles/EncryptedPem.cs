@@ -10,16 +10,16 @@ namespace Strongroom.KeyFiles;
 /// </summary>
 public static class EncryptedPem
 {
-    private const string Encrypted = "Proc-Type: 4,ENCRYPTED";
+    private const string EncryptedHeader = "Proc-Type: 4,ENCRYPTED";
     private const int SaltSize = 8;
 
-    public static bool IsIn(ReadOnlySpan<char> text) => text.Contains(Encrypted, StringComparison.Ordinal);
+    public static bool IsIn(ReadOnlySpan<char> text) => text.Contains(EncryptedHeader, StringComparison.Ordinal);
 
     /// <summary>Returns the headers and the ciphertext of each complete block.</summary>
-    internal static List<string> Blocks(ReadOnlySpan<char> text)
+    internal static List<string> FindBlocks(ReadOnlySpan<char> text)
     {
         List<string> blocks = [];
-        for (var start = text.IndexOf(Encrypted); start >= 0; start = text.IndexOf(Encrypted))
+        for (var start = text.IndexOf(EncryptedHeader); start >= 0; start = text.IndexOf(EncryptedHeader))
         {
             var length = text[start..].IndexOf("-----");
             if (length < 0)
@@ -27,7 +27,7 @@ public static class EncryptedPem
                 break;
             }
 
-            blocks.Add(text.Slice(start, length)[Encrypted.Length..].ToString());
+            blocks.Add(text.Slice(start, length)[EncryptedHeader.Length..].ToString());
             text = text[(start + length)..];
         }
 
@@ -48,7 +48,7 @@ public static class EncryptedPem
         var iv = Convert.FromHexString(ivInHex);
         var data = TypedBase64.Decode(body);
         byte[] KeyOf(byte[] form) => DeriveKey(form, iv[..SaltSize], cipher.KeySize);
-        return passphrase.TryUtf8(form => FilePassphrase.Wiping(KeyOf(form), key => cipher.Decrypt(key, iv, data)));
+        return passphrase.TryUtf8(form => FilePassphrase.UseAndWipe(KeyOf(form), key => cipher.Decrypt(key, iv, data)));
     }
 
     // BouncyCastle has MD5 also on a host whose OpenSSL has only the FIPS provider.

@@ -12,7 +12,7 @@ public static class EncryptedPkcs8
         using var forms = new FilePassphrase(() => [passphrase]);
         try
         {
-            return FilePassphrase.Wiping(passphrase, _ => Decrypt(encrypted, forms));
+            return FilePassphrase.UseAndWipe(passphrase, _ => Decrypt(encrypted, forms));
         }
         catch (Exception unusable) when (unusable is KeyFileException || KeyFileReader.IsDamage(unusable))
         {

@@ -38,7 +38,7 @@ internal sealed record FileCipher(string Algorithm, int KeySize)
         cipher.Init(forEncryption: false, isStream ? new KeyParameter(key) : new ParametersWithIV(new KeyParameter(key), iv));
         try
         {
-            return FilePassphrase.Wiping(new byte[data.Length], plain =>
+            return FilePassphrase.UseAndWipe(new byte[data.Length], plain =>
             {
                 var size = cipher.DoFinal(data, plain, 0);
                 return IsSequence(plain.AsSpan(0, size)) ? plain[..size] : null;

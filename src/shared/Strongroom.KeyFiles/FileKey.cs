@@ -56,10 +56,10 @@ public sealed record FileKey(string Label, ulong Type, byte[] PrivateKey, byte[]
         }
 
         var oid = (key as ECAlgorithm)?.ExportParameters(includePrivateParameters: false).Curve.Oid.Value;
-        return oid is null || Curves.ContainsKey(oid) ? null : OtherCurve(oid);
+        return oid is null || Curves.ContainsKey(oid) ? null : DescribeUnsupportedCurve(oid);
     }
 
-    internal static string OtherCurve(string? oid) =>
+    internal static string DescribeUnsupportedCurve(string? oid) =>
         $"the EC key is on {(oid is null ? "a curve without a name" : KeyFileException.NameOf(oid))}; the HSM takes P-224, P-256, P-384, P-521 and secp256k1. Generate a new key";
 
     /// <summary>Encodes the 32 bytes of an Ed25519 or X25519 key as RFC 8410 describes. .NET has no classes for these keys.</summary>
@@ -93,7 +93,7 @@ public sealed record FileKey(string Label, ulong Type, byte[] PrivateKey, byte[]
     {
         try
         {
-            return DerFormats.Of(pkcs8) == DerFormat.Pkcs8 ? PrivateKeyDer.Read(label, pkcs8) : null;
+            return DerFormats.Recognize(pkcs8) == DerFormat.Pkcs8 ? PrivateKeyDer.Read(label, pkcs8) : null;
         }
         catch (Exception unusable) when (unusable is KeyFileException || KeyFileReader.IsDamage(unusable))
         {

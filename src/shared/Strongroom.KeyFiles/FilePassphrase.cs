@@ -37,7 +37,7 @@ internal sealed class FilePassphrase(Func<byte[][]> ask) : IDisposable
         where T : class => Forms.Select(open).FirstOrDefault(result => result is not null);
 
     public T? TryText<T>(Func<char[], T?> open)
-        where T : class => TryUtf8(form => Wiping(Encoding.UTF8.GetChars(form), open));
+        where T : class => TryUtf8(form => UseAndWipe(Encoding.UTF8.GetChars(form), open));
 
     /// <summary>
     /// Tries the passphrase as UTF-16 with two zeros at the end (RFC 7292, B.1). Then tries two deviations: no bytes
@@ -52,16 +52,16 @@ internal sealed class FilePassphrase(Func<byte[][]> ask) : IDisposable
 
         T? TryLatin1(byte[] form) => Ascii.IsValid(form) ? null : TryDecodedAs(Encoding.Latin1, form);
 
-        T? TryDecodedAs(Encoding encoding, byte[] form) => Wiping(encoding.GetChars(form), text =>
+        T? TryDecodedAs(Encoding encoding, byte[] form) => UseAndWipe(encoding.GetChars(form), text =>
             {
                 var encoded = new byte[(2 * text.Length) + 2];
                 Encoding.BigEndianUnicode.GetBytes(text, encoded);
-                return Wiping(encoded, open);
+                return UseAndWipe(encoded, open);
             });
     }
 
     /// <summary>Counts a derivation's iterations against the limits before it runs, and returns them.</summary>
-    public int Allow(BigInteger iterations)
+    public int CountIterations(BigInteger iterations)
     {
         if (iterations < 1)
         {
@@ -85,7 +85,7 @@ internal sealed class FilePassphrase(Func<byte[][]> ask) : IDisposable
     public void Dispose() => Array.ForEach(_forms ?? [], form => CryptographicOperations.ZeroMemory(form));
 
     /// <summary>Uses a secret, and then clears it.</summary>
-    public static TResult Wiping<T, TResult>(T[] secret, Func<T[], TResult> use)
+    public static TResult UseAndWipe<T, TResult>(T[] secret, Func<T[], TResult> use)
     {
         try
         {

@@ -24,16 +24,16 @@ internal sealed class JavaKeystore
     {
         _file = file;
         _rest = file;
-        Take(4); // the magic number
+        ReadBytes(4); // the magic number
         var hasCertificateTypes = ReadInt32() > 1;
         for (var entriesLeft = ReadInt32(); entriesLeft > 0; entriesLeft--)
         {
             var tag = ReadInt32();
             var alias = ReadText();
-            Take(8); // the date
+            ReadBytes(8); // the date
             if (tag == PrivateKeyTag)
             {
-                Entries.Add(new(StoredEntry.PrivateKey, alias, Take(ReadInt32())));
+                Entries.Add(new(StoredEntry.PrivateKey, alias, ReadBytes(ReadInt32())));
             }
             else if (tag == SecretKeyTag)
             {
@@ -54,7 +54,7 @@ internal sealed class JavaKeystore
                     ReadText(); // skips the type
                 }
 
-                Entries.Add(new(StoredEntry.Certificate, alias, Take(ReadInt32())));
+                Entries.Add(new(StoredEntry.Certificate, alias, ReadBytes(ReadInt32())));
             }
         }
 
@@ -67,7 +67,7 @@ internal sealed class JavaKeystore
     public List<StoredEntry> Entries { get; } = [];
 
     /// <summary>Whether the bytes begin with the magic number of JKS or JCEKS.</summary>
-    public static bool Is(ReadOnlySpan<byte> bytes) => bytes is [0xFE, 0xED, 0xFE, 0xED, ..] or [0xCE, 0xCE, 0xCE, 0xCE, ..];
+    public static bool HasMagicNumber(ReadOnlySpan<byte> bytes) => bytes is [0xFE, 0xED, 0xFE, 0xED, ..] or [0xCE, 0xCE, 0xCE, 0xCE, ..];
 
     /// <summary>Returns the key and the IV of Java's PBEWithMD5AndTripleDES. Each half of the salt gives one half of the result.</summary>
     public static byte[] DeriveJceksKey(byte[] passphrase, byte[] salt, int iterations)
@@ -138,16 +138,16 @@ internal sealed class JavaKeystore
     private void SkipSealedObject()
     {
         var cipher = "t\0\u0016PBEWithMD5AndTripleDES"u8;
-        Take(_rest.Span.IndexOf(cipher));
-        Take(cipher.Length);
-        Take(_rest.Span.StartsWith(cipher) ? cipher.Length : 5);
+        ReadBytes(_rest.Span.IndexOf(cipher));
+        ReadBytes(cipher.Length);
+        ReadBytes(_rest.Span.StartsWith(cipher) ? cipher.Length : 5);
     }
 
-    private int ReadInt32() => BinaryPrimitives.ReadInt32BigEndian(Take(4).Span);
+    private int ReadInt32() => BinaryPrimitives.ReadInt32BigEndian(ReadBytes(4).Span);
 
-    private string ReadText() => Encoding.UTF8.GetString(Take(BinaryPrimitives.ReadUInt16BigEndian(Take(2).Span)).Span);
+    private string ReadText() => Encoding.UTF8.GetString(ReadBytes(BinaryPrimitives.ReadUInt16BigEndian(ReadBytes(2).Span)).Span);
 
-    private ReadOnlyMemory<byte> Take(int length)
+    private ReadOnlyMemory<byte> ReadBytes(int length)
     {
         if (length < 0 || length > _rest.Length)
         {

@@ -28,9 +28,12 @@ public static class Jwk
             return TextOf(members, "kty") switch
             {
                 "oct" => new ClearKey(Cko.SecretKey, secretType, Require("k")),
-                "RSA" => ToClearKey(path, Rsa(Require)),
-                "EC" => ToClearKey(path, Ec(path, TextOf(members, "crv"), Require)),
-                "OKP" when TextOf(members, "crv") == "Ed25519" => ToClearKey(path, Ed25519(members.ContainsKey("x") ? Require("x") : null, Require("d"))),
+                "RSA" => ToClearKey(path, ReadRsaKey(Require)),
+                "EC" => ToClearKey(path, ReadEcKey(path, TextOf(members, "crv"), Require)),
+                "OKP" when TextOf(members, "crv") == "Ed25519" => ToClearKey(
+                    path,
+                    ReadEd25519Key(members.ContainsKey("x") ? Require("x") : null, Require("d"))
+                ),
                 _ => throw new KeyFileException($"{path}: this kty and crv can't be imported. Supported: RSA, EC, OKP with Ed25519, and oct"),
             };
         }
@@ -107,11 +110,11 @@ public static class Jwk
     {
         var bytes = GC.AllocateUninitializedArray<byte>(Base64Url.GetMaxDecodedLength(text.Length), pinned: true);
         return Base64Url.TryDecodeFromUtf8(text, bytes, out var length) && length > 0
-            ? Resized(bytes, length)
+            ? TrimAndWipe(bytes, length)
             : throw new KeyFileException($"{path}: \"{name}\" is empty or not base64url");
     }
 
-    private static byte[] Resized(byte[] bytes, int length)
+    private static byte[] TrimAndWipe(byte[] bytes, int length)
     {
         if (length == bytes.Length)
         {
@@ -124,7 +127,7 @@ public static class Jwk
         return exact;
     }
 
-    private static FileKey Rsa(Func<string, byte[]> need)
+    private static FileKey ReadRsaKey(Func<string, byte[]> need)
     {
         var parameters = new RSAParameters
         {
@@ -149,7 +152,7 @@ public static class Jwk
         }
     }
 
-    private static FileKey Ec(string path, string? curve, Func<string, byte[]> need)
+    private static FileKey ReadEcKey(string path, string? curve, Func<string, byte[]> need)
     {
         var parameters = new ECParameters
         {
@@ -168,16 +171,16 @@ public static class Jwk
         return FileKey.Of(label: "", ec);
     }
 
-    private static FileKey Ed25519(byte[]? point, byte[] seed)
+    private static FileKey ReadEd25519Key(byte[]? point, byte[] seed)
     {
-        var key = FilePassphrase.Wiping(seed, secret => FileKey.Of25519(label: "", isEdwards: true, secret));
+        var key = FilePassphrase.UseAndWipe(seed, secret => FileKey.Of25519(label: "", isEdwards: true, secret));
         if (point is null)
         {
             return key with { IsUnchecked = true };
         }
 
         var matches = key.PublicKey.AsSpan(^32).SequenceEqual(point);
-        return matches ? key : key with { Obstacle = $"it is damaged: {PrivateKeyDer.OtherPublicKey}" };
+        return matches ? key : key with { Obstacle = $"it is damaged: {PrivateKeyDer.PublicKeyMismatch}" };
     }
 
     private static ClearKey ToClearKey(string path, FileKey key)

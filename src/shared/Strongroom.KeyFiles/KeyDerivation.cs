@@ -20,18 +20,18 @@ internal sealed record KeyDerivation(Func<byte[], int, byte[]> Derive, int? KeyS
         var oid = algorithm.ReadObjectIdentifier();
         var fields = oid is Pbkdf2 or Scrypt ? algorithm.ReadSequence() : throw KeyFileException.Unsupported(KeyFileException.NameOf(oid));
         var salt = fields.ReadOctetString();
-        var cost = limits.Allow(fields.ReadInteger());
+        var cost = limits.CountIterations(fields.ReadInteger());
         if (oid == Scrypt)
         {
             // The limit on cost * blocks * lanes also limits memory: 128 bytes for each unit.
-            var blocks = limits.Allow(fields.ReadInteger());
-            var lanes = limits.Allow(fields.ReadInteger());
-            limits.Allow((System.Numerics.BigInteger)cost * blocks * lanes);
+            var blocks = limits.CountIterations(fields.ReadInteger());
+            var lanes = limits.CountIterations(fields.ReadInteger());
+            limits.CountIterations((System.Numerics.BigInteger)cost * blocks * lanes);
             return new((passphrase, size) => SCrypt.Generate(passphrase, salt, cost, blocks, lanes, size), ReadKeySize(fields));
         }
 
         var keySize = ReadKeySize(fields);
-        var hash = fields.HasData ? HashOf(fields.ReadSequence()) : "SHA1";
+        var hash = fields.HasData ? ReadHashName(fields.ReadSequence()) : "SHA1";
 
         // .NET's PBKDF2 lacks MD5 and SHA-224, so BouncyCastle computes those.
         return hash is "SHA1" or "SHA256" or "SHA384" or "SHA512"
@@ -40,7 +40,7 @@ internal sealed record KeyDerivation(Func<byte[], int, byte[]> Derive, int? KeyS
     }
 
     /// <summary>Reads the identifier of a hash or of an HMAC.</summary>
-    public static string HashOf(AsnReader algorithm) =>
+    public static string ReadHashName(AsnReader algorithm) =>
         algorithm.ReadObjectIdentifier() switch
         {
             "1.2.840.113549.2.5" or "1.2.840.113549.2.6" => "MD5",

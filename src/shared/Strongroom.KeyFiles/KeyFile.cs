@@ -13,34 +13,34 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
 
     private readonly string _label = Path.GetFileNameWithoutExtension(path);
     private readonly (int Keys, int Certificates) _countsBefore = (found.Keys.Count, found.Certificates.Count);
-    private readonly List<(string Name, string What, string? PublicKey)> _others = [];
+    private readonly List<(string Name, string What, string? PublicKey)> _otherParts = [];
     private bool _hasReported;
 
     // The command that writes the file with OpenSSL's default encryption.
-    private string[] _conversion = ["openssl", "pkcs8", "-topk8", "-provider", "default", "-provider", "legacy", "-in", path, "-out", "NEW.pem"];
+    private string[] _conversionCommand = ["openssl", "pkcs8", "-topk8", "-provider", "default", "-provider", "legacy", "-in", path, "-out", "NEW.pem"];
 
     public void Read(byte[] bytes)
     {
         var text = SavedText.ToUtf8(bytes);
         var publicKeysBefore = found.PublicKeys.Count;
-        Guard(WholeFile, path, () => ReadAny(bytes, text));
+        ReadOrReport(WholeFile, path, () => ReadAny(bytes, text));
         CryptographicOperations.ZeroMemory(text);
         var certified = found.Certificates[_countsBefore.Certificates..].Select(certificate => certificate.PublicKey.ExportSubjectPublicKeyInfo());
         CheckKeysWith([.. found.PublicKeys[publicKeysBefore..], .. certified]);
         NumberEqualLabels();
         var hasFoundNothing = _countsBefore == (found.Keys.Count, found.Certificates.Count);
-        var hasNamedEntries = _others.Exists(other => other.Name != path);
+        var hasNamedEntries = _otherParts.Exists(other => other.Name != path);
         if (hasFoundNothing && !hasNamedEntries && !_hasReported)
         {
-            var otherParts = string.Join(", ", _others.Select(other => other.What).Distinct().Take(10));
-            var content = _others is [] ? "in a known format" : $"but only: {otherParts}";
+            var otherParts = string.Join(", ", _otherParts.Select(other => other.What).Distinct().Take(10));
+            var content = _otherParts is [] ? "in a known format" : $"but only: {otherParts}";
             skip(new(WholeFile, path, $"it contains no private key or certificate {content}"));
             return;
         }
 
         // A public key is not reported as skipped if the file also has its private key.
         var imported = found.Keys[_countsBefore.Keys..].Select(key => (string?)Convert.ToHexString(key.PublicKey)).ToHashSet();
-        foreach (var (name, what, _) in _others.Where(other => !imported.Contains(other.PublicKey)))
+        foreach (var (name, what, _) in _otherParts.Where(other => !imported.Contains(other.PublicKey)))
         {
             skip(new("entry", name, $"its {what} is neither a private key nor a certificate") { IsUnsupported = true });
         }
@@ -88,7 +88,7 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
 
     private void ReadAny(byte[] bytes, byte[] text)
     {
-        if (JavaKeystore.Is(bytes))
+        if (JavaKeystore.HasMagicNumber(bytes))
         {
             var keystore = new JavaKeystore(bytes);
             if (passphrase.TryText(form => keystore.HasPassphrase(form) ? keystore : null) is null)
@@ -102,9 +102,9 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
                 ReadEntry(entry, "it has its own passphrase; give it that of the keystore:", remedy);
             }
         }
-        else if (OpenPgpFile.Is(bytes) || OpenPgpFile.Is(text))
+        else if (OpenPgpFile.IsSecretKeyFile(bytes) || OpenPgpFile.IsSecretKeyFile(text))
         {
-            ReadOpenPgp(OpenPgpFile.Is(bytes) ? bytes : text);
+            ReadOpenPgp(OpenPgpFile.IsSecretKeyFile(bytes) ? bytes : text);
         }
         else if (bytes is [0x1E, 0xF1, 0xB5, 0xB0, ..] or [7, 2, 0, 0, ..])
         {
@@ -131,19 +131,19 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
         using var pem = new PemFile(bytes);
         if (SshKeyFile.IsPutty(pem.Text))
         {
-            _conversion = [];
+            _conversionCommand = [];
             found.Keys.Add(SshKeyFile.ReadPutty(_label, pem.Text, passphrase));
             return;
         }
 
-        var encrypted = EncryptedPem.Blocks(pem.Text);
-        encrypted.ForEach(block => Guard(WholeFile, path, () => AddDecrypted(_label, EncryptedPem.Decrypt(block, passphrase))));
+        var encrypted = EncryptedPem.FindBlocks(pem.Text);
+        encrypted.ForEach(block => ReadOrReport(WholeFile, path, () => AddDecrypted(_label, EncryptedPem.Decrypt(block, passphrase))));
 
         // EC PARAMETERS blocks are skipped, because a key names its curve itself.
         foreach (var (label, der) in pem.Blocks.Where(block => block.Label != "EC PARAMETERS"))
         {
             var kind = label.EndsWith("CERTIFICATE", StringComparison.Ordinal) ? StoredEntry.Certificate : WholeFile;
-            Guard(kind, path, () => ReadBlock($"block {label}", der));
+            ReadOrReport(kind, path, () => ReadBlock($"block {label}", der));
         }
 
         var hasUnreadBlock = pem.Text.Count("-----BEGIN ") > pem.Blocks.Count + encrypted.Count;
@@ -151,7 +151,7 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
         {
             var isPgp = pem.Text.Contains("BEGIN PGP", StringComparison.Ordinal);
             var reason = isPgp ? "it contains no secret key; run: gpg --export-secret-keys" : "one of its PEM blocks is damaged";
-            throw new KeyFileException(reason) { IsOfDamage = !isPgp };
+            throw new KeyFileException(reason) { IsDamage = !isPgp };
         }
     }
 
@@ -166,26 +166,26 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
 
         if (rest.Span.ContainsAnyExcept("\0\r\n "u8))
         {
-            _others.Add((path, $"remainder of {rest.Length} bytes", null));
+            _otherParts.Add((path, $"remainder of {rest.Length} bytes", null));
         }
     }
 
     private void ReadBlock(string what, ReadOnlyMemory<byte> block)
     {
         var isSequence = block.Span is [0x30, ..];
-        var format = isSequence ? DerFormats.Of(block) : DerFormat.Other;
+        var format = isSequence ? DerFormats.Recognize(block) : DerFormat.Other;
         switch (format)
         {
             case DerFormat.Other when SshKeyFile.IsOpenSsh(block.Span):
-                _conversion = [];
+                _conversionCommand = [];
                 found.Keys.Add(SshKeyFile.ReadOpenSsh(_label, block, passphrase));
                 break;
             case DerFormat.Other:
-                _others.Add((path, what, null));
+                _otherParts.Add((path, what, null));
                 break;
             case DerFormat.PublicKey or DerFormat.Pkcs1PublicKey:
                 found.PublicKeys.Add(format == DerFormat.PublicKey ? block.ToArray() : PublicKeyDer.FromPkcs1(block.Span));
-                _others.Add((path, "public key", Convert.ToHexString(found.PublicKeys[^1])));
+                _otherParts.Add((path, "public key", Convert.ToHexString(found.PublicKeys[^1])));
                 break;
             case DerFormat.Certificate:
                 // OpenSSL's TRUSTED CERTIFICATE has its settings behind the certificate.
@@ -195,17 +195,17 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
                 var bundle = new SignedCms();
                 bundle.Decode(block.Span);
                 found.Certificates.AddRange(bundle.Certificates);
-                var signedData = new AsnReader(DerFormats.Fields(block)[1], AsnEncodingRules.BER).PeekContentBytes();
-                var parts = DerFormats.Fields(signedData);
+                var signedData = new AsnReader(DerFormats.ReadFields(block)[1], AsnEncodingRules.BER).PeekContentBytes();
+                var parts = DerFormats.ReadFields(signedData);
                 var hasCrls = parts.Exists(part => part.Span is [0xA1, not 0, ..]); // SignedData's field [1], not empty
                 if (hasCrls)
                 {
-                    _others.Add((path, "CRL", null));
+                    _otherParts.Add((path, "CRL", null));
                 }
 
                 break;
             case DerFormat.Pkcs12:
-                _conversion = ["openssl", "pkcs12", "-legacy", "-in", path, "-out", "NEW.pem"];
+                _conversionCommand = ["openssl", "pkcs12", "-legacy", "-in", path, "-out", "NEW.pem"];
                 var file = new Pkcs12File(passphrase);
                 foreach (var entry in file.Read(block))
                 {
@@ -222,7 +222,7 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
         }
     }
 
-    private void ReadEntry(StoredEntry entry, string reasonIfLocked, params string[] remedy) => Guard(entry.Kind, entry.Alias ?? path, () =>
+    private void ReadEntry(StoredEntry entry, string reasonIfLocked, params string[] remedy) => ReadOrReport(entry.Kind, entry.Alias ?? path, () =>
         {
             if (entry.Kind == StoredEntry.Certificate)
             {
@@ -230,9 +230,9 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
             }
             else if (entry.Kind != StoredEntry.PrivateKey)
             {
-                _others.Add((entry.Alias ?? path, entry.Kind, null));
+                _otherParts.Add((entry.Alias ?? path, entry.Kind, null));
             }
-            else if (DerFormats.Of(entry.Der) != DerFormat.EncryptedPkcs8)
+            else if (DerFormats.Recognize(entry.Der) != DerFormat.EncryptedPkcs8)
             {
                 found.Keys.Add(PrivateKeyDer.Read(entry.Alias ?? _label, entry.Der));
             }
@@ -248,7 +248,7 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
 
     private void ReadOpenPgp(byte[] bytes)
     {
-        var packets = OpenPgpFile.Packets(bytes);
+        var packets = OpenPgpFile.ReadSecretKeys(bytes);
         if (packets is [])
         {
             throw new CryptographicException("it contains no secret key");
@@ -263,11 +263,11 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
                 continue;
             }
 
-            Guard("OpenPGP key", label, () => found.Keys.Add(OpenPgpKey(label, packet)));
+            ReadOrReport("OpenPGP key", label, () => found.Keys.Add(ReadOpenPgpKey(label, packet)));
         }
     }
 
-    private FileKey OpenPgpKey(string label, Org.BouncyCastle.Bcpg.SecretKeyPacket packet)
+    private FileKey ReadOpenPgpKey(string label, Org.BouncyCastle.Bcpg.SecretKeyPacket packet)
     {
         if (!OpenPgpFile.IsEncrypted(packet))
         {
@@ -282,23 +282,23 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
     private void AddDecrypted(string label, byte[]? der)
     {
         var decrypted = der ?? throw KeyFileException.NotOpened();
-        found.Keys.Add(FilePassphrase.Wiping(decrypted, plain => PrivateKeyDer.Read(label, plain)));
+        found.Keys.Add(FilePassphrase.UseAndWipe(decrypted, plain => PrivateKeyDer.Read(label, plain)));
     }
 
     // Runs read, and reports its failure as a skipped entry, so that the other parts are still read.
-    private void Guard(string kind, string name, Action read)
+    private void ReadOrReport(string kind, string name, Action read)
     {
         try
         {
             read();
         }
-        catch (KeyFileException refused) when (refused.IsConvertible && _conversion is not [])
+        catch (KeyFileException refused) when (refused.IsConvertible && _conversionCommand is not [])
         {
-            Report(new(kind, name, $"{refused.Message}; convert it:", _conversion));
+            Report(new(kind, name, $"{refused.Message}; convert it:", _conversionCommand));
         }
         catch (KeyFileException refused)
         {
-            Report(new(kind, name, refused.Message) { IsDamaged = refused.IsOfDamage });
+            Report(new(kind, name, refused.Message) { IsDamaged = refused.IsDamage });
         }
         catch (Exception damaged) when (KeyFileReader.IsDamage(damaged))
         {

@@ -16,5 +16,5 @@ public sealed class KeyFileException(string message, Exception? inner = null) : 
 
     internal static string NameOf(string oid) => new Oid(oid, null).FriendlyName ?? oid;
 
-    internal bool IsOfDamage { get; init; }
+    internal bool IsDamage { get; init; }
 }

@@ -18,18 +18,18 @@ internal static class OpenPgpFile
     private static ReadOnlySpan<byte> Armor => "-----BEGIN PGP PRIVATE KEY BLOCK"u8;
 
     /// <summary>Whether the bytes begin like a secret key: with armor, or with the packet's tag in the old or new format.</summary>
-    public static bool Is(ReadOnlySpan<byte> bytes) => bytes is [0x94 or 0x95 or 0xC5, ..] || bytes.IndexOf(Armor) >= 0;
+    public static bool IsSecretKeyFile(ReadOnlySpan<byte> bytes) => bytes is [0x94 or 0x95 or 0xC5, ..] || bytes.IndexOf(Armor) >= 0;
 
     /// <summary>Returns the primary keys and subkeys.</summary>
     /// <exception cref="CryptographicException">The file is damaged.</exception>
-    public static List<SecretKeyPacket> Packets(byte[] bytes)
+    public static List<SecretKeyPacket> ReadSecretKeys(byte[] bytes)
     {
         try
         {
             List<SecretKeyPacket> keys = [];
             if (bytes[0] is 0x94 or 0x95 or 0xC5) // the tag of a secret-key packet, so the file is binary
             {
-                Read(new MemoryStream(bytes), keys);
+                AddSecretKeys(new MemoryStream(bytes), keys);
                 return keys;
             }
 
@@ -37,7 +37,7 @@ internal static class OpenPgpFile
             var start = 0;
             for (var distance = bytes.AsSpan().IndexOf(Armor); distance >= 0; distance = bytes.AsSpan(start).IndexOf(Armor))
             {
-                Read(new ArmoredInputStream(new MemoryStream(bytes, start + distance, bytes.Length - start - distance)), keys);
+                AddSecretKeys(new ArmoredInputStream(new MemoryStream(bytes, start + distance, bytes.Length - start - distance)), keys);
                 start += distance + Armor.Length;
             }
 
@@ -101,11 +101,11 @@ internal static class OpenPgpFile
             using var numbers = new BcpgInputStream(new MemoryStream(plain));
             if (key.PublicKeyPacket.Key is RsaPublicBcpgKey rsa)
             {
-                return Rsa(label, rsa, new RsaSecretBcpgKey(numbers));
+                return CreateRsaKey(label, rsa, new RsaSecretBcpgKey(numbers));
             }
 
             var ec = (ECPublicBcpgKey)key.PublicKeyPacket.Key;
-            return Ec(label, ec.CurveOid.Id, new MPInteger(numbers).Value, ec.EncodedPoint);
+            return CreateEcKey(label, ec.CurveOid.Id, new MPInteger(numbers).Value, ec.EncodedPoint);
         }
         catch (Exception damaged) when (damaged is IOException or ArgumentException or ArithmeticException or PlatformNotSupportedException or PgpException)
         {
@@ -117,7 +117,7 @@ internal static class OpenPgpFile
         }
     }
 
-    private static void Read(Stream content, List<SecretKeyPacket> keys)
+    private static void AddSecretKeys(Stream content, List<SecretKeyPacket> keys)
     {
         using var packets = new BcpgInputStream(content);
         while (packets.ReadPacket() is { } packet)
@@ -149,33 +149,33 @@ internal static class OpenPgpFile
         return isIntact ? plain : null;
     }
 
-    private static FileKey Rsa(string label, RsaPublicBcpgKey publicKey, RsaSecretBcpgKey secret)
+    private static FileKey CreateRsaKey(string label, RsaPublicBcpgKey publicKey, RsaSecretBcpgKey secret)
     {
         var size = (publicKey.Modulus.BitLength + 7) / 8;
         var half = (size + 1) / 2;
         using var key = RSA.Create(
             new RSAParameters
             {
-                Modulus = Bytes(publicKey.Modulus, size),
+                Modulus = ToPaddedBytes(publicKey.Modulus, size),
                 Exponent = publicKey.PublicExponent.ToByteArrayUnsigned(),
-                D = Bytes(secret.PrivateExponent, size),
-                P = Bytes(secret.PrimeP, half),
-                Q = Bytes(secret.PrimeQ, half),
-                DP = Bytes(secret.PrimeExponentP, half),
-                DQ = Bytes(secret.PrimeExponentQ, half),
-                InverseQ = Bytes(secret.CrtCoefficient, half),
+                D = ToPaddedBytes(secret.PrivateExponent, size),
+                P = ToPaddedBytes(secret.PrimeP, half),
+                Q = ToPaddedBytes(secret.PrimeQ, half),
+                DP = ToPaddedBytes(secret.PrimeExponentP, half),
+                DQ = ToPaddedBytes(secret.PrimeExponentQ, half),
+                InverseQ = ToPaddedBytes(secret.CrtCoefficient, half),
             }
         );
         return FileKey.Of(label, key);
     }
 
-    private static FileKey Ec(string label, string curve, BigInteger secret, BigInteger encodedPoint)
+    private static FileKey CreateEcKey(string label, string curve, BigInteger secret, BigInteger encodedPoint)
     {
         var point = encodedPoint.ToByteArrayUnsigned();
         if (curve is Ed25519 or X25519)
         {
             // OpenPGP stores an X25519 key with its bytes in reverse order.
-            var seed = curve == Ed25519 ? Bytes(secret, 32) : [.. Enumerable.Reverse(Bytes(secret, 32))];
+            var seed = curve == Ed25519 ? ToPaddedBytes(secret, 32) : [.. Enumerable.Reverse(ToPaddedBytes(secret, 32))];
             var fileKey = FileKey.Of25519(label, curve == Ed25519, seed);
             var matches = point.Length == 33 && fileKey.PublicKey.AsSpan().EndsWith(point.AsSpan(1)); // skips 0x40
             return matches ? fileKey : throw new CryptographicException("its secret does not match its public key");
@@ -186,12 +186,12 @@ internal static class OpenPgpFile
             new ECParameters
             {
                 Curve = ECCurve.CreateFromValue(curve),
-                D = Bytes(secret, size),
+                D = ToPaddedBytes(secret, size),
                 Q = new ECPoint { X = point[1..(1 + size)], Y = point[(1 + size)..] },
             }
         );
         return FileKey.Of(label, key);
     }
 
-    private static byte[] Bytes(BigInteger number, int size) => Org.BouncyCastle.Utilities.BigIntegers.AsUnsignedByteArray(size, number);
+    private static byte[] ToPaddedBytes(BigInteger number, int size) => Org.BouncyCastle.Utilities.BigIntegers.AsUnsignedByteArray(size, number);
 }

@@ -18,7 +18,7 @@ internal static class PasswordEncryption
     {
         return algorithm.ReadObjectIdentifier() switch
         {
-            "1.2.840.113549.1.5.13" => Pbes2(algorithm.ReadSequence(), data, passphrase),
+            "1.2.840.113549.1.5.13" => DecryptPbes2(algorithm.ReadSequence(), data, passphrase),
             "1.2.840.113549.1.5.3" => Pbes1("MD5", new("DES", 8)),
             "1.2.840.113549.1.5.6" => Pbes1("MD5", new("RC2", 8)),
             "1.2.840.113549.1.5.10" => Pbes1("SHA1", new("DES", 8)),
@@ -52,14 +52,14 @@ internal static class PasswordEncryption
         {
             var fields = algorithm.ReadSequence();
             var salt = fields.ReadOctetString();
-            var iterations = passphrase.Allow(fields.ReadInteger());
+            var iterations = passphrase.CountIterations(fields.ReadInteger());
             byte[]? DecryptWith(byte[] keyAndIv) => cipher.Decrypt(keyAndIv.AsSpan(..^IvSize), keyAndIv.AsSpan(^IvSize), data);
-            return tryForms(form => Wiping(derive(form, salt, iterations), DecryptWith));
+            return tryForms(form => UseAndWipe(derive(form, salt, iterations), DecryptWith));
         }
     }
 
     // RFC 8018 6.2. Returns null if the passphrase is wrong.
-    private static byte[]? Pbes2(AsnReader fields, byte[] data, FilePassphrase passphrase)
+    private static byte[]? DecryptPbes2(AsnReader fields, byte[] data, FilePassphrase passphrase)
     {
         var derivation = KeyDerivation.Read(fields.ReadSequence(), passphrase);
         var scheme = fields.ReadSequence();
@@ -73,6 +73,6 @@ internal static class PasswordEncryption
 
         var iv = scheme.ReadOctetString();
         byte[]? DecryptWith(byte[] key) => cipher.Decrypt(key, iv, data);
-        return passphrase.TryUtf8(encodedPassphrase => Wiping(derivation.Derive(encodedPassphrase, cipher.KeySize), DecryptWith));
+        return passphrase.TryUtf8(encodedPassphrase => UseAndWipe(derivation.Derive(encodedPassphrase, cipher.KeySize), DecryptWith));
     }
 }

@@ -15,14 +15,14 @@ public sealed class PemFile : IDisposable
         _text = GC.AllocateUninitializedArray<char>(Encoding.UTF8.GetCharCount(utf8), pinned: true);
         Encoding.UTF8.GetChars(utf8, _text);
         CryptographicOperations.ZeroMemory(utf8);
-        Blocks = Decode(_text);
+        Blocks = DecodeBlocks(_text);
     }
 
     public PemFile(string text)
     {
         _text = GC.AllocateUninitializedArray<char>(text.Length, pinned: true);
         text.CopyTo(_text);
-        Blocks = Decode(_text);
+        Blocks = DecodeBlocks(_text);
     }
 
     public ReadOnlySpan<char> Text => _text;
@@ -36,7 +36,7 @@ public sealed class PemFile : IDisposable
         Blocks.ForEach(block => CryptographicOperations.ZeroMemory(block.Der));
     }
 
-    private static List<(string Label, byte[] Der)> Decode(Span<char> text)
+    private static List<(string Label, byte[] Der)> DecodeBlocks(Span<char> text)
     {
         QuotedPem.Unquote(text);
         List<(string, byte[])> blocks = [];

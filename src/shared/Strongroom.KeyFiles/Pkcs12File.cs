@@ -22,7 +22,7 @@ internal sealed class Pkcs12File(FilePassphrase passphrase)
     /// <summary>Returns the entries. The bytes of each are cleared when the enumeration continues.</summary>
     public IEnumerable<StoredEntry> Read(ReadOnlyMemory<byte> file)
     {
-        var fields = Open(file);
+        var fields = OpenSequence(file);
         fields.ReadInteger(); // the version
         var safes = ReadContent(fields.ReadSequence());
         byte[]? safe = null;
@@ -35,11 +35,11 @@ internal sealed class Pkcs12File(FilePassphrase passphrase)
             }
 
             IsVerified = hasMac;
-            var safeList = Open(safes);
+            var safeList = OpenSequence(safes);
             while (safeList.HasData)
             {
                 safe = ReadContent(safeList.ReadSequence());
-                var bags = Open(safe);
+                var bags = OpenSequence(safe);
                 while (bags.HasData)
                 {
                     yield return ReadBag(bags.ReadSequence());
@@ -55,7 +55,7 @@ internal sealed class Pkcs12File(FilePassphrase passphrase)
         }
     }
 
-    private static AsnReader Open(ReadOnlyMemory<byte> sequence) => new AsnReader(sequence, AsnEncodingRules.BER).ReadSequence();
+    private static AsnReader OpenSequence(ReadOnlyMemory<byte> sequence) => new AsnReader(sequence, AsnEncodingRules.BER).ReadSequence();
 
     private static StoredEntry ReadBag(AsnReader bag)
     {
@@ -88,7 +88,7 @@ internal sealed class Pkcs12File(FilePassphrase passphrase)
     // Returns null for another type of certificate.
     private static byte[]? ReadX509(ReadOnlyMemory<byte> certificateBag)
     {
-        var fields = Open(certificateBag);
+        var fields = OpenSequence(certificateBag);
         return fields.ReadObjectIdentifier() == "1.2.840.113549.1.9.22.1" ? fields.ReadSequence(Content).ReadOctetString() : null;
     }
 
@@ -124,15 +124,15 @@ internal sealed class Pkcs12File(FilePassphrase passphrase)
             // RFC 9579. OpenSSL takes the passphrase in UTF-8, and other tools in UTF-16.
             var parameters = algorithmCopy.ReadSequence();
             var derivation = KeyDerivation.Read(parameters.ReadSequence(), passphrase);
-            hash = KeyDerivation.HashOf(parameters.ReadSequence());
+            hash = KeyDerivation.ReadHashName(parameters.ReadSequence());
             return (passphrase.TryUtf8(VerifyDerived) ?? passphrase.TryPkcs12(VerifyDerived)) is not null;
 
             byte[]? VerifyDerived(byte[] encoded) => Verify(derivation.Derive(encoded, derivation.KeySize ?? 32));
         }
 
-        hash = KeyDerivation.HashOf(algorithm);
+        hash = KeyDerivation.ReadHashName(algorithm);
         var salt = fields.ReadOctetString();
-        var iterations = passphrase.Allow(fields.HasData ? fields.ReadInteger() : 1);
+        var iterations = passphrase.CountIterations(fields.HasData ? fields.ReadInteger() : 1);
         var hashFunction = DigestUtilities.GetDigest(hash);
         byte[] DeriveKey(byte[] encoded) =>
             KeyDerivation.Run(new Pkcs12ParametersGenerator(hashFunction), encoded, salt, iterations, hashFunction.GetDigestSize());

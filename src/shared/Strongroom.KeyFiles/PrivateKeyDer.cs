@@ -6,44 +6,44 @@ namespace Strongroom.KeyFiles;
 internal static class PrivateKeyDer
 {
     private const string Supported = "only RSA, EC, Ed25519 and X25519 keys can be imported from files";
-    public const string OtherPublicKey = "its public key does not belong to its secret";
+    public const string PublicKeyMismatch = "its public key does not belong to its secret";
 
     public static FileKey Read(string label, ReadOnlyMemory<byte> der) =>
-        DerFormats.Of(der) switch
+        DerFormats.Recognize(der) switch
         {
-            DerFormat.Pkcs1 => Rsa(label, der),
-            DerFormat.Sec1 => Ec(label, der, parameters: default),
-            DerFormat.Pkcs8 => FromPkcs8(label, DerFormats.Fields(der)),
-            DerFormat.Dsa => throw OtherAlgorithm("DSA"),
+            DerFormat.Pkcs1 => ReadRsa(label, der),
+            DerFormat.Sec1 => ReadEc(label, der, parameters: default),
+            DerFormat.Pkcs8 => ReadPkcs8(label, DerFormats.ReadFields(der)),
+            DerFormat.Dsa => throw UnsupportedAlgorithm("DSA"),
             _ => throw new CryptographicException("a private key has an unknown structure"),
         };
 
-    public static KeyFileException OtherAlgorithm(string name) => new($"its key has the algorithm {name}; {Supported}");
+    public static KeyFileException UnsupportedAlgorithm(string name) => new($"its key has the algorithm {name}; {Supported}");
 
-    private static AsnReader Reader(ReadOnlyMemory<byte> der) => new(der, AsnEncodingRules.BER);
+    private static AsnReader CreateReader(ReadOnlyMemory<byte> der) => new(der, AsnEncodingRules.BER);
 
-    private static FileKey FromPkcs8(string label, List<ReadOnlyMemory<byte>> fields)
+    private static FileKey ReadPkcs8(string label, List<ReadOnlyMemory<byte>> fields)
     {
-        var algorithm = Reader(fields[1]).ReadSequence();
-        var key = Reader(fields[2]).PeekContentBytes();
+        var algorithm = CreateReader(fields[1]).ReadSequence();
+        var key = CreateReader(fields[2]).PeekContentBytes();
         return algorithm.ReadObjectIdentifier() switch
         {
-            Pkcs8.Rsa => Rsa(label, key),
-            Pkcs8.RsaPss => Rsa(label, key) with { IsForPss = true },
-            Pkcs8.Ec => Ec(label, key, algorithm.HasData ? algorithm.ReadEncodedValue() : default),
-            Pkcs8.Ed25519 => Curve25519(label, isEdwards: true, key, fields[^1].Span),
-            Pkcs8.X25519 => Curve25519(label, isEdwards: false, key, fields[^1].Span),
-            var other => throw OtherAlgorithm(KeyFileException.NameOf(other)),
+            Pkcs8.Rsa => ReadRsa(label, key),
+            Pkcs8.RsaPss => ReadRsa(label, key) with { IsForPss = true },
+            Pkcs8.Ec => ReadEc(label, key, algorithm.HasData ? algorithm.ReadEncodedValue() : default),
+            Pkcs8.Ed25519 => ReadCurve25519(label, isEdwards: true, key, fields[^1].Span),
+            Pkcs8.X25519 => ReadCurve25519(label, isEdwards: false, key, fields[^1].Span),
+            var other => throw UnsupportedAlgorithm(KeyFileException.NameOf(other)),
         };
     }
 
     // Reads the secret, and compares it with the public key if the last PKCS#8 field has one. That field's tag is:
     // - with a public key: 0x81 (RFC 8410 7), or 0xA1 around a BIT STRING (3) in files of the library ring;
     // - without: 4 (the secret) or 0xA0 (attributes). But 0xA0 around a BIT STRING is a damaged 0xA1.
-    private static FileKey Curve25519(string label, bool isEdwards, ReadOnlyMemory<byte> der, ReadOnlySpan<byte> lastField)
+    private static FileKey ReadCurve25519(string label, bool isEdwards, ReadOnlyMemory<byte> der, ReadOnlySpan<byte> lastField)
     {
         var isOctetString = der.Span is [4, ..];
-        var key = FileKey.Of25519(label, isEdwards, isOctetString ? Reader(der).PeekContentBytes().Span : default);
+        var key = FileKey.Of25519(label, isEdwards, isOctetString ? CreateReader(der).PeekContentBytes().Span : default);
         var lacksPublicKey = lastField is [4 or 0xA0, ..] and not [0xA0, _, 3, ..];
         if (lacksPublicKey || lastField.EndsWith(key.PublicKey.AsSpan(^32)))
         {
@@ -51,12 +51,12 @@ internal static class PrivateKeyDer
         }
 
         key.Dispose();
-        throw new CryptographicException(OtherPublicKey);
+        throw new CryptographicException(PublicKeyMismatch);
     }
 
-    private static FileKey Rsa(string label, ReadOnlyMemory<byte> der)
+    private static FileKey ReadRsa(string label, ReadOnlyMemory<byte> der)
     {
-        var fields = DerFormats.Fields(der);
+        var fields = DerFormats.ReadFields(der);
         var hasExtraPrimes = fields.Count > 9; // A key with two primes has 9 fields.
         // The size is limited before the import, because checking the primes of a huge key would take minutes.
         if (hasExtraPrimes || fields.Exists(number => number.Length > (FileKey.MaxRsaBits / 8) + 8))
@@ -71,20 +71,20 @@ internal static class PrivateKeyDer
     }
 
     // Parses SEC1 here, because .NET refuses compressed points, and secrets without their leading zeros.
-    private static FileKey Ec(string label, ReadOnlyMemory<byte> der, ReadOnlyMemory<byte> parameters)
+    private static FileKey ReadEc(string label, ReadOnlyMemory<byte> der, ReadOnlyMemory<byte> parameters)
     {
-        var fields = DerFormats.Fields(der); // version, secret, optional curve (0xA0), optional public key (0xA1)
-        var (curve, size) = CurveOf(parameters.IsEmpty ? FieldWithTag(0xA0) : parameters);
+        var fields = DerFormats.ReadFields(der); // version, secret, optional curve (0xA0), optional public key (0xA1)
+        var (curve, size) = ReadCurve(parameters.IsEmpty ? FieldWithTag(0xA0) : parameters);
 
         // The version is an INTEGER of one byte, and the secret is an OCTET STRING. With a damaged length, other bytes could pass as the secret.
         var hasValidStart = fields is [{ Span: [2, 1, _] }, { Span: [4, ..] }, ..];
-        var secret = hasValidStart ? Reader(fields[1]).PeekContentBytes().TrimStart((byte)0) : default;
+        var secret = hasValidStart ? CreateReader(fields[1]).PeekContentBytes().TrimStart((byte)0) : default;
 
         // A damaged tag must not hide the public key, because only the public key shows whether the secret is intact.
         var hasValidEnd = fields.Skip(2).ToArray() switch
         {
             [] or [{ Span: [0xA1, > 0, ..] }] => true,
-            [{ Span: [0xA0, ..] }] or [{ Span: [0xA0, ..] }, { Span: [0xA1, > 0, ..] }] => CurveOf(FieldWithTag(0xA0)).Curve.Oid.Value == curve.Oid.Value,
+            [{ Span: [0xA0, ..] }] or [{ Span: [0xA0, ..] }, { Span: [0xA1, > 0, ..] }] => ReadCurve(FieldWithTag(0xA0)).Curve.Oid.Value == curve.Oid.Value,
             _ => false,
         };
         if (secret.IsEmpty || secret.Length > size || !hasValidEnd)
@@ -92,7 +92,7 @@ internal static class PrivateKeyDer
             throw new CryptographicException("its EC key has a wrong structure");
         }
 
-        using var key = FilePassphrase.Wiping(new byte[size], padded =>
+        using var key = FilePassphrase.UseAndWipe(new byte[size], padded =>
         {
             secret.CopyTo(padded.AsMemory(size - secret.Length));
             return ECDsa.Create(new ECParameters { Curve = curve, D = padded });
@@ -101,23 +101,23 @@ internal static class PrivateKeyDer
         byte[]? DerivedX() => key.ExportParameters(includePrivateParameters: false).Q.X;
         if (!point.IsEmpty && point.Span.IndexOf(DerivedX()) < 0) // Every encoding of a point contains its x.
         {
-            throw new CryptographicException(OtherPublicKey);
+            throw new CryptographicException(PublicKeyMismatch);
         }
 
         var fileKey = FileKey.Of(label, key);
         return fileKey with { IsUnchecked = point.IsEmpty };
 
         ReadOnlyMemory<byte> FieldWithTag(byte tag) =>
-            fields.Find(field => field.Span[0] == tag) is { IsEmpty: false } found ? Reader(found).PeekContentBytes() : default;
+            fields.Find(field => field.Span[0] == tag) is { IsEmpty: false } found ? CreateReader(found).PeekContentBytes() : default;
     }
 
-    public static (ECCurve Curve, int Size) CurveOf(ReadOnlyMemory<byte> parameters)
+    public static (ECCurve Curve, int Size) ReadCurve(ReadOnlyMemory<byte> parameters)
     {
         var isOid = parameters.Span is [6, ..]; // Otherwise the parameters list the curve's numbers.
-        var oid = isOid ? Reader(parameters).ReadObjectIdentifier() : FileKey.Curves.Keys.FirstOrDefault(HasNumbersOf);
+        var oid = isOid ? CreateReader(parameters).ReadObjectIdentifier() : FileKey.Curves.Keys.FirstOrDefault(HasNumbersOf);
         return oid is not null && FileKey.Curves.TryGetValue(oid, out var size)
             ? (ECCurve.CreateFromValue(oid), size)
-            : throw new KeyFileException(FileKey.OtherCurve(oid));
+            : throw new KeyFileException(FileKey.DescribeUnsupportedCurve(oid));
 
         bool HasNumbersOf(string candidate)
         {

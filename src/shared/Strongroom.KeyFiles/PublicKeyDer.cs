@@ -49,10 +49,10 @@ public static class PublicKeyDer
 
         var (type, oid) = algorithm switch
         {
-            Pkcs8.Ec => (Ckk.Ec, PrivateKeyDer.CurveOf(parameters).Curve.Oid.Value!),
+            Pkcs8.Ec => (Ckk.Ec, PrivateKeyDer.ReadCurve(parameters).Curve.Oid.Value!),
             Pkcs8.Ed25519 => (Ckk.EcEdwards, algorithm),
             Pkcs8.X25519 => (Ckk.EcMontgomery, algorithm),
-            _ => throw PrivateKeyDer.OtherAlgorithm(KeyFileException.NameOf(algorithm)),
+            _ => throw PrivateKeyDer.UnsupportedAlgorithm(KeyFileException.NameOf(algorithm)),
         };
         var curve = new AsnWriter(AsnEncodingRules.DER);
         var point = new AsnWriter(AsnEncodingRules.DER);

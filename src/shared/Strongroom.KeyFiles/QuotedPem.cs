@@ -77,7 +77,7 @@ internal static class QuotedPem
                 continue;
             }
 
-            var (character, length) = ReadLetter(block[read..]);
+            var (character, length) = ReadCharacter(block[read..]);
             block[written++] = character;
             read += length;
         }
@@ -86,7 +86,7 @@ internal static class QuotedPem
     }
 
     // Returns the first character after unescaping, and the length of its spelling in the text.
-    private static (char Character, int Length) ReadLetter(ReadOnlySpan<char> text)
+    private static (char Character, int Length) ReadCharacter(ReadOnlySpan<char> text)
     {
         // A string within another string has two backslashes.
         var extraBackslash = text is ['\\', '\\', ..] ? 1 : 0;

@@ -31,19 +31,19 @@ internal static class SshKeyFile
         TakeField(ref rest); // the name of the key derivation
         var options = TakeField(ref rest); // bcrypt's salt, then its number of rounds
         var cost = options.IsEmpty ? 1 : (long)CostOfRound * BinaryPrimitives.ReadUInt32BigEndian(options.Span[^4..]);
-        passphrase.Allow(cost);
+        passphrase.CountIterations(cost);
         rest = rest[4..]; // the number of keys
         var publicKey = TakeField(ref rest);
         var text = PemEncoding.WriteString("OPENSSH PRIVATE KEY", block.Span);
         var algorithm = Encoding.ASCII.GetString(TakeField(ref publicKey).Span);
         var isEncrypted = !cipher.Span.SequenceEqual("none"u8);
-        var key = Read(label, text, algorithm, isEncrypted ? passphrase : null);
+        var key = ReadWithSshNet(label, text, algorithm, isEncrypted ? passphrase : null);
 
         // The file has no checksum. Both encodings of the public key contain the end of its point or modulus.
         if (key.PublicKey.AsSpan().IndexOf(publicKey.Span[^32..]) < 0)
         {
             key.Dispose();
-            throw new CryptographicException(PrivateKeyDer.OtherPublicKey);
+            throw new CryptographicException(PrivateKeyDer.PublicKeyMismatch);
         }
 
         return key;
@@ -67,10 +67,10 @@ internal static class SshKeyFile
             throw new KeyFileException("its passphrase needs more than 1 GiB of memory");
         }
 
-        passphrase.Allow((long)memory * Number("Argon2-Passes"));
+        passphrase.CountIterations((long)memory * Number("Argon2-Passes"));
         var algorithm = Header("PuTTY-User-Key-File-") ?? "";
         var isEncrypted = Header("Encryption") != "none";
-        return Read(label, text, algorithm, isEncrypted ? passphrase : null);
+        return ReadWithSshNet(label, text, algorithm, isEncrypted ? passphrase : null);
 
         string? Header(string name) => text.Split('\n').SingleOrDefault(line => line.StartsWith(name, StringComparison.Ordinal))?.Split(' ')[^1];
 
@@ -85,11 +85,11 @@ internal static class SshKeyFile
         return taken;
     }
 
-    private static FileKey Read(string label, string text, string algorithm, FilePassphrase? passphrase)
+    private static FileKey ReadWithSshNet(string label, string text, string algorithm, FilePassphrase? passphrase)
     {
         if (algorithm is not ("ssh-rsa" or "ssh-ed25519" or "ecdsa-sha2-nistp256" or "ecdsa-sha2-nistp384" or "ecdsa-sha2-nistp521"))
         {
-            throw PrivateKeyDer.OtherAlgorithm(algorithm);
+            throw PrivateKeyDer.UnsupportedAlgorithm(algorithm);
         }
 
         if (text.Length > MaxFileSize)
@@ -101,9 +101,9 @@ internal static class SshKeyFile
         using var file = passphrase is null ? Open(text, passphrase: null) : passphrase.TryText(OpenWith);
         return file?.Key switch
         {
-            RsaKey rsa => Rsa(label, [0, rsa.Modulus, rsa.Exponent, rsa.D, rsa.P, rsa.Q, rsa.DP, rsa.DQ, rsa.InverseQ]),
+            RsaKey rsa => CreateRsaKey(label, [0, rsa.Modulus, rsa.Exponent, rsa.D, rsa.P, rsa.Q, rsa.DP, rsa.DQ, rsa.InverseQ]),
             EcdsaKey { Ecdsa: { } ec } => FileKey.Of(label, ec),
-            ED25519Key edwards => FilePassphrase.Wiping(edwards.PrivateKey, secret => FileKey.Of25519(label, isEdwards: true, secret.AsSpan(0, 32))),
+            ED25519Key edwards => FilePassphrase.UseAndWipe(edwards.PrivateKey, secret => FileKey.Of25519(label, isEdwards: true, secret.AsSpan(0, 32))),
             _ => throw KeyFileException.NotOpened(),
         };
     }
@@ -126,7 +126,7 @@ internal static class SshKeyFile
         }
     }
 
-    private static FileKey Rsa(string label, BigInteger[] pkcs1Fields)
+    private static FileKey CreateRsaKey(string label, BigInteger[] pkcs1Fields)
     {
         var writer = new AsnWriter(AsnEncodingRules.DER);
         using (writer.PushSequence())
@@ -134,6 +134,6 @@ internal static class SshKeyFile
             Array.ForEach(pkcs1Fields, number => writer.WriteInteger(number));
         }
 
-        return FilePassphrase.Wiping(writer.Encode(), der => PrivateKeyDer.Read(label, der));
+        return FilePassphrase.UseAndWipe(writer.Encode(), der => PrivateKeyDer.Read(label, der));
     }
 }

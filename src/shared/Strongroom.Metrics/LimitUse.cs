@@ -10,7 +10,7 @@ public sealed record LimitUse(string Name, ulong Used, ulong Max, ulong Evicted,
     private const string MaxMetric = "strongroom_limit_max";
     private const string EvictedMetric = "strongroom_limit_evictions_total";
     private const string RefusedMetric = "strongroom_limit_refusals_total";
-    private const string Label = "{limit=\"";
+    private const string LabelStart = "{limit=\"";
 
     public static IEnumerable<KeyValuePair<string, string>> Help =>
         [
@@ -26,11 +26,11 @@ public sealed record LimitUse(string Name, ulong Used, ulong Max, ulong Evicted,
     /// <summary>Finds the limits among an HSM's metrics.</summary>
     public static IEnumerable<LimitUse> FindIn(IReadOnlyDictionary<string, ulong> counters) =>
         from used in counters
-        where used.Key.StartsWith(UsedMetric + Label, StringComparison.Ordinal)
+        where used.Key.StartsWith(UsedMetric + LabelStart, StringComparison.Ordinal)
         let label = used.Key[UsedMetric.Length..]
         where counters.ContainsKey(MaxMetric + label)
         select new LimitUse(
-            label[Label.Length..^2], // the NAME in {limit="NAME"}
+            label[LabelStart.Length..^2], // the NAME in {limit="NAME"}
             used.Value,
             counters[MaxMetric + label],
             counters.GetValueOrDefault(EvictedMetric + label),
@@ -39,11 +39,11 @@ public sealed record LimitUse(string Name, ulong Used, ulong Max, ulong Evicted,
 
     public Counter[] ToCounters() =>
         [
-            new(Labelled(UsedMetric), Used, IsGauge: true),
-            new(Labelled(MaxMetric), Max, IsGauge: true),
-            new(Labelled(EvictedMetric), Evicted),
-            new(Labelled(RefusedMetric), Refused),
+            new(AddLabel(UsedMetric), Used, IsGauge: true),
+            new(AddLabel(MaxMetric), Max, IsGauge: true),
+            new(AddLabel(EvictedMetric), Evicted),
+            new(AddLabel(RefusedMetric), Refused),
         ];
 
-    private string Labelled(string metric) => $"{metric}{Label}{Name}\"}}";
+    private string AddLabel(string metric) => $"{metric}{LabelStart}{Name}\"}}";
 }

@@ -13,7 +13,7 @@ public static class MetricsText
         var text = new StringBuilder();
         foreach (var family in counters.GroupBy(c => c.Name.Split('{')[0]))
         {
-            Head(text, family.Key, help(family.Key), family.First().IsGauge ? "gauge" : "counter");
+            AppendHeader(text, family.Key, help(family.Key), family.First().IsGauge ? "gauge" : "counter");
             foreach (var counter in family)
             {
                 text.Append(counter.Name).Append(' ').Append(counter.Value).Append('\n');
@@ -22,7 +22,7 @@ public static class MetricsText
 
         foreach (var family in histograms.GroupBy(h => h.Name))
         {
-            Head(text, family.Key, help(family.Key), "histogram");
+            AppendHeader(text, family.Key, help(family.Key), "histogram");
             foreach (var histogram in family)
             {
                 Render(text, histogram);
@@ -32,7 +32,7 @@ public static class MetricsText
         return text.ToString();
     }
 
-    private static void Head(StringBuilder text, string name, string help, string type) => text.Append($"# HELP {name} {help}\n# TYPE {name} {type}\n");
+    private static void AppendHeader(StringBuilder text, string name, string help, string type) => text.Append($"# HELP {name} {help}\n# TYPE {name} {type}\n");
 
     // Buckets in Prometheus are cumulative: each one counts all values up to its bound, and the last one counts all values.
     private static void Render(StringBuilder text, Histogram histogram)

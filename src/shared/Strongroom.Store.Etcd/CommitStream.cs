@@ -8,7 +8,7 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
 {
     private static readonly RetryPause FirstPause = new(TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(1));
 
-    private readonly SemaphoreSlim _hurry = new(0);
+    private readonly SemaphoreSlim _endPause = new(0);
 
     // Ends the current stream. The loop replaces it for each stream, and any thread may cancel it.
     private volatile CancellationTokenSource _restart = new();
@@ -17,11 +17,11 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
     private RetryPause _pause = FirstPause;
 
     /// <summary>Ends the pause after a failure. Call this when etcd has just answered another request.</summary>
-    public void Hurry()
+    public void EndRetryPause()
     {
-        if (_hurry.CurrentCount == 0)
+        if (_endPause.CurrentCount == 0)
         {
-            _hurry.Release();
+            _endPause.Release();
         }
     }
 
@@ -35,10 +35,10 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
         {
             while (!await FollowUntilCompactedAsync(stop))
             {
-                await _hurry.WaitAsync(_pause.Length, stop);
+                await _endPause.WaitAsync(_pause.Length, stop);
                 _pause = _pause.Next;
             }
-            received.Compacted();
+            received.MarkCompacted();
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested) { }
         catch (StoreException fault)
@@ -52,7 +52,7 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
         }
     }
 
-    public void Dispose() => _hurry.Dispose();
+    public void Dispose() => _endPause.Dispose();
 
     // Follows one stream. Returns true if etcd has compacted the next commits, and false if the stream broke.
     private async Task<bool> FollowUntilCompactedAsync(CancellationToken stop)
@@ -64,18 +64,18 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
         try
         {
             var start = await FindStartAsync(streamEnd.Token);
-            (member, var stream) = store.Etcd.Watch(streamEnd.Token);
+            (member, var stream) = store.Etcd.OpenWatchStream(streamEnd.Token);
             using (stream)
             {
                 var range = new WatchCreateRequest
                 {
-                    Key = store.Keys.Newest,
+                    Key = store.Keys.CommitMarker,
                     RangeEnd = store.Keys.RecordsEnd,
                     StartRevision = start.Value,
                     Fragment = true,
                 };
                 await stream.RequestStream.SendAsync(new() { CreateRequest = range }, streamEnd.Token);
-                if (await ReadAsync(member, stream.ResponseStream, streamEnd.Token))
+                if (await ReadUntilCompactedAsync(member, stream.ResponseStream, streamEnd.Token))
                 {
                     return true;
                 }
@@ -87,7 +87,7 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
         // The stream has ended or was restarted. The caller opens a new one.
         if (member is not null)
         {
-            store.Etcd.Leave(member);
+            store.Etcd.SwitchAwayFrom(member);
         }
         return false;
     }
@@ -95,8 +95,8 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
     // Returns the revision at which a new stream starts.
     private async Task<Revision> FindStartAsync(CancellationToken cancel)
     {
-        var newest = await store.ReadNewestAsync(cancel);
-        var last = received.Received;
+        var newest = await store.ReadNewestCommitAsync(cancel);
+        var last = received.ReceivedUpTo;
         if (newest.Commit > last)
         {
             // Repeat the last received commit, so that etcd reports whether it has compacted up to there.
@@ -104,12 +104,12 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
             return new(Math.Max(last.Value, 1)); // For etcd, 0 would mean "from now on".
         }
         // This store has missed nothing. Skip the revisions of etcd's other users, which may have been compacted.
-        received.Reach(newest.ReadAt);
+        received.MarkReceivedUpTo(newest.ReadAt);
         return new(newest.ReadAt.Value + 1);
     }
 
     // Returns true if etcd has compacted the next commits, and false if another stream must take over.
-    private async Task<bool> ReadAsync(MemberConnection member, IAsyncStreamReader<WatchResponse> stream, CancellationToken cancel)
+    private async Task<bool> ReadUntilCompactedAsync(MemberConnection member, IAsyncStreamReader<WatchResponse> stream, CancellationToken cancel)
     {
         // etcd divides a long answer into fragments. A fragment can end in the middle of a commit.
         var commit = new List<Event>();
@@ -137,11 +137,11 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
             {
                 DeliverCommit(commit);
             }
-            if (!answer.Fragment && answer.Events.Count > 0 && !store.Etcd.IsAsked(member))
+            if (!answer.Fragment && answer.Events.Count > 0 && !store.Etcd.IsCurrent(member))
             {
                 return false; // Reads wait for this stream, so it must not be slower than the member that answers them.
             }
-            await received.ForRoomAsync(cancel);
+            await received.WaitForRoomAsync(cancel);
         }
         return false;
     }
@@ -149,8 +149,8 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
     private void DeliverCommit(List<Event> events)
     {
         var revision = new Revision(events[0].Kv.ModRevision);
-        store.History.Count(revision, events.Sum(change => (long)change.Kv.Key.Length + change.Kv.Value.Length));
-        var recordChanges = events.Where(change => change.Kv.Key != store.Keys.Newest).Select(change => ToStoreChange(change, revision));
+        store.History.CountCommit(revision, events.Sum(change => (long)change.Kv.Key.Length + change.Kv.Value.Length));
+        var recordChanges = events.Where(change => change.Kv.Key != store.Keys.CommitMarker).Select(change => ToStoreChange(change, revision));
         received.Add(new(revision, [.. recordChanges.Where(change => change.Path.StartsWith(prefix, StringComparison.Ordinal))]));
         events.Clear();
     }
@@ -158,6 +158,6 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
     private StoreChange ToStoreChange(Event change, Revision revision)
     {
         var value = change.Type == Event.Types.Type.Put ? change.Kv.Value.Memory : default(ReadOnlyMemory<byte>?);
-        return new(store.Keys.Path(change.Kv), value, revision);
+        return new(store.Keys.PathOf(change.Kv), value, revision);
     }
 }

@@ -16,7 +16,7 @@ internal sealed class CompactedRevision(EtcdStore store)
         {
             return new(compacted);
         }
-        var readable = (await store.ReadNewestAsync(cancel)).ReadAt.Value;
+        var readable = (await store.ReadNewestCommitAsync(cancel)).ReadAt.Value;
         while (readable - compacted > 1)
         {
             var middle = compacted + ((readable - compacted) / 2);
@@ -37,7 +37,7 @@ internal sealed class CompactedRevision(EtcdStore store)
     {
         try
         {
-            await store.Etcd.ReadAsync((records, options) => records.RangeAsync(new() { Key = store.Keys.Newest, Revision = revision }, options), cancel);
+            await store.Etcd.ReadAsync((records, options) => records.RangeAsync(new() { Key = store.Keys.CommitMarker, Revision = revision }, options), cancel);
             return true;
         }
         catch (RpcException failed) when (EtcdErrors.IsOutsideHistory(failed))

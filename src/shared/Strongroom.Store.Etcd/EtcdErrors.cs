@@ -21,12 +21,12 @@ internal static class EtcdErrors
         failed.StatusCode == StatusCode.ResourceExhausted && failed.Status.Detail.StartsWith("Received message exceeds", StringComparison.Ordinal);
 
     /// <summary>Returns the exception for a request that every member would refuse. Returns null if another member may execute it.</summary>
-    public static StoreException? Refusal(RpcException failed, EtcdLocation location) =>
+    public static StoreException? FindFinalRefusal(RpcException failed, EtcdLocation location) =>
         failed.StatusCode switch
         {
-            _ when IsOfLearner(failed) => null,
-            StatusCode.ResourceExhausted when failed.Status.Detail == GateQuota.Reserved => new StoreFullException(
-                $"{location} ({GateQuota.Reserved})",
+            _ when IsRefusedByLearner(failed) => null,
+            StatusCode.ResourceExhausted when failed.Status.Detail == GateQuota.ReservedMessage => new StoreFullException(
+                $"{location} ({GateQuota.ReservedMessage})",
                 failed
             ),
             StatusCode.ResourceExhausted when failed.Status.Detail.Contains("database space exceeded", StringComparison.Ordinal) => new StoreFullException(
@@ -75,10 +75,10 @@ internal static class EtcdErrors
         var neverConnected = causes
             .OfType<HttpRequestException>()
             .Any(cause => cause.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError);
-        var didNothing = neverConnected || IsOfLearner(failed) || failed.Status.Detail == "etcdserver: no leader";
+        var didNothing = neverConnected || IsRefusedByLearner(failed) || failed.Status.Detail == "etcdserver: no leader";
         return new(causes.Count > 0 ? causes[^1].Message : failed.Status.Detail, didNothing, Lasts: false);
     }
 
     // The status code is Unavailable until etcd 3.5, and FailedPrecondition from 3.6.
-    private static bool IsOfLearner(RpcException failed) => failed.Status.Detail.Contains("rpc not supported for learner", StringComparison.Ordinal);
+    private static bool IsRefusedByLearner(RpcException failed) => failed.Status.Detail.Contains("rpc not supported for learner", StringComparison.Ordinal);
 }

@@ -16,9 +16,9 @@ internal sealed class EtcdKeys(string name)
     private readonly string _writers = $"{name}/writers/";
 
     /// <summary>Every commit writes this key. It sorts before all records, so one range contains this key and all records.</summary>
-    public ByteString Newest { get; } = ByteString.CopyFromUtf8($"{name}/records");
+    public ByteString CommitMarker { get; } = ByteString.CopyFromUtf8($"{name}/records");
 
-    /// <summary>The end of the range that begins with <see cref="Newest"/>.</summary>
+    /// <summary>The end of the range that begins with <see cref="CommitMarker"/>.</summary>
     public ByteString RecordsEnd { get; } = ByteString.CopyFromUtf8($"{name}/records0"); // '0' follows '/'
 
     public ByteString Writers => ByteString.CopyFromUtf8(_writers);
@@ -28,12 +28,12 @@ internal sealed class EtcdKeys(string name)
     public ByteString Record(string path) => ByteString.CopyFromUtf8(_records + path);
 
     /// <summary>Returns the end of the range of all records with a prefix. Paths are printable ASCII, and this character sorts after all of them.</summary>
-    public ByteString End(string prefix) => Record(prefix + '\u007f');
+    public ByteString PrefixEnd(string prefix) => Record(prefix + '\u007f');
 
     /// <summary>Returns the first possible key after a record.</summary>
-    public ByteString After(string path) => Record(path + '\0');
+    public ByteString KeyAfter(string path) => Record(path + '\0');
 
     public ByteString Writer(Guid place) => ByteString.CopyFromUtf8($"{_writers}{place:n}");
 
-    public string Path(KeyValue record) => Encoding.UTF8.GetString(record.Key.Span[_records.Length..]);
+    public string PathOf(KeyValue record) => Encoding.UTF8.GetString(record.Key.Span[_records.Length..]);
 }

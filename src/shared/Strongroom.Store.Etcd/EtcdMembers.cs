@@ -26,11 +26,11 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
 
     private readonly MemberRing _ring = new(location, FollowedAddresses.Read(file, location.Members));
 
-    // Set once, by Follow.
+    // Set once, by FollowMemberList.
     private MemberList? _list;
 
     // In ticks. A lost update does no harm.
-    private long _writeTakes;
+    private long _averageWriteTicks;
 
     public LastSeen LastSeen { get; } = new(location);
 
@@ -39,7 +39,7 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
     /// <summary>Sends a request that may be executed twice.</summary>
     /// <exception cref="StoreAwayException">No member answers.</exception>
     public async Task<T> ReadAsync<T>(Call<T> call, CancellationToken cancel)
-        where T : class, IAnswer => (await AskAsync(call, mayRepeat: true, AnswerDeadline, cancel))!;
+        where T : class, IAnswer => (await SendWithFailoverAsync(call, mayRepeat: true, AnswerDeadline, cancel))!;
 
     /// <summary>Sends the first request of a program, which takes seconds on a busy machine.</summary>
     /// <exception cref="StoreAwayException">No member answers.</exception>
@@ -52,13 +52,13 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
             Outgoing.BeginLookUp(member.Host);
         }
 
-        return (await AskAsync(call, mayRepeat: true, FirstAnswerDeadline, cancel))!;
+        return (await SendWithFailoverAsync(call, mayRepeat: true, FirstAnswerDeadline, cancel))!;
     }
 
     /// <summary>Sends a request with a tiny answer. A short deadline soon moves it on to another member.</summary>
     /// <exception cref="StoreAwayException">No member answers.</exception>
     public async Task<T> ReadShortAsync<T>(Call<T> call, CancellationToken cancel)
-        where T : class, IAnswer => (await AskAsync(call, mayRepeat: true, ShortAnswerDeadline, cancel))!;
+        where T : class, IAnswer => (await SendWithFailoverAsync(call, mayRepeat: true, ShortAnswerDeadline, cancel))!;
 
     /// <summary>Sends a request that must not be executed twice.</summary>
     /// <returns>Null if the request was sent but no answer arrived.</returns>
@@ -71,32 +71,32 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
         where T : class, IAnswer
     {
         var began = clock.GetTimestamp();
-        var answer = await AskAsync(call, mayRepeat: false, AnswerDeadline, cancel);
+        var answer = await SendWithFailoverAsync(call, mayRepeat: false, AnswerDeadline, cancel);
         var took = Math.Min(clock.GetElapsedTime(began).Ticks, MaxCountedWrite.Ticks);
-        Volatile.Write(ref _writeTakes, ((3 * WriteTakes.Ticks) + took) / 4); // a moving average
+        Volatile.Write(ref _averageWriteTicks, ((3 * AverageWriteTime.Ticks) + took) / 4); // a moving average
         return answer;
     }
 
     /// <summary>The smoothed time of the last writes.</summary>
-    public TimeSpan WriteTakes => new(Volatile.Read(ref _writeTakes));
+    public TimeSpan AverageWriteTime => new(Volatile.Read(ref _averageWriteTicks));
 
-    public bool IsAsked(MemberConnection member) => _ring.First == member;
+    public bool IsCurrent(MemberConnection member) => _ring.Current == member;
 
-    /// <summary>Opens a stream for watches. If the stream fails, call <see cref="Leave"/> with the member.</summary>
-    public (MemberConnection Member, AsyncDuplexStreamingCall<WatchRequest, WatchResponse> Stream) Watch(CancellationToken cancel)
+    /// <summary>Opens a stream for watches. If the stream fails, call <see cref="SwitchAwayFrom"/> with the member.</summary>
+    public (MemberConnection Member, AsyncDuplexStreamingCall<WatchRequest, WatchResponse> Stream) OpenWatchStream(CancellationToken cancel)
     {
-        var member = _ring.First;
+        var member = _ring.Current;
         return (member, member.Changes.Watch(new CallOptions(RequireLeader, cancellationToken: cancel)));
     }
 
     /// <summary>Sends later requests to another member.</summary>
-    public void Leave(MemberConnection member) => _ring.Leave(member);
+    public void SwitchAwayFrom(MemberConnection member) => _ring.SwitchAwayFrom(member);
 
-    /// <summary>The state of every member some seconds ago. Empty before <see cref="Follow"/> is called.</summary>
+    /// <summary>The state of every member some seconds ago. Empty before <see cref="FollowMemberList"/> is called.</summary>
     public IReadOnlyList<StoreMember> States => _list?.States ?? [];
 
     /// <summary>Begins to follow etcd's own list of members, so that the store still finds etcd after members were replaced.</summary>
-    public void Follow()
+    public void FollowMemberList()
     {
         _list = new(_ring, LastSeen, location, file);
         _list.Start(clock);
@@ -110,7 +110,7 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
 
     // Sends the request to one member after another, while they are unreachable, silent or outdated.
     // Returns null if the request must not be repeated and its outcome is unknown.
-    private async Task<T?> AskAsync<T>(Call<T> call, bool mayRepeat, TimeSpan limitPerMember, CancellationToken cancel)
+    private async Task<T?> SendWithFailoverAsync<T>(Call<T> call, bool mayRepeat, TimeSpan limitPerMember, CancellationToken cancel)
         where T : class, IAnswer
     {
         var began = clock.GetTimestamp();
@@ -119,7 +119,7 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
         var staleAnswers = 0;
         for (var attempt = 1; ; attempt++)
         {
-            var member = _ring.First;
+            var member = _ring.Current;
             var memberCount = _ring.Count;
             var knownRevision = LastSeen.Revision;
             using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
@@ -133,23 +133,23 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
                 if (mayRepeat && isStale && staleAnswers < MaxStaleAnswers)
                 {
                     staleAnswers++;
-                    Leave(member);
+                    SwitchAwayFrom(member);
                     await Task.Delay(Pause, clock, cancel);
                     continue;
                 }
 
-                LastSeen.Check(knownRevision, answer.Header);
+                LastSeen.CheckAnswer(knownRevision, answer.Header);
                 return answer;
             }
             catch (RpcException failed) when (!EtcdErrors.IsOutsideHistory(failed) && !EtcdErrors.IsTooLong(failed))
             {
-                if (EtcdErrors.Refusal(failed, location) is { } refusal)
+                if (EtcdErrors.FindFinalRefusal(failed, location) is { } refusal)
                 {
                     throw refusal;
                 }
                 var failure = EtcdErrors.Explain(failed, location);
                 failures[member.Address] = failure;
-                Leave(member);
+                SwitchAwayFrom(member);
                 if (!mayRepeat && !failure.DidNothing)
                 {
                     return null;
@@ -157,8 +157,8 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
             }
             catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
             {
-                failures[member.Address] = new(member.ExplainSilence(limitPerMember), DidNothing: false, Lasts: false);
-                Leave(member);
+                failures[member.Address] = new(member.ExplainTimeout(limitPerMember), DidNothing: false, Lasts: false);
+                SwitchAwayFrom(member);
                 if (!mayRepeat)
                 {
                     return null;

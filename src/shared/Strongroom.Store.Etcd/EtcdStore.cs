@@ -12,7 +12,7 @@ internal sealed class EtcdStore : IStore
     private readonly CompactedRevision _compacted;
 
     // The number of records that have fitted into a page until now. Any thread may lower it.
-    private volatile int _recordsOfPage = StoreLimits.PageRecords;
+    private volatile int _maxPageRecords = StoreLimits.PageRecords;
 
     // Writers of this process wait for each other here. Writers of different processes wait in the WriterQueue.
     private readonly SemaphoreSlim _writeLock = new(1);
@@ -51,7 +51,7 @@ internal sealed class EtcdStore : IStore
     public static async Task<bool> ExistsAsync(EtcdLocation location, EtcdStoreOptions options, CancellationToken cancel)
     {
         await using var store = new EtcdStore(location, options);
-        var request = new RangeRequest { Key = store.Keys.Newest };
+        var request = new RangeRequest { Key = store.Keys.CommitMarker };
         var answer = await store.Etcd.ReadFirstAsync((records, call) => records.RangeAsync(request, call), cancel);
         return answer.Kvs.Count > 0;
     }
@@ -60,7 +60,7 @@ internal sealed class EtcdStore : IStore
     public static async Task CreateAsync(EtcdLocation location, EtcdStoreOptions options, CancellationToken cancel)
     {
         await using var store = new EtcdStore(location, options);
-        var created = await store.Etcd.WriteAsync(Transactions.Create(store.Keys), cancel)
+        var created = await store.Etcd.WriteAsync(Transactions.CreateStore(store.Keys), cancel)
             ?? throw new StoreAwayException(
                 $"{location}: etcd gave no answer, so the store may have been made or not. Try again; if it then exists already, it is this one."
             );
@@ -76,8 +76,8 @@ internal sealed class EtcdStore : IStore
         var store = new EtcdStore(location, options);
         try
         {
-            await store.ReadNewestAsync(cancel);
-            store.Etcd.Follow();
+            await store.ReadNewestCommitAsync(cancel);
+            store.Etcd.FollowMemberList();
             return store;
         }
         catch
@@ -91,7 +91,7 @@ internal sealed class EtcdStore : IStore
     {
         var page = await ReadPageAsync(request, cancel); // null if the revision was compacted
         var at = request.At ?? new Revision(page?.Header.Revision ?? 0);
-        var records = page?.Kvs.Select(record => new StoredRecord(Keys.Path(record), record.Value.Memory, new(record.ModRevision))).ToList();
+        var records = page?.Kvs.Select(record => new StoredRecord(Keys.PathOf(record), record.Value.Memory, new(record.ModRevision))).ToList();
         var next = page is { More: true } ? records![^1].Path : null;
         return new(records, at, next, await _compacted.FindAsync(cancel));
     }
@@ -109,7 +109,7 @@ internal sealed class EtcdStore : IStore
         try
         {
             var writeLock = new EtcdWriteLock(this);
-            await writeLock.BeginAsync(cancel);
+            await writeLock.QueueIfContendedAsync(cancel);
             return writeLock;
         }
         catch
@@ -122,7 +122,7 @@ internal sealed class EtcdStore : IStore
     /// <summary>Compacts the whole etcd, including the history of its other users.</summary>
     public async ValueTask CompactAsync(Revision upTo, CancellationToken cancel)
     {
-        var newest = await ReadNewestAsync(cancel);
+        var newest = await ReadNewestCommitAsync(cancel);
         var request = new CompactionRequest { Revision = Math.Min(upTo.Value, newest.ReadAt.Value) };
         try
         {
@@ -136,10 +136,10 @@ internal sealed class EtcdStore : IStore
 
     /// <summary>Reads the revision of the cluster's newest commit. Everything that was committed before this call is included.</summary>
     /// <exception cref="StoreDamagedException">The store does not exist, or etcd was restored to an older state.</exception>
-    public async Task<NewestCommit> ReadNewestAsync(CancellationToken cancel)
+    public async Task<NewestCommit> ReadNewestCommitAsync(CancellationToken cancel)
     {
         var knownCommit = Etcd.LastSeen.Commit;
-        var answer = await Etcd.ReadShortAsync((records, options) => records.RangeAsync(new() { Key = Keys.Newest }, options), cancel);
+        var answer = await Etcd.ReadShortAsync((records, options) => records.RangeAsync(new() { Key = Keys.CommitMarker }, options), cancel);
         if (answer.Kvs is not [var newest])
         {
             throw new StoreDamagedException(Location.ToString(), "there is no store of this name in etcd");
@@ -168,10 +168,10 @@ internal sealed class EtcdStore : IStore
     {
         var range = new RangeRequest
         {
-            Key = request.After is { } after ? Keys.After(after) : Keys.Record(request.Prefix),
-            RangeEnd = Keys.End(request.Prefix),
+            Key = request.After is { } after ? Keys.KeyAfter(after) : Keys.Record(request.Prefix),
+            RangeEnd = Keys.PrefixEnd(request.Prefix),
             Revision = request.At?.Value ?? 0,
-            Limit = Math.Min(request.Limit, _recordsOfPage),
+            Limit = Math.Min(request.Limit, _maxPageRecords),
         };
         while (true)
         {
@@ -185,8 +185,8 @@ internal sealed class EtcdStore : IStore
             }
             catch (RpcException failed) when (EtcdErrors.IsTooLong(failed) && range.Limit > 1)
             {
-                _recordsOfPage = Math.Max(1, (int)range.Limit / 8); // Later reads also use this size.
-                range.Limit = _recordsOfPage;
+                _maxPageRecords = Math.Max(1, (int)range.Limit / 8); // Later reads also use this size.
+                range.Limit = _maxPageRecords;
             }
         }
     }

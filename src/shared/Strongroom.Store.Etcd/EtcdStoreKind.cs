@@ -11,7 +11,7 @@ public sealed class EtcdStoreKind(string? membersFile = null, string? gateSocket
     internal static IStoreKind? Simulated { get; set; }
 
     /// <summary>Also accepts http:// and https:// addresses. Opening them fails with a message that shows the correct form.</summary>
-    public bool Takes(string location) =>
+    public bool Handles(string location) =>
         Array.Exists([EtcdLocation.Scheme, "http://", "https://"], scheme => location.StartsWith(scheme, StringComparison.Ordinal));
 
     public async ValueTask<bool> ExistsAsync(string location, CancellationToken cancel) =>
@@ -19,7 +19,7 @@ public sealed class EtcdStoreKind(string? membersFile = null, string? gateSocket
 
     public string? Folder(string location) => null;
 
-    public string Removal(string location) => $"etcdctl del --prefix {EtcdLocation.Parse(location).Name}/, see docs/operate/etcd.md";
+    public string DescribeRemoval(string location) => $"etcdctl del --prefix {EtcdLocation.Parse(location).Name}/, see docs/operate/etcd.md";
 
     public async ValueTask CreateAsync(string location, CancellationToken cancel) =>
         await (Simulated?.CreateAsync(location, cancel).AsTask() ?? EtcdStore.CreateAsync(Parse(location), _options, cancel));

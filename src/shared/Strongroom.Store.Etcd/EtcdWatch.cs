@@ -28,7 +28,7 @@ internal sealed class EtcdWatch : IStoreWatch
         var seenUnderLock = Revision.None;
         while (true)
         {
-            var firstUnreported = await _received.ForNewsAsync(cancel);
+            var firstUnreported = await _received.WaitForUnreportedAsync(cancel);
             var released = _store.LockReleased;
             if (firstUnreported == seenUnderLock || released.IsCompleted)
             {
@@ -42,13 +42,13 @@ internal sealed class EtcdWatch : IStoreWatch
     /// <summary>Asks etcd for the newest commit, and waits until it arrives. Restarts a late stream.</summary>
     public async ValueTask<WatchResult> CatchUpAsync(CancellationToken cancel)
     {
-        var newest = await _store.ReadNewestAsync(cancel);
+        var newest = await _store.ReadNewestCommitAsync(cancel);
         for (var restarts = 0; ; restarts++)
         {
-            _stream.Hurry();
+            _stream.EndRetryPause();
             try
             {
-                await _received.ForAllAsync(newest.Commit, cancel).WaitAsync(DeliveryDeadline, _store.Clock, cancel);
+                await _received.WaitForRevisionAsync(newest.Commit, cancel).WaitAsync(DeliveryDeadline, _store.Clock, cancel);
                 return _received.Take(newest);
             }
             catch (TimeoutException) when (restarts < MaxRestarts)
@@ -64,7 +64,7 @@ internal sealed class EtcdWatch : IStoreWatch
         }
     }
 
-    public void Advance(Revision revision) => _received.Skip(revision);
+    public void Advance(Revision revision) => _received.SkipUpTo(revision);
 
     public async ValueTask DisposeAsync()
     {

@@ -8,25 +8,25 @@ namespace Strongroom.Store.Etcd;
 /// </summary>
 internal sealed class EtcdWriteLock(EtcdStore store) : IWriteLock
 {
-    private readonly ByteString _place = store.Keys.Writer(Guid.NewGuid());
+    private readonly ByteString _queueKey = store.Keys.Writer(Guid.NewGuid());
 
     // True as soon as a transaction may have put this writer's place into the queue.
-    private bool _queued;
+    private bool _mayBeQueued;
 
     public bool OthersWrote { get; private set; }
 
     /// <summary>Enters the queue if other processes have written recently.</summary>
-    public async Task BeginAsync(CancellationToken cancel)
+    public async Task QueueIfContendedAsync(CancellationToken cancel)
     {
-        if (!store.Queue.IsFollowed)
+        if (!store.Queue.IsContended)
         {
             return;
         }
-        _queued = true;
+        _mayBeQueued = true;
         OthersWrote = true;
-        if (await store.Etcd.WriteAsync(Transactions.Queue(store.Keys, _place), cancel) is { } queued)
+        if (await store.Etcd.WriteAsync(Transactions.Queue(store.Keys, _queueKey), cancel) is { } queued)
         {
-            await store.Queue.WaitAsync(_place, queue: queued.Responses[1].ResponseRange, cancel);
+            await store.Queue.WaitAsync(_queueKey, queue: queued.Responses[1].ResponseRange, cancel);
         }
     }
 
@@ -34,33 +34,36 @@ internal sealed class EtcdWriteLock(EtcdStore store) : IWriteLock
     public async ValueTask<CommitOutcome> CommitAsync(StoreTransaction transaction, CancellationToken cancel)
     {
         transaction.Validate();
-        if (!_queued)
+        if (!_mayBeQueued)
         {
-            var request = Transactions.CommitOrQueue(store.Keys, transaction, _place);
+            var request = Transactions.CommitOrQueue(store.Keys, transaction, _queueKey);
             var firstTry = await store.Etcd.WriteAsync(request, cancel);
             if (firstTry is { Succeeded: true })
             {
-                return NoteCommitted(firstTry);
+                return RecordCommit(firstTry);
             }
-            _queued = true; // A failed transaction enters the queue, and an unanswered one may have.
+            _mayBeQueued = true; // A failed transaction enters the queue, and an unanswered one may have.
             if (firstTry is null)
             {
                 return CommitOutcome.Unknown;
             }
-            await store.Queue.WaitAsync(_place, queue: firstTry.Responses[1].ResponseRange, cancel);
+            await store.Queue.WaitAsync(_queueKey, queue: firstTry.Responses[1].ResponseRange, cancel);
 
             // The transaction may have failed only because there were other writers. That is not a conflict.
-            var compared = await store.Etcd.ReadAsync((records, options) => records.TxnAsync(Transactions.Compares(store.Keys, transaction), options), cancel);
+            var compared = await store.Etcd.ReadAsync(
+                (records, options) => records.TxnAsync(Transactions.CompareOnly(store.Keys, transaction), options),
+                cancel
+            );
             if (!compared.Succeeded)
             {
                 return CommitOutcome.Conflict;
             }
         }
-        var answer = await store.Etcd.WriteAsync(Transactions.Commit(store.Keys, transaction, _place), cancel);
+        var answer = await store.Etcd.WriteAsync(Transactions.Commit(store.Keys, transaction, _queueKey), cancel);
         if (answer is { Succeeded: true })
         {
-            _queued = false;
-            return NoteCommitted(answer);
+            _mayBeQueued = false;
+            return RecordCommit(answer);
         }
         return answer is null ? CommitOutcome.Unknown : CommitOutcome.Conflict;
     }
@@ -69,11 +72,11 @@ internal sealed class EtcdWriteLock(EtcdStore store) : IWriteLock
     {
         try
         {
-            if (_queued)
+            if (_mayBeQueued)
             {
-                await store.Queue.RemoveAsync(_place);
+                await store.Queue.RemoveAsync(_queueKey);
             }
-            if (store.History.TakeDue() is { } compactUpTo)
+            if (store.History.TakeCompactionRevision() is { } compactUpTo)
             {
                 await store.CompactAsync(compactUpTo, CancellationToken.None);
             }
@@ -88,9 +91,9 @@ internal sealed class EtcdWriteLock(EtcdStore store) : IWriteLock
         }
     }
 
-    private CommitOutcome NoteCommitted(TxnResponse answer)
+    private CommitOutcome RecordCommit(TxnResponse answer)
     {
-        store.Etcd.LastSeen.NoteCommit(answer.Header.Revision);
+        store.Etcd.LastSeen.RecordCommit(answer.Header.Revision);
         return CommitOutcome.Committed(new(answer.Header.Revision));
     }
 }

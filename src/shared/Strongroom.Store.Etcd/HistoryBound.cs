@@ -7,18 +7,18 @@ namespace Strongroom.Store.Etcd;
 /// </summary>
 internal sealed class HistoryBound(EtcdStoreOptions options)
 {
-    private const int Chapters = 16;
+    private const int MaxSegments = 16;
 
     private readonly Lock _lock = new();
 
     // All fields below are protected by _lock.
-    private readonly Queue<Revision> _chapterEnds = [];
+    private readonly Queue<Revision> _segmentEnds = [];
     private Revision _lastCounted;
     private int _commits;
     private long _bytes;
 
     /// <summary>Counts a commit once, even if several watches deliver it. Ends the segment if it is full.</summary>
-    public void Count(Revision revision, long bytes)
+    public void CountCommit(Revision revision, long bytes)
     {
         lock (_lock)
         {
@@ -29,9 +29,9 @@ internal sealed class HistoryBound(EtcdStoreOptions options)
             _lastCounted = revision;
             _commits++;
             _bytes += bytes;
-            if (_commits >= options.HistoryCommits / Chapters || _bytes >= options.HistoryBytes / Chapters)
+            if (_commits >= options.HistoryCommits / MaxSegments || _bytes >= options.HistoryBytes / MaxSegments)
             {
-                _chapterEnds.Enqueue(revision);
+                _segmentEnds.Enqueue(revision);
                 _commits = 0;
                 _bytes = 0;
             }
@@ -39,14 +39,14 @@ internal sealed class HistoryBound(EtcdStoreOptions options)
     }
 
     /// <summary>Returns the revision up to which the history must be compacted now. Returns null if the history is short enough.</summary>
-    public Revision? TakeDue()
+    public Revision? TakeCompactionRevision()
     {
         lock (_lock)
         {
             Revision? due = null;
-            while (_chapterEnds.Count > Chapters)
+            while (_segmentEnds.Count > MaxSegments)
             {
-                due = _chapterEnds.Dequeue();
+                due = _segmentEnds.Dequeue();
             }
             return due;
         }

@@ -13,7 +13,7 @@ internal sealed class LastSeen(EtcdLocation location)
     private ulong _cluster;
     private long _revision;
     private long _commit;
-    private StoreDamagedException? _putBack;
+    private StoreDamagedException? _rollback;
 
     public long Revision
     {
@@ -38,7 +38,7 @@ internal sealed class LastSeen(EtcdLocation location)
         }
     }
 
-    public void NoteCommit(long commit)
+    public void RecordCommit(long commit)
     {
         lock (_lock)
         {
@@ -55,31 +55,31 @@ internal sealed class LastSeen(EtcdLocation location)
         {
             if (newest < knownAtRequest)
             {
-                throw _putBack ??= PutBack($"its newest commit is at revision {newest}, after one at {knownAtRequest}");
+                throw _rollback ??= CreateRollbackError($"its newest commit is at revision {newest}, after one at {knownAtRequest}");
             }
         }
 
-        NoteCommit(newest);
+        RecordCommit(newest);
     }
 
     /// <summary>Checks that etcd was not replaced or rolled back, and records the answer's revision.</summary>
     /// <param name="knownRevision">The value when the request was sent, because answers can be reordered.</param>
     /// <exception cref="StoreDamagedException">The answer comes from another etcd, or from an older state of this one.</exception>
-    public void Check(long knownRevision, ResponseHeader header)
+    public void CheckAnswer(long knownRevision, ResponseHeader header)
     {
         lock (_lock)
         {
             if (_cluster != 0 && header.ClusterId != _cluster)
             {
-                _putBack ??= PutBack($"it is another etcd now (cluster id {header.ClusterId:x}, before {_cluster:x})");
+                _rollback ??= CreateRollbackError($"it is another etcd now (cluster id {header.ClusterId:x}, before {_cluster:x})");
             }
             if (header.Revision < knownRevision)
             {
-                _putBack ??= PutBack($"it is at revision {header.Revision}, after it had reached {knownRevision}");
+                _rollback ??= CreateRollbackError($"it is at revision {header.Revision}, after it had reached {knownRevision}");
             }
-            if (_putBack is not null)
+            if (_rollback is not null)
             {
-                throw _putBack; // thrown again later, even after the revision has grown again
+                throw _rollback; // thrown again later, even after the revision has grown again
             }
             _cluster = header.ClusterId;
             _revision = Math.Max(_revision, header.Revision);
@@ -95,7 +95,7 @@ internal sealed class LastSeen(EtcdLocation location)
         }
     }
 
-    private StoreDamagedException PutBack(string evidence) =>
+    private StoreDamagedException CreateRollbackError(string evidence) =>
         new(
             location.ToString(),
             $"etcd was put back to an older state while this HSM used it: {evidence}. If somebody restored it on purpose, start the HSM again and follow what its status says"

@@ -26,16 +26,16 @@ internal sealed class MemberConnection(string address, EtcdLocation location) : 
 
     public string Host { get; } = new Uri($"https://{address}").IdnHost;
 
-    public KV.KVClient Records => new(Invoker());
+    public KV.KVClient Records => new(CreateInvoker());
 
-    public Watch.WatchClient Changes => new(Invoker());
+    public Watch.WatchClient Changes => new(CreateInvoker());
 
-    public Cluster.ClusterClient Cluster => new(Invoker());
+    public Cluster.ClusterClient Cluster => new(CreateInvoker());
 
-    public Maintenance.MaintenanceClient Maintenance => new(Invoker());
+    public Maintenance.MaintenanceClient Maintenance => new(CreateInvoker());
 
     /// <summary>Explains why a call has reached its time limit.</summary>
-    public string ExplainSilence(TimeSpan within) =>
+    public string ExplainTimeout(TimeSpan within) =>
         Outgoing.AwaitsLookUp(Host) ? $"the name servers have not resolved {Host} yet" : $"no answer within {within.TotalSeconds:0.#} s";
 
     public void Dispose()
@@ -47,9 +47,9 @@ internal sealed class MemberConnection(string address, EtcdLocation location) : 
         }
     }
 
-    private CallInvoker Invoker() => location.GateSocket is { } gate ? new GateInvoker(gate, address) : Channel().CreateCallInvoker();
+    private CallInvoker CreateInvoker() => location.GateSocket is { } gate ? new GateInvoker(gate, address) : GetOrCreateChannel().CreateCallInvoker();
 
-    private GrpcChannel Channel()
+    private GrpcChannel GetOrCreateChannel()
     {
         lock (_lock)
         {
@@ -59,7 +59,7 @@ internal sealed class MemberConnection(string address, EtcdLocation location) : 
                 {
                     // The channel gets a client and not only a handler. With a handler, it would poll idle connections, and
                     // refuse calls for up to two minutes after failures.
-                    HttpClient = new(Handler()) { Timeout = Timeout.InfiniteTimeSpan },
+                    HttpClient = new(CreateHandler()) { Timeout = Timeout.InfiniteTimeSpan },
                     DisposeHttpClient = true,
                     MaxReceiveMessageSize = MaxAnswerLength,
                     ThrowOperationCanceledOnCancellation = true,
@@ -68,7 +68,7 @@ internal sealed class MemberConnection(string address, EtcdLocation location) : 
         }
     }
 
-    private SocketsHttpHandler Handler()
+    private SocketsHttpHandler CreateHandler()
     {
         var handler = new Outgoing { ConnectWithin = TimeSpan.FromSeconds(1), ReadTls = LoadTlsFiles }.CreateHandler();
 
@@ -81,18 +81,18 @@ internal sealed class MemberConnection(string address, EtcdLocation location) : 
 
     private SslClientAuthenticationOptions LoadTlsFiles()
     {
-        var policy = Read(location.Ca, path =>
+        var policy = ReadTlsFile(location.Ca, path =>
         {
             var loaded = PrivateCa.Policy(File.ReadAllText(path));
             return loaded.CustomTrustStore.Count > 0 ? loaded : throw new CryptographicException("there is no certificate in it");
         });
-        var chain = Read(location.Certificate, path =>
+        var chain = ReadTlsFile(location.Certificate, path =>
         {
             var loaded = new X509Certificate2Collection();
             loaded.ImportFromPemFile(path);
             return loaded;
         });
-        var leaf = Read(location.Key, path => X509Certificate2.CreateFromPemFile(location.Certificate, path));
+        var leaf = ReadTlsFile(location.Key, path => X509Certificate2.CreateFromPemFile(location.Certificate, path));
         // A certificate that a root has issued needs no intermediate CAs from this machine.
         var isIssuedByRoot = policy.CustomTrustStore.Any(ca => ca.Subject == leaf.Issuer && ca.Issuer == ca.Subject);
         return new()
@@ -103,7 +103,7 @@ internal sealed class MemberConnection(string address, EtcdLocation location) : 
         };
     }
 
-    private static T Read<T>(string path, Func<string, T> read)
+    private static T ReadTlsFile<T>(string path, Func<string, T> read)
     {
         try
         {

@@ -12,8 +12,8 @@ internal sealed class MemberList(MemberRing ring, LastSeen lastSeen, EtcdLocatio
 {
     private const string Https = "https://";
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan Noise = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan TimingTolerance = TimeSpan.FromMilliseconds(10);
 
     private readonly EtcdKeys _keys = new(location.Name);
     private readonly CancellationTokenSource _stop = new();
@@ -41,17 +41,17 @@ internal sealed class MemberList(MemberRing ring, LastSeen lastSeen, EtcdLocatio
     private async Task ReturnToOwnMemberAsync(CancellationToken stop)
     {
         var own = ring.All[0];
-        var inUse = ring.First;
+        var inUse = ring.Current;
         if (own == inUse || await MeasureReadAsync(own) is not { } ownTime)
         {
             return;
         }
 
         var otherTime = await MeasureReadAsync(inUse);
-        var isOwnSlower = ownTime > (2 * otherTime) + Noise; // False if the other member does not answer.
+        var isOwnSlower = ownTime > (2 * otherTime) + TimingTolerance; // False if the other member does not answer.
         if (!isOwnSlower)
         {
-            ring.Choose(own);
+            ring.SwitchTo(own);
         }
 
         // Returns null if the member does not answer, or belongs to another etcd.
@@ -59,7 +59,11 @@ internal sealed class MemberList(MemberRing ring, LastSeen lastSeen, EtcdLocatio
         {
             var began = TimeProvider.System.GetTimestamp();
             RangeResponse? answer = null;
-            await AskAsync(member, async options => answer = await member.Records.RangeAsync(new() { Key = _keys.Newest }, options).ResponseAsync, stop);
+            await FindFailureAsync(
+                member,
+                async options => answer = await member.Records.RangeAsync(new() { Key = _keys.CommitMarker }, options).ResponseAsync,
+                stop
+            );
             return answer is not null && lastSeen.IsSameEtcd(answer.Header) ? TimeProvider.System.GetElapsedTime(began) : null;
         }
     }
@@ -67,15 +71,19 @@ internal sealed class MemberList(MemberRing ring, LastSeen lastSeen, EtcdLocatio
     // Takes the list from the first member that answers. If etcd refuses to show it, the addresses stay unchanged.
     private async Task RefreshListAsync(CancellationToken stop)
     {
-        foreach (var member in ring.All.Prepend(ring.First))
+        foreach (var member in ring.All.Prepend(ring.Current))
         {
             MemberListResponse? answer = null;
-            await AskAsync(member, async options => answer = await member.Cluster.MemberListAsync(new() { Linearizable = true }, options).ResponseAsync, stop);
+            await FindFailureAsync(
+                member,
+                async options => answer = await member.Cluster.MemberListAsync(new() { Linearizable = true }, options).ResponseAsync,
+                stop
+            );
             if (answer is not null && lastSeen.IsSameEtcd(answer.Header))
             {
                 _listed = answer.Members;
                 var voters = _listed.Where(listed => !listed.IsLearner);
-                UpdateRing([.. voters.Select(AddressOf).OfType<string>()]);
+                UpdateRing([.. voters.Select(FindClientAddress).OfType<string>()]);
                 return;
             }
         }
@@ -91,7 +99,7 @@ internal sealed class MemberList(MemberRing ring, LastSeen lastSeen, EtcdLocatio
             return;
         }
 
-        ring.Change(changed);
+        ring.ReplaceAddresses(changed);
         try
         {
             if (file is not null)
@@ -110,7 +118,7 @@ internal sealed class MemberList(MemberRing ring, LastSeen lastSeen, EtcdLocatio
     private async Task<StoreMember> FindStateAsync(Member listed, CancellationToken stop)
     {
         var name = listed.Name.Length > 0 ? listed.Name : string.Join(',', listed.PeerUrls);
-        if (AddressOf(listed) is not { } address)
+        if (FindClientAddress(listed) is not { } address)
         {
             var advertised = listed.ClientUrls.FirstOrDefault();
             var reason = advertised is null ? "it was added, but has not started yet" : $"it advertises {advertised}, which other machines can't use";
@@ -120,19 +128,23 @@ internal sealed class MemberList(MemberRing ring, LastSeen lastSeen, EtcdLocatio
         if (listed.IsLearner)
         {
             using var learner = new MemberConnection(address, location);
-            var trouble = await AskAsync(learner, options => learner.Maintenance.StatusAsync(new(), options).ResponseAsync, stop);
+            var trouble = await FindFailureAsync(learner, options => learner.Maintenance.StatusAsync(new(), options).ResponseAsync, stop);
             return new(name + StoreMember.LearnerEnding, address, trouble);
         }
 
         var member = ring.All.First(connection => connection.Address == address);
-        return new(name, address, await AskAsync(member, options => member.Records.RangeAsync(new() { Key = _keys.Newest }, options).ResponseAsync, stop));
+        return new(
+            name,
+            address,
+            await FindFailureAsync(member, options => member.Records.RangeAsync(new() { Key = _keys.CommitMarker }, options).ResponseAsync, stop)
+        );
     }
 
     // Makes the call with a time limit. Returns why it failed, or null if the member answered.
-    private async Task<string?> AskAsync(MemberConnection member, Func<CallOptions, Task> ask, CancellationToken stop)
+    private async Task<string?> FindFailureAsync(MemberConnection member, Func<CallOptions, Task> ask, CancellationToken stop)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        deadline.CancelAfter(AnswerWithin);
+        deadline.CancelAfter(AnswerTimeout);
         try
         {
             await ask(new CallOptions(EtcdMembers.RequireLeader, cancellationToken: deadline.Token));
@@ -144,12 +156,12 @@ internal sealed class MemberList(MemberRing ring, LastSeen lastSeen, EtcdLocatio
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
-            return member.ExplainSilence(AnswerWithin);
+            return member.ExplainTimeout(AnswerTimeout);
         }
     }
 
     // Returns HOST:PORT, or null if the member has no address that can be used from here. A member that advertises "localhost" means its own machine.
-    private string? AddressOf(Member member)
+    private string? FindClientAddress(Member member)
     {
         var usable = member
             .ClientUrls.Where(url => url.StartsWith(Https, StringComparison.Ordinal))

@@ -16,12 +16,12 @@ internal sealed class MemberRing(EtcdLocation location, FollowedAddresses addres
     public int Count => _order.Members.Length;
 
     /// <summary>The member to ask first.</summary>
-    public MemberConnection First => _order.FirstMember;
+    public MemberConnection Current => _order.FirstMember;
 
     public IReadOnlyList<MemberConnection> All => _order.Members;
 
     /// <summary>Makes the next member the first one, unless another thread has already done so.</summary>
-    public void Leave(MemberConnection member)
+    public void SwitchAwayFrom(MemberConnection member)
     {
         lock (_lock)
         {
@@ -33,7 +33,7 @@ internal sealed class MemberRing(EtcdLocation location, FollowedAddresses addres
         }
     }
 
-    public void Choose(MemberConnection member)
+    public void SwitchTo(MemberConnection member)
     {
         lock (_lock)
         {
@@ -42,7 +42,7 @@ internal sealed class MemberRing(EtcdLocation location, FollowedAddresses addres
     }
 
     /// <summary>Switches to the new addresses. Keeps the connections, and the current member, that remain.</summary>
-    public void Change(FollowedAddresses changed)
+    public void ReplaceAddresses(FollowedAddresses changed)
     {
         lock (_lock)
         {

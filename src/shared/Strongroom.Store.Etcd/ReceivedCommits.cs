@@ -27,7 +27,7 @@ internal sealed class ReceivedCommits(Revision after)
     private TaskCompletionSource _changed = NewSignal();
 
     /// <summary>All commits up to this revision have arrived, or are not needed.</summary>
-    public Revision Received
+    public Revision ReceivedUpTo
     {
         get
         {
@@ -53,34 +53,34 @@ internal sealed class ReceivedCommits(Revision after)
             }
         });
 
-    public void Reach(Revision revision) => ChangeAndNotify(() => _received = Later(_received, revision));
+    public void MarkReceivedUpTo(Revision revision) => ChangeAndNotify(() => _received = Max(_received, revision));
 
-    public void Compacted() => ChangeAndNotify(() => _compacted = true);
+    public void MarkCompacted() => ChangeAndNotify(() => _compacted = true);
 
     /// <summary>Notes that no more commits will arrive, because the store must not be used any more.</summary>
     public void Fail(StoreException fault) => ChangeAndNotify(() => _fault = fault);
 
     /// <summary>Notes that changes up to a revision need not be reported.</summary>
-    public void Skip(Revision revision) =>
+    public void SkipUpTo(Revision revision) =>
         ChangeAndNotify(() =>
         {
-            _reported = Later(_reported, revision);
-            _received = Later(_received, revision);
+            _reported = Max(_reported, revision);
+            _received = Max(_received, revision);
             while (_commits.TryPeek(out var first) && first.Revision <= _reported)
             {
                 Dequeue();
             }
         });
 
-    public Task ForRoomAsync(CancellationToken cancel) => UntilAsync<bool>(() => _bytes < MaxBytes ? true : null, cancel);
+    public Task WaitForRoomAsync(CancellationToken cancel) => WaitUntilAsync<bool>(() => _bytes < MaxBytes ? true : null, cancel);
 
     /// <summary>Waits until there is something to report.</summary>
     /// <returns>The revision of the first commit to report. None if the next commits were compacted.</returns>
-    public Task<Revision> ForNewsAsync(CancellationToken cancel) => UntilAsync<Revision>(FindNews, cancel);
+    public Task<Revision> WaitForUnreportedAsync(CancellationToken cancel) => WaitUntilAsync<Revision>(FindFirstUnreported, cancel);
 
     /// <summary>Waits until all commits up to a revision have arrived, or so many that a part must be reported first.</summary>
-    public Task ForAllAsync(Revision upTo, CancellationToken cancel) =>
-        UntilAsync<bool>(() => _received >= upTo || _compacted || _bytes >= MaxBytes ? true : null, cancel);
+    public Task WaitForRevisionAsync(Revision upTo, CancellationToken cancel) =>
+        WaitUntilAsync<bool>(() => _received >= upTo || _compacted || _bytes >= MaxBytes ? true : null, cancel);
 
     /// <summary>Takes the next changes, in whole commits. Changes is null if etcd has compacted them.</summary>
     /// <param name="newest">The cluster's newest commit, and etcd's revision when it was read.</param>
@@ -102,7 +102,7 @@ internal sealed class ReceivedCommits(Revision after)
                 _reported = commit.Revision;
             }
             var isCaughtUp = _commits.Count == 0 && _received >= newest.Commit;
-            _reported = isCaughtUp ? Later(_reported, newest.ReadAt) : _reported;
+            _reported = isCaughtUp ? Max(_reported, newest.ReadAt) : _reported;
             result = new(changes, _reported, isCaughtUp);
         });
         return result!;
@@ -116,7 +116,7 @@ internal sealed class ReceivedCommits(Revision after)
     }
 
     // Calls findResult under the lock, now and after each change, until its result is not null.
-    private async Task<T> UntilAsync<T>(Func<T?> findResult, CancellationToken cancel)
+    private async Task<T> WaitUntilAsync<T>(Func<T?> findResult, CancellationToken cancel)
         where T : struct
     {
         while (true)
@@ -150,11 +150,11 @@ internal sealed class ReceivedCommits(Revision after)
         changed.TrySetResult();
     }
 
-    private static Revision Later(Revision one, Revision other) => one > other ? one : other;
+    private static Revision Max(Revision one, Revision other) => one > other ? one : other;
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private Revision? FindNews()
+    private Revision? FindFirstUnreported()
     {
         if (_commits.TryPeek(out var first))
         {

@@ -6,7 +6,8 @@ namespace Strongroom.Store.Etcd;
 internal static class Transactions
 {
     /// <summary>Creates an empty store if there is none.</summary>
-    public static TxnRequest Create(EtcdKeys keys) => new() { Compare = { IsAbsent(keys.Newest) }, Success = { Put(keys.Newest, ByteString.Empty) } };
+    public static TxnRequest CreateStore(EtcdKeys keys) =>
+        new() { Compare = { IsAbsent(keys.CommitMarker) }, Success = { Put(keys.CommitMarker, ByteString.Empty) } };
 
     public static RangeRequest Queue(EtcdKeys keys) => new() { Key = keys.Writers, RangeEnd = keys.WritersEnd };
 
@@ -24,7 +25,7 @@ internal static class Transactions
     /// <summary>Commits if the compares are true and the queue is empty. Otherwise enters the queue, and reads it.</summary>
     public static TxnRequest CommitOrQueue(EtcdKeys keys, StoreTransaction transaction, ByteString place)
     {
-        var request = Compares(keys, transaction);
+        var request = CompareOnly(keys, transaction);
         request.Compare.Add(IsAbsent(keys.Writers, keys.WritersEnd));
         AddOperations(request, keys, transaction);
         request.Failure.Add(Queue(keys, place).Success);
@@ -34,14 +35,14 @@ internal static class Transactions
     /// <summary>Commits if the compares are true. The same transaction removes the writer's place from the queue.</summary>
     public static TxnRequest Commit(EtcdKeys keys, StoreTransaction transaction, ByteString place)
     {
-        var request = Compares(keys, transaction);
+        var request = CompareOnly(keys, transaction);
         AddOperations(request, keys, transaction);
         request.Success.Add(Delete(place));
         return request;
     }
 
     /// <summary>Checks whether the compares are true. Writes nothing, so it costs etcd no more than a read.</summary>
-    public static TxnRequest Compares(EtcdKeys keys, StoreTransaction transaction)
+    public static TxnRequest CompareOnly(EtcdKeys keys, StoreTransaction transaction)
     {
         var request = new TxnRequest();
         request.Compare.AddRange(
@@ -55,11 +56,11 @@ internal static class Transactions
         return request;
     }
 
-    public static TxnRequest GiveUp(ByteString place) => new() { Success = { Delete(place) } };
+    public static TxnRequest LeaveQueue(ByteString place) => new() { Success = { Delete(place) } };
 
     private static void AddOperations(TxnRequest request, EtcdKeys keys, StoreTransaction transaction)
     {
-        request.Success.Add(Put(keys.Newest, ByteString.Empty)); // This key's revision marks the newest commit.
+        request.Success.Add(Put(keys.CommitMarker, ByteString.Empty)); // This key's revision marks the newest commit.
         foreach (var operation in transaction.Operations)
         {
             var key = keys.Record(operation.Path);

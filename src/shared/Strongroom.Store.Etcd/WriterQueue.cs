@@ -21,16 +21,16 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan quickLockTime) : IDi
     private long _lastWaitedAt;
 
     /// <summary>Whether other processes have written recently.</summary>
-    public bool IsFollowed => _stream is not null;
+    public bool IsContended => _stream is not null;
 
     // A write needs about four answers of etcd. A writer that is skipped too early must write again, which makes all writes slower.
-    private TimeSpan MaxLockTime => quickLockTime + (6 * store.Etcd.WriteTakes);
+    private TimeSpan MaxLockTime => quickLockTime + (6 * store.Etcd.AverageWriteTime);
 
     /// <summary>Waits until all places before this writer's own place are gone.</summary>
     /// <param name="queue">The queue, as it was read when this writer entered it.</param>
     public async Task WaitAsync(ByteString ownPlace, RangeResponse queue, CancellationToken cancel)
     {
-        var ahead = PlacesAhead(ownPlace, queue);
+        var ahead = ListWritersAhead(ownPlace, queue);
         if (ahead.Count == 0)
         {
             if (store.Clock.GetElapsedTime(_lastWaitedAt) > MaxLockTime)
@@ -47,7 +47,7 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan quickLockTime) : IDi
             {
                 await OpenWatchAsync(cancel);
                 queue = await store.Etcd.ReadAsync((records, options) => records.RangeAsync(Transactions.Queue(store.Keys), options), cancel);
-                ahead = PlacesAhead(ownPlace, queue);
+                ahead = ListWritersAhead(ownPlace, queue);
                 readAt = queue.Header.Revision;
             }
             await WaitUntilGoneAsync(ahead, readAt, cancel);
@@ -63,7 +63,7 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan quickLockTime) : IDi
         using var deadline = new CancellationTokenSource(MaxLockTime);
         try
         {
-            await store.Etcd.WriteAsync(Transactions.GiveUp(place), deadline.Token);
+            await store.Etcd.WriteAsync(Transactions.LeaveQueue(place), deadline.Token);
         }
         catch (OperationCanceledException)
         {
@@ -80,7 +80,7 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan quickLockTime) : IDi
     }
 
     // Returns the keys of the earlier writers, oldest first. Empty if other writers have removed this writer's key.
-    private static List<ByteString> PlacesAhead(ByteString ownPlace, RangeResponse queue)
+    private static List<ByteString> ListWritersAhead(ByteString ownPlace, RangeResponse queue)
     {
         var ownRevision = queue.Kvs.FirstOrDefault(place => place.Key == ownPlace)?.CreateRevision ?? 0;
         return [.. queue.Kvs.Where(place => place.CreateRevision < ownRevision).OrderBy(place => place.CreateRevision).Select(place => place.Key)];
@@ -90,7 +90,7 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan quickLockTime) : IDi
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(MaxLockTime);
-        _stream = store.Etcd.Watch(CancellationToken.None).Stream;
+        _stream = store.Etcd.OpenWatchStream(CancellationToken.None).Stream;
         var range = new WatchCreateRequest { Key = store.Keys.Writers, RangeEnd = store.Keys.WritersEnd };
         await _stream.RequestStream.SendAsync(new() { CreateRequest = range }, deadline.Token);
         await _stream.ResponseStream.MoveNext(deadline.Token); // etcd confirms that it watches

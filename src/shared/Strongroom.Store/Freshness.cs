@@ -22,9 +22,9 @@ public sealed class Freshness
     private readonly BootClock _clock;
 
     // All times are in ticks since boot. Any thread writes them.
-    private long _readAt;
-    private long _readTakes;
-    private long _askedAt;
+    private long _lastReadStartedAt;
+    private long _averageReadTicks;
+    private long _lastCallAt;
     private long _waitingSince; // 0 unless a caller has begun to wait since the last read
     private int _isReading;
 
@@ -33,22 +33,22 @@ public sealed class Freshness
     {
         _follower = store.Committer.Follower;
         _clock = clock;
-        _readAt = clock.Now.Ticks;
-        _follower.Reading = BeginRead;
+        _lastReadStartedAt = clock.Now.Ticks;
+        _follower.OnReadStarted = BeginRead;
     }
 
     /// <summary>The time since the newest applied read began.</summary>
-    public TimeSpan Age => _clock.Now - new TimeSpan(Volatile.Read(ref _readAt));
+    public TimeSpan Age => _clock.Now - new TimeSpan(Volatile.Read(ref _lastReadStartedAt));
 
-    private TimeSpan ReadTakes => new(Volatile.Read(ref _readTakes));
+    private TimeSpan AverageReadTime => new(Volatile.Read(ref _averageReadTicks));
 
     /// <summary>Whether the last read is newer than the limit. Starts a background read before it expires.</summary>
     public bool IsWithin(TimeSpan limit)
     {
         var age = Age;
-        if (ReadTakes > SlowRead)
+        if (AverageReadTime > SlowRead)
         {
-            Volatile.Write(ref _askedAt, _clock.Now.Ticks); // keeps the background reads of a slow store going
+            Volatile.Write(ref _lastCallAt, _clock.Now.Ticks); // keeps the background reads of a slow store going
         }
 
         if (age > RenewalAge(limit) && age < limit)
@@ -70,7 +70,7 @@ public sealed class Freshness
         var patienceLeft = patience - new TimeSpan(firstWaitAt == 0 ? 0 : now - firstWaitAt);
 
         // The brief attempt must cover two reads: the one that has already begun, and the caller's own.
-        var briefWait = new TimeSpan(Math.Clamp(4 * ReadTakes.Ticks, MinWait.Ticks, MaxWait.Ticks));
+        var briefWait = new TimeSpan(Math.Clamp(4 * AverageReadTime.Ticks, MinWait.Ticks, MaxWait.Ticks));
         using var deadline = patienceLeft > briefWait ? new AnswerDeadline(patienceLeft, cancel) : null;
         try
         {
@@ -81,7 +81,7 @@ public sealed class Freshness
             return false;
         }
 
-        if (ReadTakes > SlowRead)
+        if (AverageReadTime > SlowRead)
         {
             ReadInBackground(limit);
         }
@@ -99,17 +99,17 @@ public sealed class Freshness
         var began = _clock.Now.Ticks;
         return () =>
         {
-            Volatile.Write(ref _readAt, began);
+            Volatile.Write(ref _lastReadStartedAt, began);
             Volatile.Write(ref _waitingSince, 0);
 
             // A moving average. One long read, such as that during an election, must not count fully.
             var took = Math.Min(_clock.Now.Ticks - began, MaxWait.Ticks / 4);
-            Volatile.Write(ref _readTakes, ((3 * ReadTakes.Ticks) + took) / 4);
+            Volatile.Write(ref _averageReadTicks, ((3 * AverageReadTime.Ticks) + took) / 4);
         };
     }
 
     // The age at which the next read starts: in time to end at half the limit, but not before a quarter of it.
-    private TimeSpan RenewalAge(TimeSpan limit) => new(Math.Max(limit.Ticks / 4, (limit.Ticks / 2) - ReadTakes.Ticks));
+    private TimeSpan RenewalAge(TimeSpan limit) => new(Math.Max(limit.Ticks / 4, (limit.Ticks / 2) - AverageReadTime.Ticks));
 
     private void ReadInBackground(TimeSpan limit)
     {
@@ -130,7 +130,7 @@ public sealed class Freshness
                 var dueIn = RenewalAge(limit) - Age;
                 await Task.Delay(new TimeSpan(Math.Clamp(dueIn.Ticks, 0, MinWait.Ticks * 2)));
                 await ReadAsync();
-            } while (ReadTakes > SlowRead && _clock.Now.Ticks - Volatile.Read(ref _askedAt) < IdleAfter.Ticks);
+            } while (AverageReadTime > SlowRead && _clock.Now.Ticks - Volatile.Read(ref _lastCallAt) < IdleAfter.Ticks);
         }
         catch (StoreException)
         {

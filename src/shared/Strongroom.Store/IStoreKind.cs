@@ -4,7 +4,7 @@ namespace Strongroom.Store;
 public interface IStoreKind
 {
     /// <summary>Whether a location in <c>hsm.json</c> refers to a store of this kind.</summary>
-    bool Takes(string location);
+    bool Handles(string location);
 
     ValueTask<bool> ExistsAsync(string location, CancellationToken cancel);
 
@@ -12,7 +12,7 @@ public interface IStoreKind
     string? Folder(string location);
 
     /// <summary>The command with which an administrator can delete the store, for messages.</summary>
-    string Removal(string location);
+    string DescribeRemoval(string location);
 
     /// <summary>Creates an empty store.</summary>
     /// <exception cref="IOException">Something exists at the location already.</exception>

@@ -32,7 +32,7 @@ public sealed class SealedStore : IAsyncDisposable
     public HeadPosition Position => _state.Current.Position;
 
     /// <summary>Like <see cref="Position"/>, but includes a commit that the consumer is still applying.</summary>
-    public HeadPosition Shown => _state.Shown;
+    public HeadPosition VisiblePosition => _state.VisiblePosition;
 
     /// <summary>Position and hash of the newest applied head.</summary>
     public (HeadPosition Position, HeadHash Hash) Newest
@@ -49,7 +49,7 @@ public sealed class SealedStore : IAsyncDisposable
     /// <summary>The anchor's head at the start, if admins have given it up.</summary>
     public HeadId? Abandoned => _state.Abandoned;
 
-    /// <summary>Whether the history lacks a witness's head. Call <see cref="LookAsync"/> after getting that head,
+    /// <summary>Whether the history lacks a witness's head. Call <see cref="CatchUpAsync"/> after getting that head,
     /// so that lag does not look like a fork.</summary>
     public bool Lacks(WitnessedHead seen) => _state.Current.Lacks(seen, _state.Recent.Find(seen.Head.Position));
 
@@ -85,7 +85,7 @@ public sealed class SealedStore : IAsyncDisposable
             throw new StoreException("A new cluster needs an empty store, but this one has records.");
         }
         var position = new HeadPosition(keys.CurrentEpoch, Sequence: 1);
-        var head = new Head(position, Previous: default, CommitId.Draw(), Sum: default, Records: 0);
+        var head = new Head(position, Previous: default, CommitId.Generate(), Sum: default, Records: 0);
         var transaction = new StoreTransaction([new(Head.Path, Revision.None)], [StoreOperation.Put(Head.Path, vault.SealHead(head))]);
         if ((await store.CommitAsync(transaction, cancel)).Status != CommitStatus.Committed)
         {
@@ -147,7 +147,7 @@ public sealed class SealedStore : IAsyncDisposable
 
     /// <summary>Applies all commits that any HSM made before this call. This is a linearizable read.</summary>
     /// <exception cref="StoreException">The store can't be read now, or has stopped.</exception>
-    public Task LookAsync() => Committer.LookAsync();
+    public Task CatchUpAsync() => Committer.CatchUpAsync();
 
     /// <summary>
     /// Reads records below a prefix before the store is opened, if this HSM has their keys. Each record is authentic, but only opening the

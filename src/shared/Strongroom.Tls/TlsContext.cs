@@ -43,19 +43,19 @@ public sealed unsafe class TlsContext : SafeHandle
         : base(0, ownsHandle: true)
     {
         SetHandle(SSL_CTX_new(TLS_server_method()));
-        Must(!IsInvalid, "a new context");
+        ThrowUnlessDone(!IsInvalid, "a new context");
         _options = new GCHandle<TlsOptions>(options);
-        var ciphers = options.AllowsTls12 ? CiphersOfTls12() : "";
+        var ciphers = options.AllowsTls12 ? SelectTls12Ciphers() : "";
 
         // The new context has the MinProtocol of the host's openssl.cnf. Raise that minimum, but never lower it.
         var minimum = Math.Max(SSL_CTX_ctrl(this, GetMinimumVersion, 0, 0), ciphers.Length > 0 ? Tls12 : Tls13);
-        Must(SSL_CTX_ctrl(this, SetMinimumVersion, minimum, 0) == 1, "the versions of TLS");
-        Must(ciphers.Length == 0 || SSL_CTX_set_cipher_list(this, ciphers) == 1, "the ciphers");
+        ThrowUnlessDone(SSL_CTX_ctrl(this, SetMinimumVersion, minimum, 0) == 1, "the versions of TLS");
+        ThrowUnlessDone(ciphers.Length == 0 || SSL_CTX_set_cipher_list(this, ciphers) == 1, "the ciphers");
         if (options.OffersOnlyApproved)
         {
             // The ciphers of TLS 1.2 are approved already.
-            Must(SSL_CTX_set_ciphersuites(this, "TLS_AES_256_GCM_SHA384:TLS_AES_128_GCM_SHA256") == 1, "the approved ciphers");
-            Must(SSL_CTX_ctrl(this, SetGroups, 0, "P-256:P-384:P-521") == 1, "the approved curves");
+            ThrowUnlessDone(SSL_CTX_set_ciphersuites(this, "TLS_AES_256_GCM_SHA384:TLS_AES_128_GCM_SHA256") == 1, "the approved ciphers");
+            ThrowUnlessDone(SSL_CTX_ctrl(this, SetGroups, 0, "P-256:P-384:P-521") == 1, "the approved curves");
         }
 
         _ = SSL_CTX_ctrl(this, SetSessionCacheMode, 0, 0);
@@ -69,7 +69,7 @@ public sealed unsafe class TlsContext : SafeHandle
         }
 
         SSL_CTX_set_verify(this, options.RefuseClient is null ? 0 : VerifyPeer | FailWithoutCertificate, 0);
-        SSL_CTX_set_cert_verify_callback(this, &Verify, GCHandle<TlsOptions>.ToIntPtr(_options));
+        SSL_CTX_set_cert_verify_callback(this, &VerifyClient, GCHandle<TlsOptions>.ToIntPtr(_options));
         UseCertificatesAndKey(certificate, intermediates);
     }
 
@@ -90,7 +90,7 @@ public sealed unsafe class TlsContext : SafeHandle
         return true;
     }
 
-    private static void Must(bool isDone, string what)
+    private static void ThrowUnlessDone(bool isDone, string what)
     {
         if (!isDone)
         {
@@ -100,7 +100,7 @@ public sealed unsafe class TlsContext : SafeHandle
 
     // Replaces libssl's check of the chain: 1 accepts, 0 refuses. libssl still checks the client's proof of its key.
     [UnmanagedCallersOnly]
-    private static int Verify(nint store, nint options)
+    private static int VerifyClient(nint store, nint options)
     {
         X509_STORE_CTX_set_error(store, Refused); // stays unless the client is accepted below
         try
@@ -150,14 +150,14 @@ public sealed unsafe class TlsContext : SafeHandle
         fixed (byte* start = encoded)
         {
             var next = start;
-            Must(i2d_X509(certificate, &next) == encoded.Length, "a client's certificate");
+            ThrowUnlessDone(i2d_X509(certificate, &next) == encoded.Length, "a client's certificate");
         }
 
         return encoded;
     }
 
     // .NET's default ciphers, without those that the host's openssl.cnf excludes.
-    private string CiphersOfTls12()
+    private string SelectTls12Ciphers()
     {
         var configured = SSL_CTX_get_ciphers(this);
         var names = Enumerable
@@ -171,7 +171,7 @@ public sealed unsafe class TlsContext : SafeHandle
         var der = certificate.RawDataMemory.Span;
         fixed (byte* start = der)
         {
-            Must(SSL_CTX_use_certificate_ASN1(this, der.Length, start) == 1, "the server's certificate");
+            ThrowUnlessDone(SSL_CTX_use_certificate_ASN1(this, der.Length, start) == 1, "the server's certificate");
         }
 
         foreach (var intermediate in intermediates)
@@ -182,7 +182,7 @@ public sealed unsafe class TlsContext : SafeHandle
                 var parsed = d2i_X509(0, &next, intermediate.RawDataMemory.Length);
                 var isAdded = parsed != 0 && SSL_CTX_ctrl(this, AddChainCertificate, 1, parsed) == 1;
                 X509_free(parsed);
-                Must(isAdded, "an intermediate certificate");
+                ThrowUnlessDone(isAdded, "an intermediate certificate");
             }
         }
 
@@ -195,6 +195,6 @@ public sealed unsafe class TlsContext : SafeHandle
             ECDsaOpenSsl ec => ec.DuplicateKeyHandle(),
             _ => throw new CryptographicException("The server's key is neither an RSA nor an EC key."),
         };
-        Must(SSL_CTX_use_PrivateKey(this, native) == 1, "the server's key");
+        ThrowUnlessDone(SSL_CTX_use_PrivateKey(this, native) == 1, "the server's key");
     }
 }

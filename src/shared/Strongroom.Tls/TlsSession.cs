@@ -17,7 +17,7 @@ public sealed unsafe class TlsSession : IDisposable
     private const int MaxUnsent = 64 * 1024;
 
     [ThreadStatic]
-    private static int _stepsOfCall;
+    private static int _stepsInThisCall;
 
     // Guards all calls of libssl and _ssl, because one thread may read while another one writes.
     private readonly Lock _lock = new();
@@ -29,7 +29,7 @@ public sealed unsafe class TlsSession : IDisposable
     private nint _ssl;
 
     // At least the number of records since the keys were last renewed.
-    private long _recordsOfKey;
+    private long _recordsSinceRekey;
     private bool _isWriteUnfinished;
 
     /// <summary>A session that reads and writes only memory. Its owner moves the records with <see cref="Receive"/> and <see cref="Send"/>.</summary>
@@ -101,7 +101,7 @@ public sealed unsafe class TlsSession : IDisposable
             fixed (byte* start = data)
             {
                 var length = InterpretResult(SSL_read(BeginCall(), start, data.Length));
-                _recordsOfKey += length > 0 ? 1 : 0; // Received records also count towards a key update.
+                _recordsSinceRekey += length > 0 ? 1 : 0; // Received records also count towards a key update.
                 return length;
             }
         }
@@ -114,7 +114,7 @@ public sealed unsafe class TlsSession : IDisposable
         {
             if (!data.IsEmpty && !_isWriteUnfinished)
             {
-                CountWrite(data.Length);
+                CountWriteAndRekey(data.Length);
             }
 
             fixed (byte* start = data)
@@ -198,29 +198,29 @@ public sealed unsafe class TlsSession : IDisposable
     [UnmanagedCallersOnly]
     private static void CountStep(nint ssl, int where, int result)
     {
-        if (++_stepsOfCall == MaxStepsOfCall)
+        if (++_stepsInThisCall == MaxStepsOfCall)
         {
             _ = shutdown(SSL_get_fd(ssl), BothDirections);
         }
     }
 
     // Requests new keys after RecordsPerKey records; the next SSL_write sends the request. TLS 1.2 refuses it.
-    private void CountWrite(int length)
+    private void CountWriteAndRekey(int length)
     {
-        if (_recordsOfKey >= _context.Options.RecordsPerKey)
+        if (_recordsSinceRekey >= _context.Options.RecordsPerKey)
         {
             _ = SSL_key_update(BeginCall(), UpdateRequested);
-            _recordsOfKey = 0;
+            _recordsSinceRekey = 0;
         }
 
-        _recordsOfKey += 1 + (length / MaxRecord);
+        _recordsSinceRekey += 1 + (length / MaxRecord);
     }
 
     // Returns the handle for a call of libssl. Empties the thread's error queue first, as SSL_get_error requires.
     private nint BeginCall()
     {
         ObjectDisposedException.ThrowIf(_ssl == 0, this);
-        _stepsOfCall = 0;
+        _stepsInThisCall = 0;
         if (ERR_peek_error() != 0)
         {
             ERR_clear_error();

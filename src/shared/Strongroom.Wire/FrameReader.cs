@@ -21,7 +21,7 @@ public sealed class FrameReader
     {
         try
         {
-            Start(frame);
+            StartFrame(frame);
             return new RequestHead(_cbor.ReadUInt64(), (Function)_cbor.ReadUInt64(), _cbor.ReadUInt64(), _cbor.ReadUInt64());
         }
         catch (Exception e) when (IsMalformed(e))
@@ -36,7 +36,7 @@ public sealed class FrameReader
     {
         try
         {
-            Start(frame);
+            StartFrame(frame);
             return new ReplyHead(_cbor.ReadUInt64(), _cbor.ReadUInt64(), _cbor.ReadUInt64(), _cbor.ReadUInt64());
         }
         catch (Exception e) when (IsMalformed(e))
@@ -58,7 +58,7 @@ public sealed class FrameReader
         try
         {
             var fields = T.Read(_cbor);
-            End();
+            EndFrame();
             return fields;
         }
         catch (Exception e) when (IsMalformed(e))
@@ -79,7 +79,7 @@ public sealed class FrameReader
         try
         {
             var cause = Wire.Fields.Text(_cbor, 1024, "refusal");
-            End();
+            EndFrame();
             return cause;
         }
         catch (Exception e) when (IsMalformed(e))
@@ -91,7 +91,7 @@ public sealed class FrameReader
     /// <summary>Drops the reference to the last frame, so that an idle connection does not keep its memory.</summary>
     public void Release() => _cbor.Reset(ReadOnlyMemory<byte>.Empty);
 
-    private void Start(ReadOnlyMemory<byte> frame)
+    private void StartFrame(ReadOnlyMemory<byte> frame)
     {
         _cbor.Reset(frame);
         var count = _cbor.ReadStartArray().GetValueOrDefault(-1);
@@ -103,7 +103,7 @@ public sealed class FrameReader
         _fieldCount = count - HeadCount;
     }
 
-    private void End()
+    private void EndFrame()
     {
         _cbor.ReadEndArray();
         if (_cbor.BytesRemaining != 0)

@@ -109,7 +109,7 @@ internal sealed class InProcessSupervisor(Layout layout, Func<string, ILoggerFac
             return wanted;
         }
 
-        foreach (var member in MemberProgram.Wanted(layout, deployment))
+        foreach (var member in MemberProgram.ListWanted(layout, deployment))
         {
             wanted[member.Name] = stop => RunEtcd(member, stop);
         }

@@ -154,7 +154,7 @@ internal sealed class SimulatedEtcd : IEtcdAdministrator
         string[] words = _processes.TryGetValue(address, out var known) ? ProcFiles.ReadCommandLine(known).Split('\0') : [];
         if (!words.Contains(option))
         {
-            using var process = ProcessHandle.Running("etcd", [option]);
+            using var process = ProcessHandle.FindByCommandLine("etcd", [option]);
             words = process?.CommandLine ?? [];
             _processes[address] = process?.Id ?? 0;
         }

@@ -56,7 +56,7 @@ internal sealed class Connection : IAsyncDisposable
             stream.WriteTimeout = (int)Outbox.WriteWithin.TotalMilliseconds;
         }
 
-        _reading = hasOwnThread ? OwnThreads.Enter(() => OwnThreads.Start(ReadAsync)) : Task.Run(ReadAsync);
+        _reading = hasOwnThread ? OwnThreads.RunInContext(() => OwnThreads.Start(ReadAsync)) : Task.Run(ReadAsync);
     }
 
     public bool IsOpen => _breakCause is null;
@@ -83,15 +83,15 @@ internal sealed class Connection : IAsyncDisposable
     public LoginTicket? RefusedTicket { get; set; }
 
     /// <summary>Called when a call begins while no other one is pending.</summary>
-    public Action? Calling { get; set; }
+    public Action? OnFirstCall { get; set; }
 
-    public int Calls => Volatile.Read(ref _calls);
+    public int PendingCalls => Volatile.Read(ref _calls);
 
-    /// <summary>Like <see cref="Calls"/>, without the client's own calls.</summary>
+    /// <summary>Like <see cref="PendingCalls"/>, without the client's own calls.</summary>
     public int Load => Volatile.Read(ref _load);
 
     /// <summary>Changes whenever data arrives.</summary>
-    public int Reads => Volatile.Read(ref _reads);
+    public int ReadCount => Volatile.Read(ref _reads);
 
     public TimeSpan SinceHeard => TimeSpan.FromMilliseconds(Environment.TickCount64 - Volatile.Read(ref _heardAt));
 
@@ -122,7 +122,7 @@ internal sealed class Connection : IAsyncDisposable
         if (Interlocked.Increment(ref _calls) == 1)
         {
             Volatile.Write(ref _silenceTicks, 0);
-            Calling?.Invoke();
+            OnFirstCall?.Invoke();
         }
 
         var addedLoad = kind == CallKind.Upkeep ? 0 : 1;
@@ -150,7 +150,7 @@ internal sealed class Connection : IAsyncDisposable
             var reply = await call.Task.InContext();
             if (inFlight > 0)
             {
-                Hsm!.Pace.Note(Stopwatch.GetElapsedTime(sentAt), inFlight);
+                Hsm!.Pace.Record(Stopwatch.GetElapsedTime(sentAt), inFlight);
             }
 
             return reply;
@@ -176,17 +176,17 @@ internal sealed class Connection : IAsyncDisposable
     public void GiveUp(OutageException cause) => Break(cause);
 
     /// <summary>Fails only the calls that another HSM can serve.</summary>
-    public void GiveUpStatelessCalls(string cause) => Fail(call => call.Kind == CallKind.Anywhere, new IOException(cause));
+    public void GiveUpStatelessCalls(string cause) => FailPendingCalls(call => call.Kind == CallKind.Anywhere, new IOException(cause));
 
     /// <summary>Adds time to <see cref="Silence"/> if calls are waiting, and returns the sum.</summary>
-    public TimeSpan AddSilence(TimeSpan passed) => Calls == 0 ? TimeSpan.Zero : TimeSpan.FromTicks(Interlocked.Add(ref _silenceTicks, passed.Ticks));
+    public TimeSpan AddSilence(TimeSpan passed) => PendingCalls == 0 ? TimeSpan.Zero : TimeSpan.FromTicks(Interlocked.Add(ref _silenceTicks, passed.Ticks));
 
     /// <summary>Closes the connection when all pending calls have ended.</summary>
     public void Retire()
     {
         _isRetired = true;
         Interlocked.MemoryBarrier();
-        if (Calls == 0)
+        if (PendingCalls == 0)
         {
             Close();
         }
@@ -213,9 +213,9 @@ internal sealed class Connection : IAsyncDisposable
                 var received = result.Buffer;
                 Volatile.Write(ref _heardAt, Environment.TickCount64);
                 Volatile.Write(ref _silenceTicks, 0);
-                _outbox.NoteAnswer();
+                _outbox.ResetUnansweredBytes();
                 Interlocked.Increment(ref _reads);
-                Deliver(reader, ref received);
+                DeliverReplies(reader, ref received);
                 _input.AdvanceTo(received.Start, received.End);
                 if (result.IsCompleted)
                 {
@@ -229,7 +229,7 @@ internal sealed class Connection : IAsyncDisposable
         }
     }
 
-    private void Deliver(FrameReader reader, ref ReadOnlySequence<byte> received)
+    private void DeliverReplies(FrameReader reader, ref ReadOnlySequence<byte> received)
     {
         // Delay new requests until all these replies are delivered, so that the woken callers share one write.
         BlockedCaller.WakerOfThread = _outbox;
@@ -249,7 +249,7 @@ internal sealed class Connection : IAsyncDisposable
         finally
         {
             BlockedCaller.WakerOfThread = null;
-            _outbox.Delivered();
+            _outbox.EndDelivery();
         }
     }
 
@@ -285,14 +285,14 @@ internal sealed class Connection : IAsyncDisposable
         }
 
         // An unanswered request must not reach the HSM after its repetition on another connection.
-        if (Calls > 0 || UnansweredBytes > 0)
+        if (PendingCalls > 0 || UnansweredBytes > 0)
         {
             (_stream as TlsSocketStream)?.Reset();
         }
 
         var lostCalls = Load;
         _closed.Cancel();
-        Fail(_ => true, cause);
+        FailPendingCalls(_ => true, cause);
         if (lostCalls > 0 && cause is not ObjectDisposedException)
         {
             Telemetry.LostConnections.Add(1);
@@ -300,7 +300,7 @@ internal sealed class Connection : IAsyncDisposable
         }
     }
 
-    private void Fail(Func<PendingCall, bool> shouldFail, Exception cause)
+    private void FailPendingCalls(Func<PendingCall, bool> shouldFail, Exception cause)
     {
         foreach (var entry in _pending.ToArray())
         {

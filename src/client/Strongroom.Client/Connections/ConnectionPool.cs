@@ -44,7 +44,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         _home = new Home(options.ListInterval, Connector, _hsms, _state, _scouts, _ownsConnector);
         _search = new HomeSearch(options, Connector, _hsms, _state, _home, _watch);
         _awaySession = (Connector.NextId() * 2) + 1; // Odd ids are read-write sessions.
-        sibling?._state.Stay();
+        sibling?._state.PinHome();
     }
 
     public Connector Connector { get; }
@@ -66,7 +66,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
     {
         if (_options.FollowCluster)
         {
-            _home.Tend();
+            _home.MoveOrReviewIfDue();
         }
 
         if (!_options.FollowCluster || !Spreading.MayGoAnywhere(request) || _state.HasApprovals)
@@ -74,17 +74,17 @@ internal sealed class ConnectionPool : IAsyncDisposable
             return CallHomeAsync<TRequest, TReply>(id, request, giveUp, cancel);
         }
 
-        return PickAway(LaneOf(request)) is { } away
-            ? CallAwayAsync<TRequest, TReply>(away, id, request, cancel)
+        return PickFasterThanHome(LaneOf(request)) is { } away
+            ? CallOtherHsmAsync<TRequest, TReply>(away, id, request, cancel)
             : CallStatelessAtHomeAsync<TRequest, TReply>(id, request, giveUp, cancel);
     }
 
     /// <summary>Leaves a home that does not catch up with the cluster. If the home has session state, <see cref="LagCheck"/> decides.</summary>
-    public void NoteBehind(int movesBeforeCall)
+    public void HandleLaggingHome(int movesBeforeCall)
     {
         if (_state.Exists && _hsms.Home is { } home)
         {
-            _lagCheck.Begin(home);
+            _lagCheck.StartCheck(home);
         }
         else
         {
@@ -98,7 +98,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
     {
         if (_hsms.Home is { } home && _hsms.Moves == movesBeforeCall && _hsms.All.Length > 1)
         {
-            _hsms.Lose(home);
+            _hsms.MarkLost(home);
         }
     }
 
@@ -109,7 +109,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
     public void EndLogin(LoginTicket ticket) => _home.EndLogin(ticket);
 
     /// <summary>Replaces every connection before its next call. The new one presents the client's certificate if the HSM now asks for it.</summary>
-    public void Renew() => RetireAllBut(spared: null);
+    public void RenewConnections() => RetireAllBut(spared: null);
 
     public async ValueTask DisposeAsync()
     {
@@ -135,7 +135,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
             : Lane.General;
 
     // Returns a connection to an HSM that is expected to answer sooner than the home, or null to use the home.
-    private Connection? PickAway(Lane lane)
+    private Connection? PickFasterThanHome(Lane lane)
     {
         if (_hsms.All.Length < 2 || _hsms.Home is not { } home)
         {
@@ -143,7 +143,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         }
 
         var isConnected = home.Connections.Pick() is not null;
-        if (!isConnected && !_home.Changing.IsHeld)
+        if (!isConnected && !_home.ChangeGate.IsHeld)
         {
             return null; // No call is connecting to the home yet, so this one must.
         }
@@ -152,21 +152,21 @@ internal sealed class ConnectionPool : IAsyncDisposable
         var (connected, unconnected) = Spreading.Choose(_hsms, home, isHomeStalled, static hsm => hsm.Connections.Load);
         if (unconnected is not null && isConnected)
         {
-            _ = _scouts.ReachAsync(unconnected); // Connects in the background, for later calls.
+            _ = _scouts.TryReachAsync(unconnected); // Connects in the background, for later calls.
         }
 
         return connected is null ? null : _scouts.Pick(connected, lane);
     }
 
     // Sends a call to an HSM other than the home. If it fails there, the home gets it.
-    private async Task<TReply> CallAwayAsync<TRequest, TReply>(Connection away, ulong id, TRequest request, CancellationToken cancel)
+    private async Task<TReply> CallOtherHsmAsync<TRequest, TReply>(Connection away, ulong id, TRequest request, CancellationToken cancel)
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>
     {
         var isRefused = false;
         try
         {
-            return await away.CallAsync<TRequest, TReply>(id, Spreading.InSession(request, _awaySession), _options.AnswerWithin, cancel, CallKind.Anywhere)
+            return await away.CallAsync<TRequest, TReply>(id, Spreading.WithSession(request, _awaySession), _options.AnswerWithin, cancel, CallKind.Anywhere)
                 .InContext();
         }
         catch (HsmRefusedException refusal) when (!Spreading.IsAboutData(refusal))
@@ -176,7 +176,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         catch (Exception e) when (e is HsmBehindException or HsmUnreachableException { InnerException: TimeoutException })
         {
             // Avoid an HSM that is slow or behind. "Behind" includes lacking a domain key of the KMS.
-            _hsms.LoseUnlessHome(away.Hsm!);
+            _hsms.MarkLostUnlessHome(away.Hsm!);
         }
         catch (HsmUnreachableException e) when (e.InnerException is not OutageException)
         {
@@ -187,7 +187,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         if (isRefused)
         {
             // The home has served what the other HSM refused, so the fault is in that HSM.
-            _hsms.LoseUnlessHome(away.Hsm!);
+            _hsms.MarkLostUnlessHome(away.Hsm!);
         }
 
         return reply;
@@ -223,7 +223,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
     {
         Connection? connection = null;
         Gate? heldGate = null;
-        _state.Enter();
+        _state.BeginCall();
         try
         {
             var mayRepeat = _options.TriesAgain && ProtocolRepeats.MayRepeat(TRequest.Function);
@@ -231,23 +231,23 @@ internal sealed class ConnectionPool : IAsyncDisposable
             if (request is LogoutRequest or CloseAllSessionsRequest)
             {
                 // A new connection must not present the ticket to this HSM meanwhile, because that would restore the login.
-                await connection.Visit!.Attaching.EnterAsync(cancel).InContext();
-                heldGate = connection.Visit.Attaching;
+                await connection.Visit!.AttachGate.EnterAsync(cancel).InContext();
+                heldGate = connection.Visit.AttachGate;
             }
 
-            var canFetchLostReply = _options.TriesAgain && LostReplies.AreKept(TRequest.Function, connection);
+            var canFetchLostReply = _options.TriesAgain && LostReplies.MustFetchLostReply(TRequest.Function, connection);
             var call = canFetchLostReply
                 ? new LostReplies(Connector, _options.AnswerWithin).CallAsync<TRequest, TReply>(connection, id, request, cancel)
                 : connection.CallAsync<TRequest, TReply>(id, request, _options.AnswerWithin, cancel, CallKind.Home);
             var reply = await call.InContext();
-            LostReplies.RequireWhole(reply);
-            _state.Note(request, reply);
+            LostReplies.RequireBothHandles(reply);
+            _state.RecordSuccess(request, reply);
             TrackLogin(request, reply, connection);
             return reply;
         }
         catch (HsmRefusedException refusal) when (connection is not null)
         {
-            _state.NoteEnd(request);
+            _state.RemoveEndedState(request);
             if (request is LogoutRequest && refusal.Rv == Ckr.UserNotLoggedIn)
             {
                 ChangeLogin(ticket: null, connection);
@@ -255,15 +255,15 @@ internal sealed class ConnectionPool : IAsyncDisposable
 
             throw;
         }
-        catch (HsmUnreachableException lost) when (connection is not null && LostReplies.IsRecognised(TRequest.Function, connection))
+        catch (HsmUnreachableException lost) when (connection is not null && LostReplies.RecognisesRepetition(TRequest.Function, connection))
         {
-            lost.IsRecognised = true;
+            lost.IsRepetitionRecognised = true;
             throw;
         }
         finally
         {
             heldGate?.Leave();
-            _state.Leave();
+            _state.EndCall();
         }
     }
 
@@ -271,11 +271,11 @@ internal sealed class ConnectionPool : IAsyncDisposable
     {
         if (reply is LoginReply login && request is not LoginRequest { UserType: (ulong)UserType.ContextSpecific })
         {
-            ChangeLogin(Connector.TicketOf(login.Ticket, login.Lifetime), connection);
+            ChangeLogin(Connector.CreateTicket(login.Ticket, login.Lifetime), connection);
         }
         else if (reply is LoginWithMfaReply mfa)
         {
-            ChangeLogin(Connector.TicketOf(mfa.Ticket, mfa.Lifetime), connection);
+            ChangeLogin(Connector.CreateTicket(mfa.Ticket, mfa.Lifetime), connection);
         }
         else if (reply is LogoutReply or CloseAllSessionsReply)
         {
@@ -331,7 +331,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         }
     }
 
-    private static bool IsIdle(Connection connection) => connection.Calls == 0 && connection.SinceHeard > IdleAfter;
+    private static bool IsIdle(Connection connection) => connection.PendingCalls == 0 && connection.SinceHeard > IdleAfter;
 
     private async Task<bool> IsStillOpenAsync(Connection connection, CancellationToken cancel)
     {

@@ -32,7 +32,7 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
 
     public ILogger Logger { get; } = options.Logger is { } logger ? new GuardedLogger(logger) : NullLogger.Instance;
 
-    public LoginTicket TicketOf(ReadOnlyMemory<byte> bytes, ulong seconds) => new(bytes.ToArray(), TimeSpan.FromSeconds(seconds), _seen);
+    public LoginTicket CreateTicket(ReadOnlyMemory<byte> bytes, ulong seconds) => new(bytes.ToArray(), TimeSpan.FromSeconds(seconds), _seen);
 
     /// <summary>Returns an unused number for a request, creation or session. A repeated request keeps it.</summary>
     public ulong NextId() => Interlocked.Increment(ref _lastId);
@@ -50,7 +50,7 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
             var (connection, hello) = await GreetAsync(hsm, within, isTimed, cancel).InContext();
             try
             {
-                if (await PresentLoginAsync(connection, hello, within, cancel).InContext())
+                if (await TryPresentLoginAsync(connection, hello, within, cancel).InContext())
                 {
                     return connection;
                 }
@@ -66,7 +66,7 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
     }
 
     /// <summary>Returns a further connection to an HSM that already has the login.</summary>
-    public async Task<Connection> OpenBesideAsync(KnownHsm hsm, HsmVisit visit, TimeSpan within, CancellationToken cancel)
+    public async Task<Connection> OpenFurtherAsync(KnownHsm hsm, HsmVisit visit, TimeSpan within, CancellationToken cancel)
     {
         var (connection, hello) = await GreetAsync(hsm, within, isTimed: false, cancel).InContext();
         try
@@ -91,7 +91,7 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
     }
 
     /// <summary>Sends a Hello on a new connection. Returns null if the HSM answers it, and else the failure.</summary>
-    public async Task<Exception?> ProbeAsync(KnownHsm hsm, TimeSpan within, CancellationToken cancel)
+    public async Task<Exception?> FindHelloFailureAsync(KnownHsm hsm, TimeSpan within, CancellationToken cancel)
     {
         try
         {
@@ -176,7 +176,7 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
 
             if (isTimed)
             {
-                Hellos.Note(Stopwatch.GetElapsedTime(startedAt));
+                Hellos.Record(Stopwatch.GetElapsedTime(startedAt));
             }
 
             connection.Version = hello.Version;
@@ -216,10 +216,10 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
 
     // Presents the ticket. If the HSM has old sessions or an old login, closes these instead and returns false.
     // The caller then needs a new connection, because each connection has only one chance to present a ticket.
-    private async Task<bool> PresentLoginAsync(Connection connection, HelloReply hello, TimeSpan within, CancellationToken cancel)
+    private async Task<bool> TryPresentLoginAsync(Connection connection, HelloReply hello, TimeSpan within, CancellationToken cancel)
     {
         var visit = connection.Visit!;
-        await visit.Attaching.EnterAsync(cancel).InContext();
+        await visit.AttachGate.EnterAsync(cancel).InContext();
         try
         {
             var login = Login.Present(visit);
@@ -232,7 +232,7 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
             }
 
             await connection.CallAsync<CloseAllSessionsRequest, CloseAllSessionsReply>(NextId(), new(), within, cancel).InContext();
-            Login.Cleared(visit);
+            Login.MarkCleared(visit);
             return false;
         }
         catch (HsmBehindException behind)
@@ -241,7 +241,7 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
         }
         finally
         {
-            visit.Attaching.Leave();
+            visit.AttachGate.Leave();
         }
     }
 

@@ -25,7 +25,7 @@ internal static class Following
 
             if (!current.Trusts(announced.Key))
             {
-                connector.Logger.ChangeNotFollowed($"{address} names an unknown key. {ClusterTrust.Stale}");
+                connector.Logger.ChangeNotFollowed($"{address} names an unknown key. {ClusterTrust.StaleBundleHint}");
                 return;
             }
 
@@ -50,7 +50,7 @@ internal static class Following
         {
             var call = connection.CallAsync<GetClusterTrustRequest, GetClusterTrustReply>(connector.NextId(), new(), Within, CancellationToken.None);
             var reply = await call.InContext();
-            return current.After(reply, address);
+            return current.UpdateFrom(reply, address);
         }
     }
 }

@@ -17,22 +17,22 @@ internal sealed class HelloTimes(TimeProvider clock)
     private long _slowestAt = clock.GetTimestamp();
 
     /// <summary>Returns how long to wait for an HSM: the minimum, or longer if HSMs were slow recently.</summary>
-    public TimeSpan Timeout(TimeSpan minimum)
+    public TimeSpan GetTimeout(TimeSpan minimum)
     {
         lock (_lock)
         {
-            var patience = PatienceFactor * Slowest;
+            var patience = PatienceFactor * DecayedSlowest;
             patience = patience < MaxTimeout ? patience : MaxTimeout;
             return patience > minimum ? patience : minimum;
         }
     }
 
     /// <summary>Records how long an HSM took to answer, measured from the start of the connection.</summary>
-    public void Note(TimeSpan took)
+    public void Record(TimeSpan took)
     {
         lock (_lock)
         {
-            if (took >= Slowest)
+            if (took >= DecayedSlowest)
             {
                 _slowest = took;
                 _slowestAt = clock.GetTimestamp();
@@ -40,5 +40,5 @@ internal sealed class HelloTimes(TimeProvider clock)
         }
     }
 
-    private TimeSpan Slowest => _slowest * Math.Pow(0.5, Math.Floor(clock.GetElapsedTime(_slowestAt) / HalfLife));
+    private TimeSpan DecayedSlowest => _slowest * Math.Pow(0.5, Math.Floor(clock.GetElapsedTime(_slowestAt) / HalfLife));
 }

@@ -15,28 +15,28 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
     private long _reviewAt;
     private long _listAt;
 
-    // Written under Changing.
+    // Written under ChangeGate.
     private volatile HsmVisit? _visit;
 
     // A better HSM that has a connection. It becomes home between two calls.
     private volatile KnownHsm? _better;
 
     /// <summary>Held while the home is searched or changed.</summary>
-    public Gate Changing { get; } = new();
+    public Gate ChangeGate { get; } = new();
 
     /// <summary>The home's login. Null until an HSM was reached.</summary>
     public HsmVisit? Visit => _visit;
 
-    /// <summary>Makes the HSM of a connection home. The caller holds <see cref="Changing"/>.</summary>
-    public void Settle(Connection connection)
+    /// <summary>Makes the HSM of a connection home. The caller holds <see cref="ChangeGate"/>.</summary>
+    public void MakeHome(Connection connection)
     {
         var former = _visit;
         _visit = connection.Visit;
-        hsms.MoveTo(connection.Hsm!);
+        hsms.MoveHomeTo(connection.Hsm!);
         if (former is not null && former != connection.Visit)
         {
             connector.Logger.HomeChanged(former.Hsm, connection.Visit!.Hsm);
-            connector.Login.Abandon(former);
+            connector.Login.MarkOutdated(former);
             state.Forget();
         }
 
@@ -56,9 +56,9 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
     }
 
     /// <summary>Before each call, moves to a better HSM or starts the search for one, if due. Never waits.</summary>
-    public void Tend()
+    public void MoveOrReviewIfDue()
     {
-        if (_better is { } better && Changing.TryEnter())
+        if (_better is { } better && ChangeGate.TryEnter())
         {
             TryMoveAndLeaveGate(better);
         }
@@ -72,14 +72,14 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
     }
 
     /// <summary>Asks an HSM for the cluster's list, and applies it.</summary>
-    public async Task ListAsync(Connection connection, TimeSpan within)
+    public async Task RefreshHsmListAsync(Connection connection, TimeSpan within)
     {
         Volatile.Write(ref _listAt, Environment.TickCount64 + (long)listInterval.TotalMilliseconds);
         try
         {
             var list = await connection.CallAsync<ListHsmsRequest, ListHsmsReply>(connector.NextId(), new(), within, CancellationToken.None).InContext();
-            hsms.List(list.Hsms);
-            await LearnAsync(connection).InContext();
+            hsms.ApplyList(list.Hsms);
+            await LearnChangesAsync(connection).InContext();
         }
         catch (Exception e) when (e is HsmRefusedException or HsmUnreachableException or HsmBehindException)
         {
@@ -88,7 +88,7 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
     }
 
     /// <summary>Asks an HSM for the planned changes of a <see cref="FollowedCluster"/>. Other clients send nothing.</summary>
-    public async Task LearnAsync(Connection connection)
+    public async Task LearnChangesAsync(Connection connection)
     {
         try
         {
@@ -115,7 +115,7 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
         {
             var connection = state.MayMove && better != hsms.Home ? better.Connections.Pick() : null;
             // TryMove fails while calls are running. Then _better stays set, and a later call tries again.
-            var hasMoved = connection is not null && state.TryMove(() => Settle(connection));
+            var hasMoved = connection is not null && state.TryMove(() => MakeHome(connection));
             if (hasMoved || connection is null)
             {
                 _better = null;
@@ -123,7 +123,7 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
         }
         finally
         {
-            Changing.Leave();
+            ChangeGate.Leave();
         }
     }
 
@@ -134,11 +134,11 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
         {
             if (Environment.TickCount64 >= Volatile.Read(ref _listAt) && hsms.Home?.Connections.Pick() is { } connection)
             {
-                await ListAsync(connection, ListWithin).InContext();
+                await RefreshHsmListAsync(connection, ListWithin).InContext();
             }
 
-            var better = state.MayMove ? hsms.Better() : null;
-            var isReached = better is { IsListed: true } && await scouts.ReachAsync(better).InContext();
+            var better = state.MayMove ? hsms.FindBetterThanHome() : null;
+            var isReached = better is { IsListed: true } && await scouts.TryReachAsync(better).InContext();
             _better = isReached ? better : null;
         }
         finally

@@ -17,12 +17,12 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
     // The failure that the running search would report. Calls that wait for the search report it too.
     private volatile Exception? _failure;
 
-    // Whether the home did not answer the last attempt to connect, but may still be running. Guarded by Home.Changing.
+    // Whether the home did not answer the last attempt to connect, but may still be running. Guarded by Home.ChangeGate.
     private bool _isHomeUnreached;
 
     public async Task<Connection> ConnectAsync(Deadline giveUp, CancellationToken cancel)
     {
-        if (!await home.Changing.TryEnterAsync(Clamp(giveUp.Left, TimeSpan.FromDays(1)), cancel).InContext())
+        if (!await home.ChangeGate.TryEnterAsync(ClampTimeLimit(giveUp.Left, TimeSpan.FromDays(1)), cancel).InContext())
         {
             throw new HsmUnreachableException(_failure?.Message ?? $"{Cluster}: no HSM answers", mayHaveTakenEffect: false, _failure);
         }
@@ -34,7 +34,7 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
         catch (HsmUnreachableException e) when (!e.IsCertificateRefused)
         {
             // Search again if a DNS name has a new address. The time that was spent on old addresses does not count.
-            if (!await HasAnyMovedAsync(cancel).InContext())
+            if (!await HasAnyNewAddressAsync(cancel).InContext())
             {
                 throw;
             }
@@ -43,15 +43,15 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
         }
         finally
         {
-            home.Changing.Leave();
+            home.ChangeGate.Leave();
         }
     }
 
     private string Cluster => options.ClusterId ?? "the cluster";
 
-    private async Task<bool> HasAnyMovedAsync(CancellationToken cancel)
+    private async Task<bool> HasAnyNewAddressAsync(CancellationToken cancel)
     {
-        var moved = await Task.WhenAll(hsms.All.ToArray().Select(hsm => hsm.Location.HasMovedAsync(cancel))).InContext();
+        var moved = await Task.WhenAll(hsms.All.ToArray().Select(hsm => hsm.Location.HasNewAddressAsync(cancel))).InContext();
         cancel.ThrowIfCancellationRequested();
         return moved.Contains(true);
     }
@@ -60,7 +60,7 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
     private async Task<Connection> SearchAsync(Deadline giveUp, CancellationToken cancel)
     {
         var wasRefused = false;
-        var handshakeLimit = connector.Hellos.Timeout(FirstHandshakeWithin);
+        var handshakeLimit = connector.Hellos.GetTimeout(FirstHandshakeWithin);
         for (var pause = FirstPause; ; pause = pause.Next)
         {
             var (connection, failure) = await TryAllAsync(giveUp, handshakeLimit, isFirstRound: pause == FirstPause, cancel).InContext();
@@ -88,7 +88,7 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
 
             wasRefused = isRefused;
             await OwnThreads.DelayAsync(pause.Length, cancel).InContext();
-            handshakeLimit = Clamp(handshakeLimit * 3, HandshakeWithin);
+            handshakeLimit = ClampTimeLimit(handshakeLimit * 3, HandshakeWithin);
         }
     }
 
@@ -101,18 +101,18 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
 
         // If no HSM answered in the last round, the network may have failed. So try a home with state first.
         var homeWithState = !isFirstRound && state.Exists ? hsms.Home : null;
-        for (var hsm = homeWithState ?? hsms.Next(tried); hsm is not null; hsm = hsms.Next(tried))
+        for (var hsm = homeWithState ?? hsms.PickNext(tried); hsm is not null; hsm = hsms.PickNext(tried))
         {
             try
             {
-                var limit = Clamp(giveUp.Left, hsms.All.Length > 1 ? within : HandshakeWithin);
+                var limit = ClampTimeLimit(giveUp.Left, hsms.All.Length > 1 ? within : HandshakeWithin);
                 var connection = hsm.Connections.Pick() ?? await OpenAsync(hsm, limit, giveUp, cancel).InContext();
-                hsms.Reached(hsm, connection.Visit!.Hsm);
+                hsms.MarkReached(hsm, connection.Visit!.Hsm);
 
                 // A program that makes few calls may never have an open connection when the periodic request is due.
                 if (hsm == hsms.Home && options.FollowCluster)
                 {
-                    await home.LearnAsync(connection).InContext();
+                    await home.LearnChangesAsync(connection).InContext();
                 }
 
                 // Before the home changes, fetch the cluster's list. It can show a better HSM, because the
@@ -120,8 +120,8 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
                 if (hsm != hsms.Home && options.FollowCluster && !hasListed)
                 {
                     hasListed = true;
-                    await home.ListAsync(connection, limit).InContext();
-                    if (hsms.Next(tried) != hsm)
+                    await home.RefreshHsmListAsync(connection, limit).InContext();
+                    if (hsms.PickNext(tried) != hsm)
                     {
                         connection.Retire();
                         continue; // Try the better HSM first. This one is not marked as tried.
@@ -137,7 +137,7 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
                 }
 
                 _isHomeUnreached = false;
-                home.Settle(connection);
+                home.MakeHome(connection);
                 hsm.Connections.Add(connection);
                 return (connection, null);
             }
@@ -148,7 +148,7 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
                     connector.Logger.NotReached(e.Message);
                 }
 
-                failure = failure is null || Significance(e) > Significance(failure) ? e : failure;
+                failure = failure is null || RankFailure(e) > RankFailure(failure) ? e : failure;
                 _failure = failure;
                 if (hsm == hsms.Home)
                 {
@@ -157,7 +157,7 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
             }
 
             tried.Add(hsm);
-            hsms.Lose(hsm);
+            hsms.MarkLost(hsm);
         }
 
         return (null, failure);
@@ -168,9 +168,9 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
     {
         try
         {
-            var connection = await connector.OpenAsync(hsms.Home!, connector.Hellos.Timeout(FirstHandshakeWithin), cancel).InContext();
+            var connection = await connector.OpenAsync(hsms.Home!, connector.Hellos.GetTimeout(FirstHandshakeWithin), cancel).InContext();
             watch.Add(connection);
-            hsms.Reached(connection.Hsm!, connection.Visit!.Hsm);
+            hsms.MarkReached(connection.Hsm!, connection.Visit!.Hsm);
             return connection;
         }
         catch (Exception e) when (e is HsmUnreachableException or HsmNotTrustedException or HsmRefusedException)
@@ -183,7 +183,7 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
     private async Task<Connection> OpenAsync(KnownHsm hsm, TimeSpan within, Deadline giveUp, CancellationToken cancel)
     {
         var isHomeWithState = hsm == hsms.Home && !hsm.IsDown && state.Exists;
-        var patience = new Deadline(isHomeWithState ? Clamp(giveUp.Left, options.Patience) : TimeSpan.Zero);
+        var patience = new Deadline(isHomeWithState ? ClampTimeLimit(giveUp.Left, options.Patience) : TimeSpan.Zero);
         for (var pause = FirstPause; ; pause = pause.Next)
         {
             try
@@ -203,14 +203,14 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
     }
 
     // Ranks the failures of a search. The highest one says most about the cause, and is reported.
-    private static int Significance(Exception failure) =>
+    private static int RankFailure(Exception failure) =>
         failure switch
         {
             HsmUnreachableException { IsCertificateRefused: false } unreachable => unreachable.IsCertificateExpired ? 1 : 0,
             _ => 2, // The server has refused this client, or is not trusted.
         };
 
-    private static TimeSpan Clamp(TimeSpan time, TimeSpan max)
+    private static TimeSpan ClampTimeLimit(TimeSpan time, TimeSpan max)
     {
         if (time > max)
         {

@@ -32,7 +32,7 @@ internal sealed class HomeState
     public bool MayMove => !_isManaging && !Exists;
 
     /// <summary>Keeps the home until it fails, because management tools compare answers of one HSM.</summary>
-    public void Stay()
+    public void PinHome()
     {
         lock (_lock)
         {
@@ -55,8 +55,8 @@ internal sealed class HomeState
         }
     }
 
-    /// <summary>Called before a call that must go home. <see cref="Leave"/> must follow.</summary>
-    public void Enter()
+    /// <summary>Called before a call that must go home. <see cref="EndCall"/> must follow.</summary>
+    public void BeginCall()
     {
         lock (_lock)
         {
@@ -64,7 +64,7 @@ internal sealed class HomeState
         }
     }
 
-    public void Leave()
+    public void EndCall()
     {
         lock (_lock)
         {
@@ -84,11 +84,11 @@ internal sealed class HomeState
     }
 
     /// <summary>Records what a successful call has created or ended.</summary>
-    public void Note<TRequest, TReply>(TRequest request, TReply reply)
+    public void RecordSuccess<TRequest, TReply>(TRequest request, TReply reply)
     {
         lock (_lock)
         {
-            NoteEnd(request);
+            RemoveEndedState(request);
             var (session, handle) = CreatedObject(request, reply);
             AddIfSessionObject(session, handle);
             switch (request, reply)
@@ -120,7 +120,7 @@ internal sealed class HomeState
     }
 
     /// <summary>Forgets the state that a request ends. This applies even if the HSM has refused the request.</summary>
-    public void NoteEnd<TRequest>(TRequest request)
+    public void RemoveEndedState<TRequest>(TRequest request)
     {
         lock (_lock)
         {

@@ -49,7 +49,7 @@ internal sealed class HsmConnections
         return best;
     }
 
-    public int Count(Lane lane)
+    public int CountUsable(Lane lane)
     {
         var count = 0;
         foreach (var connection in _all)

@@ -45,11 +45,11 @@ internal sealed class HsmLocation(IPEndPoint first)
             await _lookUp.WaitAsync(waitLeft > TimeSpan.Zero ? waitLeft : TimeSpan.Zero, OwnThreads.Time, cancel).InContextQuietly();
         }
 
-        return _tried = _last; // HasMovedAsync compares with _tried.
+        return _tried = _last; // HasNewAddressAsync compares with _tried.
     }
 
     /// <summary>Waits for the running DNS look-up. Returns whether it has found an address that is untried.</summary>
-    public async Task<bool> HasMovedAsync(CancellationToken cancel)
+    public async Task<bool> HasNewAddressAsync(CancellationToken cancel)
     {
         var tried = _tried;
         await _lookUp.WaitAsync(LongWait, OwnThreads.Time, cancel).InContextQuietly();

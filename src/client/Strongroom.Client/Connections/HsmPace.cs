@@ -17,11 +17,11 @@ internal sealed class HsmPace
 
     public bool IsKnown => Environment.TickCount64 < Volatile.Read(ref _validUntil);
 
-    public double Expect(int inFlight) => _roundTrip + (inFlight * _service);
+    public double EstimateMilliseconds(int inFlight) => _roundTrip + (inFlight * _service);
 
     /// <summary>Updates the estimate with the time from sending one request to its reply.</summary>
     /// <param name="inFlight">The number of calls at this HSM when it was sent, including itself.</param>
-    public void Note(TimeSpan took, int inFlight)
+    public void Record(TimeSpan took, int inFlight)
     {
         var milliseconds = (float)took.TotalMilliseconds;
         var isKnown = IsKnown;

@@ -11,10 +11,10 @@ internal sealed class HsmVisit(string hsm, InstanceLogin login)
     public string Hsm => hsm;
 
     /// <summary>Held while a new connection presents the ticket, or closes the old sessions before that. Also held during a logout.</summary>
-    public Gate Attaching { get; } = new();
+    public Gate AttachGate { get; } = new();
 
     /// <summary>The number of the login that the HSM may have. Null if it has none. Guarded by the lock of <see cref="InstanceLogin"/>.</summary>
-    public int? Presented { get; set; }
+    public int? PresentedNumber { get; set; }
 
     /// <summary>Whether the HSM knows of the last login or logout. Only then may it get calls.</summary>
     public bool IsCurrent => login.Number <= _confirmed;

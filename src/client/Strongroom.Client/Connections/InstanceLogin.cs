@@ -33,7 +33,7 @@ internal sealed class InstanceLogin
         lock (_lock)
         {
             // The number changes last, so that calls never find this HSM outdated.
-            visit?.Presented = _number + 1;
+            visit?.PresentedNumber = _number + 1;
             visit?.Confirm(_number + 1);
             _ticket = ticket;
             Interlocked.Increment(ref _number);
@@ -67,12 +67,12 @@ internal sealed class InstanceLogin
     {
         lock (_lock)
         {
-            if (visit.Presented is { } presentedNumber && presentedNumber != _number)
+            if (visit.PresentedNumber is { } presentedNumber && presentedNumber != _number)
             {
                 return null;
             }
 
-            visit.Presented = _ticket is null ? visit.Presented : _number;
+            visit.PresentedNumber = _ticket is null ? visit.PresentedNumber : _number;
             return (_ticket, _number);
         }
     }
@@ -82,7 +82,7 @@ internal sealed class InstanceLogin
     {
         lock (_lock)
         {
-            if (number == _number && visit.Presented != HsmVisit.Outdated)
+            if (number == _number && visit.PresentedNumber != HsmVisit.Outdated)
             {
                 visit.Confirm(number);
             }
@@ -90,16 +90,16 @@ internal sealed class InstanceLogin
     }
 
     /// <summary>Marks a former home. It may still have sessions and objects that the program has closed or lost since.</summary>
-    public void Abandon(HsmVisit visit) => Reset(visit, HsmVisit.Outdated);
+    public void MarkOutdated(HsmVisit visit) => Reset(visit, HsmVisit.Outdated);
 
     /// <summary>Records that the HSM has closed all sessions and the login.</summary>
-    public void Cleared(HsmVisit visit) => Reset(visit, presented: null);
+    public void MarkCleared(HsmVisit visit) => Reset(visit, presented: null);
 
     private void Reset(HsmVisit visit, int? presented)
     {
         lock (_lock)
         {
-            visit.Presented = presented;
+            visit.PresentedNumber = presented;
             visit.Confirm(HsmVisit.Outdated);
         }
     }

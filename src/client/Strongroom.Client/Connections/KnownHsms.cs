@@ -43,7 +43,7 @@ internal sealed class KnownHsms
     public int Moves => _moves;
 
     /// <summary>Applies the cluster's list. HSMs that it no longer contains get no further calls.</summary>
-    public void List(IReadOnlyList<WireHsmPlace> places)
+    public void ApplyList(IReadOnlyList<WireHsmPlace> places)
     {
         var usable = places.Where(place => place.Port is > 0 and <= IPEndPoint.MaxPort && IPAddress.TryParse(place.Address, out _)).ToList();
         if (usable.Count == 0)
@@ -63,13 +63,13 @@ internal sealed class KnownHsms
             _all = [.. _all.Where(hsm => hsm.IsConfigured || hsm.IsListed)];
             if (_home is { IsListed: false } home)
             {
-                Lose(home);
+                MarkLost(home);
             }
         }
     }
 
     /// <summary>Returns the HSM to connect to next: the home unless it is lost, or else the best one. Null if all were tried.</summary>
-    public KnownHsm? Next(IReadOnlyCollection<KnownHsm> tried)
+    public KnownHsm? PickNext(IReadOnlyCollection<KnownHsm> tried)
     {
         lock (_lock)
         {
@@ -79,32 +79,32 @@ internal sealed class KnownHsms
             }
 
             // Prefers HSMs that are not avoided, then those that are up, then the one that was lost earliest.
-            return _all.Except(tried).MinBy(hsm => (IsLost(hsm), hsm.IsDown, IsLost(hsm) ? hsm.LostAt : TimeSpan.Zero, OrderOf(hsm)));
+            return _all.Except(tried).MinBy(hsm => (IsAvoided(hsm), hsm.IsDown, IsAvoided(hsm) ? hsm.LostAt : TimeSpan.Zero, SortKeyOf(hsm)));
         }
     }
 
     /// <summary>Returns the best HSM that is not being avoided, if it is better than the home.</summary>
-    public KnownHsm? Better()
+    public KnownHsm? FindBetterThanHome()
     {
         lock (_lock)
         {
-            var best = _all.Where(hsm => !IsLost(hsm)).MinBy(OrderOf);
-            var isBetter = _home is { } home && best is not null && OrderOf(best).CompareTo(OrderOf(home)) < 0;
+            var best = _all.Where(hsm => !IsAvoided(hsm)).MinBy(SortKeyOf);
+            var isBetter = _home is { } home && best is not null && SortKeyOf(best).CompareTo(SortKeyOf(home)) < 0;
             return isBetter ? best : null;
         }
     }
 
     /// <summary>Whether the HSM is tried only if no other one answers.</summary>
-    public bool IsLost(KnownHsm hsm) => hsm.IsDown && hsm.LostUntil > Now;
+    public bool IsAvoided(KnownHsm hsm) => hsm.IsDown && hsm.LostUntil > Now;
 
-    public bool IsNear(KnownHsm hsm) => _zone.Length == 0 || hsm.Zone == _zone;
+    public bool IsInPreferredZone(KnownHsm hsm) => _zone.Length == 0 || hsm.Zone == _zone;
 
     /// <summary>Sends no further calls to an HSM, and avoids it for a while, longer each time.</summary>
-    public void Lose(KnownHsm lost)
+    public void MarkLost(KnownHsm lost)
     {
         lock (_lock)
         {
-            if (!IsLost(lost))
+            if (!IsAvoided(lost))
             {
                 // An answer does not reset the count, because an HSM can accept connections and still fail each call.
                 var isLastLossLongAgo = Now - lost.LostAt > 2 * MaxAbsence;
@@ -119,19 +119,19 @@ internal sealed class KnownHsms
         }
     }
 
-    /// <summary>Like <see cref="Lose"/>, but spares the home, because its session objects would be lost.</summary>
-    public void LoseUnlessHome(KnownHsm lost)
+    /// <summary>Like <see cref="MarkLost"/>, but spares the home, because its session objects would be lost.</summary>
+    public void MarkLostUnlessHome(KnownHsm lost)
     {
         lock (_lock)
         {
             if (lost != _home)
             {
-                Lose(lost);
+                MarkLost(lost);
             }
         }
     }
 
-    public void Reached(KnownHsm reached, string id)
+    public void MarkReached(KnownHsm reached, string id)
     {
         lock (_lock)
         {
@@ -141,7 +141,7 @@ internal sealed class KnownHsms
     }
 
     /// <summary>Makes an HSM home. The connections to the former home close when their calls have ended.</summary>
-    public void MoveTo(KnownHsm home)
+    public void MoveHomeTo(KnownHsm home)
     {
         lock (_lock)
         {
@@ -159,7 +159,7 @@ internal sealed class KnownHsms
 
     private int NewRank() => _isSpread ? RandomNumberGenerator.GetInt32(int.MaxValue) : 0;
 
-    private (bool IsUnlisted, bool IsFar, int Rank) OrderOf(KnownHsm hsm) => (!hsm.IsListed, !IsNear(hsm), hsm.Rank);
+    private (bool IsUnlisted, bool IsFar, int Rank) SortKeyOf(KnownHsm hsm) => (!hsm.IsListed, !IsInPreferredZone(hsm), hsm.Rank);
 
     private KnownHsm AddOrUpdate(WireHsmPlace place)
     {

@@ -13,7 +13,7 @@ internal sealed class LagCheck(TimeSpan patience, Connector connector, KnownHsms
     private int _isRunning;
 
     /// <summary>Starts a check in the background, unless one is running.</summary>
-    public void Begin(KnownHsm home)
+    public void StartCheck(KnownHsm home)
     {
         if (Interlocked.Exchange(ref _isRunning, 1) == 0)
         {
@@ -25,12 +25,12 @@ internal sealed class LagCheck(TimeSpan patience, Connector connector, KnownHsms
     {
         try
         {
-            if (await LagsAsync(home).InContext())
+            if (await IsHomeLaggingAsync(home).InContext())
             {
                 await OwnThreads.DelayAsync(patience, disposed).InContext();
-                if (await LagsAsync(home).InContext() && hsms.Home == home)
+                if (await IsHomeLaggingAsync(home).InContext() && hsms.Home == home)
                 {
-                    hsms.Lose(home);
+                    hsms.MarkLost(home);
                 }
             }
 
@@ -45,9 +45,9 @@ internal sealed class LagCheck(TimeSpan patience, Connector connector, KnownHsms
     }
 
     // Whether another HSM serves while the home is behind. The home is asked last, as the store may return meanwhile.
-    private async Task<bool> LagsAsync(KnownHsm home)
+    private async Task<bool> IsHomeLaggingAsync(KnownHsm home)
     {
-        for (List<KnownHsm> asked = [home]; hsms.Next(asked) is { } other; asked.Add(other))
+        for (List<KnownHsm> asked = [home]; hsms.PickNext(asked) is { } other; asked.Add(other))
         {
             if (await FindPingFailureAsync(other).InContext() is null)
             {

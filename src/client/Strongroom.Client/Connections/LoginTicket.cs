@@ -14,5 +14,5 @@ internal sealed class LoginTicket(byte[] bytes, TimeSpan renewWithin, SeenPositi
     /// Whether it is time to request a new ticket, which contains the user's newest credentials. The old ticket does not expire, but the
     /// removal of a lost HSM ends all tickets of earlier epochs.
     /// </summary>
-    public bool IsAging => seen.Epoch > _epoch || Stopwatch.GetElapsedTime(_received) > renewWithin / 2;
+    public bool IsDueForRenewal => seen.Epoch > _epoch || Stopwatch.GetElapsedTime(_received) > renewWithin / 2;
 }

@@ -8,7 +8,7 @@ internal sealed class LostReplies(Connector connector, TimeSpan answerWithin)
     private static readonly TimeSpan ConnectWithin = TimeSpan.FromSeconds(3);
 
     /// <summary>Whether the HSM recognises the repetition of a request that HSMs of earlier releases would execute twice.</summary>
-    public static bool IsRecognised(Function function, Connection connection) =>
+    public static bool RecognisesRepetition(Function function, Connection connection) =>
         function switch
         {
             Function.Update or Function.Finish => connection.Version >= 3,
@@ -17,11 +17,11 @@ internal sealed class LostReplies(Connector connector, TimeSpan answerWithin)
         };
 
     /// <summary>Whether a lost reply must be fetched from the HSM, because the request can't be sent again.</summary>
-    public static bool AreKept(Function function, Connection connection) =>
-        connection.Version >= 3 && function != Function.ZeroizeAsAdmin && !ProtocolRepeats.MayRepeat(function) && !IsRecognised(function, connection);
+    public static bool MustFetchLostReply(Function function, Connection connection) =>
+        connection.Version >= 3 && function != Function.ZeroizeAsAdmin && !ProtocolRepeats.MayRepeat(function) && !RecognisesRepetition(function, connection);
 
     /// <summary>Throws if a key pair lacks its session key. HSMs before 0.10.0 omit it for repeated requests.</summary>
-    public static void RequireWhole<TReply>(TReply reply)
+    public static void RequireBothHandles<TReply>(TReply reply)
     {
         if (reply is GenerateKeyPairReply pair && (pair.PublicHandle == 0 || pair.PrivateHandle == 0))
         {

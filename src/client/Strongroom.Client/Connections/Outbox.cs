@@ -28,10 +28,10 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
     private int _queuedRequests;
     private long _unansweredBytes;
 
-    /// <summary>How many bytes were sent since <see cref="NoteAnswer"/>.</summary>
+    /// <summary>How many bytes were sent since <see cref="ResetUnansweredBytes"/>.</summary>
     public long UnansweredBytes => Volatile.Read(ref _unansweredBytes);
 
-    public void NoteAnswer() => Volatile.Write(ref _unansweredBytes, 0);
+    public void ResetUnansweredBytes() => Volatile.Write(ref _unansweredBytes, 0);
 
     /// <exception cref="HsmRefusedException">The request is too long.</exception>
     public void Send<TRequest, TReply>(ulong id, (ulong Epoch, ulong Sequence) seen, TRequest request)
@@ -66,23 +66,23 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
     /// <summary>Sends the delayed requests. This thread has its reply and must not block, so it sends little.</summary>
     public void Awake()
     {
-        if (EndWaking())
+        if (CountCallerAwake())
         {
             _ = SendAllAsync(onlyFewBytes: true);
         }
     }
 
     /// <summary>Sends the delayed requests on another thread. If the reading loop blocked, the HSM could too.</summary>
-    public void Delivered()
+    public void EndDelivery()
     {
-        if (EndWaking())
+        if (CountCallerAwake())
         {
             StartSending(onThisThread: false);
         }
     }
 
     // Undoes one call of Waking. Returns whether the caller must now send the delayed requests.
-    private bool EndWaking()
+    private bool CountCallerAwake()
     {
         if (!hasOwnThread)
         {

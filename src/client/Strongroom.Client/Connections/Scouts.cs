@@ -14,15 +14,15 @@ internal sealed class Scouts(HsmClientOptions options, Connector connector, Know
     private readonly Dictionary<KnownHsm, Task<bool>> _reaching = [];
 
     // One entry for each further connection that is being opened, or has just failed.
-    private readonly List<(KnownHsm Hsm, Lane Lane)> _widening = [];
+    private readonly List<(KnownHsm Hsm, Lane Lane)> _opening = [];
 
     /// <summary>Connects and logs in to an HSM other than the home. False: it has failed, and is avoided.</summary>
-    public Task<bool> ReachAsync(KnownHsm hsm)
+    public Task<bool> TryReachAsync(KnownHsm hsm)
     {
         lock (_lock)
         {
             // Callers share a running attempt, which removes itself from _reaching when it ends.
-            return _reaching.TryGetValue(hsm, out var running) ? running : _reaching[hsm] = OwnThreads.Start(() => ScoutAsync(hsm));
+            return _reaching.TryGetValue(hsm, out var running) ? running : _reaching[hsm] = OwnThreads.Start(() => TryConnectAsync(hsm));
         }
     }
 
@@ -32,7 +32,7 @@ internal sealed class Scouts(HsmClientOptions options, Connector connector, Know
         var best = hsm.Connections.Pick(lane);
         var max = lane == Lane.General ? Math.Max(1, options.Connections) : options.AsymmetricKmsConnections;
         var isBusyOrInOtherLane = best is not null && (best.Load > 0 || best.Lane != lane);
-        if (isBusyOrInOtherLane && hsm.Connections.Count(lane) < max)
+        if (isBusyOrInOtherLane && hsm.Connections.CountUsable(lane) < max)
         {
             StartFurtherConnection(hsm, lane, best!, max);
         }
@@ -44,9 +44,9 @@ internal sealed class Scouts(HsmClientOptions options, Connector connector, Know
     {
         lock (_lock)
         {
-            if (hsm.Connections.Count(lane) + _widening.Count(entry => entry == (hsm, lane)) < max)
+            if (hsm.Connections.CountUsable(lane) + _opening.Count(entry => entry == (hsm, lane)) < max)
             {
-                _widening.Add((hsm, lane));
+                _opening.Add((hsm, lane));
                 _ = OwnThreads.Start(() => OpenFurtherConnectionAsync(hsm, lane, sibling));
             }
         }
@@ -56,7 +56,7 @@ internal sealed class Scouts(HsmClientOptions options, Connector connector, Know
     {
         try
         {
-            var connection = await connector.OpenBesideAsync(hsm, sibling.Visit!, Within, disposed).InContext();
+            var connection = await connector.OpenFurtherAsync(hsm, sibling.Visit!, Within, disposed).InContext();
             connection.Lane = lane;
             watch.Add(connection);
             hsm.Connections.Add(connection, sibling);
@@ -69,11 +69,11 @@ internal sealed class Scouts(HsmClientOptions options, Connector connector, Know
 
         lock (_lock)
         {
-            _widening.Remove((hsm, lane));
+            _opening.Remove((hsm, lane));
         }
     }
 
-    private async Task<bool> ScoutAsync(KnownHsm hsm)
+    private async Task<bool> TryConnectAsync(KnownHsm hsm)
     {
         Connection? opened = null;
         try
@@ -89,7 +89,7 @@ internal sealed class Scouts(HsmClientOptions options, Connector connector, Know
             {
                 // An HSM that can't read the store accepts connections, but refuses the ping.
                 await connector.PingAsync(opened, Within, disposed).InContext();
-                hsms.Reached(hsm, opened.Visit!.Hsm);
+                hsms.MarkReached(hsm, opened.Visit!.Hsm);
                 hsm.Connections.Add(opened);
                 return true;
             }
@@ -112,7 +112,7 @@ internal sealed class Scouts(HsmClientOptions options, Connector connector, Know
         bool LoseHsm()
         {
             opened?.Retire();
-            hsms.LoseUnlessHome(hsm);
+            hsms.MarkLostUnlessHome(hsm);
             return false;
         }
     }

@@ -39,10 +39,10 @@ internal static class SecureStream
                 LocalCertificateSelectionCallback = clientCertificate is null && onCertificateRequest is not null ? NoteCertificateRequest : null,
 
                 // Otherwise .NET would trust the machine's roots and fetch URLs from the server's certificate.
-                CertificateChainPolicy = trust.ChainPolicy(),
+                CertificateChainPolicy = trust.CreateChainPolicy(),
                 RemoteCertificateValidationCallback = (_, certificate, _, _) =>
                 {
-                    refusalReason = trust.Refuse(certificate as X509Certificate2);
+                    refusalReason = trust.FindRefusal(certificate as X509Certificate2);
                     return refusalReason is null;
                 },
             };

@@ -34,9 +34,9 @@ internal sealed class SilenceCheck(
     public async Task ExamineAsync(Connection connection)
     {
         var hsm = connection.Hsm!;
-        var readsBefore = connection.Reads;
+        var readsBefore = connection.ReadCount;
         var ping = PingAsync(connection);
-        bool IsSilent() => !ping.IsCompleted && connection.Reads == readsBefore;
+        bool IsSilent() => !ping.IsCompleted && connection.ReadCount == readsBefore;
         Task WaitForPingAsync(TimeSpan time) => Task.WhenAny(ping, OwnThreads.DelayAsync(time, CancellationToken.None));
 
         await WaitForPingAsync(PingWithin).InContext();
@@ -48,19 +48,19 @@ internal sealed class SilenceCheck(
             TimeSpan? excusedSilence = null;
             for (var pause = FirstPause; IsSilent(); pause = pause.Next)
             {
-                var within = connector.Hellos.Timeout(AnswerWithin);
+                var within = connector.Hellos.GetTimeout(AnswerWithin);
                 // Only data that arrived well after the silence began shows that the HSM works.
                 var recently = TimeSpan.FromTicks(Math.Min(within.Ticks, connection.Silence.Ticks / 2));
                 if (acceptsConnections || hsm.Connections.IsHeardWithin(recently))
                 {
                     hsm.Connections.IsSilent = false;
-                    ReplaceIfForgotten(connection);
+                    GiveUpIfSilentTooLong(connection);
                 }
-                else if (await connector.ProbeAsync(hsm, within, disposed).InContext() is not { } failure)
+                else if (await connector.FindHelloFailureAsync(hsm, within, disposed).InContext() is not { } failure)
                 {
                     acceptsConnections = true;
                 }
-                else if (await FindOtherAsync(hsm, within).InContext() is not { } other)
+                else if (await FindAnsweringHsmAsync(hsm, within).InContext() is not { } other)
                 {
                     excusedSilence = null;
                     if (connection.Silence >= outageAfter && IsSilent())
@@ -73,12 +73,12 @@ internal sealed class SilenceCheck(
                 else
                 {
                     // This machine is busy if the other HSM answered so slowly that the timeout has doubled.
-                    var isMachineBusy = connector.Hellos.Timeout(AnswerWithin) >= 2 * within;
+                    var isMachineBusy = connector.Hellos.GetTimeout(AnswerWithin) >= 2 * within;
                     if (!isMachineBusy && IsSilent())
                     {
                         excusedSilence ??= connection.Silence;
                         var isOverdue = connection.Silence - excusedSilence >= patience;
-                        await LeaveAsync(connection, failure, other, isOverdue).InContext();
+                        await LeaveSilentHsmAsync(connection, failure, other, isOverdue).InContext();
                     }
                 }
 
@@ -94,7 +94,7 @@ internal sealed class SilenceCheck(
     private async Task PingAsync(Connection connection) => await connector.PingAsync(connection, PingLifetime, disposed).InContextQuietly();
 
     // Gives up a connection that stays silent although its HSM works. A firewall may have dropped the others too.
-    private void ReplaceIfForgotten(Connection connection)
+    private void GiveUpIfSilentTooLong(Connection connection)
     {
         if (connection.Silence >= patience + TimeSpan.FromSeconds(connection.UnansweredBytes / MinBytesPerSecond))
         {
@@ -104,7 +104,7 @@ internal sealed class SilenceCheck(
     }
 
     // Gives up a silent HSM. A home with state is kept while it may recover, and only its stateless calls move.
-    private async Task LeaveAsync(Connection silent, Exception failure, KnownHsm other, bool isOverdue)
+    private async Task LeaveSilentHsmAsync(Connection silent, Exception failure, KnownHsm other, bool isOverdue)
     {
         const string Cause = "the HSM no longer answers";
         var hsm = silent.Hsm!;
@@ -112,10 +112,10 @@ internal sealed class SilenceCheck(
         var isHomeWithState = hsm == hsms.Home && state.Exists;
         if (!isHomeWithState || Connector.IsPortClosed(failure) || isOverdue)
         {
-            hsms.Lose(hsm);
+            hsms.MarkLost(hsm);
             connections.ToList().ForEach(connection => connection.GiveUp(Cause));
         }
-        else if (other.IsListed && await scouts.ReachAsync(other).InContext())
+        else if (other.IsListed && await scouts.TryReachAsync(other).InContext())
         {
             hsm.Connections.IsSilent = true;
             connections.ToList().ForEach(connection => connection.GiveUpStatelessCalls(Cause));
@@ -123,13 +123,13 @@ internal sealed class SilenceCheck(
     }
 
     // Returns the best other HSM that answers, or null.
-    private async Task<KnownHsm?> FindOtherAsync(KnownHsm silent, TimeSpan within)
+    private async Task<KnownHsm?> FindAnsweringHsmAsync(KnownHsm silent, TimeSpan within)
     {
-        for (List<KnownHsm> asked = [silent]; hsms.Next(asked) is { } other; asked.Add(other))
+        for (List<KnownHsm> asked = [silent]; hsms.PickNext(asked) is { } other; asked.Add(other))
         {
-            if (other.Connections.IsHeardWithin(within) || await connector.ProbeAsync(other, within, disposed).InContext() is null)
+            if (other.Connections.IsHeardWithin(within) || await connector.FindHelloFailureAsync(other, within, disposed).InContext() is null)
             {
-                hsms.Reached(other, other.Id);
+                hsms.MarkReached(other, other.Id);
                 return other;
             }
         }

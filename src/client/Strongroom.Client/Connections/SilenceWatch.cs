@@ -8,7 +8,7 @@ namespace Strongroom.Client.Connections;
 /// </summary>
 internal sealed class SilenceWatch : IAsyncDisposable
 {
-    private static readonly TimeSpan Suspicious = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan SuspiciousSilence = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
     // True for a connection that is being examined.
@@ -35,7 +35,7 @@ internal sealed class SilenceWatch : IAsyncDisposable
 
     public void Add(Connection connection)
     {
-        connection.Calling = StartTimer;
+        connection.OnFirstCall = StartTimer;
         _connections[connection] = false;
         connection.Closed.UnsafeRegister((_, _) => _connections.TryRemove(connection, out _), null);
 
@@ -75,7 +75,7 @@ internal sealed class SilenceWatch : IAsyncDisposable
         var passed = TimeSpan.FromMilliseconds(Math.Clamp(now - lastCheck, 0, 2 * Interval.TotalMilliseconds));
         foreach (var connection in Connections)
         {
-            var isSilent = connection.AddSilence(passed) >= Suspicious;
+            var isSilent = connection.AddSilence(passed) >= SuspiciousSilence;
             if (isSilent && _connections.TryUpdate(connection, newValue: true, comparisonValue: false))
             {
                 _ = ExamineAsync(connection);
@@ -94,7 +94,7 @@ internal sealed class SilenceWatch : IAsyncDisposable
         }
     }
 
-    private bool HasCalls() => Connections.Any(connection => connection.Calls > 0);
+    private bool HasCalls() => Connections.Any(connection => connection.PendingCalls > 0);
 
     private async Task ExamineAsync(Connection connection)
     {

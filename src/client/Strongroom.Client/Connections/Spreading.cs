@@ -25,7 +25,7 @@ internal static class Spreading
 
     /// <summary>Returns the request with the one session that all calls share at HSMs other than the home.</summary>
     /// <remarks>HSMs open a session at its first use, and only the home would learn that it was closed.</remarks>
-    public static TRequest InSession<TRequest>(TRequest request, ulong session) =>
+    public static TRequest WithSession<TRequest>(TRequest request, ulong session) =>
         request switch
         {
             PerformRequest perform => (TRequest)(object)(perform with { Session = session }),
@@ -55,7 +55,7 @@ internal static class Spreading
         (KnownHsm? Hsm, double Time) unconnected = (null, timeAtHome);
         foreach (var hsm in hsms.All)
         {
-            if (hsm == home || !hsm.IsListed || hsms.IsLost(hsm))
+            if (hsm == home || !hsm.IsListed || hsms.IsAvoided(hsm))
             {
                 continue;
             }
@@ -75,6 +75,7 @@ internal static class Spreading
         return (connected.Hsm, unconnected.Time < connected.Time ? unconnected.Hsm : null);
 
         // An HSM without measurements counts as being as fast as the home.
-        double ExpectedTime(KnownHsm hsm) => (hsm.Pace.IsKnown ? hsm.Pace : home.Pace).Expect(inFlight(hsm)) + (hsms.IsNear(hsm) ? 0 : OtherZoneBias);
+        double ExpectedTime(KnownHsm hsm) =>
+            (hsm.Pace.IsKnown ? hsm.Pace : home.Pace).EstimateMilliseconds(inFlight(hsm)) + (hsms.IsInPreferredZone(hsm) ? 0 : OtherZoneBias);
     }
 }

@@ -25,7 +25,7 @@ internal sealed record Hashes(ulong Mechanism, ulong Mgf, int Size, string Oid)
             : throw new CryptographicException($"The hash {name.Name} can't be used with a key in an HSM.");
 
     /// <summary>Returns the DigestInfo that RSASSA-PKCS1-v1_5 signs (RFC 8017, section 9.2).</summary>
-    public byte[] DigestInfo(ReadOnlySpan<byte> digest)
+    public byte[] EncodeDigestInfo(ReadOnlySpan<byte> digest)
     {
         var der = new AsnWriter(AsnEncodingRules.DER);
         using (der.PushSequence())

@@ -36,17 +36,17 @@ public sealed class HsmAesGcm
     /// <exception cref="HsmKeyUnavailableException">No HSM serves.</exception>
     /// <exception cref="HsmKeyRefusedException">The HSM does not permit the use of the key.</exception>
     public Task<byte[]> DecryptAsync(ReadOnlyMemory<byte> ciphertext, ReadOnlyMemory<byte> associatedData = default, CancellationToken cancel = default) =>
-        OwnThreads.CallAsync(() => OpenAsync(ciphertext, associatedData, cancel));
+        OwnThreads.CallAsync(() => DecryptInHsmAsync(ciphertext, associatedData, cancel));
 
     /// <summary>See <see cref="EncryptAsync"/>.</summary>
     public byte[] Encrypt(ReadOnlyMemory<byte> plaintext, ReadOnlyMemory<byte> associatedData = default) =>
-        OwnThreads.Block(() => _key.PerformAsync(Use.Encrypt, GcmWith(associatedData), plaintext, default));
+        OwnThreads.RunBlocking(() => _key.PerformAsync(Use.Encrypt, GcmWith(associatedData), plaintext, default));
 
     /// <summary>See <see cref="DecryptAsync"/>.</summary>
     public byte[] Decrypt(ReadOnlyMemory<byte> ciphertext, ReadOnlyMemory<byte> associatedData = default) =>
-        OwnThreads.Block(() => OpenAsync(ciphertext, associatedData, default));
+        OwnThreads.RunBlocking(() => DecryptInHsmAsync(ciphertext, associatedData, default));
 
-    private Task<byte[]> OpenAsync(ReadOnlyMemory<byte> ciphertext, ReadOnlyMemory<byte> associatedData, CancellationToken cancel)
+    private Task<byte[]> DecryptInHsmAsync(ReadOnlyMemory<byte> ciphertext, ReadOnlyMemory<byte> associatedData, CancellationToken cancel)
     {
         if (ciphertext.Length > MaxCiphertextLength)
         {

@@ -26,7 +26,7 @@ public sealed class HsmECDiffieHellman : ECDiffieHellman
         includePrivateParameters ? throw HsmKey.NotExportable() : _public.ExportParameters(includePrivateParameters: false);
 
     public override byte[] DeriveRawSecretAgreement(ECDiffieHellmanPublicKey otherPartyPublicKey) =>
-        OwnThreads.Block(() => AgreeAsync(otherPartyPublicKey, default));
+        OwnThreads.RunBlocking(() => AgreeAsync(otherPartyPublicKey, default));
 
     /// <summary>Returns the agreed secret: the x coordinate of the shared point.</summary>
     /// <exception cref="HsmKeyUnavailableException">No HSM serves.</exception>

@@ -23,7 +23,7 @@ public sealed class HsmECDsa : ECDsa
     public override ECParameters ExportParameters(bool includePrivateParameters) =>
         includePrivateParameters ? throw HsmKey.NotExportable() : _public.ExportParameters(includePrivateParameters: false);
 
-    public override byte[] SignHash(byte[] hash) => OwnThreads.Block(() => Key.PerformAsync(Use.Sign, Mechanism, hash, default));
+    public override byte[] SignHash(byte[] hash) => OwnThreads.RunBlocking(() => Key.PerformAsync(Use.Sign, Mechanism, hash, default));
 
     /// <summary>Signs a digest. The signature consists of r and s, each as long as the curve's order (IEEE P1363).</summary>
     /// <exception cref="HsmKeyUnavailableException">No HSM serves.</exception>

@@ -115,14 +115,14 @@ internal sealed class HsmKey(StandingLogin login, ulong handle, string label)
         finally
         {
             plaintext.Wipe();
-            _ = CloseAsync(session);
+            _ = CloseQuietlyAsync(session);
         }
 
         void AppendPlaintext(ReadOnlyMemory<byte> output) => System.Buffers.BuffersExtensions.Write(plaintext, output.Span);
     }
 
     // Closes a session and ignores failures. The caller does not wait, because it takes long during an outage.
-    private static async Task CloseAsync(HsmSession session) => await session.DisposeAsync().AsTask().InContextQuietly();
+    private static async Task CloseQuietlyAsync(HsmSession session) => await session.DisposeAsync().AsTask().InContextQuietly();
 
     private static byte[] CopyAndClear(ReadOnlyMemory<byte> output)
     {
@@ -144,12 +144,12 @@ internal sealed class HsmKey(StandingLogin login, ulong handle, string label)
             }
             catch (Exception failed) when (failed is HsmRefusedException or HsmUnreachableException or HsmNotTrustedException)
             {
-                throw Explain(failed, isGcmDecryption: mechanism.Shape == (ulong)Shape.Gcm && use == Use.Decrypt);
+                throw ToCryptographicException(failed, isGcmDecryption: mechanism.Shape == (ulong)Shape.Gcm && use == Use.Decrypt);
             }
         });
 
     // Wraps a failure in a kind of CryptographicException. Released programs catch that and read its inner exception.
-    private static CryptographicException Explain(Exception failed, bool isGcmDecryption)
+    private static CryptographicException ToCryptographicException(Exception failed, bool isGcmDecryption)
     {
         if (failed is not HsmRefusedException refusal || refusal.Rv == Ckr.DeviceError)
         {

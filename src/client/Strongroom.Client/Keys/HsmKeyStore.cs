@@ -21,7 +21,7 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
     /// <param name="user">Name of a crypto user.</param>
     /// <param name="readPassword">Called for each login, so the password can change while the program runs. A wrong password counts as one wrong attempt.</param>
     public HsmKeyStore(HsmClientOptions options, string user, Func<CancellationToken, ValueTask<string>> readPassword)
-        : this(new StandingLogin(ClientFor(options), user, cancel => ReadPasswordAsync(readPassword, cancel)))
+        : this(new StandingLogin(CreateClient(options), user, cancel => ReadPasswordAsync(readPassword, cancel)))
     {
         ArgumentNullException.ThrowIfNull(user);
         ArgumentNullException.ThrowIfNull(readPassword);
@@ -44,11 +44,11 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
         OwnThreads.CallAsync(async () =>
         {
             var secret = Encoding.UTF8.GetBytes(password);
-            var login = new StandingLogin(ClientFor(options), user, secret);
+            var login = new StandingLogin(CreateClient(options), user, secret);
             CryptographicOperations.ZeroMemory(secret);
             try
             {
-                await login.StartAsync(cancel).InContext();
+                await login.EnsureFirstLoginAsync(cancel).InContext();
                 return new HsmKeyStore(login);
             }
             catch
@@ -61,81 +61,82 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
     /// <summary>Returns an RSA key.</summary>
     /// <exception cref="KeyNotFoundException">The user has no RSA key with this label.</exception>
     /// <exception cref="CryptographicException">Several RSA keys have this label.</exception>
-    public Task<HsmRsa> GetRsaAsync(string label, CancellationToken cancel = default) => GetAsync(new(label, HsmKeyKind.Rsa), RsaAsync, cancel);
+    public Task<HsmRsa> GetRsaAsync(string label, CancellationToken cancel = default) => GetAsync(new(label, HsmKeyKind.Rsa), LoadRsaAsync, cancel);
 
     /// <summary>Returns an elliptic-curve key of NIST for signatures.</summary>
     /// <exception cref="KeyNotFoundException">The user has no elliptic-curve key with this label.</exception>
     /// <exception cref="CryptographicException">Several elliptic-curve keys have this label.</exception>
-    public Task<HsmECDsa> GetECDsaAsync(string label, CancellationToken cancel = default) => GetAsync(new(label, HsmKeyKind.EllipticCurve), ECDsaAsync, cancel);
+    public Task<HsmECDsa> GetECDsaAsync(string label, CancellationToken cancel = default) =>
+        GetAsync(new(label, HsmKeyKind.EllipticCurve), LoadECDsaAsync, cancel);
 
     /// <summary>Returns an elliptic-curve key of NIST for key agreement.</summary>
     /// <exception cref="KeyNotFoundException">The user has no elliptic-curve key with this label.</exception>
     /// <exception cref="CryptographicException">Several elliptic-curve keys have this label.</exception>
     public Task<HsmECDiffieHellman> GetECDiffieHellmanAsync(string label, CancellationToken cancel = default) =>
-        GetAsync(new(label, HsmKeyKind.EllipticCurve), ECDiffieHellmanAsync, cancel);
+        GetAsync(new(label, HsmKeyKind.EllipticCurve), LoadECDiffieHellmanAsync, cancel);
 
     /// <summary>Returns an AES key.</summary>
     /// <exception cref="KeyNotFoundException">The user has no AES key with this label.</exception>
     /// <exception cref="CryptographicException">Several AES keys have this label.</exception>
-    public Task<HsmAesGcm> GetAesGcmAsync(string label, CancellationToken cancel = default) => GetAsync(new(label, HsmKeyKind.Aes), AesAsync, cancel);
+    public Task<HsmAesGcm> GetAesGcmAsync(string label, CancellationToken cancel = default) => GetAsync(new(label, HsmKeyKind.Aes), LoadAesAsync, cancel);
 
     /// <summary>Creates an RSA key for signing and decrypting. It can't be exported from the HSMs.</summary>
     /// <exception cref="CryptographicException">The user already has an RSA key with this label.</exception>
     public Task<HsmRsa> CreateRsaAsync(string label, int keySize, CancellationToken cancel = default) =>
-        KeyAsync("Create", label, () => _labelled.CreateAsync(KeyTemplate.Rsa(label, keySize), cancel), RsaAsync, cancel);
+        FindOrCreateKeyAsync("Create", label, () => _labelled.CreateAsync(KeyTemplate.Rsa(label, keySize), cancel), LoadRsaAsync, cancel);
 
     /// <summary>Creates an elliptic-curve key of NIST for signatures. It can't be exported from the HSMs.</summary>
     /// <exception cref="CryptographicException">The user already has an elliptic-curve key with this label.</exception>
     public Task<HsmECDsa> CreateECDsaAsync(string label, ECCurve curve, CancellationToken cancel = default) =>
-        KeyAsync("Create", label, () => _labelled.CreateAsync(KeyTemplate.ECDsa(label, curve), cancel), ECDsaAsync, cancel);
+        FindOrCreateKeyAsync("Create", label, () => _labelled.CreateAsync(KeyTemplate.ECDsa(label, curve), cancel), LoadECDsaAsync, cancel);
 
     /// <summary>Creates an elliptic-curve key of NIST for key agreement. It can't be exported from the HSMs.</summary>
     /// <exception cref="CryptographicException">The user already has an elliptic-curve key with this label.</exception>
     public Task<HsmECDiffieHellman> CreateECDiffieHellmanAsync(string label, ECCurve curve, CancellationToken cancel = default) =>
-        KeyAsync("Create", label, () => _labelled.CreateAsync(KeyTemplate.ECDiffieHellman(label, curve), cancel), ECDiffieHellmanAsync, cancel);
+        FindOrCreateKeyAsync("Create", label, () => _labelled.CreateAsync(KeyTemplate.ECDiffieHellman(label, curve), cancel), LoadECDiffieHellmanAsync, cancel);
 
     /// <summary>Creates an AES-256 key. It can't be exported from the HSMs.</summary>
     /// <exception cref="CryptographicException">The user already has an AES key with this label.</exception>
     public Task<HsmAesGcm> CreateAesGcmAsync(string label, CancellationToken cancel = default) =>
-        KeyAsync("Create", label, () => _labelled.CreateAsync(KeyTemplate.Aes(label), cancel), AesAsync, cancel);
+        FindOrCreateKeyAsync("Create", label, () => _labelled.CreateAsync(KeyTemplate.Aes(label), cancel), LoadAesAsync, cancel);
 
     /// <summary>Returns the user's own key with this label, or else creates it like <see cref="CreateRsaAsync"/>. Programs that call this at the same time get the same key.</summary>
     /// <exception cref="CryptographicException">The existing key has another size, or does not permit the use. Or several keys have this label.</exception>
     public Task<HsmRsa> GetOrCreateRsaAsync(string label, int keySize, CancellationToken cancel = default) =>
-        KeyAsync(
+        FindOrCreateKeyAsync(
             "GetOrCreate",
             label,
             () => _labelled.GetOrCreateAsync(KeyTemplate.Rsa(label, keySize), cancel),
-            async key => RequireShape(await RsaAsync(key).InContext(), key, $"{keySize} bits", rsa => $"{rsa.KeySize} bits"),
+            async key => RequireSizeOrCurve(await LoadRsaAsync(key).InContext(), key, $"{keySize} bits", rsa => $"{rsa.KeySize} bits"),
             cancel
         );
 
     /// <summary>Returns the user's own key with this label, or else creates it like <see cref="CreateECDsaAsync"/>. Programs that call this at the same time get the same key.</summary>
     /// <exception cref="CryptographicException">The existing key has another curve, or does not permit the use. Or several keys have this label.</exception>
     public Task<HsmECDsa> GetOrCreateECDsaAsync(string label, ECCurve curve, CancellationToken cancel = default) =>
-        KeyAsync(
+        FindOrCreateKeyAsync(
             "GetOrCreate",
             label,
             () => _labelled.GetOrCreateAsync(KeyTemplate.ECDsa(label, curve), cancel),
-            async key => RequireCurve(await ECDsaAsync(key).InContext(), key, curve),
+            async key => RequireCurve(await LoadECDsaAsync(key).InContext(), key, curve),
             cancel
         );
 
     /// <summary>Returns the user's own key with this label, or else creates it like <see cref="CreateECDiffieHellmanAsync"/>. Programs that call this at the same time get the same key.</summary>
     /// <exception cref="CryptographicException">The existing key has another curve, or does not permit the use. Or several keys have this label.</exception>
     public Task<HsmECDiffieHellman> GetOrCreateECDiffieHellmanAsync(string label, ECCurve curve, CancellationToken cancel = default) =>
-        KeyAsync(
+        FindOrCreateKeyAsync(
             "GetOrCreate",
             label,
             () => _labelled.GetOrCreateAsync(KeyTemplate.ECDiffieHellman(label, curve), cancel),
-            async key => RequireCurve(await ECDiffieHellmanAsync(key).InContext(), key, curve),
+            async key => RequireCurve(await LoadECDiffieHellmanAsync(key).InContext(), key, curve),
             cancel
         );
 
     /// <summary>Returns the user's own key with this label, or else creates it like <see cref="CreateAesGcmAsync"/>. Programs that call this at the same time get the same key.</summary>
     /// <exception cref="CryptographicException">The existing key does not permit the use. Or several keys have this label.</exception>
     public Task<HsmAesGcm> GetOrCreateAesGcmAsync(string label, CancellationToken cancel = default) =>
-        KeyAsync("GetOrCreate", label, () => _labelled.GetOrCreateAsync(KeyTemplate.Aes(label), cancel), AesAsync, cancel);
+        FindOrCreateKeyAsync("GetOrCreate", label, () => _labelled.GetOrCreateAsync(KeyTemplate.Aes(label), cancel), LoadAesAsync, cancel);
 
     /// <summary>Returns all keys that the user owns or that are shared with it. Public keys are not included.</summary>
     public Task<IReadOnlyList<HsmKeyDescription>> ListAsync(CancellationToken cancel = default) =>
@@ -174,10 +175,10 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
     public Task CheckAsync(CancellationToken cancel = default) => CallAsync("Check", label: null, () => _login.GetSettingsAsync(cancel), cancel);
 
     /// <summary>Logs out. The keys of this key store stop working. Further calls do nothing.</summary>
-    public ValueTask DisposeAsync() => new(OwnThreads.CallAsync(EndAsync));
+    public ValueTask DisposeAsync() => new(OwnThreads.CallAsync(LogOutAsync));
 
     /// <inheritdoc cref="DisposeAsync"/>
-    public void Dispose() => OwnThreads.Block(EndAsync);
+    public void Dispose() => OwnThreads.RunBlocking(LogOutAsync);
 
     /// <summary>
     /// Returns the AES key with a handle, followed by all others with a label, including shared ones. Released versions of
@@ -195,7 +196,7 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
             cancel
         );
 
-    private static HsmClient ClientFor(HsmClientOptions options)
+    private static HsmClient CreateClient(HsmClientOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
         return new(options with { HasOwnThreads = true });
@@ -214,12 +215,12 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
         ?? (key as HsmECDiffieHellman)?.Key
         ?? throw new ArgumentException("The key is not in the HSMs.", nameof(key));
 
-    private static string CurveText(ECCurve curve) => $"the curve {curve.Oid.Value}";
+    private static string DescribeCurve(ECCurve curve) => $"the curve {curve.Oid.Value}";
 
     private static T RequireCurve<T>(T algorithm, HsmKey key, ECCurve curve)
-        where T : ECAlgorithm => RequireShape(algorithm, key, CurveText(curve), ec => CurveText(ec.ExportParameters(false).Curve));
+        where T : ECAlgorithm => RequireSizeOrCurve(algorithm, key, DescribeCurve(curve), ec => DescribeCurve(ec.ExportParameters(false).Curve));
 
-    private static T RequireShape<T>(T algorithm, HsmKey key, string wanted, Func<T, string> describe)
+    private static T RequireSizeOrCurve<T>(T algorithm, HsmKey key, string wanted, Func<T, string> describe)
         where T : AsymmetricAlgorithm
     {
         var actual = describe(algorithm);
@@ -233,7 +234,7 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
     }
 
     // Returns a value only because OwnThreads needs one.
-    private async Task<bool> EndAsync()
+    private async Task<bool> LogOutAsync()
     {
         await _login.DisposeAsync().InContext();
         return true;
@@ -243,15 +244,15 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
     private Task<T> CallAsync<T>(string operation, string? label, Func<Task<T>> call, CancellationToken cancel) =>
         OwnThreads.CallAsync(() => Telemetry.MeasureAsync(operation, label, async () =>
             {
-                await _login.StartAsync(cancel).InContext();
+                await _login.EnsureFirstLoginAsync(cancel).InContext();
                 return await call().InContext();
             }));
 
     private Task<T> GetAsync<T>(KeyName name, Func<HsmKey, Task<T>> read, CancellationToken cancel) =>
-        KeyAsync("Get", name.Label, () => _labelled.FindAsync(name, cancel), key => read(key).WaitAsync(cancel), cancel);
+        FindOrCreateKeyAsync("Get", name.Label, () => _labelled.FindAsync(name, cancel), key => read(key).WaitAsync(cancel), cancel);
 
     // Gets a handle and builds the key's .NET object. Building is not cancelled, as a created key must be returned.
-    private Task<T> KeyAsync<T>(string operation, string label, Func<Task<ulong>> getHandle, Func<HsmKey, Task<T>> build, CancellationToken cancel)
+    private Task<T> FindOrCreateKeyAsync<T>(string operation, string label, Func<Task<ulong>> getHandle, Func<HsmKey, Task<T>> build, CancellationToken cancel)
     {
         return CallAsync(operation, label, GetKeyAsync, cancel);
 
@@ -262,17 +263,17 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
         }
     }
 
-    private static Task<HsmAesGcm> AesAsync(HsmKey key) => Task.FromResult(new HsmAesGcm(key));
+    private static Task<HsmAesGcm> LoadAesAsync(HsmKey key) => Task.FromResult(new HsmAesGcm(key));
 
-    private async Task<HsmRsa> RsaAsync(HsmKey key)
+    private async Task<HsmRsa> LoadRsaAsync(HsmKey key)
     {
         var values = await _login.ReadAsync(key.Handle, [Cka.Modulus, Cka.PublicExponent], default).InContext();
         return new HsmRsa(key, new RSAParameters { Modulus = values[0], Exponent = values[1] });
     }
 
-    private async Task<HsmECDsa> ECDsaAsync(HsmKey key) => new(key, await ReadCurveKeyAsync(key).InContext());
+    private async Task<HsmECDsa> LoadECDsaAsync(HsmKey key) => new(key, await ReadCurveKeyAsync(key).InContext());
 
-    private async Task<HsmECDiffieHellman> ECDiffieHellmanAsync(HsmKey key) => new(key, await ReadCurveKeyAsync(key).InContext());
+    private async Task<HsmECDiffieHellman> LoadECDiffieHellmanAsync(HsmKey key) => new(key, await ReadCurveKeyAsync(key).InContext());
 
     // Reads the public key from the private key object, because any user can create a public key with the same label.
     private async Task<ECParameters> ReadCurveKeyAsync(HsmKey key)

@@ -31,7 +31,7 @@ public sealed class HsmRsa : RSA
         throw new NotSupportedException("This object represents a key in the HSMs and can't import another one.");
 
     public override byte[] SignHash(byte[] hash, HashAlgorithmName hashAlgorithm, RSASignaturePadding padding) =>
-        OwnThreads.Block(() => SignAsync(hash, hashAlgorithm, padding, default));
+        OwnThreads.RunBlocking(() => SignAsync(hash, hashAlgorithm, padding, default));
 
     /// <summary>Signs a digest.</summary>
     /// <param name="hash">The digest.</param>
@@ -58,7 +58,7 @@ public sealed class HsmRsa : RSA
             return Key.PerformAsync(Use.Sign, pss, hash, cancel);
         }
 
-        return Key.PerformAsync(Use.Sign, new WireMechanism(Ckm.RsaPkcs, (ulong)Shape.None), digest.DigestInfo(hash), cancel);
+        return Key.PerformAsync(Use.Sign, new WireMechanism(Ckm.RsaPkcs, (ulong)Shape.None), digest.EncodeDigestInfo(hash), cancel);
     }
 
     public override bool VerifyHash(byte[] hash, byte[] signature, HashAlgorithmName hashAlgorithm, RSASignaturePadding padding) =>
@@ -66,16 +66,16 @@ public sealed class HsmRsa : RSA
 
     public override byte[] Encrypt(byte[] data, RSAEncryptionPadding padding) => _public.Encrypt(data, padding);
 
-    public override byte[] Decrypt(byte[] data, RSAEncryptionPadding padding) => OwnThreads.Block(() => OpenAsync(data, padding, default));
+    public override byte[] Decrypt(byte[] data, RSAEncryptionPadding padding) => OwnThreads.RunBlocking(() => DecryptInHsmAsync(data, padding, default));
 
     /// <summary>Decrypts data that was encrypted with the public key.</summary>
     /// <exception cref="CryptographicException">The data can't be decrypted.</exception>
     /// <exception cref="HsmKeyUnavailableException">No HSM serves.</exception>
     /// <exception cref="HsmKeyRefusedException">The HSM does not permit the use of the key.</exception>
     public Task<byte[]> DecryptAsync(byte[] data, RSAEncryptionPadding padding, CancellationToken cancel = default) =>
-        OwnThreads.CallAsync(() => OpenAsync(data, padding, cancel));
+        OwnThreads.CallAsync(() => DecryptInHsmAsync(data, padding, cancel));
 
-    private Task<byte[]> OpenAsync(byte[] data, RSAEncryptionPadding padding, CancellationToken cancel)
+    private Task<byte[]> DecryptInHsmAsync(byte[] data, RSAEncryptionPadding padding, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(padding);
         if (padding.Mode == RSAEncryptionPaddingMode.Pkcs1)

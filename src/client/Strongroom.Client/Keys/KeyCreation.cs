@@ -12,7 +12,7 @@ internal sealed class KeyCreation(StandingLogin login)
     private static readonly TimeSpan CancelWithin = TimeSpan.FromSeconds(5);
 
     /// <summary>Returns the handle of the secret or private key. Null if the label is in use.</summary>
-    public async Task<ulong?> TryAsync(KeyTemplate template, CancellationToken cancel)
+    public async Task<ulong?> TryCreateAsync(KeyTemplate template, CancellationToken cancel)
     {
         try
         {
@@ -20,20 +20,20 @@ internal sealed class KeyCreation(StandingLogin login)
         }
         catch (HsmRefusedException older) when (older.Rv == Ckr.FunctionNotSupported)
         {
-            return await TryInStepsAsync(template, cancel).InContext(); // HSMs before 0.7.0 can't check the label.
+            return await TryCreateInStepsAsync(template, cancel).InContext(); // HSMs before 0.7.0 can't check the label.
         }
     }
 
     /// <summary>Waits for a random time, so that programs that have collided don't collide again.</summary>
-    public static Task PauseAsync(CancellationToken cancel) =>
+    public static Task PauseRandomlyAsync(CancellationToken cancel) =>
         OwnThreads.DelayAsync(TimeSpan.FromMilliseconds(RandomNumberGenerator.GetInt32(MinPause, MaxPause)), cancel);
 
     // Generates the key. Returns null if the HSM finds that the label is in use.
     private static async Task<ulong?> GenerateAsync(HsmSession session, KeyTemplate template, CancellationToken cancel)
     {
         cancel.ThrowIfCancellationRequested();
-        var key = template.OfKey(isUsable: true);
-        GenerateUniqueKeyRequest request = new(session.Id, session.Client.NextCreation(), new(template.Mechanism, 0), key, template.OfPublicKey);
+        var key = template.BuildKeyAttributes(isUsable: true);
+        GenerateUniqueKeyRequest request = new(session.Id, session.Client.NextCreationNumber(), new(template.Mechanism, 0), key, template.PublicKeyAttributes);
         try
         {
             return (await session.Client.CallAsync<GenerateUniqueKeyRequest, GenerateUniqueKeyReply>(request, cancel).InContext()).Handle;
@@ -55,7 +55,7 @@ internal sealed class KeyCreation(StandingLogin login)
 
     // For HSMs before 0.7.0. Creates an unusable key, and enables it only if no other key has the label. Otherwise
     // deletes it and tries again. A running attempt can't be cancelled, because its key would stay.
-    private async Task<ulong?> TryInStepsAsync(KeyTemplate template, CancellationToken cancel)
+    private async Task<ulong?> TryCreateInStepsAsync(KeyTemplate template, CancellationToken cancel)
     {
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
@@ -67,7 +67,9 @@ internal sealed class KeyCreation(StandingLogin login)
             var handles = await login.AskAsync(session => GenerateUnusableAsync(session, template), cancel).InContext();
             if (await CountOwnKeysAsync(template, CancellationToken.None).InContext() == 1)
             {
-                await login.DoAsync(session => session.SetAttributesAsync(handles[0], template.Permitting(isUsable: true)), CancellationToken.None).InContext();
+                await login
+                    .DoAsync(session => session.SetAttributesAsync(handles[0], template.BuildUsageFlags(isUsable: true)), CancellationToken.None)
+                    .InContext();
                 return handles[0];
             }
 
@@ -76,26 +78,26 @@ internal sealed class KeyCreation(StandingLogin login)
                 await login.DestroyAsync(handle, CancellationToken.None).InContext();
             }
 
-            await PauseAsync(cancel).InContext();
+            await PauseRandomlyAsync(cancel).InContext();
         }
 
         return null;
     }
 
     private async Task<int> CountOwnKeysAsync(KeyTemplate template, CancellationToken cancel) =>
-        (await login.FindOwnAsync(template.Name.Search, cancel).InContext()).Count;
+        (await login.FindOwnAsync(template.Name.SearchTemplate, cancel).InContext()).Count;
 
     // Returns the handle of the secret or private key, followed by that of the public key, if any.
     private static async Task<ulong[]> GenerateUnusableAsync(HsmSession session, KeyTemplate template)
     {
         var mechanism = new WireMechanism(template.Mechanism, (ulong)Shape.None);
-        var key = template.OfKey(isUsable: false);
-        if (template.OfPublicKey is [])
+        var key = template.BuildKeyAttributes(isUsable: false);
+        if (template.PublicKeyAttributes is [])
         {
             return [await session.GenerateKeyAsync(mechanism, key).InContext()];
         }
 
-        var pair = await session.GenerateKeyPairAsync(mechanism, template.OfPublicKey, key).InContext();
+        var pair = await session.GenerateKeyPairAsync(mechanism, template.PublicKeyAttributes, key).InContext();
         return [pair.PrivateHandle, pair.PublicHandle];
     }
 }

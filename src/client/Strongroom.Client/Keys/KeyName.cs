@@ -10,7 +10,7 @@ internal sealed record KeyName(string Label, HsmKeyKind Kind)
     /// <summary>"private" or "secret", for messages.</summary>
     public string Adjective => Kind == HsmKeyKind.Aes ? "secret" : "private";
 
-    public WireAttribute[] Search => SearchFor(Class);
+    public WireAttribute[] SearchTemplate => SearchTemplateFor(Class);
 
     public static HsmKeyKind KindOf(ulong type) =>
         type switch
@@ -21,7 +21,7 @@ internal sealed record KeyName(string Label, HsmKeyKind Kind)
             _ => HsmKeyKind.Other,
         };
 
-    public WireAttribute[] SearchFor(ulong objectClass) =>
+    public WireAttribute[] SearchTemplateFor(ulong objectClass) =>
         [KeyTemplate.Number(Cka.Class, objectClass), KeyTemplate.Number(Cka.KeyType, Type), KeyTemplate.Label(Label)];
 
     private ulong Type =>

@@ -10,7 +10,7 @@ namespace Strongroom.Client.Keys;
 internal sealed record KeyTemplate(KeyName Name, ulong Mechanism, ulong[] Uses, WireAttribute[] Parameters)
 {
     /// <summary>Empty for a secret key.</summary>
-    public WireAttribute[] OfPublicKey => IsPair ? [.. Parameters, Label(Name.Label), Flag(Cka.Token)] : [];
+    public WireAttribute[] PublicKeyAttributes => IsPair ? [.. Parameters, Label(Name.Label), Flag(Cka.Token)] : [];
 
     private bool IsPair => Name.Class == Cko.PrivateKey;
 
@@ -37,10 +37,10 @@ internal sealed record KeyTemplate(KeyName Name, ulong Mechanism, ulong[] Uses, 
     public static WireAttribute Number(ulong type, ulong value) => new(type, BitConverter.GetBytes(value));
 
     /// <summary>The attributes of the secret or private key.</summary>
-    public WireAttribute[] OfKey(bool isUsable) =>
-        [.. IsPair ? [] : Parameters, .. Permitting(isUsable), Label(Name.Label), Flag(Cka.Token), Flag(Cka.Private), Flag(Cka.Extractable, false)];
+    public WireAttribute[] BuildKeyAttributes(bool isUsable) =>
+        [.. IsPair ? [] : Parameters, .. BuildUsageFlags(isUsable), Label(Name.Label), Flag(Cka.Token), Flag(Cka.Private), Flag(Cka.Extractable, false)];
 
-    public WireAttribute[] Permitting(bool isUsable) => [.. Uses.Select(use => Flag(use, isUsable))];
+    public WireAttribute[] BuildUsageFlags(bool isUsable) => [.. Uses.Select(use => Flag(use, isUsable))];
 
     private static WireAttribute Curve(ECCurve curve)
     {

@@ -19,7 +19,7 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
     {
         try
         {
-            return await login.FindOneAsync(name.Search, $"{name.Adjective} keys of this type with the label {name.Label}", cancel).InContext()
+            return await login.FindOneAsync(name.SearchTemplate, $"{name.Adjective} keys of this type with the label {name.Label}", cancel).InContext()
                 ?? throw KeyNotFound(name);
         }
         catch (HsmRefusedException several) when (several.Rv == Ckr.TemplateInconsistent)
@@ -31,7 +31,7 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
     /// <summary>Returns all keys with a name. The key with the handle comes first, even if it has another label now.</summary>
     public async Task<ulong[]> FindAllAsync(ulong? handle, KeyName name, CancellationToken cancel)
     {
-        var withLabel = await login.FindAsync(name.Search, cancel).InContext();
+        var withLabel = await login.FindAsync(name.SearchTemplate, cancel).InContext();
         if (handle is { } wanted && (withLabel.Contains(wanted) || await login.TryReadAsync(wanted, [Cka.KeyType], cancel).InContext() is not null))
         {
             return [wanted, .. withLabel.Where(other => other != wanted)];
@@ -43,8 +43,8 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
     // Throws if the label is in use. Searching first only saves generating a key: the HSM checks the label again.
     public async Task<ulong> CreateAsync(KeyTemplate template, CancellationToken cancel)
     {
-        var existing = await login.FindOwnAsync(template.Name.Search, cancel).InContext();
-        if (existing.Count == 0 && await _creation.TryAsync(template, cancel).InContext() is { } created)
+        var existing = await login.FindOwnAsync(template.Name.SearchTemplate, cancel).InContext();
+        if (existing.Count == 0 && await _creation.TryCreateAsync(template, cancel).InContext() is { } created)
         {
             return created;
         }
@@ -60,13 +60,13 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
         RequireLabel(template.Name.Label);
         for (var attempt = 1; ; attempt++)
         {
-            var ownKeys = await login.FindOwnAsync(template.Name.Search, cancel).InContext();
+            var ownKeys = await login.FindOwnAsync(template.Name.SearchTemplate, cancel).InContext();
             if (ownKeys is [var only] && await PermitsAnyAsync(only, template.Uses, cancel).InContext())
             {
                 return only;
             }
 
-            if (ownKeys is [] && await _creation.TryAsync(template, cancel).InContext() is { } created)
+            if (ownKeys is [] && await _creation.TryCreateAsync(template, cancel).InContext() is { } created)
             {
                 return created;
             }
@@ -78,7 +78,7 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
                     : new CryptographicException($"The user's key with the label {template.Name.Label} does not permit this use. Choose another label.");
             }
 
-            await KeyCreation.PauseAsync(cancel).InContext(); // Another program may be creating the key right now.
+            await KeyCreation.PauseRandomlyAsync(cancel).InContext(); // Another program may be creating the key right now.
         }
     }
 
@@ -103,7 +103,7 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
     public async Task<bool> DeleteOneAsync(KeyName name, CancellationToken cancel)
     {
         RequireLabel(name.Label);
-        var ownKeys = await login.FindOwnAsync(name.Search, cancel).InContext();
+        var ownKeys = await login.FindOwnAsync(name.SearchTemplate, cancel).InContext();
         if (ownKeys is not [var handle])
         {
             throw ownKeys is [] ? KeyNotFound(name) : TooManyKeys(name, ownKeys.Count);
@@ -114,7 +114,7 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
         if (name.Class == Cko.PrivateKey)
         {
             relatedObjects.AddRange(await certificates.FindOwnAsync(name.Label, publicKey, cancel).InContext());
-            foreach (var candidate in await login.FindOwnAsync(name.SearchFor(Cko.PublicKey), cancel).InContext())
+            foreach (var candidate in await login.FindOwnAsync(name.SearchTemplateFor(Cko.PublicKey), cancel).InContext())
             {
                 if (await TryReadPublicKeyAsync(candidate, cancel).InContext() is { } candidateKey && candidateKey.SequenceEqual(publicKey))
                 {

@@ -28,13 +28,13 @@ internal sealed class OwnThreads : SynchronizationContext
     public static TimeProvider Time => AreCurrent ? OwnTimers.Shared : TimeProvider.System;
 
     /// <summary>Starts a call in this context, and waits until it ends.</summary>
-    public static T Block<T>(Func<Task<T>> call)
+    public static T RunBlocking<T>(Func<Task<T>> call)
     {
         Task<T> task;
         IsBlockingCaller = true;
         try
         {
-            task = Enter(call);
+            task = RunInContext(call);
         }
         finally
         {
@@ -44,7 +44,7 @@ internal sealed class OwnThreads : SynchronizationContext
         if (!task.IsCompleted)
         {
             var caller = new BlockedCaller();
-            Enter(() => WhenDone(task, caller.Wake));
+            RunInContext(() => RunWhenDone(task, caller.Wake));
             caller.Wait();
         }
 
@@ -53,16 +53,16 @@ internal sealed class OwnThreads : SynchronizationContext
 
     /// <summary>Starts a call in this context. The program's continuations run outside it. A blocking wait for the task needs no thread of the pool.</summary>
     public static Task<T> CallAsync<T>(Func<Task<T>> call) =>
-        Enter(() =>
+        RunInContext(() =>
         {
             var inner = call();
             var outer = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
-            WhenDone(inner, () => outer.SetFromTask(inner));
+            RunWhenDone(inner, () => outer.SetFromTask(inner));
             return outer.Task;
         });
 
     /// <summary>Runs a function on the calling thread, in this context.</summary>
-    public static T Enter<T>(Func<T> function)
+    public static T RunInContext<T>(Func<T> function)
     {
         var previousContext = Current;
         SetSynchronizationContext(Context);
@@ -119,7 +119,7 @@ internal sealed class OwnThreads : SynchronizationContext
 
     public override SynchronizationContext CreateCopy() => this;
 
-    private static Task WhenDone(Task task, Action action)
+    private static Task RunWhenDone(Task task, Action action)
     {
         task.InContext().GetAwaiter().UnsafeOnCompleted(action);
         return task;
@@ -142,7 +142,7 @@ internal sealed class OwnThreads : SynchronizationContext
 
         try
         {
-            new Thread(Serve) { IsBackground = true, Name = "Strongroom" }.UnsafeStart();
+            new Thread(RunWorkLoop) { IsBackground = true, Name = "Strongroom" }.UnsafeStart();
         }
         catch (OutOfMemoryException)
         {
@@ -151,7 +151,7 @@ internal sealed class OwnThreads : SynchronizationContext
         }
     }
 
-    private void Serve()
+    private void RunWorkLoop()
     {
         SetSynchronizationContext(this);
         var isNewThread = true;

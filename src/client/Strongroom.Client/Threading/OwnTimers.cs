@@ -22,7 +22,7 @@ internal sealed class OwnTimers : TimeProvider
         return timer;
     }
 
-    private void Watch()
+    private void FireTimersUntilNoneLeft()
     {
         lock (_running)
         {
@@ -50,7 +50,7 @@ internal sealed class OwnTimers : TimeProvider
         if (!_isWatched)
         {
             _isWatched = true;
-            OwnThreads.Queue(_ => Watch(), state: null);
+            OwnThreads.Queue(_ => FireTimersUntilNoneLeft(), state: null);
         }
         else if (due < _nextDue)
         {

@@ -28,7 +28,7 @@ internal sealed class ApprovedRetention(ClusterView state)
     {
         try
         {
-            return AuditRetention.Of(SharedJson.ReadSetting(records.ByName.GetValueOrDefault(AuditRetention.Record)));
+            return AuditRetention.Parse(SharedJson.ReadSetting(records.ByName.GetValueOrDefault(AuditRetention.Record)));
         }
         catch (Exception failure) when (SharedJson.IsMalformed(failure))
         {

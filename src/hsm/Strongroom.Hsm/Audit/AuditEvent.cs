@@ -22,7 +22,7 @@ public ref struct AuditEvent
     /// <summary>The public key of a created pair, the wrapped key, or the base key of a derivation.</summary>
     public ObjectHandle SecondKey { get; init; }
 
-    /// <summary>SHA-256 of the signed or verified data, or empty; see <see cref="AuditLog.DigestOf"/>.</summary>
+    /// <summary>SHA-256 of the signed or verified data, or empty; see <see cref="AuditLog.ComputeDigest"/>.</summary>
     public ReadOnlySpan<byte> Digest { get; init; }
 
     /// <summary>The user that is changed. Never an unknown name, because it may be a mistyped password.</summary>

@@ -51,7 +51,7 @@ public sealed class AuditLog : IAsyncDisposable
         _cuts = new RoomCuts(options, directory, _writer);
         _sync = new GroupSync(_writer.MakeDurable);
         _earlierGcmKeys = new(() => Task.Run(() => EarlierGcmKeys.Read(options.Directory, _stop.Token)));
-        LogFindings(recovery, storedHead);
+        LogUncleanStop(recovery, storedHead);
         _maintenance = Task.Run(MaintainAsync);
     }
 
@@ -77,7 +77,7 @@ public sealed class AuditLog : IAsyncDisposable
     public ulong LastSequence => _writer.LastSequence;
 
     /// <summary>Whether the log has space for all requests. Fast enough for each use of a key.</summary>
-    public bool Admits => _writer.Admits;
+    public bool AdmitsOperations => _writer.AdmitsOperations;
 
     /// <summary>Returns the result of <see cref="EarlierGcmKeys.Read"/>. Only the first call reads the log.</summary>
     public Task<IReadOnlyDictionary<ulong, DateTimeOffset>> FindEarlierGcmKeysAsync() => _earlierGcmKeys.Value;
@@ -90,7 +90,7 @@ public sealed class AuditLog : IAsyncDisposable
 
     /// <summary>Computes the SHA-256 of signed or verified data, for <see cref="AuditEvent.Digest"/>.</summary>
     /// <param name="digest">32 bytes.</param>
-    public static void DigestOf(ReadOnlySpan<byte> data, Span<byte> digest) => Digest.Compute(DigestAlgorithm.Sha256, data, digest);
+    public static void ComputeDigest(ReadOnlySpan<byte> data, Span<byte> digest) => Digest.Compute(DigestAlgorithm.Sha256, data, digest);
 
     /// <summary>Reserves space for the events of a request, before that request has any effect.</summary>
     /// <param name="textBytes">The length of a text that the request logs, if that can be more than 4 KiB.</param>
@@ -154,7 +154,7 @@ public sealed class AuditLog : IAsyncDisposable
             Interlocked.Read(ref _refused),
             usage.Unlogged,
             usage.Writes,
-            _sync.Rounds,
+            _sync.SyncCount,
             _heads.Newest,
             _heads.Kept,
             usage.Failure
@@ -195,7 +195,7 @@ public sealed class AuditLog : IAsyncDisposable
             var closing = new ClosingRecord(Stopped: true, _options.Clock.GetUtcNow());
             long end = _writer.Append((to, _) => RecordWriter.Closing(to, closing));
             await _sync.WaitAsync(end);
-            await _heads.KeepAsync(CancellationToken.None);
+            await _heads.StoreNewestAsync(CancellationToken.None);
         }
         catch (AuditFailedException e)
         {
@@ -211,7 +211,7 @@ public sealed class AuditLog : IAsyncDisposable
     }
 
     // If the previous run did not end cleanly, the first records of the new segment say so.
-    private void LogFindings(LogRecovery recovery, AuditHead? storedHead)
+    private void LogUncleanStop(LogRecovery recovery, AuditHead? storedHead)
     {
         var lacksEvents = storedHead?.Sequence > recovery.Sequence;
         if (recovery.StoppedCleanly && !lacksEvents)
@@ -256,7 +256,7 @@ public sealed class AuditLog : IAsyncDisposable
             try
             {
                 await _wake.WaitAsync(_options.HeadInterval, _stop.Token);
-                await TickAsync();
+                await MaintainOnceAsync();
             }
             catch (OperationCanceledException) when (_stop.IsCancellationRequested)
             {
@@ -275,24 +275,24 @@ public sealed class AuditLog : IAsyncDisposable
     }
 
     // One round of the background loop: frees space, signs and stores a head, fsyncs, raises alarms and compresses.
-    private async Task TickAsync()
+    private async Task MaintainOnceAsync()
     {
         _writer.CheckFile();
         _writer.Flush(); // also writes what an earlier attempt could not write
         _directory.ForgetMovedSegments();
-        _writer.PrepareNext();
+        _writer.PrepareNextSegment();
         await MakeRoomAsync();
         await SignHeadAsync(_stop.Token);
         if (_headStoring.IsCompleted)
         {
-            _headStoring = _heads.KeepAsync(_stop.Token);
+            _headStoring = _heads.StoreNewestAsync(_stop.Token);
         }
 
         await _sync.WaitAsync(_writer.Appended);
-        _alarms.Raise();
+        _alarms.RaiseDueAlarms();
         _alarms.LogRefusals(Interlocked.Read(ref _refused));
         await CutExpiredAsync();
-        while (_options.Compress && !_stop.IsCancellationRequested && _directory.CompressOne()) { }
+        while (_options.Compress && !_stop.IsCancellationRequested && _directory.TryCompressOldest()) { }
     }
 
     private async Task CutExpiredAsync()
@@ -303,7 +303,7 @@ public sealed class AuditLog : IAsyncDisposable
         }
 
         bool IsExpired(DateTimeOffset newestEvent) => _passed.IsOver(newestEvent + keep, keep);
-        if (_directory.Expired(IsExpired, _options.Clock.GetUtcNow()) is { } cut)
+        if (_directory.PlanCutOfExpired(IsExpired, _options.Clock.GetUtcNow()) is { } cut)
         {
             await CutAsync(cut);
         }
@@ -314,7 +314,7 @@ public sealed class AuditLog : IAsyncDisposable
         while (_cuts.FindNext() is { } cut)
         {
             await CutAsync(cut);
-            _writer.PrepareNext();
+            _writer.PrepareNextSegment();
         }
     }
 
@@ -326,6 +326,6 @@ public sealed class AuditLog : IAsyncDisposable
         _writer.Append(AuditEvent.OfHsm(AuditOperation.AuditCut, detail));
         await SignHeadAsync(_stop.Token);
         await _sync.WaitAsync(_writer.Appended);
-        _directory.Remove(cut.Segment);
+        _directory.DeleteThrough(cut.Segment);
     }
 }

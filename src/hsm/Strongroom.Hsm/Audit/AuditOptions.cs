@@ -38,7 +38,7 @@ public sealed record AuditOptions(string Directory, string Cluster, string Hsm)
     /// </summary>
     public AuditFull? WhenFull
     {
-        get => InEffect.WhenFull;
+        get => EffectiveRetention.WhenFull;
         init => _configured = _configured with { WhenFull = value };
     }
 
@@ -51,7 +51,7 @@ public sealed record AuditOptions(string Directory, string Cluster, string Hsm)
     /// <summary>Maximum size of the log in bytes, after compression. 8 GiB hold over 100 million signatures.</summary>
     public long Capacity
     {
-        get => InEffect.Capacity;
+        get => EffectiveRetention.Capacity;
         init => _configured = _configured with { Capacity = value };
     }
 
@@ -65,7 +65,7 @@ public sealed record AuditOptions(string Directory, string Cluster, string Hsm)
     /// <summary>Segments whose last event is older are deleted, with a signed record. Null: no age limit.</summary>
     public TimeSpan? Keep
     {
-        get => InEffect.Keep;
+        get => EffectiveRetention.Keep;
         init => _configured = _configured with { Keep = value };
     }
 
@@ -95,19 +95,19 @@ public sealed record AuditOptions(string Directory, string Cluster, string Hsm)
     /// Whether segments that the backup repository has are deleted to make space. With <see cref="AuditFull.Refuse"/>, a lower capacity needs no approvals. So
     /// under a quorum, that must not let one person remove the HSMs' own copies.
     /// </summary>
-    internal bool FreesStored => WhenFull != AuditFull.Refuse || Capacity >= AuditRetention.Default.Capacity || Approved?.Find() is null;
+    internal bool MayDeleteArchived => WhenFull != AuditFull.Refuse || Capacity >= AuditRetention.Default.Capacity || Approved?.Find() is null;
 
     private ApprovedRetention? Approved { get; init; }
 
     // The size of segments does not change while the log is open.
     private long? OpenedSegmentBytes { get; init; }
 
-    private AuditRetention InEffect => Approved?.Find() is { } approved ? _configured.AtLeast(approved) : _configured;
+    private AuditRetention EffectiveRetention => Approved?.Find() is { } approved ? _configured.AtLeast(approved) : _configured;
 
     /// <summary>Returns options that keep at least as many events as the approved retention does.</summary>
     internal AuditOptions AtLeast(ApprovedRetention approved)
     {
         AuditOptions withApproved = this with { Approved = approved };
-        return withApproved with { OpenedSegmentBytes = withApproved.InEffect.SegmentBytes };
+        return withApproved with { OpenedSegmentBytes = withApproved.EffectiveRetention.SegmentBytes };
     }
 }

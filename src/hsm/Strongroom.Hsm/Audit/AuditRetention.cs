@@ -12,7 +12,7 @@ internal sealed record AuditRetention(TimeSpan? Keep, AuditFull? WhenFull, long 
     public static AuditRetention Default { get; } = new(Keep: null, WhenFull: null, 8192 * MiB, 32 * MiB);
 
     /// <summary>Parses the member "audit" of hsm.json. Missing values get their defaults.</summary>
-    public static AuditRetention Of(JsonNode? audit) =>
+    public static AuditRetention Parse(JsonNode? audit) =>
         new(
             Keep: (int?)audit?["keepDays"] is { } days ? TimeSpan.FromDays(days) : null,
             WhenFull: audit?["whenFull"] is { } full ? Enum.Parse<AuditFull>(full.ToString(), ignoreCase: true) : null,

@@ -27,7 +27,7 @@ internal sealed class CountedEvents(AuditOptions options, SegmentRoom room)
     public bool TryCount(in AuditEvent e)
     {
         bool isLoggedIn = e.Subject.Role != Role.None;
-        bool isCounted = isLoggedIn ? room.IsFull && IsCountedInReserve(e) : IsCountedWithoutLogin(e);
+        bool isCounted = isLoggedIn ? room.IsFull && ShouldCountWhenFull(e) : ShouldCountAnonymous(e);
         if (isCounted)
         {
             _counts[e.Operation] = _counts.GetValueOrDefault(e.Operation) + 1;
@@ -48,7 +48,7 @@ internal sealed class CountedEvents(AuditOptions options, SegmentRoom room)
         return summary;
     }
 
-    private static bool IsOfSession(AuditOperation operation) => operation is AuditOperation.OpenSession or AuditOperation.CloseSession;
+    private static bool OpensOrClosesSession(AuditOperation operation) => operation is AuditOperation.OpenSession or AuditOperation.CloseSession;
 
     // Whether the request had no effect. With the listed results, a key, a password or a change may have been tried.
     private static bool IsRefusal(Rv result) =>
@@ -68,7 +68,7 @@ internal sealed class CountedEvents(AuditOptions options, SegmentRoom room)
     private bool TryCountRefusal(string user, AuditOperation operation)
     {
         bool isKmsUse = operation is AuditOperation.SealData or AuditOperation.OpenData or AuditOperation.UseKeyToken;
-        var allowanceKey = (user, IsUse: RecordQueue.IsUse(operation) || isKmsUse);
+        var allowanceKey = (user, IsUse: RecordQueue.IsKeyUse(operation) || isKmsUse);
         if (!_refusals.TryGetValue(allowanceKey, out Allowance? allowance))
         {
             allowance = new(options);
@@ -85,9 +85,10 @@ internal sealed class CountedEvents(AuditOptions options, SegmentRoom room)
     }
 
     // Whether an event without a login is only counted. If it is logged instead, it uses up some daily allowance.
-    private bool IsCountedWithoutLogin(in AuditEvent e)
+    private bool ShouldCountAnonymous(in AuditEvent e)
     {
-        bool needsNoKey = IsOfSession(e.Operation) || e.Operation is AuditOperation.Digest or AuditOperation.GenerateRandom or AuditOperation.SeedRandom;
+        bool needsNoKey =
+            OpensOrClosesSession(e.Operation) || e.Operation is AuditOperation.Digest or AuditOperation.GenerateRandom or AuditOperation.SeedRandom;
         if (e.Subject == AuditSubject.Hsm || (e.Result == Rv.Ok && !needsNoKey))
         {
             return false;
@@ -104,7 +105,7 @@ internal sealed class CountedEvents(AuditOptions options, SegmentRoom room)
     }
 
     // For a full log: whether the event is only counted, to save the reserve.
-    private bool IsCountedInReserve(in AuditEvent e)
+    private bool ShouldCountWhenFull(in AuditEvent e)
     {
         if (e.Operation is AuditOperation.Login or AuditOperation.Logout or AuditOperation.ResumeLogin or AuditOperation.AuditRead)
         {
@@ -112,8 +113,8 @@ internal sealed class CountedEvents(AuditOptions options, SegmentRoom room)
         }
 
         // Any user can send a wrong approval, and admins need the reserve for the right ones.
-        bool isUseOrApproval = RecordQueue.IsUse(e.Operation) || e.Operation is AuditOperation.ApproveRequest or AuditOperation.RejectRequest;
-        return IsOfSession(e.Operation) || (e.Result != Rv.Ok && isUseOrApproval);
+        bool isUseOrApproval = RecordQueue.IsKeyUse(e.Operation) || e.Operation is AuditOperation.ApproveRequest or AuditOperation.RejectRequest;
+        return OpensOrClosesSession(e.Operation) || (e.Result != Rv.Ok && isUseOrApproval);
     }
 
     // A token bucket that refills in a day.

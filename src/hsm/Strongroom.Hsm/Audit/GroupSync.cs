@@ -19,7 +19,7 @@ internal sealed class GroupSync : IDisposable
         _thread.Start();
     }
 
-    public long Rounds { get; private set; }
+    public long SyncCount { get; private set; }
 
     /// <summary>Completes when everything up to this position is durable.</summary>
     public ValueTask WaitAsync(long position)
@@ -77,7 +77,7 @@ internal sealed class GroupSync : IDisposable
             try
             {
                 Volatile.Write(ref _durable, _sync());
-                Rounds++;
+                SyncCount++;
                 round.SetResult();
             }
             catch (Exception e) when (e is IOException or AuditFailedException)

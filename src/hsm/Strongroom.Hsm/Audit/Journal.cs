@@ -19,12 +19,12 @@ internal sealed class Journal(AuditLog? log)
     public static int ManagedByThisThread { get; private set; }
 
     /// <summary>Whether there is a log. Only tests of the module without a process have none.</summary>
-    public bool IsKept => log is not null;
+    public bool HasLog => log is not null;
 
     /// <summary>Logs the use of a key, successful or refused.</summary>
     /// <param name="data">The signed or verified data. For other uses nothing of the data is logged.</param>
     /// <param name="request">The request of another service that caused this use.</param>
-    public void Use(
+    public void LogUse(
         AuditSubject who,
         SessionId session,
         Use use,
@@ -41,18 +41,18 @@ internal sealed class Journal(AuditLog? log)
         }
 
         Span<byte> digest = stackalloc byte[AuditDigest.Size];
-        bool isSigned = IsSigned(use);
+        bool isSigned = SignsOrVerifies(use);
         if (isSigned)
         {
-            AuditLog.DigestOf(data, digest);
+            AuditLog.ComputeDigest(data, digest);
         }
 
         string? detail = request is { } id ? $"request {id:D}" : null;
-        UseWithDigest(who, session, use, mechanism, key, result, isSigned ? digest : default, detail);
+        LogUseWithDigest(who, session, use, mechanism, key, result, isSigned ? digest : default, detail);
     }
 
     /// <summary>Logs the use of a key with the SHA-256 of its data, or none, as after a multi-part operation.</summary>
-    public void UseWithDigest(
+    public void LogUseWithDigest(
         AuditSubject who,
         SessionId session,
         Use use,
@@ -77,19 +77,19 @@ internal sealed class Journal(AuditLog? log)
         );
 
     /// <summary>Logs the generation of random bytes, or a seed for it.</summary>
-    public void Random(AuditSubject who, AuditOperation operation, Rv result) => log?.Append(new DetailEvent(operation).Of(who, result));
+    public void LogRandom(AuditSubject who, AuditOperation operation, Rv result) => log?.Append(new DetailEvent(operation).Of(who, result));
 
     /// <summary>Logs the use of a KMS key. Like other uses of keys, it is not fsynced.</summary>
-    public void KmsUse(AuditSubject who, AuditOperation operation, KmsCall call, Rv result) =>
+    public void LogKmsUse(AuditSubject who, AuditOperation operation, KmsCall call, Rv result) =>
         log?.Append(new DetailEvent(operation).Of(who, result, call.ToString()));
 
     /// <summary>Logs that a session was opened or closed, or that a ticket resumed a login.</summary>
     /// <remarks>No fsync: some programs open a session per signature, and all reconnect after a restart.</remarks>
-    public void Session(AuditSubject who, AuditOperation operation, SessionId session, Rv result) =>
+    public void LogSession(AuditSubject who, AuditOperation operation, SessionId session, Rv result) =>
         log?.Append(new DetailEvent(operation).Of(who, result) with { Session = session });
 
     /// <summary>Logs a management event, in parts if its detail is long. It is fsynced before the reply.</summary>
-    public void Management(CallingInstance caller, in AuditEvent e)
+    public void LogManagement(CallingInstance caller, in AuditEvent e)
     {
         if (log is null)
         {
@@ -98,14 +98,15 @@ internal sealed class Journal(AuditLog? log)
 
         foreach (string? part in EventText.Split(e.Detail ?? "").DefaultIfEmpty())
         {
-            caller.AuditedUpTo(log.Append(e with { Detail = part }));
+            caller.RaiseMustBeDurable(log.Append(e with { Detail = part }));
         }
 
         ManagedByThisThread++;
     }
 
     /// <summary>Logs a management event for the caller's user. Only for requests that can't end the login.</summary>
-    public void Management(CallingInstance caller, DetailEvent kind, string? detail, Rv result) => Management(caller, kind.Of(caller.Subject, result, detail));
+    public void LogManagement(CallingInstance caller, DetailEvent kind, string? detail, Rv result) =>
+        LogManagement(caller, kind.Of(caller.Subject, result, detail));
 
     /// <summary>Logs an action of the HSM itself or of its control socket. Completes when the event is durable.</summary>
     public ValueTask RecordAsync(AuditOperation operation, string? detail, Rv result = Rv.Ok) =>
@@ -128,7 +129,8 @@ internal sealed class Journal(AuditLog? log)
     public ValueTask SettleAsync(CallingInstance? caller) => log is null ? ValueTask.CompletedTask : log.SettleAsync(caller?.MustBeDurable ?? 0);
 
     /// <summary>Whether this use signs or verifies. Its event then contains the digest of the data.</summary>
-    public static bool IsSigned(Use use) => use is Mechanisms.Use.Sign or Mechanisms.Use.Verify or Mechanisms.Use.SignRecover or Mechanisms.Use.VerifyRecover;
+    public static bool SignsOrVerifies(Use use) =>
+        use is Mechanisms.Use.Sign or Mechanisms.Use.Verify or Mechanisms.Use.SignRecover or Mechanisms.Use.VerifyRecover;
 
     private static AuditOperation OperationOf(Use use) =>
         use switch

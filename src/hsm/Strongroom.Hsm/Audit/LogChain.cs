@@ -14,7 +14,7 @@ internal sealed class LogChain(AuditDigest start)
     public AuditDigest Value => _value;
 
     /// <summary>The last mark that was read or written.</summary>
-    public MarkRecord? Mark { get; private set; }
+    public MarkRecord? LastMark { get; private set; }
 
     /// <summary>Computes the tags of consecutive complete records.</summary>
     public void Extend(Span<byte> records)
@@ -28,10 +28,10 @@ internal sealed class LogChain(AuditDigest start)
                 RecordWriter.PatchMark(record, _value); // A mark contains the chain's value before it.
             }
 
-            Step(record);
+            AdvanceAndWriteTag(record);
             if (isMark)
             {
-                Mark = (MarkRecord)RecordReader.Read(record);
+                LastMark = (MarkRecord)RecordReader.Read(record);
             }
 
             records = records[record.Length..];
@@ -45,7 +45,7 @@ internal sealed class LogChain(AuditDigest start)
         record.CopyTo(copy); // Step overwrites the tag.
         copy = copy[..record.Length];
         var before = _value;
-        Step(copy);
+        AdvanceAndWriteTag(copy);
         if (RecordReader.TagOf(copy).SequenceEqual(RecordReader.TagOf(record)))
         {
             return true;
@@ -56,7 +56,7 @@ internal sealed class LogChain(AuditDigest start)
     }
 
     // Advances the chain over a record, and writes the record's tag.
-    private void Step(Span<byte> record)
+    private void AdvanceAndWriteTag(Span<byte> record)
     {
         ((ReadOnlySpan<byte>)_value).CopyTo(_input);
         record[..^RecordLayout.TagSize].CopyTo(_input.AsSpan(AuditDigest.Size));

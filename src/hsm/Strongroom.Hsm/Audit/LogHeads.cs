@@ -30,7 +30,7 @@ internal sealed class LogHeads(AuditOptions options, IAuditSigner signer, IAudit
     }
 
     /// <summary>Stores the newest head in the cluster's store. A failure is only reported as a notice.</summary>
-    public async Task KeepAsync(CancellationToken cancel)
+    public async Task StoreNewestAsync(CancellationToken cancel)
     {
         if (_newest is not { } head || head == _kept)
         {

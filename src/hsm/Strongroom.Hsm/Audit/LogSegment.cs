@@ -8,27 +8,27 @@ internal sealed partial record LogSegment(uint Number, string Path, SafeFileHand
 {
     private const int FromEnd = 2;
 
-    private readonly string? _openedPath = PresentPathOf(File);
+    private readonly string? _openedPath = CurrentPathOf(File);
 
     /// <summary>The bytes that a full log reserves for running operations, management and refusal counts.</summary>
-    public static long MarginOf(long segmentBytes) => Math.Min(1 << 20, segmentBytes / 8);
+    public static long ReserveBytesOf(long segmentBytes) => Math.Min(1 << 20, segmentBytes / 8);
 
     /// <summary>Returns a message if the file was removed, renamed or truncated. Null if it is intact.</summary>
-    public string? Damage(long written)
+    public string? FindDamage(long written)
     {
-        if (PresentPathOf(File) != _openedPath)
+        if (CurrentPathOf(File) != _openedPath)
         {
             return $"{Path} was removed or replaced while this HSM wrote to it";
         }
 
-        return IsCut(written) ? $"{Path} was truncated while this HSM wrote to it" : null;
+        return IsTruncated(written) ? $"{Path} was truncated while this HSM wrote to it" : null;
     }
 
     // Uses lseek, because after fstat Linux 6.13 and later must record a new timestamp at the next write.
-    public bool IsCut(long written) => lseek(File, 0, FromEnd) < written;
+    public bool IsTruncated(long written) => lseek(File, 0, FromEnd) < written;
 
     // The open file's present path; for a removed file it ends in "(deleted)" (proc(5)).
-    private static string? PresentPathOf(SafeFileHandle file) => new FileInfo($"/proc/self/fd/{file.DangerousGetHandle()}").LinkTarget;
+    private static string? CurrentPathOf(SafeFileHandle file) => new FileInfo($"/proc/self/fd/{file.DangerousGetHandle()}").LinkTarget;
 
     [LibraryImport("libc")]
     private static partial long lseek(SafeFileHandle file, long offset, int origin);

@@ -53,7 +53,7 @@ internal sealed class LogWriter : IDisposable
         {
             lock (_queue.Gate)
             {
-                Open(recovery.Chain);
+                WriteOpeningRecord(recovery.Chain);
             }
         }
     }
@@ -61,7 +61,7 @@ internal sealed class LogWriter : IDisposable
     /// <summary>Number of times that the log has been opened.</summary>
     public uint Reboot { get; }
 
-    public bool Admits => _admits;
+    public bool AdmitsOperations => _admits;
 
     /// <summary>Whether the log's capacity prevents the next segment. False if only the disk lacks the space.</summary>
     public bool IsAtLimit
@@ -132,7 +132,7 @@ internal sealed class LogWriter : IDisposable
             return null;
         }
 
-        PrepareNext(); // The background loop has not yet tried to create the next segment.
+        PrepareNextSegment(); // The background loop has not yet tried to create the next segment.
         return TryReserve(claim, textBytes);
     }
 
@@ -177,7 +177,7 @@ internal sealed class LogWriter : IDisposable
             var end = _queue.TryAppend(e, time, out var needsNextSegment);
             if (needsNextSegment)
             {
-                PrepareNext(); // normally the background loop has done this already
+                PrepareNextSegment(); // normally the background loop has done this already
             }
 
             if (end is { } appended)
@@ -185,7 +185,7 @@ internal sealed class LogWriter : IDisposable
                 return appended;
             }
 
-            if (MakeRoom())
+            if (TryMakeRoom())
             {
                 continue;
             }
@@ -209,7 +209,7 @@ internal sealed class LogWriter : IDisposable
                 return end;
             }
 
-            if (!MakeRoom())
+            if (!TryMakeRoom())
             {
                 throw new AuditFailedException("the audit log is full") { LacksRoom = true };
             }
@@ -224,7 +224,7 @@ internal sealed class LogWriter : IDisposable
         Flush();
         lock (_writing)
         {
-            return _chain.Mark ?? throw new AuditFailedException("the mark of a head was not written");
+            return _chain.LastMark ?? throw new AuditFailedException("the mark of a head was not written");
         }
     }
 
@@ -242,7 +242,7 @@ internal sealed class LogWriter : IDisposable
         {
             while (_written < target)
             {
-                WriteOut();
+                WriteQueuedRecords();
             }
         }
     }
@@ -284,7 +284,7 @@ internal sealed class LogWriter : IDisposable
     }
 
     /// <summary>Reserves the space of the next segment. If there is no space and the open segment is at its end, the log is full.</summary>
-    public void PrepareNext()
+    public void PrepareNextSegment()
     {
         // Do this before taking the lock, so that other threads can still write to the open segment while the disk is slow.
         _lacksNext = !_files.PrepareNext();
@@ -292,8 +292,8 @@ internal sealed class LogWriter : IDisposable
         {
             lock (_queue.Gate)
             {
-                _queue.Room.SetNext(_files.HasNext);
-                SetAdmits();
+                _queue.Room.SetHasNextSegment(_files.HasNext);
+                UpdateAdmission();
             }
         }
     }
@@ -304,7 +304,7 @@ internal sealed class LogWriter : IDisposable
         string? damage;
         lock (_writing)
         {
-            damage = _files.Current.Damage(_files.Position);
+            damage = _files.Current.FindDamage(_files.Position);
         }
 
         if (damage is not null)
@@ -324,13 +324,13 @@ internal sealed class LogWriter : IDisposable
     }
 
     // Makes space by writing the buffer, or by switching to the next segment. Returns false if there is no next segment.
-    private bool MakeRoom()
+    private bool TryMakeRoom()
     {
         lock (_writing)
         {
             while (true)
             {
-                WriteOut();
+                WriteQueuedRecords();
                 lock (_queue.Gate)
                 {
                     if (_queue.HasRoom)
@@ -340,7 +340,7 @@ internal sealed class LogWriter : IDisposable
 
                     if (_queue.IsEmpty)
                     {
-                        return Rotate();
+                        return TryRotate();
                     }
                 }
             }
@@ -348,12 +348,12 @@ internal sealed class LogWriter : IDisposable
     }
 
     // Call it with _writing held. Takes the queued records, adds them to the hash chain and writes them to the kernel.
-    private void WriteOut()
+    private void WriteQueuedRecords()
     {
         // After a failed write, its bytes are still here and must be written first.
         if (_unwrittenLength == 0)
         {
-            (_unwritten, _unwrittenLength, _unwrittenEnd) = _queue.Exchange(_unwritten);
+            (_unwritten, _unwrittenLength, _unwrittenEnd) = _queue.SwapBuffer(_unwritten);
             _chain.Extend(_unwritten.AsSpan(0, _unwrittenLength));
         }
 
@@ -384,13 +384,13 @@ internal sealed class LogWriter : IDisposable
         {
             lock (_queue.Gate)
             {
-                SetAdmits();
+                UpdateAdmission();
             }
         }
     }
 
     // Ends the segment and starts the next one; false if there is none. Needs both locks and empty buffers.
-    private bool Rotate()
+    private bool TryRotate()
     {
         if (!_files.PrepareNext(_queue.Room.Taken))
         {
@@ -403,13 +403,13 @@ internal sealed class LogWriter : IDisposable
         chain.Extend(closing);
         Write(closing);
         _files.SwitchToNext();
-        Open(chain.Value);
+        WriteOpeningRecord(chain.Value);
         _segmentEnded();
         return true;
     }
 
     // Writes the first bytes of a segment. Call it with both locks held.
-    private void Open(AuditDigest previousChain)
+    private void WriteOpeningRecord(AuditDigest previousChain)
     {
         var bytes = new byte[RecordLayout.Magic.Length + RecordLayout.MaxSize];
         RecordLayout.Magic.CopyTo(bytes);
@@ -430,9 +430,9 @@ internal sealed class LogWriter : IDisposable
         _chain.Extend(bytes.AsSpan(RecordLayout.Magic.Length, length));
         Write(bytes.AsSpan(0, RecordLayout.Magic.Length + length));
         _queue.BeginSegment(_files.Position, _files.Current.Room, _files.HasNext);
-        SetAdmits();
+        UpdateAdmission();
     }
 
     // Call it with the queue's gate held.
-    private void SetAdmits() => _admits = _options.WhenFull == AuditFull.Continue || (!_queue.Room.IsFull && _files.Failure is null);
+    private void UpdateAdmission() => _admits = _options.WhenFull == AuditFull.Continue || (!_queue.Room.IsFull && _files.Failure is null);
 }

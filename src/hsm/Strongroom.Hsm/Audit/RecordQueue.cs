@@ -62,7 +62,7 @@ internal sealed class RecordQueue(AuditOptions options, ulong lastSequence)
         needsNextSegment = false;
         lock (Gate)
         {
-            if (Room.IsFull && options.WhenFull == AuditFull.Continue && IsUse(e.Operation))
+            if (Room.IsFull && options.WhenFull == AuditFull.Continue && IsKeyUse(e.Operation))
             {
                 return CountUnlogged();
             }
@@ -79,7 +79,7 @@ internal sealed class RecordQueue(AuditOptions options, ulong lastSequence)
             }
 
             Encode(e, microseconds);
-            needsNextSegment = Room.IsLow;
+            needsNextSegment = Room.NeedsNextSegment;
             return _appended;
         }
     }
@@ -111,7 +111,7 @@ internal sealed class RecordQueue(AuditOptions options, ulong lastSequence)
     }
 
     /// <summary>Takes the queued records for writing. End is the value of <see cref="Appended"/> after them.</summary>
-    public (byte[] Records, int Length, long End) Exchange(byte[] emptyBuffer)
+    public (byte[] Records, int Length, long End) SwapBuffer(byte[] emptyBuffer)
     {
         lock (Gate)
         {
@@ -127,10 +127,10 @@ internal sealed class RecordQueue(AuditOptions options, ulong lastSequence)
     {
         _segmentMark = new object();
         _subjects = 0;
-        Room.Begin(taken, room, hasNext);
+        Room.BeginSegment(taken, room, hasNext);
     }
 
-    public static bool IsUse(AuditOperation operation) => operation is >= AuditOperation.Encrypt and <= AuditOperation.SeedRandom;
+    public static bool IsKeyUse(AuditOperation operation) => operation is >= AuditOperation.Encrypt and <= AuditOperation.SeedRandom;
 
     private void Encode(in AuditEvent e, long time)
     {

@@ -21,7 +21,7 @@ internal sealed class RoomAlarms(AuditOptions options, LogWriter writer)
     private long _unloggedLogged;
 
     /// <summary>Raises an alarm for each threshold that is exceeded.</summary>
-    public void Raise()
+    public void RaiseDueAlarms()
     {
         var usage = writer.ReadUsage();
         // An alarm ends only 2 % below its threshold, so that small changes don't raise it repeatedly.

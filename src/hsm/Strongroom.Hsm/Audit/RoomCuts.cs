@@ -30,11 +30,11 @@ internal sealed class RoomCuts(AuditOptions options, SegmentDirectory directory,
     private CutRecord? FindOldest(long bytes, ulong lastEvent, uint? lastInRepository, bool mayLose)
     {
         DateTimeOffset now = options.Clock.GetUtcNow();
-        if (options.FreesStored && directory.Oldest(bytes, lastEvent, lastInRepository ?? 0, now) is { } archived)
+        if (options.MayDeleteArchived && directory.PlanCutOfOldest(bytes, lastEvent, lastInRepository ?? 0, now) is { } archived)
         {
             return archived with { Reason = StoredReceipt.CutReason };
         }
 
-        return mayLose && options.RemovesOldest ? directory.Oldest(bytes, lastEvent, uint.MaxValue, now) : null;
+        return mayLose && options.RemovesOldest ? directory.PlanCutOfOldest(bytes, lastEvent, uint.MaxValue, now) : null;
     }
 }

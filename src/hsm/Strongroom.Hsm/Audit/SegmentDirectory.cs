@@ -61,7 +61,7 @@ internal sealed class SegmentDirectory : IDisposable
 
         foreach (var file in LogFiles.Segments(_options.Directory))
         {
-            Add(file.Number);
+            AddFinishedSegment(file.Number);
         }
     }
 
@@ -100,7 +100,7 @@ internal sealed class SegmentDirectory : IDisposable
     }
 
     /// <summary>Counts a finished segment as used space, or updates its size after compression.</summary>
-    public void Add(uint number)
+    public void AddFinishedSegment(uint number)
     {
         var compressed = !File.Exists(PathOf(number, compressed: false));
         var file = new SegmentFile(number, PathOf(number, compressed), compressed);
@@ -122,7 +122,7 @@ internal sealed class SegmentDirectory : IDisposable
     /// <param name="isFirst">Whether the HSM starts with this segment. Then the segment has at least the reserve. With the reserve, admins can log in and make
     /// space, but no key can be used.</param>
     /// <returns>Null if there is no space, in the log or on the disk.</returns>
-    public LogSegment? Make(uint number, long bytesInUse, bool isFirst = false)
+    public LogSegment? TryCreateSegment(uint number, long bytesInUse, bool isFirst = false)
     {
         var room = RoomForNext(bytesInUse);
         if (IsTooSmall(room))
@@ -132,7 +132,7 @@ internal sealed class SegmentDirectory : IDisposable
                 return null;
             }
 
-            room = LogSegment.MarginOf(_options.SegmentBytes);
+            room = LogSegment.ReserveBytesOf(_options.SegmentBytes);
         }
 
         var path = PathOf(number, compressed: false);
@@ -161,7 +161,7 @@ internal sealed class SegmentDirectory : IDisposable
     }
 
     /// <summary>Compresses the oldest finished segment that is uncompressed. False if there is none.</summary>
-    public bool CompressOne()
+    public bool TryCompressOldest()
     {
         if (ListClosed().FirstOrDefault(closed => !closed.File.Compressed) is not { } oldest)
         {
@@ -185,17 +185,17 @@ internal sealed class SegmentDirectory : IDisposable
         File.Move(temporary, target, overwrite: true);
         DiskSync.Directory(_options.Directory);
         File.Delete(oldest.File.Path);
-        Add(oldest.File.Number); // Counts its new size.
+        AddFinishedSegment(oldest.File.Number); // Counts its new size.
         return true;
     }
 
     /// <summary>Returns the record for deleting the leading segments whose events are all too old, or null.</summary>
-    public CutRecord? Expired(Predicate<DateTimeOffset> isOld, DateTimeOffset now)
+    public CutRecord? PlanCutOfExpired(Predicate<DateTimeOffset> isOld, DateTimeOffset now)
     {
         Closed? lastExpired = null;
         foreach (var closed in ListClosed())
         {
-            closed.Newest ??= NewestTime(closed.File);
+            closed.Newest ??= ReadNewestTime(closed.File);
             if (!isOld(closed.Newest.Value))
             {
                 break;
@@ -204,19 +204,19 @@ internal sealed class SegmentDirectory : IDisposable
             lastExpired = closed;
         }
 
-        return lastExpired is not null && OpeningAfter(lastExpired.File.Number) is { } next
+        return lastExpired is not null && ReadNextOpening(lastExpired.File.Number) is { } next
             ? new CutRecord(lastExpired.File.Number, next.FirstSequence - 1, next.Before, now, "older than the configured retention")
             : null;
     }
 
     /// <summary>Returns the record for deleting the oldest segments that free this many bytes, or null.</summary>
     /// <remarks>The cut never goes beyond the given event or segment.</remarks>
-    public CutRecord? Oldest(long bytesToFree, ulong lastEvent, uint lastSegment, DateTimeOffset now)
+    public CutRecord? PlanCutOfOldest(long bytesToFree, ulong lastEvent, uint lastSegment, DateTimeOffset now)
     {
         CutRecord? cut = null;
         foreach (var closed in ListClosed().TakeWhile(segment => segment.File.Number <= lastSegment))
         {
-            if (bytesToFree <= 0 || OpeningAfter(closed.File.Number) is not { } next || next.FirstSequence - 1 > lastEvent)
+            if (bytesToFree <= 0 || ReadNextOpening(closed.File.Number) is not { } next || next.FirstSequence - 1 > lastEvent)
             {
                 break;
             }
@@ -229,7 +229,7 @@ internal sealed class SegmentDirectory : IDisposable
     }
 
     /// <summary>Deletes the finished segments up to a number.</summary>
-    public void Remove(uint through)
+    public void DeleteThrough(uint through)
     {
         foreach (var closed in ListClosed().Where(c => c.File.Number <= through))
         {
@@ -245,7 +245,7 @@ internal sealed class SegmentDirectory : IDisposable
 
     private long RoomForNext(long bytesInUse) => Math.Min(_options.SegmentBytes, _options.Capacity - ClosedBytes - bytesInUse);
 
-    private bool IsTooSmall(long room) => room < Math.Min(_options.SegmentBytes, 4 * LogSegment.MarginOf(_options.SegmentBytes));
+    private bool IsTooSmall(long room) => room < Math.Min(_options.SegmentBytes, 4 * LogSegment.ReserveBytesOf(_options.SegmentBytes));
 
     private Closed[] ListClosed()
     {
@@ -266,7 +266,7 @@ internal sealed class SegmentDirectory : IDisposable
 
     private string PathOf(uint number, bool compressed) => Path.Combine(_options.Directory, LogFiles.NameOf(number, compressed));
 
-    private OpeningRecord? OpeningAfter(uint number)
+    private OpeningRecord? ReadNextOpening(uint number)
     {
         foreach (var compressed in (ReadOnlySpan<bool>)[false, true])
         {
@@ -280,7 +280,7 @@ internal sealed class SegmentDirectory : IDisposable
         return null;
     }
 
-    private static DateTimeOffset NewestTime(SegmentFile file)
+    private static DateTimeOffset ReadNewestTime(SegmentFile file)
     {
         using var reader = SegmentReader.Open(file.Path);
         var newest = DateTimeOffset.MinValue;

@@ -20,9 +20,9 @@ internal sealed class SegmentFiles : IDisposable
     {
         _directory = directory;
         _damage = damage;
-        Current = directory.Make(first, 0, isFirst: true)
+        Current = directory.TryCreateSegment(first, 0, isFirst: true)
             ?? throw new AuditFailedException($"{path}: there is no space for the audit log") { LacksRoom = true };
-        _next = directory.Make(first + 1, Current.Room);
+        _next = directory.TryCreateSegment(first + 1, Current.Room);
     }
 
     public LogSegment Current { get; private set; }
@@ -47,7 +47,7 @@ internal sealed class SegmentFiles : IDisposable
         _damage.ThrowIfFound();
 
         // Check for truncation first. A write would restore the file's length and hide the hole.
-        if (Current.IsCut(Position) && Current.Damage(Position) is { } damage)
+        if (Current.IsTruncated(Position) && Current.FindDamage(Position) is { } damage)
         {
             _damage.Report(damage);
             throw new AuditFailedException(damage);
@@ -76,7 +76,7 @@ internal sealed class SegmentFiles : IDisposable
         {
             lock (_making)
             {
-                _next ??= _directory.Make(Current.Number + 1, bytesInUse ?? Current.Room);
+                _next ??= _directory.TryCreateSegment(Current.Number + 1, bytesInUse ?? Current.Room);
                 return HasNext;
             }
         }
@@ -91,7 +91,7 @@ internal sealed class SegmentFiles : IDisposable
     public void SwitchToNext()
     {
         _retired.Add(Current);
-        _directory.Add(Current.Number);
+        _directory.AddFinishedSegment(Current.Number);
         lock (_making)
         {
             Current = _next!;

@@ -20,18 +20,18 @@ internal sealed class SegmentRoom(long segmentBytes)
     /// <summary>Whether the segment is used up to its reserve, and the next one could not be created.</summary>
     public bool IsFull { get; private set; }
 
-    public bool IsLow => Taken >= _fullAt && !IsFull;
+    public bool NeedsNextSegment => Taken >= _fullAt && !IsFull;
 
     /// <summary>Whether there is space for one more record and for the one that ends the segment.</summary>
     public bool HasRoom => Taken + RecordLayout.MaxSize + ClosingRoom <= _room;
 
     /// <summary>How much of the space before the reserve is used.</summary>
-    public double Fraction => _room <= LogSegment.MarginOf(segmentBytes) ? 1 : (double)Taken / (_room - LogSegment.MarginOf(segmentBytes));
+    public double Fraction => _room <= LogSegment.ReserveBytesOf(segmentBytes) ? 1 : (double)Taken / (_room - LogSegment.ReserveBytesOf(segmentBytes));
 
     public void Take(int bytes) => Taken += bytes;
 
     /// <summary>Whether a login can be logged. In a full log, users get the first quarter of the reserve, and admins all but the last eighth.</summary>
-    public bool HasRoomForLogin(bool isAdmin) => !IsFull || LeavesOfReserve(eighths: isAdmin ? 1 : 6, afterBytes: 0);
+    public bool HasRoomForLogin(bool isAdmin) => !IsFull || IsReserveLeft(eighths: isAdmin ? 1 : 6, afterBytes: 0);
 
     /// <summary>Reserves space for a request's events, until <see cref="Release"/>.</summary>
     public bool TryReserve(RoomClaim claim, int textBytes)
@@ -44,18 +44,18 @@ internal sealed class SegmentRoom(long segmentBytes)
         // Without a next segment, admins must leave a quarter of the reserve free, and others half of it.
         bool hasNextSegment = _fullAt == long.MaxValue;
         int eighthsToLeave = claim == RoomClaim.Admin ? 2 : 4;
-        if (!hasNextSegment && !LeavesOfReserve(eighthsToLeave, afterBytes: RoomFor(textBytes)))
+        if (!hasNextSegment && !IsReserveLeft(eighthsToLeave, afterBytes: EstimateRequestBytes(textBytes)))
         {
             return false;
         }
 
-        _reserved += RoomFor(textBytes);
+        _reserved += EstimateRequestBytes(textBytes);
         return true;
     }
 
-    public void Release(int textBytes) => _reserved -= RoomFor(textBytes);
+    public void Release(int textBytes) => _reserved -= EstimateRequestBytes(textBytes);
 
-    public void Begin(long writtenBytes, long sizeInBytes, bool hasNextSegment)
+    public void BeginSegment(long writtenBytes, long sizeInBytes, bool hasNextSegment)
     {
         Taken = writtenBytes;
         _room = sizeInBytes;
@@ -63,21 +63,21 @@ internal sealed class SegmentRoom(long segmentBytes)
     }
 
     /// <summary>Records whether the next segment exists. Without it, the log is full at the reserve.</summary>
-    public void SetNext(bool hasNext)
+    public void SetHasNextSegment(bool hasNext)
     {
         IsFull = !hasNext && Taken >= _fullAt;
         SetFullAt(hasNext);
     }
 
     // A text can be logged twice, for its request and for its refusal. The events' other fields can double that.
-    private static int RoomFor(int textBytes) => Math.Max(RoomOfRequest, 4 * textBytes);
+    private static int EstimateRequestBytes(int textBytes) => Math.Max(RoomOfRequest, 4 * textBytes);
 
     private void SetFullAt(bool hasNext)
     {
-        _fullAt = hasNext ? long.MaxValue : _room - LogSegment.MarginOf(segmentBytes);
+        _fullAt = hasNext ? long.MaxValue : _room - LogSegment.ReserveBytesOf(segmentBytes);
         IsFull &= Taken >= _fullAt; // Clears IsFull if there is room again, but never sets it.
     }
 
     // Whether this many eighths of the reserve would still be free after writing afterBytes more.
-    private bool LeavesOfReserve(int eighths, int afterBytes) => _room - Taken - _reserved - afterBytes >= LogSegment.MarginOf(segmentBytes) * eighths / 8;
+    private bool IsReserveLeft(int eighths, int afterBytes) => _room - Taken - _reserved - afterBytes >= LogSegment.ReserveBytesOf(segmentBytes) * eighths / 8;
 }

@@ -30,7 +30,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
             return normalName.Cause;
         }
 
-        if (!IsManaged(role))
+        if (!IsManageableRole(role))
         {
             return Refusals.RoleNotCreated;
         }
@@ -40,8 +40,8 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
             return badPassword;
         }
 
-        byte[] hash = await HashAsync(password, cancel);
-        var user = new UserRecord(DrawId(), normalName.Value, role, hash, RandomNumber.Draw());
+        byte[] hash = await HashPasswordAsync(password, cancel);
+        var user = new UserRecord(GenerateUserId(), normalName.Value, role, hash, RandomNumber.Draw());
         Outcome<UserRecord> created = await committer.TryAsync(mandate, view => ProposeNew(view, user), cancel);
         return created.WithoutValue();
     }
@@ -49,7 +49,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
     /// <summary>Deletes a user who owns no keys, in two commits.</summary>
     public async ValueTask<Outcome> DeleteAsync(Mandate mandate, string name, Role role, CancellationToken cancel)
     {
-        if (_users.FindTyped(role, name) is not { } user || !IsManaged(role))
+        if (_users.FindByRawName(role, name) is not { } user || !IsManageableRole(role))
         {
             return Refusals.UserUnknown;
         }
@@ -57,7 +57,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
         // First end the logins, so that no more keys appear. They stay ended even if the deletion is refused.
         Outcome<UserRecord> loginsEnded = await committer.TryAsync(
             mandate,
-            view => ProposeChange(user, current => RefuseLastAdmin(view, current) ?? RefuseOwner(current) ?? NeededForQuorum(view, current), EndLogins),
+            view => ProposeChange(user, current => RefuseLastAdmin(view, current) ?? RefuseKeyOwner(current) ?? RefuseIfQuorumNeeds(view, current), EndLogins),
             cancel
         );
         if (!loginsEnded.IsOk)
@@ -67,7 +67,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
 
         // Then check again and delete. The mandate is not checked, because the caller's own login may just have ended.
         Outcome<UserRecord> deleted = await committer.TryAsync(
-            view => ProposeChange(user, current => RefuseOwner(current) ?? RefuseLastAdmin(view, current) ?? NeededForQuorum(view, current), Delete),
+            view => ProposeChange(user, current => RefuseKeyOwner(current) ?? RefuseLastAdmin(view, current) ?? RefuseIfQuorumNeeds(view, current), Delete),
             cancel
         );
         return deleted.WithoutValue();
@@ -93,7 +93,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
         Func<ulong, DoneRequest[]>? records = null
     )
     {
-        if (!IsManaged(role) || _users.FindTyped(role, name) is not { } user)
+        if (!IsManageableRole(role) || _users.FindByRawName(role, name) is not { } user)
         {
             return Refusals.UserUnknown;
         }
@@ -103,9 +103,9 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
             return badPassword.Cause;
         }
 
-        byte[] hash = await HashAsync(password, cancel);
+        byte[] hash = await HashPasswordAsync(password, cancel);
         ulong generation = RandomNumber.Draw();
-        keeps?.GoOnWith(generation);
+        keeps?.AcceptNextGeneration(generation);
         return await committer.TryAsync(mandate, view => ProposeChange(user, current => RefuseReplacement(view, current), Replace), cancel);
 
         Cause? RefuseReplacement(ISealedView view, UserRecord current)
@@ -156,8 +156,8 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
             return badPassword;
         }
 
-        byte[] hash = await HashAsync(password, cancel);
-        var admin = new UserRecord(DrawId(), unactivated.Name, Role.Admin, hash, RandomNumber.Draw());
+        byte[] hash = await HashPasswordAsync(password, cancel);
+        var admin = new UserRecord(GenerateUserId(), unactivated.Name, Role.Admin, hash, RandomNumber.Draw());
         return (await committer.TryAsync(Propose, cancel)).WithoutValue();
 
         // Checks again, because another request may have activated the cluster meanwhile.
@@ -174,7 +174,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
 
         Proposal<Outcome<UserRecord>> Propose(ISealedView view)
         {
-            if (_users.Find(login.User) is not { } user || !login.IsOf(user))
+            if (_users.Find(login.User) is not { } user || !login.MatchesCredentials(user))
             {
                 return Refuse(Refusals.LoginEnded);
             }
@@ -203,7 +203,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
         CancellationToken cancel
     )
     {
-        if (Named(name, role) is not { } user)
+        if (FindAdminOrCryptoUser(name, role) is not { } user)
         {
             return Refusals.UserUnknown;
         }
@@ -213,14 +213,14 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
             return badPassword.Cause;
         }
 
-        byte[]? hash = password is { } newPassword ? await HashAsync(newPassword, cancel) : null;
+        byte[]? hash = password is { } newPassword ? await HashPasswordAsync(newPassword, cancel) : null;
         ulong generation = RandomNumber.Draw();
-        keeps?.GoOnWith(generation);
+        keeps?.AcceptNextGeneration(generation);
         return await committer.TryAsync(mandate, Propose, cancel);
 
         Proposal<Outcome<UserRecord>> Propose(ISealedView view)
         {
-            if (_users.Current(user) is not { } current)
+            if (_users.FindCurrent(user) is not { } current)
             {
                 return Refuse(Refusals.UserUnknown);
             }
@@ -241,7 +241,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
     }
 
     /// <summary>Returns why this user can't be created, or null if it can.</summary>
-    public Cause? RefuseNew(string name, Role role)
+    public Cause? RefuseNewUser(string name, Role role)
     {
         if (_users.Find(role, name) is not null)
         {
@@ -262,7 +262,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
     {
         view.Version(UserRecord.PathOf(Role.Admin, user.Name)); // Makes the commit depend on these two records.
         view.Version(UserRecord.PathOf(Role.Auditor, user.Name));
-        if (RefuseNew(user.Name, user.Role) is { } refusal)
+        if (RefuseNewUser(user.Name, user.Role) is { } refusal)
         {
             return Refuse(refusal);
         }
@@ -273,7 +273,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
         }
 
         // Auditors need a newer record format, which every HSM must be able to read.
-        return FormRecord.Demand(state.Membership, view) is { } form
+        return FormRecord.RequireOnDemandForm(state.Membership, view) is { } form
             ? Proposal.Write<Outcome<UserRecord>>(user, [.. Write(user).Changes, .. form])
             : Refuse(Refusals.ProgramTooOld);
     }
@@ -282,12 +282,12 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
     public Proposal<Outcome<UserRecord>> WriteWithKey(ISealedView view, UserRecord user) =>
         user.Approves && Approvers.WouldShareKey(user, _users, view) ? Refuse(Refusals.ApprovalKeyInUse) : Write(user);
 
-    public UserRecord? Named(string name, Role role) => role is Role.Admin or Role.CryptoUser ? _users.FindTyped(role, name) : null;
+    public UserRecord? FindAdminOrCryptoUser(string name, Role role) => role is Role.Admin or Role.CryptoUser ? _users.FindByRawName(role, name) : null;
 
     /// <summary>Changes the user's present record, unless the user was deleted or there is a refusal.</summary>
     public Proposal<Outcome<UserRecord>> ProposeChange(UserRecord user, Func<UserRecord, Cause?> refuse, Func<UserRecord, Proposal<Outcome<UserRecord>>> change)
     {
-        if (_users.Current(user) is not { } current)
+        if (_users.FindCurrent(user) is not { } current)
         {
             return Refuse(Refusals.UserUnknown);
         }
@@ -298,21 +298,21 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
     public static Proposal<Outcome<UserRecord>> EndLogins(UserRecord user) => Write(user with { Generation = RandomNumber.Draw() });
 
     /// <summary>Returns a refusal if a quorum would have too few approvers without this user. Else null.</summary>
-    public Cause? NeededForQuorum(ISealedView view, UserRecord user)
+    public Cause? RefuseIfQuorumNeeds(ISealedView view, UserRecord user)
     {
         if (!Approvers.AreEnoughWithout(user, state, view))
         {
             return Refusals.ApproverNeeded;
         }
 
-        return user.Role == Role.CryptoUser && Approvers.SomeKeyNeeds(user, state) ? Refusals.QuorumNeedsUser : null;
+        return user.Role == Role.CryptoUser && Approvers.IsNeededByAnyKey(user, state) ? Refusals.QuorumNeedsUser : null;
     }
 
     private Cause? RefuseLastAdmin(ISealedView view, UserRecord user) => _lockout.IsLastAdmin(view, user) ? Refusals.LastAdmin : null;
 
-    private Cause? RefuseOwner(UserRecord user) => _objects.OwnedBy(user.Id) > 0 ? Refusals.UserOwnsKeys : null;
+    private Cause? RefuseKeyOwner(UserRecord user) => _objects.CountOwnedBy(user.Id) > 0 ? Refusals.UserOwnsKeys : null;
 
-    private static bool IsManaged(Role role) => role is Role.Admin or Role.CryptoUser or Role.Auditor;
+    private static bool IsManageableRole(Role role) => role is Role.Admin or Role.CryptoUser or Role.Auditor;
 
     // Turns off approvals or the second factor. Removes the user's public key if neither still uses it.
     private static UserRecord WithoutKeyServices(UserRecord user, KeyServices withdrawn)
@@ -325,12 +325,12 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
         return changed.Approves || changed.MultiFactor ? changed : changed with { TokenKey = ReadOnlyMemory<byte>.Empty };
     }
 
-    public ValueTask<byte[]> HashAsync(ReadOnlyMemory<byte> password, CancellationToken cancel) =>
+    public ValueTask<byte[]> HashPasswordAsync(ReadOnlyMemory<byte> password, CancellationToken cancel) =>
         PasswordHash.CreateAsync(password, cost, mode == ClusterMode.Fips, cancel);
 
     public static Proposal<Outcome<UserRecord>> Refuse(Cause cause) => Proposal.Refuse<Outcome<UserRecord>>(cause);
 
     public static Proposal<Outcome<UserRecord>> Write(UserRecord user) => Proposal.Write<Outcome<UserRecord>>(user, Change.Put(user.Path, user.Write()));
 
-    public static UserId DrawId() => new(RandomNumber.Draw() | 1); // Never 0.
+    public static UserId GenerateUserId() => new(RandomNumber.Draw() | 1); // Never 0.
 }

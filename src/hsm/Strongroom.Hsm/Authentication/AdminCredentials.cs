@@ -31,9 +31,9 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
         bool isRenewal = false
     )
     {
-        if (IsRequest(credentials))
+        if (StandsForRequest(credentials))
         {
-            return await RequestAsync(statement, isFinal, tooFew: null, cancel);
+            return await PermitOrOpenRequestAsync(statement, isFinal, tooFew: null, cancel);
         }
 
         Outcome<UserRecord[]> admins = await AuthenticateAsync(credentials, statement, cancel);
@@ -42,34 +42,34 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
             return admins.Cause;
         }
 
-        if (!isRenewal && credentials.Count > 0 && !MayApprove(QuorumService.Cluster))
+        if (!isRenewal && credentials.Count > 0 && !PasswordsMayApprove(QuorumService.Cluster))
         {
-            return await RequestAsync(statement, isFinal, tooFew: null, cancel); // Passwords don't count here.
+            return await PermitOrOpenRequestAsync(statement, isFinal, tooFew: null, cancel); // Passwords don't count here.
         }
 
         if (RefuseTooFew(admins.Value.Length, QuorumService.Cluster) is { } tooFew)
         {
-            return credentials.Count == 0 ? tooFew : await RequestAsync(statement, isFinal, tooFew, cancel);
+            return credentials.Count == 0 ? tooFew : await PermitOrOpenRequestAsync(statement, isFinal, tooFew, cancel);
         }
 
         foreach (UserRecord admin in admins.Value)
         {
-            await _events.GavePasswordAsync(admin, statement);
+            await _events.LogPasswordApprovalAsync(admin, statement);
         }
 
-        Mandate ofAdmins = MandateOf(admins.Value, QuorumService.Cluster);
-        return new Mandate(ofAdmins.Refuse, use: view => isFinal ? requests.EndRequestsFor(view, statement) : []);
+        Mandate ofAdmins = CreateMandate(admins.Value, QuorumService.Cluster);
+        return new Mandate(ofAdmins.FindRefusal, use: view => isFinal ? requests.EndRequestsFor(view, statement) : []);
     }
 
     /// <summary>Whether passwords count as approvals. Without a quorum they do, as one login is enough.</summary>
-    public bool MayApprove(QuorumService service) => state.Settings.PasswordApprovals || state.Quorum.Of(service) < 2;
+    public bool PasswordsMayApprove(QuorumService service) => state.Settings.PasswordApprovals || state.Quorum.ApprovalsFor(service) < 2;
 
     /// <summary>Checks all credentials, and returns each admin once. A wrong one is logged as a failed login.</summary>
     /// <param name="statement">A second factor signs its SHA-256.</param>
     public async ValueTask<Outcome<UserRecord[]>> AuthenticateAsync(IEnumerable<AdminCredential> credentials, string statement, CancellationToken cancel)
     {
         statement = OperationTexts.Shorten(statement, MaxQuotedLength);
-        byte[] statementHash = SignerKey.ValueOf(Encoding.UTF8.GetBytes(statement));
+        byte[] statementHash = SignerKey.HashToSign(Encoding.UTF8.GetBytes(statement));
         var admins = new Dictionary<UserId, UserRecord>();
         foreach (AdminCredential credential in credentials)
         {
@@ -100,7 +100,7 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
     }
 
     /// <summary>Returns a permission that recounts the admins at commit time, as they may have changed since.</summary>
-    public Mandate MandateOf(UserRecord[] admins, QuorumService service) =>
+    public Mandate CreateMandate(UserRecord[] admins, QuorumService service) =>
         new(view =>
         {
             view.Version(QuorumRecord.Path);
@@ -116,7 +116,7 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
     /// <param name="isDone">Whether the operation was permitted. With too few names, a request permitted it.</param>
     public string NamesForAudit(IReadOnlyList<AdminCredential> credentials, bool isDone)
     {
-        if (IsRequest(credentials))
+        if (StandsForRequest(credentials))
         {
             return "request";
         }
@@ -127,14 +127,14 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
     }
 
     // One credential without a name means: use the approvals of a request instead of passwords.
-    private static bool IsRequest(IReadOnlyList<AdminCredential> credentials) => credentials is [{ Name: "" }];
+    private static bool StandsForRequest(IReadOnlyList<AdminCredential> credentials) => credentials is [{ Name: "" }];
 
     // Adds an existing admin's name, which is public. An unknown name is left out: it may be a mistyped password.
     private Cause WithAdminName(string admin, Cause refusal)
     {
         bool isAboutPassword = refusal.Rv is Rv.PinIncorrect or Rv.PinLocked;
         bool namesAdmin = isAboutPassword && state.Users.Find(Role.Admin, admin) is not null;
-        return namesAdmin ? AdminRefusals.OfAdmin(admin, refusal) : refusal;
+        return namesAdmin ? AdminRefusals.NameAdmin(admin, refusal) : refusal;
     }
 
     private bool IsUnchanged(UserRecord admin) =>
@@ -142,12 +142,12 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
 
     // Permits a statement whose request is approved, or else opens that request and refuses for now.
     // tooFew is the refusal that asks for more passwords, or null if passwords were not tried.
-    private async ValueTask<Outcome<Mandate>> RequestAsync(string statement, bool isFinal, Cause? tooFew, CancellationToken cancel)
+    private async ValueTask<Outcome<Mandate>> PermitOrOpenRequestAsync(string statement, bool isFinal, Cause? tooFew, CancellationToken cancel)
     {
         // The approvers of a request see only its text. Admins who type their passwords also see what the command has printed.
         if (OperationTexts.IsShortened(statement))
         {
-            Cause refusal = AdminRefusals.TooFew(state.Quorum.Of(QuorumService.Cluster));
+            Cause refusal = AdminRefusals.TooFew(state.Quorum.ApprovalsFor(QuorumService.Cluster));
             return refusal with { Text = $"{refusal.Text}, with their passwords, because the text is too long for a request" };
         }
 
@@ -168,5 +168,5 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
     }
 
     private Cause? RefuseTooFew(int admins, QuorumService service) =>
-        admins >= state.Quorum.Of(service) ? null : AdminRefusals.TooFew(state.Quorum.Of(service));
+        admins >= state.Quorum.ApprovalsFor(service) ? null : AdminRefusals.TooFew(state.Quorum.ApprovalsFor(service));
 }

@@ -19,12 +19,12 @@ internal sealed class KeyHandover(ClusterView state, Committer committer, Accoun
     /// <returns>How many objects the new owner got.</returns>
     public async ValueTask<Outcome<int>> DeleteUserAsync(Mandate mandate, string name, string newOwner, CancellationToken cancel)
     {
-        if (_users.FindTyped(Role.CryptoUser, name) is not { } user)
+        if (_users.FindByRawName(Role.CryptoUser, name) is not { } user)
         {
             return Refusals.UserUnknown;
         }
 
-        if (_users.FindTyped(Role.CryptoUser, newOwner) is not { } recipient || recipient.Id == user.Id)
+        if (_users.FindByRawName(Role.CryptoUser, newOwner) is not { } recipient || recipient.Id == user.Id)
         {
             return Refusals.NewOwnerUnknown;
         }
@@ -41,7 +41,7 @@ internal sealed class KeyHandover(ClusterView state, Committer committer, Accoun
         // End the user's logins first, so that the user can't create more objects.
         Outcome<UserRecord> loginsEnded = await committer.TryAsync(
             mandate,
-            view => accounts.ProposeChange(user, current => accounts.NeededForQuorum(view, current), Accounts.EndLogins),
+            view => accounts.ProposeChange(user, current => accounts.RefuseIfQuorumNeeds(view, current), Accounts.EndLogins),
             cancel
         );
         if (!loginsEnded.IsOk)
@@ -72,17 +72,17 @@ internal sealed class KeyHandover(ClusterView state, Committer committer, Accoun
     {
         // Makes the commit depend on the new owner's record, so that it can't be deleted at the same time.
         view.Version(heir.Path);
-        if (_users.Current(user) is not { } current)
+        if (_users.FindCurrent(user) is not { } current)
         {
             return Refuse(Refusals.UserUnknown);
         }
 
-        if (_users.Current(heir) is null)
+        if (_users.FindCurrent(heir) is null)
         {
             return Refuse(Refusals.NewOwnerUnknown);
         }
 
-        if (accounts.NeededForQuorum(view, current) is { } refusal)
+        if (accounts.RefuseIfQuorumNeeds(view, current) is { } refusal)
         {
             return Refuse(refusal);
         }
@@ -113,7 +113,7 @@ internal sealed class KeyHandover(ClusterView state, Committer committer, Accoun
         }
 
         int given = changes.Count;
-        bool isLast = given == _objects.OwnedBy(user.Id);
+        bool isLast = given == _objects.CountOwnedBy(user.Id);
         if (isLast)
         {
             changes.Add(Change.Delete(current.Path));
@@ -131,6 +131,6 @@ internal sealed class KeyHandover(ClusterView state, Committer committer, Accoun
         var remainingShares = item.SharedWith.Where(other => other != newOwner.Id && _users.Find(other) is not null);
         HsmObject handedOver = item with { Owner = newOwner.Id, SharedWith = [.. remainingShares] };
         int neededApprovers = handedOver.HighestQuorum;
-        return neededApprovers >= 2 && Approvers.Of(handedOver, _users) < neededApprovers ? Refusals.QuorumNeedsUser : handedOver;
+        return neededApprovers >= 2 && Approvers.CountForKey(handedOver, _users) < neededApprovers ? Refusals.QuorumNeedsUser : handedOver;
     }
 }

@@ -11,7 +11,7 @@ namespace Strongroom.Hsm.Authentication;
 internal sealed class Lockout(UserTable users, Clock clock)
 {
     /// <summary>Returns why the user can't log in now, even with the correct password. Returns null if the user can.</summary>
-    public Cause? Bars(UserRecord user)
+    public Cause? FindLoginRefusal(UserRecord user)
     {
         if (user.Locked)
         {
@@ -26,7 +26,7 @@ internal sealed class Lockout(UserTable users, Clock clock)
     /// <param name="isCorrect">Whether password and second factor were correct.</param>
     /// <param name="attempt">The tag of the attempt (<see cref="LoginAttempts"/>); 0 if it has none.</param>
     /// <param name="locks">Whether the proposal locks the user.</param>
-    public Proposal<Outcome<UserRecord>> Count(ISealedView view, UserRecord user, bool isCorrect, ulong attempt, out bool locks)
+    public Proposal<Outcome<UserRecord>> CountAttempt(ISealedView view, UserRecord user, bool isCorrect, ulong attempt, out bool locks)
     {
         locks = false;
         if (!isCorrect && attempt != 0 && user.Attempts.Contains(attempt))
@@ -35,7 +35,7 @@ internal sealed class Lockout(UserTable users, Clock clock)
             return Accounts.Refuse(Refusals.PinWrong);
         }
 
-        if (Bars(user) is { } barred)
+        if (FindLoginRefusal(user) is { } barred)
         {
             return Accounts.Refuse(barred);
         }
@@ -54,7 +54,7 @@ internal sealed class Lockout(UserTable users, Clock clock)
             if (counted.Failures >= LoginLimits.WrongPasswords)
             {
                 // The last admin is only delayed, because nobody could unlock this user.
-                counted = IsLastAdmin(view, user) ? counted with { NotBefore = now.In(DelayAfter(counted.Failures)) } : counted with { Locked = true };
+                counted = IsLastAdmin(view, user) ? counted with { NotBefore = now.Add(DelayAfter(counted.Failures)) } : counted with { Locked = true };
             }
         }
 

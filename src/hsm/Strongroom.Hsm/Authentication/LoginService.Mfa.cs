@@ -22,7 +22,7 @@ internal sealed partial class LoginService
             return Refusals.UserTypeWrong;
         }
 
-        return (ReadOnlyMemory<byte>)caller.Challenges.Draw(ChallengePurpose.MfaLogin, UserRecord.PathOf(role, normalName.Value), clock.Now.SinceBoot);
+        return (ReadOnlyMemory<byte>)caller.Challenges.Generate(ChallengePurpose.MfaLogin, UserRecord.PathOf(role, normalName.Value), clock.Now.SinceBoot);
     }
 
     /// <summary>Logs an instance in with "user:password" and a signature over one of its challenges.</summary>
@@ -57,8 +57,8 @@ internal sealed partial class LoginService
         // Taking the challenge uses it up, even if the login fails. An invalid one is passed on as an empty one.
         string path = UserRecord.PathOf(role, split.Value.Name);
         TimeSpan now = clock.Now.SinceBoot;
-        bool isChallengeValid = caller.Challenges.Take(ChallengePurpose.MfaLogin, path, challenge.Span, now);
-        return await LogInAsync(caller, role, pin, SecondFactor.Of(isChallengeValid ? challenge : default, signature), request: 0, cancel);
+        bool isChallengeValid = caller.Challenges.TryTake(ChallengePurpose.MfaLogin, path, challenge.Span, now);
+        return await AuthenticateAndLogInAsync(caller, role, pin, SecondFactor.Of(isChallengeValid ? challenge : default, signature), request: 0, cancel);
     }
 
     /// <summary>Returns a challenge for registering a key as a user's second factor.</summary>
@@ -70,12 +70,12 @@ internal sealed partial class LoginService
             return refusal.Cause;
         }
 
-        if (accounts.Named(name, role) is not { } user)
+        if (accounts.FindAdminOrCryptoUser(name, role) is not { } user)
         {
             return Refusals.UserUnknown;
         }
 
-        return (ReadOnlyMemory<byte>)caller.Challenges.Draw(ChallengePurpose.MfaKey, user.Path, clock.Now.SinceBoot);
+        return (ReadOnlyMemory<byte>)caller.Challenges.Generate(ChallengePurpose.MfaKey, user.Path, clock.Now.SinceBoot);
     }
 
     /// <summary>Turns a second factor on or off. All logins of the user end, except for the caller's own.</summary>
@@ -88,15 +88,15 @@ internal sealed partial class LoginService
             return refusal;
         }
 
-        if (accounts.Named(name, role) is not { } user)
+        if (accounts.FindAdminOrCryptoUser(name, role) is not { } user)
         {
             return Refusals.UserUnknown;
         }
 
         if (change.Key is { } key)
         {
-            bool isChallengeValid = caller.Challenges.Take(ChallengePurpose.MfaKey, user.Path, change.Challenge.Span, clock.Now.SinceBoot);
-            if (!SignerKey.IsOne(key))
+            bool isChallengeValid = caller.Challenges.TryTake(ChallengePurpose.MfaKey, user.Path, change.Challenge.Span, clock.Now.SinceBoot);
+            if (!SignerKey.IsSupportedKey(key))
             {
                 return Refusals.TokenKeyWrong;
             }
@@ -123,7 +123,7 @@ internal sealed partial class LoginService
         if (changed.IsOk && ownLogin is not null)
         {
             var continued = new Login(ownLogin.User, ownLogin.Name, ownLogin.Role, changed.Value.Generation, ownLogin.PasswordGiven) { Epoch = ownLogin.Epoch };
-            Logins.Begin(caller, continued, before: ownLogin);
+            Logins.TryLogIn(caller, continued, before: ownLogin);
         }
 
         return changed.WithoutValue();

@@ -50,7 +50,7 @@ internal sealed partial class LoginService(
 
         Role role = type == LoginType.SecurityOfficer ? Role.Admin : Role.CryptoUser;
         ulong requestNumber = type == LoginType.UnattendedUser ? LoginAttempts.OfAnyInstance : request;
-        return await LogInAsync(caller, role, pin, SecondFactor.NotShown, requestNumber, cancel);
+        return await AuthenticateAndLogInAsync(caller, role, pin, SecondFactor.NotShown, requestNumber, cancel);
     }
 
     /// <summary>C_Logout. It does not wait for other requests, so a login in progress takes effect after it.</summary>
@@ -61,15 +61,16 @@ internal sealed partial class LoginService(
             return Refusals.NotLoggedIn;
         }
 
-        logins.End(caller);
+        logins.LogOut(caller);
         return Outcome.Ok;
     }
 
-    public Outcome<Ticket> Renew(CallingInstance caller) => logins.Current(caller) is { } login ? tickets.Issue(caller.Instance, login) : Refusals.NotLoggedIn;
+    public Outcome<Ticket> RenewTicket(CallingInstance caller) =>
+        logins.Current(caller) is { } login ? tickets.Issue(caller.Instance, login) : Refusals.NotLoggedIn;
 
     /// <summary>Accepts a ticket on a new connection.</summary>
     /// <returns>Success if the instance is logged in now; else why the ticket is no longer valid.</returns>
-    public Outcome Show(CallingInstance caller, ReadOnlySpan<byte> ticket)
+    public Outcome PresentTicket(CallingInstance caller, ReadOnlySpan<byte> ticket)
     {
         Outcome<Login> login = tickets.Accept(caller.Instance, ticket);
         if (!login.IsOk)
@@ -130,8 +131,8 @@ internal sealed partial class LoginService(
             return await SetPinWithoutLoginAsync(caller, oldPin, newPin, request, cancel);
         }
 
-        Outcome<ReadOnlyMemory<byte>> oldPassword = PasswordOf(oldPin, login);
-        Outcome<ReadOnlyMemory<byte>> newPassword = PasswordOf(newPin, login);
+        Outcome<ReadOnlyMemory<byte>> oldPassword = ExtractPassword(oldPin, login);
+        Outcome<ReadOnlyMemory<byte>> newPassword = ExtractPassword(newPin, login);
         if (!oldPassword.IsOk || !newPassword.IsOk)
         {
             return (oldPassword.Cause ?? newPassword.Cause)!;
@@ -157,7 +158,7 @@ internal sealed partial class LoginService(
         // If the caller has logged out meanwhile, it stays logged out.
         if (changed.IsOk)
         {
-            Logins.Begin(caller, logins.Create(login.User, login.Name, login.Role, changed.Value.Generation), before: login);
+            Logins.TryLogIn(caller, logins.Create(login.User, login.Name, login.Role, changed.Value.Generation), before: login);
         }
 
         return changed.WithoutValue();
@@ -195,7 +196,7 @@ internal sealed partial class LoginService(
             return forbidden;
         }
 
-        Outcome<ReadOnlyMemory<byte>> newPassword = PasswordOf(newPin, login);
+        Outcome<ReadOnlyMemory<byte>> newPassword = ExtractPassword(newPin, login);
         if (!newPassword.IsOk)
         {
             return newPassword.Cause;
@@ -215,7 +216,7 @@ internal sealed partial class LoginService(
     }
 
     // Accepts "user:password" of this user, or only the password, which can't contain a colon.
-    private static Outcome<ReadOnlyMemory<byte>> PasswordOf(ReadOnlyMemory<byte> pin, Login login)
+    private static Outcome<ReadOnlyMemory<byte>> ExtractPassword(ReadOnlyMemory<byte> pin, Login login)
     {
         if (!pin.Span.Contains((byte)':'))
         {
@@ -238,10 +239,16 @@ internal sealed partial class LoginService(
     {
         string path = UserRecord.PathOf(role, name);
         ulong attempt = attempts.TagOf(caller.Instance, request, path, password.Span);
-        return throttle.TryAsync(caller.Address, path, attempt, () => passwords.AuthenticateAsync(role, name, password, factor, attempt, cancel), cancel);
+        return throttle.RunAttemptAsync(
+            caller.Address,
+            path,
+            attempt,
+            () => passwords.AuthenticateAsync(role, name, password, factor, attempt, cancel),
+            cancel
+        );
     }
 
-    private async ValueTask<Outcome<Ticket>> LogInAsync(
+    private async ValueTask<Outcome<Ticket>> AuthenticateAndLogInAsync(
         CallingInstance caller,
         Role role,
         ReadOnlyMemory<byte> pin,
@@ -274,7 +281,7 @@ internal sealed partial class LoginService(
         }
 
         var login = logins.Create(user.Value.Id, user.Value.Name, role, user.Value.Generation);
-        return Logins.Begin(caller, login) ? tickets.Issue(caller.Instance, login) : (Outcome<Ticket>)Refusals.OtherLoggedIn;
+        return Logins.TryLogIn(caller, login) ? tickets.Issue(caller.Instance, login) : (Outcome<Ticket>)Refusals.OtherLoggedIn;
     }
 
     /// <summary>Checks the PIN again to permit one operation of a session (CKU_CONTEXT_SPECIFIC).</summary>
@@ -291,7 +298,7 @@ internal sealed partial class LoginService(
     {
         await caller.LoginGate.WaitAsync(cancel);
         using var releasedOnExit = new EnteredSemaphore(caller.LoginGate);
-        Outcome<Login> proven = await ProveAgainAsync(caller, pin, request, cancel);
+        Outcome<Login> proven = await RecheckPasswordAsync(caller, pin, request, cancel);
         if (proven.IsOk && use is { } begunUse)
         {
             session.ContextLogins.Grant(begunUse, key);
@@ -307,7 +314,7 @@ internal sealed partial class LoginService(
     // Like ConfirmAsync, for programs of earlier releases, which do not say which operation they confirm.
     private async ValueTask<Outcome<Ticket>> ConfirmAnyUseAsync(CallingInstance caller, ReadOnlyMemory<byte> pin, ulong request, CancellationToken cancel)
     {
-        Outcome<Login> proven = await ProveAgainAsync(caller, pin, request, cancel);
+        Outcome<Login> proven = await RecheckPasswordAsync(caller, pin, request, cancel);
         if (!proven.IsOk)
         {
             return proven.Cause;
@@ -317,14 +324,14 @@ internal sealed partial class LoginService(
         return tickets.Issue(caller.Instance, proven.Value);
     }
 
-    private async ValueTask<Outcome<Login>> ProveAgainAsync(CallingInstance caller, ReadOnlyMemory<byte> pin, ulong request, CancellationToken cancel)
+    private async ValueTask<Outcome<Login>> RecheckPasswordAsync(CallingInstance caller, ReadOnlyMemory<byte> pin, ulong request, CancellationToken cancel)
     {
         if (logins.Current(caller) is not { } login)
         {
             return Refusals.NotLoggedIn;
         }
 
-        Outcome<ReadOnlyMemory<byte>> password = PasswordOf(pin, login);
+        Outcome<ReadOnlyMemory<byte>> password = ExtractPassword(pin, login);
         if (!password.IsOk)
         {
             return password.Cause;

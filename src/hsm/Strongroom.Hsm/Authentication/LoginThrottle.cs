@@ -18,7 +18,7 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
     /// <summary>Runs an attempt after the user's earlier delays. Delays the answer to a wrong password.</summary>
     /// <param name="address">The address of the client. Empty if there is none; then the attempt is not delayed.</param>
     /// <param name="tag">From <see cref="LoginAttempts"/>, or 0. A repeated tag causes no delay.</param>
-    public async ValueTask<Outcome<UserRecord>> TryAsync(
+    public async ValueTask<Outcome<UserRecord>> RunAttemptAsync(
         string address,
         string user,
         ulong tag,
@@ -31,7 +31,7 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
             return await checkPassword();
         }
 
-        LoginLock loginLock = Enter(address, user);
+        LoginLock loginLock = AcquireLoginLock(address, user);
         try
         {
             await loginLock.Gate.WaitAsync(cancel);
@@ -42,7 +42,7 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
             Outcome<UserRecord> outcome = await checkPassword();
             if (outcome.IsOk)
             {
-                Forgive(address, user);
+                ClearFailures(address, user);
             }
             else if (outcome.Cause == Refusals.PinWrong && CountFailure(address, user, tag) is { Ticks: > 0 } delay)
             {
@@ -55,11 +55,11 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
         }
         finally
         {
-            Leave(address, user, loginLock);
+            ReleaseLoginLock(address, user, loginLock);
         }
     }
 
-    private LoginLock Enter(string address, string user)
+    private LoginLock AcquireLoginLock(string address, string user)
     {
         lock (_lock)
         {
@@ -74,7 +74,7 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
         }
     }
 
-    private void Leave(string address, string user, LoginLock loginLock)
+    private void ReleaseLoginLock(string address, string user, LoginLock loginLock)
     {
         lock (_lock)
         {
@@ -94,7 +94,7 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
             TimeSpan now = boot.Now;
             if (!_sources.TryGetValue(address, out Source? source) || now - source.LastFailure > LoginLimits.AddressForgottenAfter)
             {
-                Prune(now);
+                MakeRoomForAddress(now);
                 source = new Source();
                 _sources[address] = source;
             }
@@ -120,7 +120,7 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
     }
 
     // Forgets one user's failures at an address. Forgets the address too if it has no other failures.
-    private void Forgive(string address, string user)
+    private void ClearFailures(string address, string user)
     {
         lock (_lock)
         {
@@ -131,7 +131,7 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
         }
     }
 
-    private void Prune(TimeSpan now)
+    private void MakeRoomForAddress(TimeSpan now)
     {
         if (_sources.Count < LoginLimits.Addresses)
         {

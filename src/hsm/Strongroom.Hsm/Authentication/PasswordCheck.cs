@@ -45,25 +45,25 @@ internal sealed class PasswordCheck(ClusterView state, Committer committer, Clus
             return Refusals.PinWrong;
         }
 
-        if (_lockout.Bars(user) is { } barred)
+        if (_lockout.FindLoginRefusal(user) is { } barred)
         {
             return barred;
         }
 
         // The list of users shows who has a second factor. So this may be checked before the password.
-        if (factor.Refusal(user) is { } refusal)
+        if (factor.RefuseMethod(user) is { } refusal)
         {
             return refusal;
         }
 
         // & does not short-circuit: the slow password hash runs even if the second factor is wrong.
-        bool isCorrect = factor.Holds(user) & await MatchesAsync(password, user.PasswordHash, cancel);
-        bool isOnlyPasswordWrong = !isCorrect && factor.Holds(user);
+        bool isCorrect = factor.IsValidFor(user) & await MatchesAsync(password, user.PasswordHash, cancel);
+        bool isOnlyPasswordWrong = !isCorrect && factor.IsValidFor(user);
 
         // After a change of the password, the former one can stay valid for a while.
-        FormerPassword? former = isOnlyPasswordWrong ? FormerPassword.Of(user, state, clock.Wall) : null;
+        FormerPassword? former = isOnlyPasswordWrong ? FormerPassword.FindValid(user, state, clock.Wall) : null;
         isCorrect |= former is not null && await MatchesAsync(password, former.Hash, cancel);
-        Outcome<UserRecord> outcome = await CountAsync(user, isCorrect, attempt, cancel);
+        Outcome<UserRecord> outcome = await CountAttemptAsync(user, isCorrect, attempt, cancel);
 
         // A login with the former password ends with that password.
         return outcome.IsOk && former is not null ? outcome.Value with { Generation = former.Generation } : outcome;
@@ -94,18 +94,18 @@ internal sealed class PasswordCheck(ClusterView state, Committer committer, Clus
         }
     }
 
-    private async ValueTask<Outcome<UserRecord>> CountAsync(UserRecord user, bool isCorrect, ulong attempt, CancellationToken cancel)
+    private async ValueTask<Outcome<UserRecord>> CountAttemptAsync(UserRecord user, bool isCorrect, ulong attempt, CancellationToken cancel)
     {
         // First read the wrong passwords that other HSMs have counted. Without the store, every password is refused.
         // A client can repeat a tagged attempt at another HSM, so this HSM then waits only briefly.
         bool isTagged = attempt != 0;
         TimeSpan patience = isTagged ? LookWithin : Timeout.InfiniteTimeSpan;
-        if (!state.Membership.IsAlone && await committer.TryLookAsync(patience, cancel) is { IsOk: false } storeFailure)
+        if (!state.Membership.IsAlone && await committer.TryCatchUpAsync(patience, cancel) is { IsOk: false } storeFailure)
         {
             return storeFailure.Cause;
         }
 
-        if (isCorrect && FindIfUpToDate(user) is { } unchanged)
+        if (isCorrect && FindIfNoCommitNeeded(user) is { } unchanged)
         {
             return unchanged;
         }
@@ -115,7 +115,9 @@ internal sealed class PasswordCheck(ClusterView state, Committer committer, Clus
             view =>
             {
                 locks = false; // The committer may evaluate this change several times.
-                return FindUnchanged(user) is { } current ? _lockout.Count(view, current, isCorrect, attempt, out locks) : Accounts.Refuse(Refusals.PinWrong);
+                return FindUnchanged(user) is { } current
+                    ? _lockout.CountAttempt(view, current, isCorrect, attempt, out locks)
+                    : Accounts.Refuse(Refusals.PinWrong);
             },
             cancel
         );
@@ -139,7 +141,7 @@ internal sealed class PasswordCheck(ClusterView state, Committer committer, Clus
     }
 
     // Returns the user if a correct password needs no commit: nothing to clear, and the last login time is recent.
-    private UserRecord? FindIfUpToDate(UserRecord tried)
+    private UserRecord? FindIfNoCommitNeeded(UserRecord tried)
     {
         if (_uncounted.ContainsKey(tried.Id) || FindUnchanged(tried) is not { Failures: 0, Locked: false, NotBefore: null } user)
         {
@@ -152,7 +154,7 @@ internal sealed class PasswordCheck(ClusterView state, Committer committer, Clus
 
     // Returns the user's present record, or null if the credentials that were checked have changed.
     private UserRecord? FindUnchanged(UserRecord tried) =>
-        _users.Current(tried) is { } user
+        _users.FindCurrent(tried) is { } user
         && user.PasswordHash.Span.SequenceEqual(tried.PasswordHash.Span)
         && user.MultiFactor == tried.MultiFactor
         && user.TokenKey.Span.SequenceEqual(tried.TokenKey.Span)

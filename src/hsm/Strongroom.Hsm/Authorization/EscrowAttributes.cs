@@ -26,7 +26,7 @@ internal static class EscrowAttributes
     public static bool Permits(HsmObject item, HsmObject changed)
     {
         ObjectFlags permitted = Changeable | (changed.Flags & ObjectFlags.Unwrap);
-        return ((item.Flags ^ changed.Flags) & ~permitted) == 0 && WithoutNames(item).Span.SequenceEqual(WithoutNames(changed).Span);
+        return ((item.Flags ^ changed.Flags) & ~permitted) == 0 && PackWithoutLabelAndId(item).Span.SequenceEqual(PackWithoutLabelAndId(changed).Span);
     }
 
     /// <summary>Whether a key can unwrap everything that a trusted key wraps. The owner of a modifiable key can turn CKA_UNWRAP on.</summary>
@@ -38,7 +38,7 @@ internal static class EscrowAttributes
             return false;
         }
 
-        if (key.KeyType == KeyType.Rsa && !key.Allows(Pkcs11.Ckm.RsaAesKeyWrap))
+        if (key.KeyType == KeyType.Rsa && !key.AllowsMechanism(Pkcs11.Ckm.RsaAesKeyWrap))
         {
             return false;
         }
@@ -60,7 +60,7 @@ internal static class EscrowAttributes
     private static Dictionary<AttributeType, ReadOnlyMemory<byte>> ReadTemplate(HsmObject key, AttributeType type) =>
         key.Attributes.TryGet(type, out ReadOnlyMemory<byte> packed) ? AttributeBlob.Read(packed.Span).Unpack() : [];
 
-    private static ReadOnlyMemory<byte> WithoutNames(HsmObject key)
+    private static ReadOnlyMemory<byte> PackWithoutLabelAndId(HsmObject key)
     {
         Dictionary<AttributeType, ReadOnlyMemory<byte>> values = key.Attributes.Unpack();
         values.Remove(AttributeType.Label);

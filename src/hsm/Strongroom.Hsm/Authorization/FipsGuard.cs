@@ -9,7 +9,7 @@ namespace Strongroom.Hsm.Authorization;
 internal sealed class FipsGuard(ClusterMode mode, bool hasProvider, Func<ClusterSettings> settings)
 {
     /// <summary>Returns why the use is not approved, or null.</summary>
-    public Cause? Refuse(Use use, in MechanismCall call, KeyMaterial key, ReadOnlySpan<byte> data)
+    public Cause? RefuseUnapproved(Use use, in MechanismCall call, KeyMaterial key, ReadOnlySpan<byte> data)
     {
         if (mode != ClusterMode.Fips)
         {
@@ -21,8 +21,10 @@ internal sealed class FipsGuard(ClusterMode mode, bool hasProvider, Func<Cluster
     }
 
     /// <summary>Returns why FIPS rules forbid the use, or null. A refusal by the mechanism comes first.</summary>
-    public Cause? Refuse(Mechanism mechanism, Use use, in MechanismCall call, KeyLease key, ReadOnlySpan<byte> data) =>
-        mode == ClusterMode.Fips && key.HasMaterial && mechanism.Check(use, call, key.Material, mode).IsOk ? Refuse(use, call, key.Material, data) : null;
+    public Cause? RefuseUnapproved(Mechanism mechanism, Use use, in MechanismCall call, KeyLease key, ReadOnlySpan<byte> data) =>
+        mode == ClusterMode.Fips && key.HasMaterial && mechanism.Check(use, call, key.Material, mode).IsOk
+            ? RefuseUnapproved(use, call, key.Material, data)
+            : null;
 
     public FipsReport ReadReport() => new(settings().StrictFips, hasProvider, settings().RequireFipsProvider);
 

@@ -21,20 +21,20 @@ internal sealed class KeyHistory(TokenObjects objects, Func<ClusterSettings> set
         where FindFlaw(key) is not null
         select $"0x{key.Handle.Value:x16}";
 
-    private Cause? FindFlaw(HsmObject item) => FindFlawOfPast(item) ?? FindFlawOfRecovery(item);
+    private Cause? FindFlaw(HsmObject item) => FindOriginFlaw(item) ?? FindRecoveryFlaw(item);
 
     // Refuses a key if the cluster has keys that unwrap for it, but none can recover everything that it wraps.
-    private Cause? FindFlawOfRecovery(HsmObject item)
+    private Cause? FindRecoveryFlaw(HsmObject item)
     {
         HsmObject[] unwrapping = objects.UnwrappingKeysOf(item);
         return unwrapping.Length == 0 || Array.Exists(unwrapping, key => EscrowAttributes.CanRecover(key, item)) ? null : Refusals.TrustNeedsUnwrapping;
     }
 
-    private Cause? FindFlawOfPast(HsmObject item)
+    private Cause? FindOriginFlaw(HsmObject item)
     {
         if (item.Class == ObjectClass.SecretKey)
         {
-            return FindFlawOfSecret(item);
+            return FindSecretKeyFlaw(item);
         }
 
         // The HSM knows nothing about an imported public key. The admins who approve the mark vouch for its holder.
@@ -46,16 +46,16 @@ internal sealed class KeyHistory(TokenObjects objects, Func<ClusterSettings> set
         return null;
     }
 
-    private static Cause? FindFlawOfSecret(HsmObject key)
+    private static Cause? FindSecretKeyFlaw(HsmObject key)
     {
         // CKA_LOCAL is not enough, because earlier releases set it for keys from a password.
-        if (key.Number(AttributeType.KeyGenMechanism) != Pkcs11.Ckm.AesKeyGen || !key.Has(ObjectFlags.NeverExtractable))
+        if (key.GetNumber(AttributeType.KeyGenMechanism) != Pkcs11.Ckm.AesKeyGen || !key.Has(ObjectFlags.NeverExtractable))
         {
             return Refusals.TrustNeedsRandomKey;
         }
 
         // Check the allowed mechanisms. CKA_ENCRYPT and other uses prove nothing: the owner can turn them on and off.
-        bool onlyWraps = MechanismCatalog.All.Where(mechanism => key.Allows(mechanism.Number)).All(mechanism => mechanism is AesKeyWrapMechanism);
+        bool onlyWraps = MechanismCatalog.All.Where(mechanism => key.AllowsMechanism(mechanism.Number)).All(mechanism => mechanism is AesKeyWrapMechanism);
         return onlyWraps ? null : Refusals.TrustNeedsWrappingKey;
     }
 

@@ -16,7 +16,7 @@ internal readonly struct KeyLease(HsmObject item, KeyMaterial? material, TakenAp
     public KeyMaterial Material => material ?? throw new InvalidOperationException("The object is not a key.");
 
     /// <summary>Reports success (null), which uses up the approval, or a refusal, which does not.</summary>
-    public void End(Cause? cause) => approval?.End(cause);
+    public void ReportResult(Cause? cause) => approval?.End(cause);
 
     /// <summary>The approval of the operation, for code that reports the result later; null if none was needed.</summary>
     public TakenApproval? Approval => approval;

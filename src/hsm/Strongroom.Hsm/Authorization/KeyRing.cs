@@ -59,7 +59,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
             return cause;
         }
 
-        if (gate.Pass(caller, login, rule.ServiceFor(item, onlyExtracts), item, judgeOnly, out TakenApproval? approval) is { IsOk: false } unapproved)
+        if (gate.TakeApproval(caller, login, rule.ServiceFor(item, onlyExtracts), item, judgeOnly, out TakenApproval? approval) is { IsOk: false } unapproved)
         {
             return unapproved.Cause;
         }
@@ -72,17 +72,17 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
 
         if (!judgeOnly)
         {
-            tokenObjects.LastUses.Note(handle);
+            tokenObjects.LastUses.RecordUse(handle);
         }
 
         return Lease(item, caller, approval);
     }
 
     /// <summary>Returns the time since this HSM last used a key. Null if it has not since its start.</summary>
-    public TimeSpan? UnusedFor(HsmObject key) => tokenObjects.LastUses.Since(key.Handle);
+    public TimeSpan? UnusedFor(HsmObject key) => tokenObjects.LastUses.TimeSinceLastUse(key.Handle);
 
     /// <summary>Returns a key to be wrapped under a key from <see cref="Use"/>. Only its owner may get it.</summary>
-    public Outcome<KeyLease> Export(ObjectHandle handle, HsmObject wrapping, CallingInstance caller)
+    public Outcome<KeyLease> LeaseForExport(ObjectHandle handle, HsmObject wrapping, CallingInstance caller)
     {
         Login? login = logins.Current(caller);
         if (Permissions.Check(login, Permission.UseKeys) is { IsOk: false } refusal)
@@ -112,25 +112,25 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
             _ when trusted.RefuseExport(item, wrapping) is { } untrusted => untrusted,
             _ when wrapping.Attributes.TryGet(AttributeType.WrapTemplate, out ReadOnlyMemory<byte> wanted)
                     && !OpenAttributes.Match(item, AttributeBlob.Read(wanted.Span)) => Refusals.WrapTemplateRefuses,
-            _ when gate.Pass(caller, login, QuorumService.KeyManagement, item, judgeOnly: false, out approval) is { IsOk: false } unapproved =>
+            _ when gate.TakeApproval(caller, login, QuorumService.KeyManagement, item, judgeOnly: false, out approval) is { IsOk: false } unapproved =>
                 unapproved.Cause,
             _ => Lease(item, caller, approval),
         };
     }
 
-    public Outcome Unwrapped(ObjectFlags flags) => trusted.RefuseUnwrapped(flags) is { } refusal ? refusal : Outcome.Ok;
+    public Outcome CheckUnwrappedFlags(ObjectFlags flags) => trusted.RefuseUnwrapped(flags) is { } refusal ? refusal : Outcome.Ok;
 
     /// <summary>Checks whether the owner may change an object in this way.</summary>
-    public Outcome<HsmObject> Changed(HsmObject item, HsmObject changed) => trusted.RefuseChange(item, changed) is { } refusal ? refusal : changed;
+    public Outcome<HsmObject> CheckChange(HsmObject item, HsmObject changed) => trusted.RefuseChange(item, changed) is { } refusal ? refusal : changed;
 
     /// <summary>Checks whether an admin may change an object's mark as trusted in this way.</summary>
-    public Outcome<HsmObject> Marked(HsmObject item, HsmObject changed) => trusted.RefuseMark(item, changed) is { } refusal ? refusal : changed;
+    public Outcome<HsmObject> CheckTrustChange(HsmObject item, HsmObject changed) => trusted.RefuseMark(item, changed) is { } refusal ? refusal : changed;
 
-    public Outcome<HsmObject> Destroyed(HsmObject item) => trusted.RefuseDestruction(item) is { } refusal ? refusal : item;
+    public Outcome<HsmObject> CheckDestruction(HsmObject item) => trusted.RefuseDestruction(item) is { } refusal ? refusal : item;
 
-    public Outcome<KeyLease> Copy(ObjectHandle handle, CallingInstance caller)
+    public Outcome<KeyLease> LeaseForCopy(ObjectHandle handle, CallingInstance caller)
     {
-        Outcome<HsmObject> item = Own(handle, caller, Permission.MakeObjects);
+        Outcome<HsmObject> item = FindOwned(handle, caller, Permission.MakeObjects);
         if (!item.IsOk)
         {
             return item.Cause;
@@ -146,7 +146,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
             return Refusals.NotCopyable;
         }
 
-        if (item.Value.TakesApprovals)
+        if (item.Value.NeedsApprovals)
         {
             return Refusals.QuorumKeyNotCopied;
         }
@@ -155,7 +155,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     }
 
     /// <summary>Returns a key whose secret components the caller may read, because it is not sensitive and is extractable.</summary>
-    public Outcome<KeyLease> Reveal(HsmObject item, CallingInstance caller)
+    public Outcome<KeyLease> LeaseForReading(HsmObject item, CallingInstance caller)
     {
         bool readable = logins.Current(caller) is { } login && Standings.Of(login, item) == Standing.Owner && OwnerMayRead(item);
         return readable ? Lease(item, caller, approval: null) : Refusals.Secret;
@@ -165,7 +165,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     public bool OwnerMayRead(HsmObject item) => item.IsRevealable && trusted.RefuseCopy(item) is null;
 
     /// <summary>Returns the public key of a key that the caller can see. It may have to be computed from the private key.</summary>
-    public Outcome<ReadOnlyMemory<byte>> PublicHalf(HsmObject item, CallingInstance caller, AttributeType type)
+    public Outcome<ReadOnlyMemory<byte>> ReadPublicAttribute(HsmObject item, CallingInstance caller, AttributeType type)
     {
         Outcome<KeyLease> lease = Lease(item, caller, approval: null);
         if (!lease.IsOk)
@@ -186,7 +186,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     }
 
     /// <summary>Returns an object whose public attributes the caller may read, and the caller's relation to it.</summary>
-    public Outcome<(HsmObject Object, Standing Standing)> See(ObjectHandle handle, CallingInstance caller)
+    public Outcome<(HsmObject Object, Standing Standing)> FindVisible(ObjectHandle handle, CallingInstance caller)
     {
         Login? login = logins.Current(caller);
         if (!TryFind(caller, handle, out HsmObject? item))
@@ -200,7 +200,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     }
 
     /// <summary>Returns an object that the caller owns, to change, copy or destroy it.</summary>
-    public Outcome<HsmObject> Own(ObjectHandle handle, CallingInstance caller, Permission permission)
+    public Outcome<HsmObject> FindOwned(ObjectHandle handle, CallingInstance caller, Permission permission)
     {
         Login? login = logins.Current(caller);
         if (Permissions.Check(login, permission) is { IsOk: false } refusal)
@@ -223,9 +223,9 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     }
 
     /// <summary>Returns a key that the caller owns, to share it or end sharing it.</summary>
-    public Outcome<HsmObject> Share(ObjectHandle handle, CallingInstance caller)
+    public Outcome<HsmObject> FindForSharing(ObjectHandle handle, CallingInstance caller)
     {
-        Outcome<HsmObject> item = Own(handle, caller, Permission.ShareKeys);
+        Outcome<HsmObject> item = FindOwned(handle, caller, Permission.ShareKeys);
         if (!item.IsOk)
         {
             return item;
@@ -240,36 +240,36 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     }
 
     /// <summary>Returns the permission for one change to an object that the caller owns, with the approvals that the key needs.</summary>
-    public Outcome<Mandate> Manage(HsmObject item, CallingInstance caller) =>
+    public Outcome<Mandate> AdmitChange(HsmObject item, CallingInstance caller) =>
         logins.Current(caller) is { } login ? gate.Admit(caller, login, item) : Refusals.NotLoggedIn;
 
     /// <summary>Returns a key for which the caller may request approvals, because the caller owns it or it is shared with the caller.</summary>
-    public Outcome<HsmObject> Approvable(ObjectHandle handle, CallingInstance caller)
+    public Outcome<HsmObject> FindForApproval(ObjectHandle handle, CallingInstance caller)
     {
         if (Permissions.Check(logins.Current(caller), Permission.GenerateKeyTokens) is { IsOk: false } refusal)
         {
             return refusal.Cause;
         }
 
-        return See(handle, caller).Then<HsmObject>(visible => visible.Standing < Standing.Shared ? Refusals.KeyUnknown : visible.Object);
+        return FindVisible(handle, caller).Then<HsmObject>(visible => visible.Standing < Standing.Shared ? Refusals.KeyUnknown : visible.Object);
     }
 
     /// <summary>Returns a key whose owner, shares and quorum values the caller may see.</summary>
-    public Outcome<HsmObject> Describe(ObjectHandle handle, CallingInstance caller)
+    public Outcome<HsmObject> FindForKeyInfo(ObjectHandle handle, CallingInstance caller)
     {
         if (Permissions.Check(logins.Current(caller), Permission.SeeKeyInfo) is { IsOk: false } refusal)
         {
             return refusal.Cause;
         }
 
-        return See(handle, caller).Then<HsmObject>(visible => visible.Object.IsKey ? visible.Object : Refusals.NotAKey);
+        return FindVisible(handle, caller).Then<HsmObject>(visible => visible.Object.IsKey ? visible.Object : Refusals.NotAKey);
     }
 
     /// <summary>Lets a multi-part operation outlive the key's destruction. Call before <see cref="Use"/>.</summary>
     public HeldKey Hold(ObjectHandle handle, CallingInstance caller) => (handle.IsSession ? caller.Objects.InUse : tokenObjects.InUse).Hold(handle);
 
     /// <summary>Checks that a running operation may still use its key (its last version, if destroyed).</summary>
-    public Outcome GoOn(HeldKey key, Use use, CallingInstance caller, ulong mechanism)
+    public Outcome CheckStillUsable(HeldKey key, Use use, CallingInstance caller, ulong mechanism)
     {
         if (UseRules.Of(use) is not { } rule)
         {
@@ -306,12 +306,12 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
         }
 
         using KeyLease refused = lease.Value;
-        refused.End(cause);
+        refused.ReportResult(cause);
         return cause;
     }
 
     /// <summary>Returns an object that an admin may mark as trusted. <see cref="TrustApproval"/> checks the approvals.</summary>
-    public Outcome<HsmObject> Trust(ObjectHandle handle, CallingInstance caller)
+    public Outcome<HsmObject> FindForTrusting(ObjectHandle handle, CallingInstance caller)
     {
         if (Permissions.CheckRole(logins.Current(caller), Permission.SetTrusted) is { IsOk: false } refusal)
         {
@@ -348,7 +348,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
             return Refusals.WrappingKeyEncryptsNoData;
         }
 
-        return item.Allows(mechanism.Value) ? null : Refusals.KeyNotForMechanism;
+        return item.AllowsMechanism(mechanism.Value) ? null : Refusals.KeyNotForMechanism;
     }
 
     private bool TryFind(CallingInstance caller, ObjectHandle handle, [NotNullWhen(true)] out HsmObject? item) =>

@@ -24,7 +24,7 @@ internal sealed class LiveKeys(int capacity) : IDisposable
 
         KeyMaterial material = open(item);
         material.TryRetain(); // The caller's reference. The cache gets the first one.
-        _live.Keep(item.Handle, new LiveKey(item.Version, material));
+        _live.AddOrReplace(item.Handle, new LiveKey(item.Version, material));
         return material;
     }
 

@@ -36,7 +36,7 @@ internal sealed class OpenedCache<TName, TValue>(int capacity) : IDisposable
     }
 
     /// <summary>Adds a key, and replaces one with the same name. The caller's reference becomes that of the cache.</summary>
-    public void Keep(TName name, TValue value)
+    public void AddOrReplace(TName name, TValue value)
     {
         var entry = new Entry(name, value);
 

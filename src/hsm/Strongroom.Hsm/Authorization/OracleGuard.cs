@@ -41,7 +41,7 @@ internal sealed class OracleGuard(TimeProvider clock, Func<ClusterSettings> sett
     }
 
     /// <summary>Counts a failed decryption. Each one takes one more <see cref="Refill"/> to be forgiven.</summary>
-    public void Note(Mechanism mechanism, Use use, string user, Rv result)
+    public void CountIfFailed(Mechanism mechanism, Use use, string user, Rv result)
     {
         if (result == Rv.EncryptedDataInvalid && mechanism.IsOracle(use))
         {

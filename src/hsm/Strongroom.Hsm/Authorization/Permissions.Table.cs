@@ -61,7 +61,7 @@ internal static partial class Permissions
         ];
 
     // An auditor has these in addition to those that need no login.
-    private static readonly Permission[] OfAuditors =
+    private static readonly Permission[] AuditorPermissions =
     [
         Permission.ReadAudit,
         Permission.ReadSettings,

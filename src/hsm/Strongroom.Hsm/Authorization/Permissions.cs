@@ -51,7 +51,7 @@ internal static partial class Permissions
                 Role.CryptoUser => CryptoUser,
                 Role.ApplianceUser => ApplianceUser,
                 Role.KmsServer => KmsServer,
-                Role.Auditor => Nobody || OfAuditors.Contains(Permission),
+                Role.Auditor => Nobody || AuditorPermissions.Contains(Permission),
                 _ => false,
             };
     }

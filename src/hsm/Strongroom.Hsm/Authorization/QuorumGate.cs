@@ -30,10 +30,10 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
         }
 
         QuorumService service = Permissions.ServiceOf(permission);
-        Outcome passed = Pass(caller, login, service, key: null, judgeOnly: false, out TakenApproval? approval, operation);
+        Outcome passed = TakeApproval(caller, login, service, key: null, judgeOnly: false, out TakenApproval? approval, operation);
         if (passed.IsOk)
         {
-            return new Mandate(view => Refuse(view, login!, service, ObjectHandle.None, approval?.Token), cause => approval?.End(cause));
+            return new Mandate(view => RefuseAtCommit(view, login!, service, ObjectHandle.None, approval?.Token), cause => approval?.End(cause));
         }
 
         // No approved token fits. An approved request can still permit a named operation.
@@ -62,7 +62,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
             return admitted;
         }
 
-        if (operation is { } onUser && FindFault(onUser) is { } fault)
+        if (operation is { } onUser && RefuseBadUserName(onUser) is { } fault)
         {
             return AdminRefusals.NotRequested(fault);
         }
@@ -125,9 +125,9 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
     /// <summary>Takes the approvals for one change to a key. The user must already be allowed to make it.</summary>
     public Outcome<Mandate> Admit(CallingInstance caller, Login login, HsmObject key)
     {
-        Outcome passed = Pass(caller, login, QuorumService.KeyManagement, key, judgeOnly: false, out TakenApproval? approval);
+        Outcome passed = TakeApproval(caller, login, QuorumService.KeyManagement, key, judgeOnly: false, out TakenApproval? approval);
         return passed.IsOk
-            ? new Mandate(view => Refuse(view, login, QuorumService.KeyManagement, key.Handle, approval?.Token), cause => approval?.End(cause))
+            ? new Mandate(view => RefuseAtCommit(view, login, QuorumService.KeyManagement, key.Handle, approval?.Token), cause => approval?.End(cause))
             : passed.Cause;
     }
 
@@ -135,7 +135,8 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
     /// Returns the permission to change the user's own credentials, which needs no approvals. A login with a <see cref="FormerPassword"/> is refused.
     /// Otherwise the holder of a replaced password could keep the account, and lock out the holder of the new one.
     /// </summary>
-    public Mandate Admit(Login proven) => new(view => Refuse(view, proven, QuorumService.None, ObjectHandle.None, token: null) ?? RefuseOwnChange(proven));
+    public Mandate Admit(Login proven) =>
+        new(view => RefuseAtCommit(view, proven, QuorumService.None, ObjectHandle.None, token: null) ?? RefuseOwnChange(proven));
 
     /// <summary>Makes a change if the caller is permitted to, and reports the result to the approval that was taken for it.</summary>
     public async ValueTask<Outcome> RunAsync(
@@ -181,7 +182,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
     /// <param name="judgeOnly">Only check: the operation does not start yet, so the token is not taken.</param>
     /// <param name="approval">The token that was taken; report the operation's end to it. Null if none was needed.</param>
     /// <param name="operation">The operation, for tokens that name one.</param>
-    public Outcome Pass(
+    public Outcome TakeApproval(
         CallingInstance caller,
         Login? login,
         QuorumService service,
@@ -192,11 +193,11 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
     )
     {
         approval = null;
-        int required = Required(service, key);
+        int required = GetRequiredApprovals(service, key);
         return required < 2 ? Outcome.Ok : TakeToken(caller, login, service, key, operation, required, judgeOnly, out approval);
     }
 
-    // Takes a token with enough valid signers. Inside Pass, the closure would be allocated at every use of a key.
+    // Takes a token with enough valid signers. Inside TakeApproval, the closure would be allocated at every use of a key.
     private Outcome TakeToken(
         CallingInstance caller,
         Login? login,
@@ -209,7 +210,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
     )
     {
         ObjectHandle handle = key?.Handle ?? ObjectHandle.None;
-        return tokens.Take(
+        return tokens.TryTake(
             caller,
             login,
             service,
@@ -225,7 +226,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
 
     /// <summary>Generates a token for a service, or for one operation of it.</summary>
     /// <returns>The approval data. Approvers sign its SHA-256.</returns>
-    public Outcome<ReadOnlyMemory<byte>> Generate(CallingInstance caller, QuorumService service, HsmObject? key, NamedOperation? operation = null)
+    public Outcome<ReadOnlyMemory<byte>> GenerateToken(CallingInstance caller, QuorumService service, HsmObject? key, NamedOperation? operation = null)
     {
         Login? login = logins.Current(caller);
         if (Permissions.Check(login, key is null ? Permission.GenerateAdminTokens : Permission.GenerateKeyTokens) is { IsOk: false } refusal)
@@ -233,7 +234,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
             return refusal.Cause;
         }
 
-        if (Required(service, key) < 2)
+        if (GetRequiredApprovals(service, key) < 2)
         {
             return Refusals.QuorumOff;
         }
@@ -271,7 +272,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
             return Refusals.ApprovalWrong;
         }
 
-        byte[] signedHash = SignerKey.ValueOf(approvalData.Span);
+        byte[] signedHash = SignerKey.HashToSign(approvalData.Span);
         var signers = new Dictionary<UserId, UserRecord>();
         foreach (ApprovalSignature signature in signatures)
         {
@@ -292,23 +293,23 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
             signers[user.Id] = user;
         }
 
-        bool isEnough = signers.Count >= Required(token.Service, key);
-        tokens.Note(token, [.. signers.Values.Select(user => (user.Id, user.TokenKey))], isEnough, state.Quorum.ApprovedFor);
+        bool isEnough = signers.Count >= GetRequiredApprovals(token.Service, key);
+        tokens.SetSigners(token, [.. signers.Values.Select(user => (user.Id, user.TokenKey))], isEnough, state.Quorum.ApprovedFor);
         return isEnough ? signers.Values.Select(user => user.Name).Order(StringComparer.Ordinal).ToArray() : Refusals.TooFewApprovals;
     }
 
     /// <summary>Returns the key of this login's token, or None.</summary>
-    public ObjectHandle KeyOf(CallingInstance caller, ReadOnlySpan<byte> approvalData) =>
+    public ObjectHandle FindKeyOfToken(CallingInstance caller, ReadOnlySpan<byte> approvalData) =>
         (logins.Current(caller) is { } login ? tokens.Find(caller, login, approvalData)?.Key : null) ?? ObjectHandle.None;
 
     /// <summary>Returns the quorum value of a service. Below 2, no approvals are needed.</summary>
-    public int Required(QuorumService service, HsmObject? key) =>
+    public int GetRequiredApprovals(QuorumService service, HsmObject? key) =>
         service switch
         {
             QuorumService.None => 0,
             QuorumService.KeyUsage => key!.UseQuorum,
             QuorumService.KeyManagement => key!.HighestQuorum,
-            _ => state.Quorum.Of(service),
+            _ => state.Quorum.ApprovalsFor(service),
         };
 
     private static string OperationTextOf(Login login, NamedOperation named) =>
@@ -316,7 +317,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
 
     // Refuses a request for a user name that is invalid or unknown (or taken, for a new user). Anybody can list
     // requests, and such a name may be a mistyped password. The target of a change begins with the user's name.
-    private Cause? FindFault(NamedOperation named)
+    private Cause? RefuseBadUserName(NamedOperation named)
     {
         if (named.Role == Role.None)
         {
@@ -347,7 +348,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
     private Cause? RefuseOwnChange(Login proven)
     {
         UserRecord? user = state.Users.Find(proven.User);
-        Cause? replaced = user is not null && proven.IsOf(user) ? null : Refusals.PasswordReplaced;
+        Cause? replaced = user is not null && proven.MatchesCredentials(user) ? null : Refusals.PasswordReplaced;
 
         // A locked user can still be logged in, and must not end the lock by setting a new password.
         return user is { Locked: true } ? Refusals.UserLocked : replaced;
@@ -355,13 +356,13 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
 
     // Returns a mandate that is valid only while both the login and the approved request are.
     private Mandate BindToLogin(Login login, Mandate requested) =>
-        new(view => Refuse(view, login, QuorumService.None, ObjectHandle.None, token: null) ?? requested.Refuse(view), use: requested.UseUp);
+        new(view => RefuseAtCommit(view, login, QuorumService.None, ObjectHandle.None, token: null) ?? requested.FindRefusal(view), use: requested.UseUp);
 
     // Checks at commit time that a permission is still valid. view.Version makes the commit depend on a record.
-    private Cause? Refuse(ISealedView view, Login login, QuorumService service, ObjectHandle handle, QuorumToken? token)
+    private Cause? RefuseAtCommit(ISealedView view, Login login, QuorumService service, ObjectHandle handle, QuorumToken? token)
     {
         view.Version(UserRecord.PathOf(login.Role, login.Name));
-        if (!logins.IsGood(login))
+        if (!logins.IsValid(login))
         {
             return Refusals.LoginEnded;
         }
@@ -387,7 +388,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
             _ = state.Users.Find(signer) is { } user ? view.Version(user.Path) : null; // depends on the signer's record
         }
 
-        int required = Required(service, key); // Below 2, the caller needs no token.
+        int required = GetRequiredApprovals(service, key); // Below 2, the caller needs no token.
         return required < 2 || (token is not null && IsAccepted(token) && CountValidSigners(token, key) >= required) ? null : Refusals.QuorumNeeded;
     }
 

@@ -13,10 +13,10 @@ internal sealed class RecordNames(UserTable users, LastingKeys keys)
     private const int MaxLabelLength = 64;
     private const int FingerprintLength = 16;
 
-    public string Of(UserRecord user) => $"the {RoleNames.Of(user.Role)} {user.Name} (fingerprint {Fingerprint(user.WriteWithoutLogins(), [])})";
+    public string Describe(UserRecord user) => $"the {RoleNames.Of(user.Role)} {user.Name} (fingerprint {Fingerprint(user.WriteWithoutLogins(), [])})";
 
     /// <param name="components">The encoded secret of the key. Empty if the object has none.</param>
-    public string Of(HsmObject item, ReadOnlySpan<byte> components)
+    public string Describe(HsmObject item, ReadOnlySpan<byte> components)
     {
         // The owner chooses the label. A line feed in it would add an operation to the request.
         string chosenLabel = Encoding.UTF8.GetString(item.Attributes.Get(AttributeType.Label));

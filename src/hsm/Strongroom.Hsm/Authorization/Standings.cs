@@ -3,7 +3,7 @@ using Strongroom.Hsm.Sessions;
 namespace Strongroom.Hsm.Authorization;
 
 /// <summary>
-/// Determines a caller's relation to an object. The rules are the same as in <see cref="Viewer.Of"/> for searches. It allocates no memory,
+/// Determines a caller's relation to an object. The rules are the same as in <see cref="Viewer.ViewersOf"/> for searches. It allocates no memory,
 /// because every use of a key calls it.
 /// </summary>
 internal static class Standings

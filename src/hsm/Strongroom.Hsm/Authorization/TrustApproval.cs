@@ -16,18 +16,19 @@ internal sealed class TrustApproval(QuorumGate gate, KeyRing ring, ClusterView s
         }
 
         string verb = marked.Has(ObjectFlags.Trusted) ? "trust" : "stop trusting";
-        string operationText = $"{verb} {names.Of(shown, [])}{Describe(caller, shown)}";
+        string operationText = $"{verb} {names.Describe(shown, [])}{Describe(caller, shown)}";
         Outcome<Mandate> admitted = await gate.AdmitAsync(caller, Permission.SetTrusted, operation: null, operationText);
-        if (!admitted.IsOk || gate.Required(QuorumService.Cluster, key: null) < 2)
+        if (!admitted.IsOk || gate.GetRequiredApprovals(QuorumService.Cluster, key: null) < 2)
         {
             return admitted;
         }
 
         Mandate approved = admitted.Value;
-        return new Mandate(view => HasChanged(shown) ? Refusals.KeyChangedMeanwhile : approved.Refuse(view), approved.End, approved.UseUp);
+        return new Mandate(view => HasChanged(shown) ? Refusals.KeyChangedMeanwhile : approved.FindRefusal(view), approved.End, approved.UseUp);
     }
 
-    private bool HasChanged(HsmObject shown) => state.Objects.TryGet(shown.Handle, out HsmObject? current) && names.Of(current, []) != names.Of(shown, []);
+    private bool HasChanged(HsmObject shown) =>
+        state.Objects.TryGet(shown.Handle, out HsmObject? current) && names.Describe(current, []) != names.Describe(shown, []);
 
     private string Describe(CallingInstance caller, HsmObject item)
     {
@@ -37,7 +38,7 @@ internal sealed class TrustApproval(QuorumGate gate, KeyRing ring, ClusterView s
         }
 
         string origin = item.Has(ObjectFlags.Local) ? "generated in the cluster" : "NOT generated in the cluster";
-        if (item.Class == ObjectClass.PublicKey && ring.PublicHalf(item, caller, AttributeType.PublicKeyInfo) is { IsOk: true } info)
+        if (item.Class == ObjectClass.PublicKey && ring.ReadPublicAttribute(item, caller, AttributeType.PublicKeyInfo) is { IsOk: true } info)
         {
             return $", a public {item.KeyType} key with the SHA-256 {SignerKey.Fingerprint(info.Value.Span)}, {origin}";
         }

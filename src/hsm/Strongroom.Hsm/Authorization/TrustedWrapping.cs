@@ -34,7 +34,7 @@ internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjec
             return Refusals.ClusterWrapsUnderTrustedOnly;
         }
 
-        return item.TakesApprovals && !KeepsQuorum(item, wrapping) ? Refusals.WrappingLosesQuorum : null;
+        return item.NeedsApprovals && !KeepsQuorum(item, wrapping) ? Refusals.WrappingLosesQuorum : null;
     }
 
     /// <summary>Returns why a key can't be used in this way, or null if it can.</summary>
@@ -111,7 +111,7 @@ internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjec
             return Refusals.AdminClearsTrusted;
         }
 
-        if (IsEscrow(item) && !EscrowAttributes.Permits(item, changed))
+        if (IsRecoveryKey(item) && !EscrowAttributes.Permits(item, changed))
         {
             return Refusals.TrustedKeyNotChanged;
         }
@@ -122,7 +122,7 @@ internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjec
     /// <summary>Refuses to destroy a trusted key or its private half, as copies of it could then decrypt.</summary>
     public Cause? RefuseDestruction(HsmObject item)
     {
-        if (settings().WrapWithTrusted && IsEscrow(item))
+        if (settings().WrapWithTrusted && IsRecoveryKey(item))
         {
             return Refusals.TrustedKeyNotDestroyed;
         }
@@ -135,7 +135,7 @@ internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjec
         wrapping.Has(ObjectFlags.Trusted) && Array.TrueForAll(tokenObjects.UnwrappingKeysOf(wrapping), key => key.HighestQuorum >= item.HighestQuorum);
 
     // Whether wrapped keys depend on this key: a trusted AES or RSA key, or the stored private half of a trusted key.
-    private bool IsEscrow(HsmObject item)
+    private bool IsRecoveryKey(HsmObject item)
     {
         if (item.Has(ObjectFlags.Token) && IsPrivateHalf(item))
         {

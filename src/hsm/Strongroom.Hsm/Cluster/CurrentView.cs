@@ -16,7 +16,7 @@ internal sealed class CurrentView(SealedStore store, ClusterView state, BootCloc
     public TimeSpan Remaining => state.Settings.RevocationWithin - (state.Membership.IsAlone ? TimeSpan.Zero : _freshness.Age);
 
     /// <summary>Whether one of these token objects is unknown here, but another HSM may have created it.</summary>
-    public bool MayMiss(ReadOnlySpan<ulong> handles)
+    public bool MayLackObjects(ReadOnlySpan<ulong> handles)
     {
         if (state.Membership.IsAlone)
         {

@@ -20,7 +20,7 @@ internal sealed record FormerPassword(ReadOnlyMemory<byte> Hash, ulong Generatio
     private const int Fields = 5;
 
     /// <returns>Null if the user has no former password that is still valid.</returns>
-    public static FormerPassword? Of(UserRecord user, ClusterView state, DateTimeOffset now)
+    public static FormerPassword? FindValid(UserRecord user, ClusterView state, DateTimeOffset now)
     {
         if (user.Role != Role.CryptoUser || !state.ModuleRecords.TryGetValue(Prefix + user.Name, out ModuleRecord? record))
         {

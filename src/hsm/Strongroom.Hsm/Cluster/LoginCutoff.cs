@@ -8,7 +8,7 @@ internal static class LoginCutoff
 {
     private const string Path = ModuleRecord.Prefix + "login-cutoff";
 
-    public static ulong Of(ClusterView state) =>
+    public static ulong ReadEpoch(ClusterView state) =>
         state.ModuleRecords.TryGetValue(Path, out ModuleRecord? record) ? BinaryPrimitives.ReadUInt64BigEndian(record.Content.Span) : 0;
 
     public static Change Put(ulong epoch)

@@ -13,7 +13,7 @@ public sealed class CopiedKeys(ClusterKeys keys) : IDisposable
     private readonly Sealer _kms = new(keys, KeyTokenSecrets.SealingPurpose);
 
     /// <returns>False if the record has a key of an object or a secret of the KMS that can't be decrypted.</returns>
-    public bool Opens(string path, ReadOnlyMemory<byte> content)
+    public bool CanDecryptSecret(string path, ReadOnlyMemory<byte> content)
     {
         try
         {

@@ -19,7 +19,7 @@ internal sealed class NewKeys(
     private const int MaxScheduledKeys = 400;
 
     // Programs that are in use renew their tickets every five minutes, so they keep their logins.
-    private static readonly TimeSpan OldTicketsLast = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan OldTicketLifetime = TimeSpan.FromMinutes(15);
 
     private readonly MembershipView _membership = state.Membership;
 
@@ -40,11 +40,11 @@ internal sealed class NewKeys(
     /// <summary>Begins the next epoch. Its key is random, and only the members' own wrapping keys decrypt it.</summary>
     /// <param name="isOrdered">Whether a person has ordered it. Then the old key may have leaked.</param>
     /// <param name="changed">A member whose record the same commit replaces.</param>
-    public Change[] Begin(ISealedView view, bool isOrdered, Member? changed = null)
+    public Change[] BeginEpoch(ISealedView view, bool isOrdered, Member? changed = null)
     {
         var members = _membership.Members.Values.Select(member => member.Hsm == changed?.Hsm ? changed : member);
         EpochKey key = drawEpochKey(keys.CurrentEpoch + 1, [.. members]);
-        RotationRecord rotation = lasting.RecordOrFirst(Now);
+        RotationRecord rotation = lasting.GetOrCreateRecord(Now);
         RotationRecord next = rotation with
         {
             Epoch = key.Epoch,
@@ -57,12 +57,12 @@ internal sealed class NewKeys(
         return isOrdered ? [.. changes, Change.Delete(NextKeyRecord.Path)] : changes;
     }
 
-    public Change[] Schedule(int days) => [RotationRecord.Put(lasting.RecordOrFirst(Now) with { Days = days })];
+    public Change[] SetSchedule(int days) => [RotationRecord.Put(lasting.GetOrCreateRecord(Now) with { Days = days })];
 
     /// <summary>Records that this HSM has stored the key of an epoch, and forgets HSMs that were removed.</summary>
     public Change[] Confirm(ulong epoch)
     {
-        RotationRecord rotation = lasting.RecordOrFirst(Now);
+        RotationRecord rotation = lasting.GetOrCreateRecord(Now);
 
         // Removing an HSM or accepting a store begins an epoch without updating this record. Restart the schedule.
         rotation = rotation.Epoch < epoch ? rotation with { Epoch = epoch, Begun = Now } : rotation;
@@ -78,7 +78,7 @@ internal sealed class NewKeys(
             return [];
         }
 
-        bool isDue = passed.Look().Since(rotation.Begun) >= OldTicketsLast;
+        bool isDue = passed.Look().Since(rotation.Begun) >= OldTicketLifetime;
         return isDue ? [RotationRecord.Put(rotation with { TicketEpoch = rotation.OrderedEpoch })] : [];
     }
 }

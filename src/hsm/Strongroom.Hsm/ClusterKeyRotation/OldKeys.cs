@@ -17,12 +17,13 @@ internal sealed class OldKeys(ClusterView state, ClusterKeys keys, Resealer reco
     private TimeSpan Period => state.Settings.KmsRetention;
 
     /// <summary>When the last of the old keys can be destroyed; null if there are none, or if their first period has not begun.</summary>
-    public DateTimeOffset? KeptUntil => state.Membership.Rotation?.Retiring is [.., var last] && last.Before == keys.CurrentEpoch ? EndOf(last) : null;
+    public DateTimeOffset? KeptUntil =>
+        state.Membership.Rotation?.Retiring is [.., var last] && last.Before == keys.CurrentEpoch ? DestructionTimeOf(last) : null;
 
     /// <summary>The epoch before which this HSM must destroy its keys now; null if there are no such keys.</summary>
-    public ulong? DueBefore => state.Membership.Rotation?.OldestEpoch is { } oldest && IsDue(oldest) ? oldest : null;
+    public ulong? DueBefore => state.Membership.Rotation?.OldestEpoch is { } oldest && CanDestroyBefore(oldest) ? oldest : null;
 
-    public IEnumerable<string> Lacking(ulong epoch) =>
+    public IEnumerable<string> ListUnconfirmed(ulong epoch) =>
         state.Membership.Members.Keys.Where(hsm => state.Membership.ConfirmedEpochOf(hsm) < epoch).Order(StringComparer.Ordinal);
 
     /// <summary>Returns the changes of the next step that is due, or none.</summary>
@@ -36,7 +37,7 @@ internal sealed class OldKeys(ClusterView state, ClusterKeys keys, Resealer reco
         TimeRecord now = passed.Look();
         ulong newest = keys.CurrentEpoch;
         bool hasOldKeys = newest > Math.Max(1, rotation.OldestEpoch);
-        if (hasOldKeys && !rotation.Retiring.Exists(old => old.Before == newest) && IsReached(newest))
+        if (hasOldKeys && !rotation.Retiring.Exists(old => old.Before == newest) && IsFullyAdopted(newest))
         {
             var firstPeriod = new Retirement(newest, now.Wall, IsUnused: false);
             return [RotationRecord.Put(rotation with { Retiring = rotation.Retiring.Add(firstPeriod) })];
@@ -48,7 +49,7 @@ internal sealed class OldKeys(ClusterView state, ClusterKeys keys, Resealer reco
             return [RotationRecord.Put(rotation with { Retiring = rotation.Retiring.RemoveAt(0), OldestEpoch = unused.Before })];
         }
 
-        if (rotation.Retiring.Find(old => !old.IsUnused) is not { } waiting || !IsOver(waiting) || !IsReached(waiting.Before))
+        if (rotation.Retiring.Find(old => !old.IsUnused) is not { } waiting || !IsOver(waiting) || !IsFullyAdopted(waiting.Before))
         {
             return [];
         }
@@ -67,13 +68,13 @@ internal sealed class OldKeys(ClusterView state, ClusterKeys keys, Resealer reco
         bool IsOver(Retirement old) => now.IsOver(old.Since + Period, Period);
     }
 
-    private DateTimeOffset EndOf(Retirement old) => old.Since + (old.IsUnused ? Period : 2 * Period);
+    private DateTimeOffset DestructionTimeOf(Retirement old) => old.Since + (old.IsUnused ? Period : 2 * Period);
 
-    private bool IsDue(ulong oldest) => keys.OldestEpoch < oldest && records.CountBefore(oldest) == 0 && !EpochsUpTo(oldest).Any();
+    private bool CanDestroyBefore(ulong oldest) => keys.OldestEpoch < oldest && records.CountBefore(oldest) == 0 && !EpochsUpTo(oldest).Any();
 
     // Whether all records are re-encrypted and all members have confirmed the epoch's key. A confirmation is a commit
     // in that epoch, so the store's head and the records of later epochs need no earlier key either.
-    private bool IsReached(ulong epoch) => records.CountBefore(epoch) == 0 && !Lacking(epoch).Any();
+    private bool IsFullyAdopted(ulong epoch) => records.CountBefore(epoch) == 0 && !ListUnconfirmed(epoch).Any();
 
     private IEnumerable<ulong> EpochsUpTo(ulong last) => state.Membership.Epochs.Where(epoch => epoch <= last);
 }

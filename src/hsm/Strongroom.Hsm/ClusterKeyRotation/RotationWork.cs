@@ -37,7 +37,7 @@ internal sealed class RotationWork(
         while (true)
         {
             _wake = new(TaskCreationOptions.RunContinuationsAsynchronously);
-            await FollowAsync(cancel);
+            await RunDueStepsAsync(cancel);
             await _wake.Task.WaitAsync(Interval, clock, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -45,7 +45,7 @@ internal sealed class RotationWork(
     public void Wake() => _wake.TrySetResult();
 
     /// <summary>Does everything that is due now. After a temporary failure, such as a full disk, the next round continues.</summary>
-    public async Task FollowAsync(CancellationToken cancel)
+    public async Task RunDueStepsAsync(CancellationToken cancel)
     {
         await _working.WaitAsync(cancel);
         using var releasedOnExit = new EnteredSemaphore(_working);
@@ -57,16 +57,16 @@ internal sealed class RotationWork(
             }
 
             await BeginScheduledAsync(cancel);
-            await ConfirmAsync(cancel);
+            await ConfirmNewestKeyAsync(cancel);
 
             // Re-encrypts batches until none is left. Old tickets can become due meanwhile.
             do
             {
-                await StepAsync(newKeys.EndOldTickets, cancel);
+                await CommitIfDueAsync(newKeys.EndOldTickets, cancel);
             } while (await store.Resealer.ResealBatchAsync(cancel, secrets.Reseal));
 
-            while (await StepAsync(oldKeys.NextStep, cancel)) { }
-            await DestroyAsync();
+            while (await CommitIfDueAsync(oldKeys.NextStep, cancel)) { }
+            await DestroyOldKeysAsync();
         }
         catch (Exception temporary) when (temporary is StoreException { Fatal: false } or SecretArenaFullException or AuditFailedException { LacksRoom: true })
         {
@@ -79,13 +79,13 @@ internal sealed class RotationWork(
     private async Task BeginScheduledAsync(CancellationToken cancel)
     {
         // The commit checks the schedule again, because another HSM may have begun the epoch meanwhile.
-        if (newKeys.IsScheduledNow && await CommitAsync(view => newKeys.IsScheduledNow ? newKeys.Begin(view, isOrdered: false) : [], cancel))
+        if (newKeys.IsScheduledNow && await CommitAsync(view => newKeys.IsScheduledNow ? newKeys.BeginEpoch(view, isOrdered: false) : [], cancel))
         {
             await journal.RecordAsync(AuditOperation.AdvanceEpoch, $"epoch {keys.CurrentEpoch}, by the schedule");
         }
     }
 
-    private async Task ConfirmAsync(CancellationToken cancel)
+    private async Task ConfirmNewestKeyAsync(CancellationToken cancel)
     {
         ulong epoch = keys.CurrentEpoch;
         if (newKeys.MustConfirm && keepClusterKeys(0)) // Stores the keys of all epochs. False if the disk is full.
@@ -94,7 +94,7 @@ internal sealed class RotationWork(
         }
     }
 
-    private async Task DestroyAsync()
+    private async Task DestroyOldKeysAsync()
     {
         if (oldKeys.DueBefore is { } oldest && keepClusterKeys(oldest)) // Stores only the keys from this epoch on.
         {
@@ -104,7 +104,7 @@ internal sealed class RotationWork(
     }
 
     // Calls step twice: first to avoid a needless wait for the store, then inside the commit, where the result counts.
-    private async Task<bool> StepAsync(Func<Change[]> step, CancellationToken cancel) => step().Length > 0 && await CommitAsync(_ => step(), cancel);
+    private async Task<bool> CommitIfDueAsync(Func<Change[]> step, CancellationToken cancel) => step().Length > 0 && await CommitAsync(_ => step(), cancel);
 
     private async Task<bool> CommitAsync(Func<ISealedView, Change[]> step, CancellationToken cancel)
     {

@@ -6,10 +6,10 @@ namespace Strongroom.Hsm.Identifiers;
 /// </summary>
 public readonly record struct CreationNumber(ulong Value)
 {
-    private const ulong Changes = 1UL << 63;
+    private const ulong ChangeBit = 1UL << 63;
 
     /// <summary>The number of a change, derived from the id of its request. Changes and creations have separate ranges.</summary>
-    internal static CreationNumber OfChange(ulong request) => new(request | Changes);
+    internal static CreationNumber OfChange(ulong request) => new(request | ChangeBit);
 
     /// <summary>The number of the change that replaced a user's generation. No request id has bit 62 set.</summary>
     internal static CreationNumber OfGeneration(ulong generation) => OfChange(generation | (1UL << 62));

@@ -12,24 +12,24 @@ namespace Strongroom.Hsm.KeyLifecycle;
 internal sealed class KeyEvents(ClusterView state, Journal journal)
 {
     /// <summary>Returns null for session objects, and for objects that are not keys.</summary>
-    public HsmObject? Find(ObjectHandle handle) => state.Objects.Find(handle) is { IsKey: true } key ? key : null;
+    public HsmObject? FindStoredKey(ObjectHandle handle) => state.Objects.Find(handle) is { IsKey: true } key ? key : null;
 
     /// <summary>Logs a creation. If the new key is shared, each of its users gets an event too.</summary>
     /// <param name="made">The new object; None if the creation has failed.</param>
     /// <param name="publicKey">The public key of a pair.</param>
-    public void Created(CallingInstance caller, in AuditEvent creation, ObjectHandle made, ObjectHandle publicKey = default)
+    public void LogCreation(CallingInstance caller, in AuditEvent creation, ObjectHandle made, ObjectHandle publicKey = default)
     {
-        HsmObject? key = Find(made);
-        HsmObject? publicHalf = Find(publicKey);
+        HsmObject? key = FindStoredKey(made);
+        HsmObject? publicHalf = FindStoredKey(publicKey);
         string?[] facts =
         [
             key is null ? null : LabelOf(key),
             publicHalf is null ? null : $"public {LabelOf(publicHalf)}",
-            key is { TakesApprovals: true } ? $"use quorum {key.UseQuorum}, management quorum {key.HighestQuorum}" : null,
+            key is { NeedsApprovals: true } ? $"use quorum {key.UseQuorum}, management quorum {key.HighestQuorum}" : null,
             key?.Has(ObjectFlags.Trusted) == true ? "CKA_TRUSTED=true" : null,
             creation.Detail,
         ];
-        journal.Management(caller, creation with { Detail = string.Join(", ", facts.OfType<string>()) });
+        journal.LogManagement(caller, creation with { Detail = string.Join(", ", facts.OfType<string>()) });
         foreach (HsmObject item in new[] { key, publicHalf }.OfType<HsmObject>())
         {
             // A key that is created for another user is logged as given to that user.
@@ -45,23 +45,23 @@ internal sealed class KeyEvents(ClusterView state, Journal journal)
         }
     }
 
-    /// <summary>Logs a change or a destruction. Call <see cref="Find"/> before it, and pass the result.</summary>
-    public void Changed(CallingInstance caller, in AuditEvent change, HsmObject? before)
+    /// <summary>Logs a change or a destruction. Call <see cref="FindStoredKey"/> before it, and pass the result.</summary>
+    public void LogChange(CallingInstance caller, in AuditEvent change, HsmObject? before)
     {
         string? detail = change.Detail;
         if (before is not null)
         {
             string oldLabel = LabelOf(before);
-            string newLabel = LabelOf(Find(before.Handle) ?? before); // A destroyed key keeps its old label.
+            string newLabel = LabelOf(FindStoredKey(before.Handle) ?? before); // A destroyed key keeps its old label.
             string labels = newLabel == oldLabel ? newLabel : $"{newLabel}, former {oldLabel}";
             detail = detail is null ? labels : $"{labels}: {detail}";
         }
 
-        journal.Management(caller, change with { Detail = detail });
+        journal.LogManagement(caller, change with { Detail = detail });
     }
 
     private static string LabelOf(HsmObject key) => KeyLabel.Of(key.Attributes.Get(AttributeType.Label));
 
     private void LogUser(CallingInstance caller, in AuditEvent creation, KeyUserEvent kind, HsmObject key, UserRecord user) =>
-        journal.Management(caller, kind.Of(creation.Subject, Rv.Ok, key.Handle, user.Name, user.Role, "at its creation", session: creation.Session));
+        journal.LogManagement(caller, kind.Of(creation.Subject, Rv.Ok, key.Handle, user.Name, user.Role, "at its creation", session: creation.Session));
 }

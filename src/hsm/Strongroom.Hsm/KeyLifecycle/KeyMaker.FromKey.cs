@@ -32,7 +32,7 @@ internal sealed partial class KeyMaker
     )
     {
         Outcome<NewObject> UnwrapWith(Mechanism mechanism, KeyLease key) => Unwrap(mechanism, call, key, wrapped, raw);
-        Outcome<NewObject> Make() => MakeWith(Use.Unwrap, unwrappingKey, caller, call, UnwrapWith);
+        Outcome<NewObject> Make() => MakeWithKey(Use.Unwrap, unwrappingKey, caller, call, UnwrapWith);
         return MakeOneAsync(caller, session, creation, Make, terms, cancel);
     }
 
@@ -48,7 +48,7 @@ internal sealed partial class KeyMaker
     )
     {
         Outcome<NewObject> DeriveWith(Mechanism mechanism, KeyLease key) => Derive(caller, mechanism, call, key, raw);
-        Outcome<NewObject> Make() => MakeWith(Use.Derive, baseKey, caller, call, DeriveWith);
+        Outcome<NewObject> Make() => MakeWithKey(Use.Derive, baseKey, caller, call, DeriveWith);
         return MakeOneAsync(caller, session, creation, Make, KeyTerms.None, cancel);
     }
 
@@ -64,12 +64,12 @@ internal sealed partial class KeyMaker
 
         RawAttribute[] raw =
         [
-            new(AttributeType.Class, OpenAttributes.Number((ulong)ObjectClass.SecretKey)),
+            new(AttributeType.Class, OpenAttributes.EncodeNumber((ulong)ObjectClass.SecretKey)),
             new(AttributeType.Sensitive, new byte[] { 0 }),
             new(AttributeType.Extractable, new byte[] { 1 }),
-            new(AttributeType.ValueLen, OpenAttributes.Number(length)),
+            new(AttributeType.ValueLen, OpenAttributes.EncodeNumber(length)),
         ];
-        Outcome<NewObject> made = MakeWith(Use.Derive, baseKey, caller, call, (mechanism, key) => Derive(caller, mechanism, call, key, raw));
+        Outcome<NewObject> made = MakeWithKey(Use.Derive, baseKey, caller, call, (mechanism, key) => Derive(caller, mechanism, call, key, raw));
         if (!made.IsOk)
         {
             return made.Cause;
@@ -77,7 +77,7 @@ internal sealed partial class KeyMaker
 
         using NewObject secret = made.Value;
         Outcome<byte[]> value = secret.Reveal(ring, sealedKeys);
-        secret.End(value.Cause);
+        secret.ReportToApprovals(value.Cause);
         return value;
     }
 
@@ -95,12 +95,12 @@ internal sealed partial class KeyMaker
         byte[]? ciphertext = null; // Encapsulate sets it. MakeAsync skips that if it recognises a repeated request.
         Outcome<NewObject> Encapsulate(Mechanism mechanism, KeyLease key)
         {
-            Outcome<CheckedTemplate> template = CheckSecret(raw, AttributeType.EncapsulateTemplate, key.Object);
+            Outcome<CheckedTemplate> template = CheckSecretTemplate(raw, AttributeType.EncapsulateTemplate, key.Object);
             var secret = template.Then(valid => mechanism.Encapsulate(call, key.Material, TargetOf(valid), mode, out ciphertext));
-            return secret.Then(material => NewObject.Of(template.Value, material));
+            return secret.Then(material => NewObject.Imported(template.Value, material));
         }
 
-        Outcome<NewObject> MakeKey() => MakeWith(Use.Encapsulate, publicKey, caller, call, Encapsulate);
+        Outcome<NewObject> MakeKey() => MakeWithKey(Use.Encapsulate, publicKey, caller, call, Encapsulate);
         Outcome<NewObject[]> Make() => MakeKey().Then<NewObject[]>(key => new[] { key });
         Outcome<RecentCreations.Result> made = await MakeAsync(caller, session, creation, Make, KeyTerms.None, cancel);
         if (!made.IsOk)
@@ -126,18 +126,18 @@ internal sealed partial class KeyMaker
     {
         Outcome<NewObject> Decapsulate(Mechanism mechanism, KeyLease key)
         {
-            Outcome<CheckedTemplate> template = CheckSecret(raw, AttributeType.DecapsulateTemplate, key.Object);
+            Outcome<CheckedTemplate> template = CheckSecretTemplate(raw, AttributeType.DecapsulateTemplate, key.Object);
             var secret = template.Then(valid => mechanism.Decapsulate(call, key.Material, ciphertext.Span, TargetOf(valid), mode));
-            return secret.Then(material => NewObject.Of(template.Value, material));
+            return secret.Then(material => NewObject.Imported(template.Value, material));
         }
 
-        return MakeOneAsync(caller, session, creation, () => MakeWith(Use.Decapsulate, privateKey, caller, call, Decapsulate), KeyTerms.None, cancel);
+        return MakeOneAsync(caller, session, creation, () => MakeWithKey(Use.Decapsulate, privateKey, caller, call, Decapsulate), KeyTerms.None, cancel);
     }
 
     private Outcome<NewObject> Copy(CallingInstance caller, ObjectHandle source, RawAttribute[] raw)
     {
         Outcome<Template> template = Template.Decode(raw);
-        Outcome<KeyLease> lease = template.IsOk ? ring.Copy(source, caller) : template.Cause;
+        Outcome<KeyLease> lease = template.IsOk ? ring.LeaseForCopy(source, caller) : template.Cause;
         if (!lease.IsOk)
         {
             return lease.Cause;
@@ -148,11 +148,11 @@ internal sealed partial class KeyMaker
     }
 
     private Outcome<NewObject> Unwrap(Mechanism mechanism, MechanismCall call, KeyLease key, ReadOnlyMemory<byte> wrapped, RawAttribute[] raw) =>
-        Merge(raw, AttributeType.UnwrapTemplate, key.Object)
+        MergeKeyTemplates(raw, AttributeType.UnwrapTemplate, key.Object)
             .Then(merged => CheckedTemplate.From(merged, Origin.Unwrap, expected: null))
             .Then<NewObject>(template =>
             {
-                if (ring.Unwrapped(template.Flags) is { IsOk: false } refusal)
+                if (ring.CheckUnwrappedFlags(template.Flags) is { IsOk: false } refusal)
                 {
                     return refusal.Cause;
                 }
@@ -163,7 +163,7 @@ internal sealed partial class KeyMaker
                 }
 
                 var unwrapped = mechanism.Unwrap(call, key.Material, wrapped.Span, TargetOf(template), mode);
-                return unwrapped.Then(material => NewObject.Of(template, material));
+                return unwrapped.Then(material => NewObject.Imported(template, material));
             });
 
     // The second key (the salt key of HKDF) must allow derivation like the base key, and its derive template also applies. Otherwise a
@@ -171,7 +171,7 @@ internal sealed partial class KeyMaker
     private Outcome<NewObject> Derive(CallingInstance caller, Mechanism mechanism, MechanismCall call, KeyLease key, RawAttribute[] raw)
     {
         return mechanism.OtherKeyOf(call) is { } saltHandle
-            ? MakeWith(Use.Derive, saltHandle, caller, call, DeriveWithSalt)
+            ? MakeWithKey(Use.Derive, saltHandle, caller, call, DeriveWithSalt)
             : Derive(mechanism, call, key, other: null, raw);
 
         Outcome<NewObject> DeriveWithSalt(Mechanism _, KeyLease salt) => Derive(mechanism, call with { OtherKey = salt.Material }, key, salt.Object, raw);
@@ -184,7 +184,7 @@ internal sealed partial class KeyMaker
             return DeriveData(mechanism, call, key, other, raw);
         }
 
-        Outcome<CheckedTemplate> template = CheckSecret(raw, AttributeType.DeriveTemplate, key.Object, other);
+        Outcome<CheckedTemplate> template = CheckSecretTemplate(raw, AttributeType.DeriveTemplate, key.Object, other);
         var derived = template.Then(valid => mechanism.Derive(call, key.Material, TargetOf(valid), mode));
         return derived.Then(material => NewObject.Derived(template.Value, material, key.Object));
     }
@@ -209,7 +209,7 @@ internal sealed partial class KeyMaker
             return Refusals.MechanismMakesOtherKind;
         }
 
-        var target = new KeyTarget(ObjectClass.SecretKey, KeyType.GenericSecret, LengthIn(template.Value));
+        var target = new KeyTarget(ObjectClass.SecretKey, KeyType.GenericSecret, ReadValueLength(template.Value));
         Outcome<KeyMaterial> derived = mechanism.Derive(call, key.Material, target, mode);
         if (!derived.IsOk)
         {
@@ -219,14 +219,14 @@ internal sealed partial class KeyMaker
         using KeyMaterial secret = derived.Value;
         return Create([
             .. raw.Where(attribute => attribute.Type is not (AttributeType.ValueLen or AttributeType.Class)),
-            new RawAttribute(AttributeType.Class, OpenAttributes.Number((ulong)ObjectClass.Data)),
+            new RawAttribute(AttributeType.Class, OpenAttributes.EncodeNumber((ulong)ObjectClass.Data)),
             new RawAttribute(AttributeType.Value, ((SecretKey)secret).Value.ToArray()),
         ]);
     }
 
     // Creates an object with another key, if the caller may use that key for this. If the creation is refused, the key's approval can be
     // used again at once. Otherwise it is reserved until the object is stored.
-    private Outcome<NewObject> MakeWith(
+    private Outcome<NewObject> MakeWithKey(
         Use use,
         ObjectHandle handle,
         CallingInstance caller,
@@ -251,31 +251,32 @@ internal sealed partial class KeyMaker
         }
 
         using KeyLease key = lease.Value;
-        Cause? notApproved = fips.Refuse(mechanism, use, call, key, data: default);
-        Outcome<NewObject> made = notApproved ?? MakeWithinArena(() => make(mechanism, key));
+        Cause? notApproved = fips.RefuseUnapproved(mechanism, use, call, key, data: default);
+        Outcome<NewObject> made = notApproved ?? RefuseIfArenaFull(() => make(mechanism, key));
         if (made.IsOk)
         {
-            made.Value.Await(key.Approval);
+            made.Value.AddApproval(key.Approval);
         }
         else
         {
-            key.End(made.Cause);
+            key.ReportResult(made.Cause);
         }
 
         return made;
     }
 
     // Checks the template of a derived or shared secret. The default key type is a generic secret.
-    private static Outcome<CheckedTemplate> CheckSecret(RawAttribute[] raw, AttributeType templateType, params ReadOnlySpan<HsmObject?> keys) =>
-        Merge(raw, templateType, keys)
+    private static Outcome<CheckedTemplate> CheckSecretTemplate(RawAttribute[] raw, AttributeType templateType, params ReadOnlySpan<HsmObject?> keys) =>
+        MergeKeyTemplates(raw, templateType, keys)
             .Then(merged => CheckedTemplate.From(merged, Origin.Derive, (ObjectClass.SecretKey, merged.KeyType ?? KeyType.GenericSecret)));
 
-    private static KeyTarget TargetOf(CheckedTemplate template) => new(template.Class, template.KeyType!.Value, LengthIn(template.Source));
+    private static KeyTarget TargetOf(CheckedTemplate template) => new(template.Class, template.KeyType!.Value, ReadValueLength(template.Source));
 
-    private static int? LengthIn(Template template) => template.Number(AttributeType.ValueLen) is { } length ? (int)Math.Min(length, int.MaxValue) : null;
+    private static int? ReadValueLength(Template template) =>
+        template.GetNumber(AttributeType.ValueLen) is { } length ? (int)Math.Min(length, int.MaxValue) : null;
 
     // Adds the attributes that the used keys require for every key that is created with them.
-    private static Outcome<Template> Merge(RawAttribute[] raw, AttributeType templateType, params ReadOnlySpan<HsmObject?> keys)
+    private static Outcome<Template> MergeKeyTemplates(RawAttribute[] raw, AttributeType templateType, params ReadOnlySpan<HsmObject?> keys)
     {
         Outcome<Template> template = Template.DecodeNew(raw);
         foreach (HsmObject? key in keys)

@@ -59,8 +59,8 @@ internal sealed partial class KeyMaker
         }
 
         // A lost public key can be rebuilt from the private key.
-        Outcome<HsmObject> stored = ring.Own(privateKey, caller, Permission.MakeObjects);
-        Outcome<NewObject> rebuilt = stored.Then(item => MakeWithinArena(() => PublicHalfOf(item, call, rawPublic)));
+        Outcome<HsmObject> stored = ring.FindOwned(privateKey, caller, Permission.MakeObjects);
+        Outcome<NewObject> rebuilt = stored.Then(item => RefuseIfArenaFull(() => RebuildPublicKey(item, call, rawPublic)));
         if (!rebuilt.IsOk)
         {
             return Refusals.HalfOfPairLost;
@@ -72,7 +72,7 @@ internal sealed partial class KeyMaker
         return made.IsOk ? new KeyPairHandles(made.Value.First, privateKey) : Refusals.HalfOfPairLost;
     }
 
-    private Outcome<NewObject> PublicHalfOf(HsmObject privateKey, MechanismCall call, RawAttribute[] raw)
+    private Outcome<NewObject> RebuildPublicKey(HsmObject privateKey, MechanismCall call, RawAttribute[] raw)
     {
         if (MechanismCatalog.Find(call.Number) is not { GeneratedType: { } keyType } mechanism || keyType != privateKey.KeyType)
         {
@@ -100,7 +100,7 @@ internal sealed partial class KeyMaker
             .Then(given => CheckedTemplate.From(given, Origin.Create, expected: null))
             .Then(template =>
                 template.KeyType is { } keyType
-                    ? KeyImport.FromTemplate(template.Class, keyType, raw, mode).Then(material => NewObject.Of(template, material))
+                    ? KeyImport.FromTemplate(template.Class, keyType, raw, mode).Then(material => NewObject.Imported(template, material))
                     : NewObject.WithoutKey(template)
             );
 
@@ -126,7 +126,7 @@ internal sealed partial class KeyMaker
             // A key from a password may be known outside the HSM, so it counts as imported.
             Outcome<KeyMaterial> generated = mechanism.GenerateKey(call, raw, mode);
             return mechanism.GeneratesFromPassword
-                ? generated.Then(material => NewObject.Of(template, material))
+                ? generated.Then(material => NewObject.Imported(template, material))
                 : generated.Then(material => NewObject.Generated(template, material, mechanism));
         }
     }
@@ -138,18 +138,18 @@ internal sealed partial class KeyMaker
             return Refusals.MechanismUnknown;
         }
 
-        var decoded = Both(Template.DecodeNew(rawPublic), Template.DecodeNew(rawPrivate));
+        var decoded = CombineHalves(Template.DecodeNew(rawPublic), Template.DecodeNew(rawPrivate));
         var templates = decoded.Then(given =>
-            Both(
+            CombineHalves(
                 CheckedTemplate.From(given.Public, Origin.Generate, (ObjectClass.PublicKey, keyType)),
                 CheckedTemplate.From(given.Private, Origin.Generate, (ObjectClass.PrivateKey, keyType))
             )
         );
         Outcome<KeyPair> generated = templates.Then(_ => mechanism.GenerateKeyPair(call, rawPublic, mode));
-        return generated.Then(pair => PairOf(pair, templates.Value.Public, templates.Value.Private, mechanism));
+        return generated.Then(pair => CreatePairObjects(pair, templates.Value.Public, templates.Value.Private, mechanism));
     }
 
-    private static Outcome<NewObject[]> PairOf(KeyPair pair, CheckedTemplate publicTemplate, CheckedTemplate privateTemplate, Mechanism mechanism)
+    private static Outcome<NewObject[]> CreatePairObjects(KeyPair pair, CheckedTemplate publicTemplate, CheckedTemplate privateTemplate, Mechanism mechanism)
     {
         // NewObject.Generated takes over the half that it gets. So after a failure, only the other half is released.
         IDisposable? toRelease = pair.Private;
@@ -178,6 +178,6 @@ internal sealed partial class KeyMaker
     }
 
     // Returns both values, or the first refusal.
-    private static Outcome<(T Public, T Private)> Both<T>(Outcome<T> publicHalf, Outcome<T> privateHalf) =>
+    private static Outcome<(T Public, T Private)> CombineHalves<T>(Outcome<T> publicHalf, Outcome<T> privateHalf) =>
         publicHalf.IsOk && privateHalf.IsOk ? (publicHalf.Value, privateHalf.Value) : (publicHalf.Cause ?? privateHalf.Cause)!;
 }

@@ -45,7 +45,7 @@ internal sealed partial class KeyMaker(
         CancellationToken cancel
     )
     {
-        if (keeper.TryRecall(caller, creation, out RecentCreations.Result earlier))
+        if (keeper.TryGetEarlierResult(caller, creation, out RecentCreations.Result earlier))
         {
             return earlier.IsCancelled ? Refusals.CreationCancelled : earlier;
         }
@@ -56,7 +56,7 @@ internal sealed partial class KeyMaker(
             return refusal.Cause;
         }
 
-        Outcome<UserRecord[]> shares = sharing.Named(terms.ShareWith, login!.User);
+        Outcome<UserRecord[]> shares = sharing.FindShareUsers(terms.ShareWith, login!.User);
         if (!shares.IsOk)
         {
             return shares.Cause;
@@ -67,7 +67,7 @@ internal sealed partial class KeyMaker(
             return Refusals.QuorumValue;
         }
 
-        Outcome<NewObject[]> made = MakeWithinArena(make);
+        Outcome<NewObject[]> made = RefuseIfArenaFull(make);
         if (!made.IsOk)
         {
             return made.Cause;
@@ -82,7 +82,7 @@ internal sealed partial class KeyMaker(
             Cause? sessionRefusal = parts.Any(part => !part.Token) ? RefuseSessionKey(shares.Value, terms) : null;
             Outcome<RecentCreations.Result> stored = sessionRefusal
                 ?? await keeper.AddAsync(caller, session, creation, parts, shares.Value, terms.IsUnique, cancel);
-            Array.ForEach(made.Value, item => item.End(stored.Cause));
+            Array.ForEach(made.Value, item => item.ReportToApprovals(stored.Cause));
             return stored;
         }
         finally
@@ -104,7 +104,7 @@ internal sealed partial class KeyMaker(
     // 0 means no quorum. Otherwise as in CloudHSM: 2 to 8, and at most the owner plus the users with a share.
     private static bool IsValidQuorum(int quorum, int shares) => quorum == 0 || (quorum is >= 2 and <= 8 && quorum <= 1 + shares);
 
-    private static Outcome<T> MakeWithinArena<T>(Func<Outcome<T>> make)
+    private static Outcome<T> RefuseIfArenaFull<T>(Func<Outcome<T>> make)
     {
         try
         {

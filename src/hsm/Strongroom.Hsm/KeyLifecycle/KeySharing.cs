@@ -16,7 +16,7 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
 
     public Outcome<KeyInfo> Describe(CallingInstance caller, ObjectHandle handle)
     {
-        Outcome<HsmObject> described = ring.Describe(handle, caller);
+        Outcome<HsmObject> described = ring.FindForKeyInfo(handle, caller);
         if (!described.IsOk)
         {
             return described.Cause;
@@ -30,12 +30,12 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
     }
 
     /// <summary>Returns the crypto-users with these names, each only once.</summary>
-    public Outcome<UserRecord[]> Named(IReadOnlyList<string> names, UserId owner)
+    public Outcome<UserRecord[]> FindShareUsers(IReadOnlyList<string> names, UserId owner)
     {
         var shareUsers = new List<UserRecord>(names.Count);
         foreach (string name in names)
         {
-            if (users.FindTyped(Role.CryptoUser, name) is not { } user)
+            if (users.FindByRawName(Role.CryptoUser, name) is not { } user)
             {
                 return Refusals.ShareUserUnknown;
             }
@@ -64,7 +64,7 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
     {
         // The commit may evaluate the change several times. One approval is enough, as a key's quorum never changes.
         Outcome<HsmObject> preview = ApplyChange(caller, handle, name, change, view: null);
-        Outcome<Mandate> permitted = preview.IsOk ? ring.Manage(preview.Value, caller) : preview.Cause;
+        Outcome<Mandate> permitted = preview.IsOk ? ring.AdmitChange(preview.Value, caller) : preview.Cause;
         if (!permitted.IsOk)
         {
             return permitted.Cause;
@@ -93,13 +93,13 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
         ISealedView? view
     )
     {
-        Outcome<HsmObject> item = ring.Share(handle, caller);
+        Outcome<HsmObject> item = ring.FindForSharing(handle, caller);
         if (!item.IsOk)
         {
             return item;
         }
 
-        if (users.FindTyped(Role.CryptoUser, name) is not { } user)
+        if (users.FindByRawName(Role.CryptoUser, name) is not { } user)
         {
             return Refusals.ShareUserUnknown;
         }

@@ -23,7 +23,7 @@ internal sealed class KeyStatements(KeyRing ring)
     /// <summary>Returns the statement. Only the key's users can get one.</summary>
     public Outcome<byte[]> Write(CallingInstance caller, ObjectHandle handle, Setting setting, ReadOnlySpan<byte> nonce)
     {
-        Outcome<(HsmObject Object, Standing Standing)> visible = ring.See(handle, caller);
+        Outcome<(HsmObject Object, Standing Standing)> visible = ring.FindVisible(handle, caller);
         if (!visible.IsOk)
         {
             return visible.Cause;
@@ -43,7 +43,7 @@ internal sealed class KeyStatements(KeyRing ring)
         ReadOnlyMemory<byte> publicHalf = default;
         if (item.Class != ObjectClass.SecretKey)
         {
-            Outcome<ReadOnlyMemory<byte>> info = ring.PublicHalf(item, caller, AttributeType.PublicKeyInfo);
+            Outcome<ReadOnlyMemory<byte>> info = ring.ReadPublicAttribute(item, caller, AttributeType.PublicKeyInfo);
             if (!info.IsOk)
             {
                 return info.Cause;
@@ -90,7 +90,7 @@ internal sealed class KeyStatements(KeyRing ring)
         json.WriteStartObject("key");
         json.WriteString("key-reference", $"0x{item.Handle.Value:x16}");
         json.WriteStartObject("attributes");
-        foreach (AttributeType type in ObjectRules.Of(item.Class, item.KeyType)!.Keys.Order())
+        foreach (AttributeType type in ObjectRules.Find(item.Class, item.KeyType)!.Keys.Order())
         {
             if (IsListed(type, item) && OpenAttributes.TryRead(item, type, out ReadOnlyMemory<byte> value) && value.Length > 0)
             {
@@ -126,13 +126,13 @@ internal sealed class KeyStatements(KeyRing ring)
                 json.WriteBoolean(name, value[0] != 0);
                 break;
             case ValueKind.Number when type == AttributeType.Class:
-                json.WriteString(name, AttributeNames.Constant("CKO", ((ObjectClass)Number(value)).ToString()));
+                json.WriteString(name, AttributeNames.Constant("CKO", ((ObjectClass)ReadNumber(value)).ToString()));
                 break;
             case ValueKind.Number when type == AttributeType.KeyType:
-                json.WriteString(name, AttributeNames.Constant("CKK", ((KeyType)Number(value)).ToString()));
+                json.WriteString(name, AttributeNames.Constant("CKK", ((KeyType)ReadNumber(value)).ToString()));
                 break;
             case ValueKind.Number:
-                json.WriteNumber(name, Number(value));
+                json.WriteNumber(name, ReadNumber(value));
                 break;
             case ValueKind.Date:
                 json.WriteString(name, value);
@@ -142,7 +142,7 @@ internal sealed class KeyStatements(KeyRing ring)
                 break;
             case ValueKind.Template:
                 json.WriteStartObject(name);
-                foreach (RawAttribute member in OpenAttributes.Members(value))
+                foreach (RawAttribute member in OpenAttributes.UnpackTemplate(value))
                 {
                     WriteAttribute(json, member.Type, member.Value.Span);
                 }
@@ -155,5 +155,5 @@ internal sealed class KeyStatements(KeyRing ring)
         }
     }
 
-    private static ulong Number(ReadOnlySpan<byte> value) => BinaryPrimitives.ReadUInt64LittleEndian(value);
+    private static ulong ReadNumber(ReadOnlySpan<byte> value) => BinaryPrimitives.ReadUInt64LittleEndian(value);
 }

@@ -22,15 +22,15 @@ internal sealed class NewObject(HsmObject draft, KeyMaterial? openKey) : IDispos
     }
 
     /// <summary>Creates an imported key. Takes ownership of the material, even if it refuses.</summary>
-    public static Outcome<NewObject> Of(CheckedTemplate template, KeyMaterial material) => Complete(template, material);
+    public static Outcome<NewObject> Imported(CheckedTemplate template, KeyMaterial material) => CreateWithKey(template, material);
 
     /// <summary>Creates a generated key. Takes ownership of the material, even if it refuses.</summary>
     public static Outcome<NewObject> Generated(CheckedTemplate template, KeyMaterial material, Mechanism mechanism)
     {
         template.SetHistory(local: true, alwaysSensitive: template.Has(ObjectFlags.Sensitive), neverExtractable: !template.Has(ObjectFlags.Extractable));
-        template.Values[AttributeType.KeyGenMechanism] = OpenAttributes.Number(mechanism.Number);
+        template.Values[AttributeType.KeyGenMechanism] = OpenAttributes.EncodeNumber(mechanism.Number);
         bool isOfProvider = material is PostQuantumKey ? FipsModule.ComputesPostQuantum : FipsModule.Loaded is not null;
-        return Complete(template, material, isOfProvider ? ObjectFlags.OfFipsProvider : ObjectFlags.None);
+        return CreateWithKey(template, material, isOfProvider ? ObjectFlags.OfFipsProvider : ObjectFlags.None);
     }
 
     /// <summary>
@@ -44,7 +44,7 @@ internal sealed class NewObject(HsmObject draft, KeyMaterial? openKey) : IDispos
             alwaysSensitive: baseKey.Has(ObjectFlags.AlwaysSensitive) && template.Has(ObjectFlags.Sensitive),
             neverExtractable: baseKey.Has(ObjectFlags.NeverExtractable) && !template.Has(ObjectFlags.Extractable)
         );
-        return Complete(template, material);
+        return CreateWithKey(template, material);
     }
 
     /// <summary>Copies an object. The caller must still dispose the lease.</summary>
@@ -55,7 +55,7 @@ internal sealed class NewObject(HsmObject draft, KeyMaterial? openKey) : IDispos
     }
 
     /// <summary>Adds an approval that was needed to create the key. Whether it is used up is decided when the object is stored.</summary>
-    public void Await(TakenApproval? approval)
+    public void AddApproval(TakenApproval? approval)
     {
         if (approval is not null)
         {
@@ -64,7 +64,7 @@ internal sealed class NewObject(HsmObject draft, KeyMaterial? openKey) : IDispos
     }
 
     /// <summary>Reports the refusal to the approvals, or null if the object was stored.</summary>
-    public void End(Cause? cause) => _approvals.ForEach(approval => approval.End(cause));
+    public void ReportToApprovals(Cause? cause) => _approvals.ForEach(approval => approval.End(cause));
 
     /// <summary>Returns the function that creates the object when its handle is known. The terms apply only to secret and private keys.</summary>
     public ObjectKeeper.Build BuilderFor(UserId owner, SealedKeys sealedKeys, UserRecord[] shares, KeyTerms terms) =>
@@ -97,7 +97,7 @@ internal sealed class NewObject(HsmObject draft, KeyMaterial? openKey) : IDispos
 
     public void Dispose() => openKey?.Release();
 
-    private static Outcome<NewObject> Complete(CheckedTemplate template, KeyMaterial material, ObjectFlags origin = ObjectFlags.None)
+    private static Outcome<NewObject> CreateWithKey(CheckedTemplate template, KeyMaterial material, ObjectFlags origin = ObjectFlags.None)
     {
         // The new object gets a reference of its own, so that an exception releases the key too.
         using (material)
@@ -114,7 +114,7 @@ internal sealed class NewObject(HsmObject draft, KeyMaterial? openKey) : IDispos
     // Adds the attributes that are computed from the key. If the template contains one of them, it must have the same value.
     private static Cause? AddKeyAttributes(CheckedTemplate template, KeyMaterial material)
     {
-        var rules = ObjectRules.Of(template.Class, template.KeyType)!;
+        var rules = ObjectRules.Find(template.Class, template.KeyType)!;
         foreach ((AttributeType type, ReadOnlyMemory<byte> computed, _) in material.PublicAttributes())
         {
             bool differs = template.Source.TryGet(type, out var given) && !given.Span.SequenceEqual(computed.Span);

@@ -32,7 +32,7 @@ internal sealed class ObjectKeeper(
     public ObjectHandle NewSessionHandle() => handles.ForSession();
 
     /// <summary>Finds the result of a request that was already carried out or cancelled.</summary>
-    public bool TryRecall(CallingInstance caller, CreationNumber creation, out RecentCreations.Result result)
+    public bool TryGetEarlierResult(CallingInstance caller, CreationNumber creation, out RecentCreations.Result result)
     {
         var creationId = new CreationId(caller.Instance, creation);
         return recent.TryGet(creationId, out result) || caller.Cancelled.TryGet(creationId, out result);
@@ -68,7 +68,7 @@ internal sealed class ObjectKeeper(
         var sessionItems = new List<HsmObject>(parts.Length);
         for (int part = 0; part < parts.Length; part++)
         {
-            ObjectHandle handle = parts[part].Token ? FreeHandle(creationId, part) : handles.ForSession();
+            ObjectHandle handle = parts[part].Token ? FindUnusedHandle(creationId, part) : handles.ForSession();
             HsmObject item = parts[part].Build(handle) with
             {
                 Creation = creationId,
@@ -117,7 +117,7 @@ internal sealed class ObjectKeeper(
             return refusal.Cause;
         }
 
-        if (!TryRecall(caller, creation, out _))
+        if (!TryGetEarlierResult(caller, creation, out _))
         {
             var id = new CreationId(caller.Instance, creation);
             caller.Cancelled.Add(id, part: 0, ObjectHandle.None, age: TimeSpan.Zero, clock.Now.SinceBoot);
@@ -128,7 +128,7 @@ internal sealed class ObjectKeeper(
             view =>
             {
                 view.DependOnAll(ObjectRecord.Prefix);
-                return Answer(TryRecall(caller, creation, out RecentCreations.Result made) ? made : default);
+                return AnswerWithoutWrite(TryGetEarlierResult(caller, creation, out RecentCreations.Result made) ? made : default);
             },
             cancel
         );
@@ -151,7 +151,7 @@ internal sealed class ObjectKeeper(
 
         if (handle.IsSession)
         {
-            return DestroyInInstance(caller, handle);
+            return DestroySessionObject(caller, handle);
         }
 
         if (logins.Current(caller) is not { } login)
@@ -162,7 +162,7 @@ internal sealed class ObjectKeeper(
         Mandate? approved = null; // taken once, because the change below may be evaluated several times
         if (CheckDestruction(caller, session, handle) is { IsOk: true, Value: var target } && NeedsApprovalsToDestroy(target))
         {
-            Outcome<Mandate> permitted = ring.Manage(target, caller);
+            Outcome<Mandate> permitted = ring.AdmitChange(target, caller);
             if (!permitted.IsOk)
             {
                 return permitted.Cause;
@@ -191,7 +191,7 @@ internal sealed class ObjectKeeper(
                     return Proposal.Refuse(item.WithoutValue());
                 }
 
-                Cause? RefuseApproval() => approved is null ? Refusals.QuorumNeeded : approved.Refuse(view);
+                Cause? RefuseApproval() => approved is null ? Refusals.QuorumNeeded : approved.FindRefusal(view);
                 if (NeedsApprovalsToDestroy(item.Value) && RefuseApproval() is { } refusal)
                 {
                     return Proposal.Refuse<Outcome>(refusal);
@@ -244,7 +244,7 @@ internal sealed class ObjectKeeper(
         }
 
         bool isAdmin = logins.Current(caller)?.Role == Role.Admin;
-        Outcome<Mandate> permitted = isAdmin ? await trust.AdmitAsync(caller, preview.Value) : ring.Manage(preview.Value, caller);
+        Outcome<Mandate> permitted = isAdmin ? await trust.AdmitAsync(caller, preview.Value) : ring.AdmitChange(preview.Value, caller);
         if (!permitted.IsOk)
         {
             return permitted.Cause;
@@ -258,7 +258,7 @@ internal sealed class ObjectKeeper(
                     return Proposal.Refuse(Outcome.Ok);
                 }
 
-                if (permitted.Value.Refuse(view) is { } refusal)
+                if (permitted.Value.FindRefusal(view) is { } refusal)
                 {
                     return Proposal.Refuse<Outcome>(refusal);
                 }
@@ -290,7 +290,7 @@ internal sealed class ObjectKeeper(
         }
     }
 
-    private bool NeedsApprovalsToDestroy(HsmObject item) => settings().NamedApprovals && item.TakesApprovals;
+    private bool NeedsApprovalsToDestroy(HsmObject item) => settings().NamedApprovals && item.NeedsApprovals;
 
     // Whether an earlier attempt of this change or destruction took effect.
     private bool IsDone(CreationId? creationId, ObjectHandle handle) =>
@@ -304,7 +304,7 @@ internal sealed class ObjectKeeper(
 
     private Outcome<HsmObject> CheckDestruction(CallingInstance caller, SessionId session, ObjectHandle handle)
     {
-        Outcome<HsmObject> item = ring.Own(handle, caller, Permission.DestroyObjects);
+        Outcome<HsmObject> item = ring.FindOwned(handle, caller, Permission.DestroyObjects);
         if (!item.IsOk)
         {
             return item;
@@ -315,13 +315,13 @@ internal sealed class ObjectKeeper(
             return Refusals.SessionReadOnly;
         }
 
-        return item.Value.Has(ObjectFlags.Destroyable) ? ring.Destroyed(item.Value) : Refusals.NotDestroyable;
+        return item.Value.Has(ObjectFlags.Destroyable) ? ring.CheckDestruction(item.Value) : Refusals.NotDestroyable;
     }
 
     private Outcome<HsmObject> ApplyChange(CallingInstance caller, SessionId session, ObjectHandle handle, Template template)
     {
         bool isAdmin = logins.Current(caller)?.Role == Role.Admin;
-        Outcome<HsmObject> item = isAdmin ? ring.Trust(handle, caller) : ring.Own(handle, caller, Permission.SetAttributes);
+        Outcome<HsmObject> item = isAdmin ? ring.FindForTrusting(handle, caller) : ring.FindOwned(handle, caller, Permission.SetAttributes);
         if (!item.IsOk)
         {
             return item;
@@ -333,12 +333,12 @@ internal sealed class ObjectKeeper(
         }
 
         return isAdmin
-            ? Alteration.SetByAdmin(item.Value, template).Then(changed => ring.Marked(item.Value, changed))
-            : Alteration.Set(item.Value, template).Then(changed => ring.Changed(item.Value, changed));
+            ? Alteration.SetByAdmin(item.Value, template).Then(changed => ring.CheckTrustChange(item.Value, changed))
+            : Alteration.Set(item.Value, template).Then(changed => ring.CheckChange(item.Value, changed));
     }
 
     // Derives a handle from the request. An object that the same request has created may already have it.
-    private ObjectHandle FreeHandle(CreationId creationId, int part)
+    private ObjectHandle FindUnusedHandle(CreationId creationId, int part)
     {
         for (int attempt = 0; attempt < MaxHandleAttempts; attempt++)
         {
@@ -376,54 +376,56 @@ internal sealed class ObjectKeeper(
             // If a repeated request arrived while the first one was in progress, the result is found here.
             if (recent.TryGet(creationId, out RecentCreations.Result earlier))
             {
-                return Answer(earlier);
+                return AnswerWithoutWrite(earlier);
             }
 
             // A repeated request is recognised even after ten minutes, because its handle is derived from the request.
             if (items.TrueForAll(item => objects.Find(item.Handle)?.Creation == creationId))
             {
-                return Answer(result);
+                return AnswerWithoutWrite(result);
             }
 
             if (items.Exists(item => objects.TryGet(item.Handle, out _)))
             {
-                return Answer(Refusals.CommitUnknown); // another object has taken the handle meanwhile
+                return AnswerWithoutWrite(Refusals.CommitUnknown); // another object has taken the handle meanwhile
             }
 
             if (caller.Cancelled.TryGet(creationId, out earlier) && earlier.IsCancelled)
             {
-                return Answer(Refusals.CreationCancelled);
+                return AnswerWithoutWrite(Refusals.CreationCancelled);
             }
 
             if (isUnique)
             {
                 view.DependOnAll(ObjectRecord.Prefix);
-                if (objects.HasNamesake(items[^1]))
+                if (objects.HasKeyWithSameLabel(items[^1]))
                 {
-                    return Answer(Refusals.LabelInUse);
+                    return AnswerWithoutWrite(Refusals.LabelInUse);
                 }
             }
 
             bool isLoggedIn = IsLoginValid(view, login);
             if (Array.Exists(shares, user => view.Version(user.Path) is null))
             {
-                return Answer(Refusals.ShareUserUnknown);
+                return AnswerWithoutWrite(Refusals.ShareUserUnknown);
             }
 
-            return isLoggedIn ? Proposal.Write<Outcome<RecentCreations.Result>>(result with { IsNew = true }, changes) : Answer(Refusals.LoginEnded);
+            return isLoggedIn
+                ? Proposal.Write<Outcome<RecentCreations.Result>>(result with { IsNew = true }, changes)
+                : AnswerWithoutWrite(Refusals.LoginEnded);
         }
     }
 
-    private static Proposal<Outcome<RecentCreations.Result>> Answer(Outcome<RecentCreations.Result> answer) => Proposal.Refuse(answer);
+    private static Proposal<Outcome<RecentCreations.Result>> AnswerWithoutWrite(Outcome<RecentCreations.Result> answer) => Proposal.Refuse(answer);
 
     // Makes a change depend on the user's record, so that the user can't be deleted, or the login ended, at the same time.
     private bool IsLoginValid(ISealedView view, Login login)
     {
         view.Version(UserRecord.PathOf(login.Role, login.Name));
-        return logins.IsGood(login);
+        return logins.IsValid(login);
     }
 
-    private Outcome DestroyInInstance(CallingInstance caller, ObjectHandle handle)
+    private Outcome DestroySessionObject(CallingInstance caller, ObjectHandle handle)
     {
         Outcome<HsmObject> item = CheckDestruction(caller, session: default, handle); // only token objects need one
         if (item.IsOk)

@@ -27,7 +27,7 @@ internal sealed class ClusterSignature(KeyTokenSecrets secrets)
     {
         using SecretBuffer seed = secrets.Derive(Purpose);
         byte[] signed = new byte[Ed25519.SignatureSize + content.Length];
-        Ed25519.Sign(seed.Span, Covered(kind, content), signed.AsSpan(0, Ed25519.SignatureSize));
+        Ed25519.Sign(seed.Span, BuildSignedBytes(kind, content), signed.AsSpan(0, Ed25519.SignatureSize));
         content.CopyTo(signed, Ed25519.SignatureSize);
         return signed;
     }
@@ -47,11 +47,13 @@ internal sealed class ClusterSignature(KeyTokenSecrets secrets)
         }
     }
 
-    public static bool IsBy(ReadOnlyMemory<byte> publicKey, string kind, ReadOnlyMemory<byte> signed) =>
-        signed.Length > Ed25519.SignatureSize && Ed25519.Verify(publicKey.Span, Covered(kind, ContentOf(signed).Span), signed.Span[..Ed25519.SignatureSize]);
+    public static bool IsSignedBy(ReadOnlyMemory<byte> publicKey, string kind, ReadOnlyMemory<byte> signed) =>
+        signed.Length > Ed25519.SignatureSize
+        && Ed25519.Verify(publicKey.Span, BuildSignedBytes(kind, ContentOf(signed).Span), signed.Span[..Ed25519.SignatureSize]);
 
     private static ReadOnlyMemory<byte> ContentOf(ReadOnlyMemory<byte> signed) =>
         signed.Length > Ed25519.SignatureSize ? signed[Ed25519.SignatureSize..] : default;
 
-    private static byte[] Covered(string kind, ReadOnlySpan<byte> content) => [.. System.Text.Encoding.ASCII.GetBytes($"strongroom {kind} v1\0"), .. content];
+    private static byte[] BuildSignedBytes(string kind, ReadOnlySpan<byte> content) =>
+        [.. System.Text.Encoding.ASCII.GetBytes($"strongroom {kind} v1\0"), .. content];
 }

@@ -34,7 +34,7 @@ internal sealed record KeyAddress(ReadOnlyMemory<byte> Cluster, ReadOnlyMemory<b
                 DateTimeOffset.FromUnixTimeSeconds(reader.ReadInt64()),
                 reader.ReadByteString()
             );
-            bool isSigned = address.Cluster.Length == Ed25519.KeySize && ClusterSignature.IsBy(address.Cluster, Kind, signed);
+            bool isSigned = address.Cluster.Length == Ed25519.KeySize && ClusterSignature.IsSignedBy(address.Cluster, Kind, signed);
             return isSigned && IsOnCurve(address.Point.Span) ? address : null;
         });
 

@@ -37,6 +37,6 @@ internal sealed record KeyParcel(ReadOnlyMemory<byte> Sender, KeyAddress To, str
             byte[] sender = reader.ReadByteString();
             var to = new KeyAddress(reader.ReadByteString(), Point: default, DateTimeOffset.FromUnixTimeSeconds(reader.ReadInt64()), reader.ReadByteString());
             var parcel = new KeyParcel(sender, to, reader.ReadTextString(), reader.ReadByteString(), reader.ReadByteString());
-            return ClusterSignature.IsBy(sender, Kind, signed) ? parcel : null;
+            return ClusterSignature.IsSignedBy(sender, Kind, signed) ? parcel : null;
         });
 }

@@ -20,7 +20,7 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
     private const int LengthSize = sizeof(int);
     private const int MaxSecretLength = 64 << 10;
 
-    private static readonly TimeSpan AddressLives = TimeSpan.FromDays(7);
+    private static readonly TimeSpan AddressLifetime = TimeSpan.FromDays(7);
 
     private readonly ClusterSignature _signature = new(secrets);
 
@@ -32,13 +32,13 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
     {
         using EvpKey addressKey = EvpKey.GenerateEc(EcCurve.P384);
         using SecretBuffer key = addressKey.ToPkcs8();
-        var until = DateTimeOffset.FromUnixTimeSeconds((clock.Wall + AddressLives).ToUnixTimeSeconds());
+        var until = DateTimeOffset.FromUnixTimeSeconds((clock.Wall + AddressLifetime).ToUnixTimeSeconds());
         var address = new KeyAddress(PublicKey, addressKey.ReadPoint(), until, secrets.SealImport(AddressName, key.Span));
         return (_signature.Sign(KeyAddress.Kind, address.Write()), until);
     }
 
     /// <summary>Returns the partner with this public key, or null if it is not enrolled.</summary>
-    public KeyPartner? Find(ReadOnlyMemory<byte> key) => state.Kms.Partners.Values.FirstOrDefault(partner => partner.Key.Span.SequenceEqual(key.Span));
+    public KeyPartner? FindPartner(ReadOnlyMemory<byte> key) => state.Kms.Partners.Values.FirstOrDefault(partner => partner.Key.Span.SequenceEqual(key.Span));
 
     /// <summary>Encrypts a key for the cluster of an address.</summary>
     /// <param name="tokens">All versions of its key material, oldest first.</param>
@@ -66,7 +66,7 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
             return Refusals.KeyAddressOld;
         }
 
-        if (Find(to.Cluster) is not { } partner)
+        if (FindPartner(to.Cluster) is not { } partner)
         {
             return to.Cluster.Span.SequenceEqual(PublicKey) ? Refusals.KeyPartnerSelf : Refusals.KeyPartnerUnknown;
         }
@@ -97,23 +97,23 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
             return Refusals.KeyParcelForOthers;
         }
 
-        if (Find(parcel.Sender) is not { } partner)
+        if (FindPartner(parcel.Sender) is not { } partner)
         {
             return Refusals.KeyPartnerUnknown;
         }
 
-        if (ring.EndOf(id) is not null)
+        if (ring.FindDeletionTime(id) is not null)
         {
-            return ring.HasEnded(id) ? Refusals.KmsKeyEnded : Refusals.KmsKeyEnding;
+            return ring.IsDeleted(id) ? Refusals.KmsKeyEnded : Refusals.KmsKeyEnding;
         }
 
         // Null if the address has expired, or can no longer decrypt the parcel.
-        using SecretBuffer? secret = parcel.To.Until > clock.Wall ? Open(parcel) : null;
-        Outcome<ReceivedKey> received = secret is null ? Refusals.KeyAddressOld : Seal(id, secret);
+        using SecretBuffer? secret = parcel.To.Until > clock.Wall ? TryDecryptParcel(parcel) : null;
+        Outcome<ReceivedKey> received = secret is null ? Refusals.KeyAddressOld : CreateTokens(id, secret);
         return received.Then<(ReceivedKey, KeyPartner)>(key => (key with { Details = parcel.Details }, partner));
     }
 
-    private SecretBuffer? Open(KeyParcel parcel)
+    private SecretBuffer? TryDecryptParcel(KeyParcel parcel)
     {
         try
         {
@@ -156,7 +156,7 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
     }
 
     // Turns the received keys into this cluster's tokens. It checks each, because the partner's rules may differ.
-    private Outcome<ReceivedKey> Seal(KmsKeyId id, SecretBuffer secret)
+    private Outcome<ReceivedKey> CreateTokens(KmsKeyId id, SecretBuffer secret)
     {
         var tokens = new List<MadeToken>();
         (string Spec, string Usage)? firstKind = null;
@@ -171,7 +171,7 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
                 KeyToken token = KeyToken.Decode(id, encoded);
                 using KeyMaterial key = token.Key;
                 firstKind ??= (token.Spec.Name, token.Usage); // all tokens must be of this kind
-                if (maker.Find(token.Spec.Name, token.Usage) is { IsOk: false } refusal)
+                if (maker.FindAllowedSpec(token.Spec.Name, token.Usage) is { IsOk: false } refusal)
                 {
                     return refusal.Cause;
                 }

@@ -32,16 +32,16 @@ public abstract class AsymmetricKey(ObjectClass objectClass, EvpKey evp) : KeyMa
     /// <summary>Returns a number of the key in the encoding of PKCS#11: big-endian, without leading zeros unless a length is given.</summary>
     /// <param name="name">The name in libcrypto.</param>
     /// <param name="length">Length of the result, in bytes. 0: as long as the number needs.</param>
-    protected SecretBuffer BigEndian(string name, int length = 0)
+    protected SecretBuffer ReadBigEndian(string name, int length = 0)
     {
         var number = evp.ReadNumber(name, length);
         number.Span.Reverse();
         return number;
     }
 
-    protected RawAttribute PublicNumber(AttributeType type, string name)
+    protected RawAttribute ReadPublicNumber(AttributeType type, string name)
     {
-        using var number = BigEndian(name);
+        using var number = ReadBigEndian(name);
         return new RawAttribute(type, number.Span.ToArray());
     }
 }

@@ -35,7 +35,7 @@ public sealed class EcKey(ObjectClass objectClass, EvpKey evp) : AsymmetricKey(o
             return KeyRefusals.NoSuchComponent.On(type);
         }
 
-        using var scalar = BigEndian("priv", Curve.Size);
+        using var scalar = ReadBigEndian("priv", Curve.Size);
         output.Write(scalar.Span);
         return Outcome.Ok;
     }

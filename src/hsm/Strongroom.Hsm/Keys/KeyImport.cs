@@ -78,7 +78,7 @@ public static class KeyImport
         };
     }
 
-    public static bool IsSecretType(KeyType type) => ObjectRules.Of(ObjectClass.SecretKey, type) is not null;
+    public static bool IsSecretType(KeyType type) => ObjectRules.Find(ObjectClass.SecretKey, type) is not null;
 
     // SoftHSM 2.6 pads PKCS#8 with zeros to a multiple of 8 bytes before it wraps it with CKM_AES_KEY_WRAP_PAD. The DER length shows where
     // the key ends.

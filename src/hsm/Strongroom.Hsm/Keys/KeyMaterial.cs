@@ -81,5 +81,5 @@ public abstract class KeyMaterial : IDisposable
     protected abstract void Clear();
 
     /// <summary>Encodes a CK_ULONG as PKCS#11 does.</summary>
-    protected static RawAttribute Number(AttributeType type, int value) => new(type, BitConverter.GetBytes((ulong)value));
+    protected static RawAttribute NumberAttribute(AttributeType type, int value) => new(type, BitConverter.GetBytes((ulong)value));
 }

@@ -48,7 +48,7 @@ internal static class PostQuantumImport
             return KeyRefusals.ComponentInvalid.On(AttributeType.Value);
         }
 
-        if (Private(parameterSet.Value, seed, value) is { } key)
+        if (TryCreatePrivateKey(parameterSet.Value, seed, value) is { } key)
         {
             return key;
         }
@@ -57,7 +57,7 @@ internal static class PostQuantumImport
     }
 
     /// <summary>Creates a private key from its seed, its expanded form, or both. Returns null if invalid.</summary>
-    public static PostQuantumKey? Private(PostQuantumParameterSet set, ReadOnlySpan<byte> seed, ReadOnlySpan<byte> expanded)
+    public static PostQuantumKey? TryCreatePrivateKey(PostQuantumParameterSet set, ReadOnlySpan<byte> seed, ReadOnlySpan<byte> expanded)
     {
         bool seedFits = seed.IsEmpty || seed.Length == set.SeedSize;
         bool expandedFits = expanded.IsEmpty || expanded.Length == set.PrivateKeySize;
@@ -67,13 +67,13 @@ internal static class PostQuantumImport
             return null;
         }
 
-        bool isConsistent = seed.IsEmpty || expanded.IsEmpty || Expands(set, seed, expanded);
+        bool isConsistent = seed.IsEmpty || expanded.IsEmpty || DoesSeedExpandTo(set, seed, expanded);
         return isConsistent && set.PublicKeyOf(secret) is { } publicKey
             ? new PostQuantumKey(ObjectClass.PrivateKey, set, publicKey, SecretBuffer.CopyOf(secret))
             : null;
     }
 
-    private static bool Expands(PostQuantumParameterSet set, ReadOnlySpan<byte> seed, ReadOnlySpan<byte> expanded)
+    private static bool DoesSeedExpandTo(PostQuantumParameterSet set, ReadOnlySpan<byte> seed, ReadOnlySpan<byte> expanded)
     {
         using var computed = set.Expand(seed);
         return System.Security.Cryptography.CryptographicOperations.FixedTimeEquals(computed.Span, expanded);

@@ -48,7 +48,7 @@ public sealed class PostQuantumKey(ObjectClass objectClass, PostQuantumParameter
 
     public override RawAttribute[] PublicAttributes()
     {
-        RawAttribute number = Number(AttributeType.ParameterSet, set.Number);
+        RawAttribute number = NumberAttribute(AttributeType.ParameterSet, set.Number);
         var info = new RawAttribute(AttributeType.PublicKeyInfo, PostQuantumPkcs8.SubjectPublicKeyInfo(set, publicKey));
         return secret is null ? [number, new RawAttribute(AttributeType.Value, publicKey), info] : [number, info];
     }

@@ -16,11 +16,11 @@ internal static class PostQuantumPkcs8
     // Encodes PrivateKeyInfo. The secret is its last field, so all headers are built outside locked memory.
     public static SecretBuffer Write(PostQuantumParameterSet set, ReadOnlySpan<byte> secret)
     {
-        byte[] choiceHeader = Header(secret.Length == set.SeedSize ? SeedChoice : OctetString, secret.Length);
-        byte[] keyHeaders = [.. Header(OctetString, choiceHeader.Length + secret.Length), .. choiceHeader];
-        byte[] algorithm = [.. Header(Sequence, set.Oid.Length), .. set.Oid];
+        byte[] choiceHeader = EncodeDerHeader(secret.Length == set.SeedSize ? SeedChoice : OctetString, secret.Length);
+        byte[] keyHeaders = [.. EncodeDerHeader(OctetString, choiceHeader.Length + secret.Length), .. choiceHeader];
+        byte[] algorithm = [.. EncodeDerHeader(Sequence, set.Oid.Length), .. set.Oid];
         int contentLength = Version.Length + algorithm.Length + keyHeaders.Length + secret.Length;
-        byte[] headers = [.. Header(Sequence, contentLength), .. Version, .. algorithm, .. keyHeaders];
+        byte[] headers = [.. EncodeDerHeader(Sequence, contentLength), .. Version, .. algorithm, .. keyHeaders];
         using var encoded = SecretBuffer.Allocate(headers.Length + secret.Length);
         headers.CopyTo(encoded.Span);
         secret.CopyTo(encoded.Span[headers.Length..]);
@@ -29,9 +29,9 @@ internal static class PostQuantumPkcs8
 
     public static byte[] SubjectPublicKeyInfo(PostQuantumParameterSet set, ReadOnlySpan<byte> publicKey)
     {
-        byte[] algorithm = [.. Header(Sequence, set.Oid.Length), .. set.Oid];
-        byte[] bits = [.. Header(BitString, publicKey.Length + 1), 0]; // 0: no unused bits
-        return [.. Header(Sequence, algorithm.Length + bits.Length + publicKey.Length), .. algorithm, .. bits, .. publicKey];
+        byte[] algorithm = [.. EncodeDerHeader(Sequence, set.Oid.Length), .. set.Oid];
+        byte[] bits = [.. EncodeDerHeader(BitString, publicKey.Length + 1), 0]; // 0: no unused bits
+        return [.. EncodeDerHeader(Sequence, algorithm.Length + bits.Length + publicKey.Length), .. algorithm, .. bits, .. publicKey];
     }
 
     /// <summary>Reads a PKCS#8 key, or returns null. If it has a seed and an expanded key, they must match.</summary>
@@ -63,14 +63,14 @@ internal static class PostQuantumPkcs8
         if (choice[0] == SeedChoice)
         {
             return TryReadOctets(choice, out var seed, out var consumed, SeedTag) && !seed.IsEmpty && consumed == choice.Length
-                ? PostQuantumImport.Private(set, seed, expanded: default)
+                ? PostQuantumImport.TryCreatePrivateKey(set, seed, expanded: default)
                 : null;
         }
 
         if (choice[0] == OctetString)
         {
             return TryReadOctets(choice, out var expanded, out var consumed) && consumed == choice.Length
-                ? PostQuantumImport.Private(set, seed: default, expanded)
+                ? PostQuantumImport.TryCreatePrivateKey(set, seed: default, expanded)
                 : null;
         }
 
@@ -80,7 +80,7 @@ internal static class PostQuantumPkcs8
             && TryReadOctets(both, out var seedPart, out var seedEnd)
             && TryReadOctets(both[seedEnd..], out var expandedPart, out var expandedLength)
             && seedEnd + expandedLength == both.Length
-            ? PostQuantumImport.Private(set, seedPart, expandedPart)
+            ? PostQuantumImport.TryCreatePrivateKey(set, seedPart, expandedPart)
             : null;
     }
 
@@ -94,7 +94,7 @@ internal static class PostQuantumPkcs8
         return encoded.Slice(offset, length);
     }
 
-    private static byte[] Header(byte tag, int length) =>
+    private static byte[] EncodeDerHeader(byte tag, int length) =>
         length switch
         {
             < 0x80 => [tag, (byte)length],

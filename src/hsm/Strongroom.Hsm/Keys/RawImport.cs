@@ -40,7 +40,7 @@ internal static class RawImport
     }
 
     /// <summary>Returns the 32 bytes of a point, which may be in a DER OCTET STRING. Empty if the value has another form.</summary>
-    public static ReadOnlySpan<byte> PointOf(ReadOnlySpan<byte> value)
+    public static ReadOnlySpan<byte> ReadPoint(ReadOnlySpan<byte> value)
     {
         if (value.Length == RawCurve.KeySize)
         {
@@ -53,7 +53,7 @@ internal static class RawImport
 
     private static Outcome<KeyMaterial> ImportPublic(RawCurve curve, ReadOnlySpan<byte> value)
     {
-        var point = PointOf(value);
+        var point = ReadPoint(value);
         return !point.IsEmpty && EvpKey.TryOpenRawPublic(curve, point, out var key)
             ? new RawKey(ObjectClass.PublicKey, key)
             : KeyRefusals.ComponentInvalid.On(AttributeType.EcPoint);
@@ -67,7 +67,7 @@ internal static class RawImport
         }
 
         var key = EvpKey.OpenRawPrivate(curve, value);
-        if (template.TryFind(AttributeType.EcPoint, out var given) && !PointOf(given).SequenceEqual(key.ReadRawPublic()))
+        if (template.TryFind(AttributeType.EcPoint, out var given) && !ReadPoint(given).SequenceEqual(key.ReadRawPublic()))
         {
             key.Dispose();
             return KeyRefusals.Inconsistent.On(AttributeType.EcPoint);

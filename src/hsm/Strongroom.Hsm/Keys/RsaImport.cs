@@ -75,7 +75,7 @@ internal static class RsaImport
                 numbers[index]!.Span.Reverse(); // libcrypto needs little-endian numbers
             }
 
-            return Open(objectClass, template, numbers!, mode);
+            return CheckAndOpen(objectClass, template, numbers!, mode);
         }
         finally
         {
@@ -83,7 +83,7 @@ internal static class RsaImport
         }
     }
 
-    private static Outcome<KeyMaterial> Open(ObjectClass objectClass, ReadOnlySpan<RawAttribute> template, SecretBuffer[] numbers, ClusterMode mode)
+    private static Outcome<KeyMaterial> CheckAndOpen(ObjectClass objectClass, ReadOnlySpan<RawAttribute> template, SecretBuffer[] numbers, ClusterMode mode)
     {
         template.TryFind(AttributeType.PublicExponent, out var exponent);
         if (!IsExponentAllowed(exponent, MinExponentIn(mode)))

@@ -24,16 +24,16 @@ public sealed class RsaKey(ObjectClass objectClass, EvpKey evp) : AsymmetricKey(
     public int Size => (Bits + 7) / 8;
 
     /// <summary>Whether a big-endian number is less than the modulus. Both must have the same length.</summary>
-    internal bool IsLess(ReadOnlySpan<byte> number)
+    internal bool IsBelowModulus(ReadOnlySpan<byte> number)
     {
-        using var modulus = BigEndian("n", Size);
+        using var modulus = ReadBigEndian("n", Size);
         return number.SequenceCompareTo(modulus.Span) < 0;
     }
 
     /// <summary>Whether 1 &lt; number &lt; modulus - 1. It is big-endian, and at most as long as the modulus.</summary>
-    internal bool IsInside(ReadOnlySpan<byte> number)
+    internal bool IsInSafeRange(ReadOnlySpan<byte> number)
     {
-        using var limit = BigEndian("n", Size);
+        using var limit = ReadBigEndian("n", Size);
         limit.Span[^1] ^= 1; // subtracts 1, because a modulus is odd
         var significant = number.TrimStart((byte)0);
         bool isAboveOne = significant.Length > 1 || significant is [> 1];
@@ -60,9 +60,9 @@ public sealed class RsaKey(ObjectClass objectClass, EvpKey evp) : AsymmetricKey(
 
     public override RawAttribute[] PublicAttributes() =>
         [
-            PublicNumber(AttributeType.Modulus, "n"),
-            Number(AttributeType.ModulusBits, Bits),
-            PublicNumber(AttributeType.PublicExponent, "e"),
+            ReadPublicNumber(AttributeType.Modulus, "n"),
+            NumberAttribute(AttributeType.ModulusBits, Bits),
+            ReadPublicNumber(AttributeType.PublicExponent, "e"),
             new RawAttribute(AttributeType.PublicKeyInfo, Evp.SubjectPublicKeyInfo()),
         ];
 
@@ -72,7 +72,7 @@ public sealed class RsaKey(ObjectClass objectClass, EvpKey evp) : AsymmetricKey(
         {
             if (attribute == type)
             {
-                using var number = BigEndian(name);
+                using var number = ReadBigEndian(name);
                 output.Write(number.Span);
                 return Outcome.Ok;
             }

@@ -35,7 +35,7 @@ public sealed class SecretKey(KeyType type, SecretBuffer value) : KeyMaterial
 
     public override Outcome<SecretBuffer> EncodeForWrapping() => SecretBuffer.CopyOf(value.Span);
 
-    public override RawAttribute[] PublicAttributes() => type == KeyType.Des3 ? [] : [Number(AttributeType.ValueLen, value.Length)];
+    public override RawAttribute[] PublicAttributes() => type == KeyType.Des3 ? [] : [NumberAttribute(AttributeType.ValueLen, value.Length)];
 
     public override Outcome Read(AttributeType type, IBufferWriter<byte> output)
     {

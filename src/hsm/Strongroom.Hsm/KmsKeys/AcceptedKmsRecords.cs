@@ -10,7 +10,7 @@ namespace Strongroom.Hsm.KmsKeys;
 internal static class AcceptedKmsRecords
 {
     /// <summary>Returns the paths of the servers' reports. The commit that accepts the store must delete them.</summary>
-    public static IEnumerable<string> Reports(KmsView kms) => kms.Renewals.Keys.Select(KmsRecords.PathOfRenewal);
+    public static IEnumerable<string> ListReportPaths(KmsView kms) => kms.Renewals.Keys.Select(KmsRecords.PathOfRenewal);
 
     /// <summary>Restarts the retention of all epochs, and the waiting periods of keys whose deletion could still be cancelled in this store.</summary>
     public static async Task RestartPeriodsAsync(Committer committer, ClusterView state, DateTimeOffset now, CancellationToken cancel)

@@ -23,7 +23,7 @@ internal sealed class HeldEpochs(KmsView store, KeyTokenKeys keys)
     public ulong Newest => store.Epochs.Values.Where(Has).Select(epoch => epoch.Number).Append(store.NewestInStore).Max();
 
     /// <summary>Whether this HSM has a key that the store must list, but does not.</summary>
-    public bool HasUnlisted => Unlisted().Any();
+    public bool HasUnlisted => FindUnlisted().Any();
 
     private ulong OldestListed => store.Epochs.Keys.Concat(store.Secrets.Keys.Where(epoch => epoch > 0)).DefaultIfEmpty().Min();
 
@@ -42,10 +42,10 @@ internal sealed class HeldEpochs(KmsView store, KeyTokenKeys keys)
     }
 
     /// <summary>Records this HSM's epochs that the store lacks. They usually begin once all HSMs have them.</summary>
-    public Proposal<Outcome> ListUnlisted(ISealedView view, DateTimeOffset now)
+    public Proposal<Outcome> ProposeMissingEpochs(ISealedView view, DateTimeOffset now)
     {
-        ulong[] unlisted = [.. Unlisted().Take(MaxListedTogether)];
-        foreach (ulong number in keys.Kept)
+        ulong[] unlisted = [.. FindUnlisted().Take(MaxListedTogether)];
+        foreach (ulong number in keys.EpochsInFile)
         {
             view.Version(KmsRecords.PathOfEpoch(number)); // makes the change depend on the record
         }
@@ -63,10 +63,10 @@ internal sealed class HeldEpochs(KmsView store, KeyTokenKeys keys)
     private bool HasKeyOf(ulong number) => store.Epochs.TryGetValue(number, out TokenEpoch? epoch) ? Has(epoch) : keys.Has(number);
 
     // This HSM's epochs that the store has lost, or lists with another key that was never used.
-    private IEnumerable<ulong> Unlisted()
+    private IEnumerable<ulong> FindUnlisted()
     {
         ulong oldest = OldestListed;
-        return keys.Kept.Where(IsUnlisted).Order();
+        return keys.EpochsInFile.Where(IsUnlisted).Order();
 
         bool IsUnlisted(ulong number) =>
             store.Epochs.TryGetValue(number, out TokenEpoch? listed)

@@ -40,7 +40,7 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
     }
 
     /// <summary>Returns the table's own copy of a name, for metrics. Null if no algorithm has it.</summary>
-    public static string? NameOf(string name) => Array.Find(All, algorithm => algorithm.Name == name)?.Name;
+    public static string? FindKnownName(string name) => Array.Find(All, algorithm => algorithm.Name == name)?.Name;
 
     /// <summary>Returns the algorithm with this name, or null if the key can't be used for it.</summary>
     public static KeyAlgorithm? Find(string name, KeyToken token, Use use)
@@ -51,7 +51,14 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
         return match is not null && token.Spec.Row.AlgorithmsFor(token.Usage).Contains(listedName) ? match : null;
     }
 
-    private static Outcome Mac(DigestAlgorithm hash, Use use, KeyMaterial key, ReadOnlySpan<byte> data, ReadOnlySpan<byte> mac, IBufferWriter<byte> output)
+    private static Outcome ComputeOrVerifyMac(
+        DigestAlgorithm hash,
+        Use use,
+        KeyMaterial key,
+        ReadOnlySpan<byte> data,
+        ReadOnlySpan<byte> mac,
+        IBufferWriter<byte> output
+    )
     {
         Span<byte> computed = stackalloc byte[hash.Size];
         Hmac.Compute(hash, ((SecretKey)key).Value, data, computed);
@@ -70,7 +77,7 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
         return isValid ? Outcome.Ok : MechanismRefusals.SignatureInvalid;
     }
 
-    private static Outcome Sign(
+    private static Outcome SignOrVerify(
         DigestAlgorithm hash,
         SignatureScheme scheme,
         Use use,
@@ -114,7 +121,14 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
         return isWellFormed && evp.Verify(scheme, digest, rawSignature) ? Outcome.Ok : MechanismRefusals.SignatureInvalid;
     }
 
-    private static Outcome SignWhole(Use use, KeyMaterial key, bool isDigest, ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature, IBufferWriter<byte> output)
+    private static Outcome SignOrVerifyEd25519(
+        Use use,
+        KeyMaterial key,
+        bool isDigest,
+        ReadOnlySpan<byte> data,
+        ReadOnlySpan<byte> signature,
+        IBufferWriter<byte> output
+    )
     {
         EvpKey evp = ((RawKey)key).Evp;
         if (isDigest || use is not (Use.Sign or Use.Verify))
@@ -133,7 +147,7 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
     }
 
     // With this algorithm AWS's input is a digest, which is hashed again, like any message of Ed25519ph.
-    private static Outcome SignPrehash(
+    private static Outcome SignOrVerifyEd25519ph(
         Use use,
         KeyMaterial key,
         bool isDigest,
@@ -164,7 +178,14 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
         return Outcome.Ok;
     }
 
-    private static Outcome SignMlDsa(Use use, KeyMaterial key, bool isDigest, ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature, IBufferWriter<byte> output)
+    private static Outcome SignOrVerifyMlDsa(
+        Use use,
+        KeyMaterial key,
+        bool isDigest,
+        ReadOnlySpan<byte> data,
+        ReadOnlySpan<byte> signature,
+        IBufferWriter<byte> output
+    )
     {
         var mlDsa = (PostQuantumKey)key;
         var set = (MlDsaParameterSet)mlDsa.Set;
@@ -193,7 +214,7 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
         return isValid ? Outcome.Ok : MechanismRefusals.SignatureInvalid;
     }
 
-    private static Outcome Oaep(DigestAlgorithm hash, Use use, KeyMaterial key, ReadOnlySpan<byte> data, IBufferWriter<byte> output)
+    private static Outcome RunOaep(DigestAlgorithm hash, Use use, KeyMaterial key, ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {
         var rsa = (RsaKey)key;
         RsaEncryption scheme = RsaEncryption.Oaep(hash, hash, default);
@@ -205,7 +226,7 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
         };
     }
 
-    private static Outcome Agree(Use use, KeyMaterial key, ReadOnlySpan<byte> point, IBufferWriter<byte> output)
+    private static Outcome DeriveEcdhSecret(Use use, KeyMaterial key, ReadOnlySpan<byte> point, IBufferWriter<byte> output)
     {
         var ec = (EcKey)key;
         if (use != Use.Derive)
@@ -229,7 +250,7 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
         return Outcome.Ok;
     }
 
-    private static Outcome Encapsulate(Use use, KeyMaterial key, ReadOnlySpan<byte> ciphertext, IBufferWriter<byte> output)
+    private static Outcome RunMlKem(Use use, KeyMaterial key, ReadOnlySpan<byte> ciphertext, IBufferWriter<byte> output)
     {
         var mlKem = (PostQuantumKey)key;
         var set = (MlKemParameterSet)mlKem.Set;

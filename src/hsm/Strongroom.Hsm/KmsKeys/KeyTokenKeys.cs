@@ -48,11 +48,11 @@ internal sealed class KeyTokenKeys : IDisposable
     /// <summary>The newest epoch whose key this HSM has; 0 if there is none.</summary>
     public ulong Newest => _opened.Keys.CurrentEpoch;
 
-    public IReadOnlyCollection<ulong> Kept => _opened.Kept;
+    public IReadOnlyCollection<ulong> EpochsInFile => _opened.Kept;
 
     public bool Has(ulong epoch) => _opened.Keys.Has(epoch);
 
-    public bool Keeps(ulong epoch) => _opened.Kept.Contains(epoch);
+    public bool IsInFile(ulong epoch) => _opened.Kept.Contains(epoch);
 
     /// <summary>Whether this HSM has the key that the cluster uses for this epoch.</summary>
     public bool Has(ulong epoch, ReadOnlyMemory<byte> check) =>
@@ -72,7 +72,7 @@ internal sealed class KeyTokenKeys : IDisposable
     public SecretBuffer DeriveMetadataKey(ulong epoch) => _opened.Keys.Derive("kms metadata", epoch);
 
     /// <summary>Adds a key that is in the store. Nothing is written to the file.</summary>
-    public void Open(ulong epoch, ReadOnlySpan<byte> key)
+    public void AddInMemory(ulong epoch, ReadOnlySpan<byte> key)
     {
         lock (_changing)
         {
@@ -84,24 +84,24 @@ internal sealed class KeyTokenKeys : IDisposable
     }
 
     /// <summary>Stores a key, and replaces another key of the same epoch.</summary>
-    public void Keep(ulong epoch, ReadOnlySpan<byte> key)
+    public void SaveToFile(ulong epoch, ReadOnlySpan<byte> key)
     {
         using SecretBuffer entry = SecretBuffer.Allocate(1 + EntrySize);
         entry.Span[0] = Format;
         BinaryPrimitives.WriteUInt64BigEndian(entry.Span[1..], epoch);
         key.CopyTo(entry.Span[(1 + NumberSize)..]);
-        Keep(entry.Span);
+        SaveToFile(entry.Span);
     }
 
-    /// <summary>Stores the keys that another HSM has sent, in the form that <see cref="Copy"/> returns.</summary>
+    /// <summary>Stores the keys that another HSM has sent, in the form that <see cref="ReadFile"/> returns.</summary>
     /// <exception cref="FormatException">This version does not know their format.</exception>
-    public void Keep(ReadOnlySpan<byte> sent)
+    public void SaveToFile(ReadOnlySpan<byte> sent)
     {
         lock (_changing)
         {
             using SecretBuffer? stored = _file.Read();
-            ImmutableHashSet<ulong> replaced = [.. EpochsIn(sent)];
-            Write(stored is null ? default : stored.Span, number => !replaced.Contains(number), sent);
+            ImmutableHashSet<ulong> replaced = [.. ReadEpochNumbers(sent)];
+            RewriteFile(stored is null ? default : stored.Span, number => !replaced.Contains(number), sent);
         }
     }
 
@@ -111,18 +111,18 @@ internal sealed class KeyTokenKeys : IDisposable
         lock (_changing)
         {
             using SecretBuffer? stored = _file.Read();
-            if (stored is null || !EpochsIn(stored.Span).Any(number => isGone(number)))
+            if (stored is null || !ReadEpochNumbers(stored.Span).Any(number => isGone(number)))
             {
                 return false;
             }
 
-            Write(stored.Span, stays: number => !isGone(number), added: [Format]); // only a format byte: adds no key
+            RewriteFile(stored.Span, stays: number => !isGone(number), added: [Format]); // only a format byte: adds no key
             return true;
         }
     }
 
     /// <summary>Returns everything that is stored, or null if there is nothing. The caller must dispose it.</summary>
-    public SecretBuffer? Copy() => _file.Read();
+    public SecretBuffer? ReadFile() => _file.Read();
 
     public void Dispose()
     {
@@ -130,7 +130,7 @@ internal sealed class KeyTokenKeys : IDisposable
         _opened.Dispose();
     }
 
-    private static List<ulong> EpochsIn(ReadOnlySpan<byte> keys)
+    private static List<ulong> ReadEpochNumbers(ReadOnlySpan<byte> keys)
     {
         if (keys.IsEmpty || keys[0] != Format || keys.Length % EntrySize != 1) // 1: the format byte
         {
@@ -148,7 +148,7 @@ internal sealed class KeyTokenKeys : IDisposable
 
     // Rewrites the key file, and only then uses its keys. Otherwise a token could get a key that a crash loses.
     // `stored` (may be empty) and `added` have the file's layout: one format byte, then the entries.
-    private void Write(ReadOnlySpan<byte> stored, Predicate<ulong> stays, ReadOnlySpan<byte> added)
+    private void RewriteFile(ReadOnlySpan<byte> stored, Predicate<ulong> stays, ReadOnlySpan<byte> added)
     {
         using SecretBuffer content = SecretBuffer.Allocate(Math.Max(1, stored.Length) + added.Length - 1);
         content.Span[0] = Format;
@@ -194,7 +194,7 @@ internal sealed class KeyTokenKeys : IDisposable
 
         public void Add(ReadOnlySpan<byte> fileContent)
         {
-            List<ulong> numbers = EpochsIn(fileContent);
+            List<ulong> numbers = ReadEpochNumbers(fileContent);
             Kept = [.. numbers];
             for (int i = 0; i < numbers.Count; i++)
             {

@@ -16,10 +16,10 @@ internal sealed class KeyTokenMaker(KeyTokenSecrets secrets, Clock clock, Cluste
     private const int ExpirySize = sizeof(long);
 
     // The same time as in AWS.
-    private static readonly TimeSpan ImportWithin = TimeSpan.FromHours(24);
+    private static readonly TimeSpan ImportTokenLifetime = TimeSpan.FromHours(24);
 
     public Outcome<MadeToken> Make(KmsKeyId id, string spec, string usage) =>
-        Find(spec, usage)
+        FindAllowedSpec(spec, usage)
             .Then<MadeToken>(kind =>
             {
                 using KeyMaterial key = kind.Generate();
@@ -40,7 +40,7 @@ internal sealed class KeyTokenMaker(KeyTokenSecrets secrets, Clock clock, Cluste
         using KeyMaterial pair = kind.Generate();
         using SecretBuffer encoded = pair.Encode();
         using SecretBuffer content = SecretBuffer.Allocate(ExpirySize + encoded.Length);
-        DateTimeOffset until = DateTimeOffset.FromUnixTimeSeconds((clock.Wall + ImportWithin).ToUnixTimeSeconds());
+        DateTimeOffset until = DateTimeOffset.FromUnixTimeSeconds((clock.Wall + ImportTokenLifetime).ToUnixTimeSeconds());
         BinaryPrimitives.WriteInt64BigEndian(content.Span, until.ToUnixTimeSeconds());
         encoded.Span.CopyTo(content.Span[ExpirySize..]);
         return new ImportKey(secrets.SealImport(id.ToString(), content.Span), PublicKeyOf(pair), until);
@@ -78,14 +78,14 @@ internal sealed class KeyTokenMaker(KeyTokenSecrets secrets, Clock clock, Cluste
         Array.Find(key.PublicAttributes(), attribute => attribute.Type == AttributeType.PublicKeyInfo).Value;
 
     /// <summary>Returns the key spec with this name, if the cluster's mode allows it and it has this usage.</summary>
-    public Outcome<KeySpec> Find(string spec, string usage) =>
+    public Outcome<KeySpec> FindAllowedSpec(string spec, string usage) =>
         KeySpec.Find(spec) is { } kind && kind.Row.AlgorithmsFor(usage).Length > 0 && IsAllowed(kind) ? kind : Refusals.KmsKeySpec;
 
     private bool IsAllowed(KeySpec kind) => mode != ClusterMode.Fips || kind.IsApproved;
 
     private Outcome<MadeToken> Import(KmsKeyId id, string spec, string usage, Func<KeySpec, Outcome<KeyMaterial>> readKey)
     {
-        Outcome<KeySpec> keySpec = Find(spec, usage);
+        Outcome<KeySpec> keySpec = FindAllowedSpec(spec, usage);
         Outcome<KeyMaterial> imported = keySpec.Then(readKey);
         if (!imported.IsOk)
         {

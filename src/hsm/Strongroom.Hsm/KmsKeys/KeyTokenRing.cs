@@ -27,7 +27,7 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
     /// <summary>Checks whether the caller is an enrolled KMS server.</summary>
     public Outcome Admit(CallingInstance caller)
     {
-        EnrolledKmsServer? server = state.Kms.ServerWith(caller.Instance);
+        EnrolledKmsServer? server = state.Kms.FindServerByKey(caller.Instance);
         caller.Server = server;
         Outcome permitted = Permissions.Check(server, Permission.UseKeyTokens);
         if (!permitted.IsOk)
@@ -35,7 +35,7 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
             return permitted;
         }
 
-        if (!secrets.Follow()) // Without secrets, no KMS server was ever enrolled.
+        if (!secrets.TryLoad()) // Without secrets, no KMS server was ever enrolled.
         {
             return Refusals.NotAKmsServer;
         }
@@ -46,7 +46,7 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
     /// <summary>Re-encrypts a token under the newest domain key, even while its key waits for deletion.</summary>
     public Outcome<ReadOnlyMemory<byte>> Renew(KmsKeyId id, ReadOnlyMemory<byte> token)
     {
-        if (HasEnded(id))
+        if (IsDeleted(id))
         {
             return Refusals.KmsKeyEnded;
         }
@@ -64,7 +64,7 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
     }
 
     /// <summary>Returns the epochs before the newest one whose tokens were used since the last call.</summary>
-    public IReadOnlyList<ulong> TakeUsed() => [.. _usedEpochs.Keys.Where(epoch => _usedEpochs.TryRemove(epoch, out _))];
+    public IReadOnlyList<ulong> TakeUsedEpochs() => [.. _usedEpochs.Keys.Where(epoch => _usedEpochs.TryRemove(epoch, out _))];
 
     /// <summary>Returns the key of a token, with a reference that the caller must release.</summary>
     /// <param name="id">The key to which the token must belong.</param>
@@ -76,9 +76,9 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
             return refusal.Cause;
         }
 
-        if (EndOf(id) is not null)
+        if (FindDeletionTime(id) is not null)
         {
-            return HasEnded(id) ? Refusals.KmsKeyEnded : Refusals.KmsKeyEnding;
+            return IsDeleted(id) ? Refusals.KmsKeyEnded : Refusals.KmsKeyEnding;
         }
 
         Outcome<KeyToken> opened = Open(id, token);
@@ -92,16 +92,16 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
     }
 
     /// <summary>Returns the deletion time of a key that is scheduled for deletion. Returns null for other keys.</summary>
-    public DateTimeOffset? EndOf(KmsKeyId id) => state.Kms.Ends.TryGetValue(id.ToString(), out DateTimeOffset end) ? end : null;
+    public DateTimeOffset? FindDeletionTime(KmsKeyId id) => state.Kms.Ends.TryGetValue(id.ToString(), out DateTimeOffset end) ? end : null;
 
     /// <summary>Returns the end of a waiting period that starts now, in whole seconds.</summary>
-    public DateTimeOffset EndIn(TimeSpan wait) => DateTimeOffset.FromUnixTimeSeconds((passed.Look().Wall + wait).ToUnixTimeSeconds());
+    public DateTimeOffset DeletionTimeAfter(TimeSpan wait) => DateTimeOffset.FromUnixTimeSeconds((passed.Look().Wall + wait).ToUnixTimeSeconds());
 
     /// <summary>Whether a key is permanently deleted.</summary>
-    public bool HasEnded(KmsKeyId id) => EndOf(id) is { } end && HasEnded(end);
+    public bool IsDeleted(KmsKeyId id) => FindDeletionTime(id) is { } end && IsDeleted(end);
 
     /// <summary>Whether a key with this deletion time is permanently deleted.</summary>
-    public bool HasEnded(DateTimeOffset end) => passed.IsOver(end, MaxWait);
+    public bool IsDeleted(DateTimeOffset end) => passed.IsOver(end, MaxWait);
 
     /// <summary>Key pairs for use outside the HSM.</summary>
     public PairPool Pairs { get; } = new();
@@ -131,7 +131,7 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
             using Crypto.SecretBuffer encoded = secrets.Epochs.Tokens.OpenSecret(id.ToString(), token);
             KeyToken opened = KeyToken.Decode(id, encoded.Span) with { Epoch = Sealer.EpochOf(token) };
             opened.TryRetain(); // one reference for the cache, and one for the caller
-            _live.Keep(tokenHash, opened);
+            _live.AddOrReplace(tokenHash, opened);
             return MarkEpochAsUsed(opened);
         }
         catch (UnknownEpochException) when (state.Kms.Epochs.GetValueOrDefault(Sealer.EpochOf(token)) is { Begun: null })

@@ -24,19 +24,19 @@ internal sealed class KeyTokenSecrets(KmsView view, ClusterKeys cluster, ITokenK
 
     /// <summary>Generates the first secrets of a cluster that has none yet.</summary>
     /// <param name="withEpoch">Whether the cluster has an HSM with an older program, which needs the domain keys in the store.</param>
-    public IEnumerable<Change> Draw(bool withEpoch)
+    public IEnumerable<Change> Generate(bool withEpoch)
     {
         if (view.Secrets.ContainsKey(0)) // number 0 is the secret that never changes
         {
             return [];
         }
 
-        return withEpoch ? [Draw(0), Draw(1)] : [Draw(0)]; // number 1 is the first domain key
+        return withEpoch ? [Generate(0), Generate(1)] : [Generate(0)]; // number 1 is the first domain key
     }
 
     /// <summary>Decrypts the stored KMS secrets that are not in memory yet. Fast if there are none.</summary>
     /// <returns>False if the cluster has no secrets, because no KMS server was ever enrolled.</returns>
-    public bool Follow()
+    public bool TryLoad()
     {
         ulong newest = view.NewestInStore; // 0 if the store has no domain key
         if (_lasting is null || (newest > 0 && !Epochs.Has(newest)))
@@ -79,7 +79,7 @@ internal sealed class KeyTokenSecrets(KmsView view, ClusterKeys cluster, ITokenK
             foreach (KmsSecret secret in view.Secrets.Values.Where(secret => secret.Epoch > 0).OrderBy(secret => secret.Epoch))
             {
                 using SecretBuffer key = Open(secret);
-                Epochs.Open(secret.Epoch, key.Span);
+                Epochs.AddInMemory(secret.Epoch, key.Span);
             }
 
             if (_lasting is null && view.Secrets.TryGetValue(0, out KmsSecret? lasting))
@@ -89,7 +89,7 @@ internal sealed class KeyTokenSecrets(KmsView view, ClusterKeys cluster, ITokenK
         }
     }
 
-    private Change Draw(ulong epoch)
+    private Change Generate(ulong epoch)
     {
         string path = KmsRecords.PathOfSecret(epoch);
         using SecretBuffer secret = SecretBuffer.Random(Length);

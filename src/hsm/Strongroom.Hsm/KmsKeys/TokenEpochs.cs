@@ -29,8 +29,8 @@ internal sealed class TokenEpochs(
 ) : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan MinEpoch = TimeSpan.FromDays(1);
-    private static readonly TimeSpan MaxEpoch = TimeSpan.FromDays(30);
+    private static readonly TimeSpan MinEpochAge = TimeSpan.FromDays(1);
+    private static readonly TimeSpan MaxEpochAge = TimeSpan.FromDays(30);
     private static readonly TimeSpan UseStoredEvery = TimeSpan.FromDays(1);
     private static readonly TimeSpan KeysArriveWithin = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan MaxMessageDelay = TimeSpan.FromDays(1);
@@ -53,13 +53,13 @@ internal sealed class TokenEpochs(
     {
         while (true)
         {
-            await FollowAsync(cancel);
+            await RunDueStepsAsync(cancel);
             await _wake.WaitAsync(Interval, cancel);
         }
     }
 
     /// <summary>Does everything that is due now. After a temporary failure, such as a full disk, it tries again later.</summary>
-    public async ValueTask FollowAsync(CancellationToken cancel)
+    public async ValueTask RunDueStepsAsync(CancellationToken cancel)
     {
         passed.Look(); // records the time that has passed, even if nothing is due
         if (_view.Secrets.IsEmpty)
@@ -72,13 +72,13 @@ internal sealed class TokenEpochs(
         try
         {
             // Read the other HSMs' commits first. If the store can't be reached, the next round tries again.
-            if (!state.Membership.IsAlone && !(await committer.TryLookAsync(cancel)).IsOk)
+            if (!state.Membership.IsAlone && !(await committer.TryCatchUpAsync(cancel)).IsOk)
             {
                 return;
             }
 
             bool hasStepped = true;
-            while (hasStepped && state.Membership.WrittenForm >= KmsRecords.FormOfKeptEpochs && secrets.Follow())
+            while (hasStepped && state.Membership.WrittenForm >= KmsRecords.FormOfKeptEpochs && secrets.TryLoad())
             {
                 hasStepped = await StepAsync(cancel);
             }
@@ -90,15 +90,15 @@ internal sealed class TokenEpochs(
     }
 
     /// <summary>Returns when the key of an epoch can be destroyed, or null for the newest epoch.</summary>
-    public DateTimeOffset? DueOf(TokenEpoch epoch) =>
+    public DateTimeOffset? DestructionTimeOf(TokenEpoch epoch) =>
         FindSuccessor(epoch) is { Begun: { } replaced } ? Max(replaced, epoch.Used) + state.Settings.KmsRetention : null;
 
     /// <summary>Returns the KMS servers or HSMs that prevent a due epoch from ending, or a new epoch from starting.</summary>
-    public IReadOnlyList<string> WaitsFor(TokenEpoch epoch)
+    public IReadOnlyList<string> ListBlockers(TokenEpoch epoch)
     {
         if (epoch.Begun is null)
         {
-            return [.. exchange.Lacking(epoch.Number)];
+            return [.. exchange.ListMembersLacking(epoch.Number)];
         }
 
         if (FindSuccessor(epoch) is null)
@@ -147,16 +147,16 @@ internal sealed class TokenEpochs(
     // list get their records first, because the other steps could give their epoch numbers to new keys.
     private async ValueTask<bool> StepAsync(CancellationToken cancel) =>
         _held.HasUnlisted
-            ? (await committer.TryAsync(view => _held.ListUnlisted(view, clock.Wall), cancel)).IsOk
+            ? (await committer.TryAsync(view => _held.ProposeMissingEpochs(view, clock.Wall), cancel)).IsOk
             : await TakeKeysOutOfStoreAsync(cancel)
                 || _held.DestroyEnded()
-                || await exchange.FollowAsync(cancel)
+                || await exchange.RequestOrReportAsync(cancel)
                 || await exchange.AnswerAsync(cancel)
                 || await BeginWaitingEpochAsync(cancel)
                 || await CreateEpochAsync(cancel)
                 || await StoreUseTimesAsync(cancel)
                 || await EndEpochAsync(cancel)
-                || await ForgetEndsAsync(cancel);
+                || await PruneDeletionsAsync(cancel);
 
     // Earlier releases kept domain keys in the store. This copies them to the HSM's key file. When every HSM has
     // them, it overwrites each stored key with a record that has only its check value.
@@ -167,20 +167,20 @@ internal sealed class TokenEpochs(
         foreach (KmsSecret secret in stored)
         {
             using SecretBuffer key = secrets.Open(secret);
-            if (!secrets.Epochs.Keeps(secret.Epoch))
+            if (!secrets.Epochs.IsInFile(secret.Epoch))
             {
-                secrets.Epochs.Keep(secret.Epoch, key.Span);
+                secrets.Epochs.SaveToFile(secret.Epoch, key.Span);
             }
 
             changes.Add(Put(new TokenEpoch(secret.Epoch, KeyTokenKeys.CheckOf(key.Span), LongAgo, clock.Wall)));
         }
 
-        if (stored.Length == 0 || exchange.Lacking(_view.NewestInStore).Any())
+        if (stored.Length == 0 || exchange.ListMembersLacking(_view.NewestInStore).Any())
         {
             return false;
         }
 
-        return await WriteAsync(
+        return await CommitIfDueAsync(
             isDue: () => stored.All(secret => _view.Secrets.ContainsKey(secret.Epoch)),
             reliesOn: [.. stored.Select(secret => KmsRecords.PathOfEpoch(secret.Epoch))],
             changes,
@@ -191,12 +191,12 @@ internal sealed class TokenEpochs(
     private async ValueTask<bool> BeginWaitingEpochAsync(CancellationToken cancel)
     {
         TokenEpoch? waiting = _view.Epochs.Values.Where(epoch => epoch.Begun is null).MaxBy(epoch => epoch.Number);
-        if (waiting is null || WaitsFor(waiting).Count > 0)
+        if (waiting is null || ListBlockers(waiting).Count > 0)
         {
             return false;
         }
 
-        bool isWritten = await WriteAsync(
+        bool isWritten = await CommitIfDueAsync(
             isDue: () => _view.Epochs.GetValueOrDefault(waiting.Number) is { Begun: null },
             reliesOn: [KmsRecords.PathOfEpoch(waiting.Number)],
             changes: [Put(waiting with { Begun = clock.Wall, Used = clock.Wall })],
@@ -213,7 +213,7 @@ internal sealed class TokenEpochs(
     private async ValueTask<bool> CreateEpochAsync(CancellationToken cancel)
     {
         TokenEpoch? newest = _view.Epochs.Values.MaxBy(epoch => epoch.Number);
-        if (_view.Servers.IsEmpty || !_held.HasNewest || !IsDue(newest))
+        if (_view.Servers.IsEmpty || !_held.HasNewest || !NeedsNewEpoch(newest))
         {
             return false;
         }
@@ -221,10 +221,10 @@ internal sealed class TokenEpochs(
         // The first epoch begins at once. Later ones have no start time (null) until every HSM has their key.
         ulong number = Math.Max(newest?.Number ?? 0, secrets.Epochs.Newest) + 1;
         using SecretBuffer key = SecretBuffer.Random(ClusterKeys.KeyLength);
-        secrets.Epochs.Keep(number, key.Span);
+        secrets.Epochs.SaveToFile(number, key.Span);
         DateTimeOffset? begun = newest is null ? clock.Wall : null;
         var next = new TokenEpoch(number, KeyTokenKeys.CheckOf(key.Span), begun, clock.Wall);
-        bool isWritten = await WriteAsync(
+        bool isWritten = await CommitIfDueAsync(
             isDue: () => _view.Epochs.Values.MaxBy(epoch => epoch.Number)?.Number == newest?.Number,
             reliesOn: [KmsRecords.PathOfEpoch(number), KmsRecords.PathOfEpoch((newest?.Number ?? 0) + 1)],
             changes: [Put(next)],
@@ -237,7 +237,7 @@ internal sealed class TokenEpochs(
     }
 
     // Whether a new epoch is needed: the first, one that a key rotation has ordered, or one because of age.
-    private bool IsDue(TokenEpoch? newest)
+    private bool NeedsNewEpoch(TokenEpoch? newest)
     {
         if (newest is null)
         {
@@ -249,27 +249,27 @@ internal sealed class TokenEpochs(
             && (newest.Number < _view.Rotation.Wanted || IsDueByAge(begun) || newest.Number < state.Membership.Rotation?.MinTokenEpoch);
     }
 
-    // An epoch is replaced before MaxEpoch if a KMS key was deleted, or an HSM was removed, since it began.
+    // An epoch is replaced before MaxEpochAge if a KMS key was deleted, or an HSM was removed, since it began.
     private bool IsDueByAge(DateTimeOffset begun)
     {
         TimeSpan age = passed.Look().Since(begun);
-        if (age < MinEpoch)
+        if (age < MinEpochAge)
         {
             return false;
         }
 
-        return age >= MaxEpoch
-            || _view.Ends.Values.Any(end => end > begun && ring.HasEnded(end))
+        return age >= MaxEpochAge
+            || _view.Ends.Values.Any(end => end > begun && ring.IsDeleted(end))
             || state.Membership.Removed.Any(removed => removed.At > begun);
     }
 
     // Stores when older epochs were last used, at most once a day for each. A use postpones the epoch's end.
     private async ValueTask<bool> StoreUseTimesAsync(CancellationToken cancel)
     {
-        IEnumerable<TokenEpoch> allUsed = ring.TakeUsed().Select(_view.Epochs.GetValueOrDefault).OfType<TokenEpoch>();
+        IEnumerable<TokenEpoch> allUsed = ring.TakeUsedEpochs().Select(_view.Epochs.GetValueOrDefault).OfType<TokenEpoch>();
         TokenEpoch[] used = [.. allUsed.Where(epoch => clock.Wall - epoch.Used >= UseStoredEvery)];
         return used.Length > 0
-            && await WriteAsync(
+            && await CommitIfDueAsync(
                 isDue: () => used.All(epoch => _view.Epochs.ContainsKey(epoch.Number)),
                 reliesOn: [.. used.Select(epoch => KmsRecords.PathOfEpoch(epoch.Number))],
                 changes: [.. used.Select(epoch => Put(epoch with { Used = clock.Wall }))],
@@ -284,7 +284,7 @@ internal sealed class TokenEpochs(
         if (_view.Epochs.Values.MaxBy(epoch => epoch.Number) is { Begun: null } lost && IsKeyLost(lost))
         {
             // The HSM that generated its key was removed before another HSM received the key, or a backup of that moment was restored.
-            return await WriteAsync(
+            return await CommitIfDueAsync(
                 isDue: () => _view.Epochs.ContainsKey(lost.Number),
                 reliesOn: [KmsRecords.PathOfEpoch(lost.Number)],
                 changes: [Change.Delete(KmsRecords.PathOfEpoch(lost.Number))],
@@ -292,14 +292,14 @@ internal sealed class TokenEpochs(
             );
         }
 
-        if (oldest is null || !IsOver(oldest))
+        if (oldest is null || !CanEnd(oldest))
         {
             return false;
         }
 
         string path = KmsRecords.PathOfEpoch(oldest.Number);
-        bool isWritten = await WriteAsync(
-            isDue: () => _view.Epochs.GetValueOrDefault(oldest.Number) is { } current && IsOver(current),
+        bool isWritten = await CommitIfDueAsync(
+            isDue: () => _view.Epochs.GetValueOrDefault(oldest.Number) is { } current && CanEnd(current),
             reliesOn: [path, .. _view.Servers.Values.Select(server => KmsRecords.PathOfRenewal(server.Name))],
             changes: [Change.Delete(path)],
             cancel
@@ -319,11 +319,12 @@ internal sealed class TokenEpochs(
         return isLate && !state.Membership.Members.Keys.Any(member => _view.HasKey(member, epoch.Number));
     }
 
-    private bool IsOver(TokenEpoch epoch) => DueOf(epoch) is { } due && passed.IsOver(due, state.Settings.KmsRetention) && _held.IsUnused(epoch.Number);
+    private bool CanEnd(TokenEpoch epoch) =>
+        DestructionTimeOf(epoch) is { } due && passed.IsOver(due, state.Settings.KmsRetention) && _held.IsUnused(epoch.Number);
 
     // Deletes deletion records that are no longer needed: of keys deleted well before the oldest epoch, whose tokens
     // can't be decrypted any more, and of cancellations that no late message can still overtake.
-    private async ValueTask<bool> ForgetEndsAsync(CancellationToken cancel)
+    private async ValueTask<bool> PruneDeletionsAsync(CancellationToken cancel)
     {
         TimeRecord now = passed.Look();
         DateTimeOffset? oldest = _view.Epochs.Values.MinBy(epoch => epoch.Number)?.Begun;
@@ -331,17 +332,17 @@ internal sealed class TokenEpochs(
         var cancelled = _view.Deletions.Values.Where(end => end.IsCancelled && now.Since(end.At) > MaxMessageDelay);
         var keys = ended.Select(end => end.Key).Concat(cancelled.Select(end => end.Key));
         Change[] changes = [.. keys.Take(Committer.ChangesPerProposal).Select(KmsRecords.PathOfEnd).Select(Change.Delete)];
-        return changes.Length > 0 && await WriteAsync(isDue: () => true, reliesOn: [], changes, cancel);
+        return changes.Length > 0 && await CommitIfDueAsync(isDue: () => true, reliesOn: [], changes, cancel);
 
         // Both the wall clock and the record of passed time must show the distance.
-        bool IsLongBefore(DateTimeOffset end, DateTimeOffset begun) => end + MinEpoch < begun && now.Since(end) > now.Since(begun) + MinEpoch;
+        bool IsLongBefore(DateTimeOffset end, DateTimeOffset begun) => end + MinEpochAge < begun && now.Since(end) > now.Since(begun) + MinEpochAge;
     }
 
     private static Change Put(TokenEpoch epoch) => Change.Put(KmsRecords.PathOfEpoch(epoch.Number), KmsRecords.Write(epoch));
 
     private async ValueTask LogAsync(AuditOperation operation, ulong epoch) => await journal.RecordAsync(operation, $"epoch {epoch} of key tokens");
 
-    private async ValueTask<bool> WriteAsync(Func<bool> isDue, string[] reliesOn, IReadOnlyList<Change> changes, CancellationToken cancel)
+    private async ValueTask<bool> CommitIfDueAsync(Func<bool> isDue, string[] reliesOn, IReadOnlyList<Change> changes, CancellationToken cancel)
     {
         bool written = false;
         Outcome done = await committer.TryAsync(

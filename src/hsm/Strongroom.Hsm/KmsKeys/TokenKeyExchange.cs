@@ -14,15 +14,15 @@ internal sealed class TokenKeyExchange(string cluster, string hsm, ClusterView s
     private readonly HeldEpochs _held = new(state.Kms, keys);
     private EvpKey? _requestKey;
 
-    public IEnumerable<string> Lacking(ulong epoch) =>
+    public IEnumerable<string> ListMembersLacking(ulong epoch) =>
         state.Membership.Members.Keys.Where(member => !state.Kms.HasKey(member, epoch)).Order(StringComparer.Ordinal);
 
     /// <summary>Whether this HSM's record says that it has stored the key of an epoch.</summary>
-    public bool HasConfirmed(ulong epoch) => !Lacking(epoch).Contains(hsm);
+    public bool HasConfirmed(ulong epoch) => !ListMembersLacking(epoch).Contains(hsm);
 
     /// <summary>Asks other HSMs for missing domain keys, reads their answer, or reports which keys it has.</summary>
     /// <returns>Whether a step was taken.</returns>
-    public async ValueTask<bool> FollowAsync(CancellationToken cancel)
+    public async ValueTask<bool> RequestOrReportAsync(CancellationToken cancel)
     {
         KeyHolder stored = state.Kms.Holders.GetValueOrDefault(hsm) ?? new(hsm, Newest: 0, Asks: default, Answer: default);
         // If the store has this HSM's request, look for the answer.
@@ -43,7 +43,7 @@ internal sealed class TokenKeyExchange(string cluster, string hsm, ClusterView s
             wanted = new KeyHolder(hsm, _held.Newest, Asks: _requestKey.ReadPoint(), Answer: default);
         }
 
-        return !IsSame(stored, wanted) && await WriteAsync(wanted, isDue: _ => true, cancel);
+        return !IsSame(stored, wanted) && await CommitIfDueAsync(wanted, isDue: _ => true, cancel);
     }
 
     /// <summary>Sends the domain keys to one HSM that has asked for them. Returns whether it did.</summary>
@@ -54,14 +54,14 @@ internal sealed class TokenKeyExchange(string cluster, string hsm, ClusterView s
             return false;
         }
 
-        using SecretBuffer? domainKeys = keys.Copy();
+        using SecretBuffer? domainKeys = keys.ReadFile();
         if (domainKeys is null)
         {
             return false;
         }
 
         KeyHolder answered = asking with { Answer = KeyEnvelope.Seal(asking.Asks.Span, Purpose(asking.Hsm), domainKeys.Span) };
-        return await WriteAsync(answered, IsStillAsking, cancel);
+        return await CommitIfDueAsync(answered, IsStillAsking, cancel);
 
         bool IsStillAsking(KeyHolder? current) => current is { Answer.IsEmpty: true } && current.Asks.Span.SequenceEqual(asking.Asks.Span);
 
@@ -89,7 +89,7 @@ internal sealed class TokenKeyExchange(string cluster, string hsm, ClusterView s
         {
             if (sent is not null)
             {
-                keys.Keep(sent.Span);
+                keys.SaveToFile(sent.Span);
             }
         }
 
@@ -103,7 +103,7 @@ internal sealed class TokenKeyExchange(string cluster, string hsm, ClusterView s
         _requestKey = null;
     }
 
-    private async ValueTask<bool> WriteAsync(KeyHolder holder, Func<KeyHolder?, bool> isDue, CancellationToken cancel)
+    private async ValueTask<bool> CommitIfDueAsync(KeyHolder holder, Func<KeyHolder?, bool> isDue, CancellationToken cancel)
     {
         string path = KmsRecords.PathOfHolder(holder.Hsm);
         bool written = false;

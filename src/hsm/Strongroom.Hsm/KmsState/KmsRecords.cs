@@ -137,13 +137,13 @@ internal static class KmsRecords
             return (length, format) switch
             {
                 (4, FormatOfKeptEpochs) when isEpoch => new TokenEpoch(
-                    NumberIn(path),
+                    ParseEpochNumber(path),
                     reader.ReadByteString(),
                     TimeIfSet(reader.ReadInt64()),
                     Time(reader.ReadInt64())
                 ),
                 (4, Format) when IsHolder(path) => new KeyHolder(NameIn(path), reader.ReadUInt64(), reader.ReadByteString(), reader.ReadByteString()),
-                (2, Format) when isEpoch => new KmsSecret(NumberIn(path), reader.ReadByteString()),
+                (2, Format) when isEpoch => new KmsSecret(ParseEpochNumber(path), reader.ReadByteString()),
                 (2, Format) when path == Secret => new KmsSecret(0, reader.ReadByteString()),
                 (2, Format) when IsServer(path) => new EnrolledKmsServer(NameIn(path), new InstanceKey(reader.ReadByteString())),
                 (4, FormatOfRotatedServers) when IsServer(path) => new EnrolledKmsServer(NameIn(path), new InstanceKey(reader.ReadByteString()))
@@ -170,7 +170,7 @@ internal static class KmsRecords
             };
         });
 
-    private static ulong NumberIn(string path) => ulong.Parse(NameIn(path), CultureInfo.InvariantCulture);
+    private static ulong ParseEpochNumber(string path) => ulong.Parse(NameIn(path), CultureInfo.InvariantCulture);
 
     private static DateTimeOffset Time(long seconds) => DateTimeOffset.FromUnixTimeSeconds(seconds);
 

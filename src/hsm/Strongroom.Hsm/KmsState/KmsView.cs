@@ -56,7 +56,7 @@ internal sealed class KmsView
     public bool HasKey(string hsm, ulong epoch) => Holders.GetValueOrDefault(hsm)?.Newest >= epoch;
 
     /// <summary>Returns the server that has this instance key, or has it as its next one.</summary>
-    public EnrolledKmsServer? ServerWith(InstanceKey key) => _serversByKey.GetValueOrDefault(key);
+    public EnrolledKmsServer? FindServerByKey(InstanceKey key) => _serversByKey.GetValueOrDefault(key);
 
     /// <summary>Adds a record from <see cref="KmsRecords.Read"/>. Returns false if it is not a KMS record.</summary>
     public bool TryPut(object? record)

@@ -11,7 +11,7 @@ internal sealed class AttributeReader(KeyRing ring, Journal journal)
     private const int MaxPrefetchBytes = 160 << 10;
 
     /// <summary>The attributes that an admin may read of private data objects and certificates. An admin reads all attributes of a key that are not secret.</summary>
-    private static readonly AttributeType[] NamingAttributes =
+    private static readonly AttributeType[] IdentifyingAttributes =
     [
         AttributeType.Class,
         AttributeType.KeyType,
@@ -26,7 +26,7 @@ internal sealed class AttributeReader(KeyRing ring, Journal journal)
 
     public Outcome<AttributeReading[]> Read(CallingInstance caller, ObjectHandle handle, ReadOnlySpan<AttributeType> types)
     {
-        Outcome<(HsmObject Object, Standing Standing)> visible = ring.See(handle, caller);
+        Outcome<(HsmObject Object, Standing Standing)> visible = ring.FindVisible(handle, caller);
         return visible.IsOk ? Read(caller, visible.Value.Object, visible.Value.Standing, types) : visible.Cause;
     }
 
@@ -38,14 +38,14 @@ internal sealed class AttributeReader(KeyRing ring, Journal journal)
         foreach (ulong number in handles)
         {
             var handle = new ObjectHandle(number);
-            Outcome<(HsmObject Object, Standing Standing)> visible = ring.See(handle, caller);
+            Outcome<(HsmObject Object, Standing Standing)> visible = ring.FindVisible(handle, caller);
             if (!visible.IsOk)
             {
                 continue; // destroyed, or not visible to the caller
             }
 
             (HsmObject item, Standing standing) = visible.Value;
-            AttributeType[] withoutSecrets = Array.FindAll(types, type => !MayBeRevealed(item, type));
+            AttributeType[] withoutSecrets = Array.FindAll(types, type => !IsReadableSecret(item, type));
             AttributeReading[] readings = Read(caller, item, standing, withoutSecrets);
             bytes += readings.Sum(reading => reading.Size);
             if (bytes > MaxPrefetchBytes)
@@ -62,38 +62,38 @@ internal sealed class AttributeReader(KeyRing ring, Journal journal)
     /// <summary>Returns the size of an object in the store, in bytes.</summary>
     public Outcome<ulong> SizeOf(CallingInstance caller, ObjectHandle handle)
     {
-        Outcome<(HsmObject Object, Standing Standing)> visible = ring.See(handle, caller);
+        Outcome<(HsmObject Object, Standing Standing)> visible = ring.FindVisible(handle, caller);
         return visible.IsOk ? (ulong)ObjectRecord.Write(visible.Value.Object).Length : visible.Cause;
     }
 
-    private static bool MayBeRevealed(HsmObject item, AttributeType type) =>
-        item.IsRevealable && ObjectRules.Of(item.Class, item.KeyType)?.GetValueOrDefault(type) is { Secret: true };
+    private static bool IsReadableSecret(HsmObject item, AttributeType type) =>
+        item.IsRevealable && ObjectRules.Find(item.Class, item.KeyType)?.GetValueOrDefault(type) is { Secret: true };
 
     private AttributeReading[] Read(CallingInstance caller, HsmObject item, Standing standing, ReadOnlySpan<AttributeType> types)
     {
         var readings = new AttributeReading[types.Length];
         for (int i = 0; i < types.Length; i++)
         {
-            readings[i] = ReadAs(standing, caller, item, types[i]);
+            readings[i] = ReadIfVisible(standing, caller, item, types[i]);
         }
 
         return readings;
     }
 
-    private AttributeReading ReadAs(Standing standing, CallingInstance caller, HsmObject item, AttributeType type)
+    private AttributeReading ReadIfVisible(Standing standing, CallingInstance caller, HsmObject item, AttributeType type)
     {
         if ((ulong)type == Pkcs11.Cka.SrOwned) // a vendor attribute: whether the caller owns the object
         {
             return new(type, Rv.Ok, new[] { Convert.ToByte(standing == Standing.Owner) }, Nested: null);
         }
 
-        bool isHidden = standing == Standing.Admin && !item.IsKey && !NamingAttributes.Contains(type);
+        bool isHidden = standing == Standing.Admin && !item.IsKey && !IdentifyingAttributes.Contains(type);
         return isHidden ? Refuse(type, Rv.AttributeSensitive) : ReadOne(caller, item, type);
     }
 
     private AttributeReading ReadOne(CallingInstance caller, HsmObject item, AttributeType type)
     {
-        if (ObjectRules.Of(item.Class, item.KeyType) is not { } rules || !rules.TryGetValue(type, out AttributeRule? rule))
+        if (ObjectRules.Find(item.Class, item.KeyType) is not { } rules || !rules.TryGetValue(type, out AttributeRule? rule))
         {
             return Refuse(type, Rv.AttributeTypeInvalid);
         }
@@ -105,7 +105,7 @@ internal sealed class AttributeReader(KeyRing ring, Journal journal)
 
         if (type == AttributeType.PublicKeyInfo && item.KeyType is not null)
         {
-            Outcome<ReadOnlyMemory<byte>> info = ring.PublicHalf(item, caller, type);
+            Outcome<ReadOnlyMemory<byte>> info = ring.ReadPublicAttribute(item, caller, type);
             return info.IsOk ? new AttributeReading(type, Rv.Ok, info.Value, Nested: null) : Refuse(type, info.Rv);
         }
 
@@ -115,13 +115,13 @@ internal sealed class AttributeReader(KeyRing ring, Journal journal)
         }
 
         return AttributeKinds.Find(type)!.Kind == ValueKind.Template
-            ? new AttributeReading(type, Rv.Ok, null, OpenAttributes.Members(value.Span))
+            ? new AttributeReading(type, Rv.Ok, null, OpenAttributes.UnpackTemplate(value.Span))
             : new AttributeReading(type, Rv.Ok, value, Nested: null);
     }
 
     private AttributeReading ReadSecret(CallingInstance caller, HsmObject item, AttributeType type)
     {
-        Outcome<KeyLease> lease = ring.Reveal(item, caller);
+        Outcome<KeyLease> lease = ring.LeaseForReading(item, caller);
         if (!lease.IsOk)
         {
             return Refuse(type, Rv.AttributeSensitive);
@@ -130,7 +130,7 @@ internal sealed class AttributeReader(KeyRing ring, Journal journal)
         using KeyLease key = lease.Value;
         using var output = new ClearedWriter();
         Outcome read = key.Material.Read(type, output);
-        journal.Management(caller, Events.ReadSecretValue.Of(caller.Subject, read.Rv, default, mechanism: null, item.Handle, ObjectHandle.None));
+        journal.LogManagement(caller, Events.ReadSecretValue.Of(caller.Subject, read.Rv, default, mechanism: null, item.Handle, ObjectHandle.None));
         if (!read.IsOk)
         {
             return Refuse(type, read.Rv);

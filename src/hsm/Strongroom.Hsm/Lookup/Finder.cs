@@ -20,9 +20,9 @@ internal sealed class Finder(TokenObjects objects, Logins logins)
     {
         limit = Math.Clamp(limit, 1, ClusterLimits.MaxSearchPage);
         Login? login = logins.Current(caller);
-        var search = new Search(caller, login, query, item => IsShown(item, keyTypes) && OpenAttributes.Match(item, query));
+        var search = new Search(caller, login, query, item => PassesKeyTypeFilter(item, keyTypes) && OpenAttributes.Match(item, query));
         int wanted = limit + 1; // One more match shows whether another page follows.
-        List<ObjectHandle> found = HasOwnNamesake(search) ? FindOwnFirst(search, after, wanted) : Find(search, after, wanted);
+        List<ObjectHandle> found = OwnsMatchByName(search) ? FindOwnFirst(search, after, wanted) : Find(search, after, wanted);
         bool hasMore = found.Count > limit;
         return new FindPage(hasMore ? found.GetRange(0, limit) : found, hasMore);
     }
@@ -35,13 +35,13 @@ internal sealed class Finder(TokenObjects objects, Logins logins)
     {
         var search = new Search(caller, logins.Current(caller), narrow, matches);
         bool IsOwnOrShared(HsmObject item) => search.IsOwn(item) || search.IsShared(item);
-        return Find(HasOwnNamesake(search) ? search.Where(IsOwnOrShared) : search, after, limit);
+        return Find(OwnsMatchByName(search) ? search.Where(IsOwnOrShared) : search, after, limit);
     }
 
     private static bool HasValue(Template query, AttributeType type) => query.TryGet(type, out ReadOnlyMemory<byte> value) && !value.IsEmpty;
 
     // Whether a crypto-user searches by label or id and owns a match. Other users' public objects are then hidden.
-    private bool HasOwnNamesake(Search search) =>
+    private bool OwnsMatchByName(Search search) =>
         search.Login is { Role: Role.CryptoUser }
         && (HasValue(search.Narrow, AttributeType.Label) || HasValue(search.Narrow, AttributeType.Id))
         && Find(search.Where(search.IsOwn), ObjectHandle.None, limit: 1).Count > 0;
@@ -66,25 +66,32 @@ internal sealed class Finder(TokenObjects objects, Logins logins)
         var found = new List<ObjectHandle>();
         foreach (ObjectIndex index in IndexesFor(search.Login))
         {
-            Collect(index, search, after, limit, found, objects.Find);
+            AddMatchesFromIndex(index, search, after, limit, found, objects.Find);
         }
 
-        Collect(search.Caller.Objects.Index, search, after, limit, found, search.FindVisibleSessionObject);
+        AddMatchesFromIndex(search.Caller.Objects.Index, search, after, limit, found, search.FindVisibleSessionObject);
 
         found.Sort();
         return found;
     }
 
-    private static bool IsShown(HsmObject item, KeyType[]? keyTypes) => keyTypes is null || item.KeyType is not { } type || keyTypes.Contains(type);
+    private static bool PassesKeyTypeFilter(HsmObject item, KeyType[]? keyTypes) => keyTypes is null || item.KeyType is not { } type || keyTypes.Contains(type);
 
     // Adds up to `limit` matches to `found`. Reads the index in batches, until a batch is not full.
-    private static void Collect(ObjectIndex index, Search search, ObjectHandle after, int limit, List<ObjectHandle> found, Func<ObjectHandle, HsmObject?> find)
+    private static void AddMatchesFromIndex(
+        ObjectIndex index,
+        Search search,
+        ObjectHandle after,
+        int limit,
+        List<ObjectHandle> found,
+        Func<ObjectHandle, HsmObject?> find
+    )
     {
         Span<ObjectHandle> candidates = stackalloc ObjectHandle[256];
         int stillWanted = limit;
         while (stillWanted > 0)
         {
-            int count = index.Next(search.Narrow, after, candidates);
+            int count = index.ReadCandidates(search.Narrow, after, candidates);
             foreach (ObjectHandle handle in candidates[..count])
             {
                 if (stillWanted > 0 && find(handle) is { } item && search.Matches(item))
@@ -108,7 +115,7 @@ internal sealed class Finder(TokenObjects objects, Logins logins)
     private IEnumerable<ObjectIndex> IndexesFor(Login? login) =>
         login?.Role switch
         {
-            Role.Admin or Role.Auditor when Permissions.Check(login, Permission.ListAllObjects).IsOk => objects.All(),
+            Role.Admin or Role.Auditor when Permissions.Check(login, Permission.ListAllObjects).IsOk => objects.AllIndexes(),
             Role.CryptoUser => FindIndexes(
                 new Viewer(Viewer.Kind.Everyone),
                 new Viewer(Viewer.Kind.CryptoUsers),

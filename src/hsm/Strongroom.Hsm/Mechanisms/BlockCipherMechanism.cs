@@ -36,7 +36,9 @@ public abstract class BlockCipherMechanism(ulong number, string name) : CipherMe
 
     protected sealed override DrawnIv Encrypt(in MechanismCall call, SecretKey key, ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {
-        output.Advance(BlockCipher.Encrypt(Cipher, key.Value, call.Iv.GetValueOrDefault().Span, Pads, data, output.Take(data.Length + 2 * Cipher.BlockSize)));
+        output.Advance(
+            BlockCipher.Encrypt(Cipher, key.Value, call.Iv.GetValueOrDefault().Span, Pads, data, output.GetExactSpan(data.Length + 2 * Cipher.BlockSize))
+        );
         return DrawnIv.None;
     }
 

@@ -50,7 +50,7 @@ public abstract class CipherMechanism(ulong number, string name) : Mechanism(num
             return MechanismRefusals.EncryptedDataLength;
         }
 
-        if (!TryDecrypt(call, (SecretKey)key!, data, output.Take(data.Length + Slack), out var written))
+        if (!TryDecrypt(call, (SecretKey)key!, data, output.GetExactSpan(data.Length + Slack), out var written))
         {
             return MechanismRefusals.DecryptionFailed;
         }

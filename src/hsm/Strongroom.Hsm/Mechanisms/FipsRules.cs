@@ -15,12 +15,12 @@ internal static class FipsRules
     private static readonly Rule[] All =
     [
         // SP 800-131A r2, 9: no new signatures with SHA-1. FIPS 186-5, 5.4: only the paddings of PKCS#1 v1.5 and PSS.
-        new(Ckm.RsaPkcs, MechanismRefusals.SignedHashWeak, (use, _, _, data) => Signs(use) && !SignedHashes.IsApprovedDigestInfo(data)),
-        new(Ckm.RsaX509, MechanismRefusals.SignedBlockWeak, (use, _, key, data) => Signs(use) && !SignedHashes.IsApprovedBlock(data, key.Bits)),
+        new(Ckm.RsaPkcs, MechanismRefusals.SignedHashWeak, (use, _, _, data) => IsSigning(use) && !SignedHashes.IsApprovedDigestInfo(data)),
+        new(Ckm.RsaX509, MechanismRefusals.SignedBlockWeak, (use, _, key, data) => IsSigning(use) && !SignedHashes.IsApprovedBlock(data, key.Bits)),
         // FIPS 186-5, 5.4: a salt is not longer than the hash.
         new(Ckm.RsaPkcsPss, MechanismRefusals.NotApproved, (_, call, _, _) => call.Bits == AnySalt) { IsOfProvider = true },
         // FIPS 186-5, 6.1.1
-        new(Ckm.Ecdsa, MechanismRefusals.SignedHashShort, (use, _, key, data) => Signs(use) && !SignedHashes.IsAsStrongAsCurve(data, key.Bits)),
+        new(Ckm.Ecdsa, MechanismRefusals.SignedHashShort, (use, _, key, data) => IsSigning(use) && !SignedHashes.IsAsStrongAsCurve(data, key.Bits)),
         new(Ckm.Eddsa, MechanismRefusals.NotApproved, (_, call, _, _) => Ec.Eddsa.IsVariant(call)),
         // SP 800-135 r1, 4.1 approves the function of X9.63 only with SHA-2.
         new(Ckm.Ecdh1Derive, MechanismRefusals.KdfWeak, (_, call, _, _) => call.Hash == Ckd.Sha1Kdf) { IsOfProvider = true },
@@ -47,7 +47,7 @@ internal static class FipsRules
         return null;
     }
 
-    private static bool Signs(Use use) => use is Use.Sign or Use.SignRecover;
+    private static bool IsSigning(Use use) => use is Use.Sign or Use.SignRecover;
 
     private sealed record Rule(ulong Mechanism, Cause Refusal, Breach IsBroken)
     {

@@ -10,7 +10,7 @@ public readonly record struct KeyTarget(ObjectClass Class, KeyType Type, int? Le
 
     /// <summary>Returns the length of the secret key in bytes. Refuses if a key of this type can't have that length.</summary>
     /// <param name="natural">The default length if the template does not contain one; null if there is no default.</param>
-    internal Outcome<int> LengthOr(int? natural, ClusterMode mode)
+    internal Outcome<int> ResolveLength(int? natural, ClusterMode mode)
     {
         if (Class != ObjectClass.SecretKey || !KeyImport.IsSecretType(Type))
         {

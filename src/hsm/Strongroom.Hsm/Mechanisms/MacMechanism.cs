@@ -36,7 +36,7 @@ public abstract class MacMechanism(ulong number, string name) : Mechanism(number
     }
 
     protected sealed override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) =>
-        new(Fixed: SizeOf(call), Add: 0, Block: 1, MaxInput: 0);
+        new(Fixed: MacLengthOf(call), Add: 0, Block: 1, MaxInput: 0);
 
     protected sealed override Outcome<DrawnIv> PerformChecked(
         Use use,
@@ -50,12 +50,12 @@ public abstract class MacMechanism(ulong number, string name) : Mechanism(number
     {
         using var mac = Start((SecretKey)key!);
         mac.Update(data);
-        var done = SignOrVerify(use, mac, SizeOf(call), signature, output);
+        var done = SignOrVerify(use, mac, MacLengthOf(call), signature, output);
         return done.IsOk ? DrawnIv.None : done.Cause;
     }
 
     protected sealed override Outcome<Operation> BeginChecked(Use use, in MechanismCall call, KeyMaterial? key, ClusterMode mode) =>
-        new MacOperation(use, Start((SecretKey)key!), SizeOf(call));
+        new MacOperation(use, Start((SecretKey)key!), MacLengthOf(call));
 
     private static Outcome SignOrVerify(Use use, MacStream mac, int size, ReadOnlySpan<byte> signature, IBufferWriter<byte> output)
     {
@@ -76,7 +76,7 @@ public abstract class MacMechanism(ulong number, string name) : Mechanism(number
         return CryptographicOperations.FixedTimeEquals(code, signature) ? Outcome.Ok : MechanismRefusals.SignatureInvalid;
     }
 
-    private int SizeOf(in MechanismCall call) => IsGeneral ? (int)call.Bits!.Value : FullSize;
+    private int MacLengthOf(in MechanismCall call) => IsGeneral ? (int)call.Bits!.Value : FullSize;
 
     // libcrypto's context contains the key schedule, so the key itself is no longer needed.
     private sealed class MacOperation(Use use, MacStream mac, int size) : Operation

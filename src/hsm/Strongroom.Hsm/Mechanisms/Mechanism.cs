@@ -42,7 +42,7 @@ public abstract class Mechanism(ulong number, string name) : MechanismDescriptio
             return MechanismRefusals.KeyNeeded;
         }
 
-        if (Accepts(use, key.Class, key.Type, key.Bits) is { IsOk: false } refusal)
+        if (CheckKeyTypeAndSize(use, key.Class, key.Type, key.Bits) is { IsOk: false } refusal)
         {
             return refusal.Cause;
         }
@@ -165,7 +165,7 @@ public abstract class Mechanism(ulong number, string name) : MechanismDescriptio
             return accepted.Cause;
         }
 
-        var length = target.LengthOr(NaturalLength(call, baseKey), mode);
+        var length = target.ResolveLength(DefaultKeyLength(call, baseKey), mode);
         if (!length.IsOk)
         {
             return length.Cause;
@@ -187,7 +187,7 @@ public abstract class Mechanism(ulong number, string name) : MechanismDescriptio
         }
 
         var shared = EncapsulateChecked(publicKey, out ciphertext);
-        return shared.IsOk ? BeginningOf(shared.Value, length.Value, target.Type) : shared.Cause;
+        return shared.IsOk ? TruncateToKey(shared.Value, length.Value, target.Type) : shared.Cause;
     }
 
     public Outcome<KeyMaterial> Decapsulate(in MechanismCall call, KeyMaterial privateKey, ReadOnlySpan<byte> ciphertext, KeyTarget target, ClusterMode mode)
@@ -199,7 +199,7 @@ public abstract class Mechanism(ulong number, string name) : MechanismDescriptio
         }
 
         var shared = DecapsulateChecked(privateKey, ciphertext);
-        return shared.IsOk ? BeginningOf(shared.Value, length.Value, target.Type) : shared.Cause;
+        return shared.IsOk ? TruncateToKey(shared.Value, length.Value, target.Type) : shared.Cause;
     }
 
     /// <summary>Further checks of parameter and key. Shape, type and size are already checked.</summary>
@@ -232,7 +232,7 @@ public abstract class Mechanism(ulong number, string name) : MechanismDescriptio
         MechanismRefusals.NotForThisUse;
 
     /// <summary>Returns the default length of a derived key; null if the template must contain the length.</summary>
-    protected virtual int? NaturalLength(in MechanismCall call, KeyMaterial baseKey) => null;
+    protected virtual int? DefaultKeyLength(in MechanismCall call, KeyMaterial baseKey) => null;
 
     /// <summary>Derives a key of exactly this length, in bytes.</summary>
     protected virtual Outcome<SecretBuffer> DeriveChecked(in MechanismCall call, KeyMaterial baseKey, int length) => MechanismRefusals.NotForThisUse;
@@ -246,11 +246,11 @@ public abstract class Mechanism(ulong number, string name) : MechanismDescriptio
     protected virtual Outcome<SecretBuffer> DecapsulateChecked(KeyMaterial privateKey, ReadOnlySpan<byte> ciphertext) => MechanismRefusals.NotForThisUse;
 
     /// <summary>Returns a function that processes the collected input. The call must not use request memory.</summary>
-    private protected HeldBackOperation.Work WholeInputWork(Use use, MechanismCall call, ClusterMode mode) =>
+    private protected HeldBackOperation.Work CreateFinalStep(Use use, MechanismCall call, ClusterMode mode) =>
         (key, data, signature, output) => PerformChecked(use, call, key, mode, data, signature, output).WithoutValue();
 
     // Makes a key from the first bytes of a secret. Takes ownership of the secret.
-    private static SecretKey BeginningOf(SecretBuffer secret, int length, KeyType type)
+    private static SecretKey TruncateToKey(SecretBuffer secret, int length, KeyType type)
     {
         if (length == secret.Length)
         {
@@ -273,8 +273,8 @@ public abstract class Mechanism(ulong number, string name) : MechanismDescriptio
             return accepted.Cause;
         }
 
-        var secretLength = NaturalLength(call, key);
-        var keyLength = target.LengthOr(secretLength, mode);
+        var secretLength = DefaultKeyLength(call, key);
+        var keyLength = target.ResolveLength(secretLength, mode);
         return keyLength.IsOk && keyLength.Value > secretLength ? KeyRefusals.LengthInvalid.On(AttributeType.ValueLen) : keyLength;
     }
 

@@ -46,7 +46,7 @@ public abstract class MechanismDescription(ulong number, string name)
     public virtual bool GeneratesTypeOfTemplate => false;
 
     /// <summary>Checks whether a key of this class, type and size can be used. This needs no open key.</summary>
-    public Outcome Accepts(Use use, ObjectClass objectClass, KeyType type, int bits)
+    public Outcome CheckKeyTypeAndSize(Use use, ObjectClass objectClass, KeyType type, int bits)
     {
         if (!AcceptsKey(use, objectClass, type))
         {
@@ -70,8 +70,8 @@ public abstract class MechanismDescription(ulong number, string name)
             _ => false,
         };
 
-    /// <summary>Whether the caller must keep long input, to send it twice (<see cref="Operation.GoesOn"/>).</summary>
-    public virtual bool Resends(Use use) => false;
+    /// <summary>Whether the caller must keep long input, to send it twice (<see cref="Operation.NeedsSecondPass"/>).</summary>
+    public virtual bool MayNeedInputTwice(Use use) => false;
 
     /// <summary>Whether failures with chosen ciphertexts reveal plaintext. Then their number is limited.</summary>
     public virtual bool IsOracle(Use use) => false;

@@ -13,7 +13,7 @@ public abstract class Operation(DrawnIv drawnIv = default) : IDisposable
     public DrawnIv DrawnIv => drawnIv;
 
     /// <summary>After <see cref="Finish"/>: whether only the first pass has ended. Then all input must be sent again to get the output.</summary>
-    public virtual bool GoesOn => false;
+    public virtual bool NeedsSecondPass => false;
 
     /// <summary>Processes the next part, and writes the output that is already available.</summary>
     public abstract Outcome Update(ReadOnlySpan<byte> data, IBufferWriter<byte> output);

@@ -81,7 +81,7 @@ public abstract class SignatureMechanism(ulong number, string name) : Mechanism(
     private static Outcome Sign(AsymmetricKey key, in SignatureScheme scheme, ReadOnlySpan<byte> input, IBufferWriter<byte> output)
     {
         var size = key.Evp.SignatureSize;
-        key.Evp.Sign(scheme, input, output.Take(size));
+        key.Evp.Sign(scheme, input, output.GetExactSpan(size));
         output.Advance(size);
         return Outcome.Ok;
     }

@@ -7,7 +7,7 @@ internal static class SignedHashes
 {
     private const int PssTrailer = 0xBC;
     private const int ShortestHash = 16;
-    private const int PaddingFrom = 8;
+    private const int MinZeroPadding = 8;
 
     private static readonly DigestAlgorithm[] Approved =
     [
@@ -82,7 +82,7 @@ internal static class SignedHashes
     {
         int needed = Math.Min(keyBits, 512) / 8;
         int significant = data.TrimStart((byte)0).Length;
-        bool isPaddedShortHash = significant >= ShortestHash && significant <= needed - PaddingFrom;
+        bool isPaddedShortHash = significant >= ShortestHash && significant <= needed - MinZeroPadding;
         return data.Length >= needed && !isPaddedShortHash;
     }
 

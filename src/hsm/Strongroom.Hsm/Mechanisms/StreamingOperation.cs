@@ -6,7 +6,7 @@ namespace Strongroom.Hsm.Mechanisms;
 // is no longer needed.
 internal sealed class StreamingOperation(CipherStream cipher, bool encrypts, int blockSize, ulong limit = ulong.MaxValue) : Operation
 {
-    private const int Block = 16;
+    private const int MaxBlockSize = 16;
     private ulong _bytesTaken;
 
     public override Outcome Update(ReadOnlySpan<byte> data, IBufferWriter<byte> output)
@@ -17,13 +17,13 @@ internal sealed class StreamingOperation(CipherStream cipher, bool encrypts, int
         }
 
         _bytesTaken += (ulong)data.Length;
-        output.Advance(cipher.Update(data, output.Take(cipher.OutputBound(data.Length))));
+        output.Advance(cipher.Update(data, output.GetExactSpan(cipher.OutputBound(data.Length))));
         return Outcome.Ok;
     }
 
     public override Outcome Finish(ReadOnlySpan<byte> signature, IBufferWriter<byte> output)
     {
-        if (!cipher.TryFinish(output.Take(Block), out var written))
+        if (!cipher.TryFinish(output.GetExactSpan(MaxBlockSize), out var written))
         {
             if (encrypts)
             {

@@ -35,7 +35,7 @@ internal static class EpochStart
             Change[] changes =
             [
                 EpochRecord.Put(key, previousEpoch),
-                .. Replace(membership, members, previousEpoch),
+                .. ReplaceMembers(membership, members, previousEpoch),
                 .. deleted.Except(members.Select(member => MemberRecord.PathOf(member.Hsm))).Select(Change.Delete),
             ];
             return Proposal.Write(true, changes);
@@ -43,14 +43,14 @@ internal static class EpochStart
     }
 
     // Members are written under the previous epoch, because other HSMs need them to verify the new key.
-    private static IEnumerable<Change> Replace(MembershipView stored, IReadOnlyList<Member> members, ulong epoch)
+    private static IEnumerable<Change> ReplaceMembers(MembershipView stored, IReadOnlyList<Member> members, ulong epoch)
     {
         var changed = members.Where(member => !IsStored(stored, member));
         var puts = changed.Select(member => Change.Put(MemberRecord.PathOf(member.Hsm), MemberRecord.Write(member)));
         var removed = stored.Members.Keys.Except(members.Select(member => member.Hsm));
         var deletes = removed.Select(hsm => Change.Delete(MemberRecord.PathOf(hsm)));
         var putsUnderEpoch = puts.Select(put => put with { Epoch = epoch });
-        return [.. putsUnderEpoch, .. FormRecord.Raise(members, stored.WrittenForm), .. deletes];
+        return [.. putsUnderEpoch, .. FormRecord.RaiseIfAllCanRead(members, stored.WrittenForm), .. deletes];
     }
 
     private static bool IsStored(MembershipView stored, Member member) =>

@@ -17,7 +17,7 @@ internal sealed record FormRecord(int Form)
     public const int OnDemand = 11;
 
     /// <summary>Returns the change that raises the written format to what all members can read, if that is higher.</summary>
-    public static Change[] Raise(IEnumerable<Member> members, int written)
+    public static Change[] RaiseIfAllCanRead(IEnumerable<Member> members, int written)
     {
         int readableByAll = members.Min(member => member.RecordForm);
         int form = readableByAll == OnDemand ? OnDemand - 1 : readableByAll; // OnDemand is set only when needed
@@ -25,7 +25,7 @@ internal sealed record FormRecord(int Form)
     }
 
     /// <summary>Returns the changes that must accompany a record of the format <see cref="OnDemand"/>. Null if a member can't read it.</summary>
-    public static Change[]? Demand(MembershipView membership, ISealedView view)
+    public static Change[]? RequireOnDemandForm(MembershipView membership, ISealedView view)
     {
         view.Version(Path); // makes the change depend on this record
         view.DependOnAll(MemberRecord.Prefix);

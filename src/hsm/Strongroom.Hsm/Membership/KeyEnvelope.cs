@@ -11,7 +11,7 @@ namespace Strongroom.Hsm.Membership;
 public static class KeyEnvelope
 {
     private const byte FormatVersion = 1;
-    private static readonly int Header = 1 + EcCurve.P384.PointSize + Aead.NonceSize;
+    private static readonly int HeaderSize = 1 + EcCurve.P384.PointSize + Aead.NonceSize;
 
     /// <summary>Encrypts a secret for the owner of a wrapping key.</summary>
     /// <param name="wrappingKey">the public point of the wrapping key</param>
@@ -27,13 +27,13 @@ public static class KeyEnvelope
         using (receiverKey)
         {
             using EvpKey ephemeralKey = EvpKey.GenerateEc(EcCurve.P384);
-            byte[] envelope = new byte[Header + secret.Length + Aead.TagSize];
+            byte[] envelope = new byte[HeaderSize + secret.Length + Aead.TagSize];
             envelope[0] = FormatVersion;
             ephemeralKey.ReadPoint().CopyTo(envelope, 1);
-            Span<byte> nonce = envelope.AsSpan(Header - Aead.NonceSize, Aead.NonceSize);
+            Span<byte> nonce = envelope.AsSpan(HeaderSize - Aead.NonceSize, Aead.NonceSize);
             RandomSource.Fill(nonce);
-            using SecretBuffer key = Agree(ephemeralKey, receiverKey, envelope.AsSpan(1, EcCurve.P384.PointSize), wrappingKey, purpose);
-            Aead.Seal(key.Span, nonce, Encoding.UTF8.GetBytes(purpose), secret, envelope.AsSpan(Header));
+            using SecretBuffer key = DeriveEnvelopeKey(ephemeralKey, receiverKey, envelope.AsSpan(1, EcCurve.P384.PointSize), wrappingKey, purpose);
+            Aead.Seal(key.Span, nonce, Encoding.UTF8.GetBytes(purpose), secret, envelope.AsSpan(HeaderSize));
             return envelope;
         }
     }
@@ -42,7 +42,7 @@ public static class KeyEnvelope
     public static SecretBuffer? TryOpen(EvpKey wrappingKey, string purpose, ReadOnlySpan<byte> envelope)
     {
         if (
-            envelope.Length < Header + Aead.TagSize
+            envelope.Length < HeaderSize + Aead.TagSize
             || envelope[0] != FormatVersion
             || !EvpKey.TryOpenEcPublic(EcCurve.P384, envelope.Slice(1, EcCurve.P384.PointSize), out EvpKey? ephemeralKey)
         )
@@ -52,15 +52,21 @@ public static class KeyEnvelope
 
         using (ephemeralKey)
         {
-            using SecretBuffer key = Agree(wrappingKey, ephemeralKey, envelope.Slice(1, EcCurve.P384.PointSize), wrappingKey.ReadPoint(), purpose);
-            using SecretBuffer secret = SecretBuffer.Allocate(envelope.Length - Header - Aead.TagSize);
-            ReadOnlySpan<byte> nonce = envelope.Slice(Header - Aead.NonceSize, Aead.NonceSize);
+            using SecretBuffer key = DeriveEnvelopeKey(wrappingKey, ephemeralKey, envelope.Slice(1, EcCurve.P384.PointSize), wrappingKey.ReadPoint(), purpose);
+            using SecretBuffer secret = SecretBuffer.Allocate(envelope.Length - HeaderSize - Aead.TagSize);
+            ReadOnlySpan<byte> nonce = envelope.Slice(HeaderSize - Aead.NonceSize, Aead.NonceSize);
             byte[] associated = Encoding.UTF8.GetBytes(purpose);
-            return Aead.TryOpen(key.Span, nonce, associated, envelope[Header..], secret.Span) ? secret.Move() : null;
+            return Aead.TryOpen(key.Span, nonce, associated, envelope[HeaderSize..], secret.Span) ? secret.Move() : null;
         }
     }
 
-    private static SecretBuffer Agree(EvpKey privateKey, EvpKey peer, ReadOnlySpan<byte> ephemeralPoint, ReadOnlySpan<byte> wrappingPoint, string purpose)
+    private static SecretBuffer DeriveEnvelopeKey(
+        EvpKey privateKey,
+        EvpKey peer,
+        ReadOnlySpan<byte> ephemeralPoint,
+        ReadOnlySpan<byte> wrappingPoint,
+        string purpose
+    )
     {
         using SecretBuffer shared = privateKey.Agree(peer) ?? throw new CryptographicException("the two keys have no shared secret");
         return Hkdf.DeriveKey(shared.Span, [.. ephemeralPoint, .. wrappingPoint], Encoding.UTF8.GetBytes($"strongroom envelope v1\0{purpose}"), Aead.KeySize);

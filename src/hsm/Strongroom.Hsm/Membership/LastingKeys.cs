@@ -28,11 +28,11 @@ internal sealed class LastingKeys(ClusterKeys keys, MembershipView membership)
 
         using var sealer = new Sealer(keys, SealingPurpose);
         using SecretBuffer all = sealer.OpenSecret(RotationRecord.Path, stored.Lasting);
-        return SecretBuffer.CopyOf(PartOf(all, purpose));
+        return SecretBuffer.CopyOf(SliceKey(all, purpose));
     }
 
     /// <summary>Returns the stored rotation record, or builds the first one, which contains these subkeys.</summary>
-    public RotationRecord RecordOrFirst(DateTimeOffset now)
+    public RotationRecord GetOrCreateRecord(DateTimeOffset now)
     {
         if (membership.Rotation is { } stored)
         {
@@ -43,13 +43,13 @@ internal sealed class LastingKeys(ClusterKeys keys, MembershipView membership)
         foreach (string purpose in Purposes)
         {
             using SecretBuffer key = Open(purpose);
-            key.Span.CopyTo(PartOf(all, purpose));
+            key.Span.CopyTo(SliceKey(all, purpose));
         }
 
         using var sealer = new Sealer(keys, SealingPurpose);
         return new RotationRecord(sealer.Seal(RotationRecord.Path, version: 0, all.Span), keys.CurrentEpoch, now);
     }
 
-    private static Span<byte> PartOf(SecretBuffer all, string purpose) =>
+    private static Span<byte> SliceKey(SecretBuffer all, string purpose) =>
         all.Span.Slice(Array.IndexOf(Purposes, purpose) * ClusterKeys.KeyLength, ClusterKeys.KeyLength);
 }

@@ -45,7 +45,7 @@ internal sealed class MembershipView
     /// Receives the key of a new epoch before any data is read that is encrypted with it. The second argument has the members by id; one of
     /// them must have generated the key.
     /// </summary>
-    public Action<EpochKey, IReadOnlyDictionary<string, Member>> TakeKey { get; set; } = (_, _) => { };
+    public Action<EpochKey, IReadOnlyDictionary<string, Member>> OnEpochKey { get; set; } = (_, _) => { };
 
     /// <summary>Raised after the members or the certificate have changed, on the thread that applies commits.</summary>
     public event Action? Changed;
@@ -82,7 +82,7 @@ internal sealed class MembershipView
                 Certificate = certificate;
                 break;
             case EpochKey key:
-                TakeKey(key, Members);
+                OnEpochKey(key, Members);
                 OldestTicketEpoch = key.EndsTickets ? Math.Max(OldestTicketEpoch, key.Epoch) : OldestTicketEpoch;
                 Epochs = Epochs.Add(key.Epoch);
                 RotationChanged();

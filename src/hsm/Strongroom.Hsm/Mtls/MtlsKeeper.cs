@@ -25,7 +25,9 @@ internal sealed class MtlsKeeper(ClusterView state, Committer committer)
 
                 // References begin at 1, so 0 means that none is free.
                 int free = Enumerable.Range(1, MaxAnchors).FirstOrDefault(reference => !state.Anchors.ContainsKey(reference));
-                return free > 0 ? Write(new ClientTrustAnchor(free, certificates)) : Proposal.Refuse<Outcome<ClientTrustAnchor>>(Refusals.TooManyAnchors);
+                return free > 0
+                    ? ProposeAnchor(new ClientTrustAnchor(free, certificates))
+                    : Proposal.Refuse<Outcome<ClientTrustAnchor>>(Refusals.TooManyAnchors);
             },
             cancel
         );
@@ -36,7 +38,7 @@ internal sealed class MtlsKeeper(ClusterView state, Committer committer)
             mandate,
             view =>
                 state.Anchors.ContainsKey(anchor.Reference) && view.Version(TrustAnchorRecord.PathOf(anchor.Reference)) is not null
-                    ? Write(anchor)
+                    ? ProposeAnchor(anchor)
                     : Proposal.Refuse<Outcome<ClientTrustAnchor>>(Refusals.AnchorUnknown),
             cancel
         );
@@ -76,7 +78,7 @@ internal sealed class MtlsKeeper(ClusterView state, Committer committer)
             cancel
         );
 
-    private static Proposal<Outcome<ClientTrustAnchor>> Write(ClientTrustAnchor anchor) =>
+    private static Proposal<Outcome<ClientTrustAnchor>> ProposeAnchor(ClientTrustAnchor anchor) =>
         Proposal.Write<Outcome<ClientTrustAnchor>>(anchor, Change.Put(TrustAnchorRecord.PathOf(anchor.Reference), TrustAnchorRecord.Write(anchor)));
 
     // Makes the change depend on the record of every anchor, by reading its version.

@@ -92,7 +92,7 @@ internal static class Alteration
 
     private static Outcome<HsmObject> Apply(HsmObject item, Template template, Func<Mutability, bool> permitted, bool isAdmin = false)
     {
-        if (ObjectRules.Of(item.Class, item.KeyType) is not { } rules)
+        if (ObjectRules.Find(item.Class, item.KeyType) is not { } rules)
         {
             return Refusals.KindUnknown;
         }
@@ -108,7 +108,7 @@ internal static class Alteration
 
             ObjectFlags flag = AttributeKinds.FlagOf(type);
             bool isSet = (template.Set & flag) != 0;
-            if (!permitted(rule.Later) || !IsRightDirection(rule, item.Has(flag), isSet, isAdmin))
+            if (!permitted(rule.Later) || !AllowsFlagChange(rule, item.Has(flag), isSet, isAdmin))
             {
                 return Refusals.AttributeReadOnly.On(type);
             }
@@ -137,7 +137,7 @@ internal static class Alteration
     }
 
     // In a copy, CKA_PRIVATE can only change to true (PKCS#11 3.2, C_CopyObject).
-    private static bool IsRightDirection(AttributeRule rule, bool before, bool after, bool isAdmin) =>
+    private static bool AllowsFlagChange(AttributeRule rule, bool before, bool after, bool isAdmin) =>
         rule.Later switch
         {
             Mutability.OnlyToTrue => after || !before,

@@ -18,7 +18,7 @@ internal sealed record AttributeRule(
     bool Secret = false
 )
 {
-    public Given For(Origin origin) =>
+    public Given RequirementFor(Origin origin) =>
         origin switch
         {
             Origin.Create => Create,

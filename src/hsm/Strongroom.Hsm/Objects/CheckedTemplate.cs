@@ -59,7 +59,7 @@ internal sealed class CheckedTemplate
             return Refusals.AttributeMissing.On(AttributeType.KeyType);
         }
 
-        return ObjectRules.Of(objectClass, keyType) is { } rules
+        return ObjectRules.Find(objectClass, keyType) is { } rules
             ? ApplyRules(template, origin, rules, objectClass, keyType, kindIsKnown: expected is not null)
             : Refusals.KindUnknown;
     }
@@ -89,14 +89,14 @@ internal sealed class CheckedTemplate
     {
         foreach (AttributeType type in template.Types)
         {
-            if (!rules.TryGetValue(type, out AttributeRule? rule) || rule.For(origin) == Given.Contradicts)
+            if (!rules.TryGetValue(type, out AttributeRule? rule) || rule.RequirementFor(origin) == Given.Contradicts)
             {
                 return Refusals.AttributeNotOfKind.On(type);
             }
 
             // Only an admin can set CKA_TRUSTED, and only later. It may be given as false, which is its default.
             bool setsAdminFlag = rule.Later == Mutability.ByAdmin && (template.Set & AttributeKinds.FlagOf(type)) != 0;
-            if (rule.For(origin) == Given.Never || setsAdminFlag)
+            if (rule.RequirementFor(origin) == Given.Never || setsAdminFlag)
             {
                 return Refusals.AttributeReadOnly.On(type);
             }
@@ -106,7 +106,7 @@ internal sealed class CheckedTemplate
         foreach (AttributeRule rule in rules.Values)
         {
             bool isSetByMechanism = kindIsKnown && rule.Type is (AttributeType.Class or AttributeType.KeyType);
-            if (rule.For(origin) == Given.Must && !isSetByMechanism && !template.Has(rule.Type))
+            if (rule.RequirementFor(origin) == Given.Must && !isSetByMechanism && !template.Has(rule.Type))
             {
                 return Refusals.AttributeMissing.On(rule.Type);
             }
@@ -123,7 +123,7 @@ internal sealed class CheckedTemplate
         if (flag != ObjectFlags.None)
         {
             bool isGiven = (template.Given & flag) != 0;
-            bool value = isGiven ? (template.Set & flag) != 0 : DefaultOf(rule, origin, template.HasDefaultUses);
+            bool value = isGiven ? (template.Set & flag) != 0 : DefaultFlagValue(rule, origin, template.HasDefaultUses);
             Flags |= value ? flag : ObjectFlags.None;
         }
         else if (!rule.Secret && !IsComputed(rule.Type) && template.TryGet(rule.Type, out ReadOnlyMemory<byte> value))
@@ -134,7 +134,7 @@ internal sealed class CheckedTemplate
 
     // Returns the value of a boolean that the template omits. With hasDefaultUses, uses get SoftHSM's defaults.
     // The rest follows CloudHSM's guide: a generated secret key can sign and verify, and certificates are public.
-    private bool DefaultOf(AttributeRule rule, Origin origin, bool hasDefaultUses) =>
+    private bool DefaultFlagValue(AttributeRule rule, Origin origin, bool hasDefaultUses) =>
         (rule.Type, Class) switch
         {
             _ when hasDefaultUses && (AttributeKinds.FlagOf(rule.Type) & SoftHsmUses) != 0 => true,

@@ -62,10 +62,10 @@ internal sealed record HsmObject
     /// Whether approvals are needed to use or manage it. Then operations that would bypass the approvals are refused, for example copying
     /// it or reading its value.
     /// </summary>
-    public bool TakesApprovals => HighestQuorum > 0;
+    public bool NeedsApprovals => HighestQuorum > 0;
 
     /// <summary>Whether a use can need a context-specific login or approvals, and uses them up.</summary>
-    public bool NeedsConsent => Has(ObjectFlags.AlwaysAuthenticate) || TakesApprovals;
+    public bool NeedsConsent => Has(ObjectFlags.AlwaysAuthenticate) || NeedsApprovals;
 
     /// <summary>
     /// The approvals that managing it really needs. A user who can manage a key can also use it: by exporting it, by unwrapping instead of
@@ -74,7 +74,7 @@ internal sealed record HsmObject
     public int HighestQuorum => Math.Max(ManageQuorum, UseQuorum);
 
     /// <summary>Whether its attributes allow its owner to read its secret values.</summary>
-    public bool IsRevealable => !Has(ObjectFlags.Sensitive) && Has(ObjectFlags.Extractable) && !TakesApprovals;
+    public bool IsRevealable => !Has(ObjectFlags.Sensitive) && Has(ObjectFlags.Extractable) && !NeedsApprovals;
 
     /// <summary>Whether at least one of the given flags is set.</summary>
     public bool Has(ObjectFlags flag) => (Flags & flag) != 0;
@@ -84,11 +84,11 @@ internal sealed record HsmObject
         this is { Class: ObjectClass.PrivateKey, KeyType: Objects.KeyType.Rsa }
         && Attributes.Get(AttributeType.Modulus).TrimStart((byte)0).SequenceEqual(other.Attributes.Get(AttributeType.Modulus).TrimStart((byte)0));
 
-    public ulong? Number(AttributeType type) =>
+    public ulong? GetNumber(AttributeType type) =>
         Attributes.TryGet(type, out ReadOnlyMemory<byte> value) && value.Length == sizeof(ulong) ? BinaryPrimitives.ReadUInt64LittleEndian(value.Span) : null;
 
     /// <summary>Whether CKA_ALLOWED_MECHANISMS permits the mechanism. An absent or empty list permits all.</summary>
-    public bool Allows(ulong mechanism)
+    public bool AllowsMechanism(ulong mechanism)
     {
         if (!Attributes.TryGet(AttributeType.AllowedMechanisms, out ReadOnlyMemory<byte> list) || list.IsEmpty)
         {
@@ -104,6 +104,6 @@ internal sealed record HsmObject
         }
 
         // CKM_RSA_PKCS also permits implicit rejection, which reveals less. An existing key's list can't be changed.
-        return mechanism == Pkcs11.Ckm.SrRsaPkcsImplicitRejection && Allows(Pkcs11.Ckm.RsaPkcs);
+        return mechanism == Pkcs11.Ckm.SrRsaPkcsImplicitRejection && AllowsMechanism(Pkcs11.Ckm.RsaPkcs);
     }
 }

@@ -8,11 +8,11 @@ internal sealed class KeyUseTimes
     // Whole seconds of a clock that nobody can set. Most uses only read their entry, so threads that share a key don't slow each other.
     private readonly ConcurrentDictionary<ObjectHandle, long> _seconds = new();
 
-    private static long Now => Environment.TickCount64 / 1000;
+    private static long NowInSeconds => Environment.TickCount64 / 1000;
 
-    public void Note(ObjectHandle key)
+    public void RecordUse(ObjectHandle key)
     {
-        long now = Now;
+        long now = NowInSeconds;
         if (!key.IsSession && (!_seconds.TryGetValue(key, out long lastUse) || lastUse != now))
         {
             _seconds[key] = now;
@@ -20,7 +20,7 @@ internal sealed class KeyUseTimes
     }
 
     /// <summary>Returns null if the key has not been used since this HSM started.</summary>
-    public TimeSpan? Since(ObjectHandle key) => _seconds.TryGetValue(key, out long lastUse) ? TimeSpan.FromSeconds(Now - lastUse) : null;
+    public TimeSpan? TimeSinceLastUse(ObjectHandle key) => _seconds.TryGetValue(key, out long lastUse) ? TimeSpan.FromSeconds(NowInSeconds - lastUse) : null;
 
     public void Forget(ObjectHandle key) => _seconds.TryRemove(key, out _);
 }

@@ -27,7 +27,7 @@ internal sealed class KeysInUse
     }
 
     /// <summary>Stores the last state of an object. Call it before removing the object.</summary>
-    public void Destroying(HsmObject item)
+    public void KeepLastState(HsmObject item)
     {
         lock (_lock)
         {

@@ -41,21 +41,21 @@ internal sealed class ObjectIndex
 
     /// <summary>Fills the span with the next handles that may match, in order. No match is left out.</summary>
     /// <returns>Number of candidates. If it is less than the length of the span, there are no more.</returns>
-    public int Next(Template query, ObjectHandle after, Span<ObjectHandle> candidates)
+    public int ReadCandidates(Template query, ObjectHandle after, Span<ObjectHandle> candidates)
     {
         lock (_lock)
         {
-            (OrderedIndex index, ulong key) = Narrowest(query);
-            return index.Next(key, after, candidates);
+            (OrderedIndex index, ulong key) = ChooseIndex(query);
+            return index.ReadHandles(key, after, candidates);
         }
     }
 
     /// <summary>Fills the span with the next handles that may have this label, and returns their number.</summary>
-    public int NextWithLabel(ReadOnlySpan<byte> label, ObjectHandle after, Span<ObjectHandle> candidates)
+    public int ReadLabelCandidates(ReadOnlySpan<byte> label, ObjectHandle after, Span<ObjectHandle> candidates)
     {
         lock (_lock)
         {
-            return _byLabel.Next(Hash(label), after, candidates);
+            return _byLabel.ReadHandles(Hash(label), after, candidates);
         }
     }
 
@@ -68,7 +68,7 @@ internal sealed class ObjectIndex
     }
 
     // Chooses the index, and the key in it, that probably yields the fewest candidates.
-    private (OrderedIndex Index, ulong Key) Narrowest(Template query)
+    private (OrderedIndex Index, ulong Key) ChooseIndex(Template query)
     {
         bool useLabel = query.TryGet(AttributeType.Label, out ReadOnlyMemory<byte> labelValue);
         bool hasId = query.TryGet(AttributeType.Id, out ReadOnlyMemory<byte> idValue);
@@ -76,7 +76,7 @@ internal sealed class ObjectIndex
         {
             // Often many keys have the same label, or no id. So use the label only if it has few candidates.
             Span<ObjectHandle> probe = stackalloc ObjectHandle[32];
-            useLabel = _byLabel.Next(Hash(labelValue.Span), ObjectHandle.None, probe) < probe.Length;
+            useLabel = _byLabel.ReadHandles(Hash(labelValue.Span), ObjectHandle.None, probe) < probe.Length;
         }
 
         if (useLabel || hasId)

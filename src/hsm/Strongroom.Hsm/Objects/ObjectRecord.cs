@@ -97,7 +97,7 @@ internal static class ObjectRecord
             {
                 Handle = HandleOf(path),
                 Class = (ObjectClass)reader.ReadUInt64(),
-                KeyType = SkipNull(reader) ? null : (KeyType)reader.ReadUInt64(),
+                KeyType = TryReadNull(reader) ? null : (KeyType)reader.ReadUInt64(),
                 Flags = (ObjectFlags)reader.ReadUInt32(),
                 Owner = new UserId(reader.ReadUInt64()),
                 SharedWith = ReadShares(reader),
@@ -105,7 +105,7 @@ internal static class ObjectRecord
                 CreationPart = reader.ReadInt32(),
                 Created = DateTimeOffset.FromUnixTimeMilliseconds(reader.ReadInt64()),
                 Attributes = AttributeBlob.Read(reader.ReadDefiniteLengthByteString().Span),
-                Sealed = SkipNull(reader) ? null : reader.ReadByteString(),
+                Sealed = TryReadNull(reader) ? null : reader.ReadByteString(),
                 ManageQuorum = hasQuorum ? reader.ReadInt32() : 0,
                 UseQuorum = hasQuorum ? reader.ReadInt32() : 0,
             };
@@ -117,7 +117,7 @@ internal static class ObjectRecord
         }
     }
 
-    private static bool SkipNull(CborReader reader)
+    private static bool TryReadNull(CborReader reader)
     {
         if (reader.PeekState() != CborReaderState.Null)
         {

@@ -14,7 +14,7 @@ internal static partial class ObjectRules
 
     /// <summary>Returns the rules for a type of object, or null if the HSM does not support it.</summary>
     /// <param name="keyType">The type of a key; null for certificates and data objects.</param>
-    public static FrozenDictionary<AttributeType, AttributeRule>? Of(ObjectClass objectClass, KeyType? keyType) =>
+    public static FrozenDictionary<AttributeType, AttributeRule>? Find(ObjectClass objectClass, KeyType? keyType) =>
         ByKind.GetValueOrDefault((objectClass, keyType));
 
     /// <summary>Returns the boolean attributes of a type of object.</summary>

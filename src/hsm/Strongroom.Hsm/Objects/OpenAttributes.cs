@@ -17,7 +17,7 @@ internal static class OpenAttributes
     public static bool TryRead(HsmObject item, AttributeType type, out ReadOnlyMemory<byte> value)
     {
         value = default;
-        if (ObjectRules.Of(item.Class, item.KeyType) is not { } rules || !rules.TryGetValue(type, out AttributeRule? rule) || rule.Secret)
+        if (ObjectRules.Find(item.Class, item.KeyType) is not { } rules || !rules.TryGetValue(type, out AttributeRule? rule) || rule.Secret)
         {
             return false;
         }
@@ -37,13 +37,13 @@ internal static class OpenAttributes
     {
         byte[]? computed = type switch
         {
-            AttributeType.Class => Number((ulong)item.Class),
-            AttributeType.KeyType when item.KeyType is { } keyType => Number((ulong)keyType),
+            AttributeType.Class => EncodeNumber((ulong)item.Class),
+            AttributeType.KeyType when item.KeyType is { } keyType => EncodeNumber((ulong)keyType),
             AttributeType.UniqueId => Encoding.ASCII.GetBytes($"{item.Handle.Value:x16}"),
-            AttributeType.ModulusBits => BitsOf(item.Attributes.Get(AttributeType.Modulus)),
+            AttributeType.ModulusBits => EncodeBitLength(item.Attributes.Get(AttributeType.Modulus)),
             AttributeType.KeyGenMechanism => Unavailable,
             AttributeType.CertificateCategory or AttributeType.JavaMidpSecurityDomain => Zero,
-            AttributeType.NameHashAlgorithm => Number(Ckm.Sha1), // the standard's default value
+            AttributeType.NameHashAlgorithm => EncodeNumber(Ckm.Sha1), // the standard's default value
             AttributeType.Label
             or AttributeType.Id
             or AttributeType.Subject
@@ -64,13 +64,13 @@ internal static class OpenAttributes
         return computed is not null;
     }
 
-    private static byte[]? BitsOf(ReadOnlySpan<byte> modulus) =>
-        modulus.IsEmpty ? null : Number((ulong)((8 * modulus.Length) - byte.LeadingZeroCount(modulus[0])));
+    private static byte[]? EncodeBitLength(ReadOnlySpan<byte> modulus) =>
+        modulus.IsEmpty ? null : EncodeNumber((ulong)((8 * modulus.Length) - byte.LeadingZeroCount(modulus[0])));
 
     /// <summary>Whether the object has all attributes of a query with the same values. Secret attributes never match.</summary>
     public static bool Match(HsmObject item, Template query) =>
         (item.Flags & query.Given) == query.Set // each boolean that the query gives has the same value
-        && HasAll(item, query.Given)
+        && SupportsFlags(item, query.Given)
         && HasValues(item, query.Values);
 
     /// <summary>Whether the object has the attributes that another key's template (CKA_WRAP_TEMPLATE) requires.</summary>
@@ -90,11 +90,11 @@ internal static class OpenAttributes
     }
 
     /// <summary>Returns the attributes of a nested template.</summary>
-    public static RawAttribute[] Members(ReadOnlySpan<byte> packed) =>
+    public static RawAttribute[] UnpackTemplate(ReadOnlySpan<byte> packed) =>
         [.. AttributeBlob.Read(packed).Unpack().OrderBy(pair => pair.Key).Select(pair => new RawAttribute(pair.Key, pair.Value))];
 
-    public static byte[] Number(ulong value) => BitConverter.GetBytes(value);
+    public static byte[] EncodeNumber(ulong value) => BitConverter.GetBytes(value);
 
     // Whether this kind of object has all these boolean attributes. A missing one matches neither true nor false.
-    private static bool HasAll(HsmObject item, ObjectFlags flags) => (ObjectRules.FlagsOf(item.Class, item.KeyType) & flags) == flags;
+    private static bool SupportsFlags(HsmObject item, ObjectFlags flags) => (ObjectRules.FlagsOf(item.Class, item.KeyType) & flags) == flags;
 }

@@ -23,7 +23,7 @@ internal sealed class OrderedIndex
             _chunks.Add([]);
         }
 
-        int chunkIndex = ChunkOf(entry);
+        int chunkIndex = FindChunkIndex(entry);
         List<Entry> chunk = _chunks[chunkIndex];
         int place = chunk.BinarySearch(entry);
         if (place >= 0)
@@ -52,7 +52,7 @@ internal sealed class OrderedIndex
             return;
         }
 
-        int chunkIndex = ChunkOf(new Entry(key, handle.Value));
+        int chunkIndex = FindChunkIndex(new Entry(key, handle.Value));
         int place = _chunks[chunkIndex].BinarySearch(new Entry(key, handle.Value));
         if (place < 0)
         {
@@ -70,7 +70,7 @@ internal sealed class OrderedIndex
     /// <summary>Fills the span with the next handles that have this key, in order.</summary>
     /// <param name="after">Only higher handles are returned.</param>
     /// <returns>Number of handles. If it is less than the length of the span, there are no more.</returns>
-    public int Next(ulong key, ObjectHandle after, Span<ObjectHandle> handles)
+    public int ReadHandles(ulong key, ObjectHandle after, Span<ObjectHandle> handles)
     {
         if (_chunks.Count == 0)
         {
@@ -78,7 +78,7 @@ internal sealed class OrderedIndex
         }
 
         var cursor = new Entry(key, after.Value);
-        int firstChunk = ChunkOf(cursor);
+        int firstChunk = FindChunkIndex(cursor);
         int position = _chunks[firstChunk].BinarySearch(cursor);
         int start = position >= 0 ? position + 1 : ~position;
         int count = 0;
@@ -100,7 +100,7 @@ internal sealed class OrderedIndex
     }
 
     // Returns the last chunk whose first entry is not greater than the given one.
-    private int ChunkOf(Entry entry)
+    private int FindChunkIndex(Entry entry)
     {
         int low = 0;
         int high = _chunks.Count - 1;

@@ -28,12 +28,12 @@ internal sealed class Template
     public bool TryGet(AttributeType type, out ReadOnlyMemory<byte> value) => _values.TryGetValue(type, out value);
 
     /// <summary>Returns the value of a number, or null if the template does not contain it.</summary>
-    public ulong? Number(AttributeType type) =>
+    public ulong? GetNumber(AttributeType type) =>
         _values.TryGetValue(type, out ReadOnlyMemory<byte> value) ? BinaryPrimitives.ReadUInt64LittleEndian(value.Span) : null;
 
-    public ObjectClass? Class => (ObjectClass?)Number(AttributeType.Class);
+    public ObjectClass? Class => (ObjectClass?)GetNumber(AttributeType.Class);
 
-    public KeyType? KeyType => (KeyType?)Number(AttributeType.KeyType);
+    public KeyType? KeyType => (KeyType?)GetNumber(AttributeType.KeyType);
 
     /// <summary>Whether uses that the template does not mention get SoftHSM's default values (CKA_SR_DEFAULT_USES) instead of false.</summary>
     public bool HasDefaultUses { get; private set; }
@@ -70,7 +70,7 @@ internal sealed class Template
     /// <returns>CKR_TEMPLATE_INCONSISTENT if this template contains other values.</returns>
     public Outcome<Template> MergedWith(ReadOnlySpan<byte> packedTemplate)
     {
-        Outcome<Template> required = Decode(OpenAttributes.Members(packedTemplate), nested: true);
+        Outcome<Template> required = Decode(OpenAttributes.UnpackTemplate(packedTemplate), nested: true);
         if (!required.IsOk)
         {
             return required;

@@ -43,7 +43,7 @@ internal sealed class TokenObjects
     /// <summary>Counts the keys that were written after a commit. It scans all objects of the cluster.</summary>
     public long CountKeysAfter(ulong sequence) => _byHandle.LongCount(item => item.Value.IsKey && item.Value.Version > sequence);
 
-    public int OwnedBy(UserId user) => _owned.GetValueOrDefault(user);
+    public int CountOwnedBy(UserId user) => _owned.GetValueOrDefault(user);
 
     /// <summary>Returns the handles of the objects that a user owns. It scans all objects of the cluster.</summary>
     public IEnumerable<ObjectHandle> HandlesOf(UserId user) => _byHandle.Values.Where(item => item.Owner == user).Select(item => item.Handle);
@@ -52,12 +52,12 @@ internal sealed class TokenObjects
     public ObjectIndex? IndexOf(Viewer viewer) => _indexes.GetValueOrDefault(viewer);
 
     /// <summary>Whether the owner of a new secret or private key has one with the same class, type and label.</summary>
-    public bool HasNamesake(HsmObject key)
+    public bool HasKeyWithSameLabel(HsmObject key)
     {
         ReadOnlySpan<byte> label = key.Attributes.Get(AttributeType.Label);
         ObjectIndex? owned = IndexOf(new Viewer(Viewer.Kind.Owner, key.Owner));
         Span<ObjectHandle> candidate = [ObjectHandle.None]; // a page of one handle, which is also the cursor
-        while (owned?.NextWithLabel(label, after: candidate[0], candidate) == 1)
+        while (owned?.ReadLabelCandidates(label, after: candidate[0], candidate) == 1)
         {
             HsmObject? other = Find(candidate[0]);
             bool isSameKind = other?.Class == key.Class && other.KeyType == key.KeyType;
@@ -71,7 +71,7 @@ internal sealed class TokenObjects
     }
 
     /// <summary>Returns indexes that together contain every object once. Admins may list these objects.</summary>
-    public IEnumerable<ObjectIndex> All() => _indexes.Where(index => index.Key.Who != Viewer.Kind.Shared).Select(index => index.Value);
+    public IEnumerable<ObjectIndex> AllIndexes() => _indexes.Where(index => index.Key.Who != Viewer.Kind.Shared).Select(index => index.Value);
 
     public void Put(HsmObject item)
     {
@@ -89,8 +89,8 @@ internal sealed class TokenObjects
         }
 
         // Update the index of each current viewer. Viewers that are then left in the list no longer see the object.
-        List<Viewer> formerViewers = old is null ? [] : [.. Viewer.Of(old)];
-        foreach (Viewer viewer in Viewer.Of(item))
+        List<Viewer> formerViewers = old is null ? [] : [.. Viewer.ViewersOf(old)];
+        foreach (Viewer viewer in Viewer.ViewersOf(item))
         {
             bool sawOldVersion = formerViewers.Remove(viewer);
             _indexes.GetOrAdd(viewer, _ => new ObjectIndex()).Put(sawOldVersion ? old : null, item);
@@ -107,11 +107,11 @@ internal sealed class TokenObjects
         LastUses.Forget(handle);
         if (_byHandle.TryGetValue(handle, out HsmObject? item))
         {
-            InUse.Destroying(item);
+            InUse.KeepLastState(item);
             _byHandle.TryRemove(handle, out _);
             _byModulus.Remove(item);
             ReplaceTrusted(item, item: null);
-            foreach (Viewer viewer in Viewer.Of(item))
+            foreach (Viewer viewer in Viewer.ViewersOf(item))
             {
                 _indexes.GetValueOrDefault(viewer)?.Remove(item);
             }

@@ -17,7 +17,7 @@ internal readonly record struct Viewer(Viewer.Kind Who, UserId User = default)
     }
 
     /// <summary>Returns the groups that can find this object. <see cref="Authorization.Standings"/> applies the same rules to one caller.</summary>
-    public static IEnumerable<Viewer> Of(HsmObject item)
+    public static IEnumerable<Viewer> ViewersOf(HsmObject item)
     {
         if (item.IsForEveryone)
         {

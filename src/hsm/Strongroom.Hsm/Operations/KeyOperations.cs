@@ -33,7 +33,7 @@ internal sealed class KeyOperations(
         Outcome<Verdict> verdict = CheckCall(caller, use, call, handle);
         if (!verdict.IsOk)
         {
-            journal.UseWithDigest(who, session.Id, use, call.Number, handle, verdict.Rv, digest: default);
+            journal.LogUseWithDigest(who, session.Id, use, call.Number, handle, verdict.Rv, digest: default);
         }
 
         return verdict;
@@ -67,7 +67,7 @@ internal sealed class KeyOperations(
 
         // If a key needs a login or approvals before each use, it must be checked each time.
         bool cacheable = !key.HasMaterial || !key.Object.NeedsConsent;
-        return new Verdict(length.Value, mechanism.Multipart, mechanism.Resends(use), cacheable, key.HasMaterial ? key.Object.Version : 0);
+        return new Verdict(length.Value, mechanism.Multipart, mechanism.MayNeedInputTwice(use), cacheable, key.HasMaterial ? key.Object.Version : 0);
     }
 
     /// <summary>Runs an operation in one part.</summary>
@@ -94,7 +94,7 @@ internal sealed class KeyOperations(
         }
 
         counters.Count(use, mechanism?.Name, who.Role, done.Rv, began);
-        journal.Use(who, session.Id, use, call.Number, handle, done.Rv, data, request);
+        journal.LogUse(who, session.Id, use, call.Number, handle, done.Rv, data, request);
 
         return done;
     }
@@ -106,17 +106,17 @@ internal sealed class KeyOperations(
     public Outcome<DrawnIv> Begin(CallingInstance caller, Session session, Use use, in MechanismCall call, ObjectHandle handle)
     {
         AuditSubject who = caller.Subject;
-        Outcome<DrawnIv> begun = Open(caller, session, use, call, handle);
+        Outcome<DrawnIv> begun = OpenInSession(caller, session, use, call, handle);
         if (!begun.IsOk || IsCipher(use))
         {
             string? detail = begun.IsOk ? InParts : null;
-            journal.UseWithDigest(who, session.Id, use, call.Number, handle, begun.Rv, digest: default, detail);
+            journal.LogUseWithDigest(who, session.Id, use, call.Number, handle, begun.Rv, digest: default, detail);
         }
 
         return begun;
     }
 
-    private Outcome<DrawnIv> Open(CallingInstance caller, Session session, Use use, in MechanismCall call, ObjectHandle handle)
+    private Outcome<DrawnIv> OpenInSession(CallingInstance caller, Session session, Use use, in MechanismCall call, ObjectHandle handle)
     {
         if (MechanismCatalog.Find(call.Number, use) is not { } mechanism)
         {
@@ -132,14 +132,14 @@ internal sealed class KeyOperations(
         OpenOperation? operation = null;
         try
         {
-            Outcome<Operation> begun = Start(mechanism, caller, session.Id, use, call, handle);
+            Outcome<Operation> begun = StartMechanism(mechanism, caller, session.Id, use, call, handle);
             if (!begun.IsOk)
             {
                 return begun.Cause;
             }
 
             DrawnIv iv = begun.Value.DrawnIv;
-            bool logsDigest = journal.IsKept && Journal.IsSigned(use);
+            bool logsDigest = journal.HasLog && Journal.SignsOrVerifies(use);
             DigestStream? auditDigest = logsDigest ? new DigestStream(DigestAlgorithm.Sha256) : null;
             operation = new OpenOperation(use, mechanism, begun.Value, logins.Current(caller), heldKey, auditDigest);
             Outcome opened = session.Open(operation); // the operation now owns heldKey
@@ -154,7 +154,14 @@ internal sealed class KeyOperations(
         }
     }
 
-    private Outcome<Operation> Start(Mechanism mechanism, CallingInstance caller, SessionId session, Use use, in MechanismCall call, ObjectHandle handle)
+    private Outcome<Operation> StartMechanism(
+        Mechanism mechanism,
+        CallingInstance caller,
+        SessionId session,
+        Use use,
+        in MechanismCall call,
+        ObjectHandle handle
+    )
     {
         Outcome<KeyLease> lease = LeaseKey(caller, session, use, call.Number, handle, judgeOnly: false);
         if (!lease.IsOk)
@@ -166,7 +173,7 @@ internal sealed class KeyOperations(
         Outcome<Operation> begun = mechanism.Begin(use, call, key.HasMaterial ? key.Material : null, mode);
         if (!begun.IsOk)
         {
-            key.End(begun.Cause);
+            key.ReportResult(begun.Cause);
         }
 
         return begun;
@@ -174,19 +181,19 @@ internal sealed class KeyOperations(
 
     /// <summary>Processes one part. With a handle, the part is the value of that key (C_DigestKey).</summary>
     public Outcome Update(CallingInstance caller, Session session, Use use, ReadOnlySpan<byte> data, ObjectHandle handle, IBufferWriter<byte> output) =>
-        session.Work(use, last: false, new Part(caller, session.Id, data, handle), output, UpdateOrLog).WithoutValue();
+        session.ProcessPart(use, last: false, new Part(caller, session.Id, data, handle), output, UpdateOrLog).WithoutValue();
 
     /// <summary>Ends an operation in several parts, or its first pass.</summary>
     /// <returns>Whether the caller must send all input again.</returns>
     public Outcome<bool> Finish(CallingInstance caller, Session session, Use use, ReadOnlySpan<byte> signature, IBufferWriter<byte> output) =>
-        session.Work(use, last: true, new Part(caller, session.Id, signature, key: default), output, FinishAndLog);
+        session.ProcessPart(use, last: true, new Part(caller, session.Id, signature, key: default), output, FinishAndLog);
 
     private Outcome FinishAndLog(OpenOperation operation, Part part, IBufferWriter<byte> output)
     {
         AuditSubject who = part.Caller.Subject;
-        Outcome allowed = MayContinue(operation, part.Caller);
+        Outcome allowed = CheckMayContinue(operation, part.Caller);
         Outcome done = allowed.IsOk ? operation.Work.Finish(part.Data, output) : allowed;
-        if (done.IsOk && operation.Work.GoesOn) // only the first pass has ended
+        if (done.IsOk && operation.Work.NeedsSecondPass) // only the first pass has ended
         {
             return done;
         }
@@ -207,8 +214,8 @@ internal sealed class KeyOperations(
         Mechanism? mechanism = MechanismCatalog.Find(call.Number, Use.Wrap);
         Outcome<WrappedKey> done = mechanism is null ? Refusals.MechanismUnknown : WrapWith(mechanism, caller, call, wrappingKey, handle);
         counters.Count(Use.Wrap, mechanism?.Name, who.Role, done.Rv, began);
-        string? detail = done.IsOk ? WrapDetail.Of(ring, caller, wrappingKey, handle) : null;
-        journal.Management(caller, Events.WrapKey.Of(who, done.Rv, session, call.Number, wrappingKey, handle, detail));
+        string? detail = done.IsOk ? WrapDetail.Describe(ring, caller, wrappingKey, handle) : null;
+        journal.LogManagement(caller, Events.WrapKey.Of(who, done.Rv, session, call.Number, wrappingKey, handle, detail));
         return done;
     }
 
@@ -238,10 +245,10 @@ internal sealed class KeyOperations(
         }
 
         using KeyLease key = lease.Value;
-        Outcome<DrawnIv> done = fips.Refuse(mechanism, use, call, key, data)
+        Outcome<DrawnIv> done = fips.RefuseUnapproved(mechanism, use, call, key, data)
             ?? mechanism.Perform(use, call, key.HasMaterial ? key.Material : null, mode, data, signature, output);
-        guard.Note(mechanism, use, user, done.Rv);
-        key.End(done.Cause);
+        guard.CountIfFailed(mechanism, use, user, done.Rv);
+        key.ReportResult(done.Cause);
         return done;
     }
 
@@ -254,10 +261,10 @@ internal sealed class KeyOperations(
         }
 
         using KeyLease wrapper = wrapping.Value;
-        Outcome<KeyLease> payload = ring.Export(handle, wrapper.Object, caller);
+        Outcome<KeyLease> payload = ring.LeaseForExport(handle, wrapper.Object, caller);
         if (!payload.IsOk)
         {
-            wrapper.End(payload.Cause);
+            wrapper.ReportResult(payload.Cause);
             return payload.Cause;
         }
 
@@ -265,14 +272,14 @@ internal sealed class KeyOperations(
         try
         {
             Outcome<WrappedKey> wrapped = mechanism.Wrap(call, wrapper.Material, key.Material, mode);
-            wrapper.End(wrapped.Cause);
-            key.End(wrapped.Cause);
+            wrapper.ReportResult(wrapped.Cause);
+            key.ReportResult(wrapped.Cause);
             return wrapped;
         }
         catch (SecretArenaFullException)
         {
-            wrapper.End(KeyRefusals.ArenaFull);
-            key.End(KeyRefusals.ArenaFull);
+            wrapper.ReportResult(KeyRefusals.ArenaFull);
+            key.ReportResult(KeyRefusals.ArenaFull);
             return KeyRefusals.ArenaFull;
         }
     }
@@ -291,7 +298,7 @@ internal sealed class KeyOperations(
 
     private Outcome Update(OpenOperation operation, Part part, IBufferWriter<byte> output)
     {
-        if (MayContinue(operation, part.Caller) is { IsOk: false } refusal)
+        if (CheckMayContinue(operation, part.Caller) is { IsOk: false } refusal)
         {
             return refusal;
         }
@@ -309,23 +316,23 @@ internal sealed class KeyOperations(
         {
             using KeyLease key = lease.Value;
             digested = operation.Work.Update(key.Material);
-            key.End(digested.Cause);
+            key.ReportResult(digested.Cause);
         }
 
-        journal.UseWithDigest(who, part.Session, Use.Digest, operation.Mechanism.Number, part.Key, digested.Rv, default);
+        journal.LogUseWithDigest(who, part.Session, Use.Digest, operation.Mechanism.Number, part.Key, digested.Rv, default);
         return digested;
     }
 
     // Checks whether an operation may continue. It may only continue under the login that started it, and only if the caller may still use
     // the key. So withdrawing a share ends the operation, but destroying the key does not.
-    private Outcome MayContinue(OpenOperation operation, CallingInstance caller)
+    private Outcome CheckMayContinue(OpenOperation operation, CallingInstance caller)
     {
         if (operation.Login is not null && !Equals(logins.Current(caller), operation.Login))
         {
             return Refusals.LoginEnded;
         }
 
-        return operation.Key is { } key ? ring.GoOn(key, operation.Use, caller, operation.Mechanism.Number) : Outcome.Ok;
+        return operation.Key is { } key ? ring.CheckStillUsable(key, operation.Use, caller, operation.Mechanism.Number) : Outcome.Ok;
     }
 
     private static bool IsCipher(Use use) => use is Use.Encrypt or Use.Decrypt;
@@ -336,7 +343,7 @@ internal sealed class KeyOperations(
         Span<byte> digest = stackalloc byte[AuditDigest.Size];
         operation.Data?.Finish(digest);
         ObjectHandle key = operation.Key?.Handle ?? ObjectHandle.None;
-        journal.UseWithDigest(who, session, operation.Use, operation.Mechanism.Number, key, result, operation.Data is null ? default : digest);
+        journal.LogUseWithDigest(who, session, operation.Use, operation.Mechanism.Number, key, result, operation.Data is null ? default : digest);
     }
 
     // Processes a part. A refusal ends the operation, so it is counted and logged here.

@@ -51,15 +51,15 @@ internal sealed class OperationCounters
     /// </summary>
     public IEnumerable<Counter> Read()
     {
-        yield return Signatures();
+        yield return SignatureCounter();
         foreach (((Use use, string mechanism), Cell cell) in _cells)
         {
-            string labels = Labels(use, mechanism);
-            yield return Operations(labels, "ok", cell.Roles.Values.Sum(results => Interlocked.Read(ref results.Done)));
+            string labels = FormatLabels(use, mechanism);
+            yield return OperationCounter(labels, "ok", cell.Roles.Values.Sum(results => Interlocked.Read(ref results.Done)));
             var refused = cell.Roles.Values.Sum(results => Interlocked.Read(ref results.Refused));
             if (refused > 0)
             {
-                yield return Operations(labels, "refused", refused);
+                yield return OperationCounter(labels, "refused", refused);
             }
         }
     }
@@ -67,14 +67,14 @@ internal sealed class OperationCounters
     /// <summary>Returns counters by role and refusals by code. They name no users, as the port is public.</summary>
     public IEnumerable<Counter> ReadByRole()
     {
-        yield return Signatures();
+        yield return SignatureCounter();
         foreach (((Use use, string mechanism), Cell cell) in _cells)
         {
             foreach ((Role role, Results results) in cell.Roles)
             {
-                string labels = $"{Labels(use, mechanism)},role=\"{NameOf(role)}\"";
-                yield return Operations(labels, "ok", Interlocked.Read(ref results.Done));
-                yield return Operations(labels, "refused", Interlocked.Read(ref results.Refused));
+                string labels = $"{FormatLabels(use, mechanism)},role=\"{NameOf(role)}\"";
+                yield return OperationCounter(labels, "ok", Interlocked.Read(ref results.Done));
+                yield return OperationCounter(labels, "refused", Interlocked.Read(ref results.Refused));
             }
         }
 
@@ -86,18 +86,18 @@ internal sealed class OperationCounters
     }
 
     public IEnumerable<Histogram> ReadLatencies() =>
-        _cells.Select(cell => cell.Value.Latencies.Read("strongroom_operation_seconds", Labels(cell.Key.Use, cell.Key.Mechanism)));
+        _cells.Select(cell => cell.Value.Latencies.Read("strongroom_operation_seconds", FormatLabels(cell.Key.Use, cell.Key.Mechanism)));
 
     public ulong CountDone() => (ulong)_cells.Values.SelectMany(cell => cell.Roles.Values).Sum(results => Interlocked.Read(ref results.Done));
 
     public ulong CountSignatures() => (ulong)Interlocked.Read(ref _signatures);
 
-    private Counter Signatures() => new("strongroom_signatures_total", CountSignatures());
+    private Counter SignatureCounter() => new("strongroom_signatures_total", CountSignatures());
 
-    private static Counter Operations(string labels, string result, long count) =>
+    private static Counter OperationCounter(string labels, string result, long count) =>
         new($"strongroom_operations_total{{{labels},result=\"{result}\"}}", (ulong)count);
 
-    private static string Labels(Use use, string mechanism) => $"use=\"{NameOf(use)}\",mechanism=\"{mechanism}\"";
+    private static string FormatLabels(Use use, string mechanism) => $"use=\"{NameOf(use)}\",mechanism=\"{mechanism}\"";
 
     private static string NameOf(Use use) => use.ToString().ToLowerInvariant();
 

@@ -11,11 +11,11 @@ internal static class WrapDetail
     private const int MaxLabel = 21;
     private const int MaxAsciiLabel = 3 * MaxLabel;
 
-    public static string Of(KeyRing ring, CallingInstance caller, ObjectHandle wrappingKey, ObjectHandle key)
+    public static string Describe(KeyRing ring, CallingInstance caller, ObjectHandle wrappingKey, ObjectHandle key)
     {
         string exported = $"label \"{LabelOf(ring, caller, key)}\"";
-        HsmObject? recipient = ring.See(wrappingKey, caller) is { IsOk: true } visible ? visible.Value.Object : null;
-        return recipient is { Class: ObjectClass.PublicKey } && ring.PublicHalf(recipient, caller, AttributeType.PublicKeyInfo) is { IsOk: true } info
+        HsmObject? recipient = ring.FindVisible(wrappingKey, caller) is { IsOk: true } visible ? visible.Value.Object : null;
+        return recipient is { Class: ObjectClass.PublicKey } && ring.ReadPublicAttribute(recipient, caller, AttributeType.PublicKeyInfo) is { IsOk: true } info
             ? $"{exported}, for the key SHA-256 {Users.SignerKey.Fingerprint(info.Value.Span)}"
             : $"{exported}, under the key \"{LabelOf(ring, caller, wrappingKey)}\"";
     }
@@ -23,7 +23,9 @@ internal static class WrapDetail
     // Returns the key's label, truncated to fit the event, or "" if the caller can't see the key.
     private static string LabelOf(KeyRing ring, CallingInstance caller, ObjectHandle key)
     {
-        string label = ring.See(key, caller) is { IsOk: true } visible ? Encoding.UTF8.GetString(visible.Value.Object.Attributes.Get(AttributeType.Label)) : "";
+        string label = ring.FindVisible(key, caller) is { IsOk: true } visible
+            ? Encoding.UTF8.GetString(visible.Value.Object.Attributes.Get(AttributeType.Label))
+            : "";
         int maxLength = Ascii.IsValid(label) ? MaxAsciiLabel : MaxLabel;
         return label[..Math.Min(label.Length, maxLength)];
     }

@@ -40,8 +40,8 @@ public static class AdminRefusals
             Text = $"{Refusals.QuorumNeeded.Text}, but no request was opened: {fault.Text}",
         };
 
-    public static Cause OfAdmin(string admin, Cause refusal) => refusal with { Text = $"{refusal.Text} (for {admin})" };
+    public static Cause NameAdmin(string admin, Cause refusal) => refusal with { Text = $"{refusal.Text} (for {admin})" };
 
     /// <summary>Names a refused credential by its position, because an unknown name may be a password.</summary>
-    public static Cause WrongAdmin(int index) => OfAdmin($"admin number {index + 1} of the command", Refusals.NoSuchAdmin);
+    public static Cause WrongAdmin(int index) => NameAdmin($"admin number {index + 1} of the command", Refusals.NoSuchAdmin);
 }

@@ -43,7 +43,10 @@ internal static class Commits
         CancellationToken cancel
     ) =>
         committer.TryAsync(
-            view => mandate.Refuse(view) is { } refusal ? Proposal.Refuse<Outcome>(refusal) : WithUseOfMandate(mandate, view, change(view), done => done.IsOk),
+            view =>
+                mandate.FindRefusal(view) is { } refusal
+                    ? Proposal.Refuse<Outcome>(refusal)
+                    : AddUseOfApprovals(mandate, view, change(view), done => done.IsOk),
             cancel
         );
 
@@ -55,19 +58,21 @@ internal static class Commits
     ) =>
         committer.TryAsync(
             view =>
-                mandate.Refuse(view) is { } refusal ? Proposal.Refuse<Outcome<T>>(refusal) : WithUseOfMandate(mandate, view, change(view), done => done.IsOk),
+                mandate.FindRefusal(view) is { } refusal
+                    ? Proposal.Refuse<Outcome<T>>(refusal)
+                    : AddUseOfApprovals(mandate, view, change(view), done => done.IsOk),
             cancel
         );
 
     /// <summary>Applies what other HSMs have committed.</summary>
-    public static ValueTask<Outcome> TryLookAsync(this Committer committer, CancellationToken cancel) =>
-        committer.TryLookAsync(Timeout.InfiniteTimeSpan, cancel);
+    public static ValueTask<Outcome> TryCatchUpAsync(this Committer committer, CancellationToken cancel) =>
+        committer.TryCatchUpAsync(Timeout.InfiniteTimeSpan, cancel);
 
-    public static async ValueTask<Outcome> TryLookAsync(this Committer committer, TimeSpan within, CancellationToken cancel)
+    public static async ValueTask<Outcome> TryCatchUpAsync(this Committer committer, TimeSpan within, CancellationToken cancel)
     {
         try
         {
-            await committer.LookAsync().WaitAsync(within, cancel);
+            await committer.CatchUpAsync().WaitAsync(within, cancel);
             return Outcome.Ok;
         }
         catch (TimeoutException)
@@ -81,7 +86,7 @@ internal static class Commits
     }
 
     // If the proposal succeeds, adds the changes that use up the mandate's approvals.
-    private static Proposal<T> WithUseOfMandate<T>(Mandate mandate, ISealedView view, Proposal<T> proposal, Predicate<T> isSuccess)
+    private static Proposal<T> AddUseOfApprovals<T>(Mandate mandate, ISealedView view, Proposal<T> proposal, Predicate<T> isSuccess)
     {
         Change[] useUp = isSuccess(proposal.Value) ? mandate.UseUp(view) : [];
         return useUp is [] ? proposal : Proposal.Write(proposal.Value, [.. proposal.Changes, .. useUp]);

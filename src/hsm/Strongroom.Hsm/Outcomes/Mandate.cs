@@ -26,7 +26,7 @@ public sealed class Mandate
     internal Change[] UseUp(ISealedView view) => _use?.Invoke(view) ?? [];
 
     /// <summary>Returns why the change is no longer allowed, or null. Makes it depend on the records checked.</summary>
-    internal Cause? Refuse(ISealedView view) => _refuse(view);
+    internal Cause? FindRefusal(ISealedView view) => _refuse(view);
 
     /// <summary>Reports the result of the change. If it was refused, nothing has changed, and its approval can be used again.</summary>
     /// <param name="cause">The cause of the refusal; null if the change was made.</param>

@@ -8,11 +8,11 @@ namespace Strongroom.Hsm.Quorum;
 /// <summary>Writes the events of requests and approvals. Each approver is the target of one event, so that searches by user and by key find it.</summary>
 internal sealed class ApprovalEvents(Journal journal, UserTable users)
 {
-    public async ValueTask OpenedAsync(RequestInfo request, AuditSubject? requester)
+    public async ValueTask LogOpenedAsync(RequestInfo request, AuditSubject? requester)
     {
         UserRecord? target = OperationTexts.FindUser(request.Operations) is { } named ? users.Find((Role)named.Role, named.Name) : null;
         AuditSubject who = requester ?? AuditSubject.Hsm;
-        ObjectHandle key = KeyIn(request.Operations);
+        ObjectHandle key = FindKeyHandle(request.Operations);
         foreach (string part in EventText.Split($"request {request.Number}: {request.Operations.Replace("\n", "; ", StringComparison.Ordinal)}"))
         {
             await journal.RecordAsync(Events.OpenRequest.Of(who, Rv.Ok, key, target?.Name, target?.Role ?? Role.None, part));
@@ -20,19 +20,19 @@ internal sealed class ApprovalEvents(Journal journal, UserTable users)
     }
 
     /// <summary>Logs an admin's approval or rejection of a request, also if its signature was wrong.</summary>
-    public ValueTask DecidedAsync(KeyUserEvent kind, RequestRecord request, string admin, AuditSubject? sender, Rv result)
+    public ValueTask LogDecisionAsync(KeyUserEvent kind, RequestRecord request, string admin, AuditSubject? sender, Rv result)
     {
         string? adminName = users.NameForAudit(admin, Role.Admin);
         return journal.RecordAsync(
-            kind.Of(sender ?? AuditSubject.Hsm, result, KeyIn(request.Text), adminName, Role.Admin, $"request {request.Number}, by {adminName ?? "?"}")
+            kind.Of(sender ?? AuditSubject.Hsm, result, FindKeyHandle(request.Text), adminName, Role.Admin, $"request {request.Number}, by {adminName ?? "?"}")
         );
     }
 
-    public ValueTask UsedAsync(string operation) => journal.RecordTextAsync(AuditOperation.ApproveRequest, $"used: {operation}");
+    public ValueTask LogUseAsync(string operation) => journal.RecordTextAsync(AuditOperation.ApproveRequest, $"used: {operation}");
 
     /// <summary>Logs that an admin's password has approved a statement. The operation's own event follows.</summary>
-    public ValueTask GavePasswordAsync(UserRecord admin, string statement) =>
+    public ValueTask LogPasswordApprovalAsync(UserRecord admin, string statement) =>
         journal.RecordAsync(Events.ApproveWithPassword.Of(AuditSubject.Hsm, Rv.Ok, admin.Name, admin.Role, EventText.Split(statement).FirstOrDefault()));
 
-    private static ObjectHandle KeyIn(string operations) => new(OperationTexts.FindKey(operations) ?? 0);
+    private static ObjectHandle FindKeyHandle(string operations) => new(OperationTexts.FindKey(operations) ?? 0);
 }

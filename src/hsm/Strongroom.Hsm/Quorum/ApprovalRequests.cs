@@ -27,16 +27,16 @@ public sealed class ApprovalRequests
     private const long MaxSkew = 3600;
 
     // Each new request also writes this record. So two requests never share a commit, and the second one sees the first.
-    internal const string Newest = ModuleRecord.Prefix + "newest-request";
+    internal const string NewestRequestPath = ModuleRecord.Prefix + "newest-request";
 
     private static readonly Cause BadOperations = new(Rv.ArgumentsBad, "a request needs 1 to 32 different acts, and the service User, Quorum or Cluster");
-    private static readonly Cause TooOld = new(Rv.FunctionNotSupported, "an HSM of the cluster can't read requests. Upgrade all HSMs");
+    private static readonly Cause HsmTooOld = new(Rv.FunctionNotSupported, "an HSM of the cluster can't read requests. Upgrade all HSMs");
     private static readonly Cause TooMany = new(
         Rv.DeviceMemory,
         "the cluster has too many requests. Reject some with `strongroom approve --reject CODE`, or wait a day"
     );
     private static readonly Cause Unknown = new(Rv.ArgumentsBad, "there is no such request. It may have expired, or an admin may have rejected it");
-    private static readonly Cause Begun = new(Rv.ActionProhibited, "a part of the request is carried out already, so it can't be rejected");
+    private static readonly Cause PartlyCarriedOut = new(Rv.ActionProhibited, "a part of the request is carried out already, so it can't be rejected");
     private static readonly Cause NoKeys = new(Rv.FunctionRejected, "too few admins have registered a key for approvals: docs/operate/approvals.md");
 
     private readonly string _cluster;
@@ -108,10 +108,10 @@ public sealed class ApprovalRequests
 
         string id = $"{RandomNumber.Draw():x16}{RandomNumber.Draw():x16}";
         var wanted = new RequestRecord(id, 0, Now + Day, service, question, Answer: "", [.. lines], [.. new ulong[lines.Length]], []);
-        Outcome<RequestInfo> opened = await _committer.TryAsync(view => Propose(view, wanted), cancel);
+        Outcome<RequestInfo> opened = await _committer.TryAsync(view => ProposeNewRequest(view, wanted), cancel);
         if (opened.IsOk && opened.Value.Id == id) // another id: an equal request was opened meanwhile
         {
-            await _events.OpenedAsync(opened.Value, requester);
+            await _events.LogOpenedAsync(opened.Value, requester);
         }
 
         return opened;
@@ -135,11 +135,11 @@ public sealed class ApprovalRequests
             return request.Cause;
         }
 
-        Outcome<UserRecord> user = Verify(admin, OperationTexts.Digest(_cluster, id, request.Value.Expires, request.Value.Text), signature);
+        Outcome<UserRecord> user = VerifyAdminSignature(admin, OperationTexts.Digest(_cluster, id, request.Value.Expires, request.Value.Text), signature);
         Outcome<RequestInfo> done = user.IsOk
             ? await _committer.TryAsync(view => AddApprovals(view, request.Value, [(user.Value.Id, user.Value.TokenKey.ToArray())], answer), cancel)
             : user.Cause;
-        await _events.DecidedAsync(Events.ApproveRequest, request.Value, admin, sender, done.Rv);
+        await _events.LogDecisionAsync(Events.ApproveRequest, request.Value, admin, sender, done.Rv);
         return done;
     }
 
@@ -155,9 +155,9 @@ public sealed class ApprovalRequests
             return request.Cause;
         }
 
-        Outcome<UserRecord> user = Verify(admin, OperationTexts.DigestOfRejection(_cluster, id), signature);
-        Outcome done = user.IsOk ? await _committer.TryAsync(view => Reject(view, request.Value), cancel) : user.Cause;
-        await _events.DecidedAsync(Events.RejectRequest, request.Value, admin, sender, done.Rv);
+        Outcome<UserRecord> user = VerifyAdminSignature(admin, OperationTexts.DigestOfRejection(_cluster, id), signature);
+        Outcome done = user.IsOk ? await _committer.TryAsync(view => ProposeRejection(view, request.Value), cancel) : user.Cause;
+        await _events.LogDecisionAsync(Events.RejectRequest, request.Value, admin, sender, done.Rv);
         return done;
     }
 
@@ -175,12 +175,12 @@ public sealed class ApprovalRequests
 
         Outcome done = await _committer.TryAsync(
             permitted.Value,
-            _ => Proposal.Write(Outcome.Ok, Change.Put(Newest, BitConverter.GetBytes(RandomNumber.Draw()))),
+            _ => Proposal.Write(Outcome.Ok, Change.Put(NewestRequestPath, BitConverter.GetBytes(RandomNumber.Draw()))),
             cancel
         );
         if (done.IsOk)
         {
-            await _events.UsedAsync(operation);
+            await _events.LogUseAsync(operation);
         }
 
         return done;
@@ -195,7 +195,7 @@ public sealed class ApprovalRequests
         AuditSubject? requester = null
     )
     {
-        if (await _committer.TryLookAsync(cancel) is { IsOk: false } storeFailure)
+        if (await _committer.TryCatchUpAsync(cancel) is { IsOk: false } storeFailure)
         {
             return storeFailure.Cause;
         }
@@ -252,7 +252,7 @@ public sealed class ApprovalRequests
         }
 
         return new Mandate(
-            view => mandates.Select(part => part.Refuse(view)).FirstOrDefault(cause => cause is not null),
+            view => mandates.Select(part => part.FindRefusal(view)).FirstOrDefault(cause => cause is not null),
             use: view => [.. mandates.SelectMany(part => part.UseUp(view))]
         );
     }
@@ -269,7 +269,7 @@ public sealed class ApprovalRequests
             int index = request.Operations.IndexOf(operation);
             return index >= 0
                 && (!isFinal || request.Uses[index] == 0 || request.Uses[index] == mark)
-                && Approvers(request).Count() >= _state.Quorum.Of(service);
+                && ValidApproversOf(request).Count() >= _state.Quorum.ApprovalsFor(service);
         }
 
         Cause? Refuse(ISealedView view) => ReadCurrent(view, found) is { } request && Allows(request) ? null : Refusals.QuorumNeeded;
@@ -298,7 +298,7 @@ public sealed class ApprovalRequests
     internal async ValueTask<Outcome<RequestRecord>> FindByIdAsync(string id, CancellationToken cancel)
     {
         // Another HSM may have opened the request a moment ago.
-        if (await _committer.TryLookAsync(cancel) is { IsOk: false } storeFailure)
+        if (await _committer.TryCatchUpAsync(cancel) is { IsOk: false } storeFailure)
         {
             return storeFailure.Cause;
         }
@@ -323,9 +323,9 @@ public sealed class ApprovalRequests
         return Proposal.Write<Outcome<RequestInfo>>(Describe(request), request.Put());
     }
 
-    private Outcome<UserRecord> Verify(string admin, byte[] digest, ReadOnlyMemory<byte> signature)
+    private Outcome<UserRecord> VerifyAdminSignature(string admin, byte[] digest, ReadOnlyMemory<byte> signature)
     {
-        if (_state.Users.FindTyped(Role.Admin, admin) is not { Approves: true } user)
+        if (_state.Users.FindByRawName(Role.Admin, admin) is not { Approves: true } user)
         {
             return Refusals.ApproverWrong;
         }
@@ -334,7 +334,7 @@ public sealed class ApprovalRequests
     }
 
     // Ends an unused request, and the requests for the other parts of the same operation.
-    private Proposal<Outcome> Reject(ISealedView view, RequestRecord asked)
+    private Proposal<Outcome> ProposeRejection(ISealedView view, RequestRecord asked)
     {
         if (ReadCurrent(view, asked) is not { } request)
         {
@@ -343,7 +343,7 @@ public sealed class ApprovalRequests
 
         if (request.HasUsedOperation || HasReleasedHsm(view, request))
         {
-            return Proposal.Refuse<Outcome>(Begun);
+            return Proposal.Refuse<Outcome>(PartlyCarriedOut);
         }
 
         IEnumerable<RequestRecord> otherParts = ValidRequests.Where(other =>
@@ -365,14 +365,14 @@ public sealed class ApprovalRequests
             view.Version(WithdrawnRecord.PathOf(member.IdentityKey)); // makes the change depend on this record
         }
 
-        return named.Any(_state.Membership.IsLeaving) && Approvers(request).Count() >= _state.Quorum.Cluster;
+        return named.Any(_state.Membership.IsLeaving) && ValidApproversOf(request).Count() >= _state.Quorum.Cluster;
     }
 
     // Numbers and stores a new request, and deletes expired ones. If an equal request exists, returns it unchanged.
-    private Proposal<Outcome<RequestInfo>> Propose(ISealedView view, RequestRecord wanted)
+    private Proposal<Outcome<RequestInfo>> ProposeNewRequest(ISealedView view, RequestRecord wanted)
     {
         RequestRecord request = wanted with { Number = StoredRequests.Select(other => other.Number).DefaultIfEmpty().Max() + 1 };
-        Change newest = Change.Put(Newest, Convert.FromHexString(request.Id));
+        Change newest = Change.Put(NewestRequestPath, Convert.FromHexString(request.Id));
         // A request lasts one day. One that expires more than two days from now was opened with a wrong clock.
         Change[] expired =
         [
@@ -382,10 +382,10 @@ public sealed class ApprovalRequests
         bool isTooOld =
             _state.Membership.WrittenForm < ModuleRecord.Form || (wanted.Service == QuorumService.Quorum && !_state.Membership.CanAllRead(FormRecord.OnDemand));
         // Admins need approval keys, except for a job without a quorum: any admin's password approves that.
-        bool needsKeys = _state.Quorum.Of(wanted.Service) > 1 || !wanted.Text.StartsWith(OperationTexts.JobBeginning, StringComparison.Ordinal);
+        bool needsKeys = _state.Quorum.ApprovalsFor(wanted.Service) > 1 || !wanted.Text.StartsWith(OperationTexts.JobBeginning, StringComparison.Ordinal);
         if (isTooOld)
         {
-            return Proposal.Refuse<Outcome<RequestInfo>>(TooOld);
+            return Proposal.Refuse<Outcome<RequestInfo>>(HsmTooOld);
         }
 
         if (Find(wanted.Text, wanted.Service) is { } existing)
@@ -393,7 +393,7 @@ public sealed class ApprovalRequests
             return Proposal.Refuse<Outcome<RequestInfo>>(existing);
         }
 
-        if (needsKeys && Quorum.Approvers.AmongAdmins(_state.Users, view) < _state.Quorum.Of(wanted.Service))
+        if (needsKeys && Quorum.Approvers.CountAmongAdmins(_state.Users, view) < _state.Quorum.ApprovalsFor(wanted.Service))
         {
             return Proposal.Refuse<Outcome<RequestInfo>>(NoKeys);
         }
@@ -411,12 +411,12 @@ public sealed class ApprovalRequests
     {
         view.Version(earlier.Path);
         view.Version(QuorumRecord.Path);
-        Quorum.Approvers.AmongAdmins(_state.Users, view); // only to depend on the admins' records
+        Quorum.Approvers.CountAmongAdmins(_state.Users, view); // only to depend on the admins' records
         return ValidRequests.FirstOrDefault(request => request.Id == earlier.Id);
     }
 
     // Returns the signers who are still admins, and still have the key or password with which they approved.
-    private IEnumerable<UserRecord> Approvers(RequestRecord request) =>
+    private IEnumerable<UserRecord> ValidApproversOf(RequestRecord request) =>
         from signer in request.Signers
         let user = _state.Users.Find(signer.User)
         where user is { Role: Role.Admin } && RequestRecord.IsCredentialOf(user, signer.Key)
@@ -424,8 +424,8 @@ public sealed class ApprovalRequests
 
     private RequestInfo Describe(RequestRecord request)
     {
-        string[] names = [.. Approvers(request).Select(user => user.Name)];
-        int missing = Math.Max(0, _state.Quorum.Of(request.Service) - names.Length);
+        string[] names = [.. ValidApproversOf(request).Select(user => user.Name)];
+        int missing = Math.Max(0, _state.Quorum.ApprovalsFor(request.Service) - names.Length);
         return new(request.Number, request.Id, request.Expires, request.Text, request.Question, request.Answer, names, missing, request.HasUsedOperation);
     }
 }

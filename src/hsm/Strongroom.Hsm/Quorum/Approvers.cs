@@ -7,7 +7,7 @@ namespace Strongroom.Hsm.Quorum;
 internal static class Approvers
 {
     /// <summary>Counts the admins who have registered a key. The change then depends on the record of every admin.</summary>
-    public static int AmongAdmins(UserTable users, ISealedView view, UserId without = default)
+    public static int CountAmongAdmins(UserTable users, ISealedView view, UserId without = default)
     {
         int count = 0;
         foreach (UserRecord user in users.All)
@@ -28,7 +28,7 @@ internal static class Approvers
         view.Version(QuorumRecord.Path); // makes the change depend on the quorum settings
         int needed = state.Quorum.Highest;
         bool affectsQuorum = admin is { Approves: true, Role: Role.Admin } && needed >= 2; // 1 means no quorum
-        return !affectsQuorum || AmongAdmins(state.Users, view, without: admin.Id) >= needed;
+        return !affectsQuorum || CountAmongAdmins(state.Users, view, without: admin.Id) >= needed;
     }
 
     /// <summary>Returns the approvers whose key another approver has too. Users with the same name are one person.</summary>
@@ -47,10 +47,10 @@ internal static class Approvers
     }
 
     /// <summary>Counts the users who can approve operations with a key: its owner, and the users with whom it is shared.</summary>
-    public static int Of(HsmObject key, UserTable users) => 1 + key.SharedWith.Count(user => users.Find(user) is not null);
+    public static int CountForKey(HsmObject key, UserTable users) => 1 + key.SharedWith.Count(user => users.Find(user) is not null);
 
     /// <summary>Whether a key that is shared with this user would have too few approvers without the user.</summary>
-    public static bool SomeKeyNeeds(UserRecord user, ClusterView state)
+    public static bool IsNeededByAnyKey(UserRecord user, ClusterView state)
     {
         Template everything = Template.Decode([]).Value;
         Span<ObjectHandle> handles = stackalloc ObjectHandle[256];
@@ -63,10 +63,10 @@ internal static class Approvers
         int count;
         do
         {
-            count = index.Next(everything, after, handles);
+            count = index.ReadCandidates(everything, after, handles);
             foreach (ObjectHandle handle in handles[..count])
             {
-                if (state.Objects.TryGet(handle, out HsmObject? key) && key.HighestQuorum >= 2 && Of(key, state.Users) <= key.HighestQuorum)
+                if (state.Objects.TryGet(handle, out HsmObject? key) && key.HighestQuorum >= 2 && CountForKey(key, state.Users) <= key.HighestQuorum)
                 {
                     return true;
                 }

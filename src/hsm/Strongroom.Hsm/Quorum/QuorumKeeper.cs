@@ -16,7 +16,7 @@ internal sealed class QuorumKeeper(ClusterView state, Committer committer)
 
     /// <summary>Returns why a service can't have this value, or null. It first reads what other HSMs have committed.</summary>
     public async ValueTask<Cause?> RefuseValueAsync(QuorumService service, int value, CancellationToken cancel) =>
-        (await committer.TryLookAsync(cancel)).Cause ?? RefuseValue(service, value);
+        (await committer.TryCatchUpAsync(cancel)).Cause ?? RefuseValue(service, value);
 
     private Cause? RefuseValue(QuorumService service, int value)
     {
@@ -47,7 +47,7 @@ internal sealed class QuorumKeeper(ClusterView state, Committer committer)
             view =>
             {
                 view.DependOnAll(UserRecord.Prefix);
-                return RefuseValue(service, value) is { } refusal ? Proposal.Refuse<Outcome>(refusal) : Write(state.Quorum.With(service, value));
+                return RefuseValue(service, value) is { } refusal ? Proposal.Refuse<Outcome>(refusal) : ProposeSettings(state.Quorum.With(service, value));
             },
             cancel
         );
@@ -58,11 +58,19 @@ internal sealed class QuorumKeeper(ClusterView state, Committer committer)
             ? ValueTask.FromResult<Outcome>(Refusals.QuorumTimeout)
             : committer.TryAsync(
                 mandate,
-                _ => Write(state.Quorum with { GeneratedFor = generated ?? state.Quorum.GeneratedFor, ApprovedFor = approved ?? state.Quorum.ApprovedFor }),
+                _ =>
+                    ProposeSettings(
+                        state.Quorum with
+                        {
+                            GeneratedFor = generated ?? state.Quorum.GeneratedFor,
+                            ApprovedFor = approved ?? state.Quorum.ApprovedFor,
+                        }
+                    ),
                 cancel
             );
 
     private static bool IsOutOfRange(TimeSpan? timeout) => timeout is { } given && (given < MinTimeout || given > MaxTimeout);
 
-    private static Proposal<Outcome> Write(QuorumSettings settings) => Proposal.Write(Outcome.Ok, Change.Put(QuorumRecord.Path, QuorumRecord.Write(settings)));
+    private static Proposal<Outcome> ProposeSettings(QuorumSettings settings) =>
+        Proposal.Write(Outcome.Ok, Change.Put(QuorumRecord.Path, QuorumRecord.Write(settings)));
 }

@@ -43,10 +43,10 @@ internal sealed class QuorumTokens(string cluster, string hsm, Logins logins, Bo
         NamedOperation? operation = null
     )
     {
-        byte[] data = Describe(login, service, key, operation);
+        byte[] data = EncodeApprovalData(login, service, key, operation);
         lock (_lock)
         {
-            Sweep();
+            RemoveEndedTokens();
             bool isOfAdmins = service is QuorumService.User or QuorumService.Quorum or QuorumService.Cluster;
             if (isOfAdmins && _tokens.Values.Any(token => token.Service == service && token.Login.User == login.User))
             {
@@ -69,13 +69,13 @@ internal sealed class QuorumTokens(string cluster, string hsm, Logins logins, Bo
     {
         lock (_lock)
         {
-            Sweep();
+            RemoveEndedTokens();
             return _tokens.TryGetValue(Sha256Name.Of(approvalData), out QuorumToken? token) && token.IsFor(caller, login) ? token : null;
         }
     }
 
     /// <summary>Adds the valid signers. If there are enough, the time limit for using the token starts.</summary>
-    public void Note(QuorumToken token, IReadOnlyList<(UserId User, ReadOnlyMemory<byte> Key)> signers, bool isEnough, TimeSpan approvedFor)
+    public void SetSigners(QuorumToken token, IReadOnlyList<(UserId User, ReadOnlyMemory<byte> Key)> signers, bool isEnough, TimeSpan approvedFor)
     {
         lock (_lock)
         {
@@ -90,7 +90,7 @@ internal sealed class QuorumTokens(string cluster, string hsm, Logins logins, Bo
 
     /// <summary>Removes a matching, approved token; false if there is none. With judgeOnly, the token stays.</summary>
     /// <param name="isGood">Whether its signers may still approve.</param>
-    public bool Take(
+    public bool TryTake(
         CallingInstance caller,
         Login? login,
         QuorumService service,
@@ -104,7 +104,7 @@ internal sealed class QuorumTokens(string cluster, string hsm, Logins logins, Bo
         approval = null;
         lock (_lock)
         {
-            Sweep();
+            RemoveEndedTokens();
             foreach ((Sha256Name name, QuorumToken token) in _tokens)
             {
                 if (
@@ -147,7 +147,7 @@ internal sealed class QuorumTokens(string cluster, string hsm, Logins logins, Bo
     {
         lock (_lock)
         {
-            Sweep();
+            RemoveEndedTokens();
             TimeSpan now = clock.Now;
             return [.. _tokens.Values.Select(token => (token, token.Signers.Count, token.Expires - now))];
         }
@@ -171,12 +171,12 @@ internal sealed class QuorumTokens(string cluster, string hsm, Logins logins, Bo
     }
 
     // Removes tokens that have expired or whose login has ended.
-    private void Sweep()
+    private void RemoveEndedTokens()
     {
         TimeSpan now = clock.Now;
         foreach ((Sha256Name name, QuorumToken token) in _tokens)
         {
-            if (token.Expires <= now || !ReferenceEquals(token.Caller.Login, token.Login) || !logins.IsGood(token.Login))
+            if (token.Expires <= now || !ReferenceEquals(token.Caller.Login, token.Login) || !logins.IsValid(token.Login))
             {
                 _tokens.Remove(name);
             }
@@ -185,7 +185,7 @@ internal sealed class QuorumTokens(string cluster, string hsm, Logins logins, Bo
 
     // Encodes what approvers read and sign: [format, cluster, HSM, service, role, user, key, nonce]. For a named
     // operation, the array continues with the operation, its target and the target's role.
-    private byte[] Describe(Login login, QuorumService service, ObjectHandle key, NamedOperation? operation)
+    private byte[] EncodeApprovalData(Login login, QuorumService service, ObjectHandle key, NamedOperation? operation)
     {
         Span<byte> nonce = stackalloc byte[NonceSize];
         RandomSource.Fill(nonce);

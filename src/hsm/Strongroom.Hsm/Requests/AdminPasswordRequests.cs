@@ -31,7 +31,7 @@ public sealed class AdminPasswordRequests
     public async ValueTask<Outcome> CheckAsync(IReadOnlyList<AdminCredential> credentials, CancellationToken cancel)
     {
         // Another HSM may have changed a password a moment ago.
-        if (await _committer.TryLookAsync(cancel) is { IsOk: false } storeFailure)
+        if (await _committer.TryCatchUpAsync(cancel) is { IsOk: false } storeFailure)
         {
             return storeFailure;
         }
@@ -64,12 +64,12 @@ public sealed class AdminPasswordRequests
             return request.Cause;
         }
 
-        Outcome done = _credentials.MayApprove(request.Value.Service)
+        Outcome done = _credentials.PasswordsMayApprove(request.Value.Service)
             ? await AddApprovalsAsync(request.Value, credentials, answer, cancel)
             : Refusals.PasswordsDontApprove;
         foreach (string admin in credentials.Select(credential => credential.Name).Distinct())
         {
-            await new ApprovalEvents(_journal, _users).DecidedAsync(Events.ApproveRequest, request.Value, admin, sender: null, done.Rv);
+            await new ApprovalEvents(_journal, _users).LogDecisionAsync(Events.ApproveRequest, request.Value, admin, sender: null, done.Rv);
         }
 
         return done;
@@ -93,9 +93,9 @@ public sealed class AdminPasswordRequests
         }
 
         (UserId, byte[])[] approvals = [.. admins.Value.Select(admin => (admin.Id, RequestRecord.PasswordMark(admin)))];
-        Mandate mandate = _credentials.MandateOf(admins.Value, request.Service);
+        Mandate mandate = _credentials.CreateMandate(admins.Value, request.Service);
         return (await _committer.TryAsync(mandate, view => _requests.AddApprovals(view, request, approvals, answer), cancel)).WithoutValue();
     }
 
-    private bool HasSecondFactor(string admin) => _users.FindTyped(Role.Admin, admin) is { MultiFactor: true };
+    private bool HasSecondFactor(string admin) => _users.FindByRawName(Role.Admin, admin) is { MultiFactor: true };
 }

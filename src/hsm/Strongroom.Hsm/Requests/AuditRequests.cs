@@ -62,18 +62,18 @@ public sealed class AuditRequests
     /// <param name="after">0, or the last segment of the previous page.</param>
     public async ValueTask<Outcome<AuditListing>> ListAsync(CallingInstance caller, uint after, CancellationToken cancel)
     {
-        Outcome permitted = MayRead(caller);
-        _journal.Management(caller, Events.AuditRead.Of(caller.Subject, permitted.Rv));
+        Outcome permitted = CheckReadPermission(caller);
+        _journal.LogManagement(caller, Events.AuditRead.Of(caller.Subject, permitted.Rv));
         return permitted.IsOk ? await _log!.ListAsync(after, cancel) : permitted.Cause;
     }
 
     /// <summary>Lists the HSMs whose logs the cluster can no longer read, each with the time by which it had left. For admins.</summary>
     public Outcome<(string Hsm, DateTimeOffset Left)[]> ListFormerHsms(CallingInstance caller)
     {
-        Outcome permitted = MayRead(caller);
+        Outcome permitted = CheckReadPermission(caller);
         if (!permitted.IsOk)
         {
-            _journal.Management(caller, Events.AuditRead.Of(caller.Subject, permitted.Rv));
+            _journal.LogManagement(caller, Events.AuditRead.Of(caller.Subject, permitted.Rv));
             return permitted.Cause;
         }
 
@@ -87,7 +87,7 @@ public sealed class AuditRequests
     /// <param name="offset">Offset in the file, in bytes.</param>
     public Outcome<AuditPart> Read(CallingInstance caller, uint segment, bool compressed, long offset)
     {
-        Outcome permitted = MayRead(caller);
+        Outcome permitted = CheckReadPermission(caller);
         if (!permitted.IsOk)
         {
             return permitted.Cause;
@@ -137,12 +137,12 @@ public sealed class AuditRequests
     }
 
     /// <summary>Reads part of an uncompressed segment without a permission check, for log forwarding.</summary>
-    public AuditPart? ReadOwn(uint segment, long offset) => _log?.Read(segment, compressed: false, offset);
+    public AuditPart? ReadForForwarding(uint segment, long offset) => _log?.Read(segment, compressed: false, offset);
 
     public ulong LastEvent => _log?.LastSequence ?? 0;
 
     /// <summary>Whether the log has space for uses of keys. Fast enough for each request.</summary>
-    public bool Admits => _log?.Admits ?? true;
+    public bool Admits => _log?.AdmitsOperations ?? true;
 
     /// <inheritdoc cref="AuditLog.Reserve"/>
     public EventRoom? Reserve(RoomClaim claim, int textBytes) => _log is null ? EventRoom.Unneeded : _log.Reserve(claim, textBytes);
@@ -178,5 +178,6 @@ public sealed class AuditRequests
         }
     }
 
-    private Outcome MayRead(CallingInstance caller) => _log is null ? Refusals.AuditNone : Permissions.Check(_logins.Current(caller), Permission.ReadAudit);
+    private Outcome CheckReadPermission(CallingInstance caller) =>
+        _log is null ? Refusals.AuditNone : Permissions.Check(_logins.Current(caller), Permission.ReadAudit);
 }

@@ -25,10 +25,10 @@ internal sealed class AuditedCreations(SessionTable sessions, KeyEvents events)
         AuditSubject who = caller.Subject;
         Outcome<ObjectHandle> made = await RunAsync(caller, session, create);
         ObjectHandle handle = made.IsOk ? made.Value : ObjectHandle.None;
-        events.Created(caller, kind.Of(who, made.Rv, session, mechanism, handle, from), handle);
+        events.LogCreation(caller, kind.Of(who, made.Rv, session, mechanism, handle, from), handle);
         if (other is { } second)
         {
-            events.Created(caller, kind.Of(who, made.Rv, session, mechanism, handle, second), handle);
+            events.LogCreation(caller, kind.Of(who, made.Rv, session, mechanism, handle, second), handle);
         }
 
         return made;
@@ -36,8 +36,8 @@ internal sealed class AuditedCreations(SessionTable sessions, KeyEvents events)
 
     /// <summary>Runs the work if the session is valid. The caller logs the result.</summary>
     public async ValueTask<Outcome<T>> RunAsync<T>(CallingInstance caller, SessionId session, Func<ValueTask<Outcome<T>>> work) =>
-        Refusal(caller, session) ?? await work();
+        FindRefusal(caller, session) ?? await work();
 
     /// <summary>Returns why nothing can be created in a session now, or null.</summary>
-    public Cause? Refusal(CallingInstance caller, SessionId session) => sessions.Require(caller, session).Cause;
+    public Cause? FindRefusal(CallingInstance caller, SessionId session) => sessions.GetOrOpen(caller, session).Cause;
 }

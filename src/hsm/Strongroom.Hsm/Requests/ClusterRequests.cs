@@ -46,7 +46,7 @@ public sealed class ClusterRequests
     /// <summary>Whether this HSM must not serve, because the cluster requires a FIPS provider.</summary>
     public bool LacksFipsProvider => RequiresFipsProvider && !_options.FipsProvider;
 
-    private IEnumerable<ClusterSetting> Offered => ClusterSetting.All.Where(setting => !setting.IsOfFipsMode || _mode == ClusterMode.Fips);
+    private IEnumerable<ClusterSetting> OfferedSettings => ClusterSetting.All.Where(setting => !setting.IsOfFipsMode || _mode == ClusterMode.Fips);
 
     public ClusterInfo GetInfo() => new(_options.Cluster, _options.Hsm, _state.Users.IsActive, _mode, _options.FipsProvider);
 
@@ -61,7 +61,7 @@ public sealed class ClusterRequests
     }
 
     public IReadOnlyList<(string Name, string Value)> ListOpenSettings() =>
-        [.. Offered.Where(setting => setting.IsOpen).Select(setting => (setting.Name, setting.Show(_state.Settings)))];
+        [.. OfferedSettings.Where(setting => setting.IsOpen).Select(setting => (setting.Name, setting.Show(_state.Settings)))];
 
     /// <summary>Returns the settings by name: all for logged-in users, only the public ones for others.</summary>
     public Outcome<IReadOnlyList<(string Name, string Value)>> ListSettings(CallingInstance caller)
@@ -69,7 +69,7 @@ public sealed class ClusterRequests
         Login? login = _logins.Current(caller);
         Outcome permitted = Permissions.Check(login, Permission.ReadClusterInfo);
         bool seesAll = Permissions.Check(login, Permission.ReadSettings).IsOk;
-        var visible = Offered.Where(setting => seesAll || setting.IsOpen);
+        var visible = OfferedSettings.Where(setting => seesAll || setting.IsOpen);
         var shown = visible.Select(setting => (setting.Name, setting.Show(_state.Settings)));
         return permitted.IsOk ? shown.ToArray() : permitted.Cause;
     }
@@ -87,7 +87,7 @@ public sealed class ClusterRequests
         Cause? refusal = _gate.CheckRole(caller, Permission.ChangeSettings).Cause ?? wanted.Cause ?? RefuseSettings(wanted.Value);
         string text = $"change the cluster's settings: {detail}";
         Outcome done = refusal ?? await _gate.RunAsync(caller, Permission.ChangeSettings, Commit, operationText: text);
-        _journal.Management(caller, Events.ChangeSetting.Of(who, done.Rv, detail));
+        _journal.LogManagement(caller, Events.ChangeSetting.Of(who, done.Rv, detail));
         return done;
 
         ValueTask<Outcome> Commit(Mandate mandate) => _committer.TryAsync(mandate, view => ProposeSettings(view, wanted.Value, changes), cancel);
@@ -159,7 +159,7 @@ public sealed class ClusterRequests
     {
         ClusterSettings settings = ApplyChanges(_state.Settings, requested).Value;
         bool changesUnwrap = settings.TrustedGcmUnwrap != _state.Settings.TrustedGcmUnwrap;
-        Change[]? formatUpgrade = settings.NeedsNewestForm ? FormRecord.Demand(_state.Membership, view) : [];
+        Change[]? formatUpgrade = settings.NeedsNewestForm ? FormRecord.RequireOnDemandForm(_state.Membership, view) : [];
         bool canStoreUnwrap = _state.Membership.WrittenForm >= ModuleRecord.Form;
         if (formatUpgrade is null || (changesUnwrap && !canStoreUnwrap)) // null: an HSM can't read the newest format
         {
@@ -181,7 +181,7 @@ public sealed class ClusterRequests
     {
         AuditSubject who = caller.Subject;
         Outcome done = await _gate.RunAsync(caller, permission, change, operationText: operationText);
-        _journal.Management(caller, Events.RenewCertificate.Of(who, done.Rv, detail));
+        _journal.LogManagement(caller, Events.RenewCertificate.Of(who, done.Rv, detail));
         return done;
     }
 
@@ -194,7 +194,7 @@ public sealed class ClusterRequests
                 return Refusals.SettingUnknown;
             }
 
-            if (!Offered.Contains(setting))
+            if (!OfferedSettings.Contains(setting))
             {
                 return Refusals.SettingOfFipsMode;
             }

@@ -37,7 +37,7 @@ public sealed class CryptoRequests
     /// <summary>Checks whether an operation is allowed before it starts (C_SignInit and similar functions).</summary>
     public Outcome<Verdict> Prepare(CallingInstance caller, SessionId session, Use use, in MechanismCall mechanism, ObjectHandle key)
     {
-        Outcome<Session> open = _sessions.Require(caller, session);
+        Outcome<Session> open = _sessions.GetOrOpen(caller, session);
         return open.IsOk ? _operations.Prepare(caller, open.Value, use, mechanism, key) : open.Cause;
     }
 
@@ -46,7 +46,7 @@ public sealed class CryptoRequests
     /// no permission is checked.
     /// </summary>
     public bool IsSlow(CallingInstance caller, ObjectHandle key) =>
-        Find(caller, key) switch
+        FindObject(caller, key) switch
         {
             { KeyType: KeyType.Rsa, Class: ObjectClass.PrivateKey } or { KeyType: KeyType.MlDsa } => true,
             { KeyType: KeyType.Ec } ec => !ec.Attributes.Get(AttributeType.EcParams).SequenceEqual(EcCurve.P256.Oid),
@@ -55,7 +55,7 @@ public sealed class CryptoRequests
         };
 
     /// <summary>Whether each use of this key uses up a context-specific login or an approval. No permission is checked.</summary>
-    public bool NeedsConsent(CallingInstance caller, ObjectHandle key) => Find(caller, key) is { NeedsConsent: true };
+    public bool NeedsConsent(CallingInstance caller, ObjectHandle key) => FindObject(caller, key) is { NeedsConsent: true };
 
     /// <summary>Returns the key of an open operation, or <see cref="ObjectHandle.None"/>.</summary>
     public static ObjectHandle KeyOfOperation(CallingInstance caller, SessionId session, Use use) =>
@@ -77,14 +77,14 @@ public sealed class CryptoRequests
         Guid? request = null
     )
     {
-        Outcome<Session> open = _sessions.Require(caller, session);
+        Outcome<Session> open = _sessions.GetOrOpen(caller, session);
         return open.IsOk ? _operations.Perform(caller, open.Value, use, mechanism, key, data, signature, output, request) : open.Cause;
     }
 
     /// <summary>Starts an operation in several parts. A session can have one open operation of each use.</summary>
     public Outcome<DrawnIv> Begin(CallingInstance caller, SessionId session, Use use, in MechanismCall mechanism, ObjectHandle key)
     {
-        Outcome<Session> open = _sessions.Require(caller, session);
+        Outcome<Session> open = _sessions.GetOrOpen(caller, session);
         return open.IsOk ? _operations.Begin(caller, open.Value, use, mechanism, key) : open.Cause;
     }
 
@@ -136,7 +136,7 @@ public sealed class CryptoRequests
             output.Advance(length);
         }
 
-        _journal.Random(who, AuditOperation.GenerateRandom, permitted.Rv);
+        _journal.LogRandom(who, AuditOperation.GenerateRandom, permitted.Rv);
         return permitted;
     }
 
@@ -145,7 +145,7 @@ public sealed class CryptoRequests
     {
         AuditSubject who = caller.Subject;
         Outcome permitted = Permissions.Check(_logins.Current(caller), Permission.SeedRandom);
-        _journal.Random(who, AuditOperation.SeedRandom, permitted.Rv);
+        _journal.LogRandom(who, AuditOperation.SeedRandom, permitted.Rv);
         if (permitted.IsOk)
         {
             RandomSource.AddSeed(seed);
@@ -154,7 +154,7 @@ public sealed class CryptoRequests
         return permitted;
     }
 
-    private HsmObject? Find(CallingInstance caller, ObjectHandle key) => key.IsSession ? caller.Objects.Find(key) : _state.Objects.Find(key);
+    private HsmObject? FindObject(CallingInstance caller, ObjectHandle key) => key.IsSession ? caller.Objects.Find(key) : _state.Objects.Find(key);
 
     // Returns a mechanism's details, without the decrypt and unwrap flags if PKCS#1 decryption is turned off for it.
     private MechanismDetail Describe(Mechanism mechanism)
@@ -165,5 +165,5 @@ public sealed class CryptoRequests
     }
 
     private Outcome<Session> RequireSession(CallingInstance caller, SessionId session, Use use) =>
-        UseRules.Of(use) is null ? Refusals.UseUnknown : _sessions.Require(caller, session);
+        UseRules.Of(use) is null ? Refusals.UseUnknown : _sessions.GetOrOpen(caller, session);
 }

@@ -98,7 +98,7 @@ public sealed class DevelopmentRequests
         if (deletedPaths.Count > 0 || role == Role.Admin)
         {
             string detail = $"emptied in development mode: {deletedPaths.Count} records";
-            _journal.Management(caller, Events.Activate.Of(caller.Subject, done.Rv, user: null, Role.None, detail));
+            _journal.LogManagement(caller, Events.Activate.Of(caller.Subject, done.Rv, user: null, Role.None, detail));
         }
 
         return done;
@@ -120,6 +120,6 @@ public sealed class DevelopmentRequests
             }
         }
 
-        return new UserRecord(user?.Id ?? Accounts.DrawId(), name, role, await _accounts.HashAsync(password, cancel), RandomNumber.Draw());
+        return new UserRecord(user?.Id ?? Accounts.GenerateUserId(), name, role, await _accounts.HashPasswordAsync(password, cancel), RandomNumber.Draw());
     }
 }

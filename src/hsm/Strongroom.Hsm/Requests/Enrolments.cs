@@ -28,15 +28,15 @@ internal sealed partial class Enrolments(QuorumGate gate, Journal journal)
         Outcome done = await gate.RunAsync(
             caller,
             Permission.ManageKmsServers,
-            async mandate => IsName(name) ? await change(mandate) : badName,
+            async mandate => IsValidName(name) ? await change(mandate) : badName,
             new NamedOperation(ApprovedOperationOf(kind.Operation), name, Role.None) { Key = key }
         );
-        journal.Management(caller, kind.Of(who, done.Rv, done.IsOk ? detail : null));
+        journal.LogManagement(caller, kind.Of(who, done.Rv, done.IsOk ? detail : null));
         return done;
     }
 
     /// <summary>Whether a server or cluster may have this name.</summary>
-    public static bool IsName(string name) => NameForm().IsMatch(name);
+    public static bool IsValidName(string name) => NameForm().IsMatch(name);
 
     private static ApprovedOperation ApprovedOperationOf(AuditOperation operation) =>
         operation switch

@@ -26,7 +26,7 @@ public sealed class JobRequests
     /// <param name="content">The job's record as the caller knows it.</param>
     public async ValueTask<Outcome<(JsonNode Arguments, Mandate Mandate)>> PermitAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancel)
     {
-        if (await _committer.TryLookAsync(cancel) is { IsOk: false } storeFailure)
+        if (await _committer.TryCatchUpAsync(cancel) is { IsOk: false } storeFailure)
         {
             return storeFailure.Cause;
         }
@@ -44,17 +44,17 @@ public sealed class JobRequests
     public bool HasReceiver(string address) => RetentionRules.HasReceiver(_state.Shared, address);
 
     /// <summary>Records that the holders of both share sets agree to the replacement, if that job is approved.</summary>
-    public async ValueTask<Outcome> NoteHoldersAsync(string presentSet, string newSet, CancellationToken cancel) =>
+    public async ValueTask<Outcome> RecordConsentAsync(string presentSet, string newSet, CancellationToken cancel) =>
         _rules.FindApproved(Files.JobNames.Shares) is null
             ? Outcome.Ok
-            : await _committer.TryAsync(_ => Proposal.Write(Outcome.Ok, Change.Put(JobRules.ConsentPath, HashOf(presentSet, newSet))), cancel);
+            : await _committer.TryAsync(_ => Proposal.Write(Outcome.Ok, Change.Put(JobRules.ConsentPath, HashConsent(presentSet, newSet))), cancel);
 
-    /// <summary>Whether the last consent that <see cref="NoteHoldersAsync"/> recorded is for these two sets.</summary>
+    /// <summary>Whether the last consent that <see cref="RecordConsentAsync"/> recorded is for these two sets.</summary>
     public bool HaveHoldersAgreed(string presentSet, string newSet) =>
-        _state.ModuleRecords.GetValueOrDefault(JobRules.ConsentPath)?.Content.Span.SequenceEqual(HashOf(presentSet, newSet)) == true;
+        _state.ModuleRecords.GetValueOrDefault(JobRules.ConsentPath)?.Content.Span.SequenceEqual(HashConsent(presentSet, newSet)) == true;
 
     // The hash includes the job's record, so that the holders must agree again if the job is cancelled.
-    private byte[] HashOf(string presentSet, string newSet)
+    private byte[] HashConsent(string presentSet, string newSet)
     {
         SharedRecord? job = _state.Shared.ByName.GetValueOrDefault(JobRules.Prefix + Files.JobNames.Shares);
         byte[] jobContent = job?.Content.ToArray() ?? [];

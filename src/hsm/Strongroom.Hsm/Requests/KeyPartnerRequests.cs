@@ -51,7 +51,7 @@ public sealed class KeyPartnerRequests
     /// <summary>Returns the enrolled clusters by name, and the public key that identifies this cluster to them. For admins.</summary>
     public Outcome<(ReadOnlyMemory<byte> Own, IReadOnlyList<KeyPartner> Partners)> List(CallingInstance caller)
     {
-        Outcome permitted = MayList(caller);
+        Outcome permitted = CheckListPermission(caller);
         return permitted.IsOk
             ? (_post.PublicKey, _state.Kms.Partners.Values.OrderBy(partner => partner.Name, StringComparer.Ordinal).ToArray())
             : permitted.Cause;
@@ -60,7 +60,7 @@ public sealed class KeyPartnerRequests
     /// <summary>Returns an address to which other clusters can send keys for some days. For admins.</summary>
     public Outcome<(ReadOnlyMemory<byte> Address, DateTimeOffset Until)> MakeAddress(CallingInstance caller)
     {
-        Outcome permitted = MayList(caller);
+        Outcome permitted = CheckListPermission(caller);
         if (!permitted.IsOk)
         {
             return permitted.Cause;
@@ -111,7 +111,7 @@ public sealed class KeyPartnerRequests
     {
         Outcome permitted = _ring.Admit(caller);
         Outcome<(ReadOnlyMemory<byte> Parcel, KeyPartner To)> sent = permitted.IsOk ? _post.Send(caller, call.Key, tokens, details, address) : permitted.Cause;
-        _journal.Management(caller, Events.SendKeyTokens, sent.IsOk ? $"{call} to {sent.Value.To.Name}" : call.ToString(), sent.Rv);
+        _journal.LogManagement(caller, Events.SendKeyTokens, sent.IsOk ? $"{call} to {sent.Value.To.Name}" : call.ToString(), sent.Rv);
         return sent.IsOk ? sent.Value.Parcel : sent.Cause;
     }
 
@@ -122,15 +122,15 @@ public sealed class KeyPartnerRequests
         Cause? refusal = permitted.Cause ?? (_isDevelopment ? Refusals.KeyPartnerInDevelopment : null);
         Outcome<(ReceivedKey Key, KeyPartner From)> received = refusal is null ? _post.Receive(parcel) : refusal;
         string detail = received.IsOk ? $"{new KmsCall(request, received.Value.Key.Id)} from {received.Value.From.Name}" : $"request {request:D}";
-        _journal.Management(caller, Events.ReceiveKeyTokens, detail, received.Rv);
+        _journal.LogManagement(caller, Events.ReceiveKeyTokens, detail, received.Rv);
         return received.IsOk ? received.Value.Key : received.Cause;
     }
 
     // Checks that the caller may list partners, and that the cluster has a KMS.
-    private Outcome MayList(CallingInstance caller)
+    private Outcome CheckListPermission(CallingInstance caller)
     {
         Outcome permitted = Permissions.Check(_logins.Current(caller), Permission.ListKmsServers);
-        return permitted.IsOk && !_secrets.Follow() ? Refusals.KmsNone : permitted;
+        return permitted.IsOk && !_secrets.TryLoad() ? Refusals.KmsNone : permitted;
     }
 
     private Cause? FindRefusal(KeyPartner partner)
@@ -140,7 +140,7 @@ public sealed class KeyPartnerRequests
             return Refusals.KeyAddressWrong;
         }
 
-        if (!_secrets.Follow())
+        if (!_secrets.TryLoad())
         {
             return Refusals.KmsNone;
         }
@@ -161,7 +161,7 @@ public sealed class KeyPartnerRequests
             return Proposal.Refuse<Outcome>(Refusals.KeyPartnersTooNew);
         }
 
-        if (_post.Find(partner.Key) is { } enrolled)
+        if (_post.FindPartner(partner.Key) is { } enrolled)
         {
             return Proposal.Refuse(enrolled.Name == partner.Name ? Outcome.Ok : Refusals.KeyPartnerThere);
         }

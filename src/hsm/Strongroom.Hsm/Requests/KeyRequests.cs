@@ -78,13 +78,13 @@ public sealed class KeyRequests
         );
         KeyPairHandles pair = made.IsOk ? made.Value : default;
         var generated = Events.GenerateKeyPair.Of(who, made.Rv, session, mechanism.Number, pair.Private, pair.Public);
-        _creations.Events.Created(caller, generated, pair.Private, pair.Public);
+        _creations.Events.LogCreation(caller, generated, pair.Private, pair.Public);
         return made;
     }
 
     public Outcome<WrappedKey> Wrap(CallingInstance caller, SessionId session, in MechanismCall mechanism, ObjectHandle wrappingKey, ObjectHandle key)
     {
-        Outcome<Session> open = _sessions.Require(caller, session);
+        Outcome<Session> open = _sessions.GetOrOpen(caller, session);
         return open.IsOk ? _operations.Wrap(caller, session, mechanism, wrappingKey, key) : open.Cause;
     }
 
@@ -128,7 +128,7 @@ public sealed class KeyRequests
     {
         AuditSubject who = caller.Subject;
         ObjectHandle logHandle = ObjectHandle.None; // an unused handle that stands for the secret in the audit log
-        Outcome<byte[]> secret = _creations.Refusal(caller, session) ?? _maker.DeriveSecret(caller, mechanism, baseKey, length, out logHandle);
+        Outcome<byte[]> secret = _creations.FindRefusal(caller, session) ?? _maker.DeriveSecret(caller, mechanism, baseKey, length, out logHandle);
         Log(Events.DeriveKey, baseKey);
         if (MechanismCatalog.Find(mechanism.Number, Use.Derive)?.OtherKeyOf(mechanism) is { } other)
         {
@@ -143,7 +143,7 @@ public sealed class KeyRequests
         return secret;
 
         void Log(MechanismEvent kind, ObjectHandle source) =>
-            _journal.Management(caller, kind.Of(who, secret.Rv, session, mechanism.Number, secret.IsOk ? logHandle : ObjectHandle.None, source));
+            _journal.LogManagement(caller, kind.Of(who, secret.Rv, session, mechanism.Number, secret.IsOk ? logHandle : ObjectHandle.None, source));
     }
 
     /// <summary>C_EncapsulateKey. Returns a new shared secret as a key, and its ciphertext for the peer.</summary>
@@ -162,7 +162,7 @@ public sealed class KeyRequests
             _maker.EncapsulateAsync(caller, session, creation, mechanism, publicKey, template, cancel)
         );
         ObjectHandle key = made.IsOk ? made.Value.Key : default;
-        _creations.Events.Created(caller, Events.EncapsulateKey.Of(who, made.Rv, session, mechanism.Number, publicKey, key), key);
+        _creations.Events.LogCreation(caller, Events.EncapsulateKey.Of(who, made.Rv, session, mechanism.Number, publicKey, key), key);
         return made;
     }
 
@@ -195,17 +195,17 @@ public sealed class KeyRequests
     /// <param name="nonce">Chosen by the caller; may be empty.</param>
     public Outcome<byte[]> WriteStatement(CallingInstance caller, SessionId session, ObjectHandle handle, ReadOnlySpan<byte> nonce, string version)
     {
-        Outcome<Session> open = _sessions.Require(caller, session);
+        Outcome<Session> open = _sessions.GetOrOpen(caller, session);
         Outcome<byte[]> statement = open.IsOk
             ? _statements.Write(caller, handle, new KeyStatements.Setting(_options.Cluster, _options.Hsm, _mode, version, _options.Clock.GetUtcNow()), nonce)
             : open.Cause;
-        _journal.Management(caller, Events.AttestKey.Of(caller.Subject, statement.Rv, handle, session: session));
+        _journal.LogManagement(caller, Events.AttestKey.Of(caller.Subject, statement.Rv, handle, session: session));
         return statement;
     }
 
     private Outcome LogShare(CallingInstance caller, AuditSubject who, KeyUserEvent kind, ObjectHandle key, string user, Outcome done)
     {
-        _journal.Management(caller, kind.Of(who, done.Rv, key, _users.NameForAudit(user, Role.CryptoUser), Role.CryptoUser));
+        _journal.LogManagement(caller, kind.Of(who, done.Rv, key, _users.NameForAudit(user, Role.CryptoUser), Role.CryptoUser));
         return done;
     }
 }

@@ -20,7 +20,7 @@ public sealed partial class KeyTokenRequests
     /// <param name="caller">A KMS server.</param>
     /// <param name="days">The waiting period in days; 0 cancels the deletion.</param>
     /// <param name="version">Version of the message; null for a server of an earlier release, whose messages have no version.</param>
-    public async ValueTask<Outcome> SetEndAsync(CallingInstance caller, KmsCall call, int days, ulong? version, CancellationToken cancel)
+    public async ValueTask<Outcome> SetDeletionAsync(CallingInstance caller, KmsCall call, int days, ulong? version, CancellationToken cancel)
     {
         bool isValidWait = days is 0 or (>= MinWait and <= MaxWait);
         Outcome done = isValidWait ? _ring.Admit(caller) : Refusals.KmsWait;
@@ -29,27 +29,27 @@ public sealed partial class KeyTokenRequests
             done = await _committer.TryAsync(view => ProposeDeletion(view, call.Key, days, version), cancel);
         }
 
-        _journal.Management(caller, days == 0 ? Events.CancelKeyEnd : Events.ScheduleKeyEnd, call.ToString(), done.Rv);
+        _journal.LogManagement(caller, days == 0 ? Events.CancelKeyEnd : Events.ScheduleKeyEnd, call.ToString(), done.Rv);
         return done;
     }
 
     /// <summary>Schedules the deletion of a key, for servers of earlier releases. A second call changes nothing.</summary>
     /// <returns>When the key is deleted.</returns>
-    public async ValueTask<Outcome<DateTimeOffset>> ScheduleEndAsync(CallingInstance caller, KmsCall call, int days, CancellationToken cancel)
+    public async ValueTask<Outcome<DateTimeOffset>> ScheduleDeletionAsync(CallingInstance caller, KmsCall call, int days, CancellationToken cancel)
     {
         // 0 days would cancel the deletion. So 0 becomes -1, which is refused and logged as a wrong waiting period.
-        Outcome done = await SetEndAsync(caller, call, days == 0 ? -1 : days, version: null, cancel);
-        return done.IsOk ? _ring.EndOf(call.Key) ?? _clock.Wall : done.Cause;
+        Outcome done = await SetDeletionAsync(caller, call, days == 0 ? -1 : days, version: null, cancel);
+        return done.IsOk ? _ring.FindDeletionTime(call.Key) ?? _clock.Wall : done.Cause;
     }
 
     /// <summary>Cancels the deletion of a key, for servers of earlier releases.</summary>
-    public ValueTask<Outcome> CancelEndAsync(CallingInstance caller, KmsCall call, CancellationToken cancel) =>
-        SetEndAsync(caller, call, days: 0, version: null, cancel);
+    public ValueTask<Outcome> CancelDeletionAsync(CallingInstance caller, KmsCall call, CancellationToken cancel) =>
+        SetDeletionAsync(caller, call, days: 0, version: null, cancel);
 
     /// <summary>Returns the newest message about each key whose deletion was requested, ordered by key id.</summary>
     /// <param name="caller">A KMS server.</param>
     /// <param name="after">The last key of the previous page.</param>
-    public Outcome<IReadOnlyList<(string Key, bool IsEnding, ulong Version)>> ListEnds(CallingInstance caller, string after, int most)
+    public Outcome<IReadOnlyList<(string Key, bool IsEnding, ulong Version)>> ListDeletions(CallingInstance caller, string after, int most)
     {
         Outcome permitted = _ring.Admit(caller);
         if (!permitted.IsOk)
@@ -76,12 +76,12 @@ public sealed partial class KeyTokenRequests
             return Proposal.Refuse(Outcome.Ok);
         }
 
-        if (isScheduled && _ring.HasEnded(key)) // the waiting period is over, so it is too late to cancel
+        if (isScheduled && _ring.IsDeleted(key)) // the waiting period is over, so it is too late to cancel
         {
             return Proposal.Refuse<Outcome>(cancels ? Refusals.KmsKeyEnded : Outcome.Ok);
         }
 
-        DateTimeOffset end = _ring.EndIn(TimeSpan.FromDays(days));
+        DateTimeOffset end = _ring.DeletionTimeAfter(TimeSpan.FromDays(days));
         var deletion = new ScheduledDeletion(key.ToString(), end, version ?? scheduled?.Version ?? 0, cancels);
         if (_state.Membership.WrittenForm >= KmsRecords.FormOfOrderedEnds)
         {

@@ -76,7 +76,7 @@ public sealed partial class KeyTokenRequests
     public Outcome GetMetadataKeys(CallingInstance caller, ulong newest, IBufferWriter<byte> output)
     {
         // The epochs are listed before the caller is checked. So an identity never gets the key of an epoch from after its withdrawal.
-        ulong[] epochs = MetadataEpochs(newest);
+        ulong[] epochs = ListHeldLaterEpochs(newest);
         return RevealMetadataKeys(caller, () =>
         {
             foreach (ulong epoch in epochs)
@@ -94,16 +94,16 @@ public sealed partial class KeyTokenRequests
     /// The caller must dispose the result. Null if the cluster has no KMS.
     /// </summary>
     /// <param name="newest">The last epoch to include.</param>
-    public ClusterKeys? OwnRecordKeys(ulong newest = ulong.MaxValue)
+    public ClusterKeys? DeriveRecordKeys(ulong newest = ulong.MaxValue)
     {
-        if (!_secrets.Follow())
+        if (!_secrets.TryLoad())
         {
             return null;
         }
 
         var keys = new ClusterKeys(_cluster);
         keys.Add(1, _secrets.Derive("metadata")); // the first epoch's key does not come from a domain key
-        foreach (ulong epoch in MetadataEpochs(newest))
+        foreach (ulong epoch in ListHeldLaterEpochs(newest))
         {
             keys.Add(epoch, _secrets.Epochs.DeriveMetadataKey(epoch));
         }
@@ -112,7 +112,7 @@ public sealed partial class KeyTokenRequests
     }
 
     /// <summary>Whether this HSM can open a token, as tested by renewing it. For checking a copy of the KMS.</summary>
-    public bool Opens(KmsKeyId id, ReadOnlyMemory<byte> token) => _secrets.Follow() && _ring.Renew(id, token).IsOk;
+    public bool CanOpen(KmsKeyId id, ReadOnlyMemory<byte> token) => _secrets.TryLoad() && _ring.Renew(id, token).IsOk;
 
     /// <summary>Creates a key. For RSA this takes tenths of a second.</summary>
     public Outcome<MadeToken> Make(CallingInstance caller, KmsCall call, string spec, string usage) =>
@@ -168,7 +168,7 @@ public sealed partial class KeyTokenRequests
                 return Refusals.KmsKeySpec;
             }
 
-            var allowed = _maker.Find(spec, pairSpec.Row.Usages.First()); // any usage will do; this checks the mode
+            var allowed = _maker.FindAllowedSpec(spec, pairSpec.Row.Usages.First()); // any usage will do; this checks the mode
             if (!allowed.IsOk)
             {
                 return allowed.Cause;
@@ -231,14 +231,14 @@ public sealed partial class KeyTokenRequests
         ReadOnlyMemory<byte> signature,
         IBufferWriter<byte> output
     ) =>
-        UseToken<bool>(caller, new TokenUse(AuditOperation.UseKeyToken, use, KeyAlgorithm.NameOf(algorithm)), call, token, usage: null, key =>
+        UseToken<bool>(caller, new TokenUse(AuditOperation.UseKeyToken, use, KeyAlgorithm.FindKnownName(algorithm)), call, token, usage: null, key =>
             {
                 if (KeyAlgorithm.Find(algorithm, key, use) is not { } implementation)
                 {
                     return Refusals.KmsAlgorithm;
                 }
 
-                Cause? refusal = implementation.MechanismOf(isDigest) is { } equivalent ? _fips.Refuse(use, equivalent, key.Key, data.Span) : null;
+                Cause? refusal = implementation.MechanismOf(isDigest) is { } equivalent ? _fips.RefuseUnapproved(use, equivalent, key.Key, data.Span) : null;
                 Outcome done = refusal ?? implementation.Run(use, key.Key, isDigest, data.Span, signature.Span, output);
                 return done.IsOk ? true : done.Cause;
             })
@@ -279,7 +279,7 @@ public sealed partial class KeyTokenRequests
     /// </summary>
     /// <param name="oldest">The epoch; 0 if the server only asks for the newest epoch.</param>
     /// <returns>The newest epoch.</returns>
-    public async ValueTask<Outcome<ulong>> KeepFromAsync(CallingInstance caller, ulong oldest, CancellationToken cancel)
+    public async ValueTask<Outcome<ulong>> ReportOldestEpochAsync(CallingInstance caller, ulong oldest, CancellationToken cancel)
     {
         Outcome done = _ring.Admit(caller);
         string? server = done.IsOk ? caller.Server?.Name : null;
@@ -303,7 +303,7 @@ public sealed partial class KeyTokenRequests
             : Proposal.Write(Outcome.Ok, Change.Put(KmsRecords.PathOfRenewal(server), KmsRecords.Write(new Renewal(server, oldest))));
 
     // Returns the epochs from 2 to newest whose domain key this HSM has, in ascending order.
-    private ulong[] MetadataEpochs(ulong newest)
+    private ulong[] ListHeldLaterEpochs(ulong newest)
     {
         var afterFirst = _state.Kms.Epochs.Values.Where(epoch => epoch.Number > 1 && epoch.Number <= newest);
         var held = afterFirst.Where(epoch => _secrets.Epochs.Has(epoch.Number, epoch.Check));
@@ -358,7 +358,7 @@ public sealed partial class KeyTokenRequests
 
         AuditSubject who = caller.Subject;
         _counters.Count(use.Use, use.Algorithm, who.Role, done.Rv, began);
-        _journal.KmsUse(who, use.Operation, call, done.Rv);
+        _journal.LogKmsUse(who, use.Operation, call, done.Rv);
         return done;
     }
 
@@ -367,7 +367,7 @@ public sealed partial class KeyTokenRequests
     {
         Outcome permitted = _ring.Admit(caller);
         Outcome<T> done = permitted.IsOk ? work() : permitted.Cause;
-        _journal.Management(caller, kind, call.ToString(), done.Rv);
+        _journal.LogManagement(caller, kind, call.ToString(), done.Rv);
         return done;
     }
 
@@ -379,7 +379,7 @@ public sealed partial class KeyTokenRequests
             write();
         }
 
-        _journal.Management(caller, Events.GetMetadataKey, detail: null, permitted.Rv);
+        _journal.LogManagement(caller, Events.GetMetadataKey, detail: null, permitted.Rv);
         return permitted;
     }
 

@@ -70,7 +70,7 @@ public sealed class KmsRotationRequests
         );
 
     private Proposal<Outcome> ProposeRotation(ISealedView view, string name, InstanceKey next) =>
-        Find(view, name) is { } server ? EnrolNext(server, next) : Proposal.Refuse<Outcome>(Refusals.KmsServerUnknown);
+        FindServer(view, name) is { } server ? ProposeNextIdentity(server, next) : Proposal.Refuse<Outcome>(Refusals.KmsServerUnknown);
 
     /// <summary>Sets the interval at which servers replace their identities; 0 days: never. For admins.</summary>
     public ValueTask<Outcome> ScheduleAsync(CallingInstance caller, ulong days, CancellationToken cancel)
@@ -89,12 +89,14 @@ public sealed class KmsRotationRequests
             }
 
             DependOnRotation(view);
-            return Current.Days == (int)days ? Proposal.Refuse(Outcome.Ok) : Write(Put(Current with { Days = (int)days, Scheduled = _passed.Look().Wall }));
+            return Current.Days == (int)days
+                ? Proposal.Refuse(Outcome.Ok)
+                : ProposeIfReadable(Put(Current with { Days = (int)days, Scheduled = _passed.Look().Wall }));
         }
     }
 
     /// <summary>Stores the epoch whose key now encrypts a server's records, and tells it what to rotate next.</summary>
-    public async ValueTask<Outcome<RotationOrders>> FollowAsync(CallingInstance caller, ulong reached, CancellationToken cancel)
+    public async ValueTask<Outcome<RotationOrders>> ReportEpochAsync(CallingInstance caller, ulong reached, CancellationToken cancel)
     {
         Outcome done = _ring.Admit(caller);
 
@@ -102,7 +104,7 @@ public sealed class KmsRotationRequests
         reached = Math.Min(reached, _state.Kms.SealingEpoch);
         if (done.IsOk && reached > Math.Max(1, Current.Reached) && CanWrite)
         {
-            done = await ChangeAsync(caller, Events.UseMetadataKey, $"epoch {reached}", _ => ProposeReached(), cancel);
+            done = await ChangeAsServerAsync(caller, Events.UseMetadataKey, $"epoch {reached}", _ => ProposeReached(), cancel);
         }
 
         // Read before MetadataEpoch, so that the answer never has a MetadataEpoch that is older than this value.
@@ -117,9 +119,15 @@ public sealed class KmsRotationRequests
             return Refusals.NotAKmsServer;
         }
 
-        return new RotationOrders(_state.Kms.MetadataEpoch, storedEpoch, _state.Kms.Epochs.Keys.DefaultIfEmpty().Min(), server.NextKey, IsDue(server));
+        return new RotationOrders(
+            _state.Kms.MetadataEpoch,
+            storedEpoch,
+            _state.Kms.Epochs.Keys.DefaultIfEmpty().Min(),
+            server.NextKey,
+            IsNewIdentityDue(server)
+        );
 
-        Proposal<Outcome> ProposeReached() => Write(Put(Current with { Reached = Math.Max(reached, Current.Reached) }));
+        Proposal<Outcome> ProposeReached() => ProposeIfReadable(Put(Current with { Reached = Math.Max(reached, Current.Reached) }));
     }
 
     /// <summary>Enrols a server's next identity if one is due, or confirms it if the caller already uses it.</summary>
@@ -127,13 +135,13 @@ public sealed class KmsRotationRequests
     {
         if (next != caller.Instance)
         {
-            return await ChangeAsync(caller, Events.RotateKmsKey, "by schedule", EnrolIfDue, cancel);
+            return await ChangeAsServerAsync(caller, Events.RotateKmsKey, "by schedule", EnrolIfDue, cancel);
         }
 
-        Outcome done = await ChangeAsync(caller, Events.ReplaceKmsIdentity, detail: null, Confirm, cancel);
+        Outcome done = await ChangeAsServerAsync(caller, Events.ReplaceKmsIdentity, detail: null, Confirm, cancel);
         if (done.IsOk)
         {
-            await _epochs.FollowAsync(cancel);
+            await _epochs.RunDueStepsAsync(cancel);
         }
 
         return done;
@@ -141,7 +149,7 @@ public sealed class KmsRotationRequests
         Proposal<Outcome> EnrolIfDue(EnrolledKmsServer server)
         {
             Outcome ifNotDue = server.NextKey == next ? Outcome.Ok : Refusals.KmsRotationNotDue;
-            return IsDue(server) ? EnrolNext(server, next) : Proposal.Refuse(ifNotDue);
+            return IsNewIdentityDue(server) ? ProposeNextIdentity(server, next) : Proposal.Refuse(ifNotDue);
         }
 
         Proposal<Outcome> Confirm(EnrolledKmsServer server)
@@ -149,7 +157,7 @@ public sealed class KmsRotationRequests
             EnrolledKmsServer confirmed = server with { Key = next, NextKey = null };
             Change OrderNextEpoch() => Put(Current with { Wanted = _state.Kms.NewestEpoch + 1 });
             bool isAlreadyConfirmed = server.NextKey != next;
-            return isAlreadyConfirmed ? Proposal.Refuse(Outcome.Ok) : Write(Put(confirmed), OrderNextEpoch());
+            return isAlreadyConfirmed ? Proposal.Refuse(Outcome.Ok) : ProposeIfReadable(Put(confirmed), OrderNextEpoch());
         }
     }
 
@@ -157,20 +165,20 @@ public sealed class KmsRotationRequests
 
     private static Change Put(EnrolledKmsServer server) => Change.Put(KmsRecords.PathOfServer(server.Name), KmsRecords.Write(server));
 
-    private bool IsDue(EnrolledKmsServer server) =>
+    private bool IsNewIdentityDue(EnrolledKmsServer server) =>
         Current is { Days: > 0 } rotation && _passed.Look().Since(server.Rotated ?? rotation.Scheduled) >= TimeSpan.FromDays(rotation.Days);
 
     // Stores a server's next identity, unless that key is already enrolled in another way.
-    private Proposal<Outcome> EnrolNext(EnrolledKmsServer server, InstanceKey next) =>
-        server.NextKey != next && _state.Kms.ServerWith(next) is not null
+    private Proposal<Outcome> ProposeNextIdentity(EnrolledKmsServer server, InstanceKey next) =>
+        server.NextKey != next && _state.Kms.FindServerByKey(next) is not null
             ? Proposal.Refuse<Outcome>(Refusals.KmsServerThere)
-            : Write(Put(server with { NextKey = next, Rotated = _passed.Look().Wall }));
+            : ProposeIfReadable(Put(server with { NextKey = next, Rotated = _passed.Look().Wall }));
 
     // Proposes the changes, unless some HSM of the cluster is too old to read rotation records.
-    private Proposal<Outcome> Write(params Change[] changes) =>
+    private Proposal<Outcome> ProposeIfReadable(params Change[] changes) =>
         CanWrite ? Proposal.Write(Outcome.Ok, changes) : Proposal.Refuse<Outcome>(Refusals.KmsRotationTooNew);
 
-    private EnrolledKmsServer? Find(ISealedView view, string name) =>
+    private EnrolledKmsServer? FindServer(ISealedView view, string name) =>
         view.Version(KmsRecords.PathOfServer(name)) is null ? null : _state.Kms.Servers.GetValueOrDefault(name);
 
     // A change of the rotation may order the next epoch. So it must not share a commit with that epoch's creation.
@@ -181,7 +189,7 @@ public sealed class KmsRotationRequests
     }
 
     // Makes and logs a change for a KMS server, if it is still enrolled in the transaction.
-    private async ValueTask<Outcome> ChangeAsync(
+    private async ValueTask<Outcome> ChangeAsServerAsync(
         CallingInstance caller,
         DetailEvent kind,
         string? detail,
@@ -191,13 +199,13 @@ public sealed class KmsRotationRequests
     {
         Outcome admitted = _ring.Admit(caller);
         Outcome done = admitted.IsOk ? await _committer.TryAsync(Propose, cancel) : admitted;
-        _journal.Management(caller, kind, detail, done.Rv);
+        _journal.LogManagement(caller, kind, detail, done.Rv);
         return done;
 
         Proposal<Outcome> Propose(ISealedView view)
         {
             DependOnRotation(view);
-            return _state.Kms.ServerWith(caller.Instance) is { } server && Find(view, server.Name) is not null
+            return _state.Kms.FindServerByKey(caller.Instance) is { } server && FindServer(view, server.Name) is not null
                 ? change(server)
                 : Proposal.Refuse<Outcome>(Refusals.NotAKmsServer);
         }

@@ -62,7 +62,7 @@ public sealed class KmsServerRequests
         Outcome permitted = Permissions.Check(_logins.Current(caller), Permission.ListKmsServers);
         return permitted.IsOk ? _state.Kms.Epochs.Values.OrderBy(epoch => epoch.Number).Select(Describe).ToArray() : permitted.Cause;
 
-        TokenEpochInfo Describe(TokenEpoch epoch) => new(epoch.Number, epoch.Begun, _epochs.DueOf(epoch), _epochs.WaitsFor(epoch));
+        TokenEpochInfo Describe(TokenEpoch epoch) => new(epoch.Number, epoch.Begun, _epochs.DestructionTimeOf(epoch), _epochs.ListBlockers(epoch));
     }
 
     /// <inheritdoc cref="TokenEpochs.IsHolder"/>
@@ -83,7 +83,7 @@ public sealed class KmsServerRequests
         if (done.IsOk)
         {
             // Starts the first epoch now, so that the first server can use it at once.
-            await _epochs.FollowAsync(cancel);
+            await _epochs.RunDueStepsAsync(cancel);
         }
 
         return done;
@@ -111,7 +111,7 @@ public sealed class KmsServerRequests
     /// <returns>The oldest epoch whose metadata key no withdrawn server knows.</returns>
     public async ValueTask<Outcome<ulong>> ChangeAsync(string name, InstanceKey? key, IReadOnlyList<AdminCredential> credentials, CancellationToken cancel)
     {
-        Outcome done = Enrolments.IsName(name) ? await _committer.TryLookAsync(cancel) : Refusals.KmsServerName;
+        Outcome done = Enrolments.IsValidName(name) ? await _committer.TryCatchUpAsync(cancel) : Refusals.KmsServerName;
         bool needsChange = done.IsOk && _state.Kms.Servers.GetValueOrDefault(name)?.Key != key;
         if (needsChange)
         {
@@ -123,7 +123,7 @@ public sealed class KmsServerRequests
             await _journal.RecordAsync(logged, $"{name}, by {admins}", done.Rv);
             if (done.IsOk)
             {
-                await _epochs.FollowAsync(cancel);
+                await _epochs.RunDueStepsAsync(cancel);
             }
         }
 
@@ -145,7 +145,7 @@ public sealed class KmsServerRequests
         CancellationToken cancel
     )
     {
-        using ClusterKeys? keys = _tokens.OwnRecordKeys(_state.Kms.MetadataEpoch);
+        using ClusterKeys? keys = _tokens.DeriveRecordKeys(_state.Kms.MetadataEpoch);
         if (keys is null)
         {
             return Refusals.KmsNone;
@@ -158,7 +158,7 @@ public sealed class KmsServerRequests
         string admins = _adminCredentials.NamesForAudit(credentials, permitted.IsOk);
         await _journal.RecordTextAsync(AuditOperation.ApproveRepair, $"{statement}, by {admins}", done.Rv);
 
-        return done.IsOk ? (ReadOnlyMemory<byte>)RepairApproval.Make(keys, statement) : done.Cause;
+        return done.IsOk ? (ReadOnlyMemory<byte>)RepairApproval.Compute(keys, statement) : done.Cause;
     }
 
     // Deletes a server's records. With replacesKey, it also orders a new epoch, and so a new metadata key.
@@ -189,19 +189,19 @@ public sealed class KmsServerRequests
         Change[] changes =
         [
             Change.Put(KmsRecords.PathOfServer(server.Name), KmsRecords.Write(server)),
-            .. _secrets.Draw(withEpoch: _state.Membership.WrittenForm < KmsRecords.FormOfKeptEpochs),
+            .. _secrets.Generate(withEpoch: _state.Membership.WrittenForm < KmsRecords.FormOfKeptEpochs),
         ];
         if (_state.Membership.WrittenForm < KmsRecords.Form)
         {
             return Proposal.Refuse<Outcome>(Refusals.KmsHsmsTooOld);
         }
 
-        if (_state.Kms.ServerWith(server.Key)?.Name == server.Name)
+        if (_state.Kms.FindServerByKey(server.Key)?.Name == server.Name)
         {
             return Proposal.Refuse(Outcome.Ok); // already enrolled, so nothing is written
         }
 
-        if (_state.Kms.Servers.ContainsKey(server.Name) || _state.Kms.ServerWith(server.Key) is not null)
+        if (_state.Kms.Servers.ContainsKey(server.Name) || _state.Kms.FindServerByKey(server.Key) is not null)
         {
             return Proposal.Refuse<Outcome>(Refusals.KmsServerThere);
         }

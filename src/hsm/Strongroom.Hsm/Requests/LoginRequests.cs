@@ -120,7 +120,7 @@ public sealed class LoginRequests
     )
     {
         bool isUseUnknown = use is { } named && UseRules.Of(named) is null;
-        Outcome<Session> open = isUseUnknown ? Refusals.UseUnknown : _sessions.Require(caller, session);
+        Outcome<Session> open = isUseUnknown ? Refusals.UseUnknown : _sessions.GetOrOpen(caller, session);
         Outcome done = open.IsOk ? await _loginService.ConfirmAsync(caller, open.Value, use, key, pin, request, cancel) : open.WithoutValue();
         LogLogin(caller, LoginType.ContextSpecific, pin, done.Rv);
         return done;
@@ -148,11 +148,11 @@ public sealed class LoginRequests
     {
         AuditSubject who = caller.Subject;
         Outcome done = _loginService.Logout(caller);
-        _journal.Management(caller, Events.Logout.Of(who, done.Rv));
+        _journal.LogManagement(caller, Events.Logout.Of(who, done.Rv));
         return done;
     }
 
-    public Outcome<Ticket> RenewTicket(CallingInstance caller) => _loginService.Renew(caller);
+    public Outcome<Ticket> RenewTicket(CallingInstance caller) => _loginService.RenewTicket(caller);
 
     /// <summary>Requires a login for a Unix socket, because the HSM can't limit its peer's kernel resources.</summary>
     public Outcome MayUseLocalSocket(CallingInstance caller) => Permissions.Check(_logins.Current(caller), Permission.UseLocalSocket);
@@ -192,10 +192,10 @@ public sealed class LoginRequests
         Role role = userOfPin is null ? who.Role : Role.CryptoUser;
         if (done.Rv is Rv.PinIncorrect or Rv.PinLocked)
         {
-            _journal.Management(caller, Events.Login.Of(who, done.Rv, target is "" ? null : target, role, Journal.PasswordCheck));
+            _journal.LogManagement(caller, Events.Login.Of(who, done.Rv, target is "" ? null : target, role, Journal.PasswordCheck));
         }
 
-        _journal.Management(caller, Events.ChangePassword.Of(who, done.Rv, target, role, session: session));
+        _journal.LogManagement(caller, Events.ChangePassword.Of(who, done.Rv, target, role, session: session));
         return done;
     }
 
@@ -207,8 +207,8 @@ public sealed class LoginRequests
 
     private Outcome Resume(CallingInstance caller, ReadOnlySpan<byte> ticket)
     {
-        Outcome resumed = _loginService.Show(caller, ticket);
-        _journal.Session(caller.Subject, AuditOperation.ResumeLogin, default, resumed.Rv);
+        Outcome resumed = _loginService.PresentTicket(caller, ticket);
+        _journal.LogSession(caller.Subject, AuditOperation.ResumeLogin, default, resumed.Rv);
         return resumed;
     }
 
@@ -221,6 +221,6 @@ public sealed class LoginRequests
         Role role = split.IsOk ? _users.RoleOfLogin(requestedRole, split.Value.Name) : requestedRole;
         bool pinNamesUser = split.IsOk && type != LoginType.ContextSpecific;
         string? user = pinNamesUser ? _users.NameForAudit(split.Value.Name, role) : null;
-        _journal.Management(caller, Events.Login.Of(caller.Subject, result, user, role));
+        _journal.LogManagement(caller, Events.Login.Of(caller.Subject, result, user, role));
     }
 }

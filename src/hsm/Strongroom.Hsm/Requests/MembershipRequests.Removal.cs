@@ -24,12 +24,12 @@ public sealed partial class MembershipRequests
         }
 
         Outcome<Mandate> allowed = await PermitAsync(credentials, allowsAutoJoin: true, WithdrawalText(hsm), isFinal: false, cancel);
-        Outcome done = allowed.IsOk ? await DecideAsync(allowed.Value, Propose, cancel) : allowed.Cause;
-        await RecordAsync(AuditOperation.WithdrawHsm, $"{hsm} may leave", credentials, done);
+        Outcome done = allowed.IsOk ? await CatchUpAndCommitAsync(allowed.Value, Propose, cancel) : allowed.Cause;
+        await LogChangeAsync(AuditOperation.WithdrawHsm, $"{hsm} may leave", credentials, done);
         return done;
 
         Proposal<Outcome> Propose(ISealedView view) =>
-            JudgeLeaving(view, hsm) is { } refusal
+            RefuseLeaving(view, hsm) is { } refusal
                 ? Proposal.Refuse<Outcome>(refusal)
                 : Proposal.Write(Outcome.Ok, [MarkAsLeaving(hsm), .. ClearOwnLeavingMark(view)]);
     }
@@ -39,24 +39,24 @@ public sealed partial class MembershipRequests
     public async ValueTask<Outcome<IReadOnlyList<Member>>> LeaveAsync(CancellationToken cancel)
     {
         Member[] staying = [];
-        Outcome done = await DecideAsync(NoPermissionNeeded, Propose, cancel);
+        Outcome done = await CatchUpAndCommitAsync(NoPermissionNeeded, Propose, cancel);
         return done.IsOk ? staying : done.Cause;
 
         Proposal<Outcome> Propose(ISealedView view)
         {
-            if (JudgeLeaving(view, _options.Hsm) is { } refusal)
+            if (RefuseLeaving(view, _options.Hsm) is { } refusal)
             {
                 return Proposal.Refuse<Outcome>(refusal);
             }
 
-            staying = [.. Staying(_options.Hsm).Where(HasTokenKeys)];
+            staying = [.. MembersThatStay(_options.Hsm).Where(HasTokenKeys)];
             return Proposal.Write(Outcome.Ok, MarkAsLeaving(_options.Hsm));
         }
     }
 
     /// <summary>States that this HSM has destroyed nothing after <see cref="LeaveAsync"/>. Other HSMs can rely on it again.</summary>
     public async ValueTask<Outcome> StayAsync(CancellationToken cancel) =>
-        await DecideAsync(NoPermissionNeeded, view => Proposal.Write(Outcome.Ok, ClearOwnLeavingMark(view)), cancel);
+        await CatchUpAndCommitAsync(NoPermissionNeeded, view => Proposal.Write(Outcome.Ok, ClearOwnLeavingMark(view)), cancel);
 
     /// <summary>
     /// Removes an HSM from the cluster, and begins a new epoch. So no copy of the removed HSM's disk or backups can decrypt later records.
@@ -85,10 +85,10 @@ public sealed partial class MembershipRequests
         if (allowed.IsOk)
         {
             var withdrawn = new WithdrawnRecord(WithdrawnRecord.PathOf(member!.IdentityKey), hsm, _options.Clock.GetUtcNow(), isErased);
-            done = await DecideAsync(allowed.Value, view => ProposeWithdrawal(view, withdrawn, nextEpoch), cancel);
+            done = await CatchUpAndCommitAsync(allowed.Value, view => ProposeWithdrawal(view, withdrawn, nextEpoch), cancel);
         }
 
-        await RecordAsync(AuditOperation.WithdrawHsm, hsm, credentials, done);
+        await LogChangeAsync(AuditOperation.WithdrawHsm, hsm, credentials, done);
         if (done.IsOk)
         {
             await SealUnderNewEpochAsync();
@@ -113,8 +113,8 @@ public sealed partial class MembershipRequests
             .. holder,
             Change.Put(withdrawn.Path, withdrawn.Write()),
             .. ClearOwnLeavingMark(view),
-            .. RaiseForm(Others(hsm)),
-            EpochRecord.Put(nextEpoch(Others(hsm)), view.Position.Epoch),
+            .. RaiseForm(MembersExcept(hsm)),
+            EpochRecord.Put(nextEpoch(MembersExcept(hsm)), view.Position.Epoch),
             .. withdrawn.IsErased ? [] : DropNextKey(),
         ];
         return Proposal.Write(Outcome.Ok, changes);
@@ -123,7 +123,7 @@ public sealed partial class MembershipRequests
     private Cause? RefuseWithdrawal(ISealedView view, string hsm, bool isErased)
     {
         // An erased HSM has already lost the KMS's keys, so being their last holder is no reason to keep it.
-        Cause? refusal = JudgeLeaving(view, hsm);
+        Cause? refusal = RefuseLeaving(view, hsm);
         bool isIrrelevant = isErased && refusal == Refusals.LastHolder;
         if (refusal is not null && !isIrrelevant)
         {
@@ -148,7 +148,7 @@ public sealed partial class MembershipRequests
 
     // Returns why an HSM can't leave: no other HSM that stays would have the cluster's keys, or those of its KMS. It is evaluated in the
     // change that lets the HSM leave. That change therefore depends on the record of every member.
-    internal Cause? JudgeLeaving(ISealedView view, string hsm)
+    internal Cause? RefuseLeaving(ISealedView view, string hsm)
     {
         foreach (Member member in _membership.Members.Values)
         {
@@ -162,16 +162,17 @@ public sealed partial class MembershipRequests
             return Refusals.HsmUnknown;
         }
 
-        if (!_membership.Members.ContainsKey(_options.Hsm) || !Staying(hsm).Any())
+        if (!_membership.Members.ContainsKey(_options.Hsm) || !MembersThatStay(hsm).Any())
         {
             return Refusals.LastHsm;
         }
 
-        return Staying(hsm).Any(HasTokenKeys) ? null : Refusals.LastHolder;
+        return MembersThatStay(hsm).Any(HasTokenKeys) ? null : Refusals.LastHolder;
     }
 
     // The other members that are not leaving. This HSM always counts, because it stays if it lets another one leave.
-    private IEnumerable<Member> Staying(string without) => Others(without).Where(member => member.Hsm == _options.Hsm || !_membership.IsLeaving(member));
+    private IEnumerable<Member> MembersThatStay(string without) =>
+        MembersExcept(without).Where(member => member.Hsm == _options.Hsm || !_membership.IsLeaving(member));
 
     // Whether a member has the KMS's current domain key, or there is no such key.
     private bool HasTokenKeys(Member member) => _state.Kms.Epochs.IsEmpty || _state.Kms.HasKey(member.Hsm, _state.Kms.SealingEpoch);

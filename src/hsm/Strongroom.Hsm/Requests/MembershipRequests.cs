@@ -55,7 +55,7 @@ public sealed partial class MembershipRequests
     public int WrittenForm => _membership.WrittenForm;
 
     /// <summary>Writes the first member and the cluster's certificate, if there are none.</summary>
-    public async ValueTask FoundAsync(Member first, ClusterCertificate certificate)
+    public async ValueTask WriteFirstMemberAsync(Member first, ClusterCertificate certificate)
     {
         ThrowIfUnconfirmed(await _committer.CommitAsync(_ => _membership.Certificate is null ? WriteFirstRecords() : Proposal.Refuse(true)));
 
@@ -67,7 +67,7 @@ public sealed partial class MembershipRequests
     }
 
     /// <summary>Writes the present address of a member, and the newest record format that its program can read.</summary>
-    public async ValueTask MoveAsync(string hsm, string address, int port) =>
+    public async ValueTask UpdateMemberAsync(string hsm, string address, int port) =>
         ThrowIfUnconfirmed(
             await _committer.CommitAsync(_ =>
             {
@@ -78,7 +78,7 @@ public sealed partial class MembershipRequests
 
                 Member moved = existing with { Address = address, Port = port, RecordForm = Member.NewestForm };
                 Change[] member = existing == moved ? [] : [Put(moved)];
-                Change[] changes = [.. member, .. RaiseForm([moved, .. Others(hsm)])];
+                Change[] changes = [.. member, .. RaiseForm([moved, .. MembersExcept(hsm)])];
                 return Proposal.Write(true, changes);
             })
         );
@@ -93,8 +93,8 @@ public sealed partial class MembershipRequests
         string operationText = OperationTexts.AdmitHsm(wanted.Hsm, wanted.IdentityKey.Span, _options.Cluster);
         bool isNew = !_membership.Members.ContainsKey(wanted.Hsm);
         Outcome<Mandate> allowed = await PermitAsync(credentials, allowsAutoJoin: true, operationText, isFinal: isNew, cancel);
-        Outcome done = allowed.IsOk ? await DecideAsync(allowed.Value, _ => ProposeAdmission(wanted), cancel) : allowed.Cause;
-        await RecordAsync(AuditOperation.AdmitHsm, wanted.Hsm, credentials, done);
+        Outcome done = allowed.IsOk ? await CatchUpAndCommitAsync(allowed.Value, _ => ProposeAdmission(wanted), cancel) : allowed.Cause;
+        await LogChangeAsync(AuditOperation.AdmitHsm, wanted.Hsm, credentials, done);
         return done;
     }
 
@@ -137,8 +137,8 @@ public sealed partial class MembershipRequests
 
     // Applies other HSMs' commits, then commits the change. Otherwise a refusal, which writes nothing, could rest on
     // outdated data without the store noticing.
-    private async ValueTask<Outcome> DecideAsync(Mandate mandate, Func<ISealedView, Proposal<Outcome>> change, CancellationToken cancel) =>
-        (await _committer.TryLookAsync(cancel)).Cause ?? await _committer.TryAsync(mandate, change, cancel);
+    private async ValueTask<Outcome> CatchUpAndCommitAsync(Mandate mandate, Func<ISealedView, Proposal<Outcome>> change, CancellationToken cancel) =>
+        (await _committer.TryCatchUpAsync(cancel)).Cause ?? await _committer.TryAsync(mandate, change, cancel);
 
     // Checks the admins' credentials. If there are none, the setting auto-join permits the step where that is allowed.
     private async ValueTask<Outcome<Mandate>> PermitAsync(
@@ -162,17 +162,17 @@ public sealed partial class MembershipRequests
         });
     }
 
-    private async ValueTask RecordAsync(AuditOperation operation, string hsm, IReadOnlyList<AdminCredential> credentials, Outcome done)
+    private async ValueTask LogChangeAsync(AuditOperation operation, string hsm, IReadOnlyList<AdminCredential> credentials, Outcome done)
     {
         string by = credentials.Count == 0 ? "auto-join" : _credentials.NamesForAudit(credentials, done.IsOk);
         await _journal.RecordAsync(operation, $"{hsm}, by {by}", done.Rv);
     }
 
-    private IEnumerable<Member> Others(string hsm) => _membership.Members.Values.Where(member => member.Hsm != hsm);
+    private IEnumerable<Member> MembersExcept(string hsm) => _membership.Members.Values.Where(member => member.Hsm != hsm);
 
     // Returns the change that switches the cluster to a newer record format, if all these members can read one. HSMs
     // with older programs are refused afterwards.
-    private Change[] RaiseForm(IEnumerable<Member> members) => FormRecord.Raise(members, _membership.WrittenForm);
+    private Change[] RaiseForm(IEnumerable<Member> members) => FormRecord.RaiseIfAllCanRead(members, _membership.WrittenForm);
 
     private static Change Put(Member member) => Change.Put(MemberRecord.PathOf(member.Hsm), MemberRecord.Write(member));
 

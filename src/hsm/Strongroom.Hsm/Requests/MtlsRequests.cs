@@ -70,7 +70,7 @@ public sealed class MtlsRequests
                 operationText: $"accept clients of the CA {describe(pem.Value)}"
             )
             : pem.Cause;
-        _journal.Management(caller, Events.RegisterTrustAnchor.Of(who, done.Rv, done.IsOk ? $"anchor {done.Value.Reference}" : null));
+        _journal.LogManagement(caller, Events.RegisterTrustAnchor.Of(who, done.Rv, done.IsOk ? $"anchor {done.Value.Reference}" : null));
         return done;
     }
 
@@ -89,7 +89,7 @@ public sealed class MtlsRequests
             mandate => _mtls.DeregisterAsync(mandate, reference, cancel),
             operationText: $"remove the trust anchor {reference}{fingerprintText}"
         );
-        _journal.Management(caller, Events.DeregisterTrustAnchor.Of(who, done.Rv, done.IsOk ? $"anchor {reference}" : null));
+        _journal.LogManagement(caller, Events.DeregisterTrustAnchor.Of(who, done.Rv, done.IsOk ? $"anchor {reference}" : null));
         return done;
     }
 
@@ -103,7 +103,7 @@ public sealed class MtlsRequests
         AuditSubject who = caller.Subject;
         Outcome done = await SetAsync();
         string level = isEnforced ? "cluster" : "none";
-        _journal.Management(caller, Events.SetMtlsEnforcement.Of(who, done.Rv, done.IsOk ? level : null));
+        _journal.LogManagement(caller, Events.SetMtlsEnforcement.Of(who, done.Rv, done.IsOk ? level : null));
         return done;
 
         async ValueTask<Outcome> SetAsync()

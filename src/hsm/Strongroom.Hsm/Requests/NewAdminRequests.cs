@@ -51,7 +51,7 @@ public sealed class NewAdminRequests
             return normalName.Cause;
         }
 
-        Cause? refusal = UserNames.CheckPassword(password.Span, _users.MinPasswordLength).Cause ?? RefuseName(normalName.Value);
+        Cause? refusal = UserNames.CheckPassword(password.Span, _users.MinPasswordLength).Cause ?? RefuseTakenName(normalName.Value);
         if (refusal is not null)
         {
             return refusal;
@@ -59,7 +59,7 @@ public sealed class NewAdminRequests
 
         if (!SignerKey.Verify(key, OperationTexts.DigestOfNewAdmin(_options.Cluster, normalName.Value), signature.Span))
         {
-            return SignerKey.IsOne(key) ? Refusals.ChallengeWrong : Refusals.TokenKeyWrong;
+            return SignerKey.IsSupportedKey(key) ? Refusals.ChallengeWrong : Refusals.TokenKeyWrong;
         }
 
         return NewAdmin.Seal(_keys, normalName.Value, password.Span, key.Span, _options.Clock.GetUtcNow());
@@ -71,7 +71,7 @@ public sealed class NewAdminRequests
     {
         AuditSubject who = caller.Subject;
         Outcome<string> normalName = _gate.CheckRole(caller, Permission.CreateUsers).Cause
-            ?? (await _committer.TryLookAsync(cancel)).Cause
+            ?? (await _committer.TryCatchUpAsync(cancel)).Cause
             ?? UserNames.Normalize(name);
         UserRecord? before = normalName.IsOk ? _users.Find(Role.Admin, normalName.Value) : null;
 
@@ -85,24 +85,25 @@ public sealed class NewAdminRequests
         Outcome done = normalName.IsOk ? await StoreAsync(caller, normalName.Value, encrypted, generation, cancel) : normalName.Cause;
         string? auditName = _users.NameForAudit(name, Role.Admin);
         UserEvent kind = before is null ? Events.CreateUser : Events.ChangePassword;
-        _journal.Management(caller, kind.Of(who, done.Rv, auditName, Role.Admin));
+        _journal.LogManagement(caller, kind.Of(who, done.Rv, auditName, Role.Admin));
         if (done.IsOk)
         {
             string fingerprint = $"fingerprint {OperationTexts.FingerprintOfNewAdmin(encrypted.Span)}";
-            _journal.Management(caller, Events.RegisterApprovalKey.Of(who, done.Rv, auditName, Role.Admin, fingerprint));
+            _journal.LogManagement(caller, Events.RegisterApprovalKey.Of(who, done.Rv, auditName, Role.Admin, fingerprint));
         }
 
         return done;
     }
 
     // An existing admin without a registered key can be renewed. Any other name must be allowed for a new admin.
-    private Cause? RefuseName(string name) => _users.Find(Role.Admin, name) is { TokenKey.IsEmpty: true } ? null : _accounts.RefuseNew(name, Role.Admin);
+    private Cause? RefuseTakenName(string name) =>
+        _users.Find(Role.Admin, name) is { TokenKey.IsEmpty: true } ? null : _accounts.RefuseNewUser(name, Role.Admin);
 
     private async ValueTask<Outcome> StoreAsync(CallingInstance caller, string name, ReadOnlyMemory<byte> encrypted, ulong generation, CancellationToken cancel)
     {
         UserRecord? existing = _users.Find(Role.Admin, name);
         bool isNewOrCaller = existing is null || existing.Name == caller.Subject.User;
-        Cause? nameRefusal = isNewOrCaller ? RefuseName(name) : Refusals.UserExists;
+        Cause? nameRefusal = isNewOrCaller ? RefuseTakenName(name) : Refusals.UserExists;
         if (nameRefusal is not null)
         {
             return nameRefusal;
@@ -115,8 +116,8 @@ public sealed class NewAdminRequests
         }
 
         using NewAdmin secrets = opened.Value;
-        UserId id = existing?.Id ?? Accounts.DrawId();
-        byte[] hash = await _accounts.HashAsync(secrets.Password, cancel);
+        UserId id = existing?.Id ?? Accounts.GenerateUserId();
+        byte[] hash = await _accounts.HashPasswordAsync(secrets.Password, cancel);
         var admin = new UserRecord(id, name, Role.Admin, hash, generation) { TokenKey = secrets.Key, Approves = true };
         if (Approvers.WithSharedKeys(_users.All.Append(admin)).Contains(admin))
         {
@@ -138,7 +139,7 @@ public sealed class NewAdminRequests
                 return _accounts.ProposeNew(view, admin);
             }
 
-            return _users.Current(existing) is { TokenKey.IsEmpty: true, Locked: false }
+            return _users.FindCurrent(existing) is { TokenKey.IsEmpty: true, Locked: false }
                 ? _accounts.WriteWithKey(view, admin)
                 : Accounts.Refuse(Refusals.UserExists);
         }

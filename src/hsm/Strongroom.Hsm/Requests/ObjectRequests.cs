@@ -77,17 +77,17 @@ public sealed class ObjectRequests
     )
     {
         AuditSubject who = caller.Subject;
-        Outcome<Session> open = _sessions.Require(caller, session);
-        HsmObject? before = _events.Find(handle);
+        Outcome<Session> open = _sessions.GetOrOpen(caller, session);
+        HsmObject? before = _events.FindStoredKey(handle);
         Outcome done = open.IsOk ? await _keeper.DestroyAsync(caller, session, creation, handle, cancel) : open.WithoutValue();
         KeyEvent kind = handle.IsSession ? Events.DestroySessionObject : Events.DestroyObject;
-        _events.Changed(caller, kind.Of(who, done.Rv, handle, session: session), before);
+        _events.LogChange(caller, kind.Of(who, done.Rv, handle, session: session), before);
         return done;
     }
 
     public Outcome<AttributeReading[]> GetAttributes(CallingInstance caller, SessionId session, ObjectHandle handle, ReadOnlySpan<AttributeType> types)
     {
-        Outcome<Session> open = _sessions.Require(caller, session);
+        Outcome<Session> open = _sessions.GetOrOpen(caller, session);
         return open.IsOk ? _reader.Read(caller, handle, types) : open.Cause;
     }
 
@@ -102,14 +102,14 @@ public sealed class ObjectRequests
         ulong request = 0
     )
     {
-        Outcome<Session> open = _sessions.Require(caller, session);
+        Outcome<Session> open = _sessions.GetOrOpen(caller, session);
         AuditSubject who = caller.Subject;
-        HsmObject? before = _events.Find(handle);
+        HsmObject? before = _events.FindStoredKey(handle);
         Outcome<Template> decoded = open.IsOk ? Template.Decode(template) : open.Cause;
         CreationNumber? number = request == 0 ? null : CreationNumber.OfChange(request);
         Outcome done = decoded.IsOk ? await _keeper.ChangeAsync(caller, session, number, handle, decoded.Value, cancel) : decoded.WithoutValue();
         string? detail = decoded.IsOk ? Describe(decoded.Value) : null;
-        _events.Changed(caller, Events.ModifyObject.Of(who, done.Rv, handle, detail, session: session), before);
+        _events.LogChange(caller, Events.ModifyObject.Of(who, done.Rv, handle, detail, session: session), before);
         return done;
     }
 
@@ -121,13 +121,13 @@ public sealed class ObjectRequests
         AttributeType[] types
     )
     {
-        Outcome<Session> open = _sessions.Require(caller, session);
+        Outcome<Session> open = _sessions.GetOrOpen(caller, session);
         return open.IsOk ? _reader.Prefetch(caller, handles, types) : open.Cause;
     }
 
     public Outcome<ulong> GetSize(CallingInstance caller, SessionId session, ObjectHandle handle)
     {
-        Outcome<Session> open = _sessions.Require(caller, session);
+        Outcome<Session> open = _sessions.GetOrOpen(caller, session);
         return open.IsOk ? _reader.SizeOf(caller, handle) : open.Cause;
     }
 
@@ -138,7 +138,7 @@ public sealed class ObjectRequests
     public Outcome<FindPage> Find(CallingInstance caller, SessionId session, RawAttribute[] template, ObjectHandle after, int limit, KeyType[]? keyTypes = null)
     {
         long began = Stopwatch.GetTimestamp();
-        Outcome<Session> open = _sessions.Require(caller, session);
+        Outcome<Session> open = _sessions.GetOrOpen(caller, session);
         Outcome<Template> query = open.IsOk ? Template.Decode(template) : open.Cause;
         Outcome<FindPage> found = query.IsOk ? _finder.Find(caller, query.Value, after, limit, keyTypes) : query.Cause;
         _finds.Observe(began);
@@ -160,7 +160,7 @@ public sealed class ObjectRequests
         ReadOnlySpan<AttributeType> types
     )
     {
-        Outcome<Session> open = _sessions.Require(caller, session);
+        Outcome<Session> open = _sessions.GetOrOpen(caller, session);
         Outcome<KeyQuery> program = open.IsOk ? KeyQuery.Decode(query) : open.Cause;
         return program.IsOk ? _search.Search(caller, program.Value, after, skip, limit, count, types) : program.Cause;
     }

@@ -56,11 +56,13 @@ public sealed class QuorumRequests
         AuditSubject who = caller.Subject;
         Outcome<ReadOnlyMemory<byte>> done = service switch
         {
-            QuorumService.KeyUsage or QuorumService.KeyManagement => _ring.Approvable(key, caller).Then(found => _gate.Generate(caller, service, found)),
-            QuorumService.User or QuorumService.Quorum or QuorumService.Cluster => _gate.Generate(caller, service, key: null),
+            QuorumService.KeyUsage or QuorumService.KeyManagement => _ring
+                .FindForApproval(key, caller)
+                .Then(found => _gate.GenerateToken(caller, service, found)),
+            QuorumService.User or QuorumService.Quorum or QuorumService.Cluster => _gate.GenerateToken(caller, service, key: null),
             _ => Refusals.QuorumServiceWrong,
         };
-        _journal.Management(caller, Events.GetToken.Of(who, done.Rv, key, service.ToString()));
+        _journal.LogManagement(caller, Events.GetToken.Of(who, done.Rv, key, service.ToString()));
         return done;
     }
 
@@ -88,15 +90,17 @@ public sealed class QuorumRequests
             _ => Refusals.QuorumServiceWrong,
         };
         string detail = done.IsOk ? $"{operation.Operation} {operation.SignedTarget}" : operation.Operation.ToString();
-        _journal.Management(caller, Events.GetToken.Of(who, done.Rv, ObjectHandle.None, detail));
+        _journal.LogManagement(caller, Events.GetToken.Of(who, done.Rv, ObjectHandle.None, detail));
         return done;
 
         Outcome<ReadOnlyMemory<byte>> GenerateUserToken() =>
-            NormalizeUserOperation(operation) is { } normalized ? _gate.Generate(caller, QuorumService.User, key: null, normalized) : Refusals.UserNameInvalid;
+            NormalizeUserOperation(operation) is { } normalized
+                ? _gate.GenerateToken(caller, QuorumService.User, key: null, normalized)
+                : Refusals.UserNameInvalid;
 
         Outcome<ReadOnlyMemory<byte>> GenerateClusterToken() =>
-            Enrolments.IsName(operation.Target)
-                ? _gate.Generate(caller, QuorumService.Cluster, key: null, operation with { Role = Role.None })
+            Enrolments.IsValidName(operation.Target)
+                ? _gate.GenerateToken(caller, QuorumService.Cluster, key: null, operation with { Role = Role.None })
                 : Refusals.KmsServerName;
     }
 
@@ -104,7 +108,7 @@ public sealed class QuorumRequests
     public Outcome ApproveToken(CallingInstance caller, ReadOnlyMemory<byte> approvalData, IReadOnlyList<ApprovalSignature> signatures)
     {
         AuditSubject who = caller.Subject;
-        ObjectHandle key = _gate.KeyOf(caller, approvalData.Span);
+        ObjectHandle key = _gate.FindKeyOfToken(caller, approvalData.Span);
         Outcome<IReadOnlyList<string>> done = _gate.Approve(caller, approvalData, signatures);
 
         // Log one event for each known signer. A caller without a login can't make the log grow this way.
@@ -117,7 +121,7 @@ public sealed class QuorumRequests
             select (name, signature.Role);
         foreach ((string? name, Role role) in signers.Distinct().DefaultIfEmpty()) // Without signers, log one event.
         {
-            _journal.Management(caller, Events.ApproveToken.Of(who, done.Rv, key, name, role, done.IsOk ? $"by {name}" : null));
+            _journal.LogManagement(caller, Events.ApproveToken.Of(who, done.Rv, key, name, role, done.IsOk ? $"by {name}" : null));
         }
 
         return done.WithoutValue();
@@ -133,7 +137,7 @@ public sealed class QuorumRequests
         return _tokens.List().Select(entry => Describe(entry.Token, entry.Signers, entry.Left)).ToArray();
 
         QuorumTokenInfo Describe(QuorumToken token, int signers, TimeSpan left) =>
-            new(token.Login.Name, token.Login.Role, token.Service, token.Key, RequiredFor(token), signers, left);
+            new(token.Login.Name, token.Login.Role, token.Service, token.Key, CountRequiredApprovals(token), signers, left);
     }
 
     /// <summary>Deletes tokens. For admins.</summary>
@@ -154,7 +158,7 @@ public sealed class QuorumRequests
             deleteTokens(login!.User);
         }
 
-        _journal.Management(caller, Events.DeleteToken.Of(who, permitted.Rv, detail));
+        _journal.LogManagement(caller, Events.DeleteToken.Of(who, permitted.Rv, detail));
         return permitted;
     }
 
@@ -180,7 +184,7 @@ public sealed class QuorumRequests
                 mandate => _quorum.SetValueAsync(mandate, service, value, cancel),
                 operationText: operationText
             );
-        _journal.Management(caller, Events.SetQuorum.Of(who, done.Rv, done.IsOk ? DescribeValue(service, value) : null));
+        _journal.LogManagement(caller, Events.SetQuorum.Of(who, done.Rv, done.IsOk ? DescribeValue(service, value) : null));
         return done;
     }
 
@@ -190,7 +194,7 @@ public sealed class QuorumRequests
         AuditSubject who = caller.Subject;
         Outcome done = await _gate.RunAsync(caller, Permission.SetQuorumTimeouts, mandate => _quorum.SetTimeoutsAsync(mandate, generated, approved, cancel));
         string? detail = done.IsOk ? $"token timeouts {_state.Quorum.GeneratedFor.TotalSeconds} s, {_state.Quorum.ApprovedFor.TotalSeconds} s" : null;
-        _journal.Management(caller, Events.ChangeSetting.Of(who, done.Rv, detail));
+        _journal.LogManagement(caller, Events.ChangeSetting.Of(who, done.Rv, detail));
         return done;
     }
 
@@ -201,7 +205,7 @@ public sealed class QuorumRequests
         Login? login = _logins.Current(caller);
         Outcome permitted = Permissions.Check(login, Permission.RegisterQuorumKey);
         return permitted.IsOk
-            ? (ReadOnlyMemory<byte>)caller.Challenges.Draw(ChallengePurpose.QuorumKey, UserRecord.PathOf(login!.Role, login.Name), _options.BootClock.Now)
+            ? (ReadOnlyMemory<byte>)caller.Challenges.Generate(ChallengePurpose.QuorumKey, UserRecord.PathOf(login!.Role, login.Name), _options.BootClock.Now)
             : permitted.Cause;
     }
 
@@ -218,7 +222,7 @@ public sealed class QuorumRequests
     {
         AuditSubject who = caller.Subject;
         Outcome done = await RegisterAsync();
-        _journal.Management(caller, Events.RegisterApprovalKey.Of(who, done.Rv, who.User, who.Role));
+        _journal.LogManagement(caller, Events.RegisterApprovalKey.Of(who, done.Rv, who.User, who.Role));
         return done;
 
         async ValueTask<Outcome> RegisterAsync()
@@ -229,14 +233,14 @@ public sealed class QuorumRequests
                 return refusal;
             }
 
-            if (!SignerKey.IsOne(key))
+            if (!SignerKey.IsSupportedKey(key))
             {
                 return Refusals.TokenKeyWrong;
             }
 
-            byte[] signedHash = SignerKey.ValueOf(challenge.Span);
+            byte[] signedHash = SignerKey.HashToSign(challenge.Span);
             string userPath = UserRecord.PathOf(login!.Role, login.Name);
-            bool isChallengeValid = caller.Challenges.Take(ChallengePurpose.QuorumKey, userPath, challenge.Span, _options.BootClock.Now);
+            bool isChallengeValid = caller.Challenges.TryTake(ChallengePurpose.QuorumKey, userPath, challenge.Span, _options.BootClock.Now);
             if (!isChallengeValid || !SignerKey.Verify(key, signedHash, signature.Span))
             {
                 return Refusals.ChallengeWrong;
@@ -282,9 +286,9 @@ public sealed class QuorumRequests
         service == QuorumService.OfAdmins ? $"User {value}, Quorum {value}, Cluster {value}" : $"{service} {value}";
 
     // Returns how many approvals a token needs, or 0 if its key was destroyed.
-    private int RequiredFor(QuorumToken token)
+    private int CountRequiredApprovals(QuorumToken token)
     {
         HsmObject? key = _state.Objects.Find(token.Key);
-        return key is null && token.Key != ObjectHandle.None ? 0 : _gate.Required(token.Service, key);
+        return key is null && token.Key != ObjectHandle.None ? 0 : _gate.GetRequiredApprovals(token.Service, key);
     }
 }

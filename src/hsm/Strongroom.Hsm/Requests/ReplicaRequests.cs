@@ -66,12 +66,12 @@ public sealed class ReplicaRequests
     public async ValueTask<Outcome<ObjectHandle>> ReceiveAsync(CallingInstance caller, Replica sent, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
-        Outcome<Import> import = _gate.CheckRole(caller, Permission.Replicate).Cause ?? Read(sent);
-        Outcome<ObjectHandle> done = import.IsOk ? await PutAsync(caller, sent.Path, import.Value, cancel) : import.Cause;
+        Outcome<Import> import = _gate.CheckRole(caller, Permission.Replicate).Cause ?? DecryptImport(sent);
+        Outcome<ObjectHandle> done = import.IsOk ? await ApproveAndStoreAsync(caller, sent.Path, import.Value, cancel) : import.Cause;
         UserRecord? user = done.IsOk ? import.Value.User : null;
         ObjectHandle key = done.IsOk ? done.Value : ObjectHandle.None;
         string? path = done.IsOk ? sent.Path : null;
-        _events.Created(caller, Events.ReceiveReplica.Of(who, done.Rv, key, user?.Name, user?.Role ?? Role.None, path), key);
+        _events.LogCreation(caller, Events.ReceiveReplica.Of(who, done.Rv, key, user?.Name, user?.Role ?? Role.None, path), key);
         return done;
     }
 
@@ -79,14 +79,14 @@ public sealed class ReplicaRequests
     {
         AuditSubject who = caller.Subject;
         Outcome<Export> exported = _gate.CheckRole(caller, Permission.Replicate).Cause ?? export();
-        Outcome<Replica> done = exported.IsOk ? await ReleaseAsync(caller, exported.Value, cancel) : exported.Cause;
-        _journal.Management(caller, Events.SendReplica.Of(who, done.Rv, handle, done.IsOk ? done.Value.Path : null));
+        Outcome<Replica> done = exported.IsOk ? await ApproveAndSealAsync(caller, exported.Value, cancel) : exported.Cause;
+        _journal.LogManagement(caller, Events.SendReplica.Of(who, done.Rv, handle, done.IsOk ? done.Value.Path : null));
         return done;
     }
 
     // Encrypts an export if admins have approved it. Their approval is not used up, because the admin exports again
     // when the destination's admins have approved.
-    private async ValueTask<Outcome<Replica>> ReleaseAsync(CallingInstance caller, Export export, CancellationToken cancel)
+    private async ValueTask<Outcome<Replica>> ApproveAndSealAsync(CallingInstance caller, Export export, CancellationToken cancel)
     {
         Outcome<Mandate> permitted = await _gate.AdmitOrRequestAsync(caller, Permission.Replicate, $"send {export.Name} to a clone", isFinal: false, cancel);
         if (!permitted.IsOk)
@@ -101,7 +101,7 @@ public sealed class ReplicaRequests
     // Returns a user's record without its failed logins and login delay.
     private Outcome<Export> ExportUser(Role role, string name) =>
         _state.Users.Find(role, name) is { } user
-            ? new Export(_names.Of(user), user.Path, (user with { Failures = 0, Attempts = [], NotBefore = null }).Write())
+            ? new Export(_names.Describe(user), user.Path, (user with { Failures = 0, Attempts = [], NotBefore = null }).Write())
             : Refusals.UserUnknown;
 
     private Outcome<Export> ExportKey(ObjectHandle handle)
@@ -114,16 +114,20 @@ public sealed class ReplicaRequests
         string path = ObjectRecord.PathOf(handle);
         if (item.Sealed is null)
         {
-            return new Export(_names.Of(item, []), path, ObjectRecord.Write(item));
+            return new Export(_names.Describe(item, []), path, ObjectRecord.Write(item));
         }
 
         using KeyMaterial key = _sealedKeys.Open(item);
         using SecretBuffer components = key.Encode();
-        return new Export(_names.Of(item, components.Span), path, ObjectRecord.Write(item with { Sealed = Seal(KeyIn(path), components.Span) }));
+        return new Export(
+            _names.Describe(item, components.Span),
+            path,
+            ObjectRecord.Write(item with { Sealed = Seal(ComponentsLabel(path), components.Span) })
+        );
     }
 
     // Decrypts a replica of a user or an object, and re-encrypts a key's secret components for this cluster.
-    private Outcome<Import> Read(Replica sent)
+    private Outcome<Import> DecryptImport(Replica sent)
     {
         using SecretBuffer? content = Open(sent.Path, sent.Content.Span);
         if (content is null)
@@ -135,25 +139,26 @@ public sealed class ReplicaRequests
         {
             // The user gets new credentials here. So logins from before the user was deleted in this cluster stay ended.
             UserRecord user = UserRecord.Read(sent.Path, content.Span.ToArray());
-            return new Import(_names.Of(user), ObjectHandle.None, [], () => Refuse(user)) { User = user with { Generation = RandomNumber.Draw() } };
+            return new Import(_names.Describe(user), ObjectHandle.None, [], () => RefuseImport(user)) { User = user with { Generation = RandomNumber.Draw() } };
         }
 
         HsmObject item = ObjectRecord.Read(sent.Path, content.Span.ToArray());
         if (item.Sealed is null)
         {
-            return new Import(_names.Of(item, []), item.Handle, ObjectRecord.Write(item), () => Refuse(item));
+            return new Import(_names.Describe(item, []), item.Handle, ObjectRecord.Write(item), () => RefuseImport(item));
         }
 
-        using SecretBuffer components = Open(KeyIn(sent.Path), item.Sealed) ?? throw new FormatException($"{sent.Path} contains the key of another object.");
+        using SecretBuffer components = Open(ComponentsLabel(sent.Path), item.Sealed)
+            ?? throw new FormatException($"{sent.Path} contains the key of another object.");
         using KeyMaterial key = KeyEncoding.Open(components.Span);
         byte[] record = ObjectRecord.Write(item with { Sealed = _sealedKeys.Seal(item.Handle, key) });
-        return new Import(_names.Of(item, components.Span), item.Handle, record, () => Refuse(item));
+        return new Import(_names.Describe(item, components.Span), item.Handle, record, () => RefuseImport(item));
     }
 
-    private Cause? Refuse(UserRecord user) => _state.Users.Find(user.Id) is null ? _accounts.RefuseNew(user.Name, user.Role) : Refusals.UserExists;
+    private Cause? RefuseImport(UserRecord user) => _state.Users.Find(user.Id) is null ? _accounts.RefuseNewUser(user.Name, user.Role) : Refusals.UserExists;
 
     // Refuses an object that exists already, whose owner or sharers are missing, or that can't be trusted here.
-    private Cause? Refuse(HsmObject item)
+    private Cause? RefuseImport(HsmObject item)
     {
         if (_state.Objects.TryGet(item.Handle, out _))
         {
@@ -164,10 +169,10 @@ public sealed class ReplicaRequests
         return lacksUser ? Refusals.ReplicaUserMissing : _history.RefuseMark(item);
     }
 
-    private async ValueTask<Outcome<ObjectHandle>> PutAsync(CallingInstance caller, string path, Import import, CancellationToken cancel)
+    private async ValueTask<Outcome<ObjectHandle>> ApproveAndStoreAsync(CallingInstance caller, string path, Import import, CancellationToken cancel)
     {
         // Admins must not be asked to approve a copy that will fail. Another HSM may have received the key's owner a moment ago.
-        Cause? obstacle = (await _committer.TryLookAsync(cancel)).Cause ?? import.Refuse();
+        Cause? obstacle = (await _committer.TryCatchUpAsync(cancel)).Cause ?? import.Refuse();
         if (obstacle is not null)
         {
             return obstacle;
@@ -204,7 +209,7 @@ public sealed class ReplicaRequests
             : Proposal.Refuse<Outcome<ObjectHandle>>(user.Value.Cause);
     }
 
-    private static string KeyIn(string path) => $"key of {path}";
+    private static string ComponentsLabel(string path) => $"key of {path}";
 
     private byte[] Seal(string path, ReadOnlySpan<byte> content)
     {

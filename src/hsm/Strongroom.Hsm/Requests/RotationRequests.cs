@@ -51,10 +51,10 @@ public sealed class RotationRequests
     public RotationStatus Status =>
         new(
             Epoch: _keys.CurrentEpoch,
-            RecordsLeft: _store.Resealer.Left,
+            RecordsLeft: _store.Resealer.RemainingRecords,
             OldKeys: _keys.Count - 1,
             _oldKeys.KeptUntil,
-            Lacking: _newKeys.IsSupported ? [.. _oldKeys.Lacking(_keys.CurrentEpoch)] : [],
+            Lacking: _newKeys.IsSupported ? [.. _oldKeys.ListUnconfirmed(_keys.CurrentEpoch)] : [],
             WaitsForTokenEpoch: !_state.Kms.Servers.IsEmpty && _state.Kms.SealingEpoch < _state.Membership.Rotation?.MinTokenEpoch,
             Next: _state.Membership.Rotation is { Days: > 0 } rotation ? rotation.Begun.AddDays(rotation.Days) : null
         );
@@ -74,7 +74,7 @@ public sealed class RotationRequests
             operation
         );
         string? detail = done.IsOk ? $"epoch {done.Value}{(endsLogins ? ", which ends all logins" : "")}" : null;
-        _journal.Management(caller, Events.AdvanceEpoch.Of(who, done.Rv, detail));
+        _journal.LogManagement(caller, Events.AdvanceEpoch.Of(who, done.Rv, detail));
         return done;
     }
 
@@ -108,7 +108,7 @@ public sealed class RotationRequests
         }
 
         Change member = Change.Put(MemberRecord.PathOf(hsm), MemberRecord.Write(changed));
-        return Proposal.Write(Outcome.Ok, [member, .. _newKeys.Begin(view, isOrdered: true, changed)]);
+        return Proposal.Write(Outcome.Ok, [member, .. _newKeys.BeginEpoch(view, isOrdered: true, changed)]);
     }
 
     /// <summary>Lets the HSMs rotate the key at an interval. For admins, with the approvals that changes of the cluster need.</summary>
@@ -123,12 +123,12 @@ public sealed class RotationRequests
             new NamedOperation(ApprovedOperation.ScheduleClusterRotation, days.ToString(CultureInfo.InvariantCulture), Role.None)
         );
         string detail = days == 0 ? "cluster-key-rotation=never" : $"cluster-key-rotation={days}d";
-        _journal.Management(caller, Events.ChangeSetting.Of(who, done.Rv, detail));
+        _journal.LogManagement(caller, Events.ChangeSetting.Of(who, done.Rv, detail));
         return done;
     }
 
-    /// <inheritdoc cref="RotationWork.FollowAsync"/>
-    public Task FollowAsync(CancellationToken cancel) => _work.FollowAsync(cancel);
+    /// <inheritdoc cref="RotationWork.RunDueStepsAsync"/>
+    public Task FollowAsync(CancellationToken cancel) => _work.RunDueStepsAsync(cancel);
 
     private Proposal<Outcome> ProposeSchedule(ulong days)
     {
@@ -137,7 +137,7 @@ public sealed class RotationRequests
             return Proposal.Refuse<Outcome>(Refusals.RotationDays);
         }
 
-        return _newKeys.IsSupported ? Proposal.Write(Outcome.Ok, _newKeys.Schedule((int)days)) : Proposal.Refuse<Outcome>(Refusals.RotationTooNew);
+        return _newKeys.IsSupported ? Proposal.Write(Outcome.Ok, _newKeys.SetSchedule((int)days)) : Proposal.Refuse<Outcome>(Refusals.RotationTooNew);
     }
 
     private Proposal<Outcome<ulong>> ProposeEpoch(ISealedView view, bool endsLogins)
@@ -154,6 +154,6 @@ public sealed class RotationRequests
 
         ulong epoch = _keys.CurrentEpoch + 1;
         Change[] cutoff = endsLogins ? [LoginCutoff.Put(epoch)] : [];
-        return Proposal.Write<Outcome<ulong>>(epoch, [.. _newKeys.Begin(view, isOrdered: true), .. cutoff]);
+        return Proposal.Write<Outcome<ulong>>(epoch, [.. _newKeys.BeginEpoch(view, isOrdered: true), .. cutoff]);
     }
 }

@@ -52,8 +52,8 @@ public sealed class SessionRequests
 
     public Outcome Open(CallingInstance caller, SessionId session)
     {
-        Outcome opened = _sessions.Require(caller, session).WithoutValue();
-        _journal.Session(caller.Subject, AuditOperation.OpenSession, session, opened.Rv);
+        Outcome opened = _sessions.GetOrOpen(caller, session).WithoutValue();
+        _journal.LogSession(caller.Subject, AuditOperation.OpenSession, session, opened.Rv);
         return opened;
     }
 
@@ -64,20 +64,20 @@ public sealed class SessionRequests
     public Outcome Close(CallingInstance caller, SessionId session)
     {
         _sessions.Close(caller, session);
-        _journal.Session(caller.Subject, AuditOperation.CloseSession, session, Rv.Ok);
+        _journal.LogSession(caller.Subject, AuditOperation.CloseSession, session, Rv.Ok);
         return Outcome.Ok;
     }
 
     public Outcome CloseAll(CallingInstance caller)
     {
         _sessions.CloseAll(caller);
-        _journal.Session(caller.Subject, AuditOperation.CloseSession, default, Rv.Ok);
+        _journal.LogSession(caller.Subject, AuditOperation.CloseSession, default, Rv.Ok);
         return Outcome.Ok;
     }
 
     public Outcome<SessionState> GetState(CallingInstance caller, SessionId session)
     {
-        Outcome<Session> open = _sessions.Require(caller, session);
+        Outcome<Session> open = _sessions.GetOrOpen(caller, session);
         return open.IsOk ? _sessions.StateOf(caller, session) : open.Cause;
     }
 

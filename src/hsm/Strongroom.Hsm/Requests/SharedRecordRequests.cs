@@ -39,7 +39,7 @@ public sealed class SharedRecordRequests
     /// <summary>Returns the records, ordered by name, and the time since their last change. The version is 0 while an HSM is too old for them.</summary>
     public (ulong Version, TimeSpan Age, IEnumerable<SharedRecord> Records) Read()
     {
-        SharedRecordSet shared = _guard.Shown;
+        SharedRecordSet shared = _guard.VisibleRecords;
         return (IsSupported ? shared.Version : 0, _clock.Now.SinceBoot - shared.Changed, shared.ByName.Values);
     }
 
@@ -59,7 +59,7 @@ public sealed class SharedRecordRequests
         }
 
         string? unapproved = null; // Propose sets it to the operation that admins must still approve.
-        Outcome<ulong> done = await _committer.TryAsync(view => Propose(view, version, record, out unapproved), cancel);
+        Outcome<ulong> done = await _committer.TryAsync(view => ProposeWrite(view, version, record, out unapproved), cancel);
         if (done.Cause == Refusals.QuorumNeeded && unapproved is not null)
         {
             // Only the opening of the request is logged, because the servers repeat an edit until it is approved.
@@ -76,14 +76,14 @@ public sealed class SharedRecordRequests
         return done;
     }
 
-    private Proposal<Outcome<ulong>> Propose(ISealedView view, ulong version, SharedRecord record, out string? unapproved)
+    private Proposal<Outcome<ulong>> ProposeWrite(ISealedView view, ulong version, SharedRecord record, out string? unapproved)
     {
         unapproved = null;
 
         // Reading the version makes this change run again if the same commit already changes the record.
         string path = SharedRecord.Prefix + record.Name;
         bool exists = view.Version(path) is not null;
-        SharedRecordSet current = _guard.Shown;
+        SharedRecordSet current = _guard.VisibleRecords;
         SharedRecordSet next = current.With(record, default);
         if (!IsSupported)
         {
@@ -105,7 +105,7 @@ public sealed class SharedRecordRequests
             return WriteNothing(version); // The record is already deleted.
         }
 
-        Requirement requirement = _guard.Judge(view, record);
+        Requirement requirement = _guard.FindRequirement(view, record);
         if (requirement.Refusal is { } refusal)
         {
             return WriteNothing(refusal);
@@ -118,7 +118,7 @@ public sealed class SharedRecordRequests
         }
 
         var mandate = _requests.Permit(requirement.OperationText, QuorumService.Cluster, isFinal: !requirement.IsStep);
-        if (mandate is not null && mandate.Refuse(view) is null)
+        if (mandate is not null && mandate.FindRefusal(view) is null)
         {
             return Proposal.Write<Outcome<ulong>>(next.Version, [change, .. requirement.Changes, .. mandate.UseUp(view)]);
         }

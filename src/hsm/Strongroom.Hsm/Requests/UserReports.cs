@@ -44,8 +44,8 @@ public sealed class UserReports
         }
 
         // These are the indexes in which the user's own searches find secret and private keys.
-        List<ObjectHandle> handles = NextKeysOf(new Viewer(Viewer.Kind.Owner, user.Id), after);
-        handles.AddRange(NextKeysOf(new Viewer(Viewer.Kind.Shared, user.Id), after));
+        List<ObjectHandle> handles = ReadNextKeys(new Viewer(Viewer.Kind.Owner, user.Id), after);
+        handles.AddRange(ReadNextKeys(new Viewer(Viewer.Kind.Shared, user.Id), after));
         handles.Sort();
         var keys = new List<UserKey>();
         int examined = 0;
@@ -59,8 +59,8 @@ public sealed class UserReports
 
         return new UserDetails(
             user.LastLogin > DateTimeOffset.UnixEpoch ? user.LastLogin : null,
-            FormerPassword.Of(user, _state, _time.GetUtcNow())?.Until,
-            _state.Objects.OwnedBy(user.Id),
+            FormerPassword.FindValid(user, _state, _time.GetUtcNow())?.Until,
+            _state.Objects.CountOwnedBy(user.Id),
             keys,
             More: examined < handles.Count
         )
@@ -69,13 +69,13 @@ public sealed class UserReports
         };
     }
 
-    private static IEnumerable<(ObjectClass, AttributeType, string)> NamesOf(HsmObject item) =>
+    private static IEnumerable<(ObjectClass, AttributeType, string)> LabelAndIdOf(HsmObject item) =>
         from type in new[] { AttributeType.Label, AttributeType.Id }
         let value = Convert.ToHexString(item.Attributes.Get(type))
         where value is not ""
         select (item.Class, type, value);
 
-    private UserRecord? FindCryptoUser(string name) => _state.Users.FindTyped(Role.CryptoUser, name);
+    private UserRecord? FindCryptoUser(string name) => _state.Users.FindByRawName(Role.CryptoUser, name);
 
     // Returns the user's objects whose label or id also occurs on an object of the heir, or one shared with the heir.
     // After the handover, the heir's programs could find the wrong one, because a search prefers own objects.
@@ -85,20 +85,20 @@ public sealed class UserReports
             .Objects.Handles.Select(_state.Objects.Find)
             .OfType<HsmObject>()
             .Where(item => item.Owner != user.Id && item.SharedWith.Contains(heir.Id));
-        var namesOfHeir = ObjectsOf(heir).Concat(shared).SelectMany(NamesOf).ToHashSet();
-        return [.. ObjectsOf(user).Where(item => NamesOf(item).Any(namesOfHeir.Contains)).Take(MaxNamesakes).Select(ToUserKey)];
+        var namesOfHeir = ObjectsOf(heir).Concat(shared).SelectMany(LabelAndIdOf).ToHashSet();
+        return [.. ObjectsOf(user).Where(item => LabelAndIdOf(item).Any(namesOfHeir.Contains)).Take(MaxNamesakes).Select(ToUserKey)];
     }
 
     private IEnumerable<HsmObject> ObjectsOf(UserRecord user) => _state.Objects.HandlesOf(user.Id).Select(_state.Objects.Find).OfType<HsmObject>();
 
     // Returns a viewer's next keys: more than fit on a page if possible, so that the caller sees that more follow.
-    private List<ObjectHandle> NextKeysOf(Viewer viewer, ObjectHandle after)
+    private List<ObjectHandle> ReadNextKeys(Viewer viewer, ObjectHandle after)
     {
         var found = new List<ObjectHandle>();
         ObjectIndex? index = _state.Objects.IndexOf(viewer);
         var candidates = new ObjectHandle[KeysPerPage];
         Template everything = Template.Decode([]).Value;
-        while (found.Count <= KeysPerPage && index?.Next(everything, after, candidates) is int count and > 0)
+        while (found.Count <= KeysPerPage && index?.ReadCandidates(everything, after, candidates) is int count and > 0)
         {
             found.AddRange(candidates.Take(count).Where(handle => _state.Objects.Find(handle) is { IsKey: true }));
             after = candidates[count - 1];

@@ -90,7 +90,7 @@ public sealed class UserRequests
         if (!wasUnauthorized)
         {
             // Even after a failure, some objects may have the new owner.
-            _journal.Management(caller, Events.GiveKey.Of(who, done.Rv, ObjectHandle.None, newOwnerName, Role.CryptoUser));
+            _journal.LogManagement(caller, Events.GiveKey.Of(who, done.Rv, ObjectHandle.None, newOwnerName, Role.CryptoUser));
         }
 
         var detail = done.IsOk ? string.Create(CultureInfo.InvariantCulture, $"{done.Value} objects to {newOwnerName}") : null;
@@ -159,7 +159,7 @@ public sealed class UserRequests
     public ValueTask<Outcome> InitPinAsync(CallingInstance caller, SessionId session, ReadOnlyMemory<byte> pin, CancellationToken cancel)
     {
         // First check the caller, so that callers who are not admins learn nothing about the PIN.
-        Cause? refusal = _sessions.Require(caller, session).Cause ?? Permissions.CheckRole(_logins.Current(caller), Permission.CreateUsers).Cause;
+        Cause? refusal = _sessions.GetOrOpen(caller, session).Cause ?? Permissions.CheckRole(_logins.Current(caller), Permission.CreateUsers).Cause;
         if (refusal is not null)
         {
             return ValueTask.FromResult<Outcome>(refusal);
@@ -224,7 +224,7 @@ public sealed class UserRequests
 
     private Outcome LogUser(CallingInstance caller, AuditSubject who, UserEvent kind, string? user, Role role, Outcome done, string? detail = null)
     {
-        _journal.Management(caller, kind.Of(who, done.Rv, user, role, detail));
+        _journal.LogManagement(caller, kind.Of(who, done.Rv, user, role, detail));
         return done;
     }
 }

@@ -37,7 +37,7 @@ public sealed class ZeroizationRequests
         );
         if (!done.IsOk)
         {
-            Record(caller, who, done.WithoutValue());
+            LogResult(caller, who, done.WithoutValue());
         }
 
         return done;
@@ -56,7 +56,7 @@ public sealed class ZeroizationRequests
 
         // The admin or an approver may have been deleted while the other HSMs were asked. So one transaction checks everything again.
         AuditSubject who = caller.Subject;
-        Outcome done = (await _committer.TryLookAsync(CancellationToken.None)).Cause
+        Outcome done = (await _committer.TryCatchUpAsync(CancellationToken.None)).Cause
             ?? await _committer.TryAsync(mandate, RefuseIfLast, CancellationToken.None);
         if (!done.IsOk)
         {
@@ -64,15 +64,15 @@ public sealed class ZeroizationRequests
             return done;
         }
 
-        Record(caller, who, done);
+        LogResult(caller, who, done);
         await _journal.SettleAsync(caller);
         return done;
     }
 
     // Refuses if no other HSM would keep the keys. Success also uses Proposal.Refuse, because nothing is written.
     private Proposal<Outcome> RefuseIfLast(ISealedView view) =>
-        _membership.JudgeLeaving(view, _options.Hsm) is null ? Proposal.Refuse(Outcome.Ok) : Proposal.Refuse<Outcome>(Refusals.LastHsmNotZeroized);
+        _membership.RefuseLeaving(view, _options.Hsm) is null ? Proposal.Refuse(Outcome.Ok) : Proposal.Refuse<Outcome>(Refusals.LastHsmNotZeroized);
 
-    private void Record(CallingInstance caller, AuditSubject who, Outcome done) =>
-        _journal.Management(caller, Events.EraseHsm.Of(who, done.Rv, $"request to zeroize {_options.Hsm}"));
+    private void LogResult(CallingInstance caller, AuditSubject who, Outcome done) =>
+        _journal.LogManagement(caller, Events.EraseHsm.Of(who, done.Rv, $"request to zeroize {_options.Hsm}"));
 }

@@ -72,7 +72,7 @@ public sealed class CallingInstance
     }
 
     /// <summary>Replaces a login, or no login, unless it has changed meanwhile.</summary>
-    internal bool TryReplace(Login? before, Login? after) => ReferenceEquals(Interlocked.CompareExchange(ref _login, after, before), before);
+    internal bool TryReplaceLogin(Login? before, Login? after) => ReferenceEquals(Interlocked.CompareExchange(ref _login, after, before), before);
 
     /// <summary>The address of the instance's newest connection, for the audit log.</summary>
     internal string Address
@@ -111,7 +111,7 @@ public sealed class CallingInstance
     internal long MustBeDurable => Volatile.Read(ref _mustBeDurable);
 
     /// <summary>Raises <see cref="MustBeDurable"/> to this position in the audit log, but never lowers it.</summary>
-    internal void AuditedUpTo(long ordinal)
+    internal void RaiseMustBeDurable(long ordinal)
     {
         long current = MustBeDurable;
         while (current < ordinal && Interlocked.CompareExchange(ref _mustBeDurable, ordinal, current) != current)
@@ -128,7 +128,7 @@ public sealed class CallingInstance
     /// <summary>Uses up the session's context-specific login for this use, or else the instance's. False if none.</summary>
     internal bool TakeContextLogin(SessionId session, Use use, ObjectHandle key)
     {
-        if (Sessions.TryGetValue(session, out Session? open) && open.ContextLogins.Take(use, key))
+        if (Sessions.TryGetValue(session, out Session? open) && open.ContextLogins.TryTake(use, key))
         {
             return true;
         }

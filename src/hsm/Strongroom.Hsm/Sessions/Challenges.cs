@@ -11,40 +11,40 @@ internal sealed class Challenges
 
     // Guards the list. Held only for accesses to the list.
     private readonly Lock _lock = new();
-    private readonly List<Challenge> _open = [];
+    private readonly List<Challenge> _unanswered = [];
 
     /// <summary>Generates a challenge of 32 bytes. If there are too many, the oldest one is removed.</summary>
     /// <param name="user">Path of the user's record.</param>
     /// <param name="now">The present time of the boot clock.</param>
-    public byte[] Draw(ChallengePurpose purpose, string user, TimeSpan now)
+    public byte[] Generate(ChallengePurpose purpose, string user, TimeSpan now)
     {
         byte[] value = new byte[SignerKey.ValueSize];
         RandomSource.Fill(value);
         lock (_lock)
         {
-            _open.RemoveAll(challenge => challenge.Expires <= now);
-            if (_open.Count >= MaxChallenges)
+            _unanswered.RemoveAll(challenge => challenge.Expires <= now);
+            if (_unanswered.Count >= MaxChallenges)
             {
-                _open.RemoveAt(0);
+                _unanswered.RemoveAt(0);
             }
 
-            _open.Add(new Challenge(purpose, user, value, now + Lifetime));
+            _unanswered.Add(new Challenge(purpose, user, value, now + Lifetime));
         }
 
         return value;
     }
 
     /// <summary>Removes a challenge, so that it is answered only once. False if it is unknown or has expired.</summary>
-    public bool Take(ChallengePurpose purpose, string user, ReadOnlySpan<byte> value, TimeSpan now)
+    public bool TryTake(ChallengePurpose purpose, string user, ReadOnlySpan<byte> value, TimeSpan now)
     {
         lock (_lock)
         {
-            for (int i = 0; i < _open.Count; i++)
+            for (int i = 0; i < _unanswered.Count; i++)
             {
-                Challenge challenge = _open[i];
+                Challenge challenge = _unanswered[i];
                 if (challenge.Purpose == purpose && challenge.User == user && CryptographicOperations.FixedTimeEquals(challenge.Value, value))
                 {
-                    _open.RemoveAt(i);
+                    _unanswered.RemoveAt(i);
                     return challenge.Expires > now;
                 }
             }

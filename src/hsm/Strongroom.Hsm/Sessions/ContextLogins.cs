@@ -15,7 +15,7 @@ internal sealed class ContextLogins
     public void Grant(Use use, ObjectHandle key) => Volatile.Write(ref _keys[(int)use], key.Value);
 
     /// <summary>Takes the confirmation if it is for this key. It can't be used again.</summary>
-    public bool Take(Use use, ObjectHandle key) => key != ObjectHandle.None && Interlocked.CompareExchange(ref _keys[(int)use], 0, key.Value) == key.Value;
+    public bool TryTake(Use use, ObjectHandle key) => key != ObjectHandle.None && Interlocked.CompareExchange(ref _keys[(int)use], 0, key.Value) == key.Value;
 
     /// <summary>Ends the confirmation when another operation of this use starts.</summary>
     public void End(Use use) => Grant(use, ObjectHandle.None);

@@ -47,7 +47,7 @@ public sealed class KeptReplies
         lock (_lock)
         {
             KeptReply? earlier = Find(request, function);
-            if (earlier is { IsFinal: true } || IsLate(request, kind))
+            if (earlier is { IsFinal: true } || IsOutdatedPart(request, kind))
             {
                 return null;
             }
@@ -65,7 +65,7 @@ public sealed class KeptReplies
     }
 
     /// <summary>Whether this part of a multi-part operation is already processed, or comes after a newer one.</summary>
-    public bool IsLate(ulong request, ReplyKind kind)
+    public bool IsOutdatedPart(ulong request, ReplyKind kind)
     {
         lock (_lock)
         {
@@ -133,7 +133,7 @@ public sealed class KeptReplies
     }
 
     /// <summary>Ages the ended replies, and removes expired ones. The Sweeper calls this every 30 seconds.</summary>
-    internal void Age() => RemoveWhere(reply => !reply.IsRunning && ++reply.Sweeps >= (reply.IsSecret ? SweepsOfSecret : SweepsOfChange));
+    internal void ExpireOld() => RemoveWhere(reply => !reply.IsRunning && ++reply.Sweeps >= (reply.IsSecret ? SweepsOfSecret : SweepsOfChange));
 
     internal void ForgetSecrets() => RemoveWhere(reply => reply.IsSecret);
 

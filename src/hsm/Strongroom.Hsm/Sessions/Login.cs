@@ -15,10 +15,11 @@ internal sealed record Login(UserId User, string Name, Role Role, ulong Generati
     public ulong Epoch { get; init; }
 
     /// <summary>Call this before the user's credentials are changed from this login. The change will then not end the login.</summary>
-    public void GoOnWith(ulong generation) => Volatile.Write(ref _nextGeneration, generation);
+    public void AcceptNextGeneration(ulong generation) => Volatile.Write(ref _nextGeneration, generation);
 
     /// <summary>Whether the user still has the credentials of this login, or credentials that were set from this login.</summary>
-    public bool IsOf(UserRecord user) => user.Role == Role && (user.Generation == Generation || user.Generation == Volatile.Read(ref _nextGeneration));
+    public bool MatchesCredentials(UserRecord user) =>
+        user.Role == Role && (user.Generation == Generation || user.Generation == Volatile.Read(ref _nextGeneration));
 
     public bool Equals(Login? other) =>
         other is not null && (User, Name, Role, Generation, PasswordGiven) == (other.User, other.Name, other.Role, other.Generation, other.PasswordGiven);

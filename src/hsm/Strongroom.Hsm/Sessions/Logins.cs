@@ -13,21 +13,21 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
             return null;
         }
 
-        if (EndOf(login) is not { } cause)
+        if (WhyInvalid(login) is not { } cause)
         {
             return login;
         }
 
-        if (AfterOwnPinChange(caller, login) is { } next)
+        if (ContinueAfterPinChange(caller, login) is { } next)
         {
-            caller.TryReplace(login, next);
+            caller.TryReplaceLogin(login, next);
             return Current(caller); // reads it again, because another thread may have replaced it first
         }
 
-        if (caller.TryReplace(login, after: null))
+        if (caller.TryReplaceLogin(login, after: null))
         {
             RecordEnd(caller, login, cause);
-            Clear(caller);
+            ClearPrivateState(caller);
         }
 
         return null;
@@ -35,15 +35,15 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
 
     /// <summary>Returns the login of a user who has just given the password.</summary>
     public Login Create(UserId user, string name, Role role, ulong generation) =>
-        new(user, name, role, generation, clock.Now) { Epoch = LoginCutoff.Of(state) };
+        new(user, name, role, generation, clock.Now) { Epoch = LoginCutoff.ReadEpoch(state) };
 
-    public bool IsGood(Login login) => EndOf(login) is null;
+    public bool IsValid(Login login) => WhyInvalid(login) is null;
 
     /// <summary>
     /// Returns why a login is no longer valid, or null if it is valid. Locking a user does not end the user's logins. Otherwise anyone
     /// could stop a server by sending five wrong passwords.
     /// </summary>
-    public Cause? EndOf(Login login)
+    public Cause? WhyInvalid(Login login)
     {
         if (state.Users.Find(login.User) is not { } user)
         {
@@ -51,12 +51,12 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
         }
 
         // During an overlap, logins with the former password stay valid.
-        if (!login.IsOf(user) && FormerPassword.Of(user, state, clock.Wall)?.Generation != login.Generation)
+        if (!login.MatchesCredentials(user) && FormerPassword.FindValid(user, state, clock.Wall)?.Generation != login.Generation)
         {
             return Refusals.LoginOfOldPassword;
         }
 
-        if (login.Epoch < LoginCutoff.Of(state))
+        if (login.Epoch < LoginCutoff.ReadEpoch(state))
         {
             return Refusals.LoginEndedByAdmins;
         }
@@ -69,32 +69,32 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
     public TimeSpan AgeOf(Login login) => clock.Now.Since(login.PasswordGiven);
 
     /// <summary>Returns why the ticket of a login is refused, or null. A locked user can't use a ticket.</summary>
-    public Cause? WhyNotResumed(Login login) => EndOf(login) ?? (state.Users.Find(login.User) is { Locked: true } ? Refusals.LoginOfLockedUser : null);
+    public Cause? WhyNotResumed(Login login) => WhyInvalid(login) ?? (state.Users.Find(login.User) is { Locked: true } ? Refusals.LoginOfLockedUser : null);
 
     /// <summary>Logs an instance in with the login of a ticket, if it is still valid.</summary>
     public Outcome Resume(CallingInstance caller, Login login)
     {
-        login = AfterOwnPinChange(caller, login) ?? login;
+        login = ContinueAfterPinChange(caller, login) ?? login;
         if (WhyNotResumed(login) is { } cause)
         {
             RecordEnd(caller, login, cause);
             return cause;
         }
 
-        bool isLoggedIn = Begin(caller, login) || caller.Login?.User == login.User;
+        bool isLoggedIn = TryLogIn(caller, login) || caller.Login?.User == login.User;
         return isLoggedIn ? Outcome.Ok : Refusals.OtherLoggedIn;
     }
 
     /// <summary>Returns what ended the instance's last login; null if it was a logout, or if there was no login.</summary>
     /// <remarks>The cause is determined again, because a user is deleted in two steps, and the first one looks like a changed password.</remarks>
-    public Cause? WhatEnded(CallingInstance caller) => caller.Ended is { } ended ? EndOf(ended.Login) ?? ended.Cause : null;
+    public Cause? WhatEnded(CallingInstance caller) => caller.Ended is { } ended ? WhyInvalid(ended.Login) ?? ended.Cause : null;
 
     /// <summary>Logs an instance in, unless its login has changed meanwhile.</summary>
     /// <param name="before">The login to replace; null if nobody is logged in.</param>
     /// <returns>False if another thread has logged in or out. Then nothing has changed.</returns>
-    public static bool Begin(CallingInstance caller, Login login, Login? before = null)
+    public static bool TryLogIn(CallingInstance caller, Login login, Login? before = null)
     {
-        if (!caller.TryReplace(before, login))
+        if (!caller.TryReplaceLogin(before, login))
         {
             return false;
         }
@@ -104,10 +104,10 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
     }
 
     /// <summary>Logs out. Only private session objects and open operations end (PKCS#11 3.2, C_Logout).</summary>
-    public void End(CallingInstance caller)
+    public void LogOut(CallingInstance caller)
     {
         caller.Login = null;
-        Clear(caller);
+        ClearPrivateState(caller);
     }
 
     /// <summary>Whether this request has changed a PIN in the last ten minutes, at any HSM.</summary>
@@ -130,7 +130,7 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
 
     // If this instance changed the user's PIN, returns its login with the new credentials, else null. So the login
     // survives even if the HSM that made the change fails before it issues a new ticket.
-    private Login? AfterOwnPinChange(CallingInstance caller, Login login)
+    private Login? ContinueAfterPinChange(CallingInstance caller, Login login)
     {
         if (!state.Recent.TryGet(new CreationId(caller.Instance, CreationNumber.OfGeneration(login.Generation)), out RecentCreations.Result change))
         {
@@ -139,7 +139,7 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
 
         ulong newGeneration = change.First.Value; // stored in place of a handle
         var next = new Login(login.User, login.Name, login.Role, newGeneration, login.PasswordGiven) { Epoch = login.Epoch };
-        return IsGood(next) ? next : null;
+        return IsValid(next) ? next : null;
     }
 
     // Remembers why a login ended. Each cause is logged only once, because every connection presents the same ticket.
@@ -153,7 +153,7 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
         }
     }
 
-    private void Clear(CallingInstance caller)
+    private void ClearPrivateState(CallingInstance caller)
     {
         caller.EndContextLogin();
         caller.Replies.ForgetSecrets();

@@ -59,7 +59,7 @@ internal sealed class Session(SessionId id, Budget budget) : IDisposable
 
     /// <summary>Continues an open operation. An error ends it (PKCS#11 3.2, 5.1), and so does its last part.</summary>
     /// <returns>Whether the operation is still open.</returns>
-    public Outcome<bool> Work<TState>(
+    public Outcome<bool> ProcessPart<TState>(
         Use use,
         bool last,
         TState state,
@@ -79,14 +79,14 @@ internal sealed class Session(SessionId id, Budget budget) : IDisposable
             try
             {
                 Outcome outcome = work(operation, state, output);
-                staysOpen = outcome.IsOk && (!last || operation.Work.GoesOn);
+                staysOpen = outcome.IsOk && (!last || operation.Work.NeedsSecondPass);
                 return outcome.IsOk ? staysOpen : outcome.Cause;
             }
             finally
             {
                 if (!staysOpen)
                 {
-                    End(use);
+                    EndOperation(use);
                 }
             }
         }
@@ -96,7 +96,7 @@ internal sealed class Session(SessionId id, Budget budget) : IDisposable
     {
         lock (_lock)
         {
-            End(use);
+            EndOperation(use);
         }
     }
 
@@ -109,7 +109,7 @@ internal sealed class Session(SessionId id, Budget budget) : IDisposable
             Replies.ForgetSecrets();
             for (int use = 0; use < Uses; use++)
             {
-                End((Use)use);
+                EndOperation((Use)use);
             }
         }
     }
@@ -124,7 +124,7 @@ internal sealed class Session(SessionId id, Budget budget) : IDisposable
         }
     }
 
-    private void End(Use use)
+    private void EndOperation(Use use)
     {
         if (_operations[(int)use] is { } operation)
         {

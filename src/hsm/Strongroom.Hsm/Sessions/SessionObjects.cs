@@ -51,7 +51,7 @@ internal sealed class SessionObjects(Tally tally)
     {
         if (_byHandle.TryGetValue(handle, out HsmObject? last))
         {
-            InUse.Destroying(last);
+            InUse.KeepLastState(last);
         }
 
         if (!_byHandle.TryRemove(handle, out HsmObject? item))

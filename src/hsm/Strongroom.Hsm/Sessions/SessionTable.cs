@@ -3,7 +3,7 @@ namespace Strongroom.Hsm.Sessions;
 /// <summary>Opens and closes sessions. After a restart, an unknown session is reopened at its first use.</summary>
 internal sealed class SessionTable(Logins logins, Action<ObjectHandle> forgetKey)
 {
-    public Outcome<Session> Require(CallingInstance caller, SessionId id)
+    public Outcome<Session> GetOrOpen(CallingInstance caller, SessionId id)
     {
         if (caller.Sessions.TryGetValue(id, out Session? session))
         {
@@ -51,7 +51,7 @@ internal sealed class SessionTable(Logins logins, Action<ObjectHandle> forgetKey
     /// <summary>Ends all sessions of an instance, and its login.</summary>
     public void CloseAll(CallingInstance caller)
     {
-        logins.End(caller);
+        logins.LogOut(caller);
         foreach (SessionId id in caller.Sessions.Keys)
         {
             Close(caller, id);
@@ -76,7 +76,7 @@ internal sealed class SessionTable(Logins logins, Action<ObjectHandle> forgetKey
             return caller.Replies;
         }
 
-        Outcome<Session> session = Require(caller, sessionId);
+        Outcome<Session> session = GetOrOpen(caller, sessionId);
         return session.IsOk ? session.Value.Replies : null;
     }
 

@@ -17,10 +17,10 @@ internal sealed class Sweeper(Instances instances, ClusterView state, Committer 
         instances.Sweep();
         foreach (CallingInstance caller in instances.All)
         {
-            caller.Replies.Age();
+            caller.Replies.ExpireOld();
             foreach (var session in caller.Sessions)
             {
-                session.Value.Replies.Age();
+                session.Value.Replies.ExpireOld();
             }
         }
 

@@ -14,7 +14,7 @@ public sealed record QuorumSettings(int User, int Quorum, int Cluster, TimeSpan 
     public int Highest => Math.Max(User, Math.Max(Quorum, Cluster));
 
     /// <summary>Returns the number of approvals that a service of the admins needs.</summary>
-    public int Of(QuorumService service) =>
+    public int ApprovalsFor(QuorumService service) =>
         service switch
         {
             QuorumService.User => User,

@@ -25,7 +25,7 @@ internal sealed class JobRules(ClusterView state, string hsm)
     private static readonly Cause Unfinished = new(Rv.ActionProhibited, "an HSM has not finished its part of the job");
     private static readonly Cause TooOld = new(Rv.FunctionNotSupported, "an HSM of the cluster is too old for jobs. Run `strongroom upgrade`");
 
-    public static bool IsMeant(string record) => record.StartsWith(Prefix, StringComparison.Ordinal) || IsOfOneHsm(record);
+    public static bool AppliesTo(string record) => record.StartsWith(Prefix, StringComparison.Ordinal) || IsPerHsmRecord(record);
 
     /// <summary>Deletes all jobs. An older store that admins accept may lack the cancellation of a job.</summary>
     public static async Task CancelAllAsync(Committer committer, ClusterView state, CancellationToken cancel)
@@ -57,10 +57,10 @@ internal sealed class JobRules(ClusterView state, string hsm)
     /// Returns the approval that writing or deleting a job's record needs, or its refusal. Opening a job also stores its
     /// hash as a mark of approval. Deleting or finishing the job removes that mark.
     /// </summary>
-    public Requirement Of(ISealedView view, SharedRecord record)
+    public Requirement FindRequirement(ISealedView view, SharedRecord record)
     {
         bool isDeletion = record.Content.IsEmpty;
-        if (IsOfOneHsm(record.Name))
+        if (IsPerHsmRecord(record.Name))
         {
             // Any machine can continue a job, by deleting the part that has failed.
             bool isOwnPart = record.Name.EndsWith($"/{hsm}", StringComparison.Ordinal);
@@ -106,14 +106,14 @@ internal sealed class JobRules(ClusterView state, string hsm)
     }
 
     /// <summary>Whether a record sets the repository of an approved job, and leaves the region key as it is.</summary>
-    public bool Permits(SharedRecord record) =>
+    public bool ApprovesRepository(SharedRecord record) =>
         FindApproved(JobNames.Repository) is { } job
         && record.Name == RetentionRules.Regions + (string?)job["region"]
         && SharedJson.ReadSetting(record) is { } after
         && JsonNode.DeepEquals(after["store"], job["store"])
         && JsonNode.DeepEquals(after["key"], SharedJson.ReadSetting(state.Shared.ByName.GetValueOrDefault(record.Name))?["key"]);
 
-    private static bool IsOfOneHsm(string record) =>
+    private static bool IsPerHsmRecord(string record) =>
         record.StartsWith(PartPrefix, StringComparison.Ordinal) || record.StartsWith(IdentityPrefix, StringComparison.Ordinal);
 
     private static JsonNode? ArgumentsOf(JsonNode? job) => SharedJson.Parse((string?)job?["arguments"]);
@@ -136,7 +136,7 @@ internal sealed class JobRules(ClusterView state, string hsm)
     {
         string logs = (bool?)receiver["calls"] == true ? "the audit logs and the trail" : "the audit logs";
         string nameAndAddress = $"{receiver["name"]?.ToJsonString()} at {receiver["to"]?.ToJsonString()}";
-        return $"send {logs} to the receiver {nameAndAddress} {RetentionRules.ConnectionOf(receiver)}";
+        return $"send {logs} to the receiver {nameAndAddress} {RetentionRules.DescribeConnection(receiver)}";
     }
 
     // Describes the new share set for approvers. Its id is a hash of the set's public key, which each HSM checks.

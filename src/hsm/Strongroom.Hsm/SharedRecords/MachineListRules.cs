@@ -15,7 +15,7 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
     private static readonly Requirement Refused = new(Refusal: Unapproved);
 
     /// <summary>Returns the approval that writing or deleting a machine's record needs, or its refusal.</summary>
-    public Requirement Of(SharedRecord record)
+    public Requirement FindRequirement(SharedRecord record)
     {
         ListedMachine? before = ListedMachine.Read(state.Shared.ByName.GetValueOrDefault(record.Name));
         if (ListedMachine.Read(record) is not { } after)
@@ -45,7 +45,7 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
             return Refused;
         }
 
-        return BeginsList(before, after) ? Requirement.None : CheckAddition(after);
+        return IsFirstOfNewEtcd(before, after) ? Requirement.None : CheckAddition(after);
     }
 
     // Whether a member changes only its address and certificate, and keeps its HSMs, its KMS server and its vote.
@@ -111,7 +111,7 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
         before.Hsms.Except(after.Hsms).Any(state.Membership.Members.ContainsKey) || (before.KmsServer is not null && before.KmsServer != after.KmsServer);
 
     // Whether this is the first machine of a new etcd. It lists itself after init, a move, a restore or a recovery.
-    private bool BeginsList(ListedMachine? displaced, ListedMachine first) =>
+    private bool IsFirstOfNewEtcd(ListedMachine? displaced, ListedMachine first) =>
         !ListMachinesOf(first.Store).Any() && (displaced is null || displaced.Store == ListedMachine.Removed || IsOfAbandonedEtcd(displaced));
 
     // Whether the machine's etcd is out of use: its other machines have no HSM. The machine itself has none either, or

@@ -64,7 +64,7 @@ internal static class RetentionRules
         try
         {
             JsonNode? audit = SharedJson.ReadSetting(records.ByName.GetValueOrDefault(AuditRetention.Record));
-            return Receivers(audit).Any(receiver => (string?)receiver?["to"] == address);
+            return ReceiversOf(audit).Any(receiver => (string?)receiver?["to"] == address);
         }
         catch (Exception failure) when (SharedJson.IsMalformed(failure))
         {
@@ -77,11 +77,11 @@ internal static class RetentionRules
     // Describes a change that keeps audit logs for less time, or stops or redirects their delivery. Else returns null.
     private static string? DescribeAuditChange(JsonNode? before, JsonNode? after, bool namesReceivers)
     {
-        var retention = AuditRetention.Of(after);
-        IEnumerable<string> remaining = Deliveries(after).Select(delivery => delivery.Text);
-        (string Text, JsonNode? Name)[] dropped = [.. Deliveries(before).ExceptBy(remaining, delivery => delivery.Text)];
-        string[] changed = [.. ChangedConnections(before, after)];
-        if (dropped is [] && changed is [] && !retention.KeepsLessThan(AuditRetention.Of(before)))
+        var retention = AuditRetention.Parse(after);
+        IEnumerable<string> remaining = ListDeliveries(after).Select(delivery => delivery.Text);
+        (string Text, JsonNode? Name)[] dropped = [.. ListDeliveries(before).ExceptBy(remaining, delivery => delivery.Text)];
+        string[] changed = [.. DescribeNewConnections(before, after)];
+        if (dropped is [] && changed is [] && !retention.KeepsLessThan(AuditRetention.Parse(before)))
         {
             return null;
         }
@@ -93,29 +93,29 @@ internal static class RetentionRules
     }
 
     // Describes the receivers whose protocol or CA changes, because a wrong one also ends the delivery.
-    private static IEnumerable<string> ChangedConnections(JsonNode? before, JsonNode? after)
+    private static IEnumerable<string> DescribeNewConnections(JsonNode? before, JsonNode? after)
     {
-        ILookup<string?, string> formerConnections = Receivers(before).ToLookup(AddressOf, ConnectionOf);
-        return from receiver in Receivers(after)
+        ILookup<string?, string> formerConnections = ReceiversOf(before).ToLookup(AddressOf, DescribeConnection);
+        return from receiver in ReceiversOf(after)
             let address = AddressOf(receiver)
-            where formerConnections.Contains(address) && !formerConnections[address].Contains(ConnectionOf(receiver))
-            select $". Connect to {address} {ConnectionOf(receiver)}";
+            where formerConnections.Contains(address) && !formerConnections[address].Contains(DescribeConnection(receiver))
+            select $". Connect to {address} {DescribeConnection(receiver)}";
     }
 
-    private static JsonArray Receivers(JsonNode? audit) => audit?["forward"]?.AsArray() ?? [];
+    private static JsonArray ReceiversOf(JsonNode? audit) => audit?["forward"]?.AsArray() ?? [];
 
     private static string? AddressOf(JsonNode? receiver) => receiver?["to"]?.ToJsonString();
 
-    public static string ConnectionOf(JsonNode? receiver)
+    public static string DescribeConnection(JsonNode? receiver)
     {
         string kind = receiver?["kind"]?.ToJsonString() ?? "\"syslog\"";
         string trusted = receiver?["ca"] is { } authority ? $"the CA {Fingerprint(authority)}" : "the host's CAs";
         return $"over {kind}, with {trusted}";
     }
 
-    private static IEnumerable<(string Text, JsonNode? Name)> Deliveries(JsonNode? audit)
+    private static IEnumerable<(string Text, JsonNode? Name)> ListDeliveries(JsonNode? audit)
     {
-        foreach (JsonNode? receiver in Receivers(audit))
+        foreach (JsonNode? receiver in ReceiversOf(audit))
         {
             string? address = AddressOf(receiver);
             yield return ($"the audit logs to {address}", receiver?["name"]);

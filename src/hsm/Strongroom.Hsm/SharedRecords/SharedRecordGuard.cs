@@ -21,14 +21,14 @@ internal sealed class SharedRecordGuard(ClusterView state, ApprovalRequests requ
     private TimeSpan? _restoreEnds;
 
     /// <summary>The records as machines see them. One more record, which is not stored, shows that the cluster has a quorum.</summary>
-    public SharedRecordSet Shown => HasQuorum ? state.Shared.With(QuorumMark, state.Shared.Changed) : state.Shared;
+    public SharedRecordSet VisibleRecords => HasQuorum ? state.Shared.With(QuorumMark, state.Shared.Changed) : state.Shared;
 
     private bool HasQuorum => state.Quorum.Cluster > 1;
 
     public void NoteAcceptedBackup() => _restoreEnds = clock.Now.SinceBoot + RestoreWithin;
 
     /// <summary>Returns the approval that a change needs, or its refusal. Call this in its transaction.</summary>
-    public Requirement Judge(ISealedView view, SharedRecord record)
+    public Requirement FindRequirement(ISealedView view, SharedRecord record)
     {
         view.Version(QuorumRecord.Path); // Makes the commit depend on the quorum settings.
         if (record.Name == QuorumMark.Name)
@@ -43,12 +43,12 @@ internal sealed class SharedRecordGuard(ClusterView state, ApprovalRequests requ
 
         try
         {
-            if (JobRules.IsMeant(record.Name))
+            if (JobRules.AppliesTo(record.Name))
             {
-                return RefuseUnreadable(jobs.Of(view, record));
+                return RefuseUnreadable(jobs.FindRequirement(view, record));
             }
 
-            return HasQuorum ? RefuseUnreadable(Judge(record)) : Requirement.None;
+            return HasQuorum ? RefuseUnreadable(FindRequirement(record)) : Requirement.None;
         }
         catch (Exception failure) when (SharedJson.IsMalformed(failure))
         {
@@ -64,15 +64,15 @@ internal sealed class SharedRecordGuard(ClusterView state, ApprovalRequests requ
         return isReadable ? requirement : new(Refusal: Malformed);
     }
 
-    private Requirement Judge(SharedRecord record)
+    private Requirement FindRequirement(SharedRecord record)
     {
         if (record.Name.StartsWith(ListedMachine.Prefix, StringComparison.Ordinal))
         {
-            return _machines.Of(record);
+            return _machines.FindRequirement(record);
         }
 
         string? operation = RetentionRules.FindOperationText(state.Shared, record, namesReceivers: state.Membership.CanAllRead(FormRecord.OnDemand));
-        bool needsApproval = operation is not null && !jobs.Permits(record) && !IsPartOfRestore(record);
+        bool needsApproval = operation is not null && !jobs.ApprovesRepository(record) && !IsPartOfRestore(record);
         return needsApproval ? new(operation) : Requirement.None;
     }
 

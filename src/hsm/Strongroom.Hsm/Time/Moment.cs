@@ -6,7 +6,7 @@ namespace Strongroom.Hsm.Time;
 /// </summary>
 internal readonly record struct Moment(Guid BootId, TimeSpan SinceBoot, DateTimeOffset Wall)
 {
-    public Moment In(TimeSpan time) => new(BootId, SinceBoot + time, Wall + time);
+    public Moment Add(TimeSpan time) => new(BootId, SinceBoot + time, Wall + time);
 
     /// <summary>Returns the time since <paramref name="earlier"/>. It is negative if that is in the future.</summary>
     public TimeSpan Since(Moment earlier) => BootId == earlier.BootId ? SinceBoot - earlier.SinceBoot : Wall - earlier.Wall;

@@ -32,7 +32,7 @@ internal readonly struct SecondFactor
     public static SecondFactor Of(ReadOnlyMemory<byte> challenge, ReadOnlyMemory<byte> signature) => new(Kind.Signature, challenge, signature);
 
     /// <summary>Returns the refusal if this user must log in in another way; else null.</summary>
-    public Cause? Refusal(UserRecord user) =>
+    public Cause? RefuseMethod(UserRecord user) =>
         (_kind, user.MultiFactor) switch
         {
             (Kind.NotShown, true) => Refusals.MfaNeeded,
@@ -41,5 +41,5 @@ internal readonly struct SecondFactor
         };
 
     /// <summary>False only if a signature was given and is wrong.</summary>
-    public bool Holds(UserRecord user) => _kind != Kind.Signature || SignerKey.Verify(user.TokenKey, _challenge.Span, _signature.Span);
+    public bool IsValidFor(UserRecord user) => _kind != Kind.Signature || SignerKey.Verify(user.TokenKey, _challenge.Span, _signature.Span);
 }

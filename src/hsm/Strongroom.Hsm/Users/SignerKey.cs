@@ -20,14 +20,14 @@ internal static class SignerKey
     private const string P256 = "1.2.840.10045.3.1.7";
     private const string Edwards = "1.3.101.112";
 
-    public static bool IsOne(ReadOnlyMemory<byte> info)
+    public static bool IsSupportedKey(ReadOnlyMemory<byte> info)
     {
         using EvpKey? key = TryOpen(info);
         return key is not null;
     }
 
     /// <summary>Returns the value that a user signs for this data: its SHA-256.</summary>
-    public static byte[] ValueOf(ReadOnlySpan<byte> data)
+    public static byte[] HashToSign(ReadOnlySpan<byte> data)
     {
         byte[] hash = new byte[ValueSize];
         Digest.Compute(DigestAlgorithm.Sha256, data, hash);
@@ -35,7 +35,7 @@ internal static class SignerKey
     }
 
     /// <summary>Returns the SHA-256 as <c>sha256sum</c> prints it.</summary>
-    public static string Fingerprint(ReadOnlySpan<byte> info) => Convert.ToHexStringLower(ValueOf(info));
+    public static string Fingerprint(ReadOnlySpan<byte> info) => Convert.ToHexStringLower(HashToSign(info));
 
     /// <summary>Returns a text that is the same for all encodings of one valid key: its modulus, its x coordinate, or its point.</summary>
     public static string IdentityOf(ReadOnlyMemory<byte> info)

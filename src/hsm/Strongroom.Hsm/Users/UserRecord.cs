@@ -113,7 +113,7 @@ internal sealed record UserRecord(UserId Id, string Name, Role Role, ReadOnlyMem
             {
                 Failures = reader.ReadInt32(),
                 Locked = reader.ReadBoolean(),
-                NotBefore = ReadWall(reader.ReadInt64()),
+                NotBefore = ToWallMoment(reader.ReadInt64()),
                 LastLogin = DateTimeOffset.FromUnixTimeMilliseconds(reader.ReadInt64()),
                 TokenKey = hasKey ? reader.ReadByteString() : ReadOnlyMemory<byte>.Empty,
                 Approves = hasKey && reader.ReadBoolean(),
@@ -146,6 +146,6 @@ internal sealed record UserRecord(UserId Id, string Name, Role Role, ReadOnlyMem
     }
 
     // Converts Unix milliseconds to a moment without a boot id, so only its wall clock counts. 0 means none.
-    private static Moment? ReadWall(long milliseconds) =>
+    private static Moment? ToWallMoment(long milliseconds) =>
         milliseconds == 0 ? null : new Moment(Guid.Empty, TimeSpan.Zero, DateTimeOffset.FromUnixTimeMilliseconds(milliseconds));
 }

@@ -22,13 +22,13 @@ internal sealed class UserTable
     public UserRecord? Find(UserId id) => _byId.GetValueOrDefault(id);
 
     /// <summary>Finds a user by a name that may be in upper case or not valid.</summary>
-    public UserRecord? FindTyped(Role role, string name) => UserNames.Normalize(name) is { IsOk: true } normal ? Find(role, normal.Value) : null;
+    public UserRecord? FindByRawName(Role role, string name) => UserNames.Normalize(name) is { IsOk: true } normal ? Find(role, normal.Value) : null;
 
     /// <summary>Returns the present record of a user, or null if the user was deleted.</summary>
-    public UserRecord? Current(UserRecord earlier) => Find(earlier.Role, earlier.Name) is { } current && current.Id == earlier.Id ? current : null;
+    public UserRecord? FindCurrent(UserRecord earlier) => Find(earlier.Role, earlier.Name) is { } current && current.Id == earlier.Id ? current : null;
 
     /// <summary>Returns the user's name for the audit log. Null if there is no such user, because the typed text may be a password.</summary>
-    public string? NameForAudit(string name, Role role) => FindTyped(role, name)?.Name;
+    public string? NameForAudit(string name, Role role) => FindByRawName(role, name)?.Name;
 
     /// <summary>Returns the role of a login. Auditors log in like admins, because PKCS#11 has no type of user for them.</summary>
     public Role RoleOfLogin(Role asked, string name) =>

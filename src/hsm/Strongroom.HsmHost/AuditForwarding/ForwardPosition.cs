@@ -39,7 +39,7 @@ internal sealed record ForwardPosition(uint Segment, ulong Sequence, DateTimeOff
     public void Write(string path) => StateFile.Write(path, JsonSerializer.SerializeToUtf8Bytes(this, HsmJson.Default.ForwardPosition));
 
     /// <summary>Whether forwarding can resume here. False if the log was rolled back to before this segment.</summary>
-    public async ValueTask<bool> IsInAsync(IAuditFeed feed, CancellationToken cancel)
+    public async ValueTask<bool> IsValidInAsync(IAuditFeed feed, CancellationToken cancel)
     {
         try
         {

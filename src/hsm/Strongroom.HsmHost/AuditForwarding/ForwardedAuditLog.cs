@@ -41,7 +41,7 @@ internal sealed class ForwardedAuditLog : IForwardedLog
     {
         if (_follower is null)
         {
-            var continuesFromSaved = await _savedPosition.IsInAsync(_feed, cancel);
+            var continuesFromSaved = await _savedPosition.IsValidInAsync(_feed, cancel);
             _reached = continuesFromSaved ? _savedPosition : ForwardPosition.Start;
             _follower = new AuditFollower(_feed, _reached.Segment, _reached.Sequence);
         }

@@ -8,7 +8,8 @@ namespace Strongroom.HsmHost.AuditForwarding;
 /// <summary>Reads this HSM's own audit log.</summary>
 internal sealed class LocalFeed(Module module, string folder) : IAuditFeed
 {
-    public ValueTask<AuditPart?> ReadAsync(uint segment, long offset, CancellationToken cancel) => ValueTask.FromResult(module.Audit.ReadOwn(segment, offset));
+    public ValueTask<AuditPart?> ReadAsync(uint segment, long offset, CancellationToken cancel) =>
+        ValueTask.FromResult(module.Audit.ReadForForwarding(segment, offset));
 
     public ValueTask<SegmentReader?> OpenAsync(uint segment, CancellationToken cancel)
     {

@@ -32,7 +32,7 @@ internal sealed class Receivers : IAsyncDisposable
     }
 
     /// <summary>One metric for each receiver that fails now, and for each that has rejected a record within the last day.</summary>
-    public IEnumerable<Counter> Failing => _all.SelectMany(receiver => TroublesOf(receiver.Forwarder)).Where(counter => counter.Value == 1);
+    public IEnumerable<Counter> Failing => _all.SelectMany(receiver => FailureGaugesOf(receiver.Forwarder)).Where(counter => counter.Value == 1);
 
     public string[] NamesOf(Func<Forwarder, bool> matches) => [.. from receiver in _all where matches(receiver.Forwarder) select receiver.Forwarder.Name];
 
@@ -67,7 +67,7 @@ internal sealed class Receivers : IAsyncDisposable
         File.Delete(ForwardPosition.FileOf(_state, settings));
     }
 
-    public IEnumerable<Counter> Read() => _all.SelectMany(receiver => MetricsOf(receiver.Forwarder, receiver.Log, _module.Audit.LastEvent));
+    public IEnumerable<Counter> ReadMetrics() => _all.SelectMany(receiver => MetricsOf(receiver.Forwarder, receiver.Log, _module.Audit.LastEvent));
 
     public async ValueTask DisposeAsync()
     {
@@ -83,10 +83,10 @@ internal sealed class Receivers : IAsyncDisposable
             new($"strongroom_audit_forwarded_total{{receiver=\"{forwarder.Name}\"}}", log.Sent),
             new($"strongroom_audit_forward_failures_total{{receiver=\"{forwarder.Name}\"}}", forwarder.Failures),
             new($"strongroom_audit_forward_rejected_total{{receiver=\"{forwarder.Name}\"}}", forwarder.Rejected),
-            .. TroublesOf(forwarder),
+            .. FailureGaugesOf(forwarder),
         ];
 
-    private static Counter[] TroublesOf(Forwarder forwarder) =>
+    private static Counter[] FailureGaugesOf(Forwarder forwarder) =>
         [
             new($"strongroom_audit_forward_failing{{receiver=\"{forwarder.Name}\"}}", forwarder.Failure is null ? 0 : 1ul, IsGauge: true),
             new($"strongroom_audit_forward_rejecting{{receiver=\"{forwarder.Name}\"}}", forwarder.IsRejecting ? 1ul : 0, IsGauge: true),

@@ -31,7 +31,7 @@ internal static class BackupInspection
 
             foreach (var item in reader.PresentItems)
             {
-                reader.Item(seal, item).Dispose(); // Throws if the item was changed.
+                reader.OpenItem(seal, item).Dispose(); // Throws if the item was changed.
             }
 
             var cluster = await FindHeadAsync(reader.ReadAsync(seal, BackupSeal.Page, cancel));

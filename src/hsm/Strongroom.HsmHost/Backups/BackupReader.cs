@@ -79,7 +79,7 @@ internal sealed class BackupReader : IDisposable
 
     /// <summary>Opens one of the <see cref="Items"/>. The caller must dispose it.</summary>
     /// <exception cref="StateException">The item was changed.</exception>
-    public SecretBuffer Item(BackupSeal seal, string item) => seal.TryOpenItem(item, _items[item]) ?? throw Damaged($"its item {item} was changed");
+    public SecretBuffer OpenItem(BackupSeal seal, string item) => seal.TryOpenItem(item, _items[item]) ?? throw Damaged($"its item {item} was changed");
 
     /// <summary>Returns the records in pages. The file is read and checked to its end.</summary>
     /// <param name="kind"><see cref="BackupSeal.Page"/> (cluster) or <see cref="BackupSeal.KmsPage"/> (KMS).</param>

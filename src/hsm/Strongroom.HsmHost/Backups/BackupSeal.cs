@@ -43,7 +43,7 @@ internal sealed class BackupSeal : IDisposable
     /// <summary>Generates the key of a new backup.</summary>
     /// <param name="opener">The data from which the root of trust can be opened on another machine with its passphrase or key file.</param>
     /// <param name="sealedKey">The encrypted key of the backup, which must be written into the file.</param>
-    public static BackupSeal Draw(RootKey root, BackupHeader header, byte[] opener, out byte[] sealedKey)
+    public static BackupSeal Generate(RootKey root, BackupHeader header, byte[] opener, out byte[] sealedKey)
     {
         using var key = SecretBuffer.Random(Aead.KeySize);
         sealedKey = root.Seal(KeyItem, key.Span);
@@ -66,7 +66,7 @@ internal sealed class BackupSeal : IDisposable
     public byte[] SealPage(byte kind, ulong number, ReadOnlySpan<byte> plaintext)
     {
         var output = new byte[plaintext.Length + Aead.TagSize];
-        Aead.Seal(_pages.Span, Nonce(number, stackalloc byte[Aead.NonceSize]), [kind], plaintext, output);
+        Aead.Seal(_pages.Span, WriteNonce(number, stackalloc byte[Aead.NonceSize]), [kind], plaintext, output);
         return output;
     }
 
@@ -79,7 +79,7 @@ internal sealed class BackupSeal : IDisposable
         }
 
         var output = new byte[sealedPage.Length - Aead.TagSize];
-        return Aead.TryOpen(_pages.Span, Nonce(number, stackalloc byte[Aead.NonceSize]), [kind], sealedPage, output) ? output : null;
+        return Aead.TryOpen(_pages.Span, WriteNonce(number, stackalloc byte[Aead.NonceSize]), [kind], sealedPage, output) ? output : null;
     }
 
     public void Dispose()
@@ -90,7 +90,7 @@ internal sealed class BackupSeal : IDisposable
 
     private string BoundName(string item) => $"backup {item} {_binding}";
 
-    private static Span<byte> Nonce(ulong number, Span<byte> nonce)
+    private static Span<byte> WriteNonce(ulong number, Span<byte> nonce)
     {
         nonce.Clear();
         BinaryPrimitives.WriteUInt64BigEndian(nonce[4..], number);

@@ -45,7 +45,7 @@ internal sealed class BackupWriter : IDisposable
             BufferSize = 1 << 16,
             UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
         };
-        _file = new FileStream(Draft, options);
+        _file = new FileStream(DraftPath, options);
         _file.Write(header.Encode());
         WriteFrame(opener);
         WriteFrame(sealedKey);
@@ -54,7 +54,7 @@ internal sealed class BackupWriter : IDisposable
     /// <summary>The number of records written so far, including those of the KMS.</summary>
     public ulong Records { get; private set; }
 
-    private string Draft => _path + ".new";
+    private string DraftPath => _path + ".new";
 
     /// <summary>Writes an item, in the order of <see cref="BackupReader.Items"/>.</summary>
     public void WriteItem(string item, ReadOnlySpan<byte> plaintext) => WriteFrame(_seal.SealItem(item, plaintext));
@@ -80,7 +80,7 @@ internal sealed class BackupWriter : IDisposable
     {
         if (kind != _kind)
         {
-            ClosePage();
+            FlushPage();
             _kind = kind;
         }
 
@@ -90,7 +90,7 @@ internal sealed class BackupWriter : IDisposable
             _pageBytes += record.Path.Length + record.Value.Length;
             if (_pageBytes >= PageBytes)
             {
-                ClosePage();
+                FlushPage();
             }
         }
 
@@ -101,18 +101,18 @@ internal sealed class BackupWriter : IDisposable
     /// <returns>The temporary path of the file.</returns>
     public string Finish()
     {
-        ClosePage();
+        FlushPage();
         WritePage(BackupSeal.End, []);
         _file.Flush();
         DiskSync.File(_file.SafeFileHandle, _path);
         _file.Dispose();
-        return Draft;
+        return DraftPath;
     }
 
     /// <summary>Gives the complete and verified file its final name.</summary>
     public void Keep()
     {
-        File.Move(Draft, _path);
+        File.Move(DraftPath, _path);
         DiskSync.DirectoryOf(_path);
         _finished = true;
     }
@@ -122,11 +122,11 @@ internal sealed class BackupWriter : IDisposable
         _file.Dispose();
         if (!_finished)
         {
-            File.Delete(Draft);
+            File.Delete(DraftPath);
         }
     }
 
-    private void ClosePage()
+    private void FlushPage()
     {
         if (_page.Count == 0)
         {

@@ -55,7 +55,7 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         {
             try
             {
-                var made = await TryWriteAsync(root, cluster, path, kms, cancel);
+                var made = await WriteOnceAsync(root, cluster, path, kms, cancel);
                 UnusableKeys = (ulong)made.Unusable.Count;
                 RecordTimeOfBackup();
                 return made;
@@ -98,10 +98,10 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         ClusterIdentity.Discard(state);
         state.WriteText(ClusterIdentity.RestoredItem, path); // Write this first. Otherwise an interrupted restore would look like a damaged cluster.
         var cluster = new StoreClusterId(reader.Header.Cluster);
-        using var imported = ClusterIdentity.Import(state, root, identity, cluster, item => reader.Item(seal, item), clock.GetUtcNow());
+        using var imported = ClusterIdentity.Import(state, root, identity, cluster, item => reader.OpenItem(seal, item), clock.GetUtcNow());
         if (reader.Header.HasTokenKeys)
         {
-            using var tokenKeys = reader.Item(seal, BackupReader.TokenKeys);
+            using var tokenKeys = reader.OpenItem(seal, BackupReader.TokenKeys);
             if (tokenKeys.Length > 0)
             {
                 new TokenKeyItem(state, root).Write(tokenKeys.Span);
@@ -112,11 +112,11 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         await AnchoredStore.FillAsync(state, root, cluster, () => reader.ReadAsync(seal, BackupSeal.Page, cancel), copy.Position.Epoch, cancel);
         if (kms is not null)
         {
-            await kms.TakeAsync(reader, seal, clock.GetUtcNow(), cancel);
+            await kms.RestoreAsync(reader, seal, clock.GetUtcNow(), cancel);
         }
 
         state.WriteText(ClusterIdentity.RestoredItem, $"backup by {reader.Header.Hsm} of {reader.Header.Made:u}, {copy.Records} records at {copy.Position}");
-        imported.Complete();
+        imported.WriteCreationItem();
         return copy;
     }
 
@@ -132,7 +132,7 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
 
         void AddIfUnusable(string path, byte[] content)
         {
-            if (!copiedKeys.Opens(path, content))
+            if (!copiedKeys.CanDecryptSecret(path, content))
             {
                 unusable.Add(path);
             }
@@ -151,7 +151,7 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         }
     }
 
-    private async Task<(BackedUpStore Cluster, ulong KmsRecords, List<string> Unusable)> TryWriteAsync(
+    private async Task<(BackedUpStore Cluster, ulong KmsRecords, List<string> Unusable)> WriteOnceAsync(
         RootKey root,
         OpenCluster cluster,
         string path,
@@ -163,13 +163,13 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         var mode = cluster.Module.Mode == ClusterMode.Fips ? "FIPS" : "NON_FIPS";
         var tokenKeyItem = new TokenKeyItem(state, root);
         using var tokenKeys = tokenKeyItem.Read();
-        var (openedBy, opener) = trust().Opener();
+        var (openedBy, opener) = trust().ExportOpener();
         var header = new BackupHeader(cluster.Identity.Cluster.Value, state.Hsm.Hsm, mode, openedBy, clock.GetUtcNow())
         {
             HasTokenKeys = tokenKeys is not null || hasKms,
             HasKms = hasKms,
         };
-        using var seal = BackupSeal.Draw(root, header, opener, out var sealedKey);
+        using var seal = BackupSeal.Generate(root, header, opener, out var sealedKey);
         using var writer = new BackupWriter(path, header, opener, sealedKey, seal);
         cluster.Identity.Export(writer.WriteItem);
         if (header.HasTokenKeys)
@@ -213,7 +213,7 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         // Verify the file. This uses only the file itself and the root of trust.
         using var reader = BackupReader.Open(draft);
         using var reopenedSeal = reader.TryOpen(root) ?? throw new StateException($"{draft} can't be read back after it was written");
-        using var keys = EpochKeyItem.Read(reader.Item(reopenedSeal, BackupReader.ClusterKey), cluster.Identity.Cluster, draft);
+        using var keys = EpochKeyItem.Read(reader.OpenItem(reopenedSeal, BackupReader.ClusterKey), cluster.Identity.Cluster, draft);
 
         // The verification can't notice that the newest key is missing, because the commit that begins an epoch is
         // encrypted with the previous key. So read the store, and compare the epochs.

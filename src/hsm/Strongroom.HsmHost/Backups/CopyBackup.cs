@@ -14,10 +14,10 @@ internal sealed class CopyBackup(StateDirectory state, RootKey root, RootOfTrust
         using var tokenKeys = new TokenKeyItem(state, root).Read();
         await using var store = await location.OpenAsync(cancel);
         var mode = await Module.PeekModeAsync(store, identity.Keys, cancel) == ClusterMode.Fips ? "FIPS" : "NON_FIPS";
-        var (openedBy, opener) = trust.Opener();
+        var (openedBy, opener) = trust.ExportOpener();
         var header = new BackupHeader(identity.Cluster.Value, state.Hsm.Hsm, mode, openedBy, clock.GetUtcNow()) { HasTokenKeys = true, HasKms = kms.HasKms };
 
-        using var seal = BackupSeal.Draw(root, header, opener, out var sealedKey);
+        using var seal = BackupSeal.Generate(root, header, opener, out var sealedKey);
         using var writer = new BackupWriter(path, header, opener, sealedKey, seal);
         identity.Export(writer.WriteItem);
         writer.WriteItem(BackupReader.TokenKeys, tokenKeys is null ? [] : tokenKeys.Span);

@@ -66,7 +66,7 @@ internal sealed record KmsSource(string Location, WireBackupFile[] Files)
             return 0;
         }
 
-        using var keys = module.KeyTokens.OwnRecordKeys() ?? throw new StateException("the cluster lacks the secret that opens the KMS's records");
+        using var keys = module.KeyTokens.DeriveRecordKeys() ?? throw new StateException("the cluster lacks the secret that opens the KMS's records");
         try
         {
             var pages = reader.ReadAsync(seal, BackupSeal.KmsPage, cancel);
@@ -81,7 +81,7 @@ internal sealed record KmsSource(string Location, WireBackupFile[] Files)
 
         void NoteIfUnusable(string path, byte[] content)
         {
-            if (!KmsKeyRecord.IsUsable(path, content, module.KeyTokens.Opens))
+            if (!KmsKeyRecord.IsUsable(path, content, module.KeyTokens.CanOpen))
             {
                 unusable.Add(path);
             }

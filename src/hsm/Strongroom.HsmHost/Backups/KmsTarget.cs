@@ -17,13 +17,13 @@ internal sealed record KmsTarget(string Location, string Folder)
     // Lists the places to which the present records were moved. KmsInBackups reads it.
     private const string MovedRecords = "moved-records";
 
-    private bool TakesKms => Location.Length > 0;
+    private bool RestoresKms => Location.Length > 0;
 
     /// <summary>Removes the files that an interrupted restore has left in the folder. Refuses to overwrite anything else.</summary>
     /// <exception cref="StateException">There is already a database at another location.</exception>
     public async Task PrepareAsync(bool isRepeated, CancellationToken cancel)
     {
-        if (!TakesKms)
+        if (!RestoresKms)
         {
             return;
         }
@@ -42,7 +42,7 @@ internal sealed record KmsTarget(string Location, string Folder)
         if (!isRepeated && isDatabase && await location.ExistsAsync(cancel))
         {
             throw new StateException(
-                $"a KMS has its records at {location.Name} already. If a restore was interrupted, remove them ({location.Removal}) and try again"
+                $"a KMS has its records at {location.Name} already. If a restore was interrupted, remove them ({location.RemovalCommand}) and try again"
             );
         }
     }
@@ -50,12 +50,12 @@ internal sealed record KmsTarget(string Location, string Folder)
     /// <summary>Writes the records, and then the files in the order in which they were backed up. Records that are in etcd already are moved aside.</summary>
     /// <remarks>Call this only after the cluster's store was filled. Then the backup is known to be complete, and no other HSM restores into that etcd.</remarks>
     /// <exception cref="StateException">The backup is damaged, or the files can't be written.</exception>
-    public async Task TakeAsync(BackupReader reader, BackupSeal seal, DateTimeOffset now, CancellationToken cancel)
+    public async Task RestoreAsync(BackupReader reader, BackupSeal seal, DateTimeOffset now, CancellationToken cancel)
     {
         Directory.CreateDirectory(Folder, OwnerOnly | UnixFileMode.UserExecute);
-        if (TakesKms)
+        if (RestoresKms)
         {
-            await TakeRecordsAsync(() => reader.ReadAsync(seal, BackupSeal.KmsPage, cancel), now, cancel);
+            await RestoreRecordsAsync(() => reader.ReadAsync(seal, BackupSeal.KmsPage, cancel), now, cancel);
 
             // This folder shows that a KMS has arrived. The backup of a machine without a KMS server has no file in it.
             Directory.CreateDirectory(Path.Combine(Folder, "kms"), OwnerOnly | UnixFileMode.UserExecute);
@@ -64,7 +64,7 @@ internal sealed record KmsTarget(string Location, string Folder)
 
         try
         {
-            var parts = reader.ReadFiles(seal).Where(part => TakesKms || part.Name.StartsWith(SettingsPrefix, StringComparison.Ordinal));
+            var parts = reader.ReadFiles(seal).Where(part => RestoresKms || part.Name.StartsWith(SettingsPrefix, StringComparison.Ordinal));
             foreach (var file in parts.GroupBy(part => part.Name))
             {
                 WriteFile(file.Key, file.Select(part => part.Part));
@@ -76,7 +76,7 @@ internal sealed record KmsTarget(string Location, string Folder)
         }
     }
 
-    private async Task TakeRecordsAsync(Func<IAsyncEnumerable<IReadOnlyList<StoredRecord>>> readPages, DateTimeOffset now, CancellationToken cancel)
+    private async Task RestoreRecordsAsync(Func<IAsyncEnumerable<IReadOnlyList<StoredRecord>>> readPages, DateTimeOffset now, CancellationToken cancel)
     {
         var location = new StoreLocation(Location);
         if (!await readPages().AnyAsync(cancel))
@@ -95,7 +95,7 @@ internal sealed record KmsTarget(string Location, string Folder)
             var restOfLocation = Location[location.Name.Length..];
             var aside = new StoreLocation($"{location.Name}-before-restore-{now.ToUnixTimeMilliseconds()}{restOfLocation}");
             void RecordMove() => File.AppendAllLines(Path.Combine(Folder, MovedRecords), [aside.Name]);
-            await location.MoveOthersAsync(readPages, aside, RecordMove, cancel);
+            await location.MoveForeignRecordsAsync(readPages, aside, RecordMove, cancel);
         }
 
         await location.FillAsync(readPages, claim: null, cancel);

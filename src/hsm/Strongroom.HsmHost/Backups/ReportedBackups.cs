@@ -14,7 +14,7 @@ internal sealed class ReportedBackups(StateDirectory state, TimeProvider clock)
     private readonly TaskCompletionSource _arrived = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile WireBackupProof[] _proofs = [];
 
-    public void Take(IEnumerable<WireBackupProof> proofs)
+    public void SetProofs(IEnumerable<WireBackupProof> proofs)
     {
         _proofs = [.. proofs.Select(reported => reported with { Proof = reported.Proof.ToArray() })];
         _arrived.TrySetResult();
@@ -41,7 +41,7 @@ internal sealed class ReportedBackups(StateDirectory state, TimeProvider clock)
         ];
 
     /// <summary>Returns the heads of later epochs that members have signed. An HSM that was removed is not a member, so it can't stop the cluster.</summary>
-    public WitnessedHead[] VerifyLater(ClusterIdentity identity, IEnumerable<Member> members) =>
+    public WitnessedHead[] VerifyLaterEpochs(ClusterIdentity identity, IEnumerable<Member> members) =>
         [
             .. from reported in _proofs
             let head = SignedBackupHead.Verify(reported.Proof, identity.Cluster.Value, members)

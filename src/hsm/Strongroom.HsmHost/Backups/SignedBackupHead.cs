@@ -29,7 +29,7 @@ internal sealed record SignedBackupHead(string Cluster, string Hsm, HeadId Head)
                     return null;
                 }
 
-                SignedStatement.Require(signer.IdentityKey.Span, Kind, content, signature);
+                SignedStatement.RequireSignature(signer.IdentityKey.Span, Kind, content, signature);
                 return HeadId.Parse(reader.ReadTextString());
             });
         }

@@ -89,7 +89,7 @@ internal static class AnchoredStore
             // this HSM becomes the only member.
             if (state.Has(Files.HsmPlace.RecoveryFileName))
             {
-                new KnownMembers(state, root).KeepAsLost();
+                new KnownMembers(state, root).SaveAsLost();
                 anchor.Remember(new HeadPosition(anchor.Position.Epoch, ulong.MaxValue), default(HeadHash));
                 state.Remove(Files.HsmPlace.RecoveryFileName);
             }

@@ -43,9 +43,9 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
     {
         state.Remove(AnchoredStore.AnchorItem); // It may exist if an earlier creation was interrupted.
         SealedStore? opened = null;
-        var created = await Module.CreateAsync(Options(identity), mode, OpenNewAsync, identity.Keys, cancel);
+        var created = await Module.CreateAsync(CreateModuleOptions(identity), mode, OpenNewAsync, identity.Keys, cancel);
         var cluster = new OpenCluster(state, root, hardware, identity, opened!, created.Module, clock);
-        await cluster.FindOwnPlaceAsync();
+        await cluster.RegisterSelfAsync();
         return (cluster, created.Code);
 
         async Task<SealedStore> OpenNewAsync(IRecordConsumer consumer, CancellationToken token) =>
@@ -63,7 +63,7 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
             var identity = ClusterIdentity.Open(state, root);
             try
             {
-                return await TryOpenAsync(identity, decision, backups, cancel);
+                return await OpenOnceAsync(identity, decision, backups, cancel);
             }
             catch (UnacceptedStoreException) when (decision is not null)
             {
@@ -89,7 +89,7 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
         }
     }
 
-    private async Task<OpenCluster> TryOpenAsync(
+    private async Task<OpenCluster> OpenOnceAsync(
         ClusterIdentity identity,
         StoreAcceptance.Decision? decision,
         ReportedBackups backups,
@@ -103,8 +103,8 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
         var witnesses = new Witnesses(state, root, hardware, identity);
         try
         {
-            module = await Module.OpenAsync(Options(identity), OpenStoreAsync, identity.Keys, cancel, BeginEpoch);
-            forkFiles.NoteOpened(opened!);
+            module = await Module.OpenAsync(CreateModuleOptions(identity), OpenStoreAsync, identity.Keys, cancel, BeginEpoch);
+            forkFiles.RecordOpened(opened!);
             if (module.Mode != ClusterMode.Fips && state.Hsm.Fips is not null)
             {
                 throw new StateException($"{OnlyForFipsMode}. Remove \"fips\" from {state.File(StateDirectory.HsmFileName)}");
@@ -112,7 +112,7 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
 
             if (epochKey is not null)
             {
-                identity.TryKeepKeys(oldest: 0); // BeginEpoch has added a key, so store all keys.
+                identity.TryStoreKeysFrom(oldest: 0); // BeginEpoch has added a key, so store all keys.
             }
 
             if (decision is { WaivesFipsProvider: true } && module.Cluster.RequiresFipsProvider)
@@ -139,7 +139,7 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
                 }
             }
 
-            await cluster.FindOwnPlaceAsync();
+            await cluster.RegisterSelfAsync();
             return cluster;
         }
         catch
@@ -165,7 +165,7 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
         // several HSMs at once, and the commit decides whose key wins. So the key is stored only after the commit.
         (EpochKey, IReadOnlyList<Member>)? BeginEpoch(IReadOnlyList<Member> stored)
         {
-            if (decision?.Accepted is not { } accepted || (!accepted.IsFor(opened!.Position) && opened.Damaged.Count == 0))
+            if (decision?.Accepted is not { } accepted || (!accepted.AppliesTo(opened!.Position) && opened.Damaged.Count == 0))
             {
                 return null; // The epoch has already begun, or somebody has restored another store, which needs no acceptance.
             }
@@ -176,7 +176,7 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
                 identity.Keys.CurrentEpoch,
                 StoreAcceptance.LastEpochBefore(accepted),
                 new StoreAcceptance(state, root).LastSkippedEpoch,
-                .. witnesses.Remembered.Select(witnessed => Math.Min(witnessed.Head.Position.Epoch, StoreAcceptance.MaxSkippedEpoch)),
+                .. witnesses.RememberedHeads.Select(witnessed => Math.Min(witnessed.Head.Position.Epoch, StoreAcceptance.MaxSkippedEpoch)),
             ];
             var epoch = usedEpochs.Max() + 1;
             identity.Keys.Add(epoch, SecretBuffer.CopyOf(epochKey.Span));
@@ -186,12 +186,12 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
             var members = accepted.IsOfBackup ? [] : new LastMembers(state, root).ReadIfNewer(accepted.Head) ?? stored;
             if (!members.Any(member => member.Hsm == state.Hsm.Hsm))
             {
-                members = [.. members, OpenCluster.Self(state, root, hardware, identity.Cluster, clock.GetUtcNow())];
+                members = [.. members, OpenCluster.CreateOwnMember(state, root, hardware, identity.Cluster, clock.GetUtcNow())];
             }
 
             var memberIds = members.Select(member => member.Hsm);
             var removesHsms = !accepted.IsOfBackup && stored.Any(member => !memberIds.Contains(member.Hsm));
-            return (new EpochKeys(state, root, hardware, identity).Write(epoch, epochKey.Span, members, endsTickets: removesHsms), members);
+            return (new EpochKeys(state, root, hardware, identity).SealForMembers(epoch, epochKey.Span, members, endsTickets: removesHsms), members);
         }
 
         async Task<SealedStore> OpenStoreAsync(IRecordConsumer consumer, CancellationToken token)
@@ -203,12 +203,12 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
             }
             catch (RollbackException fork)
             {
-                forkFiles.NoteMissing(fork.Missing);
+                forkFiles.SaveMissing(fork.Missing);
                 throw;
             }
-            catch (StoreDamagedException) when (ownHead.IsOfCommit && decision is null)
+            catch (StoreDamagedException) when (ownHead.IsRealCommit && decision is null)
             {
-                await witnesses.ReportAsync(ownHead, token);
+                await witnesses.DetectAndRecordForkAsync(ownHead, token);
                 throw;
             }
 
@@ -225,21 +225,21 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
                 await new EpochKeys(state, root, hardware, identity).CatchUpAsync(store, token);
 
                 // If admins have accepted the store, their decision applies, even if other HSMs have seen newer records since.
-                return decision is null ? await witnesses.CollectAsync(store, ownHead, backups, token) : witnesses.Remembered;
+                return decision is null ? await witnesses.CollectAsync(store, ownHead, backups, token) : witnesses.RememberedHeads;
             }
         }
     }
 
     // Whether opening may have failed only because another HSM has begun an epoch whose key this HSM lacks.
     private static bool MayLackEpochKey(StoreException failed, StoreAcceptance.Decision? decision) =>
-        (decision is not null || StoreAcceptance.IsOfUnknownEpoch(failed)) && !PassingFault.Is(failed);
+        (decision is not null || StoreAcceptance.IsOfUnknownEpoch(failed)) && !PassingFault.IsTemporary(failed);
 
     private static bool IsOlderOrForked(HeadId head, HeadId other) =>
         head.Position < other.Position || (head.Position == other.Position && head.Hash != other.Hash);
 
     private void Notice(string text) => Log.Audit(logger, text);
 
-    private ModuleOptions Options(ClusterIdentity identity)
+    private ModuleOptions CreateModuleOptions(ClusterIdentity identity)
     {
         if (MemoryLock.IsOptional && !Files.DevelopmentCluster.HasId(identity.Cluster.Value))
         {
@@ -270,16 +270,16 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
             Passed = passed,
             Audit = KeepsNoLog ? null : new AuditSetup(options with { Passed = passed, Version = DescribeVersion(options.Version) }, hardware.AuditSigner),
             TokenKeys = new TokenKeyItem(state, root),
-            KeepClusterKeys = identity.TryKeepKeys,
-            DrawEpochKey = (epoch, members) => epochKeys.Draw(epoch, members, endsTickets: false),
+            KeepClusterKeys = identity.TryStoreKeysFrom,
+            DrawEpochKey = (epoch, members) => epochKeys.Generate(epoch, members, endsTickets: false),
             FetchEpochKeys = epochKeys.CatchUpAsync,
-            TakeEpochKey = (key, members) => epochKeys.Take(key, members),
+            TakeEpochKey = (key, members) => epochKeys.VerifyAndAdopt(key, members),
         };
     }
 
     private string DescribeVersion(string version)
     {
         var trust = RootOfTrust.Of(state.Hsm.RootOfTrust, state.Path, state.Hsm.Hsm);
-        return trust.AddTo(state.Hsm.Fips is { } fips ? $"{version} with {fips.Describe()}" : version);
+        return trust.AppendToVersion(state.Hsm.Fips is { } fips ? $"{version} with {fips.Describe()}" : version);
     }
 }

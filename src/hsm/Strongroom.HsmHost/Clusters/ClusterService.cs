@@ -26,10 +26,10 @@ internal sealed class ClusterService : IAsyncDisposable
         _logger = logger;
         _fail = fail;
         Receivers = new Receivers(state, cluster.AuditFolder, cluster.Module, loggers);
-        _ = WatchAsync();
+        _ = FailOnModuleFaultAsync();
         cluster.Module.Membership.Changed += () => _ = Task.Run(FollowMembership);
-        cluster.Module.Cluster.SettingsChanged += FollowSettings;
-        FollowSettings();
+        cluster.Module.Cluster.SettingsChanged += FailWithoutRequiredFips;
+        FailWithoutRequiredFips();
     }
 
     public Receivers Receivers { get; }
@@ -39,11 +39,11 @@ internal sealed class ClusterService : IAsyncDisposable
     public void Listen(ServingHsm hsm, System.Net.IPEndPoint endPoint, TimeProvider clock)
     {
         _heads = hsm.Heads;
-        _listener = new DataListener(endPoint, _cluster.Identity.TlsCertificate(), _cluster.Identity.Intermediates(), hsm, _loggers, clock);
+        _listener = new DataListener(endPoint, _cluster.Identity.LoadTlsCertificate(), _cluster.Identity.ReadIntermediates(), hsm, _loggers, clock);
     }
 
     /// <summary>Presents the cluster's current certificate to new connections.</summary>
-    public void PresentCertificate() => _listener?.Present(_cluster.Identity.TlsCertificate(), _cluster.Identity.Intermediates());
+    public void PresentCertificate() => _listener?.Present(_cluster.Identity.LoadTlsCertificate(), _cluster.Identity.ReadIntermediates());
 
     /// <summary>
     /// Stops serving applications and comparing heads with other HSMs. An HSM that fails calls this when it fails, and again when it ends.
@@ -74,9 +74,9 @@ internal sealed class ClusterService : IAsyncDisposable
         _stopping.Dispose();
     }
 
-    private async Task WatchAsync() => _fail(await _cluster.Module.Fault);
+    private async Task FailOnModuleFaultAsync() => _fail(await _cluster.Module.Fault);
 
-    private void FollowSettings()
+    private void FailWithoutRequiredFips()
     {
         if (_cluster.Module.Cluster.LacksFipsProvider)
         {

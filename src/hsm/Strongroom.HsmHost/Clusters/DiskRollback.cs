@@ -15,7 +15,7 @@ internal static class DiskRollback
     /// </summary>
     public static void RequireAcceptanceIfFound(StateDirectory state, RootOfTrust trust, RootKey root)
     {
-        if (trust.CounterOf(root) is not { } counter || !ClusterIdentity.Exists(state) || counter.FindRollback() is not var (cause, counterValue))
+        if (trust.FindCounter(root) is not { } counter || !ClusterIdentity.Exists(state) || counter.FindRollback() is not var (cause, counterValue))
         {
             return;
         }

@@ -16,7 +16,7 @@ internal sealed class LastMembers(StateDirectory state, RootKey root)
     private const int FieldsBeforeRecords = 3;
 
     /// <summary>Stores the members if they have changed. If the disk is full, the HSM continues, and the next start tries again.</summary>
-    public void Keep(IReadOnlyList<Member> members, HeadPosition position)
+    public void Save(IReadOnlyList<Member> members, HeadPosition position)
     {
         // Encode both lists with the same position, so that only the members are compared.
         if (Read() is ({ } stored, { } at) && Encode(stored, at).AsSpan().SequenceEqual(Encode(members, at)))

@@ -38,7 +38,7 @@ internal sealed class OpenCluster(
     /// <summary>Sends the keys of new epochs to the members.</summary>
     public EpochKeys EpochKeys => new(state, root, hardware, identity);
 
-    public static Member Self(StateDirectory state, RootKey root, HardwareIdentity hardware, StoreClusterId cluster, DateTimeOffset now)
+    public static Member CreateOwnMember(StateDirectory state, RootKey root, HardwareIdentity hardware, StoreClusterId cluster, DateTimeOffset now)
     {
         using var wrapping = MemberKey.Open(state, root);
         var self = new Member(state.Hsm.Hsm, hardware.PublicKey, wrapping.ReadPoint(), state.Hsm.Address, state.Hsm.DataEndPoint.Port, state.Hsm.Zone, now);
@@ -61,7 +61,7 @@ internal sealed class OpenCluster(
             var replaced = await Module.Rotation.ReplaceWrappingKeyAsync(state.Hsm.Hsm, _newMemberKey, CancellationToken.None);
             return replaced.Cause?.Text;
         }
-        catch (Exception passing) when (PassingFault.Is(passing))
+        catch (Exception passing) when (PassingFault.IsTemporary(passing))
         {
             return PassingFault.Describe(passing);
         }
@@ -78,15 +78,15 @@ internal sealed class OpenCluster(
             throw new StoreException($"{state.Hsm.Hsm} was taken out of {identity.Cluster}: delete it");
         }
 
-        new KnownMembers(state, root).Keep(members);
-        new LastMembers(state, root).Keep(members, store.Shown);
-        KeepPlaces(members);
-        return Module.Membership.Certificate is { } certificate && identity.Take(certificate, hardware, clock.GetUtcNow());
+        new KnownMembers(state, root).Save(members);
+        new LastMembers(state, root).Save(members, store.VisiblePosition);
+        SaveHsmAddresses(members);
+        return Module.Membership.Certificate is { } certificate && identity.AdoptIfChanged(certificate, hardware, clock.GetUtcNow());
     }
 
     // Writes the addresses of the HSMs for other programs on this machine. If the disk is full, the HSM continues without this. The next
     // change of members writes them again.
-    private void KeepPlaces(IEnumerable<Member> members)
+    private void SaveHsmAddresses(IEnumerable<Member> members)
     {
         try
         {
@@ -111,17 +111,17 @@ internal sealed class OpenCluster(
     /// Writes this HSM's member record and the cluster's certificate if the store lacks them, and otherwise updates this
     /// HSM's address. Then it takes over the members and the certificate from the store.
     /// </summary>
-    public async Task FindOwnPlaceAsync()
+    public async Task RegisterSelfAsync()
     {
         try
         {
             if (Module.Membership.Certificate is null)
             {
-                var self = Self(state, root, hardware, identity.Cluster, clock.GetUtcNow());
-                await Module.Membership.FoundAsync(self, new ClusterCertificate(identity.SealTlsKey(), identity.Certificate, identity.Anchor));
+                var self = CreateOwnMember(state, root, hardware, identity.Cluster, clock.GetUtcNow());
+                await Module.Membership.WriteFirstMemberAsync(self, new ClusterCertificate(identity.SealTlsKey(), identity.Certificate, identity.Anchor));
             }
 
-            await Module.Membership.MoveAsync(state.Hsm.Hsm, state.Hsm.Address, state.Hsm.DataEndPoint.Port);
+            await Module.Membership.UpdateMemberAsync(state.Hsm.Hsm, state.Hsm.Address, state.Hsm.DataEndPoint.Port);
         }
         catch (StoreException passing) when (!passing.Fatal)
         {

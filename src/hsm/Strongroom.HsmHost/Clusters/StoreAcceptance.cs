@@ -57,7 +57,7 @@ internal sealed class StoreAcceptance(StateDirectory state, RootKey root)
     }
 
     /// <summary>Stores the admins' decision. It is carried out when the store is opened next, even after a crash.</summary>
-    public void Keep(Decision decision)
+    public void Save(Decision decision)
     {
         var cbor = new CborWriter(CborConformanceMode.Canonical);
         cbor.WriteStartArray(3);
@@ -113,7 +113,7 @@ internal sealed class StoreAcceptance(StateDirectory state, RootKey root)
         var previous = accepted switch
         {
             { IsOfBackup: true } => "a restored backup",
-            { IsOfDisk: true } => "a rollback of the disk",
+            { IsDiskRollback: true } => "a rollback of the disk",
             _ => $"the anchor at {accepted.Anchor}",
         };
         foreach (var admin in admins.Split(", "))

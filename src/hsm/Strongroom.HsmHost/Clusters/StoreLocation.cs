@@ -11,7 +11,7 @@ namespace Strongroom.HsmHost.Clusters;
 /// <param name="membersFile">A file with the current members of etcd. Null: there is no such file.</param>
 internal sealed class StoreLocation(string location, string? membersFile = null)
 {
-    private readonly IStoreKind _kind = Array.Find<IStoreKind>([new SqliteStoreKind(), new EtcdStoreKind(membersFile)], kind => kind.Takes(location))
+    private readonly IStoreKind _kind = Array.Find<IStoreKind>([new SqliteStoreKind(), new EtcdStoreKind(membersFile)], kind => kind.Handles(location))
         ?? throw new StateException(
             $"this version can't open the store {location}: it takes the path of a SQLite database, or etcd://… (docs/reference/configuration.md)"
         );
@@ -26,7 +26,7 @@ internal sealed class StoreLocation(string location, string? membersFile = null)
     public string Name => location.Split('?')[0];
 
     /// <summary>The command with which an administrator can remove the store.</summary>
-    public string Removal => _kind.Removal(location);
+    public string RemovalCommand => _kind.DescribeRemoval(location);
 
     /// <summary>The folder in which the store needs disk space. Null if it is not on this machine.</summary>
     public string? Folder => _kind.Folder(location);
@@ -49,12 +49,12 @@ internal sealed class StoreLocation(string location, string? membersFile = null)
         await using var store = await OpenOrCreateAsync(cancel);
         var written = await StoreCopy.CountWrittenAsync(store, readPages(), RestoreClaim.Path, cancel)
             ?? throw new StateException(
-                $"the store at {Name} has records that are not in this backup. If they are from an interrupted restore of another backup, remove it ({Removal}) and try again. If not, it belongs to another cluster"
+                $"the store at {Name} has records that are not in this backup. If they are from an interrupted restore of another backup, remove it ({RemovalCommand}) and try again. If not, it belongs to another cluster"
             );
         if (claim is not null && !await claim.TryTakeAsync(store, cancel))
         {
             throw new StateException(
-                $"another HSM has begun a restore into the store at {Name}. Finish the restore there. If that HSM is gone, remove the store ({Removal}) and try again"
+                $"another HSM has begun a restore into the store at {Name}. Finish the restore there. If that HSM is gone, remove the store ({RemovalCommand}) and try again"
             );
         }
 
@@ -64,7 +64,7 @@ internal sealed class StoreLocation(string location, string? membersFile = null)
 
     /// <summary>Clears this store for a restore: moves its records away, unless they come from the backup.</summary>
     /// <param name="onCopied">Called when all records are copied, before the first is removed.</param>
-    public async Task MoveOthersAsync(
+    public async Task MoveForeignRecordsAsync(
         Func<IAsyncEnumerable<IReadOnlyList<StoredRecord>>> readBackupPages,
         StoreLocation destination,
         Action onCopied,
@@ -110,15 +110,15 @@ internal sealed class StoreLocation(string location, string? membersFile = null)
     /// </summary>
     public async Task RequireAbsentAsync(string leftoverCondition, CancellationToken cancel)
     {
-        if (await RefuseIfAwayAsync(ExistsAsync(cancel)))
+        if (await RefuseIfUnreachableAsync(ExistsAsync(cancel)))
         {
             throw new IdentityException(
-                $"a store already exists at {Name}. If {leftoverCondition}, remove it ({Removal}) and try again. If not, it belongs to another cluster"
+                $"a store already exists at {Name}. If {leftoverCondition}, remove it ({RemovalCommand}) and try again. If not, it belongs to another cluster"
             );
         }
     }
 
-    public static async Task<T> RefuseIfAwayAsync<T>(Task<T> reading)
+    public static async Task<T> RefuseIfUnreachableAsync<T>(Task<T> reading)
     {
         try
         {

@@ -16,7 +16,7 @@ internal sealed class Witnesses(StateDirectory state, RootKey root, HardwareIden
     private readonly ForkFiles _files = new(state.Path);
 
     /// <summary>Returns the heads of others that have stopped this HSM before.</summary>
-    public WitnessedHead[] Remembered => Array.FindAll(_files.Missing, missing => !missing.IsOwn && CanStopCluster(missing));
+    public WitnessedHead[] RememberedHeads => Array.FindAll(_files.Missing, missing => !missing.IsOwn && CanStopCluster(missing));
 
     /// <summary>Returns the last commits (heads) of members and backups. The store must contain them.</summary>
     /// <param name="ownHead">Is sent to the members. A member stops if its store lacks this commit.</param>
@@ -31,13 +31,13 @@ internal sealed class Witnesses(StateDirectory state, RootKey root, HardwareIden
 
         await backups.WaitAsync(cancel);
         var stored = await StoredMembership.ReadAsync(store, identity.Keys, cancel);
-        var members = new KnownMembers(state, root).Trusted(identity.Cluster.Value, hardware.PublicKey, stored.Members).Values;
-        var answers = await AskAsync(members, stored.Certificate, ownHead, cancel);
+        var members = new KnownMembers(state, root).FindTrusted(identity.Cluster.Value, hardware.PublicKey, stored.Members).Values;
+        var answers = await AskForHeadsAsync(members, stored.Certificate, ownHead, cancel);
         return
         [
-            .. Remembered,
+            .. RememberedHeads,
             .. answers.Select(answer => new WitnessedHead(answer.From, answer.Head)).Where(CanStopCluster),
-            .. backups.VerifyLater(identity, members),
+            .. backups.VerifyLaterEpochs(identity, members),
             .. backups.Open(identity.Keys).Select(backup => backup.Cluster),
         ];
     }
@@ -46,19 +46,19 @@ internal sealed class Witnesses(StateDirectory state, RootKey root, HardwareIden
     /// Asks the members whether a store that can't be decrypted is forked, and notes it. If both sides of a fork have
     /// replaced the cluster key, only the members can distinguish the fork from damage.
     /// </summary>
-    public async Task ReportAsync(HeadId ownHead, CancellationToken cancel)
+    public async Task DetectAndRecordForkAsync(HeadId ownHead, CancellationToken cancel)
     {
         var members = new LastMembers(state, root).ReadIfNewer(default) ?? [];
-        var answers = await AskAsync(members, new(default, identity.Certificate, identity.Anchor), ownHead, cancel);
+        var answers = await AskForHeadsAsync(members, new(default, identity.Certificate, identity.Anchor), ownHead, cancel);
         if (answers.Any(answer => answer.LacksOther))
         {
-            _files.NoteMissing([new(WitnessedHead.Own, ownHead)]);
+            _files.SaveMissing([new(WitnessedHead.Own, ownHead)]);
         }
     }
 
-    private bool CanStopCluster(WitnessedHead witnessed) => ForkGuard.Counts(witnessed, identity.Keys.CurrentEpoch);
+    private bool CanStopCluster(WitnessedHead witnessed) => ForkGuard.CanStopCluster(witnessed, identity.Keys.CurrentEpoch);
 
-    private async Task<SeenHead[]> AskAsync(IEnumerable<Member> members, ClusterCertificate? certificate, HeadId ownHead, CancellationToken cancel)
+    private async Task<SeenHead[]> AskForHeadsAsync(IEnumerable<Member> members, ClusterCertificate? certificate, HeadId ownHead, CancellationToken cancel)
     {
         if (certificate is not { Certificate.Length: > 0 })
         {
@@ -67,7 +67,7 @@ internal sealed class Witnesses(StateDirectory state, RootKey root, HardwareIden
 
         var question = new HeadQuestion(state.Hsm.Hsm, hardware, identity);
         var others = members.Where(member => member.Hsm != state.Hsm.Hsm);
-        var headToCompare = ownHead.IsOfCommit ? ownHead : default; // Only the head of a commit can be in another store.
+        var headToCompare = ownHead.IsRealCommit ? ownHead : default; // Only the head of a commit can be in another store.
         var answers = await Task.WhenAll(others.Select(other => question.AskAsync(other, certificate, headToCompare, cancel)));
         return [.. answers.OfType<SeenHead>()];
     }

@@ -72,7 +72,7 @@ internal static class CreateCommand
 
     private static void RequireRecoveryShares(RootOfTrustKind kind, ShareSet set, string hsm, bool fromPipe)
     {
-        Console.Error.WriteLine($"Only the recovery shares open {hsm} and its backups if its {kind.Unsealer()} is lost. So they are checked now.");
+        Console.Error.WriteLine($"Only the recovery shares open {hsm} and its backups if its {kind.UnsealerName()} is lost. So they are checked now.");
         var combined = ShareInput.ReadEnough(set, fromPipe, "to check the recovery shares");
         using var clearedOnExit = new ClearedBytes(combined);
         ShareSlot.RequireWorking(set, combined.Span, hsm);

@@ -15,7 +15,7 @@ internal static class PassphraseInput
     /// differ, or the text is not secret.</exception>
     public static Memory<byte> ReadNew(string hsm, bool fromPipe)
     {
-        Memory<byte> passphrase = fromPipe ? NewFromPipe() : AskTwice(hsm, FromTerminal);
+        Memory<byte> passphrase = fromPipe ? ReadNewFromPipe() : AskTwice(hsm, ReadFromTerminal);
         if (PublicText.Describe(passphrase.Span) is not { } publicTextKind)
         {
             return passphrase;
@@ -52,11 +52,11 @@ internal static class PassphraseInput
     {
         if (fromPipe)
         {
-            return ExistingFromPipe();
+            return ReadExistingFromPipe();
         }
 
-        using var typed = new ClearedBytes(FromTerminal(prompt));
-        return Forms(typed.Bytes.Span);
+        using var typed = new ClearedBytes(ReadFromTerminal(prompt));
+        return ListUnicodeForms(typed.Bytes.Span);
     }
 
     /// <summary>Sends the forms of a passphrase until one is accepted, and clears them. Use it only where refusals are not counted.</summary>
@@ -82,7 +82,7 @@ internal static class PassphraseInput
         }
     }
 
-    private static byte[] NewFromPipe()
+    private static byte[] ReadNewFromPipe()
     {
         using var line = ReadLine();
         if (SavedText.FaultOf(line.SavedBytes.Span) is { } fault)
@@ -93,11 +93,11 @@ internal static class PassphraseInput
         return TypedText.Normalize(line.Text.Span);
     }
 
-    private static Memory<byte>[] ExistingFromPipe()
+    private static Memory<byte>[] ReadExistingFromPipe()
     {
         using var line = ReadLine();
         var isUnchanged = line.Text.Span.SequenceEqual(line.SavedBytes.Span);
-        return isUnchanged ? Forms(line.Text.Span) : [.. Forms(line.Text.Span), Pinned(line.SavedBytes.Span)];
+        return isUnchanged ? ListUnicodeForms(line.Text.Span) : [.. ListUnicodeForms(line.Text.Span), CopyToPinned(line.SavedBytes.Span)];
     }
 
     private static SecretLine ReadLine()
@@ -116,11 +116,11 @@ internal static class PassphraseInput
 
     // Returns the Unicode forms to try. A byte-order mark here is part of the secret, because the file's own mark is
     // already removed. FormsOf would drop it, so a form that keeps it comes first.
-    private static Memory<byte>[] Forms(ReadOnlySpan<byte> text) =>
+    private static Memory<byte>[] ListUnicodeForms(ReadOnlySpan<byte> text) =>
         text.StartsWith("\uFEFF"u8) ? [TypedText.Normalize(text), .. TypedText.FormsOf(text)] : [.. TypedText.FormsOf(text)];
 
     /// <summary>Copies a secret into pinned memory, which the caller must clear.</summary>
-    public static Memory<byte> Pinned(ReadOnlySpan<byte> secret)
+    public static Memory<byte> CopyToPinned(ReadOnlySpan<byte> secret)
     {
         var copy = GC.AllocateUninitializedArray<byte>(secret.Length, pinned: true);
         secret.CopyTo(copy);
@@ -138,14 +138,14 @@ internal static class PassphraseInput
 
         var bytes = GC.AllocateArray<byte>(MaxLength + 4, pinned: true); // Room for one more UTF-8 character.
         using var clearedOnExit = new ClearedBytes(bytes); // It also contains characters that Backspace has removed.
-        var length = ReadKeys(bytes, prompt);
-        return length <= MaxLength ? Pinned(bytes.AsSpan(0, length)) : throw TooLong();
+        var length = ReadKeystrokes(bytes, prompt);
+        return length <= MaxLength ? CopyToPinned(bytes.AsSpan(0, length)) : throw TooLong();
     }
 
-    private static Memory<byte> FromTerminal(string prompt) =>
+    private static Memory<byte> ReadFromTerminal(string prompt) =>
         ReadHidden(prompt, "the passphrase") is { IsEmpty: false } typed ? typed : throw new PassphraseException("no passphrase was given");
 
-    private static int ReadKeys(byte[] bytes, string prompt)
+    private static int ReadKeystrokes(byte[] bytes, string prompt)
     {
         _ = Console.KeyAvailable; // turns off the echo before the prompt appears
         Console.Error.Write(prompt);

@@ -28,21 +28,21 @@ internal static class ProvisionCommand
             switch (step.Verb)
             {
                 case "create" or "unseal":
-                    secrets.Keep(from: 0);
+                    secrets.RecordAndRewind(from: 0);
                     break;
                 case "restore":
                     // In the input, the backup's secret follows the new HSM's, unless the two are the same.
                     var root = RootFile.Find(step["--state"]);
                     var hasPassphrase = root is null || root.Kind.HasPassphrase(); // root.json is for shares or a TPM.
                     var isSameSet = !hasPassphrase && root?.Shares?.Set.Id == ShareSetIdOf(step["--backup"]);
-                    secrets.Keep(isSameSet ? 0 : endOfOwnSecret, orFromStart: hasPassphrase);
+                    secrets.RecordAndRewind(isSameSet ? 0 : endOfOwnSecret, orFromStart: hasPassphrase);
                     break;
                 default:
                     throw new UsageException($"provision has no step {step.Verb}");
             }
 
             var status = await runStep(stepArguments);
-            endOfOwnSecret = step.Verb == "restore" ? endOfOwnSecret : secrets.Passed;
+            endOfOwnSecret = step.Verb == "restore" ? endOfOwnSecret : secrets.ReplayPosition;
             results.WriteByte((byte)status);
         }
 

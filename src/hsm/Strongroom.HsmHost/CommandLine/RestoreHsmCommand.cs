@@ -53,7 +53,7 @@ internal static class RestoreHsmCommand
         try
         {
             using var secret = new ExternalKeyProgram(rootFile.Kind, key, state, backup.Header.Hsm).Unwrap(envelope.Wrapped);
-            return PassphraseInput.Pinned(secret.Span);
+            return PassphraseInput.CopyToPinned(secret.Span);
         }
         catch (ExternalKeyException refused)
         {

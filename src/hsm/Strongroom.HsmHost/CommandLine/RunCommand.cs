@@ -14,10 +14,10 @@ internal static class RunCommand
     private const int FailedExitCode = 3;
 
     // After a failure, the control socket stays open for this time, so that a status request can still get the cause.
-    private static readonly TimeSpan FailedLingers = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan LingerAfterFailure = TimeSpan.FromSeconds(5);
 
     // After a zeroization, a clean stop overwrites the keys in memory. But a running step must not keep the process alive.
-    private static readonly TimeSpan AnswerLeavesWithin = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan TimeToSendReply = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan CleanStopWithin = TimeSpan.FromSeconds(2);
 
     public static async Task<int> RunAsync(Arguments arguments)
@@ -30,14 +30,14 @@ internal static class RunCommand
         }
 
         string[] switches = arguments.Has("--exit-with-parent") ? ["--exit-with-parent"] : [];
-        var failure = restart.Run(["run", "--state", state, .. switches]); // Returns only if execve fails.
+        var failure = restart.ExecNextProgram(["run", "--state", state, .. switches]); // Returns only if execve fails.
         throw new StartRefusedException(failure);
     }
 
     private static async Task<(int ExitCode, RestartSteps? Restart)> ServeAsync(string folder, Arguments arguments)
     {
         FreedMemory.Overwrite();
-        using var loggers = LoggerFactory.Create(Configure);
+        using var loggers = LoggerFactory.Create(ConfigureLogging);
         var logger = loggers.CreateLogger("Strongroom.Life");
         using var state = StateDirectory.Open(folder);
         using var handedKey = ReceiveKey(arguments, state.Hsm);
@@ -78,11 +78,11 @@ internal static class RunCommand
             {
                 // A failed HSM stays for a while, so that it can still report its cause, or be zeroized.
                 Task stoppedOrZeroized = Task.WhenAny(stopCause.Task, hsm.Zeroizing.Zeroized);
-                await stoppedOrZeroized.WaitAsync(FailedLingers).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await stoppedOrZeroized.WaitAsync(LingerAfterFailure).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 if (hsm.Zeroizing.IsZeroizing)
                 {
                     await hsm.Zeroizing.Zeroized;
-                    await Task.Delay(AnswerLeavesWithin); // Lets the reply reach the caller.
+                    await Task.Delay(TimeToSendReply); // Lets the reply reach the caller.
                     _ = ExitAfterAsync(CleanStopWithin); // In case a running step blocks the clean stop.
                 }
 
@@ -91,7 +91,7 @@ internal static class RunCommand
 
             var cause = stopCause.Task.IsCompleted ? await stopCause.Task : "it restarts into the installed program";
             Log.Stopping(logger, cause);
-            await Task.Delay(hsm.Restarts.Planned.IsCompleted ? AnswerLeavesWithin : TimeSpan.Zero);
+            await Task.Delay(hsm.Restarts.Planned.IsCompleted ? TimeToSendReply : TimeSpan.Zero);
         }
 
         var mustEnd = stopCause.Task.IsCompleted || hsm.Failed.IsCompleted;
@@ -141,7 +141,7 @@ internal static class RunCommand
     }
 
     // Writes one line for each event to standard error. The supervisor writes them to hsm.log and limits its size.
-    private static void Configure(ILoggingBuilder logging)
+    private static void ConfigureLogging(ILoggingBuilder logging)
     {
         logging.SetMinimumLevel(LogLevel.Information);
         logging.AddFilter("Microsoft", LogLevel.Warning);

@@ -13,14 +13,14 @@ internal sealed class SecretPipe : Stream
     private SecretBuffer? _kept;
     private int _length;
     private int _next;
-    private int _restart = -1;
+    private int _wrapAroundAt = -1;
 
     private SecretPipe() { }
 
     public static SecretPipe Shared { get; } = new();
 
     /// <summary>The offset of the next byte in the recorded input.</summary>
-    public int Passed => _next;
+    public int ReplayPosition => _next;
 
     public override bool CanRead => true;
     public override bool CanSeek => false;
@@ -34,11 +34,11 @@ internal sealed class SecretPipe : Stream
 
     /// <summary>Keeps all further input in locked memory, and continues to read at an earlier place of it.</summary>
     /// <param name="orFromStart">Whether to read from the start instead if the input ends at that place.</param>
-    public void Keep(int from, bool orFromStart = false)
+    public void RecordAndRewind(int from, bool orFromStart = false)
     {
         _kept ??= SecretBuffer.Allocate(MaxKept);
         _next = from;
-        _restart = orFromStart ? _next : -1;
+        _wrapAroundAt = orFromStart ? _next : -1;
     }
 
     public override int ReadByte()
@@ -60,9 +60,9 @@ internal sealed class SecretPipe : Stream
             _kept.Span[_length++] = (byte)newByte;
         }
 
-        var mustWrapAround = _next == _length && _next == _restart;
+        var mustWrapAround = _next == _length && _next == _wrapAroundAt;
         _next = mustWrapAround ? 0 : _next;
-        _restart = -1; // Only the first read after a rewind can wrap around to the start.
+        _wrapAroundAt = -1; // Only the first read after a rewind can wrap around to the start.
         return _next < _length ? _kept.Span[_next++] : -1;
     }
 

@@ -87,6 +87,6 @@ internal static class ShareInput
         }
 
         using var combined = given.Combine();
-        return PassphraseInput.Pinned(combined.Span);
+        return PassphraseInput.CopyToPinned(combined.Span);
     }
 }

@@ -25,7 +25,7 @@ internal static class TryCommands
     public static int TryFips(Arguments arguments)
     {
         var fips = new FipsSettings { Module = arguments["--fips-module"], Config = arguments["--fips-config"] };
-        if (fips.Check() is { } fault)
+        if (fips.FindProblem() is { } fault)
         {
             throw new StateException(fault);
         }

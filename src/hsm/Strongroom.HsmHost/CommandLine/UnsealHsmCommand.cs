@@ -18,7 +18,7 @@ internal static class UnsealHsmCommand
         var fromPipe = arguments.Has("--passphrase-stdin");
         if (RootFile.Find(state) is { Shares.Set: var shareSet } rootFile && (arguments.Has("--shares") || !rootFile.Kind.HasPassphrase()))
         {
-            var siblings = arguments.Has("--siblings") ? Siblings(state, shareSet) : [];
+            var siblings = arguments.Has("--siblings") ? FindSiblings(state, shareSet) : [];
             return await GiveSharesAsync([state, .. siblings], shareSet, fromPipe);
         }
 
@@ -106,7 +106,7 @@ internal static class UnsealHsmCommand
                 break;
             }
 
-            var share = PassphraseInput.Pinned(text.Span);
+            var share = PassphraseInput.CopyToPinned(text.Span);
             isLastRefused = false;
             foreach (var state in waiting.ToArray())
             {
@@ -134,10 +134,10 @@ internal static class UnsealHsmCommand
         return isAnyAccepted && !isLastRefused ? 0 : 1;
     }
 
-    private static IEnumerable<string> Siblings(string state, ShareSet set) =>
-        Directory.GetDirectories(Path.GetDirectoryName(state)!).Order(StringComparer.Ordinal).Where(other => other != state && HasSet(other, set));
+    private static IEnumerable<string> FindSiblings(string state, ShareSet set) =>
+        Directory.GetDirectories(Path.GetDirectoryName(state)!).Order(StringComparer.Ordinal).Where(other => other != state && UsesShareSet(other, set));
 
-    private static bool HasSet(string state, ShareSet set)
+    private static bool UsesShareSet(string state, ShareSet set)
     {
         try
         {

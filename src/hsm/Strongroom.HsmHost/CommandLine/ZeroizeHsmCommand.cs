@@ -27,7 +27,7 @@ internal static class ZeroizeHsmCommand
         }
 
         // Tell the process, but destroy the files without waiting for its answer.
-        var processRefusal = TellAsync(state, new ZeroizeRequest(hsm, reason));
+        var processRefusal = NotifyProcessAsync(state, new ZeroizeRequest(hsm, reason));
         string? trouble;
         try
         {
@@ -53,7 +53,7 @@ internal static class ZeroizeHsmCommand
 
     private static async Task WaitForAnswerAsync(Task answer) => await answer.WaitAsync(AnswerWithin).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-    private static async Task<string?> TellAsync(string state, ZeroizeRequest request)
+    private static async Task<string?> NotifyProcessAsync(string state, ZeroizeRequest request)
     {
         try
         {

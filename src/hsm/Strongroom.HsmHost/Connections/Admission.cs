@@ -75,7 +75,7 @@ internal sealed class Admission(ConnectionLimits limits, ListenerCounters counte
         foreach (var place in _open)
         {
             var waitingSince = place.Socket!.WaitingSince;
-            if (waitingSince < idleBefore && LosesNothing(place.Connection!))
+            if (waitingSince < idleBefore && CanCloseWithoutLoss(place.Connection!))
             {
                 longestIdle = place;
                 idleBefore = waitingSince; // From now on, only a connection that has been idle longer counts.
@@ -96,7 +96,7 @@ internal sealed class Admission(ConnectionLimits limits, ListenerCounters counte
     }
 
     // Whether the connection can be closed without harm. The client reconnects, and its ticket restores the login.
-    private bool LosesNothing(DataConnection connection) =>
+    private bool CanCloseWithoutLoss(DataConnection connection) =>
         !connection.HasRunningRequests && (connection.Caller is not { } caller || HasOtherConnection(caller) || !caller.HasStateToLose);
 
     // Closing connections do not count, because they do not keep the instance's state.
@@ -125,7 +125,7 @@ internal sealed class Admission(ConnectionLimits limits, ListenerCounters counte
         /// <summary>Null during the handshake.</summary>
         public DataConnection? Connection { get; private set; }
 
-        public void Opened(DataConnection connection)
+        public void CompleteHandshake(DataConnection connection)
         {
             lock (admission._gate)
             {

@@ -43,7 +43,7 @@ internal sealed class ConnectionDeadline : IAsyncDisposable
 
     private void CheckDeadline()
     {
-        _connection.LookForClose();
+        _connection.CheckForClose();
         var due = Volatile.Read(ref _due); // 0: no deadline is set.
         if (due != 0 && _clock.GetTimestamp() > due)
         {

@@ -78,5 +78,5 @@ internal sealed record ConnectionLimits
     /// <summary>The memory quota for the longer frames from one source address.</summary>
     public long LongFramesOfSource { get; init; } = 16 << 20;
 
-    public int BatchOf(ClientSocket socket) => socket.IsLocal ? LocalBatch : SmallFrame;
+    public int GetBatchBytes(ClientSocket socket) => socket.IsLocal ? LocalBatch : SmallFrame;
 }

@@ -10,10 +10,10 @@ internal sealed class ConnectionMemory(ServingHsm hsm, string host, ClientSocket
     private int _frameQuota;
 
     /// <summary>How many bytes may be read before they are served. A frame with quota is read only to its end.</summary>
-    public int ReadLimit => _frameQuota > 0 ? Frames.PrefixSize + _frameQuota : hsm.Limits.BatchOf(connection) + Frames.PrefixSize;
+    public int ReadLimit => _frameQuota > 0 ? Frames.PrefixSize + _frameQuota : hsm.Limits.GetBatchBytes(connection) + Frames.PrefixSize;
 
     /// <summary>Waits for quota for the rest of a long frame. Reading and the time limit pause meanwhile.</summary>
-    public async ValueTask TakeForRestAsync(ReadOnlySequence<byte> partialFrame)
+    public async ValueTask ReserveForFrameAsync(ReadOnlySequence<byte> partialFrame)
     {
         if (_frameQuota > 0 || Frames.Announced(partialFrame) is not { } length || length <= hsm.Limits.SmallFrame)
         {
@@ -26,15 +26,15 @@ internal sealed class ConnectionMemory(ServingHsm hsm, string host, ClientSocket
         _frameQuota = length;
     }
 
-    public void GiveReceived()
+    public void ReleaseFrameQuota()
     {
-        GiveReply(_frameQuota);
+        ReleaseQuota(_frameQuota);
         _frameQuota = 0;
     }
 
     /// <summary>Waits for quota for a long reply to a short frame. A short reply needs no quota.</summary>
     /// <returns>The quota to return when the reply has been sent. Null if the connection ended first.</returns>
-    public async ValueTask<int?> TakeForReplyAsync(int bytes)
+    public async ValueTask<int?> ReserveForReplyAsync(int bytes)
     {
         if (bytes <= hsm.Limits.SmallFrame)
         {
@@ -53,7 +53,7 @@ internal sealed class ConnectionMemory(ServingHsm hsm, string host, ClientSocket
         }
     }
 
-    public void GiveReply(int bytes)
+    public void ReleaseQuota(int bytes)
     {
         if (bytes > 0)
         {

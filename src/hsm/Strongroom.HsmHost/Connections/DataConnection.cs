@@ -62,25 +62,25 @@ internal sealed class DataConnection : IAsyncDisposable
     public bool HasMoved => _peer.HasMoved;
 
     /// <summary>Whether requests run outside the reading loop. Any thread can ask.</summary>
-    public bool HasRunningRequests => !_deferred.NextEndAsync().IsCompleted;
+    public bool HasRunningRequests => !_deferred.WaitForAnyAsync().IsCompleted;
 
     /// <summary>Accepts no more requests, answers the running ones, and then ends the connection.</summary>
     public void End(string cause)
     {
         Log.TurnedAway(_logger, _peer.Address, cause);
-        _peer.Ending = cause;
+        _peer.EndReason = cause;
         _socket.EndInput();
     }
 
     /// <summary>Serves requests until the client or the HSM ends the connection.</summary>
     public async Task RunAsync()
     {
-        _hsm.Counters.Opened();
+        _hsm.Counters.CountOpened();
         var cause = "the client closed it";
         try
         {
-            await ReadAsync();
-            cause = _peer.Ending ?? cause;
+            await RunReadingLoopAsync();
+            cause = _peer.EndReason ?? cause;
         }
         catch (WireFormatException e)
         {
@@ -100,42 +100,42 @@ internal sealed class DataConnection : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _input.Dispose();
-        _socket.LookForClose();
+        _socket.CheckForClose();
         await _deadline.DisposeAsync();
 
         // Requests outside the loop still write replies, so the transport must stay open until they have ended.
-        await _deferred.AllEndedAsync();
+        await _deferred.WaitForAllAsync();
         if (_peer.Caller is { } caller)
         {
-            _hsm.Module.Logins.Detach(caller, isCutOff: _peer.Ending is not null);
+            _hsm.Module.Logins.Detach(caller, isCutOff: _peer.EndReason is not null);
         }
 
-        _memory.GiveReceived();
+        _memory.ReleaseFrameQuota();
         _exchange.Scratch.Wipe();
         _replies.Dispose();
-        _hsm.Counters.Closed();
+        _hsm.Counters.CountClosed();
     }
 
-    private async Task ReadAsync()
+    private async Task RunReadingLoopAsync()
     {
         _deadline.Arm("proof of an instance key", _hsm.Limits.ProofWithin);
         var singleRequestReads = 0; // A long run of them shows a client with only one caller.
         while (await _socket.WaitAsync(mayPoll: singleRequestReads == SingleCallerReads))
         {
-            var batchBytes = _hsm.Limits.BatchOf(_socket) + Frames.PrefixSize;
+            var batchBytes = _hsm.Limits.GetBatchBytes(_socket) + Frames.PrefixSize;
             _input.MaxExpected = batchBytes;
             _replies.Output.MaxExpected = batchBytes;
             _socket.Read(_input, _memory.ReadLimit);
             var requests = await ServeInputAsync();
             singleRequestReads = requests == 1 ? Math.Min(singleRequestReads + 1, SingleCallerReads) : 0;
-            if (_peer.Ending is not null)
+            if (_peer.EndReason is not null)
             {
                 return;
             }
 
             if (_peer.Caller is not null)
             {
-                await _memory.TakeForRestAsync(new(_input.Written));
+                await _memory.ReserveForFrameAsync(new(_input.Written));
                 UpdateFrameDeadline(requests, hasPartialFrame: _input.Length > 0);
             }
         }
@@ -147,11 +147,11 @@ internal sealed class DataConnection : IAsyncDisposable
         ulong requests = 0;
         while (true)
         {
-            var progress = await ServeAllAsync();
+            var progress = await ServeUntilFullAsync();
             requests += progress.Requests;
             if (progress.Requests > 0)
             {
-                _memory.GiveReceived();
+                _memory.ReleaseFrameQuota();
             }
 
             if (!progress.IsFull)
@@ -160,7 +160,7 @@ internal sealed class DataConnection : IAsyncDisposable
             }
 
             _socket.Closed.ThrowIfCancellationRequested();
-            await _deferred.NextEndAsync();
+            await _deferred.WaitForAnyAsync();
         }
     }
 
@@ -177,7 +177,7 @@ internal sealed class DataConnection : IAsyncDisposable
         }
     }
 
-    private async ValueTask<Progress> ServeAllAsync()
+    private async ValueTask<Progress> ServeUntilFullAsync()
     {
         await _replies.TakeLockAsync(_stopping);
         try
@@ -185,7 +185,7 @@ internal sealed class DataConnection : IAsyncDisposable
             var rest = new ReadOnlySequence<byte>(_input.Written);
             ulong requests = 0;
             var isFull = false;
-            while (_peer.Ending is null)
+            while (_peer.EndReason is null)
             {
                 var fromThisFrame = rest;
                 var maxFrame = _peer.Caller is null ? _hsm.Limits.FirstFrame : ProtocolLimits.Frame;
@@ -207,26 +207,26 @@ internal sealed class DataConnection : IAsyncDisposable
                 }
 
                 requests++;
-                if (_replies.AreMany)
+                if (_replies.IsBatchFull)
                 {
-                    await SendAsync();
+                    await SendRepliesAsync();
                 }
             }
 
             _input.RemoveFirst(_input.Length - (int)rest.Length);
             _hsm.Counters.CountRequests(requests);
-            if (_replies.AreWritten)
+            if (_replies.HasUnsent)
             {
-                await SendAsync();
+                await SendRepliesAsync();
             }
 
             return new Progress(isFull, requests);
         }
-        catch (WireFormatException) when (_replies.AreWritten)
+        catch (WireFormatException) when (_replies.HasUnsent)
         {
             // Send the replies to the requests before the malformed frame now, after their events are logged. Otherwise, the next reply
             // from outside the loop would send them without waiting for the log.
-            await SendAsync();
+            await SendRepliesAsync();
             throw;
         }
         finally
@@ -248,7 +248,7 @@ internal sealed class DataConnection : IAsyncDisposable
             _ = await _hsm.Module.CatchUpAsync(clientPosition, _stopping);
         }
 
-        await _hsm.Recovery.CheckAsync(ticket ?? default, _stopping);
+        await _hsm.Recovery.StopIfSupersededAsync(ticket ?? default, _stopping);
     }
 
     /// <returns>False if the limit on running requests is reached. Then the frame is served later.</returns>
@@ -311,7 +311,7 @@ internal sealed class DataConnection : IAsyncDisposable
         return true;
     }
 
-    private async ValueTask SendAsync()
+    private async ValueTask SendRepliesAsync()
     {
         await _replies.SendAsync(_repliesReportEvents ? _peer.Caller : null);
         _repliesReportEvents = false;

@@ -13,7 +13,7 @@ namespace Strongroom.HsmHost.Connections;
 /// <summary>Port 2223. It uses TLS 1.3 with the certificate that the customer's CA signed.</summary>
 internal sealed class DataListener : IAsyncDisposable
 {
-    private static readonly TimeSpan AbortedWithin = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan WaitAfterAbort = TimeSpan.FromSeconds(1);
 
     private readonly ServingHsm _hsm;
     private readonly ILogger _logger;
@@ -45,7 +45,7 @@ internal sealed class DataListener : IAsyncDisposable
         _logger = loggers.CreateLogger("Strongroom.Data");
         _clock = clock;
         _presented = new(certificate, chain, hsm.Module.Mode);
-        _listener = TcpPort.Listen(endPoint, KeepAlive);
+        _listener = TcpPort.Listen(endPoint, EnableKeepAlive);
         _clients = new ClientTrust(hsm.Module, clock);
         _admission = new Admission(hsm.Limits, hsm.Counters, _logger);
         _serving = Task.Run(() =>
@@ -74,7 +74,7 @@ internal sealed class DataListener : IAsyncDisposable
         _listener.Dispose();
         await _serving.WaitAsync(_hsm.Limits.StopWithin + extraTime).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _aborting.CancelAsync();
-        await _serving.WaitAsync(AbortedWithin).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _serving.WaitAsync(WaitAfterAbort).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _stopping.Dispose();
         _aborting.Dispose();
     }
@@ -98,7 +98,7 @@ internal sealed class DataListener : IAsyncDisposable
         }
 
         await using var connection = new DataConnection(socket, client, _hsm, _clock, _logger, stopping);
-        place.Opened(connection);
+        place.CompleteHandshake(connection);
         _clients.Add(connection);
         try
         {
@@ -135,7 +135,7 @@ internal sealed class DataListener : IAsyncDisposable
         return null;
     }
 
-    private void KeepAlive(Socket socket)
+    private void EnableKeepAlive(Socket socket)
     {
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, (int)_hsm.Limits.KeepAliveAfter.TotalSeconds);

@@ -50,7 +50,7 @@ internal sealed class FrameMemoryQuota(ConnectionLimits limits)
     {
         lock (_lock)
         {
-            Return(source, bytes);
+            SubtractUsage(source, bytes);
             var waiter = _waiting.First;
             while (waiter is not null)
             {
@@ -61,7 +61,7 @@ internal sealed class FrameMemoryQuota(ConnectionLimits limits)
                     if (!waiter.Value.Granted.TrySetResult())
                     {
                         // The waiting request was cancelled in the meantime.
-                        Return(waiter.Value.Source, waiter.Value.Bytes);
+                        SubtractUsage(waiter.Value.Source, waiter.Value.Bytes);
                     }
                 }
 
@@ -70,7 +70,7 @@ internal sealed class FrameMemoryQuota(ConnectionLimits limits)
         }
     }
 
-    private void Return(string source, int bytes)
+    private void SubtractUsage(string source, int bytes)
     {
         _taken -= bytes;
         _bySource[source] -= bytes;

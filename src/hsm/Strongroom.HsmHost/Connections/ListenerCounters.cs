@@ -21,15 +21,15 @@ internal sealed class ListenerCounters(ConnectionLimits limits)
 
     public LimitCounters HandshakeLimit { get; } = new("handshakes", limits.Handshakes);
 
-    public OpenConnections OfMetrics { get; } = new(limits.MetricsConnections);
+    public OpenConnections MetricsConnections { get; } = new(limits.MetricsConnections);
 
-    public void Opened()
+    public void CountOpened()
     {
         Interlocked.Increment(ref _connections);
         Interlocked.Increment(ref _accepted);
     }
 
-    public void Closed() => Interlocked.Decrement(ref _connections);
+    public void CountClosed() => Interlocked.Decrement(ref _connections);
 
     public void CountMoved() => Interlocked.Increment(ref _moved);
 
@@ -54,5 +54,5 @@ internal sealed class ListenerCounters(ConnectionLimits limits)
             .. ReadLimits().SelectMany(limit => limit.ToCounters()),
         ];
 
-    public LimitUse[] ReadLimits() => [ConnectionLimit.Read(), HandshakeLimit.Read(), LimitUse.Of("metrics-connections", OfMetrics.Read())];
+    public LimitUse[] ReadLimits() => [ConnectionLimit.Read(), HandshakeLimit.Read(), LimitUse.Of("metrics-connections", MetricsConnections.Read())];
 }

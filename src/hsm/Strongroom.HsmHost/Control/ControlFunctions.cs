@@ -10,9 +10,9 @@ internal static class ControlFunctions
 {
     private static readonly Cause WrongPassphrase = new(Rv.PinIncorrect, "the passphrase is wrong, or root.sealed was changed");
 
-    private static readonly Cause NotProven = new(Rv.PinIncorrect, "the root of trust was not changed: the present passphrase or shares are wrong");
+    private static readonly Cause WrongPresentSecret = new(Rv.PinIncorrect, "the root of trust was not changed: the present passphrase or shares are wrong");
 
-    private static readonly Cause NotItsRoot = new(
+    private static readonly Cause WrongBackupSecret = new(
         Rv.PinIncorrect,
         "the backup can't be decrypted: the passphrase is wrong, or it is not the root.key of the HSM that made it"
     );
@@ -39,11 +39,13 @@ internal static class ControlFunctions
         ),
         Of<GiveShareRequest, GiveShareReply>(async (hsm, request, cancel) => await hsm.Unsealing.GiveShareAsync(request.Share, cancel)),
         Of<SetRootOfTrustRequest, SetRootOfTrustReply>(
-            async (hsm, request, cancel) => await hsm.RootOfTrust.SetAsync(request, cancel) is { } changed ? changed : NotProven
+            async (hsm, request, cancel) => await hsm.RootOfTrust.SetAsync(request, cancel) is { } changed ? changed : WrongPresentSecret
         ),
         Of<SetExternalRootRequest, SetExternalRootReply>(
             async (hsm, request, cancel) =>
-                await hsm.RootOfTrust.SetAsync(request, cancel) is { } changed ? new SetExternalRootReply(changed.Description, changed.Warning) : NotProven
+                await hsm.RootOfTrust.SetAsync(request, cancel) is { } changed
+                    ? new SetExternalRootReply(changed.Description, changed.Warning)
+                    : WrongPresentSecret
         ),
         WithEmptyReply<ZeroizeRequest, ZeroizeReply>((hsm, request, _) => hsm.Zeroizing.ZeroizeAsync(request.Hsm, request.Reason.ReplaceLineEndings(" "))),
         Of<BackupRequest, BackupReply>(
@@ -58,13 +60,15 @@ internal static class ControlFunctions
         ),
         Of<RestoreRequest, RestoreReply>(
             async (hsm, request, cancel) =>
-                await hsm.Backups.RestoreAsync(request.Path, request.Passphrase, request.RootKeyFile, kms: null, cancel) ? new RestoreReply() : NotItsRoot
+                await hsm.Backups.RestoreAsync(request.Path, request.Passphrase, request.RootKeyFile, kms: null, cancel)
+                    ? new RestoreReply()
+                    : WrongBackupSecret
         ),
         Of<RestoreWithKmsRequest, RestoreWithKmsReply>(
             async (hsm, request, cancel) =>
                 await hsm.Backups.RestoreAsync(request.Path, request.Passphrase, request.RootKeyFile, new KmsTarget(request.KmsStore, request.Folder), cancel)
                     ? new RestoreWithKmsReply()
-                    : NotItsRoot
+                    : WrongBackupSecret
         ),
         Of<AcceptStoreRequest, AcceptStoreReply>(async (hsm, request, cancel) => await hsm.Acceptance.AcceptStoreAsync(CredentialsOf(request.Words), cancel)),
         Of<AcceptStoreAndWaiveRequest, AcceptStoreAndWaiveReply>(
@@ -75,7 +79,7 @@ internal static class ControlFunctions
             }
         ),
         Of<RequestMembershipRequest, RequestMembershipReply>(
-            async (hsm, request, cancel) => new RequestMembershipReply(await hsm.Membership.ApplyAsync(request.Cluster, cancel))
+            async (hsm, request, cancel) => new RequestMembershipReply(await hsm.Membership.CreateApplicationAsync(request.Cluster, cancel))
         ),
         Of<AdmitHsmRequest, AdmitHsmReply>(
             async (hsm, request, cancel) =>
@@ -116,12 +120,14 @@ internal static class ControlFunctions
             }
         ),
         Of<RenewCertificateRequest, RenewCertificateReply>(
-            (hsm, request, cancel) => hsm.Creation.RenewAsync(renewals => renewals.OfClusterAsync(request, CredentialsOf(request.Words), cancel), cancel)
+            (hsm, request, cancel) => hsm.Creation.RenewAsync(renewals => renewals.RenewClusterAsync(request, CredentialsOf(request.Words), cancel), cancel)
         ),
         Of<RenewTrustAnchorRequest, RenewTrustAnchorReply>(
-            (hsm, request, cancel) => hsm.Creation.RenewAsync(renewals => renewals.OfTrustAnchorAsync(request, CredentialsOf(request.Words), cancel), cancel)
+            (hsm, request, cancel) => hsm.Creation.RenewAsync(renewals => renewals.RenewTrustAnchorAsync(request, CredentialsOf(request.Words), cancel), cancel)
         ),
-        Of<RenewIdentityRequest, RenewIdentityReply>((hsm, request, cancel) => hsm.Creation.RenewAsync(renewals => renewals.OfIdentityAsync(request), cancel)),
+        Of<RenewIdentityRequest, RenewIdentityReply>(
+            (hsm, request, cancel) => hsm.Creation.RenewAsync(renewals => renewals.RenewIdentityAsync(request), cancel)
+        ),
         Of<LetHsmsJoinRequest, LetHsmsJoinReply>(async (hsm, _, cancel) => (await hsm.Membership.LetHsmsJoinAsync(cancel)).With(new LetHsmsJoinReply())),
         Of<ReadSharedRecordsRequest, ReadSharedRecordsReply>(async (hsm, request, cancel) => await hsm.SharedRecords.ReadAsync(request, cancel)),
         Of<WriteSharedRecordRequest, WriteSharedRecordReply>((hsm, request, cancel) => hsm.SharedRecords.WriteAsync(request, cancel)),
@@ -141,7 +147,7 @@ internal static class ControlFunctions
             (hsm, request, cancel) => hsm.SharedRecords.ChangeKmsServerAsync(request, CredentialsOf(request.Words), cancel)
         ),
         Of<InspectBackupRequest, InspectBackupReply>(
-            async (hsm, request, cancel) => await hsm.Backups.InspectAsync(request, cancel) is { } found ? found : NotItsRoot
+            async (hsm, request, cancel) => await hsm.Backups.InspectAsync(request, cancel) is { } found ? found : WrongBackupSecret
         ),
         Of<CountNewKeysRequest, CountNewKeysReply>(
             (hsm, request, _) => Task.FromResult<Outcome<CountNewKeysReply>>(new CountNewKeysReply(hsm.Backups.CountNewKeys(request.Sequence)))

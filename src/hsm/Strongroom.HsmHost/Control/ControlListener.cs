@@ -75,13 +75,13 @@ internal sealed class ControlListener : IAsyncDisposable
                 or Function.PermitReading;
 
     // Whether the function writes an audit event. Zeroize is exempt, because a full log must not prevent it.
-    private static bool NeedsRoom(Function function) =>
+    private static bool NeedsAuditLogRoom(Function function) =>
         function is Function.OpenRequest or Function.PermitReading // The only routine functions with events.
         || (!IsRoutine(function) && function != Function.Zeroize);
 
     // Cancels the answer when the caller disconnects. While the store is away, callers give up and ask again. Their old
     // requests would take all connections, and the HSM would seem to hang.
-    private static async Task WhileConnectedAsync(Socket connection, Func<CancellationToken, Task> answer, CancellationToken stopping)
+    private static async Task AnswerWhileConnectedAsync(Socket connection, Func<CancellationToken, Task> answer, CancellationToken stopping)
     {
         using var cancelAnswer = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         var answering = answer(cancelAnswer.Token);
@@ -131,7 +131,7 @@ internal sealed class ControlListener : IAsyncDisposable
                 frame.CopyTo(copy);
                 input.RemoveFirst(Frames.PrefixSize + copy.Length);
                 var head = reader.Request(copy);
-                await (IsRoutine(head.Function) ? WhileConnectedAsync(connection, AnswerThisAsync, stopping) : AnswerThisAsync(stopping));
+                await (IsRoutine(head.Function) ? AnswerWhileConnectedAsync(connection, AnswerThisAsync, stopping) : AnswerThisAsync(stopping));
                 CryptographicOperations.ZeroMemory(copy);
                 await stream.WriteAsync(output.Written, stopping);
                 output.Wipe();
@@ -159,7 +159,7 @@ internal sealed class ControlListener : IAsyncDisposable
         {
             // The audit event of a repair contains the request's statement, so it needs more room in the log.
             var textBytes = head.Function == Function.ApproveRepair ? frameBytes : 0;
-            using var auditRoom = NeedsRoom(head.Function) ? _hsm.ReserveEventRoom(textBytes) : EventRoom.Unneeded;
+            using var auditRoom = NeedsAuditLogRoom(head.Function) ? _hsm.ReserveEventRoom(textBytes) : EventRoom.Unneeded;
             if (auditRoom is null)
             {
                 Refuse(Refusals.AuditFull);

@@ -13,17 +13,17 @@ internal sealed class SharedRecordFunctions(RunningHsm running)
     private const int PageRecords = 1000;
     private const int PageBytes = 512 << 10;
 
-    private Module? Serving => running.State == HsmState.Active ? running.Cluster?.Module : null;
+    private Module? ActiveModule => running.State == HsmState.Active ? running.Cluster?.Module : null;
 
-    private string NotServing => $"the HSM is {running.State.ToString().ToLowerInvariant()}";
+    private string InactiveCause => $"the HSM is {running.State.ToString().ToLowerInvariant()}";
 
     // Returns a page of records, or none if the caller has the current version. A failure is reported in the reply:
     // the servers ask every second, and each refusal would be logged.
     public async Task<ReadSharedRecordsReply> ReadAsync(ReadSharedRecordsRequest request, CancellationToken cancel)
     {
-        if (Serving is not { } module)
+        if (ActiveModule is not { } module)
         {
-            return WithoutRecords(NotServing);
+            return WithoutRecords(InactiveCause);
         }
 
         if (await module.FindStoreTroubleAsync(cancel) is { } trouble)
@@ -56,7 +56,7 @@ internal sealed class SharedRecordFunctions(RunningHsm running)
 
     public async Task<Outcome<OpenRequestReply>> OpenRequestAsync(OpenRequestRequest request, CancellationToken cancel)
     {
-        var module = Serving ?? throw new NotNowException(NotServing);
+        var module = ActiveModule ?? throw new NotNowException(InactiveCause);
 
         // This reads the store, because admins may have approved the request at another HSM a moment ago.
         await module.FindStoreTroubleAsync(cancel);
@@ -73,16 +73,16 @@ internal sealed class SharedRecordFunctions(RunningHsm running)
 
     public async Task<Outcome<ApproveWithPasswordsReply>> ApproveAsync(ApproveWithPasswordsRequest request, AdminCredential[] admins, CancellationToken cancel)
     {
-        var module = Serving ?? throw new NotNowException(NotServing);
+        var module = ActiveModule ?? throw new NotNowException(InactiveCause);
         return (await module.AdminPasswords.ApproveAsync(request.Id, admins, request.Answer, cancel)).With(new ApproveWithPasswordsReply());
     }
 
     public async Task<Outcome<ChangeKmsServerReply>> ChangeKmsServerAsync(ChangeKmsServerRequest request, AdminCredential[] admins, CancellationToken cancel)
     {
-        var module = Serving ?? throw new NotNowException(NotServing);
+        var module = ActiveModule ?? throw new NotNowException(InactiveCause);
         if (request.PublicKey.Length is not (0 or InstanceKey.Size)) // An empty key withdraws the server.
         {
-            return KmsServers.KeyLength;
+            return KmsServers.WrongKeyLength;
         }
 
         InstanceKey? key = request.PublicKey.IsEmpty ? null : new InstanceKey(request.PublicKey.Span);
@@ -92,7 +92,7 @@ internal sealed class SharedRecordFunctions(RunningHsm running)
 
     public async Task<Outcome<WriteSharedRecordReply>> WriteAsync(WriteSharedRecordRequest request, CancellationToken cancel)
     {
-        var module = Serving ?? throw new NotNowException(NotServing);
+        var module = ActiveModule ?? throw new NotNowException(InactiveCause);
         var written = await module.SharedRecords.WriteAsync(request.Version, new SharedRecord(request.Record.Name, request.Record.Content.ToArray()), cancel);
         return written.IsOk ? new WriteSharedRecordReply(written.Value) : written.Cause;
     }

@@ -15,7 +15,7 @@ internal sealed class TrailFunctions(RunningHsm running)
     {
         if (running is not { State: HsmState.Active, Cluster: { } cluster, Identity: { } identity })
         {
-            return new(NotServing(), default, Head: "");
+            return new(DescribeState(), default, Head: "");
         }
 
         var added = await cluster.Module.TrailAnchors.AddAsync(request.Log, request.Machine, request.Mark.ToArray(), cancel);
@@ -38,7 +38,7 @@ internal sealed class TrailFunctions(RunningHsm running)
     {
         if (running is not { State: HsmState.Active, Cluster.Module: var module })
         {
-            return new(NotServing(), []);
+            return new(DescribeState(), []);
         }
 
         if (await module.FindStoreTroubleAsync(cancel) is not null)
@@ -73,7 +73,7 @@ internal sealed class TrailFunctions(RunningHsm running)
     {
         if (running is not { State: HsmState.Active, Cluster.Module: var module })
         {
-            return new(NotServing());
+            return new(DescribeState());
         }
 
         // A cut-off HSM does not know which logins have ended. The first call, which has no answer yet, skips this
@@ -93,5 +93,5 @@ internal sealed class TrailFunctions(RunningHsm running)
         return new(permitted.IsOk ? "" : permitted.Cause.Text);
     }
 
-    private string NotServing() => $"the HSM is {running.State.ToString().ToLowerInvariant()}";
+    private string DescribeState() => $"the HSM is {running.State.ToString().ToLowerInvariant()}";
 }

@@ -32,7 +32,7 @@ internal sealed partial class InstalledProgram(string path)
     }
 
     /// <summary>Whether the file that <see cref="Pin"/> opened is still at the path, and was not replaced.</summary>
-    public bool IsStill(SafeFileHandle pinned) => new FileInfo($"/proc/self/fd/{pinned.DangerousGetHandle()}").LinkTarget == path;
+    public bool IsStillInstalled(SafeFileHandle pinned) => new FileInfo($"/proc/self/fd/{pinned.DangerousGetHandle()}").LinkTarget == path;
 
     /// <summary>Returns how a user other than root could get a key that this program receives. Returns null if nobody could.</summary>
     public string? FindExposure(FipsSettings? fips)

@@ -14,7 +14,7 @@ internal static partial class KeyPipe
     private const int SetDescriptorFlags = 2;
 
     /// <summary>Writes key and text into a new pipe. Returns its read end, which no child process inherits.</summary>
-    public static SafeFileHandle Fill(ReadOnlySpan<byte> key, string text)
+    public static SafeFileHandle CreateWithKey(ReadOnlySpan<byte> key, string text)
     {
         var textBytes = Encoding.UTF8.GetBytes(text);
         if (key.Length + textBytes.Length > MaxLength)
@@ -30,7 +30,7 @@ internal static partial class KeyPipe
     }
 
     /// <summary>Keeps a descriptor open in the next program, and returns it.</summary>
-    public static int PassOn(int descriptor) =>
+    public static int KeepOpenAcrossExec(int descriptor) =>
         fcntl(descriptor, SetDescriptorFlags, 0) == 0 ? descriptor : throw new IOException($"fcntl: {Marshal.GetLastPInvokeErrorMessage()}");
 
     /// <summary>Reads the key, closes the pipe, and returns the text after the key. Null if the key is cut.</summary>

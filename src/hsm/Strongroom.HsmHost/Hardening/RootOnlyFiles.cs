@@ -13,7 +13,7 @@ internal static partial class RootOnlyFiles
     private const UnixFileMode OthersWrite = UnixFileMode.GroupWrite | UnixFileMode.OtherWrite;
 
     /// <summary>Returns the part of an absolute path that others can change, or null. A missing part counts too.</summary>
-    public static string? FindChangeable(string path) => Walk(path, MaxLinks);
+    public static string? FindChangeable(string path) => FindChangeablePart(path, MaxLinks);
 
     /// <summary>Like <see cref="FindChangeable"/>, for a folder and everything in it.</summary>
     public static string? FindChangeableIn(string folder) =>
@@ -21,7 +21,7 @@ internal static partial class RootOnlyFiles
         ?? Directory.EnumerateFileSystemEntries(folder, "*", SearchOption.AllDirectories).Select(FindChangeable).FirstOrDefault(found => found is not null);
 
     // Walks down from "/", and returns the first part that is missing, not owned by root, or changeable by others.
-    private static string? Walk(string path, int linksLeft)
+    private static string? FindChangeablePart(string path, int linksLeft)
     {
         var names = path.Split('/', StringSplitOptions.RemoveEmptyEntries);
         var reached = "/";
@@ -46,7 +46,7 @@ internal static partial class RootOnlyFiles
             if (new FileInfo(next).LinkTarget is { } target)
             {
                 var throughTarget = string.Join('/', [Path.Combine(reached, target), .. names[(i + 1)..]]);
-                return linksLeft == 0 ? next : Walk(throughTarget, linksLeft - 1);
+                return linksLeft == 0 ? next : FindChangeablePart(throughTarget, linksLeft - 1);
             }
 
             reached = next;

@@ -8,7 +8,7 @@ internal sealed record CertificateExpiry(string Name, string Subject, DateTimeOf
     private static readonly int[] WarningDays = [7, 30, 60, 90];
 
     /// <summary>Returns the first of 7, 30, 60 and 90 days within which it expires (7 if expired), or 0.</summary>
-    public int Warning(DateTimeOffset now) => WarningDays.FirstOrDefault(days => NotAfter - now < TimeSpan.FromDays(days));
+    public int GetWarningDays(DateTimeOffset now) => WarningDays.FirstOrDefault(days => NotAfter - now < TimeSpan.FromDays(days));
 
     /// <summary>Returns the certificates in a PEM text, which may be empty.</summary>
     public static IEnumerable<CertificateExpiry> Of(string name, string pem)

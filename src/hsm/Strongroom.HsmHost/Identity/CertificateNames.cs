@@ -12,9 +12,9 @@ internal static class CertificateNames
     private const int MaxNamesLength = 3800;
 
     /// <summary>Returns the hash and the names. The hash binds an approval to exactly this text.</summary>
-    public static string WithHash(string pem) => $"{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(pem)))}: {Of(pem)}";
+    public static string DescribeWithHash(string pem) => $"{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(pem)))}: {Describe(pem)}";
 
-    public static string Of(string pem)
+    public static string Describe(string pem)
     {
         X509Certificate2Collection certificates = [];
         try

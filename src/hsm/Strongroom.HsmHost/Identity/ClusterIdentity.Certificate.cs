@@ -41,7 +41,7 @@ internal sealed partial class ClusterIdentity
         }
 
         var anchors = CustomerCa.Read(trustAnchorPem);
-        CustomerCa.RequireHolds(certificate, anchors, now);
+        CustomerCa.RequireValidChain(certificate, anchors, now);
         var anchorPem = string.Concat(anchors.Select(Pem.Certificate));
         var installed = new ClusterCertificate(isForNextKey ? nextKey!.Value : default, Pem.Certificate(certificate), anchorPem);
         lock (_changing)
@@ -61,13 +61,13 @@ internal sealed partial class ClusterIdentity
         }
 
         Fault.Point("renewal.written");
-        Take(installed, identity, now);
+        AdoptIfChanged(installed, identity, now);
         return published;
     }
 
     /// <summary>Takes over the certificate and the key from the store, if they differ from this HSM's copy.</summary>
     /// <returns>Whether they differed.</returns>
-    public bool Take(ClusterCertificate stored, HardwareIdentity identity, DateTimeOffset now)
+    public bool AdoptIfChanged(ClusterCertificate stored, HardwareIdentity identity, DateTimeOffset now)
     {
         lock (_changing)
         {
@@ -75,14 +75,14 @@ internal sealed partial class ClusterIdentity
             if (isNew)
             {
                 var newKey = PrepareRenewal(stored, identity, now);
-                WriteRenewal(_state, _root);
+                ApplyPendingRenewal(_state, _root);
                 if (newKey is not null)
                 {
                     _replacedKeys.Add(_tlsKey);
                     _tlsKey = newKey;
                 }
 
-                Complete();
+                WriteCreationItem();
             }
 
             _state.Remove(RenewalItem);
@@ -96,22 +96,22 @@ internal sealed partial class ClusterIdentity
     /// <summary>Generates the key pair that will replace the present one, and encrypts it in the same way.</summary>
     public byte[] SealNextTlsKey()
     {
-        using var nextKey = ClusterTlsKey.DrawNext();
+        using var nextKey = ClusterTlsKey.Generate();
         return nextKey.Seal(Keys);
     }
 
     /// <summary>Creates a certificate request for an encrypted key.</summary>
     /// <returns>The request in PEM, and the key's SHA-256, by which clients recognise the key.</returns>
-    public (string Request, string KeySha256) RequestFor(ReadOnlyMemory<byte> sealedKey)
+    public (string Request, string KeySha256) CreateRequestFor(ReadOnlyMemory<byte> sealedKey)
     {
         using var key = ClusterTlsKey.OpenPair(Keys, sealedKey);
         using var certificate = Pem.OneCertificate(Certificate, CertificateItem);
-        return (key.Request(certificate.SubjectName), key.Sha256);
+        return (key.CreateRequest(certificate.SubjectName), key.Sha256);
     }
 
     /// <summary>Returns the certificate that the listener presents, with its private key as a libcrypto object.</summary>
     /// <exception cref="StateException">cluster.crt is not for this cluster's key.</exception>
-    public X509Certificate2 TlsCertificate()
+    public X509Certificate2 LoadTlsCertificate()
     {
         lock (_changing)
         {
@@ -149,7 +149,7 @@ internal sealed partial class ClusterIdentity
         }
 
         using var hsmCertificate = identity.Certify(certificate.SubjectName, key.PublicKey, now);
-        var request = key.Request(certificate.SubjectName);
+        var request = key.CreateRequest(certificate.SubjectName);
         byte[] texts = [.. certificates, .. Encoding.ASCII.GetBytes($"\0{request}\0{Pem.Certificate(hsmCertificate)}\0")];
         using var encoded = key.Encode();
         using var renewal = SecretBuffer.Allocate(texts.Length + encoded.Length);
@@ -161,7 +161,7 @@ internal sealed partial class ClusterIdentity
 
     // Completes a renewal. Returns the public files that it replaced, or none if there was no renewal. The caller removes the renewal item
     // after it has updated the digests of the public files.
-    private static string[] WriteRenewal(StateDirectory state, RootKey root)
+    private static string[] ApplyPendingRenewal(StateDirectory state, RootKey root)
     {
         if (!state.Has(RenewalItem))
         {

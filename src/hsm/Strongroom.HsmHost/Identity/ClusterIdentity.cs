@@ -83,9 +83,9 @@ internal sealed partial class ClusterIdentity : IDisposable
         return isComplete;
     }
 
-    /// <summary>Creates a new cluster's keys and requests. Then call <see cref="Complete"/> or Discard.</summary>
+    /// <summary>Creates a new cluster's keys and requests. Then call <see cref="WriteCreationItem"/> or Discard.</summary>
     /// <exception cref="IdentityException">The cluster's id is not valid, or the HSM has no hardware certificates yet.</exception>
-    public static ClusterIdentity Draw(StateDirectory state, RootKey root, HardwareIdentity identity, string cluster, string mode, DateTimeOffset now)
+    public static ClusterIdentity Generate(StateDirectory state, RootKey root, HardwareIdentity identity, string cluster, string mode, DateTimeOffset now)
     {
         if (!ClusterName().IsMatch(cluster))
         {
@@ -93,8 +93,8 @@ internal sealed partial class ClusterIdentity : IDisposable
         }
 
         identity.RequireCertified();
-        var tlsKey = ClusterTlsKey.Draw(state, root);
-        EpochKeyItem.Draw(state, root);
+        var tlsKey = ClusterTlsKey.GenerateAndStore(state, root);
+        EpochKeyItem.GenerateAndStore(state, root);
 
         // The format of the subject is the same as in CloudHSM, but the organisation is our own.
         var name = new X500DistinguishedNameBuilder();
@@ -106,7 +106,7 @@ internal sealed partial class ClusterIdentity : IDisposable
     }
 
     /// <summary>Completes the creation. From now on, the HSM opens the cluster when it starts.</summary>
-    public void Complete() => CreationItem.Write(_state, _root, Cluster);
+    public void WriteCreationItem() => CreationItem.Write(_state, _root, Cluster);
 
     /// <summary>Removes the files of an interrupted creation.</summary>
     public static void Discard(StateDirectory state) =>
@@ -117,13 +117,13 @@ internal sealed partial class ClusterIdentity : IDisposable
     public static ClusterIdentity Open(StateDirectory state, RootKey root)
     {
         var creation = CreationItem.Read(state, root);
-        string[] renewedFiles = [.. WriteRenewal(state, root), .. IdentityRenewal.Finish(state, root)];
+        string[] renewedFiles = [.. ApplyPendingRenewal(state, root), .. IdentityRenewal.Finish(state, root)];
         creation.RequireSameFiles(state, renewedFiles);
         var opened = new ClusterIdentity(state, root, creation.Cluster, ClusterTlsKey.Read(state, root), EpochKeyItem.Read(state, root, creation.Cluster));
-        var needsNewDigests = renewedFiles.Length > 0 || !creation.IsWhole;
-        if (needsNewDigests || (!creation.IsClaimed && opened.IsInitialized))
+        var needsNewDigests = renewedFiles.Length > 0 || !creation.HasAllDigests;
+        if (needsNewDigests || (!creation.HasClusterCertificate && opened.IsInitialized))
         {
-            opened.Complete(); // Updates the item's format, or finishes a change that was interrupted.
+            opened.WriteCreationItem(); // Updates the item's format, or finishes a change that was interrupted.
             state.Remove(RenewalItem, IdentityRenewal.Item);
         }
 
@@ -141,7 +141,7 @@ internal sealed partial class ClusterIdentity : IDisposable
         write(BackupReader.TrustAnchor, System.Text.Encoding.UTF8.GetBytes(Anchor));
     }
 
-    /// <summary>Imports the items of <see cref="Export"/>. They take effect with <see cref="Complete"/>.</summary>
+    /// <summary>Imports the items of <see cref="Export"/>. They take effect with <see cref="WriteCreationItem"/>.</summary>
     /// <param name="now">The current time, at which the validity of the new certificate begins.</param>
     public static ClusterIdentity Import(
         StateDirectory state,
@@ -186,13 +186,13 @@ internal sealed partial class ClusterIdentity : IDisposable
             Keys.Add(epoch, SecretBuffer.CopyOf(key));
 
             // A full disk must not stop the HSM. The store keeps the key for this HSM until the HSM confirms that it has stored it.
-            TryKeepKeys(oldest: 0);
+            TryStoreKeysFrom(oldest: 0);
         }
     }
 
     /// <summary>Stores the keys from an epoch on, so that they are available after a restart. Destroys all earlier keys.</summary>
     /// <returns>False if the disk is full. Nothing is changed then.</returns>
-    public bool TryKeepKeys(ulong oldest)
+    public bool TryStoreKeysFrom(ulong oldest)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(oldest, Keys.CurrentEpoch);
         lock (_changing)
@@ -221,7 +221,7 @@ internal sealed partial class ClusterIdentity : IDisposable
             using var statement = identity.Certify(present.SubjectName, _tlsKey.PublicKey, owner, manufacturer, now);
             IdentityRenewal.Begin(_state, _root, owner, manufacturer, Pem.Certificate(statement));
             IdentityRenewal.Finish(_state, _root);
-            Complete();
+            WriteCreationItem();
             _state.Remove(IdentityRenewal.Item);
         }
     }
@@ -232,13 +232,13 @@ internal sealed partial class ClusterIdentity : IDisposable
     // Writes the request for the cluster's certificate, and this HSM's statement that it made or holds the key.
     private static void CertifyAsHsm(StateDirectory state, HardwareIdentity identity, X500DistinguishedName subject, ClusterTlsKey key, DateTimeOffset now)
     {
-        state.WriteText(CsrItem, key.Request(subject));
+        state.WriteText(CsrItem, key.CreateRequest(subject));
         using var certificate = identity.Certify(subject, key.PublicKey, now);
         state.WriteText(HsmCertificateItem, Pem.Certificate(certificate));
     }
 
     /// <summary>Returns the CAs between the certificate and the root, for clients that have only the root.</summary>
-    public X509Certificate2Collection Intermediates()
+    public X509Certificate2Collection ReadIntermediates()
     {
         var anchors = CustomerCa.Read(_state.ReadText(AnchorItem));
         return [.. anchors.Take(anchors.Count - 1)];

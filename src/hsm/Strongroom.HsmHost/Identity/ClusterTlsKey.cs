@@ -23,9 +23,9 @@ internal sealed class ClusterTlsKey(EvpKey pair) : IDisposable
     public string Sha256 => Convert.ToHexStringLower(SHA256.HashData(_key.SubjectPublicKeyInfo()));
 
     /// <summary>Generates a key pair without storing it. Use <see cref="Seal"/> to encrypt it for the store.</summary>
-    public static ClusterTlsKey DrawNext() => new(EvpKey.GenerateEc(EcCurve.P256));
+    public static ClusterTlsKey Generate() => new(EvpKey.GenerateEc(EcCurve.P256));
 
-    public static ClusterTlsKey Draw(StateDirectory state, RootKey root)
+    public static ClusterTlsKey GenerateAndStore(StateDirectory state, RootKey root)
     {
         var key = EvpKey.GenerateEc(EcCurve.P256);
         using var encoded = key.ToPkcs8();
@@ -71,7 +71,7 @@ internal sealed class ClusterTlsKey(EvpKey pair) : IDisposable
     public SecretBuffer Encode() => _key.ToPkcs8();
 
     /// <summary>Creates a certificate request in PEM.</summary>
-    public string Request(X500DistinguishedName subject) =>
+    public string CreateRequest(X500DistinguishedName subject) =>
         Pem.Request(new CertificateRequest(subject, _signatures.PublicKey, _signatures.Hash).CreateSigningRequest(_signatures));
 
     /// <summary>Signs with ECDSA and SHA-256. Returns DER.</summary>

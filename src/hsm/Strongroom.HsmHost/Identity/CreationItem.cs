@@ -19,7 +19,7 @@ internal sealed record CreationItem(StoreClusterId Cluster, IReadOnlyList<byte[]
     private const int DigestSize = SHA256.HashSizeInBytes;
 
     // The cluster's certificate and the customer's CA. They are added when the cluster is initialised.
-    private const int ClaimFiles = 2;
+    private const int InitializationFiles = 2;
 
     private static readonly string[] PublicFiles =
     [
@@ -33,10 +33,10 @@ internal sealed record CreationItem(StoreClusterId Cluster, IReadOnlyList<byte[]
     ];
 
     /// <summary>Whether the cluster already had its certificate when this item was written.</summary>
-    public bool IsClaimed => Digests.Count > 0 && !Digests[0].AsSpan().SequenceEqual(SHA256.HashData([]));
+    public bool HasClusterCertificate => Digests.Count > 0 && !Digests[0].AsSpan().SequenceEqual(SHA256.HashData([]));
 
     /// <summary>Whether the item contains the digests of all public files.</summary>
-    public bool IsWhole => Digests.Count == PublicFiles.Length;
+    public bool HasAllDigests => Digests.Count == PublicFiles.Length;
 
     public static void Write(StateDirectory state, RootKey root, StoreClusterId cluster) =>
         state.WriteSealed(root, Name, [FormatVersion, .. PublicFiles.SelectMany(file => DigestOf(state, file)), .. Encoding.ASCII.GetBytes(cluster.Value)]);
@@ -48,7 +48,7 @@ internal sealed record CreationItem(StoreClusterId Cluster, IReadOnlyList<byte[]
         var count = item.Span[0] switch // The first byte is the format. Earlier formats have fewer digests.
         {
             FormatVersion => PublicFiles.Length,
-            2 => ClaimFiles,
+            2 => InitializationFiles,
             1 => 0,
             _ => throw new StateException($"{state.File(Name)} has a format of another version"),
         };
@@ -62,7 +62,7 @@ internal sealed record CreationItem(StoreClusterId Cluster, IReadOnlyList<byte[]
     public void RequireSameFiles(StateDirectory state, string[] renewed)
     {
         // Before the cluster is initialised, the first files (its certificate and the CA) do not exist yet.
-        for (var i = IsClaimed ? 0 : ClaimFiles; i < Digests.Count; i++)
+        for (var i = HasClusterCertificate ? 0 : InitializationFiles; i < Digests.Count; i++)
         {
             if (renewed.Contains(PublicFiles[i]))
             {

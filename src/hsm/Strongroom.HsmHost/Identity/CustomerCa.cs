@@ -60,7 +60,7 @@ internal static class CustomerCa
     }
 
     /// <exception cref="IdentityException">The certificate is not valid. The message says why.</exception>
-    public static void RequireHolds(X509Certificate2 certificate, X509Certificate2Collection anchors, DateTimeOffset now)
+    public static void RequireValidChain(X509Certificate2 certificate, X509Certificate2Collection anchors, DateTimeOffset now)
     {
         using var chain = CreateOfflineChain(anchors[^1]);
         chain.ChainPolicy.ExtraStore.AddRange(anchors.Take(anchors.Count - 1).ToArray());

@@ -13,7 +13,7 @@ internal static class EpochKeyItem
     private const int EntrySize = sizeof(ulong) + ClusterKeys.KeyLength;
 
     /// <summary>Generates the key of a new cluster's first epoch.</summary>
-    public static void Draw(StateDirectory state, RootKey root)
+    public static void GenerateAndStore(StateDirectory state, RootKey root)
     {
         using var record = SecretBuffer.Random(EntrySize);
         BinaryPrimitives.WriteUInt64BigEndian(record.Span, FirstEpoch);

@@ -29,11 +29,11 @@ internal sealed class Vouching(HardwareIdentity identity, ClusterIdentity cluste
     {
         if (module.Membership.NextKey is { } storedKey)
         {
-            return cluster.RequestFor(storedKey);
+            return cluster.CreateRequestFor(storedKey);
         }
 
         var stored = await module.Membership.KeepNextKeyAsync(mandate, cluster.SealNextTlsKey(), cancel);
-        return stored.IsOk ? cluster.RequestFor(stored.Value) : stored.Cause;
+        return stored.IsOk ? cluster.CreateRequestFor(stored.Value) : stored.Cause;
     }
 
     /// <summary>Installs a new certificate for the cluster's present or next key, and presents it to new connections.</summary>
@@ -68,10 +68,10 @@ internal sealed class Vouching(HardwareIdentity identity, ClusterIdentity cluste
         return (keySha256, nextKey?.Sha256 ?? "", stored?.CustomerCa ?? cluster.Anchor);
     }
 
-    public IReadOnlyList<(CertificateExpiry Expiry, int Warning)> Expiries()
+    public IReadOnlyList<(CertificateExpiry Expiry, int Warning)> ListExpiries()
     {
         var now = clock.GetUtcNow();
-        return [.. ExpiriesOf(cluster, identity, module).Select(expiry => (expiry, expiry.Warning(now)))];
+        return [.. ExpiriesOf(cluster, identity, module).Select(expiry => (expiry, expiry.GetWarningDays(now)))];
     }
 
     public static IEnumerable<CertificateExpiry> ExpiriesOf(ClusterIdentity? cluster, HardwareIdentity? identity, Module? module) =>

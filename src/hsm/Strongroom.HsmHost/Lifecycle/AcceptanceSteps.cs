@@ -24,17 +24,17 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
         steps.RunAsync<Outcome<AcceptStoreReply>>(
             async () =>
             {
-                _ = running.Unsealed();
+                _ = running.RequireUnsealed();
                 var unaccepted = running.Unaccepted ?? throw new NotNowException("there is nothing to accept: the store matches what this HSM remembers");
                 if (unaccepted.IsOfBackup)
                 {
                     state.ReadInheritedSettings();
                 }
 
-                var wasAcceptedElsewhere = await running.TryFollowAsync(running.Root!, cancel);
+                var wasAcceptedElsewhere = await running.OpenIfAcceptedAsync(running.Root!, cancel);
                 if (!wasAcceptedElsewhere && await TryAcceptAsync(unaccepted, waivesFipsProvider, running.Root!, credentials, cancel) is { } wrongAdmin)
                 {
-                    await PunishAsync(cancel);
+                    await AuditAndDelayGuessAsync(cancel);
                     return wrongAdmin;
                 }
 
@@ -108,7 +108,7 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
 
         if (IsWrongAdmin(result.Cause, credentials.Count))
         {
-            await PunishAsync(cancel);
+            await AuditAndDelayGuessAsync(cancel);
         }
 
         return result;
@@ -116,7 +116,7 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
 
     // Logs a wrong password, and only then delays the answer, because the caller can cancel the wait.
     // The event names nobody: a typed name may be a password.
-    private async Task PunishAsync(CancellationToken cancel)
+    private async Task AuditAndDelayGuessAsync(CancellationToken cancel)
     {
         try
         {
@@ -124,8 +124,8 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
         }
         finally
         {
-            await guesses.PunishAsync(cancel);
-            Log.WrongAdmin(logger, guesses.Wrong);
+            await guesses.DelayWrongGuessAsync(cancel);
+            Log.WrongAdmin(logger, guesses.WrongGuesses);
         }
     }
 
@@ -167,9 +167,9 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
         }
 
         var admins = string.Join(", ", credentials.Select(credential => credential.Name).Distinct());
-        guesses.Forgive();
-        acceptance.Keep(new(unaccepted, admins, waivesFipsProvider));
-        await running.WhenPossibleAsync(() => running.OpenClusterAsync(root, cancel), cancel);
+        guesses.ResetDelay();
+        acceptance.Save(new(unaccepted, admins, waivesFipsProvider));
+        await running.RetryUntilPossibleAsync(() => running.OpenClusterAsync(root, cancel), cancel);
         Log.Accepted(logger, admins, unaccepted.Head.Epoch, unaccepted.Head.Sequence, running.Cluster?.Module.Position.Epoch ?? 0);
         return null;
     }

@@ -18,7 +18,7 @@ internal sealed class BackupSteps(StateDirectory state, RunningHsm running, Clus
         steps.RunAsync(
             async () =>
             {
-                _ = running.Unsealed();
+                _ = running.RequireUnsealed();
                 if (running.Cluster is not { Identity.IsInitialized: true } cluster)
                 {
                     throw new NotNowException("there is nothing to back up before the cluster is initialized");
@@ -63,11 +63,11 @@ internal sealed class BackupSteps(StateDirectory state, RunningHsm running, Clus
         steps.RunAsync(
             async () =>
             {
-                _ = running.Unsealed();
+                _ = running.RequireUnsealed();
                 var inspection = await BackupInspection.RunAsync(request, running.Root!, cancel);
                 if (inspection is null) // The passphrase or key file is wrong.
                 {
-                    await guesses.PunishAsync(cancel);
+                    await guesses.DelayWrongGuessAsync(cancel);
                 }
 
                 return inspection;
@@ -85,7 +85,7 @@ internal sealed class BackupSteps(StateDirectory state, RunningHsm running, Clus
         steps.RunAsync(
             async () =>
             {
-                var identity = running.Unsealed();
+                var identity = running.RequireUnsealed();
                 if (running.Cluster is not null || running.Unaccepted is not null)
                 {
                     throw new NotNowException("this HSM already has a cluster; a backup is restored into a new one");
@@ -101,7 +101,7 @@ internal sealed class BackupSteps(StateDirectory state, RunningHsm running, Clus
                 {
                     if (await backups.RestoreAsync(path, passphrase, rootKeyFile, kms, running.Root!, identity, cancel) is not { } restored)
                     {
-                        await guesses.PunishAsync(cancel);
+                        await guesses.DelayWrongGuessAsync(cancel);
                         return false;
                     }
 
@@ -113,7 +113,7 @@ internal sealed class BackupSteps(StateDirectory state, RunningHsm running, Clus
                     throw new IdentityException($"nothing was restored: {e.Message}");
                 }
 
-                await running.WhenPossibleAsync(() => running.OpenClusterAsync(running.Root!, cancel), cancel);
+                await running.RetryUntilPossibleAsync(() => running.OpenClusterAsync(running.Root!, cancel), cancel);
                 running.LogState();
                 return true;
             },

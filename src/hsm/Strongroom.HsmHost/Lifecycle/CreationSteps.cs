@@ -9,17 +9,17 @@ namespace Strongroom.HsmHost.Lifecycle;
 internal sealed class CreationSteps(StateDirectory state, RunningHsm running, StepRunner steps, TimeProvider clock, ILogger logger)
 {
     /// <summary>Returns the certificate request of the hardware identity in PEM.</summary>
-    public Task<string> GetIdentityRequestAsync(CancellationToken cancel) => steps.RunAsync(() => Task.FromResult(running.Unsealed().Request), cancel);
+    public Task<string> GetIdentityRequestAsync(CancellationToken cancel) => steps.RunAsync(() => Task.FromResult(running.RequireUnsealed().Request), cancel);
 
     public Task InstallIdentityAsync(string owner, string manufacturer, CancellationToken cancel) =>
-        steps.RunAsync(async () => running.Unsealed().Install(owner, manufacturer, clock.GetUtcNow()), cancel);
+        steps.RunAsync(async () => running.RequireUnsealed().Install(owner, manufacturer, clock.GetUtcNow()), cancel);
 
     /// <summary>Creates a cluster's keys and store on this blank HSM. Returns the one-time activation code.</summary>
     public Task<string> CreateClusterAsync(string cluster, string mode, CancellationToken cancel) =>
         steps.RunAsync(
             async () =>
             {
-                var identity = running.Unjoined();
+                var identity = running.RequireNoCluster();
                 var root = running.Root!;
                 var clusterMode = mode switch
                 {
@@ -31,17 +31,17 @@ internal sealed class CreationSteps(StateDirectory state, RunningHsm running, St
                     _ => throw new IdentityException($"{mode} is not a mode: FIPS or NON_FIPS"),
                 };
                 var clearing = new InterruptedCreation(state, root).TryClearAsync(new(cluster), cancel);
-                var isStoreClear = await StoreLocation.RefuseIfAwayAsync(clearing);
+                var isStoreClear = await StoreLocation.RefuseIfUnreachableAsync(clearing);
                 if (!isStoreClear)
                 {
                     await new StoreLocation(state).RequireAbsentAsync("a creation on another HSM was interrupted before it showed the activation code", cancel);
                 }
 
                 ClusterIdentity.Discard(state);
-                var clusterIdentity = ClusterIdentity.Draw(state, root, identity, cluster, mode, clock.GetUtcNow());
+                var clusterIdentity = ClusterIdentity.Generate(state, root, identity, cluster, mode, clock.GetUtcNow());
                 var (created, code) = await new ClusterOpener(state, root, identity, clock, logger).CreateAsync(clusterIdentity, clusterMode, cancel);
-                clusterIdentity.Complete();
-                running.Keep(created);
+                clusterIdentity.WriteCreationItem();
+                running.SetCluster(created);
                 Log.ClusterCreated(logger, cluster, mode);
                 return code;
             },
@@ -52,7 +52,7 @@ internal sealed class CreationSteps(StateDirectory state, RunningHsm running, St
         steps.RunAsync(
             async () =>
             {
-                var identity = running.Unsealed();
+                var identity = running.RequireUnsealed();
                 var cluster = running.Cluster?.Identity;
                 return new GetCertificatesReply(
                     cluster?.Csr ?? "",
@@ -71,7 +71,7 @@ internal sealed class CreationSteps(StateDirectory state, RunningHsm running, St
         steps.RunAsync(
             () =>
             {
-                var identity = running.Unsealed();
+                var identity = running.RequireUnsealed();
                 if (running.Cluster is not { Identity.IsInitialized: true } cluster)
                 {
                     throw new NotNowException(
@@ -92,7 +92,7 @@ internal sealed class CreationSteps(StateDirectory state, RunningHsm running, St
         steps.RunAsync(
             async () =>
             {
-                _ = running.Unsealed();
+                _ = running.RequireUnsealed();
                 var cluster = running.Cluster ?? throw new NotNowException("this HSM has no cluster yet");
                 if (cluster.Identity.IsInitialized)
                 {
@@ -113,7 +113,7 @@ internal sealed class CreationSteps(StateDirectory state, RunningHsm running, St
                 }
 
                 await cluster.Module.Audit.RecordAsync(AuditOperation.InitializeCluster, detail: null);
-                running.Serve(cluster, running.Root!);
+                running.StartServing(cluster, running.Root!);
             },
             cancel
         );

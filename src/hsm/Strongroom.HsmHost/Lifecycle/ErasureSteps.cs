@@ -24,7 +24,7 @@ internal sealed class ErasureSteps(StateDirectory state, RunningHsm running, Ste
         steps.RunAsync(
             async () =>
             {
-                var identity = running.Unsealed();
+                var identity = running.RequireUnsealed();
                 if (hsm != state.Hsm.Hsm)
                 {
                     throw new NotNowException($"this is {state.Hsm.Hsm}, not {hsm}; nothing was erased");
@@ -76,8 +76,8 @@ internal sealed class ErasureSteps(StateDirectory state, RunningHsm running, Ste
     public static void RequireReceipt(ReadOnlyMemory<byte> receipt, Member leaving, string cluster)
     {
         var (content, signature) = SignedStatement.Read(receipt);
-        SignedStatement.Require(leaving.IdentityKey.Span, "receipt", content, signature);
-        if (!content.AsSpan().SequenceEqual(Receipt(cluster, leaving.Hsm)))
+        SignedStatement.RequireSignature(leaving.IdentityKey.Span, "receipt", content, signature);
+        if (!content.AsSpan().SequenceEqual(EncodeReceipt(cluster, leaving.Hsm)))
         {
             throw new IdentityException($"that is not a receipt of {leaving.Hsm} in {cluster}");
         }
@@ -87,7 +87,7 @@ internal sealed class ErasureSteps(StateDirectory state, RunningHsm running, Ste
     // If the write fails, this HSM tells the cluster that it remains a member.
     private async Task<byte[]> BeginErasureAsync(HardwareIdentity identity, string hsm, CancellationToken cancel)
     {
-        var receipt = SignedStatement.Write(identity, "receipt", Receipt(running.Cluster?.Identity.Cluster.Value ?? "", hsm));
+        var receipt = SignedStatement.Write(identity, "receipt", EncodeReceipt(running.Cluster?.Identity.Cluster.Value ?? "", hsm));
         var path = state.File(ErasingItem);
         try
         {
@@ -124,7 +124,7 @@ internal sealed class ErasureSteps(StateDirectory state, RunningHsm running, Ste
         Files.DiskSync.DirectoryOf(state.File(ReceiptItem));
     }
 
-    private static byte[] Receipt(string cluster, string hsm) => RecordCbor.Write(length: 3, ReceiptFormat, writer =>
+    private static byte[] EncodeReceipt(string cluster, string hsm) => RecordCbor.Write(length: 3, ReceiptFormat, writer =>
         {
             writer.WriteTextString(cluster);
             writer.WriteTextString(hsm);

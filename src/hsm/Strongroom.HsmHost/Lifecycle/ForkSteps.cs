@@ -13,13 +13,13 @@ internal sealed class ForkSteps(StateDirectory state, RunningHsm running, TrustI
 {
     /// <summary>Reads the last commits (heads) in a backup of this HSM, and encrypts them as its proof.</summary>
     public Task<byte[]> ProveAsync(string path, CancellationToken cancel) =>
-        RunAsync(
+        RunRefusingFileErrorsAsync(
             async () =>
             {
-                var (_, cluster) = running.Serving();
+                var (_, cluster) = running.RequireServing();
                 using var reader = BackupReader.Open(path);
                 using var seal = reader.TryOpen(running.Root!) ?? throw new IdentityException($"{path} was made under another root of trust");
-                using var kmsKeys = reader.Header.HasKms ? cluster.Module.KeyTokens.OwnRecordKeys() : null;
+                using var kmsKeys = reader.Header.HasKms ? cluster.Module.KeyTokens.DeriveRecordKeys() : null;
                 var head = await FindHeadAsync(reader.ReadAsync(seal, BackupSeal.Page, cancel), cluster.Identity.Keys);
                 var kmsHead = kmsKeys is null ? default : await FindHeadAsync(reader.ReadAsync(seal, BackupSeal.KmsPage, cancel), kmsKeys);
                 return new BackupProof(head, kmsHead).Seal(cluster.Identity.Keys);
@@ -29,10 +29,10 @@ internal sealed class ForkSteps(StateDirectory state, RunningHsm running, TrustI
 
     /// <summary>Decrypts a <see cref="BackupProof"/>, and signs its head with this HSM's identity key.</summary>
     public Task<byte[]> SignAsync(ReadOnlyMemory<byte> proof, CancellationToken cancel) =>
-        RunAsync(
+        RunRefusingFileErrorsAsync(
             async () =>
             {
-                var (hardware, cluster) = running.Serving();
+                var (hardware, cluster) = running.RequireServing();
                 var opened = BackupProof.Open(cluster.Identity.Keys, proof) ?? throw new NotNowException("the backup's proof is not of the present epoch");
                 return new SignedBackupHead(cluster.Identity.Cluster.Value, state.Hsm.Hsm, opened.Cluster).Write(hardware);
             },
@@ -43,31 +43,31 @@ internal sealed class ForkSteps(StateDirectory state, RunningHsm running, TrustI
     /// <remarks>It does not wait for other steps, because the start waits for this call.</remarks>
     public async Task<CompareBackupsReply> CompareAsync(WireBackupProof[] proofs, CancellationToken cancel)
     {
-        running.Backups.Take(proofs);
+        running.Backups.SetProofs(proofs);
         if (running is not { State: HsmState.Active, Cluster: { } cluster })
         {
             return new(Epoch: 0, Sequence: 0, KmsHeads: "");
         }
 
         var backups = running.Backups.Open(cluster.Identity.Keys);
-        var laterEpochHeads = running.Backups.VerifyLater(cluster.Identity, cluster.Module.Membership.Members);
+        var laterEpochHeads = running.Backups.VerifyLaterEpochs(cluster.Identity, cluster.Module.Membership.Members);
         if (await cluster.Module.FindStoreTroubleAsync(cancel) is not null)
         {
             return new(Epoch: 0, Sequence: 0, KmsHeads: "");
         }
 
         var guard = new ForkGuard(state, cluster.Module, steps.Fail);
-        Array.ForEach([.. laterEpochHeads, .. backups.Select(backup => backup.Cluster)], guard.Check);
+        Array.ForEach([.. laterEpochHeads, .. backups.Select(backup => backup.Cluster)], guard.StopIfHeadIsMissing);
         var position = cluster.Module.Position;
         return new(position.Epoch, position.Sequence, string.Join('\n', backups.Select(backup => backup.Kms)));
     }
 
     /// <summary>Writes a backup of one side of a fork. This also works while the HSM is unaccepted.</summary>
     public Task<BackupCopyReply> BackUpCopyAsync(BackupCopyRequest request, CancellationToken cancel) =>
-        RunAsync(
+        RunRefusingFileErrorsAsync(
             async () =>
             {
-                _ = running.Unsealed();
+                _ = running.RequireUnsealed();
                 var copy = new CopyBackup(state, running.Root!, trust.Current, clock);
                 await copy.WriteAsync(request.Path, new StoreLocation(request.Store), new KmsSource(request.KmsStore, request.Files), cancel);
                 await running.RecordWhenOpenAsync(AuditOperation.BackupBegin, "one side of a fork");
@@ -84,7 +84,7 @@ internal sealed class ForkSteps(StateDirectory state, RunningHsm running, TrustI
             .FirstOrDefaultAsync();
 
     // A fault of the caller's files must not stop the HSM.
-    private Task<T> RunAsync<T>(Func<Task<T>> step, CancellationToken cancel) =>
+    private Task<T> RunRefusingFileErrorsAsync<T>(Func<Task<T>> step, CancellationToken cancel) =>
         steps.RunAsync(
             async () =>
             {

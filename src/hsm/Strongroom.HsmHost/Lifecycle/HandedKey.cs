@@ -31,7 +31,7 @@ internal sealed class HandedKey : IDisposable
     /// <summary>Returns a pipe with the root key and the HSM's state, for <see cref="Receive"/>.</summary>
     /// <param name="program">The file descriptor of the next program. That program closes it.</param>
     public static SafeFileHandle Send(RootKey root, HsmFile hsm, TrustInUse trust, HeadId anchor, int program) =>
-        KeyPipe.Fill(root.Bytes, string.Join('\0', Format, Describe(hsm), trust.Name, trust.IsRecovered, anchor, program));
+        KeyPipe.CreateWithKey(root.Bytes, string.Join('\0', Format, DescribeHsmAndModule(hsm), trust.Name, trust.IsRecovered, anchor, program));
 
     /// <summary>Reads the root key that the HSM left in a pipe. Call this before any other code is loaded.</summary>
     /// <returns>Null if hsm.json names another HSM or FIPS module than before the restart.</returns>
@@ -39,7 +39,7 @@ internal sealed class HandedKey : IDisposable
     {
         var handed = new HandedKey();
         var facts = KeyPipe.Drain(descriptor, handed._key)?.Split('\0');
-        if (facts is [Format, var earlierSettings, var rootOfTrust, var recovered, var anchor, var program] && earlierSettings == Describe(hsm))
+        if (facts is [Format, var earlierSettings, var rootOfTrust, var recovered, var anchor, var program] && earlierSettings == DescribeHsmAndModule(hsm))
         {
             // Close the descriptor through which this program was started.
             new SafeFileHandle(int.Parse(program, CultureInfo.InvariantCulture), ownsHandle: true).Dispose();
@@ -54,7 +54,7 @@ internal sealed class HandedKey : IDisposable
     }
 
     /// <summary>The next program accepts the root key only if this is true.</summary>
-    public static bool Fits(HsmFile running, HsmFile next) => Describe(running) == Describe(next);
+    public static bool HasSameHsmAndModule(HsmFile running, HsmFile next) => DescribeHsmAndModule(running) == DescribeHsmAndModule(next);
 
     /// <summary>Returns the key once. Returns null if the files of the root of trust were changed.</summary>
     public RootKey? Take(RootOfTrust trust, string hsm)
@@ -72,5 +72,5 @@ internal sealed class HandedKey : IDisposable
 
     public void Dispose() => CryptographicOperations.ZeroMemory(_key);
 
-    private static string Describe(HsmFile hsm) => $"{hsm.Hsm}\n{hsm.Fips?.Module}\n{hsm.Fips?.Config}";
+    private static string DescribeHsmAndModule(HsmFile hsm) => $"{hsm.Hsm}\n{hsm.Fips?.Module}\n{hsm.Fips?.Config}";
 }

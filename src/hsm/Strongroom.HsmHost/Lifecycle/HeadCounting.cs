@@ -9,19 +9,19 @@ internal sealed class HeadCounting(RunningHsm running, TrustInUse trust, StepRun
 {
     // A TPM's flash memory lasts for about 500,000 writes. At this rate, that is more than nine years if only one HSM uses the TPM.
     private static readonly TimeSpan CountAtMostEvery = TimeSpan.FromMinutes(10);
-    private static readonly TimeSpan LookForNewHead = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan HeadCheckInterval = TimeSpan.FromSeconds(1);
 
     // Only life cycle steps (StepRunner) use these fields.
     private HeadPosition? _countedPosition;
     private bool _isCounting;
 
-    public void Begin()
+    public void StartCounting()
     {
-        _countedPosition = trust.Current.CounterOf(running.Root!)?.ReadHead()?.Position;
+        _countedPosition = trust.Current.FindCounter(running.Root!)?.ReadHead()?.Position;
         if (trust.Current.Kind.HasTpm() && !_isCounting)
         {
             _isCounting = true;
-            CountLater(LookForNewHead);
+            ScheduleNextCount(HeadCheckInterval);
         }
     }
 
@@ -34,7 +34,7 @@ internal sealed class HeadCounting(RunningHsm running, TrustInUse trust, StepRun
             return false;
         }
 
-        if (trust.Current.CounterOf(running.Root!) is not { } counter)
+        if (trust.Current.FindCounter(running.Root!) is not { } counter)
         {
             return false;
         }
@@ -54,8 +54,8 @@ internal sealed class HeadCounting(RunningHsm running, TrustInUse trust, StepRun
         return true;
     }
 
-    private void CountLater(TimeSpan delay) => _ = steps.RunLaterAsync(delay, CountAndRepeatAsync, CancellationToken.None);
+    private void ScheduleNextCount(TimeSpan delay) => _ = steps.RunLaterAsync(delay, CountAndRepeatAsync, CancellationToken.None);
 
     // Pauses longer after a use of the TPM, to spare its flash memory.
-    private async Task CountAndRepeatAsync() => CountLater(CountNewHead() ? CountAtMostEvery : LookForNewHead);
+    private async Task CountAndRepeatAsync() => ScheduleNextCount(CountNewHead() ? CountAtMostEvery : HeadCheckInterval);
 }

@@ -26,7 +26,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
     private readonly ListenerCounters _counters = new(new ConnectionLimits());
     private readonly long _started;
     private readonly Disks _disks;
-    private readonly MetricsCollector _readings;
+    private readonly MetricsCollector _metricsCollector;
     private readonly ClusterBackups _backups;
     private readonly StepRunner _steps;
     private readonly TrustInUse _trust;
@@ -48,7 +48,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
         var store = new StoreLocation(state);
         (string, string)[] disks = store.Folder is { } folder ? [("state", state.Path), ("store", folder)] : [("state", state.Path)];
         _disks = new Disks(clock, disks);
-        _readings = new MetricsCollector(state, _counters, _disks, clock);
+        _metricsCollector = new MetricsCollector(state, _counters, _disks, clock);
         _running = new RunningHsm(state, _steps, CreateServingHsm, clock, loggers, _logger);
         _counting = new HeadCounting(_running, _trust, _steps, _logger);
 
@@ -115,7 +115,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
                     Log.Banner(_logger, banner);
                 }
 
-                _metrics = new MetricsListener(_state.Hsm.MetricsEndPoint, _counters.OfMetrics, MetricsAsync, _logger);
+                _metrics = new MetricsListener(_state.Hsm.MetricsEndPoint, _counters.MetricsConnections, RenderMetricsAsync, _logger);
                 Erasure.RefuseIfErased();
                 SecretArena.Initialize();
                 SelfTests.Run();
@@ -150,8 +150,8 @@ internal sealed class HsmLifecycle : IAsyncDisposable
         return new GetHsmReportReply(HsmReport.Format, complete.Encode());
     }
 
-    public Task<string> MetricsAsync(CancellationToken cancel) =>
-        _readings.TextAsync(_running.State, _running.Cluster, _running.Identity, _running.Service?.Receivers, cancel);
+    public Task<string> RenderMetricsAsync(CancellationToken cancel) =>
+        _metricsCollector.RenderAsync(_running.State, _running.Cluster, _running.Identity, _running.Service?.Receivers, cancel);
 
     /// <inheritdoc cref="AuditLog.Reserve"/>
     public EventRoom? ReserveEventRoom(int textBytes) =>
@@ -159,7 +159,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        if (_steps.AreOver)
+        if (_steps.IsStopping)
         {
             return;
         }
@@ -262,13 +262,15 @@ internal sealed class HsmLifecycle : IAsyncDisposable
             Epoch = position.Epoch,
             Sequence = position.Sequence,
             UptimeSeconds = (ulong)_clock.GetElapsedTime(_started).TotalSeconds,
-            Anchor = _running.Unaccepted is { IsOfBackup: false, IsOfDisk: false } asked ? new AnchorReport(asked.Anchor.Epoch, asked.Anchor.Sequence) : null,
+            Anchor = _running.Unaccepted is { IsOfBackup: false, IsDiskRollback: false } asked
+                ? new AnchorReport(asked.Anchor.Epoch, asked.Anchor.Sequence)
+                : null,
             IsTpmUnused = hasTpm ? _trust.IsRecovered || _trust.Trouble is not null : null,
             FormerRootOpensStore = _running.Cluster is { UsesFormerMemberKey: true },
             FipsMark = FipsSettings.LoadedMark,
             CopiedRecords = _backups.Copied,
             UnusableKeys = _backups.UnusableKeys,
-            FullDisks = [.. _disks.Full()],
+            FullDisks = [.. _disks.ListFullDisks()],
             LostFiles = FindLostFiles(),
             ReplacedFiles = [.. FindReplacedCode().Take(4)],
             FailingReceivers = receivers?.NamesOf(receiver => receiver.Failure is not null) ?? [],
@@ -282,7 +284,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
         };
     }
 
-    private IEnumerable<Counter> CountersOf(HsmReport report) => _readings.Counters(report, _running.Cluster, _running.Service?.Receivers);
+    private IEnumerable<Counter> CountersOf(HsmReport report) => _metricsCollector.Counters(report, _running.Cluster, _running.Service?.Receivers);
 
     private string[] FindLostFiles() =>
         _running.Cluster is { Anchor.IsLost: true } ? [AnchoredStore.AnchorItem, .. _state.Used.FindLost()] : _state.Used.FindLost();

@@ -7,7 +7,7 @@ internal sealed class JobSteps(StateDirectory state, RunningHsm running, RootOfT
 {
     public async Task<Outcome> RunAsync(RunJobRequest request, CancellationToken cancel)
     {
-        var permitted = await running.Serving().Cluster.Module.Jobs.PermitAsync(request.Name, request.Content, cancel);
+        var permitted = await running.RequireServing().Cluster.Module.Jobs.PermitAsync(request.Name, request.Content, cancel);
         if (!permitted.IsOk)
         {
             return permitted.Cause;
@@ -20,7 +20,7 @@ internal sealed class JobSteps(StateDirectory state, RunningHsm running, RootOfT
                 await roots.ReplaceSharesAsync((string)arguments["share_set"]!, cancel);
                 break;
             case JobNames.Certificates:
-                return await creation.RenewAsync(renewals => renewals.OfJobAsync(state.Hsm.Hsm, arguments, mandate, cancel), cancel);
+                return await creation.RenewAsync(renewals => renewals.RenewForJobAsync(state.Hsm.Hsm, arguments, mandate, cancel), cancel);
             case JobNames.Receiver:
                 await receivers.AddAsync(arguments, cancel);
                 break;

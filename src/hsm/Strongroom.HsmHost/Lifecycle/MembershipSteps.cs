@@ -11,11 +11,11 @@ namespace Strongroom.HsmHost.Lifecycle;
 /// <summary>Adds HSMs to a cluster and removes them.</summary>
 internal sealed class MembershipSteps(StateDirectory state, RunningHsm running, StepRunner steps, TimeProvider clock, ILogger logger)
 {
-    private const string LeavesByAnother = "an HSM must be removed from its cluster by another member";
+    private const string CannotRemoveItself = "an HSM must be removed from its cluster by another member";
 
     /// <summary>Returns the application with which this blank HSM can join a cluster.</summary>
-    public Task<byte[]> ApplyAsync(string cluster, CancellationToken cancel) =>
-        steps.RunAsync(async () => MemberApplication.Write(state, running.Root!, running.Unjoined(), cluster), cancel);
+    public Task<byte[]> CreateApplicationAsync(string cluster, CancellationToken cancel) =>
+        steps.RunAsync(async () => MemberApplication.Write(state, running.Root!, running.RequireNoCluster(), cluster), cancel);
 
     /// <summary>Lets HSMs join without an admin's approval, as long as the cluster has no admin.</summary>
     public Task<Outcome> LetHsmsJoinAsync(CancellationToken cancel) =>
@@ -42,7 +42,7 @@ internal sealed class MembershipSteps(StateDirectory state, RunningHsm running, 
         steps.RunAsync(
             async () =>
             {
-                var (identity, cluster) = running.Serving();
+                var (identity, cluster) = running.RequireServing();
                 var (application, key) = MemberApplication.Read(encodedApplication, issued, identity, roots, clock.GetUtcNow());
                 if (application.Cluster != cluster.Identity.Cluster.Value)
                 {
@@ -75,7 +75,7 @@ internal sealed class MembershipSteps(StateDirectory state, RunningHsm running, 
         steps.RunAsync(
             async () =>
             {
-                var identity = running.Unjoined();
+                var identity = running.RequireNoCluster();
                 identity.RequireCertified();
                 state.ReadInheritedSettings();
                 var admitted = MemberAdmission.Read(admission, identity, clock.GetUtcNow());
@@ -88,7 +88,7 @@ internal sealed class MembershipSteps(StateDirectory state, RunningHsm running, 
                 using var keys = KeyEnvelope.TryOpen(memberKey, MemberAdmission.Purpose(admitted.Cluster, admitted.Hsm), admitted.Envelope)
                     ?? throw new IdentityException("the keys in the admission are not for this HSM");
                 var cluster = new StoreClusterId(admitted.Cluster);
-                var stored = await StoreLocation.RefuseIfAwayAsync(ReadCertificateAsync(cluster, keys, cancel));
+                var stored = await StoreLocation.RefuseIfUnreachableAsync(ReadCertificateAsync(cluster, keys, cancel));
                 using var tlsKey = stored.TlsKey;
 
                 ClusterIdentity.Discard(state);
@@ -99,12 +99,12 @@ internal sealed class MembershipSteps(StateDirectory state, RunningHsm running, 
                 {
                     AnchoredStore.RememberHead(state, running.Root!, cluster, admitted.Position, admitted.Head);
                     // Store the members now, because one of them may begin an epoch before the store is open.
-                    new KnownMembers(state, running.Root!).Keep(stored.Members);
-                    joined.Complete();
+                    new KnownMembers(state, running.Root!).Save(stored.Members);
+                    joined.WriteCreationItem();
                 }
 
                 state.Remove(ClusterIdentity.JoiningItem);
-                await running.WhenPossibleAsync(() => running.OpenClusterAsync(running.Root!, cancel), cancel);
+                await running.RetryUntilPossibleAsync(() => running.OpenClusterAsync(running.Root!, cancel), cancel);
                 running.LogState();
 
                 SecretBuffer CopyItem(string item) =>
@@ -124,14 +124,14 @@ internal sealed class MembershipSteps(StateDirectory state, RunningHsm running, 
         steps.RunAsync(
             async () =>
                 hsm == state.Hsm.Hsm
-                    ? throw new NotNowException(LeavesByAnother)
-                    : await running.Serving().Cluster.Module.Membership.ReleaseAsync(hsm, credentials, cancel),
+                    ? throw new NotNowException(CannotRemoveItself)
+                    : await running.RequireServing().Cluster.Module.Membership.ReleaseAsync(hsm, credentials, cancel),
             cancel
         );
 
     /// <summary>Lets admins approve a repair of the KMS. Returns the proof of that approval for the KMS.</summary>
     public Task<Outcome<ReadOnlyMemory<byte>>> ApproveRepairAsync(string statement, IReadOnlyList<AdminCredential> credentials, CancellationToken cancel) =>
-        steps.RunAsync(async () => await running.Serving().Cluster.Module.KmsServers.ApproveRepairAsync(statement, credentials, cancel), cancel);
+        steps.RunAsync(async () => await running.RequireServing().Cluster.Module.KmsServers.ApproveRepairAsync(statement, credentials, cancel), cancel);
 
     /// <summary>Removes another HSM from the cluster.</summary>
     /// <param name="receipt">The HSM's proof that it was erased. Null: it may still have its keys, so earlier login tickets end.</param>
@@ -145,11 +145,11 @@ internal sealed class MembershipSteps(StateDirectory state, RunningHsm running, 
         steps.RunAsync(
             async () =>
             {
-                var (_, cluster) = running.Serving();
+                var (_, cluster) = running.RequireServing();
                 var membership = cluster.Module.Membership;
                 if (hsm == state.Hsm.Hsm)
                 {
-                    throw new NotNowException(LeavesByAnother);
+                    throw new NotNowException(CannotRemoveItself);
                 }
 
                 if (receipt is { } proof && membership.Members.FirstOrDefault(member => member.Hsm == hsm) is { } leaving)
@@ -158,7 +158,7 @@ internal sealed class MembershipSteps(StateDirectory state, RunningHsm running, 
                 }
 
                 EpochKey NextEpoch(IEnumerable<Member> staying) =>
-                    cluster.EpochKeys.Draw(cluster.Identity.Keys.CurrentEpoch + 1, staying, endsTickets: receipt is null);
+                    cluster.EpochKeys.Generate(cluster.Identity.Keys.CurrentEpoch + 1, staying, endsTickets: receipt is null);
 
                 var withdrawn = await membership.WithdrawAsync(hsm, isErased: receipt is not null, credentials, NextEpoch, cancel);
                 if (!withdrawn.IsOk)

@@ -12,11 +12,15 @@ namespace Strongroom.HsmHost.Lifecycle;
 /// <summary>Renews certificates over the control socket. This needs no TLS connection, so it also works after a certificate has expired.</summary>
 internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, Vouching vouching, TimeProvider clock)
 {
-    public async Task<Outcome<RenewCertificateReply>> OfClusterAsync(RenewCertificateRequest request, AdminCredential[] credentials, CancellationToken cancel)
+    public async Task<Outcome<RenewCertificateReply>> RenewClusterAsync(
+        RenewCertificateRequest request,
+        AdminCredential[] credentials,
+        CancellationToken cancel
+    )
     {
         var renewed = await cluster.Module.Renewals.RenewCertificateAsync(
             request.Certificate + request.TrustAnchor,
-            CertificateNames.Of($"{request.Certificate}\n{request.TrustAnchor}"),
+            CertificateNames.Describe($"{request.Certificate}\n{request.TrustAnchor}"),
             credentials,
             mandate => Certificates.RenewAsync(vouching, mandate, request.Certificate, request.TrustAnchor, cancel),
             cancel
@@ -25,7 +29,7 @@ internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, V
     }
 
     /// <summary>Registers a CA for client certificates, or replaces one.</summary>
-    public async Task<Outcome<RenewTrustAnchorReply>> OfTrustAnchorAsync(
+    public async Task<Outcome<RenewTrustAnchorReply>> RenewTrustAnchorAsync(
         RenewTrustAnchorRequest request,
         AdminCredential[] credentials,
         CancellationToken cancel
@@ -38,14 +42,14 @@ internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, V
         }
 
         var replaced = request.Replaces == 0 ? (int?)null : (int)Math.Min(request.Replaces, int.MaxValue); // 0: add one.
-        var names = CertificateNames.Of(certificates.Value);
+        var names = CertificateNames.Describe(certificates.Value);
         var anchor = await cluster.Module.Renewals.RenewTrustAnchorAsync(certificates.Value, names, replaced, credentials, cancel);
         return anchor.IsOk ? new RenewTrustAnchorReply((ulong)anchor.Value.Reference) : anchor.Cause;
     }
 
     /// <summary>Installs a job's certificates. Admins have not seen them, so only their dates may be new.</summary>
     /// <exception cref="IdentityException">A certificate is missing, or has another key, name or CA.</exception>
-    public async Task<Outcome> OfJobAsync(string hsm, JsonNode arguments, Mandate mandate, CancellationToken cancel)
+    public async Task<Outcome> RenewForJobAsync(string hsm, JsonNode arguments, Mandate mandate, CancellationToken cancel)
     {
         // An HSM that has joined since has new certificates anyway.
         var isInJob = arguments["hsms"]!.AsArray().Any(named => (string?)named == hsm);
@@ -59,16 +63,16 @@ internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, V
             );
             HardwareProof.RequireRenewal(identity.OwnerCertificate, request.Owner, request.OwnerRoot, "owner's", clock.GetUtcNow());
             HardwareProof.RequireRenewal(identity.ManufacturerCertificate, request.Manufacturer, request.ManufacturerRoot, "manufacturer's", clock.GetUtcNow());
-            if (Renews(request.Owner, identity.OwnerCertificate))
+            if (IsRenewal(request.Owner, identity.OwnerCertificate))
             {
-                await OfIdentityAsync(request);
+                await RenewIdentityAsync(request);
             }
         }
 
         // All HSMs share the cluster's certificate. Do not replace one that admins have installed since the job began.
         var isReplaced = (string?)arguments["replaces"] is { } former && !HasSha256(former, cluster.Identity.Certificate);
         var includesCluster = (bool?)arguments["with_cluster"] == true;
-        if (!includesCluster || isReplaced || !Renews((string)arguments["cluster"]!, cluster.Identity.Certificate))
+        if (!includesCluster || isReplaced || !IsRenewal((string)arguments["cluster"]!, cluster.Identity.Certificate))
         {
             return Outcome.Ok;
         }
@@ -91,7 +95,7 @@ internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, V
 
     /// <summary>Installs new hardware certificates for the HSM's identity key.</summary>
     /// <exception cref="IdentityException">They are for another key or name, or other roots have signed them. Nothing is changed.</exception>
-    public async Task<Outcome<RenewIdentityReply>> OfIdentityAsync(RenewIdentityRequest request)
+    public async Task<Outcome<RenewIdentityReply>> RenewIdentityAsync(RenewIdentityRequest request)
     {
         var now = clock.GetUtcNow();
         var (owner, manufacturer) = identity.Check(request.Owner, request.Manufacturer, now);
@@ -110,7 +114,7 @@ internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, V
     }
 
     /// <summary>Whether a job's certificate is another one than the present one, and lasts at least as long. Dates have only whole seconds.</summary>
-    internal static bool Renews(string renewedPem, string presentPem)
+    internal static bool IsRenewal(string renewedPem, string presentPem)
     {
         using X509Certificate2 renewed = Pem.OneCertificate(renewedPem, "the job's certificate");
         using X509Certificate2 present = Pem.OneCertificate(presentPem, "the present certificate");

@@ -34,7 +34,7 @@ internal sealed class RestartSteps(StateDirectory state, RunningHsm running, Tru
         using var pinned = Program.Pin();
         if (FindObstacle(request.Program) is { } obstacle)
         {
-            await RequireStartAsync(request, cancel);
+            await CheckProgramStartsAsync(request, cancel);
             return ProtocolText.Cut(obstacle);
         }
 
@@ -64,11 +64,11 @@ internal sealed class RestartSteps(StateDirectory state, RunningHsm running, Tru
     }
 
     /// <summary>Runs the next program with the root key. Returns only if that has failed, and says why.</summary>
-    public string Run(string[] arguments)
+    public string ExecNextProgram(string[] arguments)
     {
         Directory.SetCurrentDirectory("/");
-        string[] command = [Program.Path, .. arguments, "--key-from", $"{KeyPipe.PassOn((int)Pipe!.DangerousGetHandle())}"];
-        return ProcessImage.Replace($"/proc/self/fd/{KeyPipe.PassOn(_nextProgram)}", command, ClosedStart.ListCleanVariables());
+        string[] command = [Program.Path, .. arguments, "--key-from", $"{KeyPipe.KeepOpenAcrossExec((int)Pipe!.DangerousGetHandle())}"];
+        return ProcessImage.Replace($"/proc/self/fd/{KeyPipe.KeepOpenAcrossExec(_nextProgram)}", command, ClosedStart.ListCleanVariables());
     }
 
     private async Task<string?> LogAndPlanAsync(string requestedProgram, SafeFileHandle pinned, string eventText)
@@ -78,7 +78,7 @@ internal sealed class RestartSteps(StateDirectory state, RunningHsm running, Tru
             return ProtocolText.Cut(obstacle);
         }
 
-        if (!Program.IsStill(pinned) || Planned.IsCompleted)
+        if (!Program.IsStillInstalled(pinned) || Planned.IsCompleted)
         {
             throw new NotNowException("the program is being replaced, or the HSM restarts already. Try again");
         }
@@ -91,10 +91,10 @@ internal sealed class RestartSteps(StateDirectory state, RunningHsm running, Tru
     }
 
     // Without a handover, the caller may simply end this HSM. So check first that the installed program starts.
-    private async Task RequireStartAsync(RestartRequest request, CancellationToken cancel)
+    private async Task CheckProgramStartsAsync(RestartRequest request, CancellationToken cancel)
     {
         var getsNoKey = running.State == HsmState.Active && (StartsWithoutPerson || !running.Cluster!.Module.Cluster.AllowsUnsealedRestart);
-        if (getsNoKey && request.CheckOnly && request.Program == Program.Path && HandedKey.Fits(state.Hsm, state.ReadSettingsAgain()))
+        if (getsNoKey && request.CheckOnly && request.Program == Program.Path && HandedKey.HasSameHsmAndModule(state.Hsm, state.ReadSettingsAgain()))
         {
             await TryStartAsync(cancel);
         }
@@ -140,6 +140,8 @@ internal sealed class RestartSteps(StateDirectory state, RunningHsm running, Tru
             throw new NotNowException("files in its folder were deleted or changed. `strongroom status` says how to repair them");
         }
 
-        return HandedKey.Fits(state.Hsm, state.ReadSettingsAgain()) ? Program.FindExposure(state.Hsm.Fips) : "hsm.json names another FIPS module";
+        return HandedKey.HasSameHsmAndModule(state.Hsm, state.ReadSettingsAgain())
+            ? Program.FindExposure(state.Hsm.Fips)
+            : "hsm.json names another FIPS module";
     }
 }

@@ -61,25 +61,25 @@ internal sealed class RootOfTrustSteps(
         steps.RunAsync<SetRootOfTrustReply?>(
             async () =>
             {
-                _ = running.Unsealed();
+                _ = running.RequireUnsealed();
 
                 var eventPrefix = $"root of trust of {state.Hsm.Hsm}: from {trust.Current.Name} to ";
                 var wantedKind = RootOfTrustKinds.Find(request.RootOfTrust)?.Name() ?? "an unknown type";
                 var previous = trust.Current;
                 try
                 {
-                    var choice = ChoiceOf(request, externalKey);
+                    var choice = ParseChoice(request, externalKey);
                     // A TPM or external key must open the present root key in a job too. Otherwise the HSM's user could put in their own.
                     var needsProof = !isOfJob || choice.Kind != RootOfTrustKind.Shares;
-                    if (needsProof && !await IsProvenAsync(request, choice, cancel))
+                    if (needsProof && !await HasPresentSecretAsync(request, choice, cancel))
                     {
-                        await guesses.PunishAsync(cancel);
-                        Log.WrongPassphrase(logger, guesses.Wrong);
+                        await guesses.DelayWrongGuessAsync(cancel);
+                        Log.WrongPassphrase(logger, guesses.WrongGuesses);
                         return null;
                     }
 
-                    guesses.Forgive();
-                    var variables = isOfJob ? null : await RequireHoldersAsync(request, choice, cancel);
+                    guesses.ResetDelay();
+                    var variables = isOfJob ? null : await RequireConsentAsync(request, choice, cancel);
                     await RequireNewSharesAsync(request, choice, isOfJob, cancel);
                     var changeWarnings = await ChangeAsync(request, choice, eventPrefix + choice, variables, cancel);
                     Log.RootOfTrustChanged(logger, choice.ToString());
@@ -112,7 +112,7 @@ internal sealed class RootOfTrustSteps(
             cancel
         );
 
-    private RootChoice ChoiceOf(SetRootOfTrustRequest request, (string?, string?) externalKey)
+    private RootChoice ParseChoice(SetRootOfTrustRequest request, (string?, string?) externalKey)
     {
         if (RootOfTrustKinds.Find(request.RootOfTrust) is not { } kind || kind == RootOfTrustKind.File)
         {
@@ -123,7 +123,7 @@ internal sealed class RootOfTrustSteps(
         return RootChoice.Of(kind, shareSet, request.Tpm, request.Pcrs, externalKey, trust.Current.Described);
     }
 
-    private async Task<bool> IsProvenAsync(SetRootOfTrustRequest request, RootChoice choice, CancellationToken cancel)
+    private async Task<bool> HasPresentSecretAsync(SetRootOfTrustRequest request, RootChoice choice, CancellationToken cancel)
     {
         // The share holders have just approved this state of the machine, so they need not meet again to seal the key to it.
         if (
@@ -160,7 +160,7 @@ internal sealed class RootOfTrustSteps(
     // A change to other shares, another TPM or another external key needs the present shares or the admins' approval.
     // Otherwise a caller who may only start the HSM could choose ones of its own, and open the backups or the root key.
     // Returns the external key's variables as admins have approved them, or null if the change needs no approval.
-    private async Task<string?> RequireHoldersAsync(SetRootOfTrustRequest request, RootChoice choice, CancellationToken cancel)
+    private async Task<string?> RequireConsentAsync(SetRootOfTrustRequest request, RootChoice choice, CancellationToken cancel)
     {
         if (!request.Shares.IsEmpty || !ClusterIdentity.Exists(state) || trust.Current.Described is not { Shares.Set: var presentSet } present)
         {
@@ -174,7 +174,7 @@ internal sealed class RootOfTrustSteps(
             return null;
         }
 
-        var variables = VariablesText.Of(choice.External?.VariablesFile, running.Root!);
+        var variables = VariablesText.DescribeFile(choice.External?.VariablesFile, running.Root!);
         var tpm = choice.Device is null ? "" : $", in the TPM {choice.Device}";
         var sealedWhere = choice.External is { } key ? $", under the key {key}{variables}" : tpm;
         var operation = $"change the root of trust of {state.Hsm.Hsm} to {choice}{sealedWhere}, without the holders of {presentSet.Summary}";
@@ -210,7 +210,7 @@ internal sealed class RootOfTrustSteps(
 
             // If the present shares were given too, record the holders' consent, which a job needs at the other HSMs.
             var recordsConsent = !request.Shares.IsEmpty && jobs is not null;
-            if (recordsConsent && await jobs!.NoteHoldersAsync(oldSet!.Statement, choice.Set!.Statement, cancel) is { IsOk: false } failed)
+            if (recordsConsent && await jobs!.RecordConsentAsync(oldSet!.Statement, choice.Set!.Statement, cancel) is { IsOk: false } failed)
             {
                 throw new StateException(failed.Cause.Text);
             }
@@ -237,7 +237,7 @@ internal sealed class RootOfTrustSteps(
         var head = running.Cluster?.Module.Newest ?? default;
         var newTrust = await DescribedRootOfTrust.PrepareAsync(state.Path, state.Hsm.Hsm, newRoot, choice, request.NewPassphrase, head, cancel);
 
-        if (approvedVariables is not null && approvedVariables != VariablesText.Of(choice.External?.VariablesFile, running.Root!))
+        if (approvedVariables is not null && approvedVariables != VariablesText.DescribeFile(choice.External?.VariablesFile, running.Root!))
         {
             throw new StateException("the file of --external-key-env has changed since its approval. Repeat the command to open a new request");
         }
@@ -262,7 +262,7 @@ internal sealed class RootOfTrustSteps(
         }
 
         trust.Replace(newTrust);
-        counting.Begin();
+        counting.StartCounting();
         if (onlySealsAgain)
         {
             return [];

@@ -70,7 +70,7 @@ internal sealed class RunningHsm(
     public void LogState() => Log.Reached(logger, state.Hsm.Hsm, State.ToString());
 
     /// <exception cref="NotNowException">The HSM is sealed or has failed.</exception>
-    public HardwareIdentity Unsealed()
+    public HardwareIdentity RequireUnsealed()
     {
         steps.RequireNoFailure();
         var (reason, text) = WaitsFor;
@@ -79,18 +79,18 @@ internal sealed class RunningHsm(
     }
 
     /// <exception cref="NotNowException">The HSM is not unsealed, or already has a cluster.</exception>
-    public HardwareIdentity Unjoined()
+    public HardwareIdentity RequireNoCluster()
     {
-        var identity = Unsealed();
+        var identity = RequireUnsealed();
         return _cluster is null && _unaccepted is null
             ? identity
             : throw new NotNowException($"this HSM is a member of {_cluster?.Identity.Cluster.ToString() ?? "a cluster"} already");
     }
 
     /// <exception cref="NotNowException">The HSM has no initialized cluster.</exception>
-    public (HardwareIdentity Identity, OpenCluster Cluster) Serving()
+    public (HardwareIdentity Identity, OpenCluster Cluster) RequireServing()
     {
-        var identity = Unsealed();
+        var identity = RequireUnsealed();
         return _cluster is { Identity.IsInitialized: true } cluster
             ? (identity, cluster)
             : throw new NotNowException("this HSM has no initialized cluster, which others could join or leave");
@@ -161,12 +161,12 @@ internal sealed class RunningHsm(
         _unaccepted = null;
         var position = cluster.Module.Position;
         Log.Opened(logger, cluster.Identity.Cluster.Value, position.Epoch, position.Sequence, watch.ElapsedMilliseconds);
-        Keep(cluster);
+        SetCluster(cluster);
         await new PendingEvents(state, root).LogAsync(cluster.Module);
         _ = await PublishMemberKeyAsync(); // It tries again by itself.
         if (cluster.Identity.IsInitialized)
         {
-            Serve(cluster, root);
+            StartServing(cluster, root);
         }
     }
 
@@ -187,29 +187,29 @@ internal sealed class RunningHsm(
         return obstacle;
     }
 
-    public void Keep(OpenCluster cluster)
+    public void SetCluster(OpenCluster cluster)
     {
         _service = new ClusterService(cluster, state, loggers, logger, steps.Fail);
         _cluster = cluster;
     }
 
     /// <param name="root">At the start, <see cref="Root"/> is set only after the cluster serves.</param>
-    public void Serve(OpenCluster cluster, RootKey root) => _service!.Listen(createServingHsm(cluster, root), state.Hsm.DataEndPoint, clock);
+    public void StartServing(OpenCluster cluster, RootKey root) => _service!.Listen(createServingHsm(cluster, root), state.Hsm.DataEndPoint, clock);
 
     /// <summary>Repeats an action that has begun and can't be undone, until store and disk are available.</summary>
     /// <remarks>A starting or unreachable etcd recovers by itself. A full disk needs somebody to free space.</remarks>
-    public async Task WhenPossibleAsync(Func<Task> open, CancellationToken cancel)
+    public async Task RetryUntilPossibleAsync(Func<Task> open, CancellationToken cancel)
     {
         while (true)
         {
             try
             {
-                await FindStoreAsync(cancel);
+                await ProbeStoreAsync(cancel);
                 await open();
                 _isWaiting = false;
                 return;
             }
-            catch (Exception temporary) when (PassingFault.Is(temporary))
+            catch (Exception temporary) when (PassingFault.IsTemporary(temporary))
             {
                 var cause = PassingFault.Describe(temporary);
                 if (!_isWaiting || cause != WaitsFor.Text)
@@ -226,7 +226,7 @@ internal sealed class RunningHsm(
     }
 
     /// <summary>Reads the store once, if there is a cluster. A new store needs longer for its first read.</summary>
-    public async Task FindStoreAsync(CancellationToken cancel) => _ = ClusterIdentity.Exists(state) && await new StoreLocation(state).ExistsAsync(cancel);
+    public async Task ProbeStoreAsync(CancellationToken cancel) => _ = ClusterIdentity.Exists(state) && await new StoreLocation(state).ExistsAsync(cancel);
 
     // Marks the store as unaccepted, and watches it for an acceptance on another HSM. Logs each new cause once.
     public void WaitForAcceptance(Acceptance acceptable, string cause, RootKey root)
@@ -242,7 +242,7 @@ internal sealed class RunningHsm(
     }
 
     /// <summary>Opens the cluster if admins have accepted the store on another HSM.</summary>
-    public async Task<bool> TryFollowAsync(RootKey root, CancellationToken cancel)
+    public async Task<bool> OpenIfAcceptedAsync(RootKey root, CancellationToken cancel)
     {
         if (!await new StoreAcceptance(state, root).HasNewEpochAsync(cancel))
         {
@@ -258,9 +258,9 @@ internal sealed class RunningHsm(
     // the attempt informs members that have started since, and updates what the admins must accept.
     private async Task CheckStoreAgainAsync(Acceptance unaccepted, RootKey root)
     {
-        var isBetweenMachines = unaccepted is { Damaged: "", IsOfDisk: false } && new StoreLocation(state).Folder is null;
+        var isBetweenMachines = unaccepted is { Damaged: "", IsDiskRollback: false } && new StoreLocation(state).Folder is null;
         var isFork = isBetweenMachines && new ForkFiles(state.Path).Missing is not [];
-        if (!await TryFollowAsync(root, CancellationToken.None) && isFork)
+        if (!await OpenIfAcceptedAsync(root, CancellationToken.None) && isFork)
         {
             await OpenClusterAsync(root, CancellationToken.None);
         }
@@ -269,13 +269,13 @@ internal sealed class RunningHsm(
     // Polls the store while it is unaccepted. Admins accept it on any one HSM, and the others then see a new epoch.
     private async Task FollowAcceptanceAsync(Acceptance unaccepted, RootKey root)
     {
-        while (ReferenceEquals(_unaccepted, unaccepted) && !steps.AreOver && !steps.Failed.IsCompleted)
+        while (ReferenceEquals(_unaccepted, unaccepted) && !steps.IsStopping && !steps.Failed.IsCompleted)
         {
             await Task.Delay(AcceptanceCheckInterval, clock);
             try
             {
                 await steps.RunAsync(
-                    () => ReferenceEquals(_unaccepted, unaccepted) && !steps.AreOver ? CheckStoreAgainAsync(unaccepted, root) : Task.CompletedTask,
+                    () => ReferenceEquals(_unaccepted, unaccepted) && !steps.IsStopping ? CheckStoreAgainAsync(unaccepted, root) : Task.CompletedTask,
                     CancellationToken.None
                 );
             }

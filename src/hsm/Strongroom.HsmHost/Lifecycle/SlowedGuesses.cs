@@ -6,15 +6,15 @@ internal sealed class SlowedGuesses(TimeProvider clock)
     private static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(30);
 
     /// <summary>The number of wrong guesses since the last correct one.</summary>
-    public int Wrong { get; private set; }
+    public int WrongGuesses { get; private set; }
 
     /// <summary>Waits after a wrong guess. Await this before answering.</summary>
-    public Task PunishAsync(CancellationToken cancel)
+    public Task DelayWrongGuessAsync(CancellationToken cancel)
     {
-        Wrong++;
-        var wait = TimeSpan.FromSeconds(Math.Pow(2, Math.Min(Wrong - 1, 10)));
+        WrongGuesses++;
+        var wait = TimeSpan.FromSeconds(Math.Pow(2, Math.Min(WrongGuesses - 1, 10)));
         return Task.Delay(wait < MaxDelay ? wait : MaxDelay, clock, cancel);
     }
 
-    public void Forgive() => Wrong = 0;
+    public void ResetDelay() => WrongGuesses = 0;
 }

@@ -15,26 +15,26 @@ namespace Strongroom.HsmHost.Lifecycle;
 internal sealed class StepRunner(ILogger logger, TimeProvider clock, Func<bool> watchesStore, Action stopServing) : IAsyncDisposable
 {
     private readonly TaskCompletionSource<string> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly SemaphoreSlim _step = new(1, 1);
-    private volatile bool _areOver;
+    private readonly SemaphoreSlim _stepLock = new(1, 1);
+    private volatile bool _isStopping;
 
     /// <summary>Completes with the reason when the HSM has failed permanently.</summary>
     public Task<string> Failed => _failed.Task;
 
     /// <summary>Whether the HSM is stopping, so that no more steps can run.</summary>
-    public bool AreOver => _areOver;
+    public bool IsStopping => _isStopping;
 
     /// <exception cref="NotNowException">The step was refused, or the HSM has failed.</exception>
     /// <exception cref="IdentityException">The step was refused.</exception>
     public async Task<T> RunAsync<T>(Func<Task<T>> step, CancellationToken cancel)
     {
-        await _step.WaitAsync(cancel);
+        await _stepLock.WaitAsync(cancel);
         try
         {
             RequireNoFailure();
             return await step();
         }
-        catch (Exception e) when (PassingFault.Is(e) || (e is StoreException or AuditFailedException && watchesStore()))
+        catch (Exception e) when (PassingFault.IsTemporary(e) || (e is StoreException or AuditFailedException && watchesStore()))
         {
             // If the store or the log is broken for good, their watcher stops the HSM.
             throw new NotNowException($"{PassingFault.Describe(e)}. Try again later");
@@ -46,7 +46,7 @@ internal sealed class StepRunner(ILogger logger, TimeProvider clock, Func<bool> 
         }
         finally
         {
-            _step.Release();
+            _stepLock.Release();
         }
     }
 
@@ -86,7 +86,7 @@ internal sealed class StepRunner(ILogger logger, TimeProvider clock, Func<bool> 
     // Marks the HSM as failed for good, logs the error, and stops serving. Does nothing while the HSM stops anyway.
     public void Fail(Exception e)
     {
-        if (_areOver)
+        if (_isStopping)
         {
             return;
         }
@@ -107,7 +107,7 @@ internal sealed class StepRunner(ILogger logger, TimeProvider clock, Func<bool> 
     /// <summary>Waits for the running step, and prevents further steps.</summary>
     public async ValueTask DisposeAsync()
     {
-        await _step.WaitAsync();
-        _areOver = true;
+        await _stepLock.WaitAsync();
+        _isStopping = true;
     }
 }

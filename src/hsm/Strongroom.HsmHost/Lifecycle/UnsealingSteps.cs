@@ -47,19 +47,19 @@ internal sealed class UnsealingSteps(
 
                 if (await TryPassphraseAsync(passphrase, cancel) is not { } root)
                 {
-                    if (_failedUnseals.Add()) // True when the limit of wrong passphrases is reached.
+                    if (_failedUnseals.CountAndCheckLimit()) // True when the limit of wrong passphrases is reached.
                     {
-                        _ = await zeroizing.DestroyAsync($"after {state.Hsm.ZeroizeAfterFailedUnseals} wrong passphrases", ZeroizingSteps.ZeroizeAloneWithin);
+                        _ = await zeroizing.DestroyAsync($"after {state.Hsm.ZeroizeAfterFailedUnseals} wrong passphrases", ZeroizingSteps.SlowDiskTimeLimit);
                         throw new NotNowException(Zeroization.Describe(state.Path));
                     }
 
-                    await guesses.PunishAsync(cancel);
-                    Log.WrongPassphrase(logger, guesses.Wrong);
+                    await guesses.DelayWrongGuessAsync(cancel);
+                    Log.WrongPassphrase(logger, guesses.WrongGuesses);
                     return false;
                 }
 
                 trust.IsRecovered = false;
-                await OpenForPeopleAsync(root, [trust.Current.Name], cancel);
+                await OpenAndAuditAsync(root, [trust.Current.Name], cancel);
                 return true;
             },
             cancel
@@ -83,12 +83,12 @@ internal sealed class UnsealingSteps(
                 if (_shares is null)
                 {
                     _shares = shares;
-                    _ = ExpireAsync(shares);
+                    _ = ExpireSharesLaterAsync(shares);
                 }
 
                 Log.ShareGiven(logger, holder, shares.Count, set.Threshold);
                 var reply = new GiveShareReply(holder, (ulong)shares.Count, (ulong)set.Threshold);
-                running.WaitsFor = SealedCause();
+                running.WaitsFor = DescribeWhySealed();
                 if (shares.AreEnough)
                 {
                     await OpenWithSharesAsync(shares, set, cancel);
@@ -125,7 +125,7 @@ internal sealed class UnsealingSteps(
 
         trust.IsRecovered = handed.IsRecovered;
         running.HandedAnchor = handed.Anchor;
-        await running.WhenPossibleAsync(() => OpenAsync(root, cancel), cancel);
+        await running.RetryUntilPossibleAsync(() => OpenAsync(root, cancel), cancel);
         running.LogState();
     }
 
@@ -180,7 +180,7 @@ internal sealed class UnsealingSteps(
             trust.Trouble = refused.Message;
             if (refused is ExternalKeyException or TpmException { IsTemporary: true })
             {
-                _ = AskAgainLaterAsync(cancel);
+                _ = RetryUnsealLaterAsync(cancel);
             }
         }
 
@@ -194,12 +194,12 @@ internal sealed class UnsealingSteps(
         {
             ForgetShares();
             trust.IsRecovered = false;
-            await running.WhenPossibleAsync(() => OpenAsync(root, cancel), cancel);
+            await running.RetryUntilPossibleAsync(() => OpenAsync(root, cancel), cancel);
             running.LogState();
             return;
         }
 
-        running.WaitsFor = SealedCause();
+        running.WaitsFor = DescribeWhySealed();
         var isAlreadyLogged = earlierTrouble is not null && earlierTrouble == trust.Trouble;
         if (!isAlreadyLogged)
         {
@@ -207,10 +207,10 @@ internal sealed class UnsealingSteps(
         }
     }
 
-    private Task AskAgainLaterAsync(CancellationToken cancel) =>
+    private Task RetryUnsealLaterAsync(CancellationToken cancel) =>
         steps.RunLaterAsync(AskAgainEvery, () => running.Root is null ? OpenUnattendedAsync(cancel) : Task.CompletedTask, cancel);
 
-    private Task ExpireAsync(GivenShares given) =>
+    private Task ExpireSharesLaterAsync(GivenShares given) =>
         steps.RunLaterAsync(
             SharesExpireAfter,
             async () =>
@@ -218,7 +218,7 @@ internal sealed class UnsealingSteps(
                 if (ReferenceEquals(_shares, given))
                 {
                     ForgetShares();
-                    running.WaitsFor = SealedCause();
+                    running.WaitsFor = DescribeWhySealed();
                 }
             },
             CancellationToken.None
@@ -233,7 +233,7 @@ internal sealed class UnsealingSteps(
         catch (TpmException refused)
         {
             trust.Trouble = refused.Message;
-            running.WaitsFor = SealedCause();
+            running.WaitsFor = DescribeWhySealed();
             throw new NotNowException(running.WaitsFor.Text);
         }
     }
@@ -249,20 +249,20 @@ internal sealed class UnsealingSteps(
                 ?? throw new StateException($"the shares are right, but {state.File(RootFile.Item)} was changed. Put back a copy of it, or restore a backup");
         }
 
-        new RootKeyChange(state, root).Finish();
+        new RootKeyChange(state, root).FinishIfInterrupted();
         DiskRollback.RequireAcceptanceIfFound(state, trust.Current, root);
         trust.IsRecovered = trust.Current.Kind.HasRecoveryShares();
         var kind = trust.IsRecovered ? "recovery shares" : "shares";
-        await OpenForPeopleAsync(root, holders.Select(holder => $"{kind} of set {set.Id}: {holder}"), cancel);
+        await OpenAndAuditAsync(root, holders.Select(holder => $"{kind} of set {set.Id}: {holder}"), cancel);
     }
 
     // Opens the HSM after a passphrase or shares were entered. Each holder has an event, as its text must be short.
-    private async Task OpenForPeopleAsync(RootKey root, IEnumerable<string> events, CancellationToken cancel)
+    private async Task OpenAndAuditAsync(RootKey root, IEnumerable<string> events, CancellationToken cancel)
     {
-        guesses.Forgive();
+        guesses.ResetDelay();
         _failedUnseals.Reset();
         ForgetShares();
-        await OpenOnceAsync(root, cancel);
+        await OpenWithoutRetryAsync(root, cancel);
         trust.Trouble = null;
         running.LogState();
         if (running.Unaccepted is not null)
@@ -277,18 +277,18 @@ internal sealed class UnsealingSteps(
     }
 
     // Does not wait for the store, because a person is waiting for the answer.
-    private async Task OpenOnceAsync(RootKey root, CancellationToken cancel)
+    private async Task OpenWithoutRetryAsync(RootKey root, CancellationToken cancel)
     {
         running.WaitsFor = new(SealedReason.Opening, "is being opened");
         try
         {
-            await running.FindStoreAsync(cancel);
+            await running.ProbeStoreAsync(cancel);
             await OpenAsync(root, cancel);
         }
-        catch (Exception temporary) when (PassingFault.Is(temporary) && running.Cluster is null)
+        catch (Exception temporary) when (PassingFault.IsTemporary(temporary) && running.Cluster is null)
         {
             root.Dispose();
-            var (reason, text) = SealedCause();
+            var (reason, text) = DescribeWhySealed();
             text += $". It was unsealed, but could not open the cluster: {PassingFault.Describe(temporary)}";
             running.WaitsFor = new(reason, ProtocolText.Cut(text));
             throw new NotNowException($"{PassingFault.Describe(temporary)}. Unseal this HSM again then");
@@ -298,17 +298,17 @@ internal sealed class UnsealingSteps(
     private async Task OpenAsync(RootKey root, CancellationToken cancel)
     {
         var interrupted = new RootKeyChange(state, root);
-        interrupted.Finish();
+        interrupted.FinishIfInterrupted();
         await running.OpenAsync(root, cancel);
         interrupted.DiscardDrafts();
         state.Used.Change(RootOfTrust.Items, trust.Current.RemoveEarlierFiles);
         state.Used.Add(MemberKey.Item); // Only a start after a new epoch reads it.
 
-        counting.Begin();
+        counting.StartCounting();
     }
 
     // Programs up to release 0.10.0 distinguish a sealed HSM from a starting one by the words "recovery shares".
-    private WaitCause SealedCause()
+    private WaitCause DescribeWhySealed()
     {
         var expectsPassphrase = trust.Current.Kind.HasPassphrase() && trust.Trouble is null && _shares is null;
         if (trust.Current.Described?.Shares?.Set is not { } set || expectsPassphrase)
@@ -324,7 +324,7 @@ internal sealed class UnsealingSteps(
 
         var text = trust.Trouble is null
             ? $"waits for recovery shares of {shares}"
-            : $"{trust.Trouble}. To start without the {trust.Current.Kind.Unsealer()}, enter recovery shares of {shares}: strongroom unseal --shares";
+            : $"{trust.Trouble}. To start without the {trust.Current.Kind.UnsealerName()}, enter recovery shares of {shares}: strongroom unseal --shares";
         return new(SealedReason.RecoveryShares, ProtocolText.Cut(text));
     }
 }

@@ -9,7 +9,7 @@ namespace Strongroom.HsmHost.Lifecycle;
 internal sealed class ZeroizingSteps(StateDirectory state, RunningHsm running, StepRunner steps, TimeProvider clock, ILogger logger)
 {
     /// <summary>If no other process destroys the files, this one must wait for a slow disk. Otherwise the root key could survive.</summary>
-    public static readonly TimeSpan ZeroizeAloneWithin = TimeSpan.FromSeconds(45);
+    public static readonly TimeSpan SlowDiskTimeLimit = TimeSpan.FromSeconds(45);
 
     private static readonly TimeSpan ZeroizeWithin = TimeSpan.FromSeconds(1);
 
@@ -54,10 +54,10 @@ internal sealed class ZeroizingSteps(StateDirectory state, RunningHsm running, S
 
         async Task<Outcome<ZeroizeAsAdminReply>> DecideAndZeroizeAsync()
         {
-            var (identity, cluster) = running.Serving();
+            var (identity, cluster) = running.RequireServing();
             var leaving = await new Leaving(state.Hsm.Hsm, identity, cluster.Identity, cluster.Module).BeginAsync(cancel);
             var decision = await cluster.Module.Zeroization.ConfirmAsync(admin, mandate, leaving);
-            return decision.IsOk ? new ZeroizeAsAdminReply(await DestroyAsync("by an admin", ZeroizeAloneWithin)) : decision.Cause;
+            return decision.IsOk ? new ZeroizeAsAdminReply(await DestroyAsync("by an admin", SlowDiskTimeLimit)) : decision.Cause;
         }
     }
 

@@ -10,14 +10,14 @@ internal sealed class EpochKeys(StateDirectory state, RootKey root, HardwareIden
     private string Cluster => cluster.Cluster.Value;
 
     /// <summary>Generates the key of an epoch. This HSM gets it from the store, like the other members.</summary>
-    public EpochKey Draw(ulong epoch, IEnumerable<Member> members, bool endsTickets)
+    public EpochKey Generate(ulong epoch, IEnumerable<Member> members, bool endsTickets)
     {
         using var key = SecretBuffer.Random(ClusterKeys.KeyLength);
-        return Write(epoch, key.Span, members, endsTickets);
+        return SealForMembers(epoch, key.Span, members, endsTickets);
     }
 
     /// <summary>Encrypts the key of an epoch for each member, and signs the result.</summary>
-    public EpochKey Write(ulong epoch, ReadOnlySpan<byte> key, IEnumerable<Member> members, bool endsTickets)
+    public EpochKey SealForMembers(ulong epoch, ReadOnlySpan<byte> key, IEnumerable<Member> members, bool endsTickets)
     {
         var envelopes = new Dictionary<string, ReadOnlyMemory<byte>>(StringComparer.Ordinal);
         foreach (var member in members)
@@ -31,7 +31,7 @@ internal sealed class EpochKeys(StateDirectory state, RootKey root, HardwareIden
 
     /// <summary>Takes over the key of an epoch that this HSM does not have yet.</summary>
     /// <exception cref="StoreDamagedException">The key was not signed by one of these members.</exception>
-    public void Take(EpochKey epochKey, IReadOnlyDictionary<string, Member> trustedById)
+    public void VerifyAndAdopt(EpochKey epochKey, IReadOnlyDictionary<string, Member> trustedById)
     {
         if (cluster.Keys.Has(epochKey.Epoch))
         {
@@ -81,10 +81,10 @@ internal sealed class EpochKeys(StateDirectory state, RootKey root, HardwareIden
             }
         } while (tentativeKeys.Count > knownEpochs);
 
-        var trusted = new KnownMembers(state, root).Signers(Cluster, identity.PublicKey, stored.Members);
+        var trusted = new KnownMembers(state, root).FindTrustedSigners(Cluster, identity.PublicKey, stored.Members);
         foreach (var epoch in stored.Epochs)
         {
-            Take(epoch, trusted);
+            VerifyAndAdopt(epoch, trusted);
         }
     }
 

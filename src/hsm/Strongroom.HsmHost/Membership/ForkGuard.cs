@@ -11,12 +11,12 @@ internal sealed class ForkGuard(StateDirectory state, Module module, Action<Exce
     /// Whether a head can stop a cluster in this epoch. Heads of earlier epochs can't: each acceptance and each removal
     /// begins an epoch, so an abandoned history stops only its own HSMs.
     /// </summary>
-    public static bool Counts(WitnessedHead witnessed, ulong epoch) => witnessed.Head.Position.Epoch >= epoch;
+    public static bool CanStopCluster(WitnessedHead witnessed, ulong epoch) => witnessed.Head.Position.Epoch >= epoch;
 
     /// <summary>Stops the HSM if its store lacks the head. Read the store first: lagging is not a fork.</summary>
-    public void Check(WitnessedHead witnessed)
+    public void StopIfHeadIsMissing(WitnessedHead witnessed)
     {
-        if (!Counts(witnessed, module.Position.Epoch) || !module.Lacks(witnessed))
+        if (!CanStopCluster(witnessed, module.Position.Epoch) || !module.Lacks(witnessed))
         {
             return;
         }
@@ -34,7 +34,7 @@ internal sealed class ForkGuard(StateDirectory state, Module module, Action<Exce
         try
         {
             var files = new ForkFiles(state.Path);
-            files.NoteMissing([.. files.Missing, witnessed]);
+            files.SaveMissing([.. files.Missing, witnessed]);
         }
         finally
         {

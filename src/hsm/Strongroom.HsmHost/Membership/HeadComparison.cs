@@ -22,9 +22,9 @@ internal sealed class HeadComparison(
     ForkGuard guard
 ) : IAsyncDisposable
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan Period = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan SharedStorePeriod = TimeSpan.FromSeconds(30);
 
     // The maximum number of attempts for HSMs that do not answer. More are not needed, because an HSM that was down asks the others itself when it starts.
     private const int MaxTries = 3;
@@ -38,7 +38,7 @@ internal sealed class HeadComparison(
     public void Start(Func<CancellationToken, Task> announce, bool isShared, ILogger logger)
     {
         var began = clock.GetTimestamp();
-        _comparing = Task.Run(() => FollowAsync(CountReasons, AnnounceAndCompareAsync, logger, clock, _stopping.Token));
+        _comparing = Task.Run(() => CompareAfterWritesAsync(CountReasons, AnnounceAndCompareAsync, logger, clock, _stopping.Token));
 
         async Task AnnounceAndCompareAsync()
         {
@@ -49,8 +49,8 @@ internal sealed class HeadComparison(
         // Each own commit is a reason to compare. With a shared store, each period that has passed is one too.
         ulong CountReasons()
         {
-            var headStart = lost.Count > 0 ? Period - Interval : TimeSpan.Zero; // A recovery is announced at once.
-            return module.OwnCommits + (isShared ? (ulong)((clock.GetElapsedTime(began) + headStart) / Period) : 0);
+            var headStart = lost.Count > 0 ? SharedStorePeriod - PollInterval : TimeSpan.Zero; // A recovery is announced at once.
+            return module.OwnCommits + (isShared ? (ulong)((clock.GetElapsedTime(began) + headStart) / SharedStorePeriod) : 0);
         }
     }
 
@@ -72,7 +72,7 @@ internal sealed class HeadComparison(
         var answer = new SeenHead(cluster.Cluster.Value, hsm, received.From, received.Nonce, module.NewestId, module.Lacks(witnessed)).Write(identity);
         if (FindMemberKey(received.From) is not null) // A lost HSM gets an answer, but can't stop this one.
         {
-            guard.Check(witnessed);
+            guard.StopIfHeadIsMissing(witnessed);
         }
 
         return answer;
@@ -85,12 +85,18 @@ internal sealed class HeadComparison(
     }
 
     /// <summary>Compares soon after this HSM has written, until it is stopped. A comparison that failed is repeated.</summary>
-    internal static async Task FollowAsync(Func<ulong> countWrites, Func<Task> compare, ILogger logger, TimeProvider clock, CancellationToken stopping)
+    internal static async Task CompareAfterWritesAsync(
+        Func<ulong> countWrites,
+        Func<Task> compare,
+        ILogger logger,
+        TimeProvider clock,
+        CancellationToken stopping
+    )
     {
         var comparedWrites = countWrites();
         while (true)
         {
-            await Task.Delay(Interval, clock, stopping);
+            await Task.Delay(PollInterval, clock, stopping);
             var writes = countWrites();
             if (writes == comparedWrites)
             {
@@ -136,7 +142,7 @@ internal sealed class HeadComparison(
         var isRead = await module.FindStoreTroubleAsync(_stopping.Token) is null;
         if (isRead && FindMemberKey(peer.Hsm) is not null)
         {
-            guard.Check(new(peer.Hsm, answer.Head));
+            guard.StopIfHeadIsMissing(new(peer.Hsm, answer.Head));
         }
 
         return isRead;

@@ -17,7 +17,7 @@ internal sealed class KnownMembers(StateDirectory state, RootKey root)
     private const string Item = "members.sealed";
     private const int Format = 1;
 
-    public void Keep(IReadOnlyCollection<Member> members)
+    public void Save(IReadOnlyCollection<Member> members)
     {
         var encoded = RecordCbor.Write(1 + (2 * members.Count), Format, writer =>
         {
@@ -34,14 +34,14 @@ internal sealed class KnownMembers(StateDirectory state, RootKey root)
     }
 
     /// <summary>Returns the members in the store that this HSM can trust.</summary>
-    public IReadOnlyDictionary<string, Member> Trusted(string cluster, byte[] ownKey, IReadOnlyCollection<Member> stored) =>
-        Signers(cluster, ownKey, stored).Where(signer => stored.Contains(signer.Value)).ToDictionary();
+    public IReadOnlyDictionary<string, Member> FindTrusted(string cluster, byte[] ownKey, IReadOnlyCollection<Member> stored) =>
+        FindTrustedSigners(cluster, ownKey, stored).Where(signer => stored.Contains(signer.Value)).ToDictionary();
 
     /// <summary>
     /// Returns the HSMs whose signatures this HSM trusts, by id. These are the trusted members, and the known members that have left since.
     /// For those that have left, only the id and the identity key are known.
     /// </summary>
-    public IReadOnlyDictionary<string, Member> Signers(string cluster, byte[] ownKey, IReadOnlyCollection<Member> stored)
+    public IReadOnlyDictionary<string, Member> FindTrustedSigners(string cluster, byte[] ownKey, IReadOnlyCollection<Member> stored)
     {
         var keyByHsm = Read(Item);
         keyByHsm[state.Hsm.Hsm] = ownKey;
@@ -65,7 +65,7 @@ internal sealed class KnownMembers(StateDirectory state, RootKey root)
     }
 
     /// <summary>Remembers the present members as lost. They still get this HSM's newest head, so they stop if they return.</summary>
-    public void KeepAsLost()
+    public void SaveAsLost()
     {
         if (state.Has(Item))
         {

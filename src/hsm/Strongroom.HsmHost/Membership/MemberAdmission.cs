@@ -69,7 +69,7 @@ internal sealed record MemberAdmission(
             );
             var certificates = (admission.OwnerCertificate, admission.ManufacturerCertificate);
             var memberKey = HardwareProof.Check(own, hsm: null, certificates, (admission.OwnerRoot, admission.ManufacturerRoot), now);
-            SignedStatement.Require(memberKey, "admission", content, signature);
+            SignedStatement.RequireSignature(memberKey, "admission", content, signature);
             return admission;
         });
 

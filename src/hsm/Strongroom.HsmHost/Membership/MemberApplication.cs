@@ -67,7 +67,7 @@ internal sealed record MemberApplication(
             );
             var certificates = issued ?? (application.OwnerCertificate, application.ManufacturerCertificate);
             var key = HardwareProof.Check(own, application.Hsm, certificates, roots, now);
-            SignedStatement.Require(key, "application", content, signature);
+            SignedStatement.RequireSignature(key, "application", content, signature);
             if (!EvpKey.TryOpenEcPublic(EcCurve.P384, application.WrappingKey, out var wrapping))
             {
                 throw new IdentityException("the application's wrapping key is not a point on P-384");

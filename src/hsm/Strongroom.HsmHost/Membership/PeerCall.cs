@@ -26,8 +26,8 @@ internal static class PeerCall
         try
         {
             using var clusterCertificate = Pem.OneCertificate(certificate.Certificate, "the cluster's certificate");
-            using var ownCertificate = cluster.TlsCertificate();
-            var ownChain = SslStreamCertificateContext.Create(ownCertificate, cluster.Intermediates(), offline: true);
+            using var ownCertificate = cluster.LoadTlsCertificate();
+            var ownChain = SslStreamCertificateContext.Create(ownCertificate, cluster.ReadIntermediates(), offline: true);
             var client = new PeerClient(cluster.Cluster.Value, clusterCertificate.PublicKey.ExportSubjectPublicKeyInfo(), ownChain);
             return await client.AskAsync<TRequest, TReply>(new DnsEndPoint(peer.Address, peer.Port), request, cancel);
         }

@@ -7,7 +7,7 @@ namespace Strongroom.HsmHost.Membership;
 internal sealed class PeerProviders(ClusterIdentity cluster, Module module)
 {
     /// <summary>Returns why the setting must stay off, or null. The module checks this HSM and the cluster's mode itself.</summary>
-    public async Task<Cause?> RefuseAsync(CancellationToken cancel)
+    public async Task<Cause?> FindRefusalAsync(CancellationToken cancel)
     {
         var ownInfo = module.Cluster.GetInfo();
         if (ownInfo.Mode != ClusterMode.Fips || module.Cluster.RequiresFipsProvider || module.Membership.Certificate is not { } certificate)

@@ -23,7 +23,7 @@ internal sealed class RecoveryNotice(string cluster, Module module, Anchor ancho
     private const byte Mark = 0xFE;
 
     /// <summary>Returns the sealed part of a ticket that a client has shown.</summary>
-    public static ReadOnlyMemory<byte> SealedPartOf(ReadOnlyMemory<byte> ticket) => ticket[StartOfSealed(ticket.Span)..];
+    public static ReadOnlyMemory<byte> SealedPartOf(ReadOnlyMemory<byte> ticket) => ticket[GetSealedPartOffset(ticket.Span)..];
 
     /// <summary>Stores the notice for all HSMs of the cluster, unless it is up to date. Only the recovered HSM calls this.</summary>
     /// <exception cref="StoreException">The notice was not stored.</exception>
@@ -57,9 +57,9 @@ internal sealed class RecoveryNotice(string cluster, Module module, Anchor ancho
             : ticket;
 
     /// <summary>Stops this HSM, also after restarts, if the ticket proves that a member continues the cluster in another store.</summary>
-    public async ValueTask CheckAsync(ReadOnlyMemory<byte> ticket, CancellationToken cancel)
+    public async ValueTask StopIfSupersededAsync(ReadOnlyMemory<byte> ticket, CancellationToken cancel)
     {
-        var end = StartOfSealed(ticket.Span);
+        var end = GetSealedPartOffset(ticket.Span);
         var notice = end > 0 ? ticket[2..end] : default; // The notice follows the mark and the length byte.
         if (Verify(notice, afterEpoch: module.Position.Epoch) is not (string survivor, ulong epoch))
         {
@@ -87,7 +87,7 @@ internal sealed class RecoveryNotice(string cluster, Module module, Anchor ancho
     }
 
     // Skips the mark, the length and the notice, if the ticket begins with them.
-    private static int StartOfSealed(ReadOnlySpan<byte> ticket) => ticket is [Mark, var length, ..] && ticket.Length >= length + 2 ? length + 2 : 0;
+    private static int GetSealedPartOffset(ReadOnlySpan<byte> ticket) => ticket is [Mark, var length, ..] && ticket.Length >= length + 2 ? length + 2 : 0;
 
     // Returns the signer and epoch of a valid notice of a later epoch than the given one, or null. The signer must be a
     // present member. Otherwise a client, or a machine that was removed, could stop the cluster.
@@ -111,7 +111,7 @@ internal sealed class RecoveryNotice(string cluster, Module module, Anchor ancho
                 return null;
             }
 
-            SignedStatement.Require(signer.IdentityKey.Span, Kind, content, signature);
+            SignedStatement.RequireSignature(signer.IdentityKey.Span, Kind, content, signature);
             return (hsm, epoch);
         }
         catch (Exception forged) when (forged is IdentityException or CborContentException or InvalidOperationException or OverflowException)

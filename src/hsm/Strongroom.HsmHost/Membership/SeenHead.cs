@@ -49,7 +49,7 @@ internal sealed record SeenHead(string Cluster, string From, string To, ReadOnly
             // The head's term follows the array.
             message = message with { Head = message.Head with { Term = HeadId.ReadTerm(content.AsSpan(^reader.BytesRemaining)) } };
             var senderKey = keyOf(message.From) ?? throw new IdentityException($"{message.From} is not an HSM of {cluster}");
-            SignedStatement.Require(senderKey.Span, Kind, content, signature);
+            SignedStatement.RequireSignature(senderKey.Span, Kind, content, signature);
             return message.Cluster == cluster && message.To == to
                 ? message
                 : throw new IdentityException($"the head is meant for {message.To} in {message.Cluster}");

@@ -14,7 +14,7 @@ internal static class SignedStatement
         var writer = new CborWriter(CborConformanceMode.Canonical);
         writer.WriteStartArray(2);
         writer.WriteByteString(content);
-        writer.WriteByteString(identity.AuditSigner.Sign(Signed(kind, content)));
+        writer.WriteByteString(identity.AuditSigner.Sign(BuildSignedBytes(kind, content)));
         writer.WriteEndArray();
         return writer.Encode();
     }
@@ -36,7 +36,7 @@ internal static class SignedStatement
     }
 
     /// <summary>Reads a statement whose content is an array that begins with its format.</summary>
-    /// <param name="readAndVerify">Gets the reader after the format, the content and the signature. It must call <see cref="Require"/>.</param>
+    /// <param name="readAndVerify">Gets the reader after the format, the content and the signature. It must call <see cref="RequireSignature"/>.</param>
     /// <exception cref="IdentityException">The statement has another format, or is damaged.</exception>
     public static T Read<T>(ReadOnlyMemory<byte> bytes, string kind, int fields, int format, Func<CborReader, byte[], byte[], T> readAndVerify)
     {
@@ -55,13 +55,13 @@ internal static class SignedStatement
     }
 
     /// <exception cref="IdentityException">The signature was not made with this key.</exception>
-    public static void Require(ReadOnlySpan<byte> identityKey, string kind, byte[] content, byte[] signature)
+    public static void RequireSignature(ReadOnlySpan<byte> identityKey, string kind, byte[] content, byte[] signature)
     {
-        if (!HardwareProof.IsSignedBy(identityKey, Signed(kind, content), signature))
+        if (!HardwareProof.IsSignedBy(identityKey, BuildSignedBytes(kind, content), signature))
         {
             throw new IdentityException($"the {kind}'s signature is not by the HSM that it names");
         }
     }
 
-    private static byte[] Signed(string kind, byte[] content) => [.. Encoding.ASCII.GetBytes($"strongroom {kind} v1\0"), .. content];
+    private static byte[] BuildSignedBytes(string kind, byte[] content) => [.. Encoding.ASCII.GetBytes($"strongroom {kind} v1\0"), .. content];
 }

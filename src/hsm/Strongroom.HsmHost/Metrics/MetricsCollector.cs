@@ -10,7 +10,7 @@ namespace Strongroom.HsmHost.Metrics;
 internal sealed class MetricsCollector(StateDirectory directory, ListenerCounters listener, Disks disks, TimeProvider clock)
 {
     /// <summary>Without a cluster, cluster and receivers are null. While sealed, the identity is null.</summary>
-    public async Task<string> TextAsync(HsmState state, OpenCluster? cluster, HardwareIdentity? identity, Receivers? receivers, CancellationToken cancel)
+    public async Task<string> RenderAsync(HsmState state, OpenCluster? cluster, HardwareIdentity? identity, Receivers? receivers, CancellationToken cancel)
     {
         // Read the store first, so that the metrics after it include its newest record.
         var isStoreAway = cluster is not null && await cluster.Module.FindStoreTroubleAsync(cancel) is not null;
@@ -18,16 +18,16 @@ internal sealed class MetricsCollector(StateDirectory directory, ListenerCounter
         Counter[] all =
         [
             new($"strongroom_info{{{labels}}}", 1, IsGauge: true),
-            IsUp(state),
+            UpGauge(state),
             new("strongroom_sealed", state == HsmState.Sealed ? 1UL : 0UL, IsGauge: true),
             new("strongroom_failed", state == HsmState.Failed ? 1UL : 0UL, IsGauge: true),
-            .. Gauge("strongroom_store_away", cluster is null ? null : Convert.ToUInt64(isStoreAway)),
-            LastBackup(),
-            .. HostReadings.Expiries(Vouching.ExpiriesOf(cluster?.Identity, identity, cluster?.Module), clock.GetUtcNow()),
-            .. HostReadings.Room(disks),
-            .. HostReadings.Fullness(disks, disks.Full()),
+            .. GaugeIfKnown("strongroom_store_away", cluster is null ? null : Convert.ToUInt64(isStoreAway)),
+            LastBackupGauge(),
+            .. HostReadings.ExpiryGauges(Vouching.ExpiriesOf(cluster?.Identity, identity, cluster?.Module), clock.GetUtcNow()),
+            .. HostReadings.FreeSpaceGauges(disks),
+            .. HostReadings.DiskFullGauges(disks, disks.ListFullDisks()),
             .. cluster?.Module.ReadMetrics() ?? [],
-            .. receivers?.Read() ?? [],
+            .. receivers?.ReadMetrics() ?? [],
             .. listener.Read(),
         ];
         return MetricsText.Render(all, cluster?.Module.ReadLatencies() ?? [], MetricsHelp.Of);
@@ -39,38 +39,38 @@ internal sealed class MetricsCollector(StateDirectory directory, ListenerCounter
         Counter[] all =
         [
             new($"strongroom_info{{version=\"{Product.Version}\"}}", 1, IsGauge: true),
-            IsUp((HsmState)report.State),
-            LastBackup(),
-            .. HostReadings.Expiries(Vouching.ExpiriesOf(cluster?.Identity, identity: null, cluster?.Module), clock.GetUtcNow()),
-            .. HostReadings.Fullness(disks, report.FullDisks),
+            UpGauge((HsmState)report.State),
+            LastBackupGauge(),
+            .. HostReadings.ExpiryGauges(Vouching.ExpiriesOf(cluster?.Identity, identity: null, cluster?.Module), clock.GetUtcNow()),
+            .. HostReadings.DiskFullGauges(disks, report.FullDisks),
             .. cluster?.Module.ReadCounters() ?? [],
             .. listener.Read(),
-            .. Gauge("strongroom_copied_records", report.CopiedRecords),
-            .. Gauge("strongroom_backup_unusable_keys", report.UnusableKeys),
-            .. Gauge("strongroom_last_change", report.Module.LastChange),
-            .. Gauge("strongroom_tpm_unused", report.IsTpmUnused is { } isUnused ? Convert.ToUInt64(isUnused) : null),
-            .. Flag("strongroom_former_root_opens_store", report.FormerRootOpensStore),
-            .. Flag("strongroom_kms_keys_missing", report.Module.LacksKmsKeys),
-            .. Flag("strongroom_audit_refusing", report.Module.Audit.IsRefusing),
-            .. Gauge(Files.FipsMark.Counter, report.FipsMark),
-            .. Flag("strongroom_restarting", report.IsRestarting),
+            .. GaugeIfKnown("strongroom_copied_records", report.CopiedRecords),
+            .. GaugeIfKnown("strongroom_backup_unusable_keys", report.UnusableKeys),
+            .. GaugeIfKnown("strongroom_last_change", report.Module.LastChange),
+            .. GaugeIfKnown("strongroom_tpm_unused", report.IsTpmUnused is { } isUnused ? Convert.ToUInt64(isUnused) : null),
+            .. GaugeIfSet("strongroom_former_root_opens_store", report.FormerRootOpensStore),
+            .. GaugeIfSet("strongroom_kms_keys_missing", report.Module.LacksKmsKeys),
+            .. GaugeIfSet("strongroom_audit_refusing", report.Module.Audit.IsRefusing),
+            .. GaugeIfKnown(Files.FipsMark.Counter, report.FipsMark),
+            .. GaugeIfSet("strongroom_restarting", report.IsRestarting),
             .. receivers?.Failing ?? [],
-            .. Gauge("strongroom_anchor_epoch", report.Anchor?.Epoch),
-            .. Gauge("strongroom_anchor_sequence", report.Anchor?.Sequence),
-            .. report.LostFiles.SelectMany(file => Gauge($"strongroom_file_lost{{file=\"{file}\"}}", 1)),
-            .. report.ReplacedFiles.SelectMany(file => Gauge($"strongroom_code_replaced{{file=\"{file}\"}}", 1)),
+            .. GaugeIfKnown("strongroom_anchor_epoch", report.Anchor?.Epoch),
+            .. GaugeIfKnown("strongroom_anchor_sequence", report.Anchor?.Sequence),
+            .. report.LostFiles.SelectMany(file => GaugeIfKnown($"strongroom_file_lost{{file=\"{file}\"}}", 1)),
+            .. report.ReplacedFiles.SelectMany(file => GaugeIfKnown($"strongroom_code_replaced{{file=\"{file}\"}}", 1)),
         ];
 
         // The operations come last, because only they can be too many for the reply.
         return all.OrderBy(counter => counter.Name.StartsWith("strongroom_operation", StringComparison.Ordinal)).Take(256);
     }
 
-    private static Counter[] Gauge(string name, ulong? value) => value is { } number ? [new(name, number, IsGauge: true)] : [];
+    private static Counter[] GaugeIfKnown(string name, ulong? value) => value is { } number ? [new(name, number, IsGauge: true)] : [];
 
-    private static Counter[] Flag(string name, bool isSet) => isSet ? Gauge(name, 1) : [];
+    private static Counter[] GaugeIfSet(string name, bool isSet) => isSet ? GaugeIfKnown(name, 1) : [];
 
-    private Counter LastBackup() =>
+    private Counter LastBackupGauge() =>
         new("strongroom_last_backup_timestamp_seconds", (ulong)ClusterBackups.LastMade(directory).ToUnixTimeSeconds(), IsGauge: true);
 
-    private static Counter IsUp(HsmState state) => new("strongroom_up", state is HsmState.Active or HsmState.Initialized ? 1UL : 0UL, IsGauge: true);
+    private static Counter UpGauge(HsmState state) => new("strongroom_up", state is HsmState.Active or HsmState.Initialized ? 1UL : 0UL, IsGauge: true);
 }

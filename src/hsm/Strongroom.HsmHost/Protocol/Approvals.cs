@@ -17,7 +17,7 @@ internal static class Approvals
 
     public static Outcome<GenerateQuorumTokenReply> Generate(Exchange exchange, GenerateQuorumTokenRequest request)
     {
-        var data = exchange.Module.Quorum.GenerateToken(exchange.Caller, Service(request.Service), new ObjectHandle(request.Key ?? 0));
+        var data = exchange.Module.Quorum.GenerateToken(exchange.Caller, ToService(request.Service), new ObjectHandle(request.Key ?? 0));
         return data.IsOk ? new GenerateQuorumTokenReply(data.Value) : data.Cause;
     }
 
@@ -89,12 +89,12 @@ internal static class Approvals
     }
 
     public static ValueTask<Outcome> SetValueAsync(Exchange exchange, SetQuorumValueRequest request, CancellationToken cancel) =>
-        exchange.Module.Quorum.SetValueAsync(exchange.Caller, Service(request.Service), (int)Math.Min(request.Value, int.MaxValue), cancel);
+        exchange.Module.Quorum.SetValueAsync(exchange.Caller, ToService(request.Service), (int)Math.Min(request.Value, int.MaxValue), cancel);
 
     public static ValueTask<Outcome> SetTimeoutsAsync(Exchange exchange, SetQuorumTimeoutsRequest request, CancellationToken cancel) =>
-        exchange.Module.Quorum.SetTimeoutsAsync(exchange.Caller, Seconds(request.GeneratedFor), Seconds(request.ApprovedFor), cancel);
+        exchange.Module.Quorum.SetTimeoutsAsync(exchange.Caller, ToTimeSpan(request.GeneratedFor), ToTimeSpan(request.ApprovedFor), cancel);
 
-    private static TimeSpan? Seconds(ulong? seconds) => seconds is { } given ? TimeSpan.FromSeconds(Math.Min(given, int.MaxValue)) : null;
+    private static TimeSpan? ToTimeSpan(ulong? seconds) => seconds is { } given ? TimeSpan.FromSeconds(Math.Min(given, int.MaxValue)) : null;
 
-    private static QuorumService Service(ulong number) => (QuorumService)Math.Min(number, int.MaxValue);
+    private static QuorumService ToService(ulong number) => (QuorumService)Math.Min(number, int.MaxValue);
 }

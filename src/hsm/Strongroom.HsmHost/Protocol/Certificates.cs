@@ -51,7 +51,7 @@ internal static class Certificates
     public static ValueTask<Outcome> InstallAsync(Exchange exchange, InstallCertificateRequest request, CancellationToken cancel) =>
         exchange.Module.Cluster.RenewCertificateAsync(
             exchange.Caller,
-            () => CertificateNames.WithHash($"{request.Certificate}\n{request.TrustAnchor}"),
+            () => CertificateNames.DescribeWithHash($"{request.Certificate}\n{request.TrustAnchor}"),
             mandate => RenewAsync(exchange.Peer.Hsm.Vouching, mandate, request.Certificate, request.TrustAnchor, cancel)
         );
 

@@ -25,8 +25,8 @@ internal sealed class ClientTrust : IDisposable
     {
         _module = module;
         _clock = clock;
-        _module.Mtls.Changed += ReviewSoon;
-        _module.Cluster.SettingsChanged += ReviewSoon;
+        _module.Mtls.Changed += RecheckConnections;
+        _module.Cluster.SettingsChanged += RecheckConnections;
     }
 
     public bool AsksForCertificate => _module.Mtls.HasAnchors;
@@ -90,8 +90,8 @@ internal sealed class ClientTrust : IDisposable
 
     public void Dispose()
     {
-        _module.Mtls.Changed -= ReviewSoon;
-        _module.Cluster.SettingsChanged -= ReviewSoon;
+        _module.Mtls.Changed -= RecheckConnections;
+        _module.Cluster.SettingsChanged -= RecheckConnections;
     }
 
     // Checks the path as in RFC 5280 6.1, for client authentication. The path must contain the first certificate of the trust anchor, which
@@ -130,7 +130,7 @@ internal sealed class ClientTrust : IDisposable
     }
 
     // Run this in the background, because the code that processes changes of the store must not wait for connections to end.
-    private void ReviewSoon() =>
+    private void RecheckConnections() =>
         Task.Run(() =>
         {
             DataConnection[] open;

@@ -32,7 +32,7 @@ internal sealed class ComputePool
     public static ComputePool KeyPairs => LazyKeyPairs.Value;
 
     /// <summary>The code after the await runs on a thread of this pool, until it has to wait for something.</summary>
-    public Turn TurnOf(object owner, ulong key) => new(this, (owner, key));
+    public Turn WaitForTurn(object owner, ulong key) => new(this, (owner, key));
 
     private void Add((object Owner, ulong Key) queueId, Action work)
     {

@@ -23,9 +23,9 @@ internal sealed class DeferredRequests(
     private readonly Outstanding _outstanding = new(hsm.Limits);
 
     /// <summary>Completes when one of the requests has ended, or at once if there are none.</summary>
-    public Task NextEndAsync() => _outstanding.NextGiveAsync();
+    public Task WaitForAnyAsync() => _outstanding.WaitForReleaseAsync();
 
-    public Task AllEndedAsync() => _outstanding.AllGivenAsync();
+    public Task WaitForAllAsync() => _outstanding.WaitUntilIdleAsync();
 
     /// <summary>Starts to serve a copy of the request.</summary>
     /// <param name="replyBytes">The maximum length of the reply in bytes.</param>
@@ -57,9 +57,9 @@ internal sealed class DeferredRequests(
     // Serves one request outside the reading loop and sends its reply. Then it wipes the buffers and returns the quota.
     private async Task ServeAsync(ServedFunction function, byte[] frame, int units, int replyBytes, ulong? slowKey)
     {
-        if (await memory.TakeForReplyAsync(replyBytes) is not { } quota)
+        if (await memory.ReserveForReplyAsync(replyBytes) is not { } quota)
         {
-            _outstanding.Give(units);
+            _outstanding.Release(units);
             return;
         }
 
@@ -76,7 +76,7 @@ internal sealed class DeferredRequests(
             // Serving the request above may have found that its key is slow, and left the work to the compute pool.
             if ((slowKey ?? exchange.SlowKey) is { } key)
             {
-                await ComputePool.Shared.TurnOf(exchange.Caller, key);
+                await ComputePool.Shared.WaitForTurn(exchange.Caller, key);
                 reportsAuditEvents = await ComputeAsync(function, frame, exchange);
             }
         }
@@ -104,12 +104,12 @@ internal sealed class DeferredRequests(
         }
 
         Repeats.End(exchange);
-        await replies.SendLaterAsync(reply, reportsAuditEvents);
+        await replies.SendDeferredAsync(reply, reportsAuditEvents);
         CryptographicOperations.ZeroMemory(frame);
         exchange.Scratch.Wipe();
         reply.Wipe();
-        memory.GiveReply(quota);
-        _outstanding.Give(units);
+        memory.ReleaseQuota(quota);
+        _outstanding.Release(units);
     }
 
     // False if the client has repeated the request, which is then already answered. This runs before the store is read,
@@ -127,7 +127,7 @@ internal sealed class DeferredRequests(
         var generatesRsa = function.GeneratesRsa(exchange);
         if (generatesRsa)
         {
-            await ComputePool.KeyPairs.TurnOf(exchange.Caller, key: 0);
+            await ComputePool.KeyPairs.WaitForTurn(exchange.Caller, key: 0);
             stopping.ThrowIfCancellationRequested();
         }
 
@@ -138,7 +138,7 @@ internal sealed class DeferredRequests(
 
         // RSA generation must stay on its thread of the pool, so it blocks instead of awaiting.
         var hasCaughtUp = generatesRsa ? catchUp.AsTask().GetAwaiter().GetResult() : await catchUp;
-        var mayServe = hasCaughtUp || function.IsFromAnyView || (function.IsListing && hsm.Module.IsCurrent(clientPosition));
+        var mayServe = hasCaughtUp || function.WorksWithoutStore || (function.IsListing && hsm.Module.IsCurrent(clientPosition));
         if (!mayServe)
         {
             exchange.Refuse(Redirection.Behind);

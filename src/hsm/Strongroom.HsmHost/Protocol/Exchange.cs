@@ -70,23 +70,23 @@ internal sealed class Exchange(Peer peer, IBufferWriter<byte> output)
     public void RequireAttached() => _ = Caller;
 
     /// <summary>Returns true and defers a search until the store is read, if other HSMs may add matches.</summary>
-    public bool AwaitsAll() => MustCatchUp = !HasCaughtUp && Module.HasOtherHsms;
+    public bool DeferUntilCaughtUp() => MustCatchUp = !HasCaughtUp && Module.HasOtherHsms;
 
     /// <summary>Returns true and defers the request until the store is read, if its objects may be new.</summary>
-    public bool Awaits(params ReadOnlySpan<ulong> handles) => MustCatchUp = !HasCaughtUp && Module.MayMiss(handles);
+    public bool DeferIfUnknown(params ReadOnlySpan<ulong> handles) => MustCatchUp = !HasCaughtUp && Module.MayLackObjects(handles);
 
     /// <summary>For a request that must wait. Returns true on the reading loop, which then serves the request again outside the loop.</summary>
-    public bool LeavesLoop() => MustCatchUp = !HasCaughtUp;
+    public bool TryLeaveLoop() => MustCatchUp = !HasCaughtUp;
 
     /// <summary>Returns true and defers the request to the <see cref="ComputePool"/>, if this key is slow.</summary>
-    public bool Computes(ulong key)
+    public bool DeferIfSlow(ulong key)
     {
         SlowKey = !MayCompute && Module.Crypto.IsSlow(Caller, new ObjectHandle(key)) ? key : null;
         return SlowKey is not null;
     }
 
     /// <summary>Returns true and defers a use of an asymmetric KMS key, unless it already runs on the pool.</summary>
-    public bool Computes(string kmsKey)
+    public bool DeferIfSlow(string kmsKey)
     {
         SlowKey = MayCompute ? null : (ulong)kmsKey.GetHashCode(StringComparison.Ordinal); // Only selects a queue.
         return SlowKey is not null;

@@ -13,7 +13,7 @@ internal static class Handshake
     public static Outcome<HelloReply> Hello(Exchange exchange, HelloRequest request)
     {
         var peer = exchange.Peer;
-        if (peer.Claimed is not null)
+        if (peer.ClaimedKey is not null)
         {
             throw new WireFormatException("a second Hello");
         }
@@ -21,19 +21,19 @@ internal static class Handshake
         var commonVersions = ProtocolLimits.Versions.ToArray().Intersect(request.Versions).ToArray();
         if (commonVersions.Length == 0)
         {
-            peer.Ending = NoCommonVersion.Text;
+            peer.EndReason = NoCommonVersion.Text;
             return NoCommonVersion;
         }
 
         if (request.Instance.Length != InstanceKey.Size)
         {
-            peer.Ending = BadInstanceKey.Text;
+            peer.EndReason = BadInstanceKey.Text;
             return BadInstanceKey;
         }
 
         var version = commonVersions.Max();
         peer.Version = version;
-        peer.Claimed = new InstanceKey(request.Instance.Span);
+        peer.ClaimedKey = new InstanceKey(request.Instance.Span);
         peer.Challenge = new byte[ChallengeSize];
         RandomSource.Fill(peer.Challenge);
         return new HelloReply(version, peer.Challenge, peer.Hsm.Cluster, peer.Hsm.Hsm, ProtocolLimits.Frame);
@@ -42,7 +42,7 @@ internal static class Handshake
     public static Outcome<AttachReply> Attach(Exchange exchange, AttachRequest request)
     {
         var peer = exchange.Peer;
-        if (peer.Claimed is not { } instance || peer.Challenge is not { } challenge)
+        if (peer.ClaimedKey is not { } instance || peer.Challenge is not { } challenge)
         {
             throw new WireFormatException("Attach without a challenge");
         }
@@ -52,7 +52,7 @@ internal static class Handshake
         var attached = exchange.Module.Logins.Attach(instance, challenge, request.Signature.Span, ticket, peer.Host);
         if (!attached.IsOk)
         {
-            peer.Ending = attached.Cause.Text;
+            peer.EndReason = attached.Cause.Text;
             return attached.Cause;
         }
 

@@ -15,7 +15,7 @@ internal static class Health
         var hsm = exchange.Peer.Hsm;
         var position = exchange.Module.Position;
         var audit = exchange.Module.Audit.Trouble;
-        var certificates = hsm.Vouching.Expiries();
+        var certificates = hsm.Vouching.ListExpiries();
         return new GetHealthReply(
             hsm.Cluster,
             hsm.Hsm,
@@ -57,7 +57,7 @@ internal static class Health
     public static Outcome<GetFullDisksReply> GetFullDisks(Exchange exchange, GetFullDisksRequest request)
     {
         exchange.RequireAttached();
-        return new GetFullDisksReply([.. exchange.Peer.Hsm.Disks.Full().Select(name => new WireDisk(name))]);
+        return new GetFullDisksReply([.. exchange.Peer.Hsm.Disks.ListFullDisks().Select(name => new WireDisk(name))]);
     }
 
     public static Outcome<GetFipsModuleReply> GetFipsModule(Exchange exchange, GetFipsModuleRequest request)
@@ -97,7 +97,7 @@ internal static class Health
     }
 
     /// <summary>Returns whether the store can be read, and other information about the whole cluster.</summary>
-    public static async ValueTask<Outcome<GetClusterHealthReply>> GetOfClusterAsync(
+    public static async ValueTask<Outcome<GetClusterHealthReply>> GetClusterHealthAsync(
         Exchange exchange,
         GetClusterHealthRequest request,
         CancellationToken cancel

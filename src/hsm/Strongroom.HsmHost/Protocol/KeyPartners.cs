@@ -19,7 +19,7 @@ internal static class KeyPartners
 
     public static Outcome<SendKeyTokensReply> Send(Exchange exchange, SendKeyTokensRequest request) =>
         KeyTokens
-            .Call(request.Request, request.Key)
+            .ParseCall(request.Request, request.Key)
             .Then(call =>
                 exchange.Module.KeyPartners.Send(exchange.Caller, call, [.. request.Tokens.Select(token => token.Token)], request.Details, request.Address)
             )
@@ -29,7 +29,7 @@ internal static class KeyPartners
     {
         if (!Guid.TryParseExact(request.Request, "D", out var id))
         {
-            return KeyTokens.BadCall;
+            return KeyTokens.MalformedIds;
         }
 
         var received = exchange.Module.KeyPartners.Receive(exchange.Caller, id, request.Parcel);

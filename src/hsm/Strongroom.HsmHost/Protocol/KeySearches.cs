@@ -28,7 +28,7 @@ internal static class KeySearches
         );
         return found.Map(page => new SearchKeysReply(
             (ulong)page.Total,
-            [.. page.Keys.Select(key => new WireFoundKey(key.Handle.Value, Templates.To(key.Attributes)))],
+            [.. page.Keys.Select(key => new WireFoundKey(key.Handle.Value, Templates.ToWire(key.Attributes)))],
             page.More
         ));
     }

@@ -5,7 +5,7 @@ namespace Strongroom.HsmHost.Protocol;
 /// <summary>The functions that KMS servers use.</summary>
 internal static class KeyTokens
 {
-    public static readonly Cause BadCall = new(
+    public static readonly Cause MalformedIds = new(
         Rv.ArgumentsBad,
         "a request to the KMS is named by a UUID, and a KMS key by a UUID or by mrk- and 32 hexadecimal digits"
     );
@@ -15,7 +15,7 @@ internal static class KeyTokens
         exchange.Module.KeyTokens.GetMetadataKey(exchange.Caller, exchange.Scratch).With(new GetMetadataKeyReply(exchange.Scratch.Written));
 
     public static Outcome<MakeKeyTokenReply> Make(Exchange exchange, MakeKeyTokenRequest request) =>
-        Call(request.Request, request.Key)
+        ParseCall(request.Request, request.Key)
             .Then(call => exchange.Module.KeyTokens.Make(exchange.Caller, call, request.Spec, request.Usage))
             .Map(made => new MakeKeyTokenReply(made.Token, made.MaterialId, made.PublicKey));
 
@@ -23,7 +23,7 @@ internal static class KeyTokens
     {
         var randomBytes = (int)Math.Min(request.Draw, int.MaxValue);
         var plaintext = request.Reveal ? exchange.Scratch : null; // The buffer that receives it, if it is wanted.
-        return Call(request.Request, request.Key)
+        return ParseCall(request.Request, request.Key)
             .Then(call => exchange.Module.KeyTokens.Seal(exchange.Caller, call, request.Token, request.Context, request.Data, randomBytes, plaintext))
             .Map(ciphertext => new SealDataReply(ciphertext, exchange.Scratch.Written));
     }
@@ -31,14 +31,14 @@ internal static class KeyTokens
     public static Outcome<SealKeyPairReply> SealPair(Exchange exchange, SealKeyPairRequest request)
     {
         var privateKey = request.Reveal ? exchange.Scratch : null;
-        return Call(request.Request, request.Key)
+        return ParseCall(request.Request, request.Key)
             .Then(call => exchange.Module.KeyTokens.SealPair(exchange.Caller, call, request.Token, request.Context, request.Spec, privateKey))
             .Map(pair => new SealKeyPairReply(pair.Ciphertext, exchange.Scratch.Written, pair.PublicKey));
     }
 
     public static Outcome<OpenDataReply> Open(Exchange exchange, OpenDataRequest request)
     {
-        var call = Call(request.Request, request.Key);
+        var call = ParseCall(request.Request, request.Key);
         return call.IsOk
             ? exchange
                 .Module.KeyTokens.Open(exchange.Caller, call.Value, request.Token, request.Context, request.Ciphertext, exchange.Scratch)
@@ -50,24 +50,24 @@ internal static class KeyTokens
     {
         if (!KmsKeyId.TryParse(request.ToKey, out var toKey))
         {
-            return BadCall;
+            return MalformedIds;
         }
 
         var tokens = exchange.Module.KeyTokens;
-        return Call(request.Request, request.Key)
+        return ParseCall(request.Request, request.Key)
             .Then(call => tokens.Reseal(exchange.Caller, call, request.Token, request.Context, request.Ciphertext, toKey, request.ToToken, request.ToContext))
             .Map(ciphertext => new ResealDataReply(ciphertext));
     }
 
     public static Outcome<UseKeyTokenReply> Use(Exchange exchange, UseKeyTokenRequest request)
     {
-        var call = Call(request.Request, request.Key);
+        var call = ParseCall(request.Request, request.Key);
         if (!call.IsOk)
         {
             return call.Cause;
         }
 
-        if (!Operations.TryUse(request.Use, out var use))
+        if (!Operations.TryParseUse(request.Use, out var use))
         {
             return Operations.UnknownUse;
         }
@@ -79,12 +79,12 @@ internal static class KeyTokens
     }
 
     public static Outcome<BeginKeyImportReply> BeginImport(Exchange exchange, BeginKeyImportRequest request) =>
-        Call(request.Request, request.Key)
+        ParseCall(request.Request, request.Key)
             .Then(call => exchange.Module.KeyTokens.BeginImport(exchange.Caller, call, request.WrappingSpec))
             .Map(key => new BeginKeyImportReply(key.Token, key.PublicKey, (ulong)key.Until.ToUnixTimeSeconds()));
 
     public static Outcome<FinishKeyImportReply> FinishImport(Exchange exchange, FinishKeyImportRequest request) =>
-        Call(request.Request, request.Key)
+        ParseCall(request.Request, request.Key)
             .Then(call =>
                 exchange.Module.KeyTokens.FinishImport(
                     exchange.Caller,
@@ -101,28 +101,28 @@ internal static class KeyTokens
 
     public static async ValueTask<Outcome<ScheduleKeyEndReply>> ScheduleEndAsync(Exchange exchange, ScheduleKeyEndRequest request, CancellationToken cancel)
     {
-        var call = Call(request.Request, request.Key);
+        var call = ParseCall(request.Request, request.Key);
         var days = (int)Math.Min(request.Days, int.MaxValue);
-        var ends = call.IsOk ? await exchange.Module.KeyTokens.ScheduleEndAsync(exchange.Caller, call.Value, days, cancel) : call.Cause;
+        var ends = call.IsOk ? await exchange.Module.KeyTokens.ScheduleDeletionAsync(exchange.Caller, call.Value, days, cancel) : call.Cause;
         return ends.Map(time => new ScheduleKeyEndReply((ulong)time.ToUnixTimeSeconds()));
     }
 
     public static async ValueTask<Outcome> CancelEndAsync(Exchange exchange, CancelKeyEndRequest request, CancellationToken cancel)
     {
-        var call = Call(request.Request, request.Key);
-        return call.IsOk ? await exchange.Module.KeyTokens.CancelEndAsync(exchange.Caller, call.Value, cancel) : call.Cause;
+        var call = ParseCall(request.Request, request.Key);
+        return call.IsOk ? await exchange.Module.KeyTokens.CancelDeletionAsync(exchange.Caller, call.Value, cancel) : call.Cause;
     }
 
     public static async ValueTask<Outcome> SetEndAsync(Exchange exchange, SetKeyEndRequest request, CancellationToken cancel)
     {
-        var call = Call(request.Request, request.Key);
+        var call = ParseCall(request.Request, request.Key);
         var days = (int)Math.Min(request.Days, int.MaxValue);
-        return call.IsOk ? await exchange.Module.KeyTokens.SetEndAsync(exchange.Caller, call.Value, days, request.Version, cancel) : call.Cause;
+        return call.IsOk ? await exchange.Module.KeyTokens.SetDeletionAsync(exchange.Caller, call.Value, days, request.Version, cancel) : call.Cause;
     }
 
     public static Outcome<ListKeyEndsReply> ListEnds(Exchange exchange, ListKeyEndsRequest request)
     {
-        var ends = exchange.Module.KeyTokens.ListEnds(exchange.Caller, request.After, KeyEndsInReply);
+        var ends = exchange.Module.KeyTokens.ListDeletions(exchange.Caller, request.After, KeyEndsInReply);
         return ends.IsOk ? new ListKeyEndsReply([.. ends.Value.Select(end => new WireKeyEnd(end.Key, end.IsEnding, end.Version))]) : ends.Cause;
     }
 
@@ -133,7 +133,7 @@ internal static class KeyTokens
         {
             if (!KmsKeyId.TryParse(token.Key, out var key))
             {
-                return BadCall;
+                return MalformedIds;
             }
 
             tokens.Add((key, token.Token));
@@ -146,8 +146,8 @@ internal static class KeyTokens
     }
 
     public static async ValueTask<Outcome<KeepTokensFromReply>> KeepFromAsync(Exchange exchange, KeepTokensFromRequest request, CancellationToken cancel) =>
-        (await exchange.Module.KeyTokens.KeepFromAsync(exchange.Caller, request.Epoch, cancel)).Map(epoch => new KeepTokensFromReply(epoch));
+        (await exchange.Module.KeyTokens.ReportOldestEpochAsync(exchange.Caller, request.Epoch, cancel)).Map(epoch => new KeepTokensFromReply(epoch));
 
-    public static Outcome<KmsCall> Call(string requestUuid, string key) =>
-        Guid.TryParseExact(requestUuid, "D", out var id) && KmsKeyId.TryParse(key, out var keyId) ? new KmsCall(id, keyId) : BadCall;
+    public static Outcome<KmsCall> ParseCall(string requestUuid, string key) =>
+        Guid.TryParseExact(requestUuid, "D", out var id) && KmsKeyId.TryParse(key, out var keyId) ? new KmsCall(id, keyId) : MalformedIds;
 }

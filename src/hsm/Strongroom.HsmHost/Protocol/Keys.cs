@@ -12,10 +12,10 @@ internal static class Keys
             exchange.Caller,
             new SessionId(request.Session),
             new CreationNumber(request.Creation),
-            Templates.From(request.Mechanism),
-            Templates.From(request.Template),
+            Templates.FromWire(request.Mechanism),
+            Templates.FromWire(request.Template),
             cancel,
-            Sharing.Terms(request.ShareWith, request.ManageQuorum, request.UseQuorum)
+            Sharing.ToKeyTerms(request.ShareWith, request.ManageQuorum, request.UseQuorum)
         );
         return created.Map(handle => new GenerateKeyReply(handle.Value));
     }
@@ -26,11 +26,11 @@ internal static class Keys
             exchange.Caller,
             new SessionId(request.Session),
             new CreationNumber(request.Creation),
-            Templates.From(request.Mechanism),
-            Templates.From(request.PublicTemplate),
-            Templates.From(request.PrivateTemplate),
+            Templates.FromWire(request.Mechanism),
+            Templates.FromWire(request.PublicTemplate),
+            Templates.FromWire(request.PrivateTemplate),
             cancel,
-            Sharing.Terms(request.ShareWith, request.ManageQuorum, request.UseQuorum)
+            Sharing.ToKeyTerms(request.ShareWith, request.ManageQuorum, request.UseQuorum)
         );
         return created.IsOk ? new GenerateKeyPairReply(created.Value.Public.Value, created.Value.Private.Value) : created.Cause;
     }
@@ -45,8 +45,8 @@ internal static class Keys
         var keys = exchange.Module.Keys;
         var session = new SessionId(request.Session);
         var creation = new CreationNumber(request.Creation);
-        var mechanism = Templates.From(request.Mechanism);
-        var template = Templates.From(request.Template);
+        var mechanism = Templates.FromWire(request.Mechanism);
+        var template = Templates.FromWire(request.Template);
         var terms = KeyTerms.None with { IsUnique = true };
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stopping, exchange.Peer.Closed);
         try
@@ -58,7 +58,7 @@ internal static class Keys
             }
             else
             {
-                var publicTemplate = Templates.From(request.PublicTemplate);
+                var publicTemplate = Templates.FromWire(request.PublicTemplate);
                 var pair = await keys.GeneratePairAsync(exchange.Caller, session, creation, mechanism, publicTemplate, template, ended.Token, terms);
                 created = pair.Map(handles => handles.Private);
             }
@@ -81,7 +81,7 @@ internal static class Keys
         var secret = exchange.Module.Keys.DeriveSecret(
             exchange.Caller,
             new SessionId(request.Session),
-            Templates.From(request.Mechanism),
+            Templates.FromWire(request.Mechanism),
             new ObjectHandle(request.BaseKey),
             request.Length
         );
@@ -99,7 +99,7 @@ internal static class Keys
         var wrapped = exchange.Module.Keys.Wrap(
             exchange.Caller,
             new SessionId(request.Session),
-            Templates.From(request.Mechanism),
+            Templates.FromWire(request.Mechanism),
             new ObjectHandle(request.WrappingKey),
             new ObjectHandle(request.Key)
         );
@@ -112,12 +112,12 @@ internal static class Keys
             exchange.Caller,
             new SessionId(request.Session),
             new CreationNumber(request.Creation),
-            Templates.From(request.Mechanism),
+            Templates.FromWire(request.Mechanism),
             new ObjectHandle(request.UnwrappingKey),
             request.Wrapped,
-            Templates.From(request.Template),
+            Templates.FromWire(request.Template),
             cancel,
-            Sharing.Terms(request.ShareWith, request.ManageQuorum, request.UseQuorum)
+            Sharing.ToKeyTerms(request.ShareWith, request.ManageQuorum, request.UseQuorum)
         );
         return created.Map(handle => new UnwrapKeyReply(handle.Value));
     }
@@ -128,9 +128,9 @@ internal static class Keys
             exchange.Caller,
             new SessionId(request.Session),
             new CreationNumber(request.Creation),
-            Templates.From(request.Mechanism),
+            Templates.FromWire(request.Mechanism),
             new ObjectHandle(request.BaseKey),
-            Templates.From(request.Template),
+            Templates.FromWire(request.Template),
             cancel
         );
         return created.Map(handle => new DeriveKeyReply(handle.Value));
@@ -142,9 +142,9 @@ internal static class Keys
             exchange.Caller,
             new SessionId(request.Session),
             new CreationNumber(request.Creation),
-            Templates.From(request.Mechanism),
+            Templates.FromWire(request.Mechanism),
             new ObjectHandle(request.PublicKey),
-            Templates.From(request.Template),
+            Templates.FromWire(request.Template),
             cancel
         );
         return created.IsOk ? new EncapsulateKeyReply(created.Value.Ciphertext, created.Value.Key.Value) : created.Cause;
@@ -156,10 +156,10 @@ internal static class Keys
             exchange.Caller,
             new SessionId(request.Session),
             new CreationNumber(request.Creation),
-            Templates.From(request.Mechanism),
+            Templates.FromWire(request.Mechanism),
             new ObjectHandle(request.PrivateKey),
             request.Ciphertext,
-            Templates.From(request.Template),
+            Templates.FromWire(request.Template),
             cancel
         );
         return created.Map(handle => new DecapsulateKeyReply(handle.Value));

@@ -7,7 +7,7 @@ internal static class KmsRotation
 {
     public static async ValueTask<Outcome> BeginAsync(Exchange exchange, RotateKmsKeyRequest request, CancellationToken cancel) =>
         request.PublicKey.Length != InstanceKey.Size
-            ? KmsServers.KeyLength
+            ? KmsServers.WrongKeyLength
             : await exchange.Module.KmsRotation.BeginAsync(exchange.Caller, request.Name, new(request.PublicKey.Span), cancel);
 
     public static ValueTask<Outcome> ScheduleAsync(Exchange exchange, ScheduleKmsRotationRequest request, CancellationToken cancel) =>
@@ -18,7 +18,7 @@ internal static class KmsRotation
 
     public static async ValueTask<Outcome<FollowKmsRotationReply>> FollowAsync(Exchange exchange, FollowKmsRotationRequest request, CancellationToken cancel)
     {
-        var followed = await exchange.Module.KmsRotation.FollowAsync(exchange.Caller, request.Reached, cancel);
+        var followed = await exchange.Module.KmsRotation.ReportEpochAsync(exchange.Caller, request.Reached, cancel);
         return followed.Map(orders => new FollowKmsRotationReply(orders.Epoch, orders.Reached, orders.Oldest, orders.NextKey?.ToArray(), orders.IsDue));
     }
 
@@ -27,6 +27,6 @@ internal static class KmsRotation
 
     public static async ValueTask<Outcome> ReplaceIdentityAsync(Exchange exchange, ReplaceKmsIdentityRequest request, CancellationToken cancel) =>
         request.PublicKey.Length != InstanceKey.Size
-            ? KmsServers.KeyLength
+            ? KmsServers.WrongKeyLength
             : await exchange.Module.KmsRotation.ReplaceIdentityAsync(exchange.Caller, new(request.PublicKey.Span), cancel);
 }

@@ -8,13 +8,13 @@ internal static class KmsServers
 {
     private const int MaxEpochs = 128;
     private const int MaxNamesLength = 1024;
-    public static readonly Cause KeyLength = new(Rv.ArgumentsBad, "a KMS server's public key has 32 bytes");
+    public static readonly Cause WrongKeyLength = new(Rv.ArgumentsBad, "a KMS server's public key has 32 bytes");
 
     public static async ValueTask<Outcome> EnrolAsync(Exchange exchange, EnrolKmsServerRequest request, CancellationToken cancel)
     {
         if (request.PublicKey.Length != InstanceKey.Size)
         {
-            return KeyLength;
+            return WrongKeyLength;
         }
 
         var server = new EnrolledKmsServer(request.Name, new InstanceKey(request.PublicKey.Span));
@@ -39,11 +39,11 @@ internal static class KmsServers
 
         var newest = epochs.Value.TakeLast(MaxEpochs);
         return new ListTokenEpochsReply([
-            .. newest.Select(epoch => new WireTokenEpoch(epoch.Number, Seconds(epoch.Begun), Seconds(epoch.Ends), JoinNames(epoch.WaitsFor))),
+            .. newest.Select(epoch => new WireTokenEpoch(epoch.Number, ToUnixSeconds(epoch.Begun), ToUnixSeconds(epoch.Ends), JoinNames(epoch.WaitsFor))),
         ]);
     }
 
-    private static ulong Seconds(DateTimeOffset? time) => (ulong)(time?.ToUnixTimeSeconds() ?? 0);
+    private static ulong ToUnixSeconds(DateTimeOffset? time) => (ulong)(time?.ToUnixTimeSeconds() ?? 0);
 
     private static string JoinNames(IReadOnlyList<string> names) => ProtocolText.Cut(string.Join(", ", names), MaxNamesLength);
 

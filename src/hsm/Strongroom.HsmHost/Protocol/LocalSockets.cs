@@ -6,7 +6,7 @@ internal static class LocalSockets
     public static readonly Cause Forbidden = new(Rv.FunctionRejected, "the cluster forbids local sockets (setting local-socket)");
 
     private const int SecretSize = 32;
-    private static readonly Cause Elsewhere = new(Rv.FunctionRejected, "the client is not connected directly from this HSM's network namespace");
+    private static readonly Cause NotSameNamespace = new(Rv.FunctionRejected, "the client is not connected directly from this HSM's network namespace");
     private static readonly Cause AskedBefore = new(Rv.FunctionRejected, "this connection has already asked for a local socket");
     private static readonly Cause Unreachable = new(Rv.FunctionFailed, "the HSM can't connect to the client's local socket");
     private static readonly Cause NotConnected = new(Rv.FunctionRejected, "ConnectLocalSocket has not succeeded, or the connection has already moved");
@@ -32,7 +32,7 @@ internal static class LocalSockets
         peer.HasAskedForLocalSocket = true;
         if (request.Place != peer.Socket.Place)
         {
-            return Elsewhere;
+            return NotSameNamespace;
         }
 
         var secret = new byte[SecretSize];
@@ -53,7 +53,7 @@ internal static class LocalSockets
         Interlocked.MemoryBarrier();
         if (!exchange.Module.Cluster.AllowsLocalSocket)
         {
-            exchange.Peer.Ending = Forbidden.Text;
+            exchange.Peer.EndReason = Forbidden.Text;
         }
 
         exchange.Peer.Hsm.Counters.CountMoved();

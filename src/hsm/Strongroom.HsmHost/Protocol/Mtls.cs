@@ -14,7 +14,12 @@ internal static class Mtls
         CancellationToken cancel
     )
     {
-        var anchor = await exchange.Module.Mtls.RegisterAnchorAsync(exchange.Caller, () => Read(request.Certificates), CertificateNames.WithHash, cancel);
+        var anchor = await exchange.Module.Mtls.RegisterAnchorAsync(
+            exchange.Caller,
+            () => Read(request.Certificates),
+            CertificateNames.DescribeWithHash,
+            cancel
+        );
         return anchor.IsOk ? new RegisterTrustAnchorReply((ulong)anchor.Value.Reference) : anchor.Cause;
     }
 

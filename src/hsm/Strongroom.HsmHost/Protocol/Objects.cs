@@ -13,7 +13,7 @@ internal static class Objects
             exchange.Caller,
             new SessionId(request.Session),
             new CreationNumber(request.Creation),
-            Templates.From(request.Template),
+            Templates.FromWire(request.Template),
             cancel
         );
         return created.Map(handle => new CreateObjectReply(handle.Value));
@@ -26,7 +26,7 @@ internal static class Objects
             new SessionId(request.Session),
             new CreationNumber(request.Creation),
             new ObjectHandle(request.Handle),
-            Templates.From(request.Template),
+            Templates.FromWire(request.Template),
             cancel
         );
         return created.Map(handle => new CopyObjectReply(handle.Value));
@@ -58,7 +58,7 @@ internal static class Objects
         }
 
         exchange.ClearAfterwards(read.Value.Where(reading => reading.IsSecret).Select(secret => secret.Value!.Value));
-        return new GetAttributesReply(Templates.To(read.Value));
+        return new GetAttributesReply(Templates.ToWire(read.Value));
     }
 
     public static Outcome<PrefetchAttributesReply> Prefetch(Exchange exchange, PrefetchAttributesRequest request)
@@ -67,7 +67,7 @@ internal static class Objects
         var types = Array.ConvertAll(request.Types, type => (AttributeType)type);
         var read = exchange.Module.Objects.Prefetch(exchange.Caller, new SessionId(request.Session), request.Handles, types);
         return read.IsOk
-            ? new PrefetchAttributesReply([.. read.Value.Select(item => new WireFoundKey(item.Handle.Value, Templates.To(item.Attributes)))], validFor)
+            ? new PrefetchAttributesReply([.. read.Value.Select(item => new WireFoundKey(item.Handle.Value, Templates.ToWire(item.Attributes)))], validFor)
             : read.Cause;
     }
 
@@ -77,7 +77,7 @@ internal static class Objects
             exchange.Caller,
             new SessionId(request.Session),
             new ObjectHandle(request.Handle),
-            Templates.From(request.Template),
+            Templates.FromWire(request.Template),
             cancel,
             exchange.Peer.Version > 1 ? exchange.Head.Id : 0
         );
@@ -87,7 +87,7 @@ internal static class Objects
         var found = exchange.Module.Objects.Find(
             exchange.Caller,
             new SessionId(request.Session),
-            Templates.From(request.Template),
+            Templates.FromWire(request.Template),
             new ObjectHandle(request.After),
             (int)Math.Clamp(request.Limit, 1, ClusterLimits.MaxSearchPage),
             request.KeyTypes.Length > 0 ? Array.ConvertAll(request.KeyTypes, type => (KeyType)type) : null

@@ -14,12 +14,12 @@ internal static class Operations
 
     public static Outcome<PrepareReply> Prepare(Exchange exchange, PrepareRequest request)
     {
-        if (!TryUse(request.Use, out var use))
+        if (!TryParseUse(request.Use, out var use))
         {
             return UnknownUse;
         }
 
-        var mechanism = Templates.From(request.Mechanism);
+        var mechanism = Templates.FromWire(request.Mechanism);
         var verdict = exchange.Module.Crypto.Prepare(exchange.Caller, new SessionId(request.Session), use, mechanism, new ObjectHandle(request.Key));
         if (!verdict.IsOk)
         {
@@ -32,7 +32,7 @@ internal static class Operations
 
     public static Outcome<PerformReply> Perform(Exchange exchange, PerformRequest request)
     {
-        if (!TryUse(request.Use, out var use))
+        if (!TryParseUse(request.Use, out var use))
         {
             return UnknownUse;
         }
@@ -41,7 +41,7 @@ internal static class Operations
             exchange.Caller,
             new SessionId(request.Session),
             use,
-            Templates.From(request.Mechanism),
+            Templates.FromWire(request.Mechanism),
             new ObjectHandle(request.Key),
             request.Data.Span,
             request.Signature.GetValueOrDefault().Span,
@@ -52,7 +52,7 @@ internal static class Operations
 
     public static Outcome<PerformForReply> PerformFor(Exchange exchange, PerformForRequest request)
     {
-        if (!TryUse(request.Use, out var use))
+        if (!TryParseUse(request.Use, out var use))
         {
             return UnknownUse;
         }
@@ -66,7 +66,7 @@ internal static class Operations
             exchange.Caller,
             new SessionId(request.Session),
             use,
-            Templates.From(request.Mechanism),
+            Templates.FromWire(request.Mechanism),
             new ObjectHandle(request.Key),
             request.Data.Span,
             signature: default,
@@ -78,19 +78,19 @@ internal static class Operations
 
     public static Outcome<BeginReply> Begin(Exchange exchange, BeginRequest request)
     {
-        if (!TryUse(request.Use, out var use))
+        if (!TryParseUse(request.Use, out var use))
         {
             return UnknownUse;
         }
 
-        var mechanism = Templates.From(request.Mechanism);
+        var mechanism = Templates.FromWire(request.Mechanism);
         var generatedIv = exchange.Module.Crypto.Begin(exchange.Caller, new SessionId(request.Session), use, mechanism, new ObjectHandle(request.Key));
         return generatedIv.IsOk ? new BeginReply(generatedIv.Value.Bytes) : generatedIv.Cause;
     }
 
     public static Outcome<UpdateReply> Update(Exchange exchange, UpdateRequest request)
     {
-        if (!TryUse(request.Use, out var use))
+        if (!TryParseUse(request.Use, out var use))
         {
             return UnknownUse;
         }
@@ -102,7 +102,7 @@ internal static class Operations
 
     public static Outcome<FinishReply> Finish(Exchange exchange, FinishRequest request)
     {
-        if (!TryUse(request.Use, out var use))
+        if (!TryParseUse(request.Use, out var use))
         {
             return UnknownUse;
         }
@@ -114,10 +114,10 @@ internal static class Operations
 
     /// <summary>Returns the handle of the key that the finishing operation uses, or 0 if there is none.</summary>
     public static ulong KeyOf(Exchange exchange, FinishRequest request) =>
-        TryUse(request.Use, out var use) ? CryptoRequests.KeyOfOperation(exchange.Caller, new SessionId(request.Session), use).Value : 0;
+        TryParseUse(request.Use, out var use) ? CryptoRequests.KeyOfOperation(exchange.Caller, new SessionId(request.Session), use).Value : 0;
 
     public static Outcome<CancelReply> Cancel(Exchange exchange, CancelRequest request) =>
-        TryUse(request.Use, out var use)
+        TryParseUse(request.Use, out var use)
             ? exchange.Module.Crypto.Cancel(exchange.Caller, new SessionId(request.Session), use).With(new CancelReply())
             : UnknownUse;
 
@@ -131,7 +131,7 @@ internal static class Operations
     public static Outcome<SeedRandomReply> SeedRandom(Exchange exchange, SeedRandomRequest request) =>
         exchange.Module.Crypto.SeedRandom(exchange.Caller, request.Seed.Span).With(new SeedRandomReply());
 
-    public static bool TryUse(ulong number, out Hsm.Mechanisms.Use use)
+    public static bool TryParseUse(ulong number, out Hsm.Mechanisms.Use use)
     {
         use = (Hsm.Mechanisms.Use)number;
         return number is >= (ulong)Hsm.Mechanisms.Use.Encrypt and <= (ulong)Hsm.Mechanisms.Use.Decapsulate;

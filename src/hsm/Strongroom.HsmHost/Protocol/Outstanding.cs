@@ -29,7 +29,7 @@ internal sealed class Outstanding(ConnectionLimits limits)
         }
     }
 
-    public void Give(int units)
+    public void Release(int units)
     {
         TaskCompletionSource? waiting;
         lock (_gate)
@@ -42,8 +42,8 @@ internal sealed class Outstanding(ConnectionLimits limits)
         waiting?.TrySetResult();
     }
 
-    /// <summary>Completes at the next <see cref="Give"/>, or at once if no request is running.</summary>
-    public Task NextGiveAsync()
+    /// <summary>Completes at the next <see cref="Release"/>, or at once if no request is running.</summary>
+    public Task WaitForReleaseAsync()
     {
         lock (_gate)
         {
@@ -57,11 +57,11 @@ internal sealed class Outstanding(ConnectionLimits limits)
         }
     }
 
-    public async Task AllGivenAsync()
+    public async Task WaitUntilIdleAsync()
     {
         while (Volatile.Read(ref _free) != limits.RequestsInFlight)
         {
-            await NextGiveAsync();
+            await WaitForReleaseAsync();
         }
     }
 }

@@ -36,7 +36,7 @@ internal sealed class Peer(ServingHsm hsm, ClientSocket socket)
     public ulong Version { get; set; }
 
     /// <summary>The public key that the instance claims to have. Set by Hello.</summary>
-    public InstanceKey? Claimed { get; set; }
+    public InstanceKey? ClaimedKey { get; set; }
 
     /// <summary>The challenge that the instance must sign. Null before Hello, and after the instance has answered.</summary>
     public byte[]? Challenge { get; set; }
@@ -45,5 +45,5 @@ internal sealed class Peer(ServingHsm hsm, ClientSocket socket)
     public CallingInstance? Caller { get; set; }
 
     /// <summary>A handler sets this to end the connection after its reply. It contains the reason.</summary>
-    public string? Ending { get; set; }
+    public string? EndReason { get; set; }
 }

@@ -28,25 +28,27 @@ internal static partial class Repeats
         Rule<BeginRequest>((_, request) => new Keeping(ReplyKind.Change, request.Session)),
         Rule<CancelRequest>((_, request) => new Keeping(ReplyKind.Change, request.Session)),
         Rule<WrapKeyRequest>((_, request) => new Keeping(ReplyKind.Output, request.Session)),
-        Rule<UpdateRequest>((exchange, request) => KeepingOfPart(exchange, request.Session)),
-        Rule<FinishRequest>((exchange, request) => KeepingOfPart(exchange, request.Session)),
-        Rule<PerformRequest>((exchange, request) => KeepingOfUse(exchange, request.Session, request.Key)),
-        Rule<PerformForRequest>((exchange, request) => KeepingOfUse(exchange, request.Session, request.Key)),
-        Rule<DeriveSecretRequest>((exchange, request) => KeepingOfUse(exchange, request.Session, request.BaseKey)),
+        Rule<UpdateRequest>((exchange, request) => KeepPartIfRepeatable(exchange, request.Session)),
+        Rule<FinishRequest>((exchange, request) => KeepPartIfRepeatable(exchange, request.Session)),
+        Rule<PerformRequest>((exchange, request) => KeepIfConsentNeeded(exchange, request.Session, request.Key)),
+        Rule<PerformForRequest>((exchange, request) => KeepIfConsentNeeded(exchange, request.Session, request.Key)),
+        Rule<DeriveSecretRequest>((exchange, request) => KeepIfConsentNeeded(exchange, request.Session, request.BaseKey)),
     ];
 
     /// <summary>Whether clients fetch a lost reply with GetLostReply, because another HSM would not recognise the request.</summary>
-    public static bool IsFetched(Function function) => function is not (Function.Update or Function.Finish) && !ProtocolRepeats.MayRepeat(function);
+    public static bool IsLostReplyFetched(Function function) => function is not (Function.Update or Function.Finish) && !ProtocolRepeats.MayRepeat(function);
 
     /// <summary>Returns the rule that decides how a request's reply is kept. Null if replies are never kept.</summary>
     public static Func<Exchange, TRequest, Keeping?>? RuleOf<TRequest>(Function function) =>
-        IsFetched(function) ? Rule<TRequest>((_, _) => new Keeping(ReplyKind.Change)) : Rules.OfType<Func<Exchange, TRequest, Keeping?>>().SingleOrDefault();
+        IsLostReplyFetched(function)
+            ? Rule<TRequest>((_, _) => new Keeping(ReplyKind.Change))
+            : Rules.OfType<Func<Exchange, TRequest, Keeping?>>().SingleOrDefault();
 
     private static Func<Exchange, TRequest, Keeping?> Rule<TRequest>(Func<Exchange, TRequest, Keeping?> rule) => rule;
 
-    private static Keeping? KeepingOfPart(Exchange exchange, ulong session) => exchange.RepeatableId == 0 ? null : new Keeping(ReplyKind.Part, session);
+    private static Keeping? KeepPartIfRepeatable(Exchange exchange, ulong session) => exchange.RepeatableId == 0 ? null : new Keeping(ReplyKind.Part, session);
 
     // Other single-part operations change nothing. Keeping their replies would cost a copy, and retain plaintext.
-    private static Keeping? KeepingOfUse(Exchange exchange, ulong session, ulong key) =>
+    private static Keeping? KeepIfConsentNeeded(Exchange exchange, ulong session, ulong key) =>
         exchange.Module.Crypto.NeedsConsent(exchange.Caller, new ObjectHandle(key)) ? new Keeping(ReplyKind.Output, session) : null;
 }

@@ -9,12 +9,12 @@ internal static partial class Repeats
     /// <summary>Registers a request's first attempt. Then execute it and call <see cref="End"/>.</summary>
     /// <returns>False if the client has sent this request before.</returns>
     public static bool TryBegin(Exchange exchange, Keeping keeping) =>
-        RepliesOf(exchange, keeping) is not { } replies || TryBegin(exchange, replies, keeping.Kind);
+        FindKeptReplies(exchange, keeping) is not { } replies || TryBegin(exchange, replies, keeping.Kind);
 
     /// <summary>Waits for an earlier attempt, and repeats its reply. True if the request must be executed.</summary>
     public static async ValueTask<bool> BeginAsync(Exchange exchange, Keeping keeping, CancellationToken cancel)
     {
-        var replies = RepliesOf(exchange, keeping);
+        var replies = FindKeptReplies(exchange, keeping);
 
         // Repeats if the earlier attempt has ended without a final reply. Then this attempt may begin.
         while (replies is not null && !TryBegin(exchange, replies, keeping.Kind))
@@ -26,7 +26,7 @@ internal static partial class Repeats
                 return false;
             }
 
-            if (replies.IsLate(exchange.Head.Id, keeping.Kind))
+            if (replies.IsOutdatedPart(exchange.Head.Id, keeping.Kind))
             {
                 exchange.Refuse(Refusals.PartForgotten);
                 return false;
@@ -63,7 +63,7 @@ internal static partial class Repeats
     }
 
     // Returns the kept replies of the session or instance. Null if a repetition of this request can't be recognised.
-    private static KeptReplies? RepliesOf(Exchange exchange, Keeping keeping)
+    private static KeptReplies? FindKeptReplies(Exchange exchange, Keeping keeping)
     {
         // Clients with version 1 of the protocol use the same ids on each connection.
         if (exchange.Peer.Version < 2 || exchange.Head.Id == 0)

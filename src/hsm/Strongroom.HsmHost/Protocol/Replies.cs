@@ -20,10 +20,10 @@ internal sealed class Replies(ClientSocket connection, Peer peer, ConnectionLimi
     /// <summary>The output. Only the current writer can use it.</summary>
     public CleanBuffer Output { get; } = new();
 
-    public bool AreWritten => Output.Length > 0;
+    public bool HasUnsent => Output.Length > 0;
 
     /// <summary>Whether to send the replies now. Short requests with long replies could fill the memory.</summary>
-    public bool AreMany => Output.Length > limits.BatchOf(connection);
+    public bool IsBatchFull => Output.Length > limits.GetBatchBytes(connection);
 
     public Task TakeLockAsync(CancellationToken cancel) => _lock.WaitAsync(cancel);
 
@@ -42,7 +42,7 @@ internal sealed class Replies(ClientSocket connection, Peer peer, ConnectionLimi
 
     /// <summary>Sends the reply to a request outside the loop, together with other replies that are waiting.</summary>
     /// <param name="reportsAuditEvents">Whether the reply may report events other than uses of keys.</param>
-    public async Task SendLaterAsync(FrameBuffer reply, bool reportsAuditEvents)
+    public async Task SendDeferredAsync(FrameBuffer reply, bool reportsAuditEvents)
     {
         try
         {
@@ -56,7 +56,7 @@ internal sealed class Replies(ClientSocket connection, Peer peer, ConnectionLimi
             {
                 var isLast = Interlocked.Decrement(ref _waitingWriters) == 0;
                 Output.Write(reply.Written.Span);
-                if (isLast || AreMany)
+                if (isLast || IsBatchFull)
                 {
                     await FlushAsync();
                 }

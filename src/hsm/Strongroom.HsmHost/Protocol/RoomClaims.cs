@@ -6,7 +6,7 @@ namespace Strongroom.HsmHost.Protocol;
 internal static class RoomClaims
 {
     /// <returns>Null if the function needs no space, because it has no event or the log can count its events.</returns>
-    public static RoomClaim? Of(ServedFunction served) => served.IsFromAnyView || served.IsListing ? null : Of(served.Function);
+    public static RoomClaim? Of(ServedFunction served) => served.WorksWithoutStore || served.IsListing ? null : Of(served.Function);
 
     // Returns with which priority the function gets space in the audit log. Null: it needs no space.
     private static RoomClaim? Of(Function function) =>

@@ -12,10 +12,10 @@ internal abstract class ServedFunction
     /// Whether the function writes to the store, hashes a password, or computes for long. Then it runs outside the reading loop, on a copy
     /// of its frame. So does a function whose lost reply clients fetch.
     /// </summary>
-    public virtual bool IsDeferred => Repeats.IsFetched(Function);
+    public virtual bool IsDeferred => Repeats.IsLostReplyFetched(Function);
 
     /// <summary>Whether the function is also served while this HSM can't read the store.</summary>
-    public bool IsFromAnyView { get; private set; }
+    public bool WorksWithoutStore { get; private set; }
 
     /// <summary>Whether the function is served if reading the store fails, as long as this HSM's view is still valid.</summary>
     public bool IsListing { get; private set; }
@@ -35,9 +35,9 @@ internal abstract class ServedFunction
     public abstract ValueTask ServeAsync(Exchange exchange, CancellationToken stopping);
 
     /// <summary>Allows this function while the store is unreadable. Use it for public diagnostic information.</summary>
-    public ServedFunction FromAnyView()
+    public ServedFunction EvenWithoutStore()
     {
-        IsFromAnyView = true;
+        WorksWithoutStore = true;
         return this;
     }
 
@@ -52,13 +52,13 @@ internal abstract class ServedFunction
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>
     {
-        var function = Immediate(handler, (exchange, _) => exchange.AwaitsAll());
+        var function = Immediate(handler, (exchange, _) => exchange.DeferUntilCaughtUp());
         function.IsListing = true;
         return function;
     }
 
     /// <summary>Creates a function that answers at once if the reply is short. A long reply waits until there is memory quota for it.</summary>
-    public static ServedFunction Roomy<TRequest, TReply>(Func<Exchange, TRequest, Outcome<TReply>> handler, Func<TRequest, int> replyBytes)
+    public static ServedFunction WithLongReply<TRequest, TReply>(Func<Exchange, TRequest, Outcome<TReply>> handler, Func<TRequest, int> replyBytes)
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply> => new RoomyFunction<TRequest, TReply>(handler, replyBytes);
 
@@ -86,7 +86,7 @@ internal abstract class ServedFunction
         );
 
     // Reserves space in the audit log before a handler runs, because handlers log afterwards. Null if the log is full.
-    private EventRoom? ReserveRoom(Exchange exchange, int textBytes = 0) =>
+    private EventRoom? ReserveAuditRoom(Exchange exchange, int textBytes = 0) =>
         RoomClaims.Of(this) is { } claim ? exchange.Module.Audit.Reserve(claim, exchange.Caller, textBytes) : EventRoom.Unneeded;
 
     private class ImmediateFunction<TRequest, TReply>(Func<Exchange, TRequest, Outcome<TReply>> handler, Func<Exchange, TRequest, bool>? awaits = null)
@@ -117,7 +117,7 @@ internal abstract class ServedFunction
             {
                 AnswerAndKeep(exchange, request);
             }
-            else if (!exchange.LeavesLoop()) // A repetition must wait, which it can do only outside the reading loop.
+            else if (!exchange.TryLeaveLoop()) // A repetition must wait, which it can do only outside the reading loop.
             {
                 return AnswerRepetitionAsync(exchange, request, keeping, stopping);
             }
@@ -155,7 +155,7 @@ internal abstract class ServedFunction
                 return;
             }
 
-            using var room = ReserveRoom(exchange);
+            using var room = ReserveAuditRoom(exchange);
             exchange.Answer(room is null ? Refusals.AuditFull : handler(exchange, request));
         }
     }
@@ -189,7 +189,7 @@ internal abstract class ServedFunction
         {
             var request = exchange.Reader.Fields<TRequest>();
             var eventTextBytes = request is PermitRightsRequest rights ? Encoding.UTF8.GetByteCount(rights.Act) : 0;
-            using var room = ReserveRoom(exchange, eventTextBytes);
+            using var room = ReserveAuditRoom(exchange, eventTextBytes);
             exchange.Answer(room is null ? Refusals.AuditFull : await handler(exchange, request, stopping));
         }
     }

@@ -20,7 +20,7 @@ internal static class Settings
         // Before require-fips-provider is turned on, ask whether the other HSMs have one. Do that first, so that a
         // refusal uses up no approval, and only for an admin, so that others can't make this HSM call its peers.
         var needsProviders = request.Settings.Contains(new("require-fips-provider", "on")) && exchange.Module.Cluster.MayChangeSettings(exchange.Caller).IsOk;
-        if (needsProviders && await exchange.Peer.Hsm.PeerProviders.RefuseAsync(cancel) is { } obstacle)
+        if (needsProviders && await exchange.Peer.Hsm.PeerProviders.FindRefusalAsync(cancel) is { } obstacle)
         {
             return obstacle;
         }

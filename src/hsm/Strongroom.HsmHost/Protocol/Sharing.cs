@@ -27,6 +27,6 @@ internal static class Sharing
             .Module.Keys.GetInfo(exchange.Caller, new ObjectHandle(request.Key))
             .Map(key => new GetKeyTimesReply((ulong)Math.Max(0, key.Created.ToUnixTimeSeconds()), (ulong?)key.UnusedFor?.TotalSeconds));
 
-    public static KeyTerms Terms(WireKeyUser[]? shareWith, ulong? manageQuorum, ulong? useQuorum) =>
+    public static KeyTerms ToKeyTerms(WireKeyUser[]? shareWith, ulong? manageQuorum, ulong? useQuorum) =>
         new([.. (shareWith ?? []).Select(user => user.Name)], (int)Math.Min(manageQuorum ?? 0, int.MaxValue), (int)Math.Min(useQuorum ?? 0, int.MaxValue));
 }

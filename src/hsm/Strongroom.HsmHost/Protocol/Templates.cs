@@ -7,29 +7,29 @@ namespace Strongroom.HsmHost.Protocol;
 /// <summary>Converts attributes and mechanisms between the protocol and the module.</summary>
 internal static class Templates
 {
-    public static RawAttribute[] From(WireAttribute[] template) =>
+    public static RawAttribute[] FromWire(WireAttribute[] template) =>
         Array.ConvertAll(template, attribute => new RawAttribute(
             (AttributeType)attribute.Type,
             attribute.Value ?? default,
-            attribute.Nested is { } nested ? From(nested) : null
+            attribute.Nested is { } nested ? FromWire(nested) : null
         ));
 
-    public static WireAttribute[] To(RawAttribute[] template) =>
+    public static WireAttribute[] ToWire(RawAttribute[] template) =>
         Array.ConvertAll(template, attribute => new WireAttribute(
             (ulong)attribute.Type,
             attribute.Nested is null ? attribute.Value : (ReadOnlyMemory<byte>?)null,
-            attribute.Nested is { } nested ? To(nested) : null
+            attribute.Nested is { } nested ? ToWire(nested) : null
         ));
 
-    public static WireAttributeResult[] To(AttributeReading[] readings) =>
+    public static WireAttributeResult[] ToWire(AttributeReading[] readings) =>
         Array.ConvertAll(readings, reading => new WireAttributeResult(
             (ulong)reading.Type,
             (ulong)reading.Rv,
             reading.Nested is null ? reading.Value : null,
-            reading.Nested is { } nested ? To(nested) : null
+            reading.Nested is { } nested ? ToWire(nested) : null
         ));
 
-    public static MechanismCall From(in WireMechanism mechanism) =>
+    public static MechanismCall FromWire(in WireMechanism mechanism) =>
         new(
             mechanism.Number,
             (ParameterShape)Math.Min(mechanism.Shape, int.MaxValue),

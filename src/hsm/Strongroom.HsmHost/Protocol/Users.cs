@@ -14,12 +14,12 @@ internal static class Users
         exchange.Module.Users.ActivateAsync(exchange.Caller, request.Code, request.Password, cancel);
 
     public static async ValueTask<Outcome> CreateAsync(Exchange exchange, CreateUserRequest request, CancellationToken cancel) =>
-        TryRole(request.Role, out var role)
+        TryParseRole(request.Role, out var role)
             ? await exchange.Module.Users.CreateAsync(exchange.Caller, request.Name, role, request.Password, cancel)
             : UnknownRole;
 
     public static async ValueTask<Outcome> DeleteAsync(Exchange exchange, DeleteUserRequest request, CancellationToken cancel) =>
-        TryRole(request.Role, out var role) ? await exchange.Module.Users.DeleteAsync(exchange.Caller, request.Name, role, cancel) : UnknownRole;
+        TryParseRole(request.Role, out var role) ? await exchange.Module.Users.DeleteAsync(exchange.Caller, request.Name, role, cancel) : UnknownRole;
 
     public static async ValueTask<Outcome<DeleteKeyOwnerReply>> DeleteOwnerAsync(Exchange exchange, DeleteKeyOwnerRequest request, CancellationToken cancel)
     {
@@ -28,7 +28,7 @@ internal static class Users
     }
 
     public static async ValueTask<Outcome> ChangePasswordAsync(Exchange exchange, ChangePasswordRequest request, CancellationToken cancel) =>
-        TryRole(request.Role, out var role)
+        TryParseRole(request.Role, out var role)
             ? await exchange.Module.Users.ChangePasswordAsync(exchange.Caller, request.Name, role, request.Password, WithdrawnServices(request), cancel)
             : UnknownRole;
 
@@ -87,7 +87,7 @@ internal static class Users
     private static KeyServices WithdrawnServices(in ChangePasswordRequest request) =>
         (request.WithdrawApprovals ? KeyServices.Approvals : 0) | (request.WithdrawMultiFactor ? KeyServices.MultiFactor : 0);
 
-    private static bool TryRole(ulong number, out Role role)
+    private static bool TryParseRole(ulong number, out Role role)
     {
         role = (Role)number;
         return number is (>= (ulong)Role.Admin and <= (ulong)Role.UnactivatedAdmin) or (ulong)Role.Auditor;

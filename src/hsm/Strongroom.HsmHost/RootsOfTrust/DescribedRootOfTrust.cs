@@ -45,11 +45,11 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
     {
         if (choice.Set is not null)
         {
-            Shamir.Require();
+            Shamir.LoadLibrary();
         }
 
         var hashParameters = choice.Kind.HasPassphrase() ? PassphraseRootOfTrust.NewParameters(passphrase).Encoded.ToArray() : null;
-        using var passphraseKey = await StretchAsync(hashParameters, passphrase, cancel);
+        using var passphraseKey = await DerivePassphraseKeyAsync(hashParameters, passphrase, cancel);
         var hasTpmOrExternalKey = choice.Device is not null || choice.External is not null;
         using var secret = hasTpmOrExternalKey ? SecretBuffer.Random(Aead.KeySize) : null;
         using var wrappingKey = CreateWrappingKey(secret, passphraseKey, hsm);
@@ -62,14 +62,14 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
             var format = external is null ? 1 : 2;
             var file = new RootFile(format, choice.Kind.Name(), shares, tpm, hashParameters, sealedKey, []) { External = external };
             var prepared = new DescribedRootOfTrust(directory, hsm, file.SignedBy(root));
-            prepared.CounterOf(root)?.Write(counterValue, head);
+            prepared.FindCounter(root)?.Write(counterValue, head);
             if (external is not null)
             {
                 prepared.OpenUnattended()?.Dispose(); // Throws if the external key does not return the secret.
             }
             else if (tpm is not null)
             {
-                using var opened = prepared.Open(passphraseKey) ?? throw new TpmException("the TPM returned another secret than it was given");
+                using var opened = prepared.TryOpenRootKey(passphraseKey) ?? throw new TpmException("the TPM returned another secret than it was given");
             }
 
             return prepared;
@@ -105,7 +105,7 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
     /// <summary>Destroys root.key and root.sealed. They can be left if a change was interrupted.</summary>
     public override void RemoveEarlierFiles() => Zeroization.Shred(directory, FileRootOfTrust.Item, PassphraseRootOfTrust.Item);
 
-    public override RollbackCounter? CounterOf(RootKey root) => file.Tpm is null ? null : new RollbackCounter(directory, file.Tpm, root);
+    public override RollbackCounter? FindCounter(RootKey root) => file.Tpm is null ? null : new RollbackCounter(directory, file.Tpm, root);
 
     /// <summary>Opens the root key with the external key. It changes no state, so other processes can call it while the HSM runs.</summary>
     /// <inheritdoc cref="ExternalKeyProgram.Unwrap" path="/param"/>
@@ -113,7 +113,7 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
     {
         var (key, wrapped) = file.External!;
         using var secret = new ExternalKeyProgram(Kind, key, directory, hsm).Unwrap(wrapped, use);
-        var root = Envelope()!.TryOpen(secret.Span, hsm)
+        var root = CreateExternalEnvelope()!.TryOpen(secret.Span, hsm)
             ?? throw new ExternalKeyException($"the key {key.ShortName} does not open {RootFile.Item}: the file was changed");
         return VerifyOrDispose(root, checksCounter: false);
     }
@@ -127,7 +127,7 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
 
         if (Kind == RootOfTrustKind.Tpm2)
         {
-            return Open(passphraseKey: null) ?? throw new TpmException($"the TPM's secret does not open {RootFile.Item}: the file was changed");
+            return TryOpenRootKey(passphraseKey: null) ?? throw new TpmException($"the TPM's secret does not open {RootFile.Item}: the file was changed");
         }
 
         // A person must unseal. Test the TPM now, which throws if it refuses. Otherwise that could stay unnoticed,
@@ -138,14 +138,14 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
 
     public override async Task<RootKey?> UnsealAsync(ReadOnlyMemory<byte> passphrase, CancellationToken cancel)
     {
-        using var passphraseKey = await StretchAsync(file.Passphrase, passphrase, cancel);
-        return passphraseKey is null ? null : Open(passphraseKey);
+        using var passphraseKey = await DerivePassphraseKeyAsync(file.Passphrase, passphrase, cancel);
+        return passphraseKey is null ? null : TryOpenRootKey(passphraseKey);
     }
 
     public override async Task<bool> IsPassphraseAsync(ReadOnlyMemory<byte> passphrase, CancellationToken cancel)
     {
-        using var passphraseKey = await StretchAsync(file.Passphrase, passphrase, cancel);
-        using var root = passphraseKey is null ? null : Open(passphraseKey, checksCounter: false);
+        using var passphraseKey = await DerivePassphraseKeyAsync(file.Passphrase, passphrase, cancel);
+        using var root = passphraseKey is null ? null : TryOpenRootKey(passphraseKey, checksCounter: false);
         return root is not null;
     }
 
@@ -153,12 +153,12 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
         file.Shares?.TryOpen(combined, hsm) is { } root ? VerifyOrDispose(root, checksCounter: false) : null;
 
     // Returns the encrypted root key for a backup. A backup must open on another machine, so it never needs the TPM.
-    public override (string Name, byte[] Data) Opener() =>
+    public override (string Name, byte[] Data) ExportOpener() =>
         file.Shares is { } shares
-            ? (RootOfTrustKind.Shares.Name(), (shares with { External = Envelope() }).Encode())
+            ? (RootOfTrustKind.Shares.Name(), (shares with { External = CreateExternalEnvelope() }).Encode())
             : (Name, [.. file.Passphrase!, .. file.SealedKey!]);
 
-    private static async Task<SecretBuffer?> StretchAsync(byte[]? parameters, ReadOnlyMemory<byte> passphrase, CancellationToken cancel) =>
+    private static async Task<SecretBuffer?> DerivePassphraseKeyAsync(byte[]? parameters, ReadOnlyMemory<byte> passphrase, CancellationToken cancel) =>
         parameters is null ? null : await PasswordHash.DeriveKeyAsync(passphrase, PasswordParameters.Parse(parameters), Aead.KeySize, cancel);
 
     // Returns the key that encrypts the root key, or null if only shares do. The passphrase is mixed in here instead of
@@ -173,9 +173,9 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
         return (secret ?? passphraseKey) is { } onlyPart ? new RootKey(SecretBuffer.CopyOf(onlyPart.Span), hsm) : null;
     }
 
-    private ExternalEnvelope? Envelope() => file.External is { } slot ? new(Format: 1, slot.Wrapped, file.SealedKey!) : null;
+    private ExternalEnvelope? CreateExternalEnvelope() => file.External is { } slot ? new(Format: 1, slot.Wrapped, file.SealedKey!) : null;
 
-    private RootKey? Open(SecretBuffer? passphraseKey, bool checksCounter = true)
+    private RootKey? TryOpenRootKey(SecretBuffer? passphraseKey, bool checksCounter = true)
     {
         using var secret = file.Tpm?.Unseal();
         using var wrapping = CreateWrappingKey(secret, passphraseKey, hsm)!;
@@ -193,7 +193,7 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
 
             if (checksCounter)
             {
-                CounterOf(root)?.Check();
+                FindCounter(root)?.Check();
             }
 
             return root;

@@ -11,7 +11,7 @@ internal sealed class FailedUnseals(StateDirectory state)
     private int _count;
 
     /// <summary>Counts a wrong passphrase, if the setting is on. Returns whether the limit is reached.</summary>
-    public bool Add()
+    public bool CountAndCheckLimit()
     {
         if (state.Hsm.ZeroizeAfterFailedUnseals is not { } limit)
         {

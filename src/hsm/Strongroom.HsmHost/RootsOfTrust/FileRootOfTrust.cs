@@ -20,7 +20,7 @@ internal sealed class FileRootOfTrust(string directory, string hsm) : RootOfTrus
     public override RootKey? OpenUnattended() => Open(_path, hsm);
 
     // The backup does not contain the key. Otherwise, anybody who stole a backup could open it.
-    public override (string Name, byte[] Data) Opener() => (Name, []);
+    public override (string Name, byte[] Data) ExportOpener() => (Name, []);
 
     /// <summary>Reads root.key or a copy of it.</summary>
     public static RootKey Open(string path, string hsm)

@@ -39,7 +39,7 @@ internal sealed class PassphraseRootOfTrust(string directory, string hsm) : Root
 
     public override Task<RootKey?> UnsealAsync(ReadOnlyMemory<byte> passphrase, CancellationToken cancel) => OpenAsync(Load(), hsm, passphrase, cancel);
 
-    public override (string Name, byte[] Data) Opener() => (Name, Load());
+    public override (string Name, byte[] Data) ExportOpener() => (Name, Load());
 
     /// <summary>Opens the content of root.sealed. Returns null if the passphrase is wrong.</summary>
     public static async Task<RootKey?> OpenAsync(byte[] content, string hsm, ReadOnlyMemory<byte> passphrase, CancellationToken cancel)

@@ -97,6 +97,6 @@ internal sealed record RootChoice(RootOfTrustKind Kind, ShareSet? Set, string? D
             ?? existingKey?.Name
             ?? throw new StateException($"the root of trust {kind.Name()} needs a key. Add --external-key, as docs/operate/external-keys.md describes");
         var key = new ExternalKey(chosenName, variablesFile ?? existingKey?.VariablesFile);
-        return key.Check() is { } fault ? throw new StateException(fault) : key;
+        return key.FindFault() is { } fault ? throw new StateException(fault) : key;
     }
 }

@@ -36,9 +36,9 @@ internal sealed record RootFile(int Format, string RootOfTrust, ShareSlot? Share
         && kind.HasPassphrase() == (Passphrase is not null)
         && kind.HasExternalKey() == (External is not null)
         && kind.HasExternalKey() == (Format == 2)
-        && External?.Key.Check() is null
+        && External?.Key.FindFault() is null
         && (kind == RootOfTrustKind.Shares) == (SealedKey is null)
-        && Shares?.Set.Check() is null
+        && Shares?.Set.FindProblem() is null
         && Tpm?.IsValid != false;
 
     /// <summary>Reads the file of a state directory. Returns null if there is none.</summary>
@@ -74,18 +74,18 @@ internal sealed record RootFile(int Format, string RootOfTrust, ShareSlot? Share
         }
     }
 
-    public RootFile SignedBy(RootKey root) => this with { Tag = root.Seal(Statement(), []) };
+    public RootFile SignedBy(RootKey root) => this with { Tag = root.Seal(BuildSignedText(), []) };
 
     public bool IsSignedBy(RootKey root)
     {
-        using var emptyPlaintext = root.TryOpen(Statement(), Tag); // The statement is the associated data.
+        using var emptyPlaintext = root.TryOpen(BuildSignedText(), Tag); // The statement is the associated data.
         return emptyPlaintext is not null;
     }
 
     public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, RootJson.Default.RootFile);
 
     // Returns the item name that binds the tag to all fields. They are hashed, because libcrypto limits HKDF's info.
-    private string Statement()
+    private string BuildSignedText()
     {
         var fields = string.Join('\n', RootOfTrust, Shares?.Set.Statement, Hex(Shares?.Envelope), Tpm?.Statement, Hex(Passphrase), Hex(SealedKey));
         fields += External is null ? "" : $"\n{External.Key.Name}\n{External.Key.VariablesFile}\n{Hex(External.Wrapped)}";

@@ -19,8 +19,8 @@ internal sealed class RootKey(SecretBuffer key, string hsm) : IDisposable
 
     public static RootKey Generate(string hsm) => new(SecretBuffer.Random(Aead.KeySize), hsm);
 
-    /// <summary>Changes this key for all its users. Only a step that holds <see cref="StateDirectory.Sealing"/> may call it.</summary>
-    public void Take(RootKey next) => next.Bytes.CopyTo(key.Span);
+    /// <summary>Changes this key for all its users. Only a step that holds <see cref="StateDirectory.SealingLock"/> may call it.</summary>
+    public void OverwriteWith(RootKey next) => next.Bytes.CopyTo(key.Span);
 
     public bool IsSameAs(RootKey other) => CryptographicOperations.FixedTimeEquals(Bytes, other.Bytes);
 

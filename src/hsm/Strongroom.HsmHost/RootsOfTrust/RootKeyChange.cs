@@ -24,7 +24,7 @@ internal sealed class RootKeyChange(StateDirectory state, RootKey root)
     /// <param name="isUnchanged">Whether the disk still has the previous root of trust.</param>
     public void Run(RootKey next, Anchor? anchor, bool replacesMemberKey, Action install, Func<bool> isUnchanged)
     {
-        lock (state.Sealing)
+        lock (state.SealingLock)
         {
             try
             {
@@ -40,7 +40,7 @@ internal sealed class RootKeyChange(StateDirectory state, RootKey root)
                     anchor.ReplaceKey(anchorKey, state.File(AnchoredStore.AnchorItem + DraftSuffix), Commit);
                 }
 
-                root.Take(next);
+                root.OverwriteWith(next);
                 state.IsBetweenKeys = false;
             }
             catch when (isUnchanged())
@@ -54,18 +54,18 @@ internal sealed class RootKeyChange(StateDirectory state, RootKey root)
         void Commit()
         {
             state.Used.Change(RootOfTrust.Items, install);
-            UseDrafts();
+            InstallDrafts();
         }
     }
 
     /// <summary>Completes a change that was committed and then interrupted. Call it before any item is read.</summary>
-    public void Finish()
+    public void FinishIfInterrupted()
     {
         using var mark = state.Has(MarkItem) ? state.TryReadSealed(root, MarkItem) : null;
         if (mark is not null)
         {
             DiskSync.Directory(state.Path); // The process may have ended before the commit was durable.
-            UseDrafts();
+            InstallDrafts();
         }
     }
 
@@ -97,7 +97,7 @@ internal sealed class RootKeyChange(StateDirectory state, RootKey root)
         void Write(string item, ReadOnlySpan<byte> content) => StateFile.Write(state.File(item + DraftSuffix), newRoot.Seal(item, content));
     }
 
-    private void UseDrafts()
+    private void InstallDrafts()
     {
         foreach (var draft in FindItems("*.sealed" + DraftSuffix).Concat(FindItems(AnchoredStore.AnchorItem + DraftSuffix)))
         {

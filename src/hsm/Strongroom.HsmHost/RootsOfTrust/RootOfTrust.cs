@@ -26,7 +26,7 @@ internal abstract class RootOfTrust
 
     /// <summary>Appends this root of trust to the version, which is cut to fit into the audit event Start.</summary>
     /// <remarks><c>strongroom evidence create</c> reads it there.</remarks>
-    public string AddTo(string version)
+    public string AppendToVersion(string version)
     {
         var pcrs = Described?.Tpm is { } tpm ? $", PCRs {tpm.PcrList}" : "";
         var suffix = $"; root of trust {Name}{pcrs}";
@@ -91,18 +91,18 @@ internal abstract class RootOfTrust
     public virtual RootKey? OpenWithShares(ReadOnlySpan<byte> combined) => null;
 
     /// <summary>Returns the TPM's counter. Null if there is no TPM.</summary>
-    public virtual RollbackCounter? CounterOf(RootKey root) => null;
+    public virtual RollbackCounter? FindCounter(RootKey root) => null;
 
     /// <summary>Destroys the files of an earlier root of trust. Call it only after this one has opened the HSM.</summary>
     public virtual void RemoveEarlierFiles() { }
 
     /// <summary>Returns what a backup needs for <see cref="OpenElsewhereAsync"/> on another machine.</summary>
     /// <remarks>The data is useless without the passphrase, the shares or the key file.</remarks>
-    public abstract (string Name, byte[] Data) Opener();
+    public abstract (string Name, byte[] Data) ExportOpener();
 
     /// <summary>Opens the root of trust of another HSM, to read its backup. Returns null if the secret is wrong.</summary>
     /// <param name="name">The backup's root of trust: "file", "passphrase" or "shares".</param>
-    /// <param name="opener">The data from <see cref="Opener"/>.</param>
+    /// <param name="opener">The data from <see cref="ExportOpener"/>.</param>
     /// <param name="secret">The passphrase in UTF-8, the combined shares, or the secret from the external key.</param>
     /// <param name="rootKeyFile">The path of a copy of root.key.</param>
     /// <exception cref="StateException">The opener or the file is damaged.</exception>

@@ -17,7 +17,7 @@ internal static class Zeroization
     private const string LeftInTpmItem = "left-in-tpm.json";
 
     // A TPM that hangs must not prevent the destruction of the files.
-    private static readonly TimeSpan TpmGoesFirstFor = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan MaxWaitForTpm = TimeSpan.FromMilliseconds(500);
 
     public static bool HasBegun(string directory) => File.Exists(Path.Combine(directory, MarkItem));
 
@@ -47,7 +47,7 @@ internal static class Zeroization
         var removal = Task.Run(() => (SlotTrouble: slot?.TryRemove(), LeftoverTrouble: TpmLeftovers.RemoveAll(directory)));
 
         // If the TPM fails or hangs, record its entries before root.json is destroyed, so that a retry finds them.
-        if (slot is not null && (!removal.Wait(TpmGoesFirstFor) || removal.Result.SlotTrouble is not null))
+        if (slot is not null && (!removal.Wait(MaxWaitForTpm) || removal.Result.SlotTrouble is not null))
         {
             TryCreate(directory, LeftInTpmItem, JsonSerializer.SerializeToUtf8Bytes(slot, RootJson.Default.TpmSlot));
         }

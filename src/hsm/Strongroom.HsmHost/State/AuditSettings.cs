@@ -39,7 +39,7 @@ internal sealed record AuditSettings
     public IReadOnlyList<ForwardSettings> Forward { get; set; } = [];
 
     /// <summary>Returns why these settings are not valid, or null if they are.</summary>
-    public string? Check() =>
+    public string? FindProblem() =>
         this switch
         {
             { SegmentMiB: < 1 or > 1024 } => "audit.segmentMiB is 1 to 1024",

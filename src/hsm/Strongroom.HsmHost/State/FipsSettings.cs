@@ -31,7 +31,7 @@ internal sealed record FipsSettings
     }
 
     /// <summary>Returns why these settings are not valid, or null if they are.</summary>
-    public string? Check() =>
+    public string? FindProblem() =>
         this switch
         {
             { Module: not ['/', ..] } or { Config: not ['/', ..] } => "fips.module and fips.config are absolute paths, and both are needed",

@@ -55,7 +55,7 @@ internal sealed partial record HsmFile(
             }
 
             var file = SavedJson.Read(path, HsmJson.Default.HsmFile) ?? throw new StateException($"{path} is empty");
-            return file.Check() is { } cause ? throw new StateException($"{path}: {cause}") : file;
+            return file.FindProblem() is { } cause ? throw new StateException($"{path}: {cause}") : file;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException)
         {
@@ -66,7 +66,7 @@ internal sealed partial record HsmFile(
     public static HsmFile ReadFrom(string directory) => Read(Path.Combine(directory, StateDirectory.HsmFileName));
 
     /// <summary>Returns why these settings are not valid, or null if they are.</summary>
-    public string? Check() =>
+    public string? FindProblem() =>
         this switch
         {
             { Hsm: null } or { Address: null } or { Store: null } or { Audit: null } => "a field is missing",
@@ -76,7 +76,7 @@ internal sealed partial record HsmFile(
             { Zone: null } => "the availability zone is missing",
             _ when !ZoneName().IsMatch(Zone) => $"{Zone} is not the name of a zone (1 to 32 of a-z, A-Z, 0-9 and -)",
             { ZeroizeAfterFailedUnseals: < 3 or > 1000 } => "zeroizeAfterFailedUnseals is 3 to 1000, or is left out",
-            _ => Fips?.Check() ?? Audit.Check(),
+            _ => Fips?.FindProblem() ?? Audit.FindProblem(),
         };
 
     public void Write(string path) => StateFile.Write(path, JsonSerializer.SerializeToUtf8Bytes(this, HsmJson.Default.HsmFile));

@@ -29,9 +29,9 @@ internal sealed partial class StateDirectory : IDisposable
     public HsmFile Hsm { get; private set; }
 
     /// <summary>Held while an item is encrypted, decrypted or removed, and during a whole <see cref="RootKeyChange"/>.</summary>
-    public Lock Sealing { get; } = new();
+    public Lock SealingLock { get; } = new();
 
-    /// <summary>Whether the disk may have another root key than this process. Only steps change it, under <see cref="Sealing"/>.</summary>
+    /// <summary>Whether the disk may have another root key than this process. Only steps change it, under <see cref="SealingLock"/>.</summary>
     public bool IsBetweenKeys { get; set; }
 
     public string ControlSocket => File(ControlSocketName);
@@ -44,7 +44,7 @@ internal sealed partial class StateDirectory : IDisposable
     /// <exception cref="StateException">The directory already contains an HSM, or can't be written.</exception>
     public static StateDirectory Create(string path, HsmFile hsm)
     {
-        if (hsm.Check() is { } cause)
+        if (hsm.FindProblem() is { } cause)
         {
             throw new StateException(cause);
         }
@@ -133,7 +133,7 @@ internal sealed partial class StateDirectory : IDisposable
 
     public void WriteSealed(RootKey root, string item, ReadOnlySpan<byte> plaintext)
     {
-        lock (Sealing)
+        lock (SealingLock)
         {
             if (IsBetweenKeys)
             {
@@ -147,7 +147,7 @@ internal sealed partial class StateDirectory : IDisposable
     /// <exception cref="StateException">The item is missing, was changed, or was encrypted by another HSM.</exception>
     public SecretBuffer ReadSealed(RootKey root, string item)
     {
-        lock (Sealing)
+        lock (SealingLock)
         {
             var content = root.Open(item, Read(item));
             Used.Add(item);
@@ -165,7 +165,7 @@ internal sealed partial class StateDirectory : IDisposable
     /// <summary>Like <see cref="ReadSealed"/>, but returns null if the key does not open the item.</summary>
     public SecretBuffer? TryReadSealed(RootKey root, string item)
     {
-        lock (Sealing)
+        lock (SealingLock)
         {
             return root.TryOpen(item, Read(item));
         }
@@ -182,7 +182,7 @@ internal sealed partial class StateDirectory : IDisposable
 
     public void Remove(params ReadOnlySpan<string> items)
     {
-        lock (Sealing)
+        lock (SealingLock)
         {
             foreach (var item in items)
             {

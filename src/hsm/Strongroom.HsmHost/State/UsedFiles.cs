@@ -19,7 +19,7 @@ internal sealed class UsedFiles(string directory)
         {
             foreach (var item in items)
             {
-                if (IsKeyOrCertificate(item) && !_hashes.ContainsKey(item) && HashOf(item) is { } hash)
+                if (IsKeyOrCertificate(item) && !_hashes.ContainsKey(item) && TryHashFile(item) is { } hash)
                 {
                     _hashes[item] = hash;
                 }
@@ -55,7 +55,7 @@ internal sealed class UsedFiles(string directory)
 
         try
         {
-            return [.. _hashes.Where(item => HashOf(item.Key) != item.Value).Select(item => item.Key)];
+            return [.. _hashes.Where(item => TryHashFile(item.Key) != item.Value).Select(item => item.Key)];
         }
         finally
         {
@@ -67,7 +67,7 @@ internal sealed class UsedFiles(string directory)
         Path.GetExtension(item) is ".sealed" or ".crt" or ".csr" || Path.GetFileNameWithoutExtension(item) == "root";
 
     // The buffer is pinned and cleared, because root.key is not encrypted.
-    private string? HashOf(string item)
+    private string? TryHashFile(string item)
     {
         byte[] content = [];
         try

@@ -8,15 +8,15 @@ internal static class CleanBlocks
 {
     private const int MinBits = 12;
     private const int MaxBits = 21;
-    private const int Sizes = MaxBits - MinBits + 1;
+    private const int SizeCount = MaxBits - MinBits + 1;
     private const int KeptBytes = 8 << 20; // The maximum size of the free blocks, for each block size.
 
     private static readonly int CoreGroups = Math.Min(Environment.ProcessorCount, 4);
 
     // Stacks for each group of cores, because the block that a core used last is still in its cache. Each stack is its own lock.
-    private static readonly Stack<byte[]>[] Free = [.. Enumerable.Range(0, CoreGroups * Sizes).Select(_ => new Stack<byte[]>())];
+    private static readonly Stack<byte[]>[] Free = [.. Enumerable.Range(0, CoreGroups * SizeCount).Select(_ => new Stack<byte[]>())];
 
-    public static byte[] Take(int size)
+    public static byte[] Rent(int size)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(size, 1 << MaxBits);
         var bits = Math.Max(MinBits, BitOperations.Log2((uint)size - 1) + 1); // Rounds up to a power of two.
@@ -33,7 +33,7 @@ internal static class CleanBlocks
     }
 
     /// <summary>Returns a block to the pool. The caller must have cleared what it wrote.</summary>
-    public static void Give(byte[] block)
+    public static void Return(byte[] block)
     {
         var free = FreeBlocksOf(BitOperations.Log2((uint)block.Length));
         lock (free)
@@ -45,5 +45,5 @@ internal static class CleanBlocks
         }
     }
 
-    private static Stack<byte[]> FreeBlocksOf(int bits) => Free[(Thread.GetCurrentProcessorId() % CoreGroups * Sizes) + bits - MinBits];
+    private static Stack<byte[]> FreeBlocksOf(int bits) => Free[(Thread.GetCurrentProcessorId() % CoreGroups * SizeCount) + bits - MinBits];
 }

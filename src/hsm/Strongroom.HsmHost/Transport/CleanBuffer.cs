@@ -9,7 +9,7 @@ internal sealed class CleanBuffer : IBufferWriter<byte>, IDisposable
     private byte[] _block = [];
 
     // The longest recent batch. A block of this size saves copies. Only a much shorter batch lowers it, because lengths vary.
-    private int _expected;
+    private int _expectedLength;
 
     /// <summary>The upper limit for the expected length of the next batch, in bytes.</summary>
     public int MaxExpected { get; set; }
@@ -28,7 +28,7 @@ internal sealed class CleanBuffer : IBufferWriter<byte>, IDisposable
         var needed = Length + Math.Max(sizeHint, 1);
         if (needed > _block.Length)
         {
-            var larger = CleanBlocks.Take(Math.Max(needed, _expected));
+            var larger = CleanBlocks.Rent(Math.Max(needed, _expectedLength));
             Written.CopyTo(larger);
             Clear();
             _block = larger;
@@ -43,9 +43,9 @@ internal sealed class CleanBuffer : IBufferWriter<byte>, IDisposable
     {
         if (count > 0)
         {
-            var isMuchShorter = Length < _expected / 16;
-            var estimate = isMuchShorter ? Length : Math.Max(Length, _expected);
-            _expected = Math.Min(estimate, MaxExpected);
+            var isMuchShorter = Length < _expectedLength / 16;
+            var estimate = isMuchShorter ? Length : Math.Max(Length, _expectedLength);
+            _expectedLength = Math.Min(estimate, MaxExpected);
             Length -= count;
             _block.AsSpan(count, Length).CopyTo(_block);
             CryptographicOperations.ZeroMemory(_block.AsSpan(Length, count));
@@ -53,7 +53,7 @@ internal sealed class CleanBuffer : IBufferWriter<byte>, IDisposable
 
         if (Length == 0 && _block.Length > 0)
         {
-            CleanBlocks.Give(_block);
+            CleanBlocks.Return(_block);
             _block = [];
         }
     }

@@ -19,7 +19,7 @@ internal sealed class ClientSocket : IDisposable
     private readonly CancellationTokenSource _closed = new();
     private volatile LocalSocket? _local;
     private Carrier _carrier;
-    private int _partOfRecord;
+    private int _partialRecordLength;
     private long _waitingSince = long.MaxValue;
 
     public ClientSocket(Socket socket, TlsContext context, bool asksForCertificate)
@@ -83,17 +83,17 @@ internal sealed class ClientSocket : IDisposable
     }
 
     /// <summary>Waits until <see cref="Read"/> may find data. Returns false if nothing more is read.</summary>
-    /// <inheritdoc cref="SocketWait.InputAsync" path="/param"/>
+    /// <inheritdoc cref="SocketWait.WaitForInputAsync" path="/param"/>
     public async ValueTask<bool> WaitAsync(bool mayPoll = false)
     {
         Volatile.Write(ref _waitingSince, Environment.TickCount64);
         if (IsLocal)
         {
-            await _wait.InputAsync(mayPoll);
+            await _wait.WaitForInputAsync(mayPoll);
         }
         else if (!_tls.HasReadAhead)
         {
-            await (_tls.NeedsRoom ? _wait.RoomAsync() : _wait.InputAsync(mayPoll));
+            await (_tls.NeedsRoom ? _wait.WaitForRoomAsync() : _wait.WaitForInputAsync(mayPoll));
         }
         else if (!SocketThreads.MayStayWith(_wait))
         {
@@ -139,7 +139,7 @@ internal sealed class ClientSocket : IDisposable
         {
             do
             {
-                await _wait.RoomAsync().WaitAsync(deadline.Token);
+                await _wait.WaitForRoomAsync().WaitAsync(deadline.Token);
             } while (!TryWrite(buffer, ref sent));
         }
         catch (OperationCanceledException)
@@ -156,7 +156,7 @@ internal sealed class ClientSocket : IDisposable
     }
 
     /// <summary>Updates <see cref="Closed"/> while nothing is read.</summary>
-    public void LookForClose()
+    public void CheckForClose()
     {
         if (_wait.HasHungUp())
         {
@@ -206,9 +206,9 @@ internal sealed class ClientSocket : IDisposable
     // Only the last record of a batch is short, so a full record suggests that the batch continues.
     private bool MayHaveRecords(int length)
     {
-        var partialLength = (_partOfRecord + length) % RecordSize;
+        var partialLength = (_partialRecordLength + length) % RecordSize;
         var hasReadAhead = _tls.HasReadAhead;
-        _partOfRecord = hasReadAhead ? partialLength : 0;
+        _partialRecordLength = hasReadAhead ? partialLength : 0;
         return hasReadAhead || (length > 0 && partialLength == 0);
     }
 

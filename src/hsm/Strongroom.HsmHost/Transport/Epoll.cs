@@ -21,7 +21,7 @@ internal sealed unsafe partial class Epoll
     // struct epoll_event is packed only on x86-64.
     private static readonly int IdOffset = RuntimeInformation.ProcessArchitecture == Architecture.X64 ? 4 : 8;
 
-    private readonly int _descriptor = Must(epoll_create1(CloseOnExec));
+    private readonly int _descriptor = ThrowIfFailed(epoll_create1(CloseOnExec));
 
     /// <summary>Blocks until one socket has one of the events or is broken. Returns false after the time limit or a signal.</summary>
     public static bool WaitFor(int socket, uint events, int milliseconds)
@@ -36,7 +36,7 @@ internal sealed unsafe partial class Epoll
         var entry = stackalloc byte[EventSize];
         Unsafe.WriteUnaligned(entry, events | OneShot);
         Unsafe.WriteUnaligned(entry + IdOffset, id);
-        _ = Must(epoll_ctl(_descriptor, isKnown ? Modify : Add, socket, entry));
+        _ = ThrowIfFailed(epoll_ctl(_descriptor, isKnown ? Modify : Add, socket, entry));
     }
 
     public (long Id, uint Events) Wait()
@@ -50,7 +50,7 @@ internal sealed unsafe partial class Epoll
         return (Unsafe.ReadUnaligned<long>(entry + IdOffset), Unsafe.ReadUnaligned<uint>(entry));
     }
 
-    private static int Must(int result) => result >= 0 ? result : throw new IOException($"epoll: {Marshal.GetLastPInvokeErrorMessage()}");
+    private static int ThrowIfFailed(int result) => result >= 0 ? result : throw new IOException($"epoll: {Marshal.GetLastPInvokeErrorMessage()}");
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial int epoll_create1(int flags);

@@ -9,14 +9,14 @@ internal sealed class InputPolling(TimeProvider time, Predicate<int> hasInput)
     private const int MaxMisses = 10;
     private const int RestFactor = 100;
 
-    private static readonly TimeSpan PollFor = TimeSpan.FromMicroseconds(40);
-    private static readonly TimeSpan CoreLostAfter = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan MaxPollTime = TimeSpan.FromMicroseconds(40);
+    private static readonly TimeSpan PreemptionThreshold = TimeSpan.FromMilliseconds(1);
 
     private int _misses;
     private int _waitsToSkip;
     private long _restsUntil;
 
-    public bool FindsInput(int socket)
+    public bool PollForInput(int socket)
     {
         if (_waitsToSkip > 0)
         {
@@ -36,9 +36,9 @@ internal sealed class InputPolling(TimeProvider time, Predicate<int> hasInput)
         {
             isFound = hasInput(socket);
             now = time.GetTimestamp();
-        } while (!isFound && time.GetElapsedTime(began, now) < PollFor);
+        } while (!isFound && time.GetElapsedTime(began, now) < MaxPollTime);
 
-        if (time.GetElapsedTime(began, now) >= CoreLostAfter)
+        if (time.GetElapsedTime(began, now) >= PreemptionThreshold)
         {
             _restsUntil = now + ((now - began) * RestFactor); // The thread was preempted, so others need the core.
         }

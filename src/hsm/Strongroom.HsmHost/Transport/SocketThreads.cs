@@ -74,7 +74,7 @@ internal static class SocketThreads
             }
 
             _servedSocket = Sockets.GetValueOrDefault(id);
-            _servedSocket?.Continue(events);
+            _servedSocket?.CompleteWaits(events);
             _servedSocket = null;
         }
     }

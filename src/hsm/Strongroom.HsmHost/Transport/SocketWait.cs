@@ -29,9 +29,9 @@ internal sealed class SocketWait : IDisposable
 
     /// <summary>Waits for input through epoll. A thread that serves this socket first blocks briefly.</summary>
     /// <param name="mayPoll">Whether the client has only one caller. Several callers need the core themselves.</param>
-    public Task InputAsync(bool mayPoll)
+    public Task WaitForInputAsync(bool mayPoll)
     {
-        if (SocketThreads.MayStayWith(this) && InputArrivesSoon(mayPoll))
+        if (SocketThreads.MayStayWith(this) && WaitBrieflyForInput(mayPoll))
         {
             return Task.CompletedTask;
         }
@@ -48,7 +48,7 @@ internal sealed class SocketWait : IDisposable
         }
     }
 
-    public Task RoomAsync()
+    public Task WaitForRoomAsync()
     {
         lock (_gate)
         {
@@ -81,7 +81,7 @@ internal sealed class SocketWait : IDisposable
     }
 
     /// <summary>Completes the waits that these epoll events end. The reader continues on the calling thread.</summary>
-    public void Continue(uint events)
+    public void CompleteWaits(uint events)
     {
         TaskCompletionSource? input;
         lock (_gate)
@@ -112,8 +112,8 @@ internal sealed class SocketWait : IDisposable
         }
     }
 
-    private bool InputArrivesSoon(bool mayPoll) =>
-        (mayPoll && SocketThreads.HasSpareCore && _polling.FindsInput(_socket)) || Epoll.WaitFor(_socket, Epoll.Readable, BusyMilliseconds);
+    private bool WaitBrieflyForInput(bool mayPoll) =>
+        (mayPoll && SocketThreads.HasSpareCore && _polling.PollForInput(_socket)) || Epoll.WaitFor(_socket, Epoll.Readable, BusyMilliseconds);
 
     private Task Arm(TaskCompletionSource waiting)
     {

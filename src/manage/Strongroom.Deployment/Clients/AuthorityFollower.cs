@@ -24,10 +24,10 @@ public sealed class AuthorityFollower(Layout layout)
     {
         var deployment = DeploymentFile.Read(layout);
         var folder = new ClientFolder(layout);
-        foreach (var cluster in deployment.Clusters.Where(folder.IsOf))
+        foreach (var cluster in deployment.Clusters.Where(folder.HasEntryFor))
         {
             var hsms = deployment.Hsms.Where(hsm => hsm.Cluster == cluster.Cluster);
-            if (hsms.Any(hsm => folder.Lacks(new HsmClusterFiles(layout, hsm.Id).TrustAnchorFile)))
+            if (hsms.Any(hsm => folder.LacksAuthorityOf(new HsmClusterFiles(layout, hsm.Id).TrustAnchorFile)))
             {
                 await ClientFiles.FollowAuthorityAsync(layout, cluster, cancel);
             }

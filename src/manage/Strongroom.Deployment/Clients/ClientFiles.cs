@@ -17,14 +17,14 @@ public static class ClientFiles
     /// <param name="pin"><c>user:password</c> for DIR/env. If null, the user of the file must set it.</param>
     public static async Task WriteAsync(Layout layout, DeployedCluster cluster, string? pin, CancellationToken cancel)
     {
-        var developmentLabel = DevelopmentMode.IsOf(cluster.Cluster) ? DevelopmentRecord.Read(layout).Label : null;
+        var developmentLabel = DevelopmentMode.IsDevelopmentCluster(cluster.Cluster) ? DevelopmentRecord.Read(layout).Label : null;
         var label = developmentLabel ?? TokenLabel;
         var clusters = new ClusterControl(layout);
         using var certificate = X509Certificate2.CreateFromPem((await clusters.GetCertificatesAsync(cluster, cancel)).ClusterCertificate);
         var folder = new ClientFolder(layout);
         folder.CopyAuthority(clusters.TrustAnchorFile(cluster));
         var hsms = AddressesOf(clusters.Hsms(cluster));
-        var entry = new ClientConfiguration.Cluster(cluster.Cluster, label, folder.Authority, ClusterTrust.KeySha256(certificate), hsms);
+        var entry = new ClientConfiguration.Cluster(cluster.Cluster, label, folder.AuthorityFile, ClusterTrust.KeySha256(certificate), hsms);
         var log = new ClientConfiguration.Logging(Path.Combine(layout.Client, "pkcs11.log"), "info");
         new ClientConfiguration([entry], log).Write(layout);
         ShellEnvironment.Write(layout, label, pin);
@@ -38,13 +38,13 @@ public static class ClientFiles
             await WriteAsync(layout, cluster, pin: null, cancel);
         }
 
-        return new ClientFolder(layout).IsOf(cluster);
+        return new ClientFolder(layout).HasEntryFor(cluster);
     }
 
     /// <summary>Updates the addresses of the cluster's HSMs in DIR/client, if its files are for this cluster.</summary>
     public static void FollowHsms(Layout layout, DeployedCluster cluster)
     {
-        if (new ClientFolder(layout).IsOf(cluster))
+        if (new ClientFolder(layout).HasEntryFor(cluster))
         {
             ClientConfiguration.SetHsms(layout, cluster.Cluster, AddressesOf(new ClusterControl(layout).Hsms(cluster)));
         }
@@ -55,8 +55,8 @@ public static class ClientFiles
     {
         var clusters = new ClusterControl(layout);
         var trustAnchor = (await clusters.GetCertificatesAsync(cluster, cancel)).TrustAnchor;
-        clusters.KeepTrust(cluster, trustAnchor);
-        if (new ClientFolder(layout).IsOf(cluster))
+        clusters.SaveTrustAnchor(cluster, trustAnchor);
+        if (new ClientFolder(layout).HasEntryFor(cluster))
         {
             new ClientFolder(layout).WriteAuthority(trustAnchor);
         }
@@ -65,7 +65,7 @@ public static class ClientFiles
     /// <summary>Deletes the client files if they are for this cluster, which no longer exists.</summary>
     public static void Remove(Layout layout, DeployedCluster cluster)
     {
-        if (new ClientFolder(layout).IsOf(cluster))
+        if (new ClientFolder(layout).HasEntryFor(cluster))
         {
             new ClientFolder(layout).DeleteCluster();
             EndpointEnvironment.Write(layout);

@@ -16,7 +16,7 @@ public sealed class IdentityRequests(Layout layout, TimeProvider time)
     {
         if (!_files.Exist)
         {
-            throw EndpointFiles.Missing(layout);
+            throw EndpointFiles.NoEndpointRefusal(layout);
         }
 
         return await new RecordSocket(layout.RecordsSocket).RunAsync(operation, cancel) ?? Run(operation);

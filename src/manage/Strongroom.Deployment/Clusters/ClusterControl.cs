@@ -16,8 +16,8 @@ namespace Strongroom.Deployment.Clusters;
 /// </summary>
 public sealed class ClusterControl(Layout layout)
 {
-    private static readonly TimeSpan OwnHsmWithin = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan FirstHsmWithin = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan LocalHsmTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan FirstHsmHeadStart = TimeSpan.FromMilliseconds(500);
 
     /// <summary>If set, queries for an HSM's state wait for a busy HSM. Otherwise an HSM counts as unreachable when it misses one query.</summary>
     internal HsmLiveness? Liveness { get; init; }
@@ -54,7 +54,7 @@ public sealed class ClusterControl(Layout layout)
     public async Task<CreatedCluster> CreateClusterAsync(DeployedCluster cluster, CancellationToken cancel)
     {
         var hsm = FirstHsm(cluster);
-        await using var control = Control(hsm);
+        await using var control = CreateControlClient(hsm);
         return new CreatedCluster(cluster.Cluster, hsm.Hsm, await control.CreateClusterAsync(cluster.Cluster, cluster.Mode, cancel));
     }
 
@@ -65,27 +65,27 @@ public sealed class ClusterControl(Layout layout)
     /// <summary>Sends the admins' decision about a store to an HSM that does not serve this store.</summary>
     public async Task<AcceptStoreReply> AcceptStoreAsync(HsmRecord hsm, WireAdminWord[] credentials, CancellationToken cancel, bool waivesFipsProvider = false)
     {
-        await using var control = Control(hsm);
+        await using var control = CreateControlClient(hsm);
         return await (waivesFipsProvider ? control.AcceptStoreAndWaiveAsync(credentials, cancel) : control.AcceptStoreAsync(credentials, cancel));
     }
 
     /// <summary>Sends the admins' approval of a repair of the cluster's KMS to any HSM that serves. Returns what proves the approval to the KMS.</summary>
     public async Task<ReadOnlyMemory<byte>> ApproveRepairAsync(DeployedCluster cluster, string statement, WireAdminWord[] credentials, CancellationToken cancel)
     {
-        await using var control = Control(await ServingHsmAsync(cluster, except: null, cancel));
+        await using var control = CreateControlClient(await ServingHsmAsync(cluster, except: null, cancel));
         return await control.ApproveRepairAsync(statement, credentials, cancel);
     }
 
     /// <summary>Returns the state and the position. For all other facts, use <see cref="ReportAsync"/>.</summary>
     public async Task<DescribeHsmReply> DescribeHsmAsync(HsmRecord hsm, CancellationToken cancel)
     {
-        await using var control = Control(hsm);
+        await using var control = CreateControlClient(hsm);
         return await (Liveness?.AskAsync(control.DescribeAsync, cancel) ?? control.DescribeAsync(cancel));
     }
 
     public async Task<HsmReport> ReportAsync(HsmRecord hsm, CancellationToken cancel)
     {
-        await using var control = Control(hsm);
+        await using var control = CreateControlClient(hsm);
         return await (Liveness?.AskAsync(limit => ReadReportAsync(control, limit), cancel) ?? ReadReportAsync(control, cancel));
     }
 
@@ -109,7 +109,7 @@ public sealed class ClusterControl(Layout layout)
 
     public async Task<GetCertificatesReply> GetCertificatesAsync(DeployedCluster cluster, CancellationToken cancel)
     {
-        await using var control = Control(await ServingHsmAsync(cluster, except: null, cancel));
+        await using var control = CreateControlClient(await ServingHsmAsync(cluster, except: null, cancel));
         return await control.GetCertificatesAsync(cancel);
     }
 
@@ -119,9 +119,9 @@ public sealed class ClusterControl(Layout layout)
     /// <param name="trustAnchor">The certificates of this CA in PEM, at most 4. The issuing CA is the first.</param>
     public async Task InitializeAsync(DeployedCluster cluster, string signedCert, string trustAnchor, CancellationToken cancel)
     {
-        await using var control = Control(FirstHsm(cluster));
+        await using var control = CreateControlClient(FirstHsm(cluster));
         await control.InitializeAsync(signedCert, trustAnchor, cancel);
-        KeepTrust(cluster, trustAnchor);
+        SaveTrustAnchor(cluster, trustAnchor);
     }
 
     public async Task ActivateAsync(DeployedCluster cluster, ReadOnlyMemory<byte> code, ReadOnlyMemory<byte> password, CancellationToken cancel)
@@ -138,7 +138,7 @@ public sealed class ClusterControl(Layout layout)
         {
             var (state, cause) = await query;
             states.Add(state);
-            hsms.Add(new HsmDescription(hsm.Hsm, ApiState(state), cause, hsm.Address, hsm.Zone));
+            hsms.Add(new HsmDescription(hsm.Hsm, ToApiState(state), cause, hsm.Address, hsm.Zone));
         }
 
         if (states.Any(state => state is HsmState.Active) && new ClusterStore(layout, cluster).IsEtcd)
@@ -146,7 +146,7 @@ public sealed class ClusterControl(Layout layout)
             hsms.AddRange(await new RemoteHsms(await ClientOptionsAsync(cluster, cancel)).DescribeAsync(hsms.Select(hsm => hsm.Hsm).ToHashSet(), cancel));
         }
 
-        return new ClusterDescription(cluster.Cluster, ApiState(states), cluster.Mode, cluster.Created, [.. hsms]) { IsCutOff = IsCutOff(cluster, states) };
+        return new ClusterDescription(cluster.Cluster, ToApiState(states), cluster.Mode, cluster.Created, [.. hsms]) { IsCutOff = IsCutOff(cluster, states) };
     }
 
     /// <inheritdoc cref="ClusterDescription.IsCutOff"/>
@@ -165,7 +165,7 @@ public sealed class ClusterControl(Layout layout)
     public string ControlSocket(HsmRecord hsm) => layout.ControlSocket(hsm.Id);
 
     /// <summary>Stores the customer's CA for the deployment's own clients.</summary>
-    public void KeepTrust(DeployedCluster cluster, string trustAnchor) => new ClusterFolder(layout, cluster.Id).WriteTrustAnchor(trustAnchor);
+    public void SaveTrustAnchor(DeployedCluster cluster, string trustAnchor) => new ClusterFolder(layout, cluster.Id).WriteTrustAnchor(trustAnchor);
 
     /// <summary>Returns an HSM of the cluster that serves applications. If none serves, returns the first HSM, whose own answer says why.</summary>
     public async Task<HsmRecord> ServingHsmAsync(DeployedCluster cluster, string? except, CancellationToken cancel)
@@ -180,7 +180,7 @@ public sealed class ClusterControl(Layout layout)
             var hsmByQuery = round.BeginStateQueries(hsms, cancel).ToDictionary(query => query.Asked, query => query.Hsm);
 
             // The first HSM is preferred, unless it hangs.
-            await Task.WhenAny(hsmByQuery.Keys.First(), Task.Delay(FirstHsmWithin, cancel));
+            await Task.WhenAny(hsmByQuery.Keys.First(), Task.Delay(FirstHsmHeadStart, cancel));
             await foreach (var answer in Task.WhenEach(hsmByQuery.Keys))
             {
                 if ((await answer).State is HsmState.Active or HsmState.Initialized)
@@ -200,9 +200,9 @@ public sealed class ClusterControl(Layout layout)
     }
 
     /// <summary>Describes the cluster's HSMs on other machines, as far as the HSMs of this machine know them.</summary>
-    public async Task<HsmDescription[]> DescribeElsewhereAsync(DeployedCluster cluster, CancellationToken cancel)
+    public async Task<HsmDescription[]> DescribeRemoteHsmsAsync(DeployedCluster cluster, CancellationToken cancel)
     {
-        var remoteHsms = KnownCluster.ElsewhereOf(layout, Hsms(cluster));
+        var remoteHsms = KnownCluster.FindRemoteHsms(layout, Hsms(cluster));
         try
         {
             return remoteHsms.Length == 0 ? [] : await new RemoteHsms(await ClientOptionsAsync(cluster, cancel)).DescribeAsync(remoteHsms, cancel);
@@ -217,7 +217,7 @@ public sealed class ClusterControl(Layout layout)
     /// <remarks>They trust the CA that the HSMs report now, because admins may have changed it.</remarks>
     public async Task<HsmClientOptions> ClientOptionsAsync(DeployedCluster cluster, CancellationToken cancel)
     {
-        var (endPoints, key) = await ReachAsync(cluster, cancel);
+        var (endPoints, key) = await RefreshTrustAsync(cluster, cancel);
         return new HsmClientOptions
         {
             ClusterId = cluster.Cluster,
@@ -230,9 +230,9 @@ public sealed class ClusterControl(Layout layout)
     }
 
     /// <summary>Updates the <see cref="TrustAnchorFile"/>. Returns the HSMs' addresses and the hash of the cluster's TLS key.</summary>
-    internal async Task<(IPEndPoint[] Hsms, string KeySha256)> ReachAsync(DeployedCluster cluster, CancellationToken cancel)
+    internal async Task<(IPEndPoint[] Hsms, string KeySha256)> RefreshTrustAsync(DeployedCluster cluster, CancellationToken cancel)
     {
-        var (certificates, endPoints) = await FindAsync(cluster, cancel);
+        var (certificates, endPoints) = await DiscoverAsync(cluster, cancel);
         var folder = new ClusterFolder(layout, cluster.Id);
         var hasAnchorFile = folder.HasTrustAnchor; // not if the cluster's initialization was interrupted
         var hasCertificate = certificates.ClusterCertificate.Length > 0;
@@ -248,7 +248,7 @@ public sealed class ClusterControl(Layout layout)
 
         if (certificates.TrustAnchor.Length > 0 && (!hasAnchorFile || folder.ReadTrustAnchor() != certificates.TrustAnchor))
         {
-            KeepTrust(cluster, certificates.TrustAnchor);
+            SaveTrustAnchor(cluster, certificates.TrustAnchor);
         }
 
         using var parsed = X509Certificate2.CreateFromPem(certificates.ClusterCertificate);
@@ -257,11 +257,11 @@ public sealed class ClusterControl(Layout layout)
 
     /// <summary>Returns the certificates. With several machines, this works even if no local HSM answers.</summary>
     public async Task<GetCertificatesReply> FindCertificatesAsync(DeployedCluster cluster, CancellationToken cancel) =>
-        (await FindAsync(cluster, cancel)).Certificates;
+        (await DiscoverAsync(cluster, cancel)).Certificates;
 
     // Asks the local HSMs for the certificates. If they are late or fail, returns the certificates and the remote
     // HSMs' addresses that they have stored in files.
-    private async Task<(GetCertificatesReply Certificates, IPEndPoint[] Hsms)> FindAsync(DeployedCluster cluster, CancellationToken cancel)
+    private async Task<(GetCertificatesReply Certificates, IPEndPoint[] Hsms)> DiscoverAsync(DeployedCluster cluster, CancellationToken cancel)
     {
         var localHsms = Hsms(cluster);
         IPEndPoint[] localEndPoints = [.. localHsms.Select(hsm => new IPEndPoint(IPAddress.Parse(hsm.Address), HsmAddress.Port))];
@@ -270,7 +270,7 @@ public sealed class ClusterControl(Layout layout)
         {
             // An HSM that hangs must not hold up callers that other machines can serve.
             var localAnswer = GetCertificatesAsync(cluster, deadline.Token);
-            var isLate = await Task.WhenAny(localAnswer, Task.Delay(OwnHsmWithin, deadline.Token)) != localAnswer;
+            var isLate = await Task.WhenAny(localAnswer, Task.Delay(LocalHsmTimeout, deadline.Token)) != localAnswer;
             if (isLate && KnownCluster.Find(layout, localHsms) is { } remote)
             {
                 return (remote.Certificates, [.. remote.EndPoints.Union(localEndPoints)]);
@@ -288,7 +288,7 @@ public sealed class ClusterControl(Layout layout)
         }
     }
 
-    private ControlClient Control(HsmRecord hsm) => new(ControlSocket(hsm));
+    private ControlClient CreateControlClient(HsmRecord hsm) => new(ControlSocket(hsm));
 
     private HsmRecord FirstHsm(DeployedCluster cluster) =>
         Hsms(cluster) is [var first, ..] ? first : throw new RefusalException($"{cluster.Cluster} has no HSM.", Problem.NoHsm, cluster.Cluster);
@@ -300,9 +300,9 @@ public sealed class ClusterControl(Layout layout)
 
     // All HSMs are asked at the same time, because each one that hangs takes several seconds.
     private (HsmRecord Hsm, Task<(HsmState State, string Cause)> Asked)[] BeginStateQueries(HsmRecord[] hsms, CancellationToken cancel) =>
-        [.. hsms.Select(hsm => (hsm, StateAsync(hsm, cancel)))];
+        [.. hsms.Select(hsm => (hsm, QueryStateAsync(hsm, cancel)))];
 
-    private async Task<(HsmState State, string Cause)> StateAsync(HsmRecord hsm, CancellationToken cancel)
+    private async Task<(HsmState State, string Cause)> QueryStateAsync(HsmRecord hsm, CancellationToken cancel)
     {
         try
         {
@@ -315,7 +315,7 @@ public sealed class ClusterControl(Layout layout)
         }
     }
 
-    private static CloudHsmState ApiState(IReadOnlyList<HsmState> states) =>
+    private static CloudHsmState ToApiState(IReadOnlyList<HsmState> states) =>
         states switch
         {
             [] => CloudHsmState.Uninitialized,
@@ -326,7 +326,7 @@ public sealed class ClusterControl(Layout layout)
             _ => CloudHsmState.CreateInProgress,
         };
 
-    private static CloudHsmState ApiState(HsmState state) =>
+    private static CloudHsmState ToApiState(HsmState state) =>
         state switch
         {
             HsmState.Uninitialized or HsmState.Initialized or HsmState.Active => CloudHsmState.Active,

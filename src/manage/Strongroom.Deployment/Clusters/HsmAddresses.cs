@@ -34,7 +34,7 @@ public sealed class HsmAddresses(Layout layout)
     /// <summary>Records the addresses at which HSMs serve now. Clients of this machine that start after this use the new addresses.</summary>
     /// <param name="serving">The addresses by HSM id. HSMs that strongroom.json does not list are ignored.</param>
     /// <returns>The ids of the HSMs that have moved.</returns>
-    public string[] Follow(IReadOnlyDictionary<string, string> serving)
+    public string[] RecordAddresses(IReadOnlyDictionary<string, string> serving)
     {
         var moved = DeploymentFile.Read(layout).Hsms.Where(HasMoved).ToArray();
         if (moved.Length == 0)
@@ -64,24 +64,24 @@ public sealed class HsmAddresses(Layout layout)
         Background.RepeatAsync(
             Interval,
             TimeProvider.System,
-            cancel => FollowAllAsync(log, cancel),
+            cancel => RecordMovedHsmsAsync(log, cancel),
             error => error is RefusalException or IOException or UnauthorizedAccessException,
             log.AddressesNotFollowed,
             stop
         );
 
-    private async Task FollowAllAsync(ILogger log, CancellationToken stop)
+    private async Task RecordMovedHsmsAsync(ILogger log, CancellationToken stop)
     {
         var addressByHsm = new Dictionary<string, string>();
         foreach (var hsm in DeploymentFile.Read(layout).Hsms.Where(HasNewAddressSetting))
         {
-            if (await AskAsync(hsm, stop) is { } address)
+            if (await TryQueryAddressAsync(hsm, stop) is { } address)
             {
                 addressByHsm[hsm.Hsm] = address;
             }
         }
 
-        foreach (var hsm in Follow(addressByHsm))
+        foreach (var hsm in RecordAddresses(addressByHsm))
         {
             log.HsmMoved(hsm, addressByHsm[hsm]);
         }
@@ -89,15 +89,15 @@ public sealed class HsmAddresses(Layout layout)
         bool HasNewAddressSetting(HsmRecord hsm) => HsmSettings.ReadAddress(layout, hsm.Id) is { } address && address != hsm.Address;
     }
 
-    internal static string? Parse(string endPoint) => IPEndPoint.TryParse(endPoint, out var parsed) ? parsed.Address.ToString() : null;
+    internal static string? ParseAddress(string endPoint) => IPEndPoint.TryParse(endPoint, out var parsed) ? parsed.Address.ToString() : null;
 
-    private async Task<string?> AskAsync(HsmRecord hsm, CancellationToken cancel)
+    private async Task<string?> TryQueryAddressAsync(HsmRecord hsm, CancellationToken cancel)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(AnswerWithin);
         try
         {
-            return Parse((await new ClusterControl(layout).DescribeHsmAsync(hsm, deadline.Token)).Address);
+            return ParseAddress((await new ClusterControl(layout).DescribeHsmAsync(hsm, deadline.Token)).Address);
         }
         catch (Exception error) when (error is HsmUnreachableException || (error is OperationCanceledException && !cancel.IsCancellationRequested))
         {

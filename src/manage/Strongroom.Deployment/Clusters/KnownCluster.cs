@@ -19,7 +19,7 @@ internal sealed class KnownCluster(GetCertificatesReply certificates, HsmPlace[]
         foreach (var hsm in localHsms)
         {
             var files = new HsmClusterFiles(layout, hsm.Id);
-            var remoteHsms = Elsewhere(layout.Hsm(hsm.Id), localHsms);
+            var remoteHsms = ReadRemoteHsms(layout.Hsm(hsm.Id), localHsms);
             var certificate = files.ReadCertificate() ?? "";
             var anchor = files.ReadTrustAnchor() ?? "";
             if (remoteHsms.Length > 0 && certificate.Length > 0)
@@ -39,9 +39,9 @@ internal sealed class KnownCluster(GetCertificatesReply certificates, HsmPlace[]
         return null;
     }
 
-    public static HsmPlace[] ElsewhereOf(Layout layout, IReadOnlyCollection<HsmRecord> localHsms) =>
-        localHsms.Select(hsm => Elsewhere(layout.Hsm(hsm.Id), localHsms)).FirstOrDefault(places => places.Length > 0) ?? [];
+    public static HsmPlace[] FindRemoteHsms(Layout layout, IReadOnlyCollection<HsmRecord> localHsms) =>
+        localHsms.Select(hsm => ReadRemoteHsms(layout.Hsm(hsm.Id), localHsms)).FirstOrDefault(places => places.Length > 0) ?? [];
 
-    private static HsmPlace[] Elsewhere(string stateDirectory, IReadOnlyCollection<HsmRecord> localHsms) =>
+    private static HsmPlace[] ReadRemoteHsms(string stateDirectory, IReadOnlyCollection<HsmRecord> localHsms) =>
         [.. HsmPlace.Read(stateDirectory).Where(place => localHsms.All(hsm => hsm.Hsm != place.Hsm))];
 }

@@ -60,7 +60,7 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
         var configuredCa = FindEntry(layout, cluster.ClusterId)?["ca_file"]?.ToString();
         if (configuredCa is not null && configuredCa != cluster.CaFile && configuredCa.EndsWith(caPathSuffix, StringComparison.Ordinal))
         {
-            new FolderMove(layout).FollowInJson(PathIn(layout), formerRoot: configuredCa[..^caPathSuffix.Length]);
+            new FolderMove(layout).CorrectJsonPaths(PathIn(layout), formerRoot: configuredCa[..^caPathSuffix.Length]);
         }
 
         if (FindEntry(layout, cluster.ClusterId) is not JsonObject entry)

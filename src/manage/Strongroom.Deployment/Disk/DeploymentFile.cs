@@ -7,7 +7,7 @@ namespace Strongroom.Deployment.Disk;
 public static class DeploymentFile
 {
     private const long MaxFileLength = 16 << 20;
-    private const string ToRepair = "Put back a good copy of the file. Without one, replace the machine, or restore a backup into an empty folder.";
+    private const string RepairHint = "Put back a good copy of the file. Without one, replace the machine, or restore a backup into an empty folder.";
 
     private static readonly ParsedFile<DeploymentRecord> Parsed = new(DeploymentJson.Default.DeploymentRecord);
 
@@ -29,7 +29,7 @@ public static class DeploymentFile
 
         if (file.Length > MaxFileLength)
         {
-            throw new RefusalException($"{layout.DeploymentFile} is larger than {MaxFileLength} bytes; it was not written by strongroom.", ToRepair);
+            throw new RefusalException($"{layout.DeploymentFile} is larger than {MaxFileLength} bytes; it was not written by strongroom.", RepairHint);
         }
 
         try
@@ -42,12 +42,12 @@ public static class DeploymentFile
                     $"{layout.DeploymentFile} has format {record.Format}; this version knows {DeploymentRecord.CurrentFormat}.",
                     Problem.NewerFormat
                 ),
-                _ => throw new RefusalException($"{layout.DeploymentFile} is incomplete.", ToRepair),
+                _ => throw new RefusalException($"{layout.DeploymentFile} is incomplete.", RepairHint),
             };
         }
         catch (JsonException error)
         {
-            throw new RefusalException($"{layout.DeploymentFile} can't be read: {error.Message}", ToRepair, inner: error);
+            throw new RefusalException($"{layout.DeploymentFile} can't be read: {error.Message}", RepairHint, inner: error);
         }
     }
 

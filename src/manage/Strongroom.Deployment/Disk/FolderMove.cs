@@ -16,7 +16,7 @@ namespace Strongroom.Deployment.Disk;
 /// </summary>
 internal sealed partial class FolderMove(Layout layout)
 {
-    private static readonly string[] Settings =
+    private static readonly string[] SettingsFiles =
     [
         "strongroom.json",
         "init.json",
@@ -29,19 +29,19 @@ internal sealed partial class FolderMove(Layout layout)
     ];
 
     /// <summary>Corrects the paths of DIR and of the programs, for a command that starts DIR.</summary>
-    public void FollowWithPrograms()
+    public void CorrectPathsForStart()
     {
         // While a supervisor runs, DIR has not moved. It may only be reachable by a second path.
-        if (PidFile.Holder(layout) is null)
+        if (PidFile.FindSupervisorPid(layout) is null)
         {
-            Follow();
+            CorrectPaths();
         }
 
         ShellEnvironment.WritePaths(layout);
     }
 
     /// <summary>If DIR has moved, replaces its former path in all its files.</summary>
-    public void Follow()
+    public void CorrectPaths()
     {
         string[] hsmFolders = IfPresent.ListFolders(layout.Hsms);
         var recordedRoots = hsmFolders.Select(FindFormerRoot).Prepend(ShellEnvironment.FindRoot(layout));
@@ -55,14 +55,14 @@ internal sealed partial class FolderMove(Layout layout)
         foreach (var formerRoot in formerRoots)
         {
             new LentFiles(layout).Move(file => Relocate(file, formerRoot));
-            FollowInApplications(formerRoot);
-            FollowInRepositories(hsmFolders, formerRoot);
+            CorrectEnvFiles(formerRoot);
+            CorrectRepositoryFiles(hsmFolders, formerRoot);
 
             // hsm.json and DIR/env come last, because they show where DIR was.
             var hsmSettings = hsmFolders.Select(hsm => Path.Combine(hsm, "hsm.json"));
-            foreach (var file in Settings.Select(name => Path.Combine(layout.Root, name)).Concat(hsmSettings))
+            foreach (var file in SettingsFiles.Select(name => Path.Combine(layout.Root, name)).Concat(hsmSettings))
             {
-                FollowInJson(file, formerRoot);
+                CorrectJsonPaths(file, formerRoot);
             }
         }
 
@@ -70,7 +70,7 @@ internal sealed partial class FolderMove(Layout layout)
     }
 
     /// <summary>Replaces DIR's former path in the strings of a JSON file, and keeps its comments.</summary>
-    public void FollowInJson(string file, string formerRoot)
+    public void CorrectJsonPaths(string file, string formerRoot)
     {
         if (!File.Exists(file))
         {
@@ -119,7 +119,7 @@ internal sealed partial class FolderMove(Layout layout)
         return IsIn(text, formerRoot) && !isCorrected ? layout.Root + text[formerRoot.Length..] : null;
     }
 
-    private void FollowInApplications(string formerRoot)
+    private void CorrectEnvFiles(string formerRoot)
     {
         var oldLine = Applications.SourceLine(new Layout(formerRoot));
         var newLine = Applications.SourceLine(layout);
@@ -134,7 +134,7 @@ internal sealed partial class FolderMove(Layout layout)
     }
 
     // The settings of the present and the former backup repositories can name a file with S3's access key.
-    private void FollowInRepositories(string[] hsmFolders, string formerRoot)
+    private void CorrectRepositoryFiles(string[] hsmFolders, string formerRoot)
     {
         // With several machines, nothing is changed: they share these settings, and their folders have not moved.
         var members = hsmFolders.SelectMany(HsmPlace.Read);
@@ -146,7 +146,7 @@ internal sealed partial class FolderMove(Layout layout)
 
         foreach (var file in Directory.GetFiles(layout.Regions, "*.json", SearchOption.AllDirectories))
         {
-            FollowInJson(file, formerRoot);
+            CorrectJsonPaths(file, formerRoot);
         }
     }
 
@@ -154,7 +154,7 @@ internal sealed partial class FolderMove(Layout layout)
     // Returns null unless FILE also exists in the present DIR/clusters.
     private string? FindFormerRoot(string hsmFolder)
     {
-        var store = ClusterStore.ClusterOf(hsmFolder) is null ? "" : ClusterStore.StoreOf(hsmFolder)!;
+        var store = ClusterStore.ReadClusterId(hsmFolder) is null ? "" : ClusterStore.ReadStoreLocation(hsmFolder)!;
         var file = EtcdAccess.Parse(store)?.Certificate ?? store;
         var rootLength = file.LastIndexOf("/clusters/", StringComparison.Ordinal);
         return rootLength > 0 && File.Exists(layout.Root + file[rootLength..]) ? file[..rootLength] : null;

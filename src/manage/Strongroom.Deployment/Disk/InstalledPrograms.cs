@@ -49,7 +49,7 @@ public static class InstalledPrograms
         }
     }
 
-    internal static string? FindLostTarget(Layout layout)
+    internal static string? FindBrokenLinkTarget(Layout layout)
     {
         var program = new FileInfo(Path.Combine(layout.Programs, "strongroom")).LinkTarget;
         return program is null || File.Exists(Path.Combine(layout.Programs, program)) ? null : program;

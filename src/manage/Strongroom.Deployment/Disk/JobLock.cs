@@ -8,5 +8,5 @@ internal static class JobLock
 
     /// <summary>Lets only one job's part run on this machine at a time.</summary>
     /// <remarks>Release the lock before waiting for another machine, or two jobs would block each other.</remarks>
-    public static IDisposable? TryWork(Layout layout) => FileLock.TryTake(Path.Combine(layout.Root, "jobs.lock"));
+    public static IDisposable? TryLockExecution(Layout layout) => FileLock.TryTake(Path.Combine(layout.Root, "jobs.lock"));
 }

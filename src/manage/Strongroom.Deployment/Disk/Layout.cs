@@ -35,25 +35,25 @@ public sealed class Layout(string directory)
     /// <summary>The log of <c>strongroom serve</c>.</summary>
     public string ServersLog => Path.Combine(Root, "servers.log");
 
-    public string ServersSocket => Path.Combine(OfServers, "servers.sock");
+    public string ServersSocket => Path.Combine(ServerFilesFolder, "servers.sock");
 
     /// <summary>Where <c>strongroom serve</c> takes changes of the deployment's records.</summary>
-    public string RecordsSocket => Path.Combine(OfServers, "records.sock");
+    public string RecordsSocket => Path.Combine(ServerFilesFolder, "records.sock");
 
     /// <summary>Where <c>strongroom serve</c> takes repairs and checks of the KMS.</summary>
-    public string KmsSocket => Path.Combine(OfServers, "kms.sock");
+    public string KmsSocket => Path.Combine(ServerFilesFolder, "kms.sock");
 
     /// <summary>Where the servers and the console send their requests to the control plane.</summary>
-    public string ControlPlaneSocket => Path.Combine(OfServers, "control-plane.sock");
+    public string ControlPlaneSocket => Path.Combine(ServerFilesFolder, "control-plane.sock");
 
     /// <summary>Where servers with a user of their own reach the KMS's records in etcd.</summary>
     internal string EtcdGateSocket => Path.Combine(Servers, "etcd.sock");
 
     /// <summary>The folder for the sockets of etcd's own user.</summary>
-    internal string OfEtcdUser => Path.Combine(Root, "etcd-user");
+    internal string EtcdUserFolder => Path.Combine(Root, "etcd-user");
 
     /// <summary>Where the control plane takes the calls that have arrived on the port for other machines.</summary>
-    internal string MachinesSocket => Path.Combine(OfEtcdUser, "machines.sock");
+    internal string MachinesSocket => Path.Combine(EtcdUserFolder, "machines.sock");
 
     /// <summary>Exists since the servers first ran as a user of their own. That user can write there, but not in DIR.</summary>
     public string Servers => Path.Combine(Root, "servers");
@@ -61,7 +61,7 @@ public sealed class Layout(string directory)
     public bool HasServersUser => Directory.Exists(Servers);
 
     /// <summary>The folder for the servers' sockets and single files.</summary>
-    public string OfServers => HasServersUser ? Servers : Root;
+    public string ServerFilesFolder => HasServersUser ? Servers : Root;
 
     public string Programs => Path.Combine(Root, "bin");
 

@@ -17,7 +17,7 @@ public sealed class LentFiles(Layout layout)
     /// <summary>Returns the path that the servers must use for a file of their settings.</summary>
     public string Find(string file)
     {
-        var copy = CopyIn(Folder, file);
+        var copy = PathOfCopy(Folder, file);
         return File.Exists(copy) ? copy : file;
     }
 
@@ -31,20 +31,20 @@ public sealed class LentFiles(Layout layout)
         }
 
         using var heldLock = TakeLock();
-        var copy = CopyIn(Folder, file);
+        var copy = PathOfCopy(Folder, file);
         PrivateFile.Write(copy + SourceEnding, file); // Lets Refresh make the copy if the servers get a user later.
         if (!layout.HasServersUser)
         {
             return file;
         }
 
-        Update(file, copy);
+        UpdateCopy(file, copy);
         return copy;
     }
 
     /// <summary>Creates DIR/lent, once. Call it before the servers can put paths into their settings.</summary>
     /// <param name="findTrusted">Returns the files that the settings name until then.</param>
-    internal void Begin(Func<IEnumerable<string>> findTrusted)
+    internal void CreateFolderOnce(Func<IEnumerable<string>> findTrusted)
     {
         using var heldLock = TakeLock();
         if (Directory.Exists(Folder))
@@ -56,7 +56,7 @@ public sealed class LentFiles(Layout layout)
         PrivateFiles.CreateDirectory(draft);
         foreach (var file in findTrusted())
         {
-            PrivateFile.Write(CopyIn(draft, file) + SourceEnding, file);
+            PrivateFile.Write(PathOfCopy(draft, file) + SourceEnding, file);
         }
 
         Directory.Move(draft, Folder);
@@ -74,7 +74,7 @@ public sealed class LentFiles(Layout layout)
         using var heldLock = TakeLock();
         foreach (var source in Directory.GetFiles(Folder, "*" + SourceEnding))
         {
-            Update(File.ReadAllText(source), source[..^SourceEnding.Length]);
+            UpdateCopy(File.ReadAllText(source), source[..^SourceEnding.Length]);
         }
     }
 
@@ -83,7 +83,7 @@ public sealed class LentFiles(Layout layout)
     internal void KeepOnly(IEnumerable<string> used, DateTime lentSince)
     {
         using var heldLock = TakeLock();
-        foreach (var sourceNote in Directory.GetFiles(Folder, "*" + SourceEnding).Except(used.Select(file => CopyIn(Folder, file) + SourceEnding)))
+        foreach (var sourceNote in Directory.GetFiles(Folder, "*" + SourceEnding).Except(used.Select(file => PathOfCopy(Folder, file) + SourceEnding)))
         {
             if (File.GetLastWriteTimeUtc(sourceNote) < lentSince)
             {
@@ -109,25 +109,25 @@ public sealed class LentFiles(Layout layout)
     internal void TakeBack(string file)
     {
         using var heldLock = TakeLock();
-        File.Delete(CopyIn(Folder, file));
-        File.Delete(CopyIn(Folder, file) + SourceEnding);
+        File.Delete(PathOfCopy(Folder, file));
+        File.Delete(PathOfCopy(Folder, file) + SourceEnding);
     }
 
-    private static void Update(string file, string copy)
+    private static void UpdateCopy(string file, string copy)
     {
-        var content = Read(file);
+        var content = TryReadBytes(file);
         if (content is null)
         {
             File.Delete(copy);
         }
-        else if (Read(copy)?.AsSpan().SequenceEqual(content) != true)
+        else if (TryReadBytes(copy)?.AsSpan().SequenceEqual(content) != true)
         {
             DurableFile.Replace(copy, content, PrivateFile.OwnerOnly);
         }
     }
 
     // Returns null if the file can't be read. The servers then get no copy, try the file itself, and report the error.
-    private static byte[]? Read(string file)
+    private static byte[]? TryReadBytes(string file)
     {
         try
         {
@@ -144,6 +144,6 @@ public sealed class LentFiles(Layout layout)
 
     private IDisposable TakeLock() => FileLock.Take(Folder + ".lock");
 
-    private static string CopyIn(string folder, string file) =>
+    private static string PathOfCopy(string folder, string file) =>
         Path.Combine(folder, Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(file)))[..32]);
 }

@@ -5,14 +5,14 @@ namespace Strongroom.Deployment.Disk;
 /// <summary>Gives a command the same input when it runs again after its approval. A pipe can be read only once.</summary>
 public static class RepeatedInput
 {
-    private static readonly AsyncLocal<ConcurrentDictionary<(string Kind, string File), object>?> Kept = new();
+    private static readonly AsyncLocal<ConcurrentDictionary<(string Kind, string File), object>?> Cache = new();
 
     /// <summary>Caches each file that is read from now on, until the calling async method returns.</summary>
-    public static void Keep() => Kept.Value ??= new();
+    public static void EnableCache() => Cache.Value ??= new();
 
     /// <param name="kind">Distinguishes readers of the same file.</param>
     public static T Read<T>(string kind, string file, Func<string, T> read)
-        where T : class => Kept.Value is { } kept ? (T)kept.GetOrAdd((kind, file), key => read(key.File)) : read(file);
+        where T : class => Cache.Value is { } kept ? (T)kept.GetOrAdd((kind, file), key => read(key.File)) : read(file);
 
     public static Task<string> ReadTextAsync(string file, CancellationToken cancel) => Read("text", file, path => SavedText.ReadFileAsync(path, cancel));
 }

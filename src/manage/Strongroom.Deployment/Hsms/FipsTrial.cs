@@ -19,13 +19,16 @@ public static class FipsTrial
         return hsm.Report.Module.Fips is { RequiresProvider: true } ? "its cluster requires a FIPS provider, and its hsm.json names none" : null;
     }
 
-    public static string HowToRepair(Layout layout) => $"Repair the module, or name another one:\n    {FipsFiles.HowToName(layout)}";
+    public static string HowToRepair(Layout layout) => $"Repair the module, or name another one:\n    {FipsFiles.FormatEnableCommand(layout)}";
 
     /// <summary>Loads the module in a new process, as the start of an HSM does. Returns why that fails, or null.</summary>
     public static async Task<string?> FindFaultAsync(this FipsFiles fips, Layout layout, CancellationToken cancel)
     {
         // A service can't see all folders that this process sees.
-        if (ServiceUnit.Installed(layout) is not null && (FipsFiles.FindHidden(fips.Module) ?? FipsFiles.FindHidden(fips.Config)) is { } hidden)
+        if (
+            ServiceUnit.FindInstalled(layout) is not null
+            && (FipsFiles.ExplainUnreadable(fips.Module) ?? FipsFiles.ExplainUnreadable(fips.Config)) is { } hidden
+        )
         {
             return hidden;
         }

@@ -15,7 +15,7 @@ internal sealed class HsmDraft
     /// <param name="layout">The deployment's paths. The caller must have the deployment's lock.</param>
     public HsmDraft(Layout layout, HsmId hsm)
     {
-        DeleteLeft(layout);
+        DeleteAbandoned(layout);
         _folders = new(layout);
         _hsm = hsm;
         Path = _folders.CreateDraft(hsm);
@@ -24,7 +24,7 @@ internal sealed class HsmDraft
     /// <summary>The current path of the folder. The HSM's program creates the HSM here.</summary>
     public string Path { get; private set; }
 
-    public void Place(ClusterId cluster)
+    public void MoveIntoPlace(ClusterId cluster)
     {
         Path = _folders.PlaceDraft(Path, _hsm);
         _folders.PrepareStart(_hsm, cluster);
@@ -48,7 +48,7 @@ internal sealed class HsmDraft
     }
 
     /// <summary>Deletes the drafts that killed commands have left. A listed HSM is marked as finished.</summary>
-    public static void DeleteLeft(Layout layout)
+    public static void DeleteAbandoned(Layout layout)
     {
         var listedFolders = DeploymentFile.Read(layout).Hsms.Select(hsm => layout.Hsm(hsm.Id)).ToHashSet();
         foreach (var folder in new HsmStateFolders(layout).List())

@@ -30,7 +30,7 @@ public static class RootsOfTrust
         hsm.IsRestarting || hsm.RootOfTrust == InFile || (!NeedsPerson(hsm.RootOfTrust) && hsm.SealedReason != SealedReason.RecoveryShares);
 
     /// <summary>Writes an HSM's present root of trust into strongroom.json and hsm.json. The caller must have the deployment's lock.</summary>
-    public static void Follow(Layout layout, HsmRecord hsm)
+    public static void UpdateSettings(Layout layout, HsmRecord hsm)
     {
         var id = hsm.Id;
         if (RootOfTrustFiles.NameOf(layout.Hsm(id)) is { } name && All.Contains(name))
@@ -44,7 +44,7 @@ public static class RootsOfTrust
     /// <summary>Does what <see cref="ReleaseTpm"/> does, and overwrites the files that contain the HSM's root key.</summary>
     internal static async Task DestroyAsync(string stateDirectory, CancellationToken cancel)
     {
-        using var process = StartRelease(stateDirectory);
+        using var process = StartTpmRelease(stateDirectory);
         await (process?.WaitForExitAsync(cancel) ?? Task.CompletedTask);
         RootOfTrustFiles.ShredRootKey(stateDirectory);
     }
@@ -55,12 +55,12 @@ public static class RootsOfTrust
     /// </summary>
     internal static void ReleaseTpm(string stateDirectory)
     {
-        using var process = StartRelease(stateDirectory);
+        using var process = StartTpmRelease(stateDirectory);
         process?.WaitForExit();
     }
 
     // Starts the process that removes the HSM's data from the TPM. Returns null if the HSM has none there.
-    private static Process? StartRelease(string stateDirectory) =>
+    private static Process? StartTpmRelease(string stateDirectory) =>
         RootOfTrustFiles.OccupiesTpm(stateDirectory)
             ? ChildProcess.Start(HsmProgram.StartInfo(["zeroize", "--state", stateDirectory, "--hsm", Path.GetFileName(stateDirectory)]))
             : null;

@@ -52,11 +52,11 @@ public sealed class MachineList(Layout layout, DeployedCluster cluster)
                 $"Strongroom runs no etcd for the machines of {layout.Root}.",
                 $"If its records are in SQLite, move them first. With an etcd of your own, follow docs/operate/etcd.md.\n{OwnCommand.In(layout, "store move")}"
             ),
-            { Member.Transfer: { } command } => throw Unfinished(layout, command),
+            { Member.Transfer: { } command } => throw UnfinishedRefusal(layout, command),
             var found => found,
         };
 
-    public static RefusalException Unfinished(Layout layout, string command) =>
+    public static RefusalException UnfinishedRefusal(Layout layout, string command) =>
         new($"`strongroom {command}` has not finished. Repeat it:", OwnCommand.In(layout, command));
 
     /// <summary>The certificates that each machine must trust, in the same order everywhere.</summary>
@@ -103,14 +103,14 @@ public sealed class MachineList(Layout layout, DeployedCluster cluster)
         DeploymentFile.Change(layout, cluster, entry => entry with { Member = change(entry.Member!) });
 
     /// <summary>Saves the list in this machine's files, and trusts the certificates of these machines.</summary>
-    public void Keep(Machine[] machines)
+    public void SaveAndTrust(Machine[] machines)
     {
-        Files.Trust(CertificatesOf(machines));
+        Files.WriteTrusted(CertificatesOf(machines));
         Notes.WriteMachines(machines);
     }
 
     /// <summary>The value of <c>store</c> in hsm.json. The HSMs follow later changes of the members by themselves.</summary>
-    public string LocationWith(IEnumerable<Machine> others)
+    public string StoreLocationWith(IEnumerable<Machine> others)
     {
         string[] endpoints = [EtcdAddress, .. others.Select(other => other.EtcdAddress)];
         return new EtcdAccess(endpoints, Files.Trusted, Files.Certificate, Files.Key).StoreOf(cluster.Id);

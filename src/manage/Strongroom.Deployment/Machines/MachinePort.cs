@@ -42,11 +42,13 @@ public sealed class MachinePort(IPAddress address, byte[] pin)
 
     /// <returns>Null if the machine does not answer.</returns>
     public static Task<MachineState?> FindStateAsync(Machine machine, CancellationToken cancel) =>
-        FindAsync(machine, "state", MachineJson.Default.MachineState, cancel);
+        TryGetAsync(machine, "state", MachineJson.Default.MachineState, cancel);
 
     /// <inheritdoc cref="FindStateAsync"/>
     public static async Task<DateTimeOffset?> FindTimeAsync(Machine machine, CancellationToken cancel) =>
-        DateTimeOffset.TryParse(await FindAsync(machine, "time", MachineJson.Default.String, cancel), CultureInfo.InvariantCulture, out var time) ? time : null;
+        DateTimeOffset.TryParse(await TryGetAsync(machine, "time", MachineJson.Default.String, cancel), CultureInfo.InvariantCulture, out var time)
+            ? time
+            : null;
 
     /// <summary>Asks twice, because a busy machine can miss one deadline. For checks that null would pass.</summary>
     internal static async Task<MachineState?> FindStateWithRetryAsync(Machine machine, CancellationToken cancel) =>
@@ -54,10 +56,10 @@ public sealed class MachinePort(IPAddress address, byte[] pin)
 
     /// <summary>Asks a machine which ports of the named machine it can't reach. Null if it does not answer.</summary>
     internal static Task<int[]?> AskForClosedPortsAsync(Machine asked, string name, CancellationToken cancel) =>
-        FindAsync(asked, $"closed-ports?machine={name}", MachineJson.Default.Int32Array, cancel);
+        TryGetAsync(asked, $"closed-ports?machine={name}", MachineJson.Default.Int32Array, cancel);
 
     /// <summary>Returns the ports on which this machine serves. The others serve on the same ones.</summary>
-    internal static int[] ListServed(Layout layout)
+    internal static int[] ListServedPorts(Layout layout)
     {
         try
         {
@@ -76,14 +78,14 @@ public sealed class MachinePort(IPAddress address, byte[] pin)
     {
         foreach (var port in ports)
         {
-            if (HsmAddress.TryBind(address, port) is { } taken)
+            if (HsmAddress.FindBindError(address, port) is { } taken)
             {
                 throw new RefusalException($"This machine can't serve on {address}, port {port}: {taken.Message}");
             }
         }
     }
 
-    internal static async Task<int[]> FindClosedAsync(string address, IEnumerable<int> ports, CancellationToken cancel)
+    internal static async Task<int[]> FindClosedPortsAsync(string address, IEnumerable<int> ports, CancellationToken cancel)
     {
         var knocks = await Task.WhenAll(ports.Select(async port => (Port: port, State: await KnockAsync(address, port, cancel))));
         return [.. knocks.Where(knock => knock.State != PortState.Open).Select(knock => knock.Port)];
@@ -119,7 +121,7 @@ public sealed class MachinePort(IPAddress address, byte[] pin)
     internal Task<TAnswer> AskAsync<T, TAnswer>(string path, T question, JsonTypeInfo<T> type, JsonTypeInfo<TAnswer> answer, CancellationToken cancel) =>
         SendAsync(path, new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(question, type)), answer, AnswerWithin, cancel);
 
-    private static async Task<T?> FindAsync<T>(Machine machine, string path, JsonTypeInfo<T> type, CancellationToken cancel)
+    private static async Task<T?> TryGetAsync<T>(Machine machine, string path, JsonTypeInfo<T> type, CancellationToken cancel)
         where T : class
     {
         try

@@ -6,7 +6,7 @@ namespace Strongroom.Deployment.Machines;
 /// <summary>A machine's report about itself. Anybody who reaches the machine can read this, as with its metrics, so it has no paths and no names of keys.</summary>
 /// <param name="Hsm">The state of its HSMs in one word: active if all serve.</param>
 /// <param name="Apis">ok, failing or none.</param>
-/// <param name="Trust">See <see cref="MemberFiles.LoadedTrust"/>.</param>
+/// <param name="Trust">See <see cref="MemberFiles.LoadedTrustHash"/>.</param>
 /// <param name="IsBusy">Whether it is restarting or defragmenting its member of etcd.</param>
 /// <param name="OffSiteBackup">When it made its newest backup that is whole in the backup repository. Null if there is none.</param>
 public sealed record MachineState(string Version, string Hsm, string Apis, string Trust, bool IsBusy, DateTimeOffset? OffSiteBackup, bool AreBackupsFailing)

@@ -17,7 +17,7 @@ internal sealed record RoundTrip(TimeSpan? Time)
     private const int MicrosecondsAt = 68;
     private const int RepetitionsAt = 100;
 
-    public static string WhenTooFar => $"Up to {TextOf(MaxTested)} are tested. Expect slow changes, or move the machines closer together.";
+    public static string WhenTooFar => $"Up to {FormatTime(MaxTested)} are tested. Expect slow changes, or move the machines closer together.";
 
     /// <returns>Null if the machine does not answer.</returns>
     public static async Task<RoundTrip?> MeasureAsync(string address, CancellationToken cancel)
@@ -40,13 +40,13 @@ internal sealed record RoundTrip(TimeSpan? Time)
     {
         var measured = await Task.WhenAll(others.Select(async other => (other.Name, Time: await FindShortestAsync(other.Address, cancel))));
         var answered = Array.FindAll(measured, trip => trip.Time is not null);
-        var text = $"a round trip takes {string.Join(" and ", answered.Select(trip => $"{TextOf(trip.Time!.Value)} to {trip.Name}"))}";
+        var text = $"a round trip takes {string.Join(" and ", answered.Select(trip => $"{FormatTime(trip.Time!.Value)} to {trip.Name}"))}";
 
         // The margin of 25 % lets a link with exactly the tested delay pass.
         return answered is [] ? null : (text, answered.Any(trip => trip.Time > MaxTested * 1.25));
     }
 
-    public static string TextOf(TimeSpan time) =>
+    public static string FormatTime(TimeSpan time) =>
         time.TotalMilliseconds.ToString(time.TotalMilliseconds < 10 ? "0.0 ms" : "#,0 ms", CultureInfo.InvariantCulture);
 
     // Returns the shortest of three round trips, or null if none could be measured.

@@ -19,8 +19,8 @@ public sealed record KeptOption(string Name, Func<bool> IsApplied)
     /// <summary>True if no value turns the option off. After an error, leaving it out is then the only correction.</summary>
     public bool MayBeDropped { get; init; }
 
-    internal static KeptOption[] Of(Func<bool> isApplied, params string[] names) => Array.ConvertAll(names, name => new KeptOption(name, isApplied));
+    internal static KeptOption[] ForNames(Func<bool> isApplied, params string[] names) => Array.ConvertAll(names, name => new KeptOption(name, isApplied));
 
     internal static KeptOption[] OfNewHsm(Func<bool> exists) =>
-        [.. Of(exists, "--zone", "--root-of-trust"), .. HsmDetails.Select(name => new KeptOption(name, exists) { MayBeDropped = true })];
+        [.. ForNames(exists, "--zone", "--root-of-trust"), .. HsmDetails.Select(name => new KeptOption(name, exists) { MayBeDropped = true })];
 }

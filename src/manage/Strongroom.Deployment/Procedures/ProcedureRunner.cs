@@ -47,16 +47,16 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
 
                 if (isRecording)
                 {
-                    Record(procedure, step);
+                    RecordStep(procedure, step);
                 }
 
                 var recordsInAdvance = step.Kind == StepKind.Prepare || procedure.HasBegun is not null;
                 var needsEntryBeforeRun = needsEntry && !isRecording && recordsInAdvance;
-                await (needsEntryBeforeRun ? RunFirstAsync(procedure, step, cancel) : RunAsync(step, cancel));
+                await (needsEntryBeforeRun ? RecordThenRunAsync(procedure, step, cancel) : RunAsync(step, cancel));
                 isRecording |= needsEntry;
             }
 
-            End(procedure);
+            RecordEnd(procedure);
         }
         catch when (isRecording)
         {
@@ -102,10 +102,10 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
     }
 
     // Writes the journal entry before the first step, so that an entry exists after a power cut during that step.
-    private async Task RunFirstAsync(Procedure procedure, ProcedureStep step, CancellationToken cancel)
+    private async Task RecordThenRunAsync(Procedure procedure, ProcedureStep step, CancellationToken cancel)
     {
         var clustersBefore = DeploymentFile.Read(layout).Clusters.Length;
-        Record(procedure, step);
+        RecordStep(procedure, step);
         try
         {
             await RunAsync(step, cancel);
@@ -126,18 +126,18 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
         }
     }
 
-    private void Record(Procedure procedure, ProcedureStep step) => ChangeEntry(procedure, earlier =>
+    private void RecordStep(Procedure procedure, ProcedureStep step) => ChangeEntry(procedure, earlier =>
         {
             var merged = earlier is null ? null : new RepeatedOptions(procedure, earlier).Merge();
             return new JournalEntry(procedure.Command, procedure.Cluster, merged ?? procedure.OptionsToContinue!, step.Name)
             {
                 StepId = step.Id,
-                Process = ProcessMark.Own,
+                Process = ProcessMark.Current,
                 Backup = earlier?.Backup,
             };
         });
 
-    private void End(Procedure procedure)
+    private void RecordEnd(Procedure procedure)
     {
         if (procedure.Pauses())
         {

@@ -40,19 +40,19 @@ internal sealed class RepeatedOptions(Procedure procedure, JournalEntry earlier)
         var merged = _given;
         foreach (var option in procedure.KeptOptions)
         {
-            var recorded = WordsOf(earlier.Options, option.Name);
-            if (recorded is not [] && !recorded.SequenceEqual(WordsOf(merged, option.Name)) && option.IsApplied())
+            var recorded = SelectOption(earlier.Options, option.Name);
+            if (recorded is not [] && !recorded.SequenceEqual(SelectOption(merged, option.Name)) && option.IsApplied())
             {
-                merged = [.. Without(merged, option.Name), .. recorded];
+                merged = [.. WithoutOption(merged, option.Name), .. recorded];
             }
         }
 
         return merged;
     }
 
-    private static string[] WordsOf(string[] words, string name) => [.. words.Where((_, index) => BelongsTo(name, words, index))];
+    private static string[] SelectOption(string[] words, string name) => [.. words.Where((_, index) => BelongsTo(name, words, index))];
 
-    private static string[] Without(string[] words, string name) => [.. words.Where((_, index) => !BelongsTo(name, words, index))];
+    private static string[] WithoutOption(string[] words, string name) => [.. words.Where((_, index) => !BelongsTo(name, words, index))];
 
     // Whether the word at this index is the option's name, or the value after it.
     private static bool BelongsTo(string name, string[] words, int index) => words[index] == name || (index > 0 && words[index - 1] == name);

@@ -40,12 +40,12 @@ public sealed record ChildProgram(string Name, string File, IReadOnlyList<string
 
     /// <summary>Finds the running process of this program, even if another process started it. Null if there is none.</summary>
     internal ProcessHandle? Find() =>
-        (Socket is null ? null : ProcessHandle.Listening(Socket)) ?? FindStandIn() ?? ProcessHandle.Running(Path.GetFileName(File), Identity);
+        (Socket is null ? null : ProcessHandle.FindListeningOn(Socket)) ?? FindStandIn() ?? ProcessHandle.FindByCommandLine(Path.GetFileName(File), Identity);
 
     /// <summary>Whether a process is etcd's <see cref="StandIn"/> and not etcd. Not valid for other programs.</summary>
     internal static bool IsStandIn(ProcessHandle process) => process.CommandLine.Contains("--part");
 
     // Only a program that stops by SIGKILL can have a stand-in. StandIn is ignored, because a command does not know
     // whether the service uses one.
-    private ProcessHandle? FindStandIn() => StopsByKill ? ProcessHandle.Running("strongroom", Identity) : null;
+    private ProcessHandle? FindStandIn() => StopsByKill ? ProcessHandle.FindByCommandLine("strongroom", Identity) : null;
 }

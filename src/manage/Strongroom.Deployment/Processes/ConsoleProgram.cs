@@ -21,7 +21,7 @@ public static class ConsoleProgram
             LogFile = LogFile(layout),
         };
 
-    internal static ChildProgram[] IfWanted(Layout layout) => new LaunchFiles(layout).IsConsoleOn ? [Program(layout)] : [];
+    internal static ChildProgram[] ListIfEnabled(Layout layout) => new LaunchFiles(layout).IsConsoleOn ? [Program(layout)] : [];
 
     private static string[] Arguments(Layout layout) => [Name, "run", "--dir", layout.Root];
 }

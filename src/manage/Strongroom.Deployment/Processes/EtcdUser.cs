@@ -11,16 +11,16 @@ public static class EtcdUser
 
     /// <summary>Returns the user's id. Returns null if the service names none, or if DIR can't be shared.</summary>
     /// <exception cref="RefusalException">The service names an unknown user.</exception>
-    public static uint? Find(Layout layout) => FindName(layout) is { } name ? UnixUser.RequireOther(layout, Variable, name) : null;
+    public static uint? Find(Layout layout) => FindName(layout) is { } name ? UnixUser.RequireOtherUser(layout, Variable, name) : null;
 
     /// <summary>Returns the program that runs a member as the right user. The choice must not depend on anything that this user can change.</summary>
-    public static ChildProgram Apply(Layout layout, ChildProgram etcd) => FindName(layout) is { } user ? WithStandIn(layout, etcd, user) : etcd;
+    public static ChildProgram WithRightUser(Layout layout, ChildProgram etcd) => FindName(layout) is { } user ? WithStandIn(layout, etcd, user) : etcd;
 
-    /// <summary>Like <see cref="Apply"/>, for commands. Without the variable, it takes the launcher's user.</summary>
-    public static ChildProgram ApplyToTemporary(Layout layout, ChildProgram etcd)
+    /// <summary>Like <see cref="WithRightUser"/>, for commands. Without the variable, it takes the launcher's user.</summary>
+    public static ChildProgram WithRightUserInCommand(Layout layout, ChildProgram etcd)
     {
         var launcherSocket = LauncherUnit.OfEtcd(layout).SocketPath;
-        var user = FindName(layout) ?? UnixUser.Listening(launcherSocket)?.ToString(CultureInfo.InvariantCulture);
+        var user = FindName(layout) ?? UnixUser.FindListeningOn(launcherSocket)?.ToString(CultureInfo.InvariantCulture);
         return user is not null && EtcdFolders.FindObstacle(layout) is null ? WithStandIn(layout, etcd, user) : etcd;
     }
 

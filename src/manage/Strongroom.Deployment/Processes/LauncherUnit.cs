@@ -17,10 +17,10 @@ public sealed record LauncherUnit(string Name, string Title, string Folder, IRea
 
     public static LauncherUnit OfServers(Layout layout) => new("servers", "The servers' unit", layout.Servers, [ServersProgram.Name, ConsoleProgram.Name]);
 
-    public static LauncherUnit OfEtcd(Layout layout) => new("etcd", "etcd's unit", layout.OfEtcdUser, [EtcdPart, PortPart]);
+    public static LauncherUnit OfEtcd(Layout layout) => new("etcd", "etcd's unit", layout.EtcdUserFolder, [EtcdPart, PortPart]);
 
     /// <summary>Whether the unit's user gets a variable of the service. Variables can contain secrets, such as a proxy's password.</summary>
-    internal bool Gets(string variable)
+    internal bool ReceivesVariable(string variable)
     {
         return Array.Exists(LibraryVariables, Matches) || (Parts.Contains(ServersProgram.Name) && Array.Exists(ProxyVariables, Matches));
 

@@ -65,7 +65,7 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
     }
 
     /// <summary>The process that listens on a Unix socket; null if none does.</summary>
-    public static ProcessHandle? Listening(string socket)
+    public static ProcessHandle? FindListeningOn(string socket)
     {
         using var connection = UnixSocketClient.TryConnect(socket);
         if (connection is null)
@@ -93,10 +93,10 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
     }
 
     /// <summary>Finds a process by its command line; null if there is none. A systemd sandbox hides the command lines
-    /// of HSMs, so use <see cref="Listening"/> for them.</summary>
+    /// of HSMs, so use <see cref="FindListeningOn"/> for them.</summary>
     /// <param name="program">The file name of the program.</param>
     /// <param name="arguments">Arguments that directly follow each other in the command line.</param>
-    public static ProcessHandle? Running(string program, IEnumerable<string> arguments)
+    public static ProcessHandle? FindByCommandLine(string program, IEnumerable<string> arguments)
     {
         var argumentText = '\0' + string.Concat(arguments.Select(argument => argument + '\0'));
         foreach (var pid in ProcFiles.ListProcesses())
@@ -125,13 +125,13 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
     }
 
     /// <summary>Sends SIGTERM.</summary>
-    public void AskToEnd() => Send(Terminate);
+    public void AskToEnd() => SendSignal(Terminate);
 
     /// <summary>Sends SIGKILL.</summary>
-    public void End() => Send(Kill);
+    public void End() => SendSignal(Kill);
 
     /// <summary>Sends SIGCONT. A process that was stopped with SIGSTOP can't handle SIGTERM before that.</summary>
-    public void Resume() => Send(Continue);
+    public void Resume() => SendSignal(Continue);
 
     /// <summary>Waits until the process has ended. Returns false if the wait is cancelled first.</summary>
     public async Task<bool> WaitAsync(TimeProvider time, CancellationToken cancel)
@@ -162,7 +162,7 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
     private static bool IsEmulator(string name) =>
         name == "rosetta" || name.StartsWith("qemu-", StringComparison.Ordinal) || name.EndsWith("-binfmt-P", StringComparison.Ordinal);
 
-    private void Send(int signal)
+    private void SendSignal(int signal)
     {
         // Without a handle, the id of an ended process may already belong to another one.
         if (IsInvalid && HasEnded)

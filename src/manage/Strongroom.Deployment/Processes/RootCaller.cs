@@ -70,7 +70,7 @@ public static class RootCaller
     }
 
     /// <param name="variable">The value of <see cref="Variable"/>.</param>
-    public static void Open(string? variable) =>
+    public static void OpenPipes(string? variable) =>
         _pipes = variable?.Split(' ') is [var requests, var answers]
             ? (new AnonymousPipeClientStream(PipeDirection.Out, requests), new AnonymousPipeClientStream(PipeDirection.In, answers))
             : null;

@@ -11,10 +11,10 @@ internal static class ServersProgram
     private static readonly string[] NotPassedOn = ["NOTIFY_SOCKET", "CREDENTIALS_DIRECTORY", "STRONGROOM_DECRYPTED"];
 
     public static ChildProgram Program(Layout layout) =>
-        new(Name, InstalledPrograms.Strongroom, ["serve", "--dir", layout.Root], Environment(), layout.ServersLog) { IsReplaceable = true };
+        new(Name, InstalledPrograms.Strongroom, ["serve", "--dir", layout.Root], CopyEnvironment(), layout.ServersLog) { IsReplaceable = true };
 
     // The environment that every child process would inherit. Only the servers read it, for example for the proxy settings of an HTTP client.
-    private static Dictionary<string, string> Environment() =>
+    private static Dictionary<string, string> CopyEnvironment() =>
         new ProcessStartInfo()
             .Environment.Where(variable => !NotPassedOn.Contains(variable.Key))
             .ToDictionary(variable => variable.Key, variable => variable.Value ?? "");

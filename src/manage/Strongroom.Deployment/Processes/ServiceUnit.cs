@@ -12,7 +12,7 @@ public static partial class ServiceUnit
     /// <summary>The folder of the service <c>strongroom</c>.</summary>
     public const string Home = "/var/lib/strongroom";
 
-    private const string Ending = ".service";
+    private const string UnitSuffix = ".service";
     private const int Read = 4;
     private const int Write = 2;
     private const int Enter = 1;
@@ -21,9 +21,9 @@ public static partial class ServiceUnit
     private static readonly string[] ReadOnlyFolders = ["/usr/", "/boot/", "/efi/", "/etc/"];
 
     /// <summary>The service that can run DIR, even if it is not enabled; null if there is none, or if systemd does not run.</summary>
-    public static string? Installed(Layout layout)
+    public static string? FindInstalled(Layout layout)
     {
-        var unit = (layout.Root == Home ? "strongroom" : "strongroom@") + Ending;
+        var unit = (layout.Root == Home ? "strongroom" : "strongroom@") + UnitSuffix;
         return SystemdFiles.IsInstalled(unit) ? NameFor(layout.Root) : null;
     }
 
@@ -31,21 +31,21 @@ public static partial class ServiceUnit
     public static string? FindUser(string service)
     {
         var user = service.Replace('@', '-');
-        return UnixUser.Named(user) is null ? null : user;
+        return UnixUser.FindByName(user) is null ? null : user;
     }
 
     /// <summary>The service that starts DIR when the machine starts; null if there is none.</summary>
-    public static string? Enabled(Layout layout) => NameFor(layout.Root) is { } name && SystemdFiles.IsEnabled(name + Ending) ? name : null;
+    public static string? FindEnabled(Layout layout) => NameFor(layout.Root) is { } name && SystemdFiles.IsEnabled(name + UnitSuffix) ? name : null;
 
     /// <summary>The service whose supervisor runs DIR now; null if a command started the supervisor, or if none runs.</summary>
-    public static string? Running(Layout layout)
+    public static string? FindRunning(Layout layout)
     {
-        using var supervisor = ProcessHandle.Listening(layout.SupervisorSocket);
-        return supervisor is null ? null : Of(supervisor.Id);
+        using var supervisor = ProcessHandle.FindListeningOn(layout.SupervisorSocket);
+        return supervisor is null ? null : FindByMainProcess(supervisor.Id);
     }
 
     /// <summary>The service whose main process has this id. Null if the process is not the main process of a service.</summary>
-    public static string? Of(int pid)
+    public static string? FindByMainProcess(int pid)
     {
         // See systemd.exec(5). Other processes may inherit this variable, but they have another id.
         var isMainProcess = ProcFiles.ReadEnvironment(pid).Contains($"SYSTEMD_EXEC_PID={pid}");
@@ -53,10 +53,10 @@ public static partial class ServiceUnit
     }
 
     /// <summary>Returns the text of the units of the service that this process runs. Empty if it is not the main process of a service.</summary>
-    public static string ReadOwnUnits() => Of(Environment.ProcessId) is null ? "" : SystemdFiles.ReadUnits("strongroom*.service");
+    public static string ReadOwnUnits() => FindByMainProcess(Environment.ProcessId) is null ? "" : SystemdFiles.ReadUnits("strongroom*.service");
 
     /// <summary>Whether the command that runs now belongs to a service, for example as its <c>ExecStop</c>.</summary>
-    public static bool IsOurs(string service) => UnitOf(ProcFiles.ReadOwnControlGroups()) == service;
+    public static bool ContainsThisProcess(string service) => UnitOf(ProcFiles.ReadOwnControlGroups()) == service;
 
     /// <summary>Whether the supervisor of DIR can read and write in a folder. Services often can't, because of settings such as ProtectSystem.</summary>
     /// <returns>Also true if no supervisor runs.</returns>
@@ -67,7 +67,7 @@ public static partial class ServiceUnit
 
     /// <summary>Copies files that a command's options name for the servers, if they run as another user.</summary>
     /// <exception cref="RefusalException">The service can't read one of them. Then none is lent.</exception>
-    public static void Lend(Layout layout, IReadOnlyCollection<string> files)
+    public static void LendToServers(Layout layout, IReadOnlyCollection<string> files)
     {
         if (files.FirstOrDefault(file => !CanRead(layout, file)) is { } hidden)
         {
@@ -104,7 +104,7 @@ public static partial class ServiceUnit
 
     private static bool CanAccess(Layout layout, string path, int mode)
     {
-        using var supervisor = ProcessHandle.Listening(layout.SupervisorSocket);
+        using var supervisor = ProcessHandle.FindListeningOn(layout.SupervisorSocket);
 
         // This path shows the files as the supervisor sees them (proc(5)).
         return supervisor is null || access($"/proc/{supervisor.Id}/root{path}", mode) == 0;
@@ -112,7 +112,7 @@ public static partial class ServiceUnit
 
     // Returns the service's name without ".service", or null. It is the last part of a control group's path.
     private static string? UnitOf(IEnumerable<string> controlGroups) =>
-        controlGroups.Select(Path.GetFileName).FirstOrDefault(name => name!.EndsWith(Ending, StringComparison.Ordinal))?[..^Ending.Length];
+        controlGroups.Select(Path.GetFileName).FirstOrDefault(name => name!.EndsWith(UnitSuffix, StringComparison.Ordinal))?[..^UnitSuffix.Length];
 
     [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int access(string path, int mode);

@@ -13,7 +13,7 @@ public sealed class SupervisorSocket(string path, Func<SupervisorVerb, Cancellat
 
     // `strongroom status` must answer within five seconds.
     private static readonly TimeSpan ReportWithin = TimeSpan.FromSeconds(3.5);
-    private readonly string _start = ResourceName.Draw();
+    private readonly string _startId = ResourceName.Generate();
 
     // No other process serves this path: there is only one supervisor, and it starts only one process for the servers.
     private readonly UnixSocketServer _server = new(path, backlog: 16);
@@ -52,7 +52,7 @@ public sealed class SupervisorSocket(string path, Func<SupervisorVerb, Cancellat
         if (await connection.ReceiveAsync(verb, deadline.Token) == 1)
         {
             var version = InstalledPrograms.Version;
-            ChildReport WithSender(ChildReport child) => child with { SenderVersion = version, SenderStart = _start };
+            ChildReport WithSender(ChildReport child) => child with { SenderVersion = version, SenderStart = _startId };
             var reports = Array.ConvertAll(await answer((SupervisorVerb)verb[0], deadline.Token), WithSender);
             await connection.SendAsync(JsonSerializer.SerializeToUtf8Bytes(reports, ChildJson.Default.ChildReportArray), deadline.Token);
         }

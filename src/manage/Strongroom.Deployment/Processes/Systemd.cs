@@ -13,13 +13,15 @@ public sealed class Systemd(Func<string, string?> variable)
     private const string Passphrase = "passphrase";
 
     /// <summary>The file with the stored passphrase, from prepare-service or from a credential (LoadCredential). Null if there is none.</summary>
-    public string? PassphraseFile => Find("STRONGROOM_DECRYPTED", Passphrase) ?? (HasReplacedCredential ? null : Find("CREDENTIALS_DIRECTORY", Passphrase));
+    public string? PassphraseFile =>
+        FindCredentialFile("STRONGROOM_DECRYPTED", Passphrase) ?? (HasReplacedCredential ? null : FindCredentialFile("CREDENTIALS_DIRECTORY", Passphrase));
 
     /// <summary>Why prepare-service could not decrypt the stored passphrase. Null if it could, or if there is none.</summary>
-    public string? PassphraseFault => Find("STRONGROOM_DECRYPTED", "fault") is { } file ? SystemdFiles.ReadText(file)?.Trim().ReplaceLineEndings(" ") : null;
+    public string? PassphraseFault =>
+        FindCredentialFile("STRONGROOM_DECRYPTED", "fault") is { } file ? SystemdFiles.ReadText(file)?.Trim().ReplaceLineEndings(" ") : null;
 
     /// <summary>Whether standard output goes to the journal. Child processes with another output inherit the variable too.</summary>
-    public bool PrintsToJournal => variable("JOURNAL_STREAM")?.Split(':') is [_, var inode] && SystemdFiles.IsOutput(inode);
+    public bool PrintsToJournal => variable("JOURNAL_STREAM")?.Split(':') is [_, var inode] && SystemdFiles.IsStdoutSocket(inode);
 
     /// <summary>Whether systemd wants to receive the service's state.</summary>
     public bool Listens => variable("NOTIFY_SOCKET") is { Length: > 0 };
@@ -45,6 +47,6 @@ public sealed class Systemd(Func<string, string?> variable)
     // packaging/systemd-generator has put an empty credential in the place of the operator's.
     private bool HasReplacedCredential => variable("STRONGROOM_ENCRYPTED") is { Length: > 0 };
 
-    private string? Find(string folderVariable, string name) =>
+    private string? FindCredentialFile(string folderVariable, string name) =>
         variable(folderVariable) is { Length: > 0 } folder ? SystemdFiles.FindCredential(folder, name) : null;
 }

@@ -12,7 +12,7 @@ public static unsafe partial class UnixUser
     public static uint Own => geteuid();
 
     /// <summary>Returns a user's id; null if there is no such user.</summary>
-    internal static uint? Named(string name)
+    internal static uint? FindByName(string name)
     {
         // struct passwd has 48 bytes. pw_uid follows its first two pointers.
         var entry = new byte[64];
@@ -47,9 +47,9 @@ public static unsafe partial class UnixUser
 
     /// <summary>Returns the id of the user that a variable of the service names, or whose id it contains.</summary>
     /// <exception cref="RefusalException">The user is unknown, or is this process's user.</exception>
-    internal static uint RequireOther(Layout layout, string variable, string name)
+    internal static uint RequireOtherUser(Layout layout, string variable, string name)
     {
-        var user = uint.TryParse(name, out var id) ? id : Named(name);
+        var user = uint.TryParse(name, out var id) ? id : FindByName(name);
         if (user is null || user == Own)
         {
             throw new RefusalException($"{variable} names {name}, which is unknown or owns {layout.Root}. Name a user that nothing else uses.");
@@ -59,7 +59,7 @@ public static unsafe partial class UnixUser
     }
 
     /// <summary>The user of the process that listens on a Unix socket. Null if none does.</summary>
-    internal static uint? Listening(string socket)
+    internal static uint? FindListeningOn(string socket)
     {
         using var connection = UnixSocketClient.TryConnect(socket);
         return connection is null ? null : OfPeer(connection);

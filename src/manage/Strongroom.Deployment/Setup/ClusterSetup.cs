@@ -82,13 +82,13 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
             var wanted = choices.ChooseHsm(_cluster, 0);
             var earlierHsm = Hsms.FirstOrDefault();
             var howToBeginAgain = HowToCreateAnother();
-            new EarlierChoices(layout, _cluster, earlierHsm).Require(wanted.Given, howToBeginAgain);
+            new EarlierChoices(layout, _cluster, earlierHsm).RefuseConflicts(wanted.Given, howToBeginAgain);
             EarlierChoices.RequireSameIdentityCas(layout, earlierHsm, wanted.Ceremony, howToBeginAgain);
         }
 
         if (Hsms is [var first, ..])
         {
-            FipsFiles.Require(layout, first, choices.ChooseHsm(_cluster, 0).Options);
+            FipsFiles.RequireSameOptions(layout, first, choices.ChooseHsm(_cluster, 0).Options);
         }
     }
 
@@ -134,9 +134,9 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
         {
             Created = await _clusters.CreateClusterAsync(_cluster, cancel);
         }
-        catch (HsmRefusedException refused) when (choices is UnclaimedCluster { Again: not "" } unclaimed)
+        catch (HsmRefusedException refused) when (choices is UnclaimedCluster { CommandToContinue: not "" } unclaimed)
         {
-            throw new RefusalException($"The HSM was created, but not {_cluster.Cluster}: {refused.Message}", unclaimed.Again);
+            throw new RefusalException($"The HSM was created, but not {_cluster.Cluster}: {refused.Message}", unclaimed.CommandToContinue);
         }
     }
 
@@ -223,7 +223,7 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
     {
         var admin = await Customer.AsAdminAsync(cancel);
         var files = new KmsFiles(layout);
-        await files.ServerNameAsync(_cluster, admin, cancel); // Creates the server's identity before the approval.
+        await files.ChooseServerNameAsync(_cluster, admin, cancel); // Creates the server's identity before the approval.
         await Customer.ApproveAsync(() => files.CreateAsync(_cluster, admin, cancel), cancel);
         progress.Done($"the KMS makes its keys in {_cluster.Cluster}");
     }

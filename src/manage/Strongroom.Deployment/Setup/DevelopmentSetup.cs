@@ -46,7 +46,7 @@ public sealed class DevelopmentSetup(Layout layout, IPEndPoint endpoint, TimePro
         InstalledPrograms.Link(Layout);
         if (_values.IsComplete)
         {
-            new FolderMove(Layout).FollowWithPrograms();
+            new FolderMove(Layout).CorrectPathsForStart();
         }
         else
         {
@@ -55,7 +55,7 @@ public sealed class DevelopmentSetup(Layout layout, IPEndPoint endpoint, TimePro
 
         var files = new EndpointFiles(Layout);
         var clusters = new ClusterControl(Layout);
-        var stored = files.Read() ?? throw EndpointFiles.Missing(Layout);
+        var stored = files.Read() ?? throw EndpointFiles.NoEndpointRefusal(Layout);
         files.Write(stored with { Address = endpoint.Address.ToString(), Port = endpoint.Port });
         new EndpointSetup(Layout, time).AddNames(["localhost", IPAddress.Loopback.ToString(), endpoint.Address.ToString()]);
         var cluster = clusters.Find(new KmsFiles(Layout).Require().Cluster);
@@ -85,7 +85,8 @@ public sealed class DevelopmentSetup(Layout layout, IPEndPoint endpoint, TimePro
 
     public override byte[] ChoosePassword(string user, Role role) => _values.Password();
 
-    public override void CreateEndpoint() => new EndpointSetup(Layout, time).Run(IPAddress.Loopback, endpoint.Port, _values.Region, plainHttp: true);
+    public override void CreateEndpoint() =>
+        new EndpointSetup(Layout, time).CreateIfMissing(IPAddress.Loopback, endpoint.Port, _values.Region, plainHttp: true);
 
     private async Task CreateAsync(CancellationToken cancel)
     {

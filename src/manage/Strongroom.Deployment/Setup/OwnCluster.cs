@@ -22,13 +22,13 @@ public sealed class OwnCluster(Layout layout, IProgress<ProgressReport> progress
     public Task CreateAsync(DeployedCluster cluster) =>
         Uninterrupted.RunAsync(async () =>
         {
-            if (_code.IsKept)
+            if (_code.IsSaved)
             {
                 _code.Delete(); // It belongs to a cluster that was deleted before its activation.
             }
 
             _folder.MarkUnfinished(cluster);
-            _code.Keep((await _clusters.CreateClusterAsync(cluster, CancellationToken.None)).ActivationCode);
+            _code.Save((await _clusters.CreateClusterAsync(cluster, CancellationToken.None)).ActivationCode);
             _folder.DeleteUnfinishedMark();
         });
 
@@ -42,7 +42,7 @@ public sealed class OwnCluster(Layout layout, IProgress<ProgressReport> progress
             return false;
         }
 
-        if (_code.IsKept)
+        if (_code.IsSaved)
         {
             _folder.DeleteUnfinishedMark();
             return false;

@@ -11,7 +11,7 @@ public sealed class UnclaimedCluster(DeployedCluster cluster, NewHsm first, stri
 {
     public override string Command => "cluster create";
 
-    public string Again => again;
+    public string CommandToContinue => again;
 
     /// <summary>Returns the cluster whose <c>cluster create</c> ended before it showed the code, or null.</summary>
     /// <remarks>A cluster with a trust anchor does not count, because a customer has already claimed it.</remarks>

@@ -21,14 +21,14 @@ internal sealed partial class DescribedHsm(DescribeHsmReply reply)
             Version = FlaggedLabels("info").FirstOrDefault() ?? InstalledPrograms.UnreportedVersion,
             State = reply.State,
             Cause = reply.Cause,
-            SealedReason = (HsmState)reply.State == HsmState.Sealed ? ReasonIn(reply.Cause) : SealedReason.None,
+            SealedReason = (HsmState)reply.State == HsmState.Sealed ? ParseSealedReason(reply.Cause) : SealedReason.None,
             IsRestarting = Metric("restarting") == 1,
             RootOfTrust = reply.RootOfTrust,
             Address = reply.Address,
             Epoch = reply.Epoch,
             Sequence = reply.Sequence,
             UptimeSeconds = reply.Uptime,
-            Anchor = Metric("anchor_epoch") is { } epoch ? new(epoch, Metric("anchor_sequence") ?? 0) : AnchorIn(reply.Cause),
+            Anchor = Metric("anchor_epoch") is { } epoch ? new(epoch, Metric("anchor_sequence") ?? 0) : ParseAnchor(reply.Cause),
             IsTpmUnused = Flag("tpm_unused"),
             FormerRootOpensStore = Metric("former_root_opens_store") == 1,
             FipsMark = Metric("fips_module_mark"),
@@ -40,7 +40,7 @@ internal sealed partial class DescribedHsm(DescribeHsmReply reply)
             FailingReceivers = FlaggedLabels("audit_forward_failing"),
             RejectingReceivers = FlaggedLabels("audit_forward_rejecting"),
             Limits = [.. LimitUse.FindIn(_counters)],
-            TrustAnchors = Labelled("certificate_expiry_timestamp_seconds")
+            TrustAnchors = ListSeries("certificate_expiry_timestamp_seconds")
                 .Where(series => series.Labels[0].StartsWith(ClientCa, StringComparison.Ordinal))
                 .ToDictionary(series => series.Labels[0][ClientCa.Length..], series => DateTimeOffset.FromUnixTimeSeconds((long)series.Value)),
             Module = ReadModule(),
@@ -59,9 +59,9 @@ internal sealed partial class DescribedHsm(DescribeHsmReply reply)
             LastChange = Metric("last_change") ?? 0,
             LacksKmsKeys = Metric("kms_keys_missing") == 1,
             HasKmsServers = Metric("kms_servers") > 0,
-            KmsLagSeconds = Labelled("kms_server_lag_seconds").ToDictionary(series => series.Labels[0], series => series.Value),
+            KmsLagSeconds = ListSeries("kms_server_lag_seconds").ToDictionary(series => series.Labels[0], series => series.Value),
             OlderTrustedKeys = FlaggedLabels("older_trusted_key"),
-            StoreMembers = [.. Labelled("store_member_up").Select(series => new StoreMemberReport(series.Labels[0], series.Labels[1], series.Value == 1))],
+            StoreMembers = [.. ListSeries("store_member_up").Select(series => new StoreMemberReport(series.Labels[0], series.Labels[1], series.Value == 1))],
             Audit = new(
                 Metric("audit_used_bytes") ?? 0,
                 Metric("audit_capacity_bytes") ?? 0,
@@ -79,7 +79,7 @@ internal sealed partial class DescribedHsm(DescribeHsmReply reply)
             Fips = Flag("fips_strict") is { } isStrict ? new FipsReport(isStrict, Metric("fips_provider") == 1, Metric("fips_provider_required") == 1) : null,
         };
 
-    private static SealedReason ReasonIn(string cause) =>
+    private static SealedReason ParseSealedReason(string cause) =>
         cause switch
         {
             "starts" => SealedReason.Starting,
@@ -90,7 +90,7 @@ internal sealed partial class DescribedHsm(DescribeHsmReply reply)
         };
 
     // Release 0.1 has no metrics for the anchor.
-    private static AnchorReport? AnchorIn(string cause)
+    private static AnchorReport? ParseAnchor(string cause)
     {
         var match = AnchorPosition().Match(cause);
         return match.Success ? new AnchorReport(Number(1), Number(2)) : null;
@@ -103,14 +103,14 @@ internal sealed partial class DescribedHsm(DescribeHsmReply reply)
     private bool? Flag(string metric) => Metric(metric) is { } value ? value == 1 : null;
 
     // Returns the first label of each line whose value is 1.
-    private string[] FlaggedLabels(string metric) => [.. from series in Labelled(metric) where series.Value == 1 select series.Labels[0]];
+    private string[] FlaggedLabels(string metric) => [.. from series in ListSeries(metric) where series.Value == 1 select series.Labels[0]];
 
     // Sums the series of operations_total that have all these label values.
     private ulong CountOperations(params string[] labels) =>
-        Labelled("operations_total").Where(series => labels.All(label => series.Labels.Contains(label))).Aggregate(0UL, (sum, series) => sum + series.Value);
+        ListSeries("operations_total").Where(series => labels.All(label => series.Labels.Contains(label))).Aggregate(0UL, (sum, series) => sum + series.Value);
 
     // Lists the series of a metric, such as name{a="x",b="y"}. Label values are the odd parts between the quotes.
-    private IEnumerable<(string[] Labels, ulong Value)> Labelled(string metric) =>
+    private IEnumerable<(string[] Labels, ulong Value)> ListSeries(string metric) =>
         from counter in _counters
         where counter.Key.StartsWith(Prefix + metric + "{", StringComparison.Ordinal)
         select (counter.Key.Split('"').Where((_, index) => index % 2 == 1).ToArray(), counter.Value);

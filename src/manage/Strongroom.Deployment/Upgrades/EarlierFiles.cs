@@ -30,7 +30,7 @@ internal sealed class EarlierFiles(Layout layout)
     private const string Root = "endpoint/root.key";
 
     // Identities is last, because Exist checks for that file. The XKS proxy's file stays in use, for its settings.
-    private static readonly string[] Retired =
+    private static readonly string[] FilesToRetire =
     [
         Common,
         Frozen,
@@ -45,14 +45,14 @@ internal sealed class EarlierFiles(Layout layout)
     ];
 
     /// <summary>Whether the endpoint still has its files of that release.</summary>
-    public bool Exist => Has(Identities);
+    public bool Exist => HasFile(Identities);
 
     /// <summary>Converts the files to records. Returns null if there is nothing to import.</summary>
     public LocalRecords? Read()
     {
         // A newer endpoint that has lost its records must not import the XKS proxy's file, which is outdated by then.
-        var hasNewerEndpoint = !Exist && Has("endpoint/endpoint.json");
-        var xks = hasNewerEndpoint ? null : OpenJson(Xks, "xks")?["Stores"];
+        var hasNewerEndpoint = !Exist && HasFile("endpoint/endpoint.json");
+        var xks = hasNewerEndpoint ? null : ReadDecryptedJson(Xks, "xks")?["Stores"];
         if (!Exist && xks is null)
         {
             return null;
@@ -60,14 +60,14 @@ internal sealed class EarlierFiles(Layout layout)
 
         Directory.CreateDirectory(Path.GetDirectoryName(PathOf(Root))!, PrivateFile.OwnerOnlyDirectory);
         using var root = Exist ? ServerRoot.Open(PathOf(Root)) : ServerRoot.OpenOrCreate(PathOf(Root));
-        var records = Add(RecordSet.Empty, XksStore.Kind, xks, root.Id);
+        var records = AddItems(RecordSet.Empty, XksStore.Kind, xks, root.Id);
         if (!Exist)
         {
             return new(records, RecordHome.File);
         }
 
         records = WithServices(WithEndpoint(records), root.Id);
-        return new(records, Has(Common) ? RecordHome.SharedKms : RecordHome.File) { IsWithdrawn = Has(Frozen) };
+        return new(records, HasFile(Common) ? RecordHome.SharedKms : RecordHome.File) { IsWithdrawn = HasFile(Frozen) };
     }
 
     /// <summary>
@@ -91,13 +91,13 @@ internal sealed class EarlierFiles(Layout layout)
     /// <summary>Renames the files, so that no release reads their outdated content. Call this only when the records have replaced them.</summary>
     public void Retire()
     {
-        foreach (var file in Retired.Where(Has).Select(PathOf))
+        foreach (var file in FilesToRetire.Where(HasFile).Select(PathOf))
         {
             DurableFile.Rename(file, file + ".imported");
         }
     }
 
-    private static RecordSet Add<T>(RecordSet records, RecordKind<T> kind, JsonNode? items, string machine)
+    private static RecordSet AddItems<T>(RecordSet records, RecordKind<T> kind, JsonNode? items, string machine)
         where T : class
     {
         foreach (var item in items?.AsArray() ?? [])
@@ -112,10 +112,10 @@ internal sealed class EarlierFiles(Layout layout)
     private RecordSet WithEndpoint(RecordSet records)
     {
         // A withdrawn (frozen) server takes the shared identities. It loses changes that the others did not receive.
-        var common = Open(Common, "common identities");
-        var identities = Has(Frozen) && common is not null ? common : Open(Identities, "identities");
+        var common = ReadDecrypted(Common, "common identities");
+        var identities = HasFile(Frozen) && common is not null ? common : ReadDecrypted(Identities, "identities");
         records = records.WithIdentities(EarlierIdentities.Read(identities));
-        var sessionKeyFile = PathOf(Has(Sessions) ? Sessions : Root);
+        var sessionKeyFile = PathOf(HasFile(Sessions) ? Sessions : Root);
         records = records.With(SessionKey.Kind, new SessionKey(SessionKey.Current, File.ReadAllBytes(sessionKeyFile)));
         var endpoint = new EndpointFiles(layout).Read();
         var authority = EndpointFiles.ReadPair(PathOf(Authority), PathOf(AuthorityKey)) ?? new EndpointFiles(layout).ReadCustomerAuthority();
@@ -127,7 +127,13 @@ internal sealed class EarlierFiles(Layout layout)
 
     private RecordSet WithServices(RecordSet records, string machine)
     {
-        foreach (var (service, settings) in new[] { (ServiceSettings.Vault, OpenJson(Vault, "vault")), (ServiceSettings.Kmip, OpenJson(Kmip, "kmip")) })
+        foreach (
+            var (service, settings) in new[]
+            {
+                (ServiceSettings.Vault, ReadDecryptedJson(Vault, "vault")),
+                (ServiceSettings.Kmip, ReadDecryptedJson(Kmip, "kmip")),
+            }
+        )
         {
             if (settings is not null)
             {
@@ -136,12 +142,12 @@ internal sealed class EarlierFiles(Layout layout)
                     ServiceSettings.Kind,
                     new ServiceSettings(service, machine, port) { Region = (string?)settings["Region"], Key = (string?)settings["Key"] }
                 );
-                records = Add(records, VaultToken.Kind, settings["Tokens"], machine);
-                records = Add(records, VaultSecret.Kind, settings["Secrets"], machine);
+                records = AddItems(records, VaultToken.Kind, settings["Tokens"], machine);
+                records = AddItems(records, VaultSecret.Kind, settings["Secrets"], machine);
             }
         }
 
-        foreach (var login in OpenJson(Logins, ConsoleLogins)?["logins"]?.AsArray() ?? [])
+        foreach (var login in ReadDecryptedJson(Logins, ConsoleLogins)?["logins"]?.AsArray() ?? [])
         {
             login!["machine"] = machine;
             records = records.Apply([new($"{ConsoleLogins}/{login["user_id"]}/{machine}", Encoding.UTF8.GetBytes(login.ToJsonString()))]);
@@ -150,11 +156,11 @@ internal sealed class EarlierFiles(Layout layout)
         return records;
     }
 
-    private JsonNode? OpenJson(string name, string purpose) => Open(name, purpose) is { } content ? JsonNode.Parse(content) : null;
+    private JsonNode? ReadDecryptedJson(string name, string purpose) => ReadDecrypted(name, purpose) is { } content ? JsonNode.Parse(content) : null;
 
-    private byte[]? Open(string name, string purpose)
+    private byte[]? ReadDecrypted(string name, string purpose)
     {
-        if (!Has(name))
+        if (!HasFile(name))
         {
             return null;
         }
@@ -164,7 +170,7 @@ internal sealed class EarlierFiles(Layout layout)
             ?? throw new IdentityException($"{PathOf(name)} can't be decrypted: it was changed, or does not belong to the root.key in the same folder.");
     }
 
-    private bool Has(string name) => File.Exists(PathOf(name));
+    private bool HasFile(string name) => File.Exists(PathOf(name));
 
     private string PathOf(string name) => Path.Combine(layout.Root, name);
 }

@@ -42,10 +42,10 @@ public sealed class EarlierReleases(Layout layout) : IEarlierFiles
     internal static HsmReport ReportIn(DescribeHsmReply reply) => new DescribedHsm(reply).ToReport();
 
     /// <summary>Returns why the KMS does not serve, from a report without a code.</summary>
-    internal static KmsObstacle KmsObstacleIn(string cause) => EarlierReports.ObstacleIn(cause);
+    internal static KmsObstacle KmsObstacleIn(string cause) => EarlierReports.ParseKmsObstacle(cause);
 
     /// <summary>Returns where the KMIP server listens, from a report without an address.</summary>
-    internal static string KmipAddressIn(string cause) => EarlierReports.AddressIn(cause);
+    internal static string KmipAddressIn(string cause) => EarlierReports.ParseKmipAddress(cause);
 
     /// <summary>Makes a backup that release 0.1 can restore, if its files are still in use. Repeat it with the same object, which remembers the backup.</summary>
     /// <returns>Null if the import can begin. Otherwise, why there is no backup.</returns>

@@ -11,7 +11,7 @@ internal static class RestoreMarkers
 
     public static IEnumerable<JournalEntry> Read(Layout layout)
     {
-        foreach (var folder in ListMarked(layout))
+        foreach (var folder in ListMarkedFolders(layout))
         {
             var cluster = Path.GetFileName(folder);
             var fingerprint = Path.Combine(folder, Fingerprint);
@@ -37,13 +37,13 @@ internal static class RestoreMarkers
     /// <summary>Deletes the marker files. Add their entries to the journal first.</summary>
     public static void Delete(Layout layout)
     {
-        foreach (var folder in ListMarked(layout))
+        foreach (var folder in ListMarkedFolders(layout))
         {
             File.Delete(Path.Combine(folder, Options));
             File.Delete(Path.Combine(folder, Fingerprint));
         }
     }
 
-    private static IEnumerable<string> ListMarked(Layout layout) =>
+    private static IEnumerable<string> ListMarkedFolders(Layout layout) =>
         IfPresent.ListFolders(layout.Clusters).Where(folder => File.Exists(Path.Combine(folder, Options)));
 }

@@ -20,15 +20,15 @@ internal sealed class DeviceKey(KeyUse use) : IExternalKey
 
     private readonly Pkcs11Uri _uri = new(use.Key);
 
-    public Task<byte[]> WrapAsync(byte[] secret, CancellationToken cancel) => Task.FromResult(WithKey((token, key) => Wrap(token, key, secret)));
+    public Task<byte[]> WrapAsync(byte[] secret, CancellationToken cancel) => Task.FromResult(LogInAndUseKey((token, key) => Wrap(token, key, secret)));
 
     public Task<byte[]> UnwrapAsync(byte[] wrapped, CancellationToken cancel) =>
         wrapped is [var scheme, ..] && scheme < Schemes.Length
-            ? Task.FromResult(WithKey((token, key) => Unwrap(token, key, wrapped)))
+            ? Task.FromResult(LogInAndUseKey((token, key) => Unwrap(token, key, wrapped)))
             : throw new RefusalException("The secret was encrypted with a scheme that this release does not know.", "Install a newer release.");
 
     // If pcscd refuses a client, its module finds no token and reports no error.
-    internal static RefusalException Absent(string[] presentTokens)
+    internal static RefusalException TokenAbsentError(string[] presentTokens)
     {
         const string Connect = "Connect the device, and check the module's variables in --external-key-env.";
         return presentTokens is []
@@ -89,7 +89,7 @@ internal sealed class DeviceKey(KeyUse use) : IExternalKey
         return RSA.Create(new RSAParameters { Modulus = modulus, Exponent = exponent is [] ? [1, 0, 1] : exponent });
     }
 
-    private byte[] WithKey(Func<Pkcs11Token, ulong, byte[]> operation)
+    private byte[] LogInAndUseKey(Func<Pkcs11Token, ulong, byte[]> operation)
     {
         KeyProcess.SetVariables(use.ReadVariables());
         var pin = use.ReadPrivate(_uri.PinFile).Split('\n')[0].TrimEnd('\r');
@@ -100,9 +100,9 @@ internal sealed class DeviceKey(KeyUse use) : IExternalKey
 
         using var guard = new PinGuard(use.Layout) { IsUnattended = use.IsUnattended };
         using var token = new Pkcs11Token(use.RequireVisible(_uri.Module));
-        var chosenToken = Choose(token.ListTokens());
+        var chosenToken = ChooseToken(token.ListTokens());
         token.OpenSession(chosenToken);
-        guard.Send(chosenToken, pin, _uri.PinFile, () => token.LogIn(Encoding.UTF8.GetBytes(pin)));
+        guard.SendPinIfSafe(chosenToken, pin, _uri.PinFile, () => token.LogIn(Encoding.UTF8.GetBytes(pin)));
         return token.Find(_uri.ToTemplate()) switch
         {
             [var key] => operation(token, key),
@@ -111,7 +111,7 @@ internal sealed class DeviceKey(KeyUse use) : IExternalKey
         };
     }
 
-    private PresentToken Choose(List<PresentToken> tokens) =>
+    private PresentToken ChooseToken(List<PresentToken> tokens) =>
         tokens.FindAll(_uri.Matches) switch
         {
             [{ Manufacturer: "Strongroom" } own] when use.IsTrial && OwnKeyServices.HasToken(use.Layout, own.Serial) => throw new RefusalException(
@@ -119,7 +119,7 @@ internal sealed class DeviceKey(KeyUse use) : IExternalKey
                 "Use a device or another deployment."
             ),
             [var only] => only,
-            [] => throw Absent([.. tokens.Select(token => $"'{token.Label}' with the serial {token.Serial}")]),
+            [] => throw TokenAbsentError([.. tokens.Select(token => $"'{token.Label}' with the serial {token.Serial}")]),
             var several => throw new RefusalException($"{several.Count} tokens match.", "Name one with serial in the URI."),
         };
 }

@@ -17,11 +17,11 @@ internal static partial class KeyProcess
     public static FileStream Isolate()
     {
         _ = alarm(MaxSeconds);
-        Must(prctl(SetDumpable, 0, 0, 0, 0));
-        var output = Must(fcntl(1, DuplicateCloseOnExec, 3)); // Copies stdout to a descriptor from 3 up.
+        ThrowIfFailed(prctl(SetDumpable, 0, 0, 0, 0));
+        var output = ThrowIfFailed(fcntl(1, DuplicateCloseOnExec, 3)); // Copies stdout to a descriptor from 3 up.
         using var nowhere = File.OpenHandle("/dev/null", FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
-        Must(dup2(nowhere, 1));
-        Must(dup2(nowhere, 2));
+        ThrowIfFailed(dup2(nowhere, 1));
+        ThrowIfFailed(dup2(nowhere, 2));
         return new FileStream(new SafeFileHandle(output, ownsHandle: true), FileAccess.Write, bufferSize: 0);
     }
 
@@ -35,11 +35,11 @@ internal static partial class KeyProcess
                 throw new RefusalException($"The variable {name} is not supported.", "Register the module's libraries with ldconfig.");
             }
 
-            Must(setenv(name, value, overwrite: 1));
+            ThrowIfFailed(setenv(name, value, overwrite: 1));
         }
     }
 
-    private static int Must(int result) => result >= 0 ? result : throw new IOException(Marshal.GetLastPInvokeErrorMessage());
+    private static int ThrowIfFailed(int result) => result >= 0 ? result : throw new IOException(Marshal.GetLastPInvokeErrorMessage());
 
     [LibraryImport("libc")]
     private static partial uint alarm(uint seconds);

@@ -38,7 +38,7 @@ internal sealed record KeyUse(Layout Layout, string Key, string VariablesFile, s
     /// <summary>Returns the path. In a trial, it refuses a path that is hidden from the systemd service.</summary>
     public string RequireVisible(string path)
     {
-        if (IsTrial && ServiceUnit.Installed(Layout) is not null && ServiceUnit.FindHiddenFolder(path) is { } folder)
+        if (IsTrial && ServiceUnit.FindInstalled(Layout) is not null && ServiceUnit.FindHiddenFolder(path) is { } folder)
         {
             throw new RefusalException($"The service can't see {path}, because it is below {folder}.", "Move it, for example to /etc/strongroom.");
         }

@@ -33,7 +33,7 @@ internal sealed class PinGuard : IDisposable
     public bool IsUnattended { get; init; }
 
     /// <summary>Calls <paramref name="logIn"/>, unless this could bring the token closer to being locked.</summary>
-    public void Send(PresentToken token, string pin, string pinFile, Action logIn)
+    public void SendPinIfSafe(PresentToken token, string pin, string pinFile, Action logIn)
     {
         if (token.IsLocked)
         {

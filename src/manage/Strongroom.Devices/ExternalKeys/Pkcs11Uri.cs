@@ -15,19 +15,19 @@ internal sealed class Pkcs11Uri
     public Pkcs11Uri(string text)
     {
         var parts = text.StartsWith(Scheme, StringComparison.Ordinal) ? text[Scheme.Length..].Split('?', 2) : throw Invalid($"must begin with {Scheme}");
-        Read(parts[0], ';', ["token", "serial", "manufacturer", "model", "object", "id", "type"]);
-        Read(parts.ElementAtOrDefault(1) ?? "", '&', ["module-path", "pin-source"]);
+        ParseAttributes(parts[0], ';', ["token", "serial", "manufacturer", "model", "object", "id", "type"]);
+        ParseAttributes(parts.ElementAtOrDefault(1) ?? "", '&', ["module-path", "pin-source"]);
 
         // Without this, the PIN would be sent to any token that somebody plugs in.
         RequireEither("token", "serial");
         RequireEither("id", "object");
-        if (Text("type") is not (null or "private"))
+        if (FindText("type") is not (null or "private"))
         {
             throw Invalid("must have type=private, or no type");
         }
 
-        Module = Text("module-path") is ['/', ..] module ? module : throw Invalid("needs module-path with an absolute path");
-        PinFile = Text("pin-source") switch
+        Module = FindText("module-path") is ['/', ..] module ? module : throw Invalid("needs module-path with an absolute path");
+        PinFile = FindText("pin-source") switch
         {
             ['/', ..] path => path,
             { } url when url.StartsWith("file:/", StringComparison.Ordinal) => "/" + url["file:".Length..].TrimStart('/'),
@@ -40,7 +40,10 @@ internal sealed class Pkcs11Uri
     public string PinFile { get; }
 
     public bool Matches(PresentToken token) =>
-        Allows("token", token.Label) && Allows("serial", token.Serial) && Allows("manufacturer", token.Manufacturer) && Allows("model", token.Model);
+        IsAbsentOrEqual("token", token.Label)
+        && IsAbsentOrEqual("serial", token.Serial)
+        && IsAbsentOrEqual("manufacturer", token.Manufacturer)
+        && IsAbsentOrEqual("model", token.Model);
 
     /// <summary>Returns the template that finds the private key.</summary>
     public ObjectAttributes ToTemplate()
@@ -60,11 +63,11 @@ internal sealed class Pkcs11Uri
         }
     }
 
-    private bool Allows(string name, string value) => !_values.ContainsKey(name) || Text(name) == value;
+    private bool IsAbsentOrEqual(string name, string value) => !_values.ContainsKey(name) || FindText(name) == value;
 
-    private string? Text(string name) => _values.TryGetValue(name, out var value) ? Encoding.UTF8.GetString(value) : null;
+    private string? FindText(string name) => _values.TryGetValue(name, out var value) ? Encoding.UTF8.GetString(value) : null;
 
-    private void Read(string part, char separator, string[] supported)
+    private void ParseAttributes(string part, char separator, string[] supported)
     {
         foreach (var pair in part.Split(separator, StringSplitOptions.RemoveEmptyEntries).Select(pair => pair.Split('=', 2)))
         {

@@ -7,35 +7,35 @@ internal sealed unsafe class NativeArguments : IDisposable
 {
     private readonly List<(ulong Address, int Length)> _blocks = [];
 
-    public static ulong Word(ulong address, int index = 0) => ((ulong*)address)[index];
+    public static ulong ReadWord(ulong address, int index = 0) => ((ulong*)address)[index];
 
     public static byte[] Read(ulong address, ulong length) => new ReadOnlySpan<byte>((void*)address, checked((int)length)).ToArray();
 
     /// <summary>Allocates zeroed memory, and returns its address.</summary>
-    public ulong Room(int length)
+    public ulong Allocate(int length)
     {
         _blocks.Add(((ulong)NativeMemory.AllocZeroed((nuint)Math.Max(length, 1)), length));
         return _blocks[^1].Address;
     }
 
-    public ulong Bytes(ReadOnlySpan<byte> bytes)
+    public ulong AllocateBytes(ReadOnlySpan<byte> bytes)
     {
-        var address = Room(bytes.Length);
+        var address = Allocate(bytes.Length);
         bytes.CopyTo(new Span<byte>((void*)address, bytes.Length));
         return address;
     }
 
-    public ulong Words(params ReadOnlySpan<ulong> words) => Bytes(MemoryMarshal.AsBytes(words));
+    public ulong AllocateWords(params ReadOnlySpan<ulong> words) => AllocateBytes(MemoryMarshal.AsBytes(words));
 
     /// <summary>Returns the address of an array of CK_ATTRIBUTE: type, pointer to the value, and its length.</summary>
-    public ulong Template(ObjectAttributes template) =>
-        Words([.. template.Values.SelectMany(pair => new[] { (ulong)pair.Key, Bytes(pair.Value), (ulong)pair.Value.Length })]);
+    public ulong AllocateTemplate(ObjectAttributes template) =>
+        AllocateWords([.. template.Values.SelectMany(pair => new[] { (ulong)pair.Key, AllocateBytes(pair.Value), (ulong)pair.Value.Length })]);
 
     /// <summary>Returns the address of a CK_MECHANISM: type, pointer to the parameter, and its length.</summary>
-    public ulong Mechanism(Pkcs11Mechanism mechanism)
+    public ulong AllocateMechanism(Pkcs11Mechanism mechanism)
     {
-        ulong[] fields = [.. mechanism.Fields.Select(field => field is byte[] bytes ? Bytes(bytes) : (ulong)field)];
-        return Words((ulong)mechanism.Type, fields.Length == 0 ? 0 : Words(fields), (ulong)fields.Length * sizeof(ulong));
+        ulong[] fields = [.. mechanism.Fields.Select(field => field is byte[] bytes ? AllocateBytes(bytes) : (ulong)field)];
+        return AllocateWords((ulong)mechanism.Type, fields.Length == 0 ? 0 : AllocateWords(fields), (ulong)fields.Length * sizeof(ulong));
     }
 
     /// <summary>Also clears the memory, which may contain a PIN.</summary>

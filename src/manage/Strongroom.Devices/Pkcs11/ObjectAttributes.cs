@@ -20,7 +20,7 @@ internal sealed class ObjectAttributes
 
     public static ObjectAttributes Of(Ck.Class kind, Ck.KeyType type) => Of(kind).Set(Ck.Attribute.KeyType, (ulong)type);
 
-    public bool Is(Ck.Attribute name) => this[name] is [not 0];
+    public bool IsTrue(Ck.Attribute name) => this[name] is [not 0];
 
     /// <summary>Returns the value as a CK_ULONG, or ulong.MaxValue if it is missing or has another size.</summary>
     public ulong Number(Ck.Attribute name) => this[name].Length == sizeof(ulong) ? BitConverter.ToUInt64(this[name]) : ulong.MaxValue;
@@ -37,9 +37,9 @@ internal sealed class ObjectAttributes
 
     public ObjectAttributes Set(Ck.Attribute name, string value) => Set(name, Encoding.UTF8.GetBytes(value));
 
-    public ObjectAttributes Allow(params Ck.Attribute[] names) => names.Aggregate(this, (all, name) => all.Set(name, true));
+    public ObjectAttributes SetTrue(params Ck.Attribute[] names) => names.Aggregate(this, (all, name) => all.Set(name, true));
 
     /// <summary>Copies those of the attributes that have a value in <paramref name="other"/>.</summary>
-    public ObjectAttributes Copy(ObjectAttributes other, params IEnumerable<Ck.Attribute> names) =>
+    public ObjectAttributes CopyFrom(ObjectAttributes other, params IEnumerable<Ck.Attribute> names) =>
         names.Where(name => other[name].Length > 0).Aggregate(this, (all, name) => all.Set(name, other[name]));
 }

@@ -9,16 +9,16 @@ internal sealed partial class Pkcs11Token
     public List<ulong> Find(ObjectAttributes template)
     {
         using var memory = new NativeArguments();
-        var handles = memory.Room(HandlesAtOnce * sizeof(ulong));
-        var count = memory.Words(0);
+        var handles = memory.Allocate(HandlesAtOnce * sizeof(ulong));
+        var count = memory.AllocateWords(0);
         List<ulong> found = [];
-        Call(Ck.Function.C_FindObjectsInit, _session, memory.Template(template), (ulong)template.Values.Count);
+        Call(Ck.Function.C_FindObjectsInit, _session, memory.AllocateTemplate(template), (ulong)template.Values.Count);
         int batchSize;
         do
         {
             Call(Ck.Function.C_FindObjects, _session, handles, HandlesAtOnce, count);
-            batchSize = (int)Math.Min(NativeArguments.Word(count), HandlesAtOnce);
-            found.AddRange(Enumerable.Range(0, batchSize).Select(index => NativeArguments.Word(handles, index)));
+            batchSize = (int)Math.Min(NativeArguments.ReadWord(count), HandlesAtOnce);
+            found.AddRange(Enumerable.Range(0, batchSize).Select(index => NativeArguments.ReadWord(handles, index)));
         } while (batchSize > 0);
         Call(Ck.Function.C_FindObjectsFinal, _session);
         return found;
@@ -33,10 +33,10 @@ internal sealed partial class Pkcs11Token
         {
             if (LengthOf(handle, name) is { } length)
             {
-                var buffer = memory.Room(length);
-                var attribute = memory.Words((ulong)name, buffer, (ulong)length);
+                var buffer = memory.Allocate(length);
+                var attribute = memory.AllocateWords((ulong)name, buffer, (ulong)length);
                 Call(Ck.Function.C_GetAttributeValue, _session, handle, attribute, 1);
-                var written = NativeArguments.Word(attribute, ValueLenField);
+                var written = NativeArguments.ReadWord(attribute, ValueLenField);
                 values.Set(name, NativeArguments.Read(buffer, Math.Min(written, (ulong)length)));
             }
         }
@@ -48,15 +48,15 @@ internal sealed partial class Pkcs11Token
     public int? LengthOf(ulong handle, Ck.Attribute name)
     {
         using var memory = new NativeArguments();
-        var attribute = memory.Words((ulong)name, 0, 0);
-        var result = Try(Ck.Function.C_GetAttributeValue, _session, handle, attribute, 1);
+        var attribute = memory.AllocateWords((ulong)name, 0, 0);
+        var result = CallUnchecked(Ck.Function.C_GetAttributeValue, _session, handle, attribute, 1);
         if (result is Ck.Result.CKR_ATTRIBUTE_TYPE_INVALID or Ck.Result.CKR_ATTRIBUTE_SENSITIVE)
         {
             return null;
         }
 
-        Check(Ck.Function.C_GetAttributeValue, result);
-        var length = NativeArguments.Word(attribute, ValueLenField);
+        ThrowIfRefused(Ck.Function.C_GetAttributeValue, result);
+        var length = NativeArguments.ReadWord(attribute, ValueLenField);
         return length switch
         {
             ulong.MaxValue => null, // CK_UNAVAILABLE_INFORMATION
@@ -68,14 +68,15 @@ internal sealed partial class Pkcs11Token
     public ulong Create(ObjectAttributes template)
     {
         using var memory = new NativeArguments();
-        return NewObject(Ck.Function.C_CreateObject, memory, template);
+        return CallForHandle(Ck.Function.C_CreateObject, memory, template);
     }
 
     /// <returns>False if the token refuses the change.</returns>
     public bool TrySet(ulong handle, ObjectAttributes values)
     {
         using var memory = new NativeArguments();
-        return Try(Ck.Function.C_SetAttributeValue, _session, handle, memory.Template(values), (ulong)values.Values.Count) == Ck.Result.CKR_OK;
+        return CallUnchecked(Ck.Function.C_SetAttributeValue, _session, handle, memory.AllocateTemplate(values), (ulong)values.Values.Count)
+            == Ck.Result.CKR_OK;
     }
 
     public void Destroy(ulong handle) => Call(Ck.Function.C_DestroyObject, _session, handle);
@@ -83,43 +84,51 @@ internal sealed partial class Pkcs11Token
     public ulong Generate(Pkcs11Mechanism mechanism, ObjectAttributes template)
     {
         using var memory = new NativeArguments();
-        return NewObject(Ck.Function.C_GenerateKey, memory, template, memory.Mechanism(mechanism));
+        return CallForHandle(Ck.Function.C_GenerateKey, memory, template, memory.AllocateMechanism(mechanism));
     }
 
     public (ulong Public, ulong Private) GeneratePair(Pkcs11Mechanism mechanism, ObjectAttributes publicKey, ObjectAttributes privateKey)
     {
         using var memory = new NativeArguments();
-        var handles = memory.Words(0, 0);
+        var handles = memory.AllocateWords(0, 0);
         Call(
             Ck.Function.C_GenerateKeyPair,
             _session,
-            memory.Mechanism(mechanism),
-            memory.Template(publicKey),
+            memory.AllocateMechanism(mechanism),
+            memory.AllocateTemplate(publicKey),
             (ulong)publicKey.Values.Count,
-            memory.Template(privateKey),
+            memory.AllocateTemplate(privateKey),
             (ulong)privateKey.Values.Count,
             handles,
             handles + sizeof(ulong)
         );
-        return (NativeArguments.Word(handles), NativeArguments.Word(handles, 1));
+        return (NativeArguments.ReadWord(handles), NativeArguments.ReadWord(handles, 1));
     }
 
     public ulong Unwrap(Pkcs11Mechanism mechanism, ulong key, ReadOnlySpan<byte> wrapped, ObjectAttributes template)
     {
         using var memory = new NativeArguments();
-        return NewObject(Ck.Function.C_UnwrapKey, memory, template, memory.Mechanism(mechanism), key, memory.Bytes(wrapped), (ulong)wrapped.Length);
+        return CallForHandle(
+            Ck.Function.C_UnwrapKey,
+            memory,
+            template,
+            memory.AllocateMechanism(mechanism),
+            key,
+            memory.AllocateBytes(wrapped),
+            (ulong)wrapped.Length
+        );
     }
 
     public ulong Derive(Pkcs11Mechanism mechanism, ulong key, ObjectAttributes template)
     {
         using var memory = new NativeArguments();
-        return NewObject(Ck.Function.C_DeriveKey, memory, template, memory.Mechanism(mechanism), key);
+        return CallForHandle(Ck.Function.C_DeriveKey, memory, template, memory.AllocateMechanism(mechanism), key);
     }
 
-    private ulong NewObject(Ck.Function function, NativeArguments memory, ObjectAttributes template, params ReadOnlySpan<ulong> firstArguments)
+    private ulong CallForHandle(Ck.Function function, NativeArguments memory, ObjectAttributes template, params ReadOnlySpan<ulong> firstArguments)
     {
-        var handle = memory.Words(0);
-        Call(function, [_session, .. firstArguments, memory.Template(template), (ulong)template.Values.Count, handle]);
-        return NativeArguments.Word(handle);
+        var handle = memory.AllocateWords(0);
+        Call(function, [_session, .. firstArguments, memory.AllocateTemplate(template), (ulong)template.Values.Count, handle]);
+        return NativeArguments.ReadWord(handle);
     }
 }

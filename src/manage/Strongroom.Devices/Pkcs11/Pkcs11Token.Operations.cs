@@ -8,37 +8,43 @@ internal sealed partial class Pkcs11Token
     public byte[] Wrap(Pkcs11Mechanism mechanism, ulong wrappingKey, ulong key)
     {
         using var memory = new NativeArguments();
-        return Output(Ck.Function.C_WrapKey, memory, memory.Mechanism(mechanism), wrappingKey, key);
+        return CallForBytes(Ck.Function.C_WrapKey, memory, memory.AllocateMechanism(mechanism), wrappingKey, key);
     }
 
     public byte[] Encrypt(Pkcs11Mechanism mechanism, ulong key, byte[] data) =>
-        Transform(Ck.Function.C_EncryptInit, Ck.Function.C_Encrypt, mechanism, key, data);
+        RunSinglePart(Ck.Function.C_EncryptInit, Ck.Function.C_Encrypt, mechanism, key, data);
 
     public byte[] Decrypt(Pkcs11Mechanism mechanism, ulong key, byte[] data) =>
-        Transform(Ck.Function.C_DecryptInit, Ck.Function.C_Decrypt, mechanism, key, data);
+        RunSinglePart(Ck.Function.C_DecryptInit, Ck.Function.C_Decrypt, mechanism, key, data);
 
-    public byte[] Sign(Pkcs11Mechanism mechanism, ulong key, byte[] data) => Transform(Ck.Function.C_SignInit, Ck.Function.C_Sign, mechanism, key, data);
+    public byte[] Sign(Pkcs11Mechanism mechanism, ulong key, byte[] data) => RunSinglePart(Ck.Function.C_SignInit, Ck.Function.C_Sign, mechanism, key, data);
 
     public bool Verify(Pkcs11Mechanism mechanism, ulong key, byte[] data, byte[] signature)
     {
         using var memory = new NativeArguments();
-        Call(Ck.Function.C_VerifyInit, _session, memory.Mechanism(mechanism), key);
-        return Try(Ck.Function.C_Verify, _session, memory.Bytes(data), (ulong)data.Length, memory.Bytes(signature), (ulong)signature.Length)
-            == Ck.Result.CKR_OK;
+        Call(Ck.Function.C_VerifyInit, _session, memory.AllocateMechanism(mechanism), key);
+        return CallUnchecked(
+                Ck.Function.C_Verify,
+                _session,
+                memory.AllocateBytes(data),
+                (ulong)data.Length,
+                memory.AllocateBytes(signature),
+                (ulong)signature.Length
+            ) == Ck.Result.CKR_OK;
     }
 
-    private byte[] Transform(Ck.Function begin, Ck.Function finish, Pkcs11Mechanism mechanism, ulong key, byte[] data)
+    private byte[] RunSinglePart(Ck.Function begin, Ck.Function finish, Pkcs11Mechanism mechanism, ulong key, byte[] data)
     {
         using var memory = new NativeArguments();
-        Call(begin, _session, memory.Mechanism(mechanism), key);
-        return Output(finish, memory, memory.Bytes(data), (ulong)data.Length);
+        Call(begin, _session, memory.AllocateMechanism(mechanism), key);
+        return CallForBytes(finish, memory, memory.AllocateBytes(data), (ulong)data.Length);
     }
 
-    private byte[] Output(Ck.Function function, NativeArguments memory, params ReadOnlySpan<ulong> firstArguments)
+    private byte[] CallForBytes(Ck.Function function, NativeArguments memory, params ReadOnlySpan<ulong> firstArguments)
     {
-        var buffer = memory.Room(MaxOutputLength);
-        var length = memory.Words(MaxOutputLength);
+        var buffer = memory.Allocate(MaxOutputLength);
+        var length = memory.AllocateWords(MaxOutputLength);
         Call(function, [_session, .. firstArguments, buffer, length]);
-        return NativeArguments.Read(buffer, Math.Min(NativeArguments.Word(length), MaxOutputLength));
+        return NativeArguments.Read(buffer, Math.Min(NativeArguments.ReadWord(length), MaxOutputLength));
     }
 }

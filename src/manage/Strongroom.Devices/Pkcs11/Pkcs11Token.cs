@@ -20,7 +20,7 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
     {
         Label = module;
         using var memory = new NativeArguments();
-        var list = memory.Words(0);
+        var list = memory.AllocateWords(0);
         nint library;
         try
         {
@@ -32,7 +32,7 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
             throw new RefusalException($"Cannot load {module} as a PKCS#11 module: {error.Message.Trim().Split('\n')[^1]}", inner: error);
         }
 
-        _functions = NativeArguments.Word(list);
+        _functions = NativeArguments.ReadWord(list);
         if (_functions == 0)
         {
             throw new RefusalException($"{module} has no PKCS#11 functions.");
@@ -40,21 +40,21 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
 
         // Strongroom's own module has a vendor interface, whose function SR_LastCause explains refusals.
         var hasInterfaces = NativeLibrary.TryGetExport(library, "C_GetInterface", out var getInterface);
-        if (hasInterfaces && Invoke((ulong)getInterface, memory.Bytes("Vendor Strongroom\0"u8), 0, list, 0) == 0)
+        if (hasInterfaces && Invoke((ulong)getInterface, memory.AllocateBytes("Vendor Strongroom\0"u8), 0, list, 0) == 0)
         {
-            var vendorInterface = NativeArguments.Word(list);
-            var vendorFunctions = NativeArguments.Word(vendorInterface, 1);
-            _lastCause = NativeArguments.Word(vendorFunctions, 2);
+            var vendorInterface = NativeArguments.ReadWord(list);
+            var vendorFunctions = NativeArguments.ReadWord(vendorInterface, 1);
+            _lastCause = NativeArguments.ReadWord(vendorFunctions, 2);
         }
 
-        var initializeArguments = memory.Words(0, 0, 0, 0, Ckf.OsLockingOk, 0); // No mutex callbacks.
-        var result = Try(Ck.Function.C_Initialize, initializeArguments);
+        var initializeArguments = memory.AllocateWords(0, 0, 0, 0, Ckf.OsLockingOk, 0); // No mutex callbacks.
+        var result = CallUnchecked(Ck.Function.C_Initialize, initializeArguments);
         if (result == Ck.Result.CKR_CRYPTOKI_ALREADY_INITIALIZED)
         {
             throw new RefusalException($"{module} is Strongroom's own module.", "Give --module the module of the other token.");
         }
 
-        Check(Ck.Function.C_Initialize, result);
+        ThrowIfRefused(Ck.Function.C_Initialize, result);
     }
 
     public string Label { get; private set; }
@@ -66,7 +66,7 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
         var token = new Pkcs11Token(module);
         try
         {
-            token.OpenSession(token.Choose(label));
+            token.OpenSession(token.ChooseToken(label));
             return token;
         }
         catch
@@ -79,15 +79,15 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
     public List<PresentToken> ListTokens()
     {
         using var memory = new NativeArguments();
-        var slots = memory.Room(MaxSlots * sizeof(ulong));
-        var count = memory.Words(MaxSlots);
-        var info = memory.Room(PresentToken.SizeOfInfo);
+        var slots = memory.Allocate(MaxSlots * sizeof(ulong));
+        var count = memory.AllocateWords(MaxSlots);
+        var info = memory.Allocate(PresentToken.SizeOfInfo);
         Call(Ck.Function.C_GetSlotList, 1, slots, count); // 1: only slots with a token
         List<PresentToken> tokens = [];
-        for (var index = 0; index < (int)Math.Min(NativeArguments.Word(count), MaxSlots); index++)
+        for (var index = 0; index < (int)Math.Min(NativeArguments.ReadWord(count), MaxSlots); index++)
         {
-            var slot = NativeArguments.Word(slots, index);
-            var hasInfo = Try(Ck.Function.C_GetTokenInfo, slot, info) == Ck.Result.CKR_OK;
+            var slot = NativeArguments.ReadWord(slots, index);
+            var hasInfo = CallUnchecked(Ck.Function.C_GetTokenInfo, slot, info) == Ck.Result.CKR_OK;
             var token = hasInfo ? PresentToken.Parse(slot, NativeArguments.Read(info, PresentToken.SizeOfInfo)) : null;
             if (token is { Label.Length: > 0 }) // SoftHSM always offers an empty token without a label.
             {
@@ -102,22 +102,22 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
     {
         using var memory = new NativeArguments();
         Label = Printable.Text(token.Label);
-        var session = memory.Words(0);
+        var session = memory.AllocateWords(0);
         Call(Ck.Function.C_OpenSession, token.Slot, SerialReadWriteSession, 0, 0, session);
-        _session = NativeArguments.Word(session);
+        _session = NativeArguments.ReadWord(session);
     }
 
     public void LogIn(ReadOnlySpan<byte> pin)
     {
         using var memory = new NativeArguments();
-        Call(Ck.Function.C_Login, _session, NormalUser, memory.Bytes(pin), (ulong)pin.Length);
+        Call(Ck.Function.C_Login, _session, NormalUser, memory.AllocateBytes(pin), (ulong)pin.Length);
     }
 
     /// <summary>Ends the session, which destroys its temporary keys.</summary>
     public void Dispose()
     {
-        _ = Try(Ck.Function.C_CloseSession, _session);
-        _ = Try(Ck.Function.C_Finalize, 0);
+        _ = CallUnchecked(Ck.Function.C_CloseSession, _session);
+        _ = CallUnchecked(Ck.Function.C_Finalize, 0);
     }
 
     // The C calling conventions of Linux ignore surplus arguments, so one signature serves all functions.
@@ -128,7 +128,7 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
         return ((delegate* unmanaged<ulong, ulong, ulong, ulong, ulong, ulong, ulong, ulong, ulong>)function)(a[0], a[1], a[2], a[3], a[4], a[5], a[6], a[7]);
     }
 
-    private PresentToken Choose(string? label)
+    private PresentToken ChooseToken(string? label)
     {
         var tokens = ListTokens();
         var matching = tokens.FindAll(token => label is null || token.Label == label);
@@ -145,12 +145,12 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
     }
 
     // Calls a function of CK_FUNCTION_LIST, whose first word is the version and not a function.
-    private Ck.Result Try(Ck.Function function, params ReadOnlySpan<ulong> arguments) =>
-        (Ck.Result)Invoke(NativeArguments.Word(_functions, 1 + (int)function), arguments);
+    private Ck.Result CallUnchecked(Ck.Function function, params ReadOnlySpan<ulong> arguments) =>
+        (Ck.Result)Invoke(NativeArguments.ReadWord(_functions, 1 + (int)function), arguments);
 
-    private void Call(Ck.Function function, params ReadOnlySpan<ulong> arguments) => Check(function, Try(function, arguments));
+    private void Call(Ck.Function function, params ReadOnlySpan<ulong> arguments) => ThrowIfRefused(function, CallUnchecked(function, arguments));
 
-    private void Check(Ck.Function function, Ck.Result result)
+    private void ThrowIfRefused(Ck.Function function, Ck.Result result)
     {
         if (result != Ck.Result.CKR_OK)
         {
@@ -164,9 +164,9 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
     {
         const int MaxCauseLength = 1024;
         using var memory = new NativeArguments();
-        var text = memory.Room(MaxCauseLength);
-        var length = memory.Words(MaxCauseLength);
-        var hasCause = _lastCause != 0 && Invoke(_lastCause, text, length) == 0 && NativeArguments.Word(length) > 0;
-        return hasCause ? $" ({Encoding.UTF8.GetString(NativeArguments.Read(text, NativeArguments.Word(length)))})" : "";
+        var text = memory.Allocate(MaxCauseLength);
+        var length = memory.AllocateWords(MaxCauseLength);
+        var hasCause = _lastCause != 0 && Invoke(_lastCause, text, length) == 0 && NativeArguments.ReadWord(length) > 0;
+        return hasCause ? $" ({Encoding.UTF8.GetString(NativeArguments.Read(text, NativeArguments.ReadWord(length)))})" : "";
     }
 }

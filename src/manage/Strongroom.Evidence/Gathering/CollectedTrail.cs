@@ -46,7 +46,7 @@ internal sealed record CollectedTrail(
         HashSet<UInt128> lineHashes = [];
         foreach (var line in lines)
         {
-            if (Parse(line) is not { } call || TimeOf(call) is not { } time || !period.Contains(time))
+            if (ParseCall(line) is not { } call || TimeOf(call) is not { } time || !period.Contains(time))
             {
                 continue;
             }
@@ -72,7 +72,7 @@ internal sealed record CollectedTrail(
             }
         }
 
-        var timeRanges = Array.ConvertAll(logs, log => Measure(log.Source, log.Verdict));
+        var timeRanges = Array.ConvertAll(logs, log => ReadTimeRange(log.Source, log.Verdict));
         var verdicts = logs.Select((log, index) => Describe(log.Verdict, timeRanges[index], ownServer: index == 0 ? kms.Server : null));
         var breaks = logs.Where(log => log.Verdict.Break is not null)
             .Select(log => $"The trail is not intact: {log.Verdict.Break}. Its calls are left out. Choose a later --since.");
@@ -80,9 +80,9 @@ internal sealed record CollectedTrail(
             kms.Server,
             kms.IsShared,
             timeRanges,
-            MachineStatement.Of(verdicts),
+            MachineStatement.FromStatements(verdicts),
             [.. changes.OrderBy(TimeOf)],
-            MachineStatement.Of(exports.Statements()),
+            MachineStatement.FromStatements(exports.Statements()),
             [.. breaks]
         );
     }
@@ -91,7 +91,7 @@ internal sealed record CollectedTrail(
 
     private static UInt128 HashOf(string line) => BitConverter.ToUInt128(SHA256.HashData(MemoryMarshal.AsBytes(line.AsSpan())));
 
-    private static Log Measure(TrailSource log, TrailVerdict verdict)
+    private static Log ReadTimeRange(TrailSource log, TrailVerdict verdict)
     {
         if (verdict.Break is not null)
         {
@@ -99,7 +99,7 @@ internal sealed record CollectedTrail(
         }
 
         var newest = TrailSearch.All.ReadNewest(log, 1, CancellationToken.None).FirstOrDefault();
-        return new([.. verdict.Servers], TimeOf(Parse(TrailSearch.ReadOldest(log) ?? "")), TimeOf(Parse(newest ?? "")));
+        return new([.. verdict.Servers], TimeOf(ParseCall(TrailSearch.ReadOldest(log) ?? "")), TimeOf(ParseCall(newest ?? "")));
     }
 
     private static EvidenceStatement Describe(TrailVerdict verdict, Log log, string? ownServer)
@@ -107,8 +107,8 @@ internal sealed record CollectedTrail(
         var server = ownServer ?? verdict.Newest?.Mark.Server;
         var owner = server is null ? "the console" : $"the KMS server {server}";
         var state = verdict.Break is null ? "intact" : "broken";
-        var since = log.Oldest is { } time ? $" since {Period.Text(time)}" : "";
-        var deleted = verdict.UsesDeletedUntil is { } until ? $" Uses of keys and KMIP objects until {Period.Text(until)} were deleted to make room." : "";
+        var since = log.Oldest is { } time ? $" since {Period.Format(time)}" : "";
+        var deleted = verdict.UsesDeletedUntil is { } until ? $" Uses of keys and KMIP objects until {Period.Format(until)} were deleted to make room." : "";
         return new(
             $"The trail of {owner} is {state}. It confirms {verdict.Calls} calls{since}, of which HSMs have signed {verdict.Calls - verdict.Unsigned}.{deleted}",
             EvidenceStatement.KmsLogged,
@@ -117,7 +117,7 @@ internal sealed record CollectedTrail(
                 ["server"] = server,
                 ["intact"] = verdict.Break is null,
                 ["calls"] = verdict.Calls,
-                ["first"] = Period.Iso(log.Oldest),
+                ["first"] = Period.FormatIso(log.Oldest),
                 ["head"] = verdict.Newest is { Signature.Head: var head } ? JsonNode.Parse(head.ToJson()) : null,
             }
         )
@@ -126,7 +126,7 @@ internal sealed record CollectedTrail(
         };
     }
 
-    private static JsonObject? Parse(string line)
+    private static JsonObject? ParseCall(string line)
     {
         try
         {

@@ -43,7 +43,13 @@ internal sealed class LogBackfill(AuditArchive archive, DateTimeOffset? since)
                 break;
             }
 
-            var (opening, added) = await CompleteAsync(folder, files.GetValueOrDefault(number), copies[number], scan => Fits(scan, earliestOpening), cancel);
+            var (opening, added) = await FetchFullestCopyAsync(
+                folder,
+                files.GetValueOrDefault(number),
+                copies[number],
+                scan => FitsBefore(scan, earliestOpening),
+                cancel
+            );
             if (opening is null && coversPeriod)
             {
                 break;
@@ -57,7 +63,7 @@ internal sealed class LogBackfill(AuditArchive archive, DateTimeOffset? since)
     }
 
     // Puts the fullest copy of a segment into the folder. An export can have only the beginning of its last segment.
-    private async Task<(OpeningRecord? Opening, long AddedBytes)> CompleteAsync(
+    private async Task<(OpeningRecord? Opening, long AddedBytes)> FetchFullestCopyAsync(
         string folder,
         SegmentFile? file,
         IEnumerable<SegmentCopy> copies,
@@ -76,7 +82,7 @@ internal sealed class LogBackfill(AuditArchive archive, DateTimeOffset? since)
             {
                 best = scan;
                 added = new FileInfo(draft).Length;
-                Replace(folder, copy.Number, draft);
+                ReplaceSegment(folder, copy.Number, draft);
             }
 
             File.Delete(draft);
@@ -85,7 +91,7 @@ internal sealed class LogBackfill(AuditArchive archive, DateTimeOffset? since)
         return (best.Opening, added);
     }
 
-    private static void Replace(string folder, uint number, string draft)
+    private static void ReplaceSegment(string folder, uint number, string draft)
     {
         using var file = File.OpenRead(draft);
         var isCompressed = file.ReadByte() != RecordLayout.Magic[0];
@@ -116,7 +122,7 @@ internal sealed class LogBackfill(AuditArchive archive, DateTimeOffset? since)
     }
 
     // A segment must lead to the next one, or be undamaged before a hole: verifiers accept no entry after damage.
-    private static bool Fits(SegmentScan scan, OpeningRecord? next)
+    private static bool FitsBefore(SegmentScan scan, OpeningRecord? next)
     {
         if (next is null || scan.Chain == next.Before)
         {

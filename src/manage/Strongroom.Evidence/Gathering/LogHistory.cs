@@ -67,10 +67,11 @@ internal sealed class LogHistory
     public long SessionKeys { get; private set; }
 
     /// <summary>Returns the entries of a topic in the period, oldest first.</summary>
-    public IEnumerable<AuditEntry> InPeriod(Topic topic) => Ever(topic).Where(entry => Period.Contains(entry.Event.Time));
+    public IEnumerable<AuditEntry> InPeriod(Topic topic) => AllEntriesOf(topic).Where(entry => Period.Contains(entry.Event.Time));
 
     /// <summary>Returns the entries of a topic, oldest first. For HSMs, users, rules and backups this includes entries outside the period.</summary>
-    public IEnumerable<AuditEntry> Ever(Topic topic) => _entries.Where(row => row.Topic == topic).Select(row => row.Entry).OrderBy(entry => entry.Event.Time);
+    public IEnumerable<AuditEntry> AllEntriesOf(Topic topic) =>
+        _entries.Where(row => row.Topic == topic).Select(row => row.Entry).OrderBy(entry => entry.Event.Time);
 
     /// <summary>Returns the creation of a key's material, then each copy. Empty if the creation is not logged.</summary>
     public IReadOnlyList<AuditEntry> OriginOf(ulong key)
@@ -114,12 +115,12 @@ internal sealed class LogHistory
 
             if (log.IsRestoreTest)
             {
-                TakeOfRestoreTest(log.Hsm, entry);
+                AddRestoreTestEntry(log.Hsm, entry);
             }
             else
             {
-                outline.Take(entry);
-                TakeOfCluster(entry, previous);
+                outline.Add(entry);
+                AddClusterEntry(entry, previous);
             }
 
             previous = entry;
@@ -131,7 +132,7 @@ internal sealed class LogHistory
         }
     }
 
-    private void TakeOfRestoreTest(string hsm, AuditEntry entry)
+    private void AddRestoreTestEntry(string hsm, AuditEntry entry)
     {
         if (entry.Event.Operation == AuditOperation.RestoreEnd && Period.Contains(entry.Event.Time))
         {
@@ -143,7 +144,7 @@ internal sealed class LogHistory
         }
     }
 
-    private void TakeOfCluster(AuditEntry entry, AuditEntry? previous)
+    private void AddClusterEntry(AuditEntry entry, AuditEntry? previous)
     {
         var isInPeriod = Period.Contains(entry.Event.Time);
         var hasClockGoneBack = previous?.Event.Time - entry.Event.Time >= MinClockStep;
@@ -164,11 +165,11 @@ internal sealed class LogHistory
 
         if (ShownEvents.Find(entry.Event.Operation) is { } shown)
         {
-            Take(entry, shown.Topic, isInPeriod);
+            AddIfRelevant(entry, shown.Topic, isInPeriod);
         }
     }
 
-    private void Take(AuditEntry entry, Topic topic, bool isInPeriod)
+    private void AddIfRelevant(AuditEntry entry, Topic topic, bool isInPeriod)
     {
         var e = entry.Event;
         var key = topic == Topic.KeyCreation ? CreatedKey(e) : e.Key;

@@ -18,17 +18,17 @@ internal sealed class MachineCollector(Layout layout, string cluster, HealthRead
     /// <param name="folder">Gets the subfolder trails, with the signed lines of the period's changes.</param>
     public async Task<MachineEvidence> CollectAsync(Period period, string folder, CancellationToken cancel)
     {
-        var findings = health is null ? [] : HealthStatements.Of((await health.ReadAsync(cancel)).Diagnose());
+        var findings = health is null ? [] : HealthStatements.Describe((await health.ReadAsync(cancel)).Diagnose());
         var kms = new KmsFiles(layout).Read();
         return new(
             kms?.Cluster == cluster ? await ReadTrailAsync(kms, period, folder, cancel) : null,
-            MachineStatement.Of(RootOfTrustStatements.Holders(layout, cluster)),
-            MachineStatement.Of(BackupStatements.FailedTests(layout, cluster, period).Concat(NameMachine())),
-            MachineStatement.Of(findings)
+            MachineStatement.FromStatements(RootOfTrustStatements.DescribeHolders(layout, cluster)),
+            MachineStatement.FromStatements(BackupStatements.DescribeFailedTests(layout, cluster, period).Concat(WarnOfLocalTests())),
+            MachineStatement.FromStatements(findings)
         );
     }
 
-    private IEnumerable<EvidenceStatement> NameMachine()
+    private IEnumerable<EvidenceStatement> WarnOfLocalTests()
     {
         if (Array.Find(DeploymentFile.Read(layout).Clusters, entry => entry.Cluster == cluster)?.Member is { Name: var name })
         {

@@ -13,7 +13,7 @@ namespace Strongroom.Evidence.Gathering;
 internal sealed record StoredLog(HsmId Hsm, string Folder, AuditHead? End, bool IsRestoreTest)
 {
     /// <exception cref="RefusalException">The folder is not an export of this cluster.</exception>
-    public static IReadOnlyList<StoredLog> InExport(string export, string cluster, bool isRestoreTest)
+    public static IReadOnlyList<StoredLog> ReadExport(string export, string cluster, bool isRestoreTest)
     {
         const string Remedy = "Create an export with: cloudhsm-cli audit export --path FOLDER";
         var logs = new List<StoredLog>();
@@ -34,10 +34,10 @@ internal sealed record StoredLog(HsmId Hsm, string Folder, AuditHead? End, bool 
     /// <summary>Returns the logs that the deployment has kept of the cluster's removed HSMs.</summary>
     public static IReadOnlyList<StoredLog> OfRemovedHsms(Layout layout, string cluster) =>
         // Every HSM's folder has the same parent, so any id gives it.
-        KeptIn(Path.GetDirectoryName(layout.LostAudit(HsmId.New()))!, cluster, isRestoreTest: false);
+        ReadSubfolders(Path.GetDirectoryName(layout.LostAudit(HsmId.New()))!, cluster, isRestoreTest: false);
 
     /// <summary>Returns the logs that <c>strongroom backup verify</c> has kept.</summary>
-    public static IReadOnlyList<StoredLog> OfBackupTests(Layout layout, string cluster) => KeptIn(layout.TestedBackups, cluster, isRestoreTest: true);
+    public static IReadOnlyList<StoredLog> OfBackupTests(Layout layout, string cluster) => ReadSubfolders(layout.TestedBackups, cluster, isRestoreTest: true);
 
     public IEnumerable<string> ListFiles()
     {
@@ -46,7 +46,7 @@ internal sealed record StoredLog(HsmId Hsm, string Folder, AuditHead? End, bool 
     }
 
     /// <summary>Returns the logs of this cluster in the subfolders of a folder that need not exist.</summary>
-    public static StoredLog[] KeptIn(string parent, string cluster, bool isRestoreTest)
+    public static StoredLog[] ReadSubfolders(string parent, string cluster, bool isRestoreTest)
     {
         var folders = Directory.Exists(parent) ? Directory.GetDirectories(parent) : [];
         return [.. ReadAll(folders, isRestoreTest).Where(read => read.Cluster == cluster).Select(read => read.Log)];

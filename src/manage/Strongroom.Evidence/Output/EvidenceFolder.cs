@@ -39,7 +39,7 @@ internal sealed class EvidenceFolder : IDisposable
 
     public string Path { get; }
 
-    /// <summary>The name of the folder until <see cref="Keep"/>.</summary>
+    /// <summary>The name of the folder until <see cref="Commit"/>.</summary>
     public string Draft { get; }
 
     public void Write(string name, Action<Stream> write)
@@ -88,7 +88,7 @@ internal sealed class EvidenceFolder : IDisposable
         return content;
     }
 
-    public void Keep()
+    public void Commit()
     {
         foreach (var path in Directory.GetFiles(Draft, "*", SearchOption.AllDirectories))
         {

@@ -15,9 +15,9 @@ internal static class EvidenceJson
         json.WriteStartObject();
         json.WriteNumber("format", Format);
         json.WriteString("cluster", report.Cluster);
-        json.WriteString("since", Period.Iso(report.Period.Since));
-        json.WriteString("until", Period.Iso(report.Period.Until));
-        json.WriteString("collected", Period.Iso(report.Collected));
+        json.WriteString("since", Period.FormatIso(report.Period.Since));
+        json.WriteString("until", Period.FormatIso(report.Period.Until));
+        json.WriteString("collected", Period.FormatIso(report.Collected));
         json.WriteBoolean("complete", report.Gaps.Count == 0);
         WriteTexts(json, "gaps", report.Gaps);
         json.WriteStartArray("uncovered");

@@ -55,7 +55,7 @@ internal static class EvidencePage
         using var page = new StreamWriter(to, leaveOpen: true);
         page.WriteLine(Head);
         page.WriteLine($"<title>Evidence for {Escape(report.Cluster)}</title>\n<h1>Evidence for {Escape(report.Cluster)}</h1>");
-        page.WriteLine($"<p>Period: {report.Period}.<br>Collected at {Period.Text(report.Collected)} by <code>strongroom evidence create</code>.</p>");
+        page.WriteLine($"<p>Period: {report.Period}.<br>Collected at {Period.Format(report.Collected)} by <code>strongroom evidence create</code>.</p>");
         if (report.Gaps.Count > 0)
         {
             var items = string.Concat(report.Gaps.Select(gap => $"<li>{Escape(gap)}</li>"));

@@ -7,7 +7,7 @@ namespace Strongroom.Evidence.Sections;
 /// <summary>Statements about backups, restores and tests of restores.</summary>
 internal static class BackupStatements
 {
-    public static IEnumerable<EvidenceStatement> All(LogHistory history)
+    public static IEnumerable<EvidenceStatement> DescribeAll(LogHistory history)
     {
         var inPeriod = history.InPeriod(Topic.Backups).ToArray();
         var backups = Array.FindAll(inPeriod, IsVerifiedBackup);
@@ -17,33 +17,33 @@ internal static class BackupStatements
         var finishedBeginnings = FindFinishedBeginnings(history); // Only the beginnings of unfinished backups are shown.
         return
         [
-            CountOf("backups", "Backups that the HSMs wrote and then verified by reading them", backups),
-            CountOf("restores", "Restores of a backup that an admin accepted, including tests", restores),
+            DescribeCount("backups", "Backups that the HSMs wrote and then verified by reading them", backups),
+            DescribeCount("restores", "Restores of a backup that an admin accepted, including tests", restores),
             .. inPeriod.Where(entry => !finishedBeginnings.Contains(entry)).Select(Describe),
-            .. history.RestoreTests.SelectMany(restore => OfTest(restore, history)),
+            .. history.RestoreTests.SelectMany(restore => DescribeRestoreTest(restore, history)),
         ];
     }
 
-    public static IEnumerable<EvidenceStatement> FailedTests(Layout layout, string cluster, Period period) =>
+    public static IEnumerable<EvidenceStatement> DescribeFailedTests(Layout layout, string cluster, Period period) =>
         from test in FailedBackupTest.ReadAll(layout, cluster)
         where period.Contains(test.Began)
         select EvidenceStatement.Warning(
-            $"{Period.Text(test.Began)}: A backup test has not passed. {test.Cause}",
+            $"{Period.Format(test.Began)}: A backup test has not passed. {test.Cause}",
             EvidenceStatement.Observed,
-            new JsonObject { ["failed_test"] = Period.Iso(test.Began), ["cause"] = test.Cause }
+            new JsonObject { ["failed_test"] = Period.FormatIso(test.Began), ["cause"] = test.Cause }
         );
 
     // An HSM makes one backup at a time, so a finished backup's beginning is directly followed by its end.
     private static HashSet<AuditEntry> FindFinishedBeginnings(LogHistory history) =>
         history
-            .Ever(Topic.Backups)
+            .AllEntriesOf(Topic.Backups)
             .GroupBy(entry => entry.Log.Hsm, (_, entries) => entries.OrderBy(entry => entry.Event.Sequence).ToArray())
             .SelectMany(entries => entries.Zip(entries.Skip(1)))
             .Where(pair => pair is { First.Event.Operation: AuditOperation.BackupBegin, Second.Event.Operation: AuditOperation.BackupEnd })
             .Select(pair => pair.First)
             .ToHashSet();
 
-    private static IEnumerable<EvidenceStatement> OfTest(AuditEntry restore, LogHistory history)
+    private static IEnumerable<EvidenceStatement> DescribeRestoreTest(AuditEntry restore, LogHistory history)
     {
         var test = EventStatement.Of(restore);
         yield return test with
@@ -53,7 +53,7 @@ internal static class BackupStatements
         foreach (var ((hsm, isKms), use) in history.TestedKeys.Where(tested => tested.Key.Hsm == restore.Log.Hsm))
         {
             yield return new(
-                $"{Period.Text(use.Event.Time)}: The test on {hsm} used a key of the {(isKms ? "KMS" : "cluster")}.",
+                $"{Period.Format(use.Event.Time)}: The test on {hsm} used a key of the {(isKms ? "KMS" : "cluster")}.",
                 EvidenceStatement.Logged,
                 new JsonObject { ["tested"] = isKms ? "kms" : "cluster" },
                 use
@@ -79,7 +79,7 @@ internal static class BackupStatements
         && detail.Contains(" records at ", StringComparison.Ordinal)
         && !detail.EndsWith(": failed", StringComparison.Ordinal);
 
-    private static EvidenceStatement CountOf(string name, string text, AuditEntry[] entries) =>
+    private static EvidenceStatement DescribeCount(string name, string text, AuditEntry[] entries) =>
         new($"{text}: {entries.Length}.", EvidenceStatement.Logged, new JsonObject { [name] = entries.Length }, entries)
         {
             NeedsAttention = entries.Length == 0,

@@ -6,26 +6,26 @@ namespace Strongroom.Evidence.Sections;
 /// <summary>Statements about the HSMs, the quorum and the settings.</summary>
 internal static class ClusterStatements
 {
-    public static IEnumerable<EvidenceStatement> Hsms(PresentState state, LogHistory history)
+    public static IEnumerable<EvidenceStatement> DescribeHsms(PresentState state, LogHistory history)
     {
-        var starts = history.Ever(Topic.Hsms).Where(entry => entry.Event.Operation == AuditOperation.Start).ToList();
+        var starts = history.AllEntriesOf(Topic.Hsms).Where(entry => entry.Event.Operation == AuditOperation.Start).ToList();
 
         // The last start before the period shows which version ran when the period began.
         var earlier = starts.Where(entry => entry.Event.Time < history.Period.Since).GroupBy(entry => entry.Log.Hsm).Select(hsm => hsm.Last());
         AuditEntry[] shown = [.. earlier, .. history.InPeriod(Topic.Hsms)];
         return
         [
-            .. state.Hsms.Select(hsm => Hsm(hsm, LastStartOf(hsm))),
-            .. state.Hsms.Any(hsm => hsm.Info?.Mode == "FIPS") ? FipsStatements.OfRuns(shown, starts) : [],
+            .. state.Hsms.Select(hsm => DescribeHsm(hsm, LastStartOf(hsm))),
+            .. state.Hsms.Any(hsm => hsm.Info?.Mode == "FIPS") ? FipsStatements.DescribeRuns(shown, starts) : [],
             .. shown.Select(EventStatement.Of),
         ];
 
         AuditEntry[] LastStartOf(ObservedHsm hsm) => [.. starts.Where(entry => entry.Log.Hsm == hsm.Place.Hsm).TakeLast(1)];
     }
 
-    public static IEnumerable<EvidenceStatement> Rules(PresentState state, LogHistory history)
+    public static IEnumerable<EvidenceStatement> DescribeRules(PresentState state, LogHistory history)
     {
-        var changes = history.Ever(Topic.Rules).Where(entry => entry.Event.Result == 0).ToList();
+        var changes = history.AllEntriesOf(Topic.Rules).Where(entry => entry.Event.Result == 0).ToList();
         (QuorumService Service, string Subject, ulong Approvals)[] services =
         [
             (QuorumService.User, "users", state.Quorum.User),
@@ -65,7 +65,7 @@ internal static class ClusterStatements
             [.. changes.Where(entry => entry.Event.Operation == operation && entry.Event.Detail.Contains(detail, StringComparison.Ordinal)).TakeLast(1)];
     }
 
-    private static EvidenceStatement Hsm(ObservedHsm hsm, AuditEntry[] start)
+    private static EvidenceStatement DescribeHsm(ObservedHsm hsm, AuditEntry[] start)
     {
         var (id, address, _, zone) = hsm.Place;
         var facts = new JsonObject
@@ -84,7 +84,7 @@ internal static class ClusterStatements
         facts["mode"] = info.Mode;
         facts["fips_provider"] = info.FipsProvider;
         facts["root_of_trust"] = info.RootOfTrust;
-        var weakness = RootOfTrustStatements.Weakness(info.RootOfTrust);
+        var weakness = RootOfTrustStatements.DescribeWeakness(info.RootOfTrust);
         var module = info.FipsProvider ? "It now uses OpenSSL's FIPS provider" : "It now uses OpenSSL without a FIPS provider, which is not a validated module";
         return new EvidenceStatement(
             $"{id} at {address} in zone {zone} runs version {info.Version} in mode {info.Mode}. {module}. Its root of trust is now {info.RootOfTrust}.{weakness}",

@@ -16,17 +16,17 @@ internal static class EventStatement
     {
         var e = entry.Event;
         var (topic, text) = ShownEvents.Find(e.Operation)!.Value;
-        var key = e is { Operation: AuditOperation.GiveKey, Key: null } ? "a deleted user's keys" : Key(e.Key);
+        var key = e is { Operation: AuditOperation.GiveKey, Key: null } ? "a deleted user's keys" : FormatKey(e.Key);
         var operation = text.Replace("{key}", key, StringComparison.Ordinal)
             .Replace("{hsm}", entry.Log.Hsm, StringComparison.Ordinal)
-            .Replace("{second}", Key(e.SecondKey), StringComparison.Ordinal)
-            .Replace("{user}", Target(entry), StringComparison.Ordinal);
+            .Replace("{second}", FormatKey(e.SecondKey), StringComparison.Ordinal)
+            .Replace("{user}", FormatTarget(entry), StringComparison.Ordinal);
         var mechanism = e.Mechanism is { } number ? $" ({StandardNames.OfMechanism(number)})" : "";
         var isDecision = e.Operation is AuditOperation.ApproveRequest or AuditOperation.RejectRequest;
-        var owner = e is { Operation: AuditOperation.RegisterApprovalKey, Target: not null } ? $" of {Target(entry)}" : "";
+        var owner = e is { Operation: AuditOperation.RegisterApprovalKey, Target: not null } ? $" of {FormatTarget(entry)}" : "";
         var sentBy = isDecision ? ", sent by" : " by";
-        var actor = entry.Subject.User is "" ? "" : $"{sentBy} {User(entry.Subject.Role, entry.Subject.User)}";
-        var detail = e.Detail.Length > 0 ? $": {DetailOf(e)}" : "";
+        var actor = entry.Subject.User is "" ? "" : $"{sentBy} {FormatUser(entry.Subject.Role, entry.Subject.User)}";
+        var detail = e.Detail.Length > 0 ? $": {FormatDetail(e)}" : "";
 
         // An admin's first attempt normally lacks approvals, because it opens the request.
         var lacksApprovals =
@@ -42,7 +42,7 @@ internal static class EventStatement
             _ => $" The HSM refused it with {StandardNames.OfResult(e.Result)}.",
         };
         return new EvidenceStatement(
-            $"{Period.Text(e.Time)}: {operation}{owner}{mechanism}{actor}{detail}.{refusal}",
+            $"{Period.Format(e.Time)}: {operation}{owner}{mechanism}{actor}{detail}.{refusal}",
             EvidenceStatement.Logged,
             JsonNode.Parse(JsonLines.ToText(entry))!.AsObject(),
             entry
@@ -57,13 +57,13 @@ internal static class EventStatement
         };
     }
 
-    public static string User(int role, string name) => $"{StandardNames.OfRole(role)} {name}";
+    public static string FormatUser(int role, string name) => $"{StandardNames.OfRole(role)} {name}";
 
     // The HSM logs no names that do not exist, because people type passwords there by mistake.
-    public static string Target(AuditEntry entry) => entry.Event.Target is { } user ? User(user.Role, user.Name) : "an unnamed user";
+    public static string FormatTarget(AuditEntry entry) => entry.Event.Target is { } user ? FormatUser(user.Role, user.Name) : "an unnamed user";
 
     // Shows a request's operation as its approvers saw it.
-    private static string DetailOf(EventRecord e)
+    private static string FormatDetail(EventRecord e)
     {
         var isRequest = e.Operation is AuditOperation.OpenRequest or AuditOperation.ApproveRequest;
         if (!isRequest || e.Detail.Split(": ", 2) is not [var request, var operation])
@@ -71,8 +71,8 @@ internal static class EventStatement
             return e.Detail;
         }
 
-        return operation.StartsWith("as ", StringComparison.Ordinal) ? $"{request}: {ApprovalText.OfOperation(operation)}" : e.Detail;
+        return operation.StartsWith("as ", StringComparison.Ordinal) ? $"{request}: {ApprovalText.DescribeOperation(operation)}" : e.Detail;
     }
 
-    private static string Key(ulong? handle) => handle is { } key ? ClusterKeyList.Reference(key) : "an unnamed key";
+    private static string FormatKey(ulong? handle) => handle is { } key ? ClusterKeyList.Reference(key) : "an unnamed key";
 }

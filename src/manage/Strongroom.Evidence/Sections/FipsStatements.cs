@@ -9,17 +9,17 @@ internal static partial class FipsStatements
     /// <summary>States for each run of an HSM which module it used. A run without one needs attention if another run had one.</summary>
     /// <param name="shown">The events of the period, and the last starts before it.</param>
     /// <param name="starts">All starts in the logs.</param>
-    public static IEnumerable<EvidenceStatement> OfRuns(AuditEntry[] shown, IReadOnlyList<AuditEntry> starts) =>
+    public static IEnumerable<EvidenceStatement> DescribeRuns(AuditEntry[] shown, IReadOnlyList<AuditEntry> starts) =>
         from entry in shown
         where entry.Event.Operation == AuditOperation.Start
         let module = ModuleOf(entry)
         select new EvidenceStatement(
-            $"From {Period.Text(entry.Event.Time)} until its next start, {entry.Log.Hsm} ran {(module is null ? "without a FIPS provider" : $"with {module}")}.",
+            $"From {Period.Format(entry.Event.Time)} until its next start, {entry.Log.Hsm} ran {(module is null ? "without a FIPS provider" : $"with {module}")}.",
             EvidenceStatement.Logged,
             new JsonObject
             {
                 ["hsm"] = entry.Log.Hsm,
-                ["since"] = Period.Text(entry.Event.Time),
+                ["since"] = Period.Format(entry.Event.Time),
                 ["fips_module"] = module,
             },
             entry

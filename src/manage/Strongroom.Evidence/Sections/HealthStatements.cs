@@ -6,10 +6,15 @@ namespace Strongroom.Evidence.Sections;
 /// <summary>The deployment's findings while the evidence was collected.</summary>
 public static class HealthStatements
 {
-    public static EvidenceStatement[] Of(FindingList findings) =>
-        [.. findings.AtLeast(Severity.Warning).Select(Of).DefaultIfEmpty(new("The deployment has no fault and no warning.", EvidenceStatement.Observed, []))];
+    public static EvidenceStatement[] Describe(FindingList findings) =>
+        [
+            .. findings
+                .AtLeast(Severity.Warning)
+                .Select(Describe)
+                .DefaultIfEmpty(new("The deployment has no fault and no warning.", EvidenceStatement.Observed, [])),
+        ];
 
-    private static EvidenceStatement Of(Finding finding) =>
+    private static EvidenceStatement Describe(Finding finding) =>
         EvidenceStatement.Warning(
             $"{finding.Kind.Severity}: {finding.Text.TrimEnd('.')}.",
             EvidenceStatement.Observed,

@@ -6,16 +6,18 @@ namespace Strongroom.Evidence.Sections;
 /// <summary>Statements about who can use each KMS key now.</summary>
 internal static class KeyAccessStatements
 {
-    public static IEnumerable<EvidenceStatement> Of(PresentState state) =>
-        state.KmsRegion is null ? [Unchecked()] : state.KmsAccess.Select(key => key.Value is { } report ? OfReport(key.Key, report) : OfUnread(key.Key));
+    public static IEnumerable<EvidenceStatement> DescribeAll(PresentState state) =>
+        state.KmsRegion is null
+            ? [WarnOfUncheckedKms()]
+            : state.KmsAccess.Select(key => key.Value is { } report ? DescribeKey(key.Key, report) : WarnOfUnreadKey(key.Key));
 
     // Without this warning, the empty section would suggest that there are no keys.
-    private static EvidenceStatement Unchecked() =>
+    private static EvidenceStatement WarnOfUncheckedKms() =>
         EvidenceStatement.Unchecked(
             "The KMS was not examined, because the command ran without --kms. Its keys are missing here, and among the present keys and the violations."
         );
 
-    private static EvidenceStatement OfReport(string key, JsonObject report)
+    private static EvidenceStatement DescribeKey(string key, JsonObject report)
     {
         var ownAccount = report["Access"]!.AsArray();
         var others = report["OtherAccounts"]!.AsArray();
@@ -43,7 +45,7 @@ internal static class KeyAccessStatements
         };
     }
 
-    private static EvidenceStatement OfUnread(string key) =>
+    private static EvidenceStatement WarnOfUnreadKey(string key) =>
         EvidenceStatement.Warning(
             $"The access to the KMS key {key} was not read. That needs iam:SimulatePrincipalPolicy, and kms:GetKeyPolicy for the key.",
             EvidenceStatement.Observed,

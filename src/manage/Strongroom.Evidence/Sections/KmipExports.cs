@@ -24,7 +24,7 @@ internal sealed class KmipExports
     {
         foreach (var ((client, user, arn, error), (count, first, last)) in _gets.OrderBy(entry => entry.Value.First))
         {
-            var when = count == 1 ? $"at {Period.Text(first)}" : $"{count} times from {Period.Text(first)} to {Period.Text(last)}";
+            var when = count == 1 ? $"at {Period.Format(first)}" : $"{count} times from {Period.Format(first)} to {Period.Format(last)}";
             var result = error is null ? "The client received it, so this key exists outside the HSMs." : $"The KMS refused it with {error}.";
             var facts = new JsonObject
             {
@@ -34,8 +34,8 @@ internal sealed class KmipExports
                 ["object"] = arn,
                 ["error"] = error,
                 ["calls"] = count,
-                ["first"] = Period.Iso(first),
-                ["last"] = Period.Iso(last),
+                ["first"] = Period.FormatIso(first),
+                ["last"] = Period.FormatIso(last),
             };
             if (user.AssumedBy is not "")
             {

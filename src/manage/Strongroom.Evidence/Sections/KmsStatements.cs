@@ -9,7 +9,7 @@ namespace Strongroom.Evidence.Sections;
 /// </summary>
 internal static class KmsStatements
 {
-    private const string Request = ", request ";
+    private const string RequestIdPrefix = ", request ";
     private const int RequestIdLength = 36;
 
     // Between the HSM's event and the KMS's, for an automatic rotation, whose event has no request id.
@@ -17,7 +17,7 @@ internal static class KmsStatements
 
     /// <param name="trail">Null if no machine with a KMS server of the cluster has read the trails.</param>
     /// <param name="gaps">Receives the parts of the period that the trails do not cover.</param>
-    public static IEnumerable<EvidenceStatement> Calls(CollectedTrail? trail, LogHistory history, List<string> gaps)
+    public static IEnumerable<EvidenceStatement> DescribeCalls(CollectedTrail? trail, LogHistory history, List<string> gaps)
     {
         bool HasLog(string server) => server == trail!.Server || trail.Logs.Any(log => log.Servers.Contains(server));
 
@@ -33,14 +33,14 @@ internal static class KmsStatements
             return [];
         }
 
-        var missingKey = trail.Breaks is [] ? FindMissingKey(trail, history) : null;
+        var missingKey = trail.Breaks is [] ? FindUnloggedKeyGap(trail, history) : null;
         gaps.AddRange(missingKey is null ? trail.Breaks : [missingKey]);
         gaps.AddRange(trail.Uncovered.Select(uncovered => uncovered.Text));
         history.Uncovered.AddRange(trail.Uncovered);
         Topic[] topics = [Topic.KeyCreation, Topic.KeyExport, Topic.KeyDestruction];
-        var entries = topics.SelectMany(history.InPeriod).ToLookup(entry => RequestOf(entry.Event.Detail));
+        var entries = topics.SelectMany(history.InPeriod).ToLookup(entry => RequestIdOf(entry.Event.Detail));
         AuditEntry[] EntriesOf(JsonObject call) => [.. entries[(string?)call["requestID"] ?? "none"]];
-        return [.. MachineStatement.Open(trail.Verdicts), .. trail.Changes.Select(call => Of(call, EntriesOf(call)))];
+        return [.. MachineStatement.ToStatements(trail.Verdicts), .. trail.Changes.Select(call => DescribeCall(call, EntriesOf(call)))];
     }
 
     /// <summary>Returns the ARN of the call's KMIP object, or else of its first key.</summary>
@@ -52,7 +52,7 @@ internal static class KmsStatements
 
     // Describes the first key generation that the HSMs logged at a time that no trail covers, or returns null.
     // This reveals a trail that was emptied or cut before trails were signed.
-    private static string? FindMissingKey(CollectedTrail trail, LogHistory history)
+    private static string? FindUnloggedKeyGap(CollectedTrail trail, LogHistory history)
     {
         var requests = trail.Changes.Select(call => (string?)call["requestID"]).ToHashSet();
         bool Covers(CollectedTrail.Log log, DateTimeOffset at) => at >= log.Oldest - MaxDelay && at <= log.Newest + MaxDelay;
@@ -60,16 +60,17 @@ internal static class KmsStatements
             .InPeriod(Topic.KeyCreation)
             .Where(entry => entry.Event.Operation == AuditOperation.MakeKeyToken && (!trail.IsShared || entry.Subject.User == trail.Server))
             .Where(entry => !trail.Logs.Any(log => Covers(log, entry.Event.Time)))
-            .Select(entry => (entry.Event.Time, Request: RequestOf(entry.Event.Detail)))
+            .Select(entry => (entry.Event.Time, Request: RequestIdOf(entry.Event.Detail)))
             .Where(call => call.Request.Length > 0 && !requests.Contains(call.Request))
-            .Select(call => $"The KMS generated a key at {Period.Text(call.Time)}, but its trail does not cover that time. Choose a later --since.")
+            .Select(call => $"The KMS generated a key at {Period.Format(call.Time)}, but its trail does not cover that time. Choose a later --since.")
             .FirstOrDefault();
     }
 
     // The detail of an entry is "KEY, request ID", and more text can follow.
-    private static string RequestOf(string detail) => detail.Split(Request) is [_, { Length: >= RequestIdLength } rest, ..] ? rest[..RequestIdLength] : "";
+    private static string RequestIdOf(string detail) =>
+        detail.Split(RequestIdPrefix) is [_, { Length: >= RequestIdLength } rest, ..] ? rest[..RequestIdLength] : "";
 
-    internal static EvidenceStatement Of(JsonObject call, AuditEntry[] entries)
+    internal static EvidenceStatement DescribeCall(JsonObject call, AuditEntry[] entries)
     {
         var input = call["requestParameters"] as JsonObject ?? [];
         var namedInRequest = input["keyId"] ?? input["userName"] ?? input["roleName"] ?? input["groupName"] ?? input["accessKeyId"];
@@ -87,7 +88,7 @@ internal static class KmsStatements
             _ => $" The KMS refused it with {error}.",
         };
         return new EvidenceStatement(
-            $"{Period.Text(CollectedTrail.TimeOf(call)!.Value)}: {actor} {(string?)call["eventName"]}{forResource}{subject}{client}.{refusal}",
+            $"{Period.Format(CollectedTrail.TimeOf(call)!.Value)}: {actor} {(string?)call["eventName"]}{forResource}{subject}{client}.{refusal}",
             EvidenceStatement.KmsLogged,
             call,
             entries

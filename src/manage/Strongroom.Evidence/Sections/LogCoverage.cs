@@ -11,19 +11,23 @@ internal sealed partial class LogCoverage(LogHistory history)
     private const string Remedy = "Add an export of the missing entries with --logs, or choose a later --since.";
 
     private readonly Period _period = history.Period;
-    private readonly AuditEntry[] _events = [.. history.Ever(Topic.Hsms).Concat(history.Ever(Topic.Backups)).Where(entry => entry.Event.Result == 0)];
+    private readonly AuditEntry[] _events =
+    [
+        .. history.AllEntriesOf(Topic.Hsms).Concat(history.AllEntriesOf(Topic.Backups)).Where(entry => entry.Event.Result == 0),
+    ];
 
-    public LogGap[] Gaps() => [.. history.Logs.SelectMany(GapsOf), .. history.Outlines.Keys.SelectMany(Losses), .. MissingLogs(), .. UnknownPast()];
+    public LogGap[] FindGaps() =>
+        [.. history.Logs.SelectMany(FindGapsInLog), .. history.Outlines.Keys.SelectMany(FindLostEvents), .. FindMissingLogs(), .. FindGapsBeforeRestores()];
 
-    private IEnumerable<LogGap> Losses(string hsm)
+    private IEnumerable<LogGap> FindLostEvents(string hsm)
     {
-        var end = EndOf(hsm, FirstTimeOf(hsm))?.Event.Time;
-        return history.Outlines[hsm].Losses(end).Where(gap => Overlaps(gap.Since, gap.Until));
+        var end = FindDeparture(hsm, FirstTimeOf(hsm))?.Event.Time;
+        return history.Outlines[hsm].FindLosses(end).Where(gap => OverlapsPeriod(gap.Since, gap.Until));
     }
 
     private DateTimeOffset? FirstTimeOf(string hsm) => history.FirstEntries.GetValueOrDefault(hsm)?.Event.Time;
 
-    private IEnumerable<LogGap> GapsOf(CopiedLog log)
+    private IEnumerable<LogGap> FindGapsInLog(CopiedLog log)
     {
         if (!log.Report.IsIntact)
         {
@@ -42,16 +46,16 @@ internal sealed partial class LogCoverage(LogHistory history)
         if (first is { Sequence: > 1 } && (_period.Since is null || first.Time > _period.Since))
         {
             var cause = first.Time <= history.ExpiredBefore ? GapCause.Expired : GapCause.Deleted;
-            yield return Missing(log.Hsm, cause, $"The entries of {log.Hsm} before {Period.Text(first.Time)} were deleted", since: null, first.Time);
+            yield return CreateGap(log.Hsm, cause, $"The entries of {log.Hsm} before {Period.Format(first.Time)} were deleted", since: null, first.Time);
         }
 
-        foreach (var hole in log.Report.Holes.Where(range => Overlaps(range.Before?.Time, range.After.Time)))
+        foreach (var hole in log.Report.Holes.Where(range => OverlapsPeriod(range.Before?.Time, range.After.Time)))
         {
             var text = $"The entries {hole.First} to {hole.Last} of {log.Hsm} are missing";
-            yield return Missing(log.Hsm, GapCause.Deleted, text, hole.Before?.Time, hole.After.Time);
+            yield return CreateGap(log.Hsm, GapCause.Deleted, text, hole.Before?.Time, hole.After.Time);
         }
 
-        if (log.Report.IsIntact && !log.IsCurrent && !EndsWithErasure(log) && MissingEnd(log) is { } gap)
+        if (log.Report.IsIntact && !log.IsCurrent && !EndsWithErasure(log) && FindGapAtEnd(log) is { } gap)
         {
             yield return gap;
         }
@@ -61,10 +65,10 @@ internal sealed partial class LogCoverage(LogHistory history)
 
     // Returns the gap between the log's last signed entry and the HSM's departure, or null if none affects the period.
     // Even a log that ends with a stop can have this gap, because the copy may be older than the next start.
-    private LogGap? MissingEnd(CopiedLog log)
+    private LogGap? FindGapAtEnd(CopiedLog log)
     {
         var signedAt = log.Report.CompleteUpTo?.Time;
-        var departure = EndOf(log.Hsm, FirstTimeOf(log.Hsm));
+        var departure = FindDeparture(log.Hsm, FirstTimeOf(log.Hsm));
         var isSignedToEnd = signedAt >= _period.Until || signedAt >= departure?.Event.Time;
         var endsBeforePeriod = (departure?.Event.Time ?? signedAt) < _period.Since;
         if (isSignedToEnd || endsBeforePeriod)
@@ -72,36 +76,36 @@ internal sealed partial class LogCoverage(LogHistory history)
             return null;
         }
 
-        var endText = signedAt is { } time ? $"The signed log of {log.Hsm} ends at {Period.Text(time)}" : $"No entry in the log of {log.Hsm} is signed";
+        var endText = signedAt is { } time ? $"The signed log of {log.Hsm} ends at {Period.Format(time)}" : $"No entry in the log of {log.Hsm} is signed";
         var departureText = departure?.Event switch
         {
             null => "and no log shows that the HSM has left the cluster",
-            { Operation: AuditOperation.RestoreEnd } restore => $"but the cluster was restored only at {Period.Text(restore.Time)}",
-            var removal => $"but the HSM was removed only at {Period.Text(removal.Time)}",
+            { Operation: AuditOperation.RestoreEnd } restore => $"but the cluster was restored only at {Period.Format(restore.Time)}",
+            var removal => $"but the HSM was removed only at {Period.Format(removal.Time)}",
         };
-        return Missing(log.Hsm, GapCause.UnknownEnd, $"{endText}, {departureText}", signedAt, departure?.Event.Time);
+        return CreateGap(log.Hsm, GapCause.UnknownEnd, $"{endText}, {departureText}", signedAt, departure?.Event.Time);
     }
 
     // Finds members without a log. If no log shows a member's end, it is before the period or inside another gap.
-    private IEnumerable<LogGap> MissingLogs()
+    private IEnumerable<LogGap> FindMissingLogs()
     {
         var admissions = EventsOf(AuditOperation.AdmitHsm).ToLookup(HsmNamedIn);
         var members = admissions.Select(admission => admission.Key).Union(Removals().Select(HsmNamedIn));
         foreach (var hsm in members.Except(history.Logs.Select(log => log.Hsm)))
         {
             var admitted = admissions[hsm].FirstOrDefault()?.Event.Time;
-            var end = EndOf(hsm, admitted);
-            if (Overlaps(admitted, end?.Event.Time ?? admitted!.Value))
+            var end = FindDeparture(hsm, admitted);
+            if (OverlapsPeriod(admitted, end?.Event.Time ?? admitted!.Value))
             {
                 var fate = end?.Event.Operation == AuditOperation.WithdrawHsm ? "removed from" : "admitted to";
-                yield return Missing(hsm, GapCause.Lost, $"{hsm} was {fate} the cluster, and its log is missing", admitted, end?.Event.Time);
+                yield return CreateGap(hsm, GapCause.Lost, $"{hsm} was {fate} the cluster, and its log is missing", admitted, end?.Event.Time);
             }
         }
     }
 
     // A restored cluster begins with a new HSM and an empty log, and logs no removal of the earlier HSMs. So the earlier logs must name them
     // all: the HSM that made the backup, and the HSM that admitted each of the others.
-    private IEnumerable<LogGap> UnknownPast()
+    private IEnumerable<LogGap> FindGapsBeforeRestores()
     {
         var founders = EventsOf(AuditOperation.CreateCluster).Concat(EventsOf(AuditOperation.RestoreEnd)).Select(entry => entry.Log.Hsm);
         var withKnownOrigin = founders.Concat(EventsOf(AuditOperation.AdmitHsm).Select(HsmNamedIn)).ToHashSet();
@@ -115,14 +119,14 @@ internal sealed partial class LogCoverage(LogHistory history)
                 .ToList();
             if (!earlierHsms.Contains(HsmNamedIn(restore)) || !earlierHsms.TrueForAll(withKnownOrigin.Contains))
             {
-                var text = $"The cluster was restored at {Period.Text(restore.Event.Time)}, and logs from before that are missing";
-                yield return Missing(hsm: "", GapCause.Lost, text, since: null, restore.Event.Time);
+                var text = $"The cluster was restored at {Period.Format(restore.Event.Time)}, and logs from before that are missing";
+                yield return CreateGap(hsm: "", GapCause.Lost, text, since: null, restore.Event.Time);
             }
         }
     }
 
     // Returns the entry with which an HSM has left the cluster: its removal, or the first restore on another HSM.
-    private AuditEntry? EndOf(string hsm, DateTimeOffset? began) =>
+    private AuditEntry? FindDeparture(string hsm, DateTimeOffset? began) =>
         Removals().FirstOrDefault(entry => HsmNamedIn(entry) == hsm)
         ?? EventsOf(AuditOperation.RestoreEnd).FirstOrDefault(entry => entry.Log.Hsm != hsm && (began is null || entry.Event.Time >= began));
 
@@ -133,7 +137,7 @@ internal sealed partial class LogCoverage(LogHistory history)
     private IEnumerable<AuditEntry> EventsOf(AuditOperation operation) => _events.Where(entry => entry.Event.Operation == operation);
 
     // If copies of logs could not be read, the gap names that as its cause, because they may have the entries.
-    private LogGap Missing(string hsm, GapCause cause, string text, DateTimeOffset? since, DateTimeOffset? until) =>
+    private LogGap CreateGap(string hsm, GapCause cause, string text, DateTimeOffset? since, DateTimeOffset? until) =>
         new(hsm, history.UnreadCopies is null ? cause : GapCause.Unreachable, $"{text}. {history.UnreadCopies ?? Remedy}")
         {
             Since = since ?? DateTimeOffset.MinValue,
@@ -141,7 +145,8 @@ internal sealed partial class LogCoverage(LogHistory history)
         };
 
     // A null start, of the range or of the period, means "since the beginning".
-    private bool Overlaps(DateTimeOffset? from, DateTimeOffset to) => (from is null || from < _period.Until) && (_period.Since is null || to >= _period.Since);
+    private bool OverlapsPeriod(DateTimeOffset? from, DateTimeOffset to) =>
+        (from is null || from < _period.Until) && (_period.Since is null || to >= _period.Since);
 
     private static string HsmNamedIn(AuditEntry entry) => HsmName().Match(entry.Event.Detail).Value;
 

@@ -9,19 +9,19 @@ internal static class LogStatements
     private const int ToleratedSeconds = 1;
 
     /// <summary>Returns each log's result and alarms. Adds uncovered periods to <paramref name="gaps"/>.</summary>
-    public static IEnumerable<EvidenceStatement> Verification(LogHistory history, List<string> gaps)
+    public static IEnumerable<EvidenceStatement> DescribeVerification(LogHistory history, List<string> gaps)
     {
-        var uncovered = new LogCoverage(history).Gaps();
+        var uncovered = new LogCoverage(history).FindGaps();
         history.Uncovered.AddRange(uncovered);
         gaps.AddRange(uncovered.Select(gap => gap.Text));
         return
         [
-            .. history.Logs.Select(log => Of(log, history.FirstEntries.GetValueOrDefault(log.Hsm))),
+            .. history.Logs.Select(log => DescribeLog(log, history.FirstEntries.GetValueOrDefault(log.Hsm))),
             .. history.InPeriod(Topic.Logs).Select(EventStatement.Of),
         ];
     }
 
-    public static IEnumerable<EvidenceStatement> Clocks(PresentState state, LogHistory history, bool? isSynchronised)
+    public static IEnumerable<EvidenceStatement> DescribeClocks(PresentState state, LogHistory history, bool? isSynchronised)
     {
         var kernel = isSynchronised switch
         {
@@ -53,7 +53,7 @@ internal static class LogStatements
         foreach (var (before, after) in history.ClockSteps)
         {
             yield return EvidenceStatement.Warning(
-                $"The clock of {after.Log.Hsm} went back from {Period.Text(before.Event.Time)} to {Period.Text(after.Event.Time)}.",
+                $"The clock of {after.Log.Hsm} went back from {Period.Format(before.Event.Time)} to {Period.Format(after.Event.Time)}.",
                 EvidenceStatement.Logged,
                 new JsonObject { ["hsm"] = after.Log.Hsm, ["seconds_back"] = (long)(before.Event.Time - after.Event.Time).TotalSeconds },
                 before,
@@ -62,12 +62,14 @@ internal static class LogStatements
         }
     }
 
-    private static EvidenceStatement Of(CopiedLog log, AuditEntry? first)
+    private static EvidenceStatement DescribeLog(CopiedLog log, AuditEntry? first)
     {
         var report = log.Report;
         var end = report.CompleteUpTo;
         var signed =
-            end is null || first is null ? "No entry is signed." : $"Entries {first.Event.Sequence} to {end.Sequence} were signed at {Period.Text(end.Time)}.";
+            end is null || first is null
+                ? "No entry is signed."
+                : $"Entries {first.Event.Sequence} to {end.Sequence} were signed at {Period.Format(end.Time)}.";
         string[] remarks = [.. report.Findings.Select(finding => $"Fault: {finding}."), .. report.Notes.Select(note => $"Note: {note}.")];
         return new EvidenceStatement(
             string.Join(' ', remarks.Prepend($"The log of {log.Hsm} is {(report.IsIntact ? "intact" : "not intact")}. {signed}")),
@@ -79,7 +81,7 @@ internal static class LogStatements
                 ["intact"] = report.IsIntact,
                 ["first_entry"] = first?.Event.Sequence,
                 ["complete_up_to"] = end?.Sequence,
-                ["signed_at"] = Period.Iso(end?.Time),
+                ["signed_at"] = Period.FormatIso(end?.Time),
                 ["hsm_key_sha256"] = log.KeySha256,
             },
             first is null ? [] : [first]

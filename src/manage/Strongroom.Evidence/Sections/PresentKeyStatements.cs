@@ -12,40 +12,40 @@ internal sealed class PresentKeyStatements(PresentState state, LogHistory histor
         .. state.Keys.Select(key => key with { MaterialSince = OriginOf(history, key) is [var creation, ..] ? creation.Event.Time : null }),
     ];
 
-    public static IEnumerable<EvidenceStatement> SessionKeys(LogHistory history)
+    public static IEnumerable<EvidenceStatement> DescribeSessionKeys(LogHistory history)
     {
         var count = history.SessionKeys;
         var text = $"Events that created session keys, which end with their session: {count}. They are in the logs but not listed here.";
         return count == 0 ? [] : [new(text, EvidenceStatement.Logged, new JsonObject { ["session_keys"] = count })];
     }
 
-    public IEnumerable<EvidenceStatement> Ages()
+    public IEnumerable<EvidenceStatement> DescribeAges()
     {
         foreach (var key in _clusterKeys.Concat(state.KmsKeys))
         {
             var days = (state.Time - key.MaterialSince)?.Days;
             var isKmsKey = key.Owner is null;
-            var rule = isKmsKey ? rules.OfAccount(key.Scope) : rules.OfCluster(key.Scope);
+            var rule = isKmsKey ? rules.FindAccountRule(key.Scope) : rules.FindClusterRule(key.Scope);
             var isExempt = key.IsRetired || rule?.Except.Contains(key.Id) == true;
             var limit = isExempt ? null : rule?.RotateWithinDays;
-            var facts = Facts(key);
+            var facts = CreateFacts(key);
             facts["kind"] = key.Kind;
-            facts["material_since"] = Period.Iso(key.MaterialSince);
+            facts["material_since"] = Period.FormatIso(key.MaterialSince);
             facts["age_days"] = days;
             facts[KeyRule.RotationName] = limit;
             facts["extractable"] = key.IsExtractable;
             facts["approvals"] = key.Approvals;
             facts["retired"] = key.IsRetired;
-            var age = key.MaterialSince is { } since ? $"has material from {Period.Text(since)}. Age in days: {days}" : "has an unknown age";
+            var age = key.MaterialSince is { } since ? $"has material from {Period.Format(since)}. Age in days: {days}" : "has an unknown age";
             var limitNote = limit is null ? "" : $", limit: {limit}";
             var retiredNote = key.IsRetired ? " It is disabled or waits for its deletion." : "";
-            var text = $"{Name(key)} {age}{limitNote}.{retiredNote}";
+            var text = $"{FormatName(key)} {age}{limitNote}.{retiredNote}";
             yield return new EvidenceStatement(text, EvidenceStatement.Observed, facts, OriginOf(history, key));
         }
     }
 
     /// <summary>Returns the rules that apply, and then the findings. Adds accounts whose keys were not read to <paramref name="gaps"/>.</summary>
-    public IEnumerable<EvidenceStatement> Violations(List<string> gaps)
+    public IEnumerable<EvidenceStatement> DescribeViolations(List<string> gaps)
     {
         var accounts = state.KmsKeys.Select(key => key.Scope).Distinct().ToList();
         if (state.KmsRegion is null && rules.Accounts.Count > 0)
@@ -55,12 +55,12 @@ internal sealed class PresentKeyStatements(PresentState state, LogHistory histor
 
         var unread = rules.Accounts.Keys.Where(account => account != KeyRuleFile.Others).Except(accounts);
         var findings = RuleCheck
-            .OfCluster(rules, state.Cluster, state.Quorum, _clusterKeys, state.Time)
-            .Concat(RuleCheck.OfAccounts(rules, state.KmsKeys, state.Time));
+            .CheckCluster(rules, state.Cluster, state.Quorum, _clusterKeys, state.Time)
+            .Concat(RuleCheck.CheckAccounts(rules, state.KmsKeys, state.Time));
         return
         [
-            Demands(state.Cluster, state.Cluster, rules.OfCluster(state.Cluster)),
-            .. accounts.Select(account => Demands(account, $"account {account} in {state.KmsRegion}", rules.OfAccount(account))),
+            DescribeRule(state.Cluster, state.Cluster, rules.FindClusterRule(state.Cluster)),
+            .. accounts.Select(account => DescribeRule(account, $"account {account} in {state.KmsRegion}", rules.FindAccountRule(account))),
             .. unread.Select(account =>
                 EvidenceStatement.Warning(
                     $"Account {account} has rules, but no key of this account was read.",
@@ -68,16 +68,16 @@ internal sealed class PresentKeyStatements(PresentState state, LogHistory histor
                     new JsonObject { ["scope"] = account, ["finding"] = "unchecked" }
                 )
             ),
-            .. findings.Select(Of),
+            .. findings.Select(DescribeFinding),
         ];
     }
 
     private static IReadOnlyList<AuditEntry> OriginOf(LogHistory history, KeyFacts? key) =>
         key?.Owner is null ? [] : history.OriginOf(Convert.ToUInt64(key.Id, 16)); // KMS keys have no owner.
 
-    private static string Name(KeyFacts key) => key.Owner is null ? $"The KMS key {key.Name}" : $"The {key.Kind} {key.Id} \"{key.Name}\" of {key.Owner}";
+    private static string FormatName(KeyFacts key) => key.Owner is null ? $"The KMS key {key.Name}" : $"The {key.Kind} {key.Id} \"{key.Name}\" of {key.Owner}";
 
-    private static JsonObject Facts(KeyFacts key) =>
+    private static JsonObject CreateFacts(KeyFacts key) =>
         new()
         {
             ["scope"] = key.Scope,
@@ -86,7 +86,7 @@ internal sealed class PresentKeyStatements(PresentState state, LogHistory histor
             ["owner"] = key.Owner,
         };
 
-    private static EvidenceStatement Demands(string scope, string name, KeyRule? given)
+    private static EvidenceStatement DescribeRule(string scope, string name, KeyRule? given)
     {
         var rule = given ?? new KeyRule();
         string?[] demands =
@@ -111,12 +111,12 @@ internal sealed class PresentKeyStatements(PresentState state, LogHistory histor
         );
     }
 
-    private EvidenceStatement Of(RuleFinding finding)
+    private EvidenceStatement DescribeFinding(RuleFinding finding)
     {
-        var facts = finding.Key is null ? new JsonObject { ["scope"] = finding.Scope } : Facts(finding.Key);
+        var facts = finding.Key is null ? new JsonObject { ["scope"] = finding.Scope } : CreateFacts(finding.Key);
         facts["rule"] = finding.Rule;
         facts["finding"] = finding.IsViolation ? "violation" : "unchecked";
-        var subject = finding.Key is null ? "The cluster" : Name(finding.Key);
+        var subject = finding.Key is null ? "The cluster" : FormatName(finding.Key);
         return EvidenceStatement.Warning(
             $"{subject} {(finding.IsViolation ? "violates" : "could not be checked for")} {finding.Rule}: {finding.Reason.TrimEnd('.')}.",
             EvidenceStatement.Observed,

@@ -11,7 +11,7 @@ namespace Strongroom.Evidence.Sections;
 internal static partial class RootOfTrustStatements
 {
     /// <summary>Returns why an auditor should look at a root of trust, as a sentence after a space. Returns "" if there is no reason.</summary>
-    public static string Weakness(string root)
+    public static string DescribeWeakness(string root)
     {
         if (root == RootsOfTrust.InFile)
         {
@@ -24,10 +24,14 @@ internal static partial class RootOfTrustStatements
 
     /// <summary>Returns one statement for each time in the period in which an HSM had one root of trust.</summary>
     /// <param name="present">The root of trust of each HSM that answers now.</param>
-    public static IEnumerable<EvidenceStatement> OfPeriod(LogHistory history, IReadOnlyDictionary<string, string> present)
+    public static IEnumerable<EvidenceStatement> DescribePeriod(LogHistory history, IReadOnlyDictionary<string, string> present)
     {
         var period = history.Period;
-        var entries = history.Ever(Topic.Hsms).Concat(history.Ever(Topic.Rules)).OrderBy(entry => entry.Event.Sequence).ToLookup(entry => entry.Log.Hsm);
+        var entries = history
+            .AllEntriesOf(Topic.Hsms)
+            .Concat(history.AllEntriesOf(Topic.Rules))
+            .OrderBy(entry => entry.Event.Sequence)
+            .ToLookup(entry => entry.Log.Hsm);
         var logs = history.Logs.Where(log => !log.IsRestoreTest && history.FirstEntries.ContainsKey(log.Hsm));
         foreach (var hsm in logs.Select(log => log.Hsm))
         {
@@ -40,14 +44,14 @@ internal static partial class RootOfTrustStatements
                 if (use.From < period.Until && !endsBeforePeriod)
                 {
                     var from = period.Since > use.From ? period.Since.Value : use.From;
-                    yield return Of(hsm, use, from, to < period.Until ? to : period.Until);
+                    yield return DescribeUse(hsm, use, from, to < period.Until ? to : period.Until);
                 }
             }
         }
     }
 
     /// <summary>Returns the external key and the share holders of each HSM on this machine. The logs name only the holders who gave a share.</summary>
-    public static IEnumerable<EvidenceStatement> Holders(Layout layout, string cluster)
+    public static IEnumerable<EvidenceStatement> DescribeHolders(Layout layout, string cluster)
     {
         foreach (var hsm in DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == cluster && layout.HasJoined(hsm.Id)).Select(hsm => hsm.Hsm))
         {
@@ -61,7 +65,7 @@ internal static partial class RootOfTrustStatements
                 );
             }
 
-            if (RootOfTrustFiles.SetOf(folder) is { } shareSet && RootOfTrustFiles.HoldersOf(folder) is { } shares)
+            if (RootOfTrustFiles.ReadShareSetId(folder) is { } shareSet && RootOfTrustFiles.HoldersOf(folder) is { } shares)
             {
                 var (holders, threshold) = shares;
                 yield return new EvidenceStatement(
@@ -111,12 +115,12 @@ internal static partial class RootOfTrustStatements
         void Confirm(string root, AuditEntry? entry)
         {
             // A change is logged before it is made. Logs of earlier releases also contain changes that were then refused.
-            if (uses is [.., { IsConfirmed: false } change] && !IsSame(root, change.Root!))
+            if (uses is [.., { IsConfirmed: false } change] && !IsSameRoot(root, change.Root!))
             {
                 uses.RemoveAt(uses.Count - 1);
             }
 
-            if (uses is [.., var last] && IsSame(root, last.Root!))
+            if (uses is [.., var last] && IsSameRoot(root, last.Root!))
             {
                 uses[^1] = last with { IsConfirmed = true };
             }
@@ -129,27 +133,27 @@ internal static partial class RootOfTrustStatements
     }
 
     // Some sources name only the type, and not the PCRs.
-    private static bool IsSame(string one, string two) => one == two || one == TypeOf(two) || TypeOf(one) == two;
+    private static bool IsSameRoot(string one, string two) => one == two || one == TypeOf(two) || TypeOf(one) == two;
 
     private static string TypeOf(string root) => root.Split(',')[0];
 
-    private static EvidenceStatement Of(string hsm, Use use, DateTimeOffset from, DateTimeOffset to)
+    private static EvidenceStatement DescribeUse(string hsm, Use use, DateTimeOffset from, DateTimeOffset to)
     {
-        var had = use.Root is { } root ? $"had the root of trust {root}.{Weakness(root)}" : "had a root of trust that its log does not name.";
+        var had = use.Root is { } root ? $"had the root of trust {root}.{DescribeWeakness(root)}" : "had a root of trust that its log does not name.";
         return new EvidenceStatement(
-            $"From {Period.Text(from)} to {Period.Text(to)}, {hsm} {had}",
+            $"From {Period.Format(from)} to {Period.Format(to)}, {hsm} {had}",
             use.Entry is null ? EvidenceStatement.Observed : EvidenceStatement.Logged,
             new JsonObject
             {
                 ["hsm"] = hsm,
                 ["root_of_trust"] = use.Root is null ? null : TypeOf(use.Root),
-                ["from"] = Period.Iso(from),
-                ["to"] = Period.Iso(to),
+                ["from"] = Period.FormatIso(from),
+                ["to"] = Period.FormatIso(to),
             },
             use.Entry is null ? [] : [use.Entry]
         )
         {
-            NeedsAttention = use.Root is null || Weakness(use.Root).Length > 0,
+            NeedsAttention = use.Root is null || DescribeWeakness(use.Root).Length > 0,
         };
     }
 

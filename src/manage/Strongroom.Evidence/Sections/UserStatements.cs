@@ -11,12 +11,12 @@ internal static class UserStatements
     private static readonly TargetUser FirstAdmin = new((int)Wire.Role.Admin, "admin");
 
     /// <summary>Returns one statement for each user that existed in the period. A name that was deleted and created again has two.</summary>
-    public static IEnumerable<EvidenceStatement> Roles(IReadOnlyList<WireUser> users, LogHistory history)
+    public static IEnumerable<EvidenceStatement> DescribeRoles(IReadOnlyList<WireUser> users, LogHistory history)
     {
         var existing = users.ToDictionary(user => new TargetUser((int)user.Role, user.Name));
         var created = new Dictionary<TargetUser, AuditEntry>();
         var tenures = new List<Tenure>();
-        foreach (var entry in history.Ever(Topic.Users).Where(entry => entry.Event.Result == 0))
+        foreach (var entry in history.AllEntriesOf(Topic.Users).Where(entry => entry.Event.Result == 0))
         {
             switch (entry.Event)
             {
@@ -41,11 +41,11 @@ internal static class UserStatements
             .Where(tenure => !IsOutsidePeriod(tenure))
             .OrderBy(tenure => tenure.User.Role)
             .ThenBy(tenure => tenure.User.Name, StringComparer.Ordinal)
-            .Select(Of);
+            .Select(DescribeTenure);
     }
 
     /// <summary>Returns one statement for all failures with the same user, address and result.</summary>
-    public static IEnumerable<EvidenceStatement> FailedLogins(LogHistory history)
+    public static IEnumerable<EvidenceStatement> DescribeFailedLogins(LogHistory history)
     {
         foreach (var group in history.InPeriod(Topic.FailedLogins).GroupBy(entry => (entry.Event.Target, entry.Subject.Address, entry.Event.Result)))
         {
@@ -53,10 +53,11 @@ internal static class UserStatements
             var first = entries[0].Event.Time;
             var last = entries[^1].Event.Time;
             var result = StandardNames.OfResult(group.Key.Result);
-            var when = entries.Length == 1 ? $"once, at {Period.Text(first)}" : $"{entries.Length} times between {Period.Text(first)} and {Period.Text(last)}";
+            var when =
+                entries.Length == 1 ? $"once, at {Period.Format(first)}" : $"{entries.Length} times between {Period.Format(first)} and {Period.Format(last)}";
             var source = group.Key.Address is "" ? "the HSM's own machine" : group.Key.Address;
             yield return EvidenceStatement.Warning(
-                $"The login as {EventStatement.Target(entries[0])} from {source} failed with {result} {when}.",
+                $"The login as {EventStatement.FormatTarget(entries[0])} from {source} failed with {result} {when}.",
                 EvidenceStatement.Logged,
                 new JsonObject
                 {
@@ -65,27 +66,27 @@ internal static class UserStatements
                     ["address"] = group.Key.Address,
                     ["result"] = result,
                     ["count"] = entries.Length,
-                    ["first"] = Period.Iso(first),
-                    ["last"] = Period.Iso(last),
+                    ["first"] = Period.FormatIso(first),
+                    ["last"] = Period.FormatIso(last),
                 },
                 entries
             );
         }
     }
 
-    private static EvidenceStatement Of(Tenure tenure)
+    private static EvidenceStatement DescribeTenure(Tenure tenure)
     {
         var (user, creation, deletion, presentUser) = tenure;
         var role = StandardNames.OfRole(user.Role);
         return new EvidenceStatement(
-            Describe(tenure, role),
+            FormatTenure(tenure, role),
             deletion is null ? EvidenceStatement.Observed : EvidenceStatement.Logged,
             new JsonObject
             {
                 ["user"] = user.Name,
                 ["role"] = role,
-                ["from"] = Period.Iso(creation?.Event.Time),
-                ["to"] = Period.Iso(deletion?.Event.Time),
+                ["from"] = Period.FormatIso(creation?.Event.Time),
+                ["to"] = Period.FormatIso(deletion?.Event.Time),
                 ["exists"] = presentUser is not null,
                 ["second_factor"] = presentUser?.MultiFactor,
                 ["approves"] = presentUser?.Approves,
@@ -99,10 +100,10 @@ internal static class UserStatements
         };
     }
 
-    private static string Describe(Tenure tenure, string role)
+    private static string FormatTenure(Tenure tenure, string role)
     {
         var name = tenure.User.Name;
-        var from = tenure.Creation is null ? "a time that the logs do not show" : Period.Text(tenure.Creation.Event.Time);
+        var from = tenure.Creation is null ? "a time that the logs do not show" : Period.Format(tenure.Creation.Event.Time);
         if (tenure.Now is { } present)
         {
             return $"{name} has had the role {role} since {from}. The user has {(present.MultiFactor ? "a" : "no")} second factor."
@@ -112,7 +113,7 @@ internal static class UserStatements
 
         return tenure.Deletion is null
             ? $"{name} had the role {role} from {from}. The user no longer exists, but the logs do not show the deletion."
-            : $"{name} had the role {role} from {from} to {Period.Text(tenure.Deletion.Event.Time)}.";
+            : $"{name} had the role {role} from {from} to {Period.Format(tenure.Deletion.Event.Time)}.";
     }
 
     private sealed record Tenure(TargetUser User, AuditEntry? Creation, AuditEntry? Deletion, WireUser? Now);

@@ -49,7 +49,7 @@ internal sealed class KmipConnection(KmipAddress address, CancellationToken canc
             Ttlv.Of(RequestHeader, Versions.Write(Version), Ttlv.Of(BatchCount, 1)),
             Ttlv.Of(BatchItem, Ttlv.Of(KmipTag.Operation, operation), Ttlv.Of(RequestPayload, fields))
         );
-        var response = await ExchangeAsync(secrets.Own(TtlvCodec.WriteSecret(request)), secrets);
+        var response = await ExchangeAsync(secrets.ClearAfterResponse(TtlvCodec.WriteSecret(request)), secrets);
         var answer = TtlvCodec.ReadResponse(response).Require(BatchItem, ItemType.Structure);
         var reason = unchecked((Reason?)answer.Find(ResultReason, type: null)?.Number) ?? Reason.GeneralFailure;
         if (answer.Require(ResultStatus, ItemType.Enumeration).Number != 0)

@@ -14,7 +14,14 @@ public sealed class KmipMigration
     private const int PageSize = 1000;
 
     // The beginnings of attributes that only repeat a part of the object.
-    private static readonly string[] Derived = ["Certificate ", "X.509 ", "Digital Signature Algorithm", "Random Number Generator", "Key Value Present"];
+    private static readonly string[] DerivedNamePrefixes =
+    [
+        "Certificate ",
+        "X.509 ",
+        "Digital Signature Algorithm",
+        "Random Number Generator",
+        "Key Value Present",
+    ];
 
     private readonly KmipConnection _source;
     private readonly KmipConnection _target;
@@ -34,7 +41,7 @@ public sealed class KmipMigration
         await source.NegotiateAsync();
         var migration = new KmipMigration(source, target, report);
         var listed = await migration.ListAsync();
-        var ordered = await migration.InOrderAsync(listed);
+        var ordered = await migration.SortForMoveAsync(listed);
         foreach (var id in report.Track(ordered))
         {
             await migration.MoveAsync(Ttlv.Of(UniqueIdentifier, id));
@@ -60,7 +67,7 @@ public sealed class KmipMigration
 
         // These follow from the certificate, and many servers refuse them in Import.
         known.Remove(attribute => attribute.IsOfCertificate);
-        unknown.RemoveAll(name => Array.Exists(Derived, start => name.StartsWith(start, StringComparison.Ordinal)));
+        unknown.RemoveAll(name => Array.Exists(DerivedNamePrefixes, start => name.StartsWith(start, StringComparison.Ordinal)));
         return (known, unknown);
     }
 
@@ -106,7 +113,7 @@ public sealed class KmipMigration
 
     // Reverses the source's list (newest first), so that Locate later returns the same order in the target.
     // If several objects share a name, the newest is moved before all others, because it must get the name.
-    private async Task<List<string>> InOrderAsync(List<string> listed)
+    private async Task<List<string>> SortForMoveAsync(List<string> listed)
     {
         List<(string Id, string Name)> names = [];
         foreach (var id in listed)
@@ -145,7 +152,7 @@ public sealed class KmipMigration
             var original = await _source.CallAsync(secrets, Operation.Get, id);
             attributes.Set(original.Require(KmipTag.ObjectType, type: null));
             kind = $"{attributes.Type}";
-            var result = await CopyAsync(id, attributes, ObjectContent.In(original, attributes.Type), secrets);
+            var result = await CopyAsync(id, attributes, ObjectContent.RequireInPayload(original, attributes.Type), secrets);
             if (unknown is not [])
             {
                 var detail = $"{result.Detail}; without the attributes {string.Join(", ", unknown)}";
@@ -206,7 +213,7 @@ public sealed class KmipMigration
 
         // Some attributes are not compared: Get Attributes without names omits them, and Get changes Fresh.
         var compared = attributes.All.Where(attribute =>
-            attribute.Value.Tag == State || !(attribute.IsOfServer || attribute.Value.Tag is Fresh or Sensitive or Extractable or OriginalCreationDate)
+            attribute.Value.Tag == State || !(attribute.IsSetByServer || attribute.Value.Tag is Fresh or Sensitive or Extractable or OriginalCreationDate)
         );
         var notInCopy = compared.Where(attribute => !copyAttributes.All.Any(other => other.Name == attribute.Name && other.Value.Includes(attribute.Value)));
         string[] differing = [.. notInCopy.Select(attribute => attribute.Name).Distinct()];

@@ -25,7 +25,7 @@ internal sealed class Counterparts
     private readonly HashSet<string> _waiting = [];
     private readonly HashSet<string> _unreadable = [];
 
-    public static bool IsEnding(JsonObject key) => key.Field("KeyState").EndsWith("Deletion", StringComparison.Ordinal);
+    public static bool IsPendingDeletion(JsonObject key) => key.Field("KeyState").EndsWith("Deletion", StringComparison.Ordinal);
 
     /// <summary>Returns the suffix for the description of a copy that has no room for the origin tag.</summary>
     public static string MarkOf(string originalArn) => $"{Mark}{originalArn}]";
@@ -38,7 +38,7 @@ internal sealed class Counterparts
             var arn = listed.Field("KeyArn");
             try
             {
-                var tags = await target.TagsAsync(arn);
+                var tags = await target.ListTagsAsync(arn);
                 if (tags.Find(tag => tag.Field("TagKey") == OriginTag) is { } origin)
                 {
                     var isWaiting = tags.Exists(tag => tag.Field("TagKey") == WaitingTag);
@@ -72,7 +72,7 @@ internal sealed class Counterparts
             _waiting.Add(copy.Field("KeyId"));
         }
 
-        if (IsEnding(copy))
+        if (IsPendingDeletion(copy))
         {
             _scheduledForDeletion[originalArn] = copy.Field("Arn");
         }
@@ -86,15 +86,15 @@ internal sealed class Counterparts
     }
 
     /// <summary>Returns the metadata of the counterpart whose deletion is not scheduled, or null.</summary>
-    public JsonObject? Of(string originalArn) => _current.GetValueOrDefault(originalArn);
+    public JsonObject? FindCopy(string originalArn) => _current.GetValueOrDefault(originalArn);
 
     public bool Contains(string id) => _migrated.Contains(id);
 
-    public bool IsWaiting(string id) => _waiting.Contains(id);
+    public bool AwaitsMaterial(string id) => _waiting.Contains(id);
 
     /// <summary>Returns why an earlier copy seems to be withdrawn on purpose, or null. A new copy would undo that.</summary>
     /// <param name="likelyIds">The original's id, and the ids that its aliases name in the target.</param>
-    public string? WithdrawalOf(string originalArn, IEnumerable<string> likelyIds)
+    public string? DescribeWithdrawal(string originalArn, IEnumerable<string> likelyIds)
     {
         if (_scheduledForDeletion.TryGetValue(originalArn, out var arn))
         {

@@ -9,7 +9,7 @@ namespace Strongroom.Migration.KmsKeys;
 internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target, JsonObject key, string? folder, bool isAwaited)
 {
     public const string Symmetric = "SYMMETRIC_DEFAULT";
-    public const string Imported = "EXTERNAL";
+    public const string ExternalOrigin = "EXTERNAL";
     private const int MaxSize = 16 << 10;
     private readonly byte[] _challenge = Challenge.Create();
 
@@ -17,7 +17,7 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
 
     private bool HasUsableFile => folder is not null && new FileInfo(FilePath) is { Exists: true, Length: > 0 and <= MaxSize };
 
-    private bool IsImported => key.Field("Origin") == Imported;
+    private bool IsImported => key.Field("Origin") == ExternalOrigin;
 
     private string FileName => $"{Path.GetFileName(key.Field("KeyId"))}.bin";
 
@@ -31,7 +31,7 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
     /// <summary>Returns why the file must not be imported, or null. A key never accepts other material later, so this runs before the key is created.</summary>
     public async Task<MoveResult?> CheckAsync(JsonObject? copy, bool loosens)
     {
-        var willImport = IsImported && IsMissingIn(copy) && !LacksFile;
+        var willImport = IsImported && LacksMaterial(copy) && !LacksFile;
         if (!willImport)
         {
             return null;
@@ -47,10 +47,10 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
             return null;
         }
 
-        var answer = await AskAsync(source, key);
+        var answer = await GetFingerprintAsync(source, key);
         var material = File.ReadAllBytes(FilePath);
         using var clearedOnExit = new ClearedBytes(material);
-        var isSame = MaterialCheck.Gives(SpecOf(key), material, _challenge, answer); // null: can't be computed here
+        var isSame = MaterialCheck.MatchesAnswer(SpecOf(key), material, _challenge, answer); // null: can't be computed here
         return isSame == false ? MoveResult.Failed($"{FileName} is not the material of this key, and was not imported; correct the file") : null;
     }
 
@@ -69,7 +69,7 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
             return new(MoveOutcome.Replaced, $"{arnNote}its material can't leave the KMS; {nextStep}");
         }
 
-        var isMissing = IsMissingIn(copy);
+        var isMissing = LacksMaterial(copy);
         if (isMissing && LacksFile)
         {
             return MoveResult.Stays($"{arnNote}its material was imported; give --material a folder with {FileName}");
@@ -105,7 +105,7 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
         return MoveResult.Failed($"{arnNote}the copy has other material{disabledNote}; schedule its deletion, correct {FileName}, and add --loosen");
     }
 
-    private static bool IsMissingIn(JsonObject? copy) => copy is null || copy.Field("KeyState") == "PendingImport";
+    private static bool LacksMaterial(JsonObject? copy) => copy is null || copy.Field("KeyState") == "PendingImport";
 
     private string DescribeArn(JsonObject copy) => copy.Field("Arn") == key.Field("Arn") ? "same ARN; " : $"now {copy.Field("Arn")}; ";
 
@@ -135,8 +135,8 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
     // A copy that differs is disabled, because it may already have the original's aliases.
     private async Task<bool> VerifyAsync(JsonObject copy, bool isDryRun)
     {
-        var expected = await AskAsync(source, key);
-        var actual = await AskAsync(target, copy);
+        var expected = await GetFingerprintAsync(source, key);
+        var actual = await GetFingerprintAsync(target, copy);
         var isSame = expected is not [] && expected.SequenceEqual(actual);
         if (!isSame && !isDryRun)
         {
@@ -146,5 +146,6 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
         return isSame;
     }
 
-    private Task<byte[]> AskAsync(MigrationKms kms, JsonObject metadata) => MaterialCheck.AskAsync(kms, metadata.Field("Arn"), SpecOf(key), _challenge);
+    private Task<byte[]> GetFingerprintAsync(MigrationKms kms, JsonObject metadata) =>
+        MaterialCheck.GetMacOrPublicKeyAsync(kms, metadata.Field("Arn"), SpecOf(key), _challenge);
 }

@@ -13,7 +13,7 @@ internal sealed class KeyAttachments(
 )
 {
     /// <summary>Returns the ids of the keys that these aliases name in the target.</summary>
-    public IEnumerable<string> TargetsOf(List<string> aliases) => aliases.SelectMany(alias => targetAliases[alias]);
+    public IEnumerable<string> FindKeyIdsInTarget(List<string> aliases) => aliases.SelectMany(alias => targetAliases[alias]);
 
     /// <param name="key">The original's metadata.</param>
     /// <param name="copy">The counterpart's metadata. Null in a dry run, if the counterpart does not exist.</param>
@@ -34,14 +34,14 @@ internal sealed class KeyAttachments(
         }
         catch (KmsClientException refused)
         {
-            report.Add("grants", key.Field("Arn"), KmsMigration.Failure(refused));
+            report.Add("grants", key.Field("Arn"), KmsMigration.ToFailedResult(refused));
         }
     }
 
     private async Task CopyGrantsAsync(JsonObject key, string copyId, bool mayLoosen)
     {
-        var unmatchedInTarget = copyId is "" ? [] : await target.GrantsAsync(copyId); // "": a dry run without a copy
-        foreach (var grant in await source.GrantsAsync(key.Field("Arn")))
+        var unmatchedInTarget = copyId is "" ? [] : await target.ListGrantsAsync(copyId); // "": a dry run without a copy
+        foreach (var grant in await source.ListGrantsAsync(key.Field("Arn")))
         {
             var match = unmatchedInTarget.Find(other => JsonNode.DeepEquals(TermsOf(other), TermsOf(grant)));
             var isPresent = match is not null && unmatchedInTarget.Remove(match); // Each grant can match only once.
@@ -76,7 +76,7 @@ internal sealed class KeyAttachments(
         }
 
         return mayLoosen
-            ? await ChangeAsync(() => target.CallAsync("CreateGrant", copyId, TermsOf(grant)))
+            ? await ApplyUnlessDryRunAsync(() => target.CallAsync("CreateGrant", copyId, TermsOf(grant)))
             : Loosening.Refuse("only the source has this grant", "copies it");
     }
 
@@ -100,10 +100,10 @@ internal sealed class KeyAttachments(
             return Loosening.Refuse(difference, "copies it");
         }
 
-        return await ChangeAsync(() => target.CallAsync(currentKeyId is null ? "CreateAlias" : "UpdateAlias", request));
+        return await ApplyUnlessDryRunAsync(() => target.CallAsync(currentKeyId is null ? "CreateAlias" : "UpdateAlias", request));
     }
 
-    private async Task<MoveResult> ChangeAsync(Func<Task> change)
+    private async Task<MoveResult> ApplyUnlessDryRunAsync(Func<Task> change)
     {
         try
         {
@@ -116,7 +116,7 @@ internal sealed class KeyAttachments(
         }
         catch (KmsClientException refused)
         {
-            return KmsMigration.Failure(refused);
+            return KmsMigration.ToFailedResult(refused);
         }
     }
 }

@@ -13,29 +13,29 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
 
     private string Arn => key.Field("Arn");
 
-    public static bool IsCopied(JsonObject tag) =>
+    public static bool ShouldCopyTag(JsonObject tag) =>
         tag.Field("TagKey") is not (Counterparts.OriginTag or Counterparts.WaitingTag or MaterialTag)
         && !tag.Field("TagKey").StartsWith("aws:", StringComparison.Ordinal);
 
     /// <summary>Enables the copy. Call this before copying grants and rotation: disabled keys refuse both.</summary>
-    public Task EnableAsync() => key.Field("KeyState") == "Enabled" ? ApplyAsync("state", CompareStateAsync) : Task.CompletedTask;
+    public Task EnableAsync() => key.Field("KeyState") == "Enabled" ? SyncSettingAsync("state", CompareStateAsync) : Task.CompletedTask;
 
     public async Task CopyAsync(bool bypassesLockoutCheck)
     {
-        await ApplyAsync("description", CompareDescriptionAsync);
-        await ApplyAsync("tags", CompareTagsAsync);
-        await ApplyAsync("rotation", CompareRotationAsync);
+        await SyncSettingAsync("description", CompareDescriptionAsync);
+        await SyncSettingAsync("tags", CompareTagsAsync);
+        await SyncSettingAsync("rotation", CompareRotationAsync);
         if (key.Field("KeyState") != "Enabled")
         {
-            await ApplyAsync("state", CompareStateAsync);
+            await SyncSettingAsync("state", CompareStateAsync);
         }
 
         // The policy comes last, because it may take the rights for the other changes away.
-        await ApplyAsync("policy", () => ComparePolicyAsync(bypassesLockoutCheck));
+        await SyncSettingAsync("policy", () => ComparePolicyAsync(bypassesLockoutCheck));
     }
 
     // Applies and reports the change that compare returns. It returns null if the copy needs no change.
-    private async Task ApplyAsync(string name, Func<Task<Change?>> compare)
+    private async Task SyncSettingAsync(string name, Func<Task<Change?>> compare)
     {
         try
         {
@@ -62,7 +62,7 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
         }
         catch (KmsClientException refused)
         {
-            report.Add(name, Arn, KmsMigration.Failure(refused));
+            report.Add(name, Arn, KmsMigration.ToFailedResult(refused));
         }
     }
 
@@ -90,8 +90,8 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
 
     private async Task<Change?> ComparePolicyAsync(bool bypassesLockoutCheck)
     {
-        var wanted = await source.PolicyAsync(Arn);
-        var actual = await target.PolicyAsync(copyId);
+        var wanted = await source.GetPolicyAsync(Arn);
+        var actual = await target.GetPolicyAsync(copyId);
         var canLoosen = !PolicyOrder.IsWithin(wanted, actual);
         if (!canLoosen && PolicyOrder.IsWithin(actual, wanted))
         {
@@ -102,7 +102,7 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
         {
             ["PolicyName"] = "default",
             ["Policy"] = wanted,
-            [MigrationKms.Bypass] = bypassesLockoutCheck,
+            [MigrationKms.BypassLockoutCheck] = bypassesLockoutCheck,
         };
         var difference = canLoosen ? "the original's policy may allow more than the copy's" : "the original's policy is stricter";
         return new(difference, canLoosen, () => target.CallAsync("PutKeyPolicy", copyId, request));
@@ -111,8 +111,8 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
     // Policies can allow and deny by tags, so both adding and removing a tag can give access.
     private async Task<Change?> CompareTagsAsync()
     {
-        var wanted = (await source.TagsAsync(Arn)).FindAll(IsCopied);
-        var actual = (await target.TagsAsync(copyId)).FindAll(IsCopied);
+        var wanted = (await source.ListTagsAsync(Arn)).FindAll(ShouldCopyTag);
+        var actual = (await target.ListTagsAsync(copyId)).FindAll(ShouldCopyTag);
         var surplus = actual.Select(tag => tag.Field("TagKey")).Except(wanted.Select(tag => tag.Field("TagKey"))).ToList();
         var missing = wanted.FindAll(tag => !actual.Exists(other => JsonNode.DeepEquals(tag, other)));
         var names = string.Join(", ", missing.Select(tag => tag.Field("TagKey")).Concat(surplus));
@@ -142,7 +142,7 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
     {
         const string Enabled = "KeyRotationEnabled";
         const string Period = "RotationPeriodInDays";
-        var canRotate = ImportedMaterial.SpecOf(key) == ImportedMaterial.Symmetric && key.Field("Origin") != ImportedMaterial.Imported;
+        var canRotate = ImportedMaterial.SpecOf(key) == ImportedMaterial.Symmetric && key.Field("Origin") != ImportedMaterial.ExternalOrigin;
         if (!canRotate || await ReadCopyAsync("KeyState") != "Enabled")
         {
             return null;

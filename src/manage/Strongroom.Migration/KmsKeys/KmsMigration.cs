@@ -17,7 +17,7 @@ internal sealed class KmsMigration(MigrationKms source, MigrationKms target, Mig
         var keys = await source.ListAsync("Keys");
         var aliases = (await source.ListAsync("Aliases")).ToLookup(alias => alias.TargetKeyId(), alias => alias.Field("AliasName"));
         var counterparts = await Counterparts.FindAsync(target, report);
-        var attachments = new KeyAttachments(source, target, report, await target.AliasesAsync(), counterparts);
+        var attachments = new KeyAttachments(source, target, report, await target.ListAliasesAsync(), counterparts);
         foreach (var arn in report.Track(keys).Select(listed => listed.Field("KeyArn")))
         {
             try
@@ -27,12 +27,12 @@ internal sealed class KmsMigration(MigrationKms source, MigrationKms target, Mig
             }
             catch (KmsClientException refused)
             {
-                report.Add("key", arn, Failure(refused));
+                report.Add("key", arn, ToFailedResult(refused));
             }
         }
     }
 
-    public static MoveResult Failure(KmsClientException refused) =>
+    public static MoveResult ToFailedResult(KmsClientException refused) =>
         MoveResult.Failed(RemedyFor(refused) is { } remedy ? $"{refused.Message.TrimEnd('.')}. {remedy}" : refused.Message);
 
     private static string? RemedyFor(KmsClientException refused) =>
@@ -41,17 +41,17 @@ internal sealed class KmsMigration(MigrationKms source, MigrationKms target, Mig
             : Array.Find(Remedies, row => refused.Message.Contains(row.Cause, StringComparison.Ordinal)).Remedy;
 
     private static (string Spec, string Usage, bool IsImported) KindOf(JsonObject key) =>
-        (ImportedMaterial.SpecOf(key), key.Field("KeyUsage"), key.Field("Origin") == ImportedMaterial.Imported);
+        (ImportedMaterial.SpecOf(key), key.Field("KeyUsage"), key.Field("Origin") == ImportedMaterial.ExternalOrigin);
 
     // Returns why the key can't be migrated, or null if it can.
-    private static MoveResult? ObstacleOf(JsonObject key, JsonObject? copy)
+    private static MoveResult? FindObstacle(JsonObject key, JsonObject? copy)
     {
         if (key.Field("KeyManager") == "AWS")
         {
             return MoveResult.Stays("an AWS service manages it");
         }
 
-        if (Counterparts.IsEnding(key))
+        if (Counterparts.IsPendingDeletion(key))
         {
             // The copy is not disabled, because the originals are also deleted after the switch, when programs use the copies.
             return copy?.Field("KeyState") == "Enabled"
@@ -81,12 +81,12 @@ internal sealed class KmsMigration(MigrationKms source, MigrationKms target, Mig
     private async Task MoveAsync(JsonObject key, List<string> aliases, Counterparts counterparts, KeyAttachments attachments)
     {
         var arn = key.Field("Arn");
-        var earlierCopy = counterparts.Of(arn);
-        var isAwaited = earlierCopy is not null && counterparts.IsWaiting(earlierCopy.Field("KeyId"));
+        var earlierCopy = counterparts.FindCopy(arn);
+        var isAwaited = earlierCopy is not null && counterparts.AwaitsMaterial(earlierCopy.Field("KeyId"));
         var material = new ImportedMaterial(source, target, key, options.MaterialFolder, isAwaited);
-        var likelyIds = attachments.TargetsOf(aliases).Append(key.Field("KeyId"));
-        var obstacle = ObstacleOf(key, earlierCopy);
-        if (earlierCopy is null && !options.Loosens && counterparts.WithdrawalOf(arn, likelyIds) is { } withdrawal)
+        var likelyIds = attachments.FindKeyIdsInTarget(aliases).Append(key.Field("KeyId"));
+        var obstacle = FindObstacle(key, earlierCopy);
+        if (earlierCopy is null && !options.Loosens && counterparts.DescribeWithdrawal(arn, likelyIds) is { } withdrawal)
         {
             obstacle ??= Loosening.Refuse(withdrawal, "creates a new copy");
         }
@@ -131,9 +131,9 @@ internal sealed class KmsMigration(MigrationKms source, MigrationKms target, Mig
         var arn = key.Field("Arn");
         var request = key.Pick("Description", "KeyUsage", "Origin", "MultiRegion");
         request["KeySpec"] = ImportedMaterial.SpecOf(key);
-        request["Policy"] = await source.PolicyAsync(arn);
-        request[MigrationKms.Bypass] = options.BypassesLockoutCheck;
-        var tags = (await source.TagsAsync(arn)).FindAll(KeySettings.IsCopied);
+        request["Policy"] = await source.GetPolicyAsync(arn);
+        request[MigrationKms.BypassLockoutCheck] = options.BypassesLockoutCheck;
+        var tags = (await source.ListTagsAsync(arn)).FindAll(KeySettings.ShouldCopyTag);
         string[] marks = awaitsMaterial ? [Counterparts.OriginTag, Counterparts.WaitingTag] : [Counterparts.OriginTag];
 
         // Strongroom (the only KMS that keeps ids) does not count these tags. Elsewhere, drop those that don't fit.

@@ -12,7 +12,7 @@ internal static class MaterialCheck
     public static bool IsHmac(string spec) => spec.StartsWith("HMAC_", StringComparison.Ordinal);
 
     /// <summary>Returns the MAC of the message, or the SubjectPublicKeyInfo.</summary>
-    public static async Task<byte[]> AskAsync(MigrationKms kms, string key, string spec, byte[] message)
+    public static async Task<byte[]> GetMacOrPublicKeyAsync(MigrationKms kms, string key, string spec, byte[] message)
     {
         var request = new JsonObject
         {
@@ -23,8 +23,8 @@ internal static class MaterialCheck
         return Convert.FromBase64String(answer.Field(IsHmac(spec) ? "Mac" : "PublicKey"));
     }
 
-    /// <summary>Whether the material gives this result of <see cref="AskAsync"/>. Null if the result can't be computed here.</summary>
-    public static bool? Gives(string spec, byte[] material, byte[] message, byte[] answer)
+    /// <summary>Whether the material gives this result of <see cref="GetMacOrPublicKeyAsync"/>. Null if the result can't be computed here.</summary>
+    public static bool? MatchesAnswer(string spec, byte[] material, byte[] message, byte[] answer)
     {
         try
         {

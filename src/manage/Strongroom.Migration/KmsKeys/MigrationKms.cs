@@ -6,7 +6,7 @@ namespace Strongroom.Migration.KmsKeys;
 /// <summary>The source or the target of a migration. It hides the differences between AWS KMS, its emulators and Strongroom.</summary>
 internal sealed class MigrationKms(KmsAccess access, TimeProvider time, CancellationToken cancel) : IDisposable
 {
-    public const string Bypass = "BypassPolicyLockoutSafetyCheck";
+    public const string BypassLockoutCheck = "BypassPolicyLockoutSafetyCheck";
     private readonly KmsConnection _connection = new(access, time);
 
     /// <summary>The spec of the wrapping key. Generating that key takes most of an import's time.</summary>
@@ -80,11 +80,11 @@ internal sealed class MigrationKms(KmsAccess access, TimeProvider time, Cancella
         _connection.ListAsync(operation ?? $"List{member}", member, key is null ? [] : new() { ["KeyId"] = key }, cancel);
 
     /// <summary>Returns the key id of each alias.</summary>
-    public async Task<ILookup<string, string>> AliasesAsync() =>
+    public async Task<ILookup<string, string>> ListAliasesAsync() =>
         (await ListAsync("Aliases")).ToLookup(alias => alias.Field("AliasName"), alias => alias.TargetKeyId());
 
     /// <summary>Lists a key's grants. local-kms has none, and its versions refuse the call in two ways.</summary>
-    public async Task<List<JsonObject>> GrantsAsync(string key)
+    public async Task<List<JsonObject>> ListGrantsAsync(string key)
     {
         try
         {
@@ -97,12 +97,12 @@ internal sealed class MigrationKms(KmsAccess access, TimeProvider time, Cancella
         }
     }
 
-    public Task<List<JsonObject>> TagsAsync(string key) => ListAsync("Tags", key, "ListResourceTags");
+    public Task<List<JsonObject>> ListTagsAsync(string key) => ListAsync("Tags", key, "ListResourceTags");
 
     public Task UntagAsync(string key, IEnumerable<string> names) =>
         CallAsync("UntagResource", key, new() { ["TagKeys"] = new JsonArray([.. names.Select(name => JsonValue.Create(name))]) });
 
-    public async Task<string> PolicyAsync(string key) => (await CallAsync("GetKeyPolicy", key, new() { ["PolicyName"] = "default" })).Field("Policy");
+    public async Task<string> GetPolicyAsync(string key) => (await CallAsync("GetKeyPolicy", key, new() { ["PolicyName"] = "default" })).Field("Policy");
 
     public void Dispose() => _connection.Dispose();
 }

@@ -31,7 +31,7 @@ internal static class PolicyOrder
         && Statements(limit, denies: true).All(deny => Statements(policy, denies: true).Any(wider => Covers(wider, deny)));
 
     private static IEnumerable<JsonObject> Statements(JsonObject policy, bool denies) =>
-        Items(policy["Statement"]).OfType<JsonObject>().Where(statement => (statement.Field("Effect") == "Deny") == denies);
+        AsList(policy["Statement"]).OfType<JsonObject>().Where(statement => (statement.Field("Effect") == "Deny") == denies);
 
     /// <summary>Whether <paramref name="wide"/> applies to every request that <paramref name="narrow"/> applies to.</summary>
     private static bool Covers(JsonObject wide, JsonObject narrow) =>
@@ -40,10 +40,10 @@ internal static class PolicyOrder
                 member.Key switch
                 {
                     "Sid" => true,
-                    "Action" => Items(narrow["Action"]).All(action => Items(wide["Action"]).Any(pattern => Matches($"{pattern}", $"{action}"))),
-                    "Principal" => Leaves(narrow["Principal"]).IsSubsetOf(Leaves(wide["Principal"])),
+                    "Action" => AsList(narrow["Action"]).All(action => AsList(wide["Action"]).Any(pattern => Matches($"{pattern}", $"{action}"))),
+                    "Principal" => Flatten(narrow["Principal"]).IsSubsetOf(Flatten(wide["Principal"])),
                     "Condition" when wide["Condition"] is null => true,
-                    var name => Leaves(narrow[name]).SetEquals(Leaves(wide[name])),
+                    var name => Flatten(narrow[name]).SetEquals(Flatten(wide[name])),
                 }
             );
 
@@ -53,7 +53,7 @@ internal static class PolicyOrder
             : action.Equals(pattern, StringComparison.OrdinalIgnoreCase);
 
     // A single value means the same as a list with this value.
-    private static List<JsonNode?> Items(JsonNode? node) =>
+    private static List<JsonNode?> AsList(JsonNode? node) =>
         node switch
         {
             null => [],
@@ -62,11 +62,11 @@ internal static class PolicyOrder
         };
 
     /// <summary>Flattens JSON into one text for each value: the member names and the value, joined by \0.</summary>
-    private static HashSet<string> Leaves(JsonNode? node) =>
+    private static HashSet<string> Flatten(JsonNode? node) =>
         node switch
         {
-            JsonObject members => [.. members.SelectMany(member => Leaves(member.Value), (member, leaf) => $"{member.Key}\0{leaf}")],
+            JsonObject members => [.. members.SelectMany(member => Flatten(member.Value), (member, leaf) => $"{member.Key}\0{leaf}")],
             JsonArray and [] => ["\0"], // An empty list must differ from a missing member.
-            _ => [.. Items(node).Select(item => $"{item}")],
+            _ => [.. AsList(node).Select(item => $"{item}")],
         };
 }

@@ -45,7 +45,7 @@ internal sealed record LocalKey(string Spec, string Usage, byte[] Material, byte
             return ReadPair(entry.List, statedSpec, usage, pem);
         }
 
-        return entry.Metadata.Field("Origin") == ImportedMaterial.Imported
+        return entry.Metadata.Field("Origin") == ImportedMaterial.ExternalOrigin
             ? null
             : throw new FormatException("it has neither a list BackingKeys nor a PrivateKeyPem");
     }

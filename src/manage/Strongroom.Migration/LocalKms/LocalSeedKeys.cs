@@ -6,13 +6,13 @@ namespace Strongroom.Migration.LocalKms;
 /// <summary>Converts a seed file of local-kms into the keys of Strongroom's seed file.</summary>
 internal static class LocalSeedKeys
 {
-    public static bool AreIn(JsonObject seed) => seed.ContainsKey("Keys") && !seed.ContainsKey("keys");
+    public static bool IsLocalKmsFormat(JsonObject seed) => seed.ContainsKey("Keys") && !seed.ContainsKey("keys");
 
     /// <exception cref="FormatException">A key can't be read, or an alias has no key.</exception>
     public static SeedKey[] Read(JsonObject seed)
     {
         var aliases = (seed["Aliases"] as JsonArray ?? []).OfType<JsonObject>().ToLookup(alias => alias.TargetKeyId(), SeedEntry.AliasNameOf);
-        SeedKey[] keys = [.. SeedEntry.AllOf(seed).Select(entry => Read(entry) with { Aliases = [.. aliases[entry.Id]] })];
+        SeedKey[] keys = [.. SeedEntry.ReadAll(seed).Select(entry => Read(entry) with { Aliases = [.. aliases[entry.Id]] })];
         if (aliases.ExceptBy(keys.Select(key => key.Id), names => names.Key).FirstOrDefault() is { } aliasesWithoutKey)
         {
             throw new FormatException($"{aliasesWithoutKey.First()} has the TargetKeyId '{aliasesWithoutKey.Key}', but the file has no such key");
@@ -34,7 +34,7 @@ internal static class LocalSeedKeys
             var spec = key?.Spec ?? MetadataText("KeySpec") ?? ImportedMaterial.Symmetric;
             var origin = MetadataText("Origin") ?? "AWS_KMS";
             var isSymmetric = spec == ImportedMaterial.Symmetric;
-            var canRotate = isSymmetric && origin != ImportedMaterial.Imported;
+            var canRotate = isSymmetric && origin != ImportedMaterial.ExternalOrigin;
             return new(
                 entry.Id,
                 key is { IsSecretKey: true } ? Convert.ToHexString(key.Material) : null,

@@ -16,18 +16,18 @@ internal sealed partial class SeedCopies(MigrationKms kms, MigrationReport repor
     public static bool KeepsId(string id) => KmsId().IsMatch(id);
 
     /// <summary>Returns the id of the key in the KMS. Null if the key needs a new id and has not been created.</summary>
-    public string? IdOf(string id) => KeepsId(id) ? id : _newIds.GetValueOrDefault(id);
+    public string? FindIdInKms(string id) => KeepsId(id) ? id : _newIds.GetValueOrDefault(id);
 
     /// <summary>Returns the key's metadata, or null.</summary>
     public async Task<JsonObject?> FindAsync(string id)
     {
         // An earlier run may have created the key with a new id. Its tag then has the old one.
-        if (IdOf(id) is null)
+        if (FindIdInKms(id) is null)
         {
             var counterparts = await _counterparts.Value;
-            if (counterparts.Of(OriginOf(id)) is not { } copy)
+            if (counterparts.FindCopy(OriginTagValueOf(id)) is not { } copy)
             {
-                if (!loosens && counterparts.WithdrawalOf(OriginOf(id), []) is { } withdrawal)
+                if (!loosens && counterparts.DescribeWithdrawal(OriginTagValueOf(id), []) is { } withdrawal)
                 {
                     throw new KmsClientException($"{withdrawal}; --loosen creates a new copy");
                 }
@@ -40,7 +40,7 @@ internal sealed partial class SeedCopies(MigrationKms kms, MigrationReport repor
 
         try
         {
-            return await kms.DescribeAsync(IdOf(id)!);
+            return await kms.DescribeAsync(FindIdInKms(id)!);
         }
         catch (KmsClientException missing) when (missing.Code == "NotFoundException")
         {
@@ -54,7 +54,7 @@ internal sealed partial class SeedCopies(MigrationKms kms, MigrationReport repor
         var request = entry.Metadata.Pick("Description");
         request["KeySpec"] = key.Spec;
         request["KeyUsage"] = key.Usage;
-        request["Origin"] = ImportedMaterial.Imported;
+        request["Origin"] = ImportedMaterial.ExternalOrigin;
         if (KeepsId(entry.Id))
         {
             request["NewKeyId"] = entry.Id;
@@ -63,14 +63,14 @@ internal sealed partial class SeedCopies(MigrationKms kms, MigrationReport repor
             return entry.Id;
         }
 
-        request["Tags"] = new JsonArray(new JsonObject { ["TagKey"] = Counterparts.OriginTag, ["TagValue"] = OriginOf(entry.Id) });
+        request["Tags"] = new JsonArray(new JsonObject { ["TagKey"] = Counterparts.OriginTag, ["TagValue"] = OriginTagValueOf(entry.Id) });
         var created = await kms.CreateKeyAsync(request, id: null, loosens);
         _newIds[entry.Id] = created.Field("KeyId");
         return _newIds[entry.Id];
     }
 
     // examples/from-aws-kms/reencrypt reads this form too.
-    private static string OriginOf(string id) => $"local-kms:key/{id}";
+    private static string OriginTagValueOf(string id) => $"local-kms:key/{id}";
 
     [GeneratedRegex(@"\A([0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|mrk-[0-9a-f]{32})\z")]
     private static partial Regex KmsId();

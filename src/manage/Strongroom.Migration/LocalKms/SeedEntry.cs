@@ -17,7 +17,7 @@ internal sealed record SeedEntry(string List, JsonObject Entry)
     /// In the oldest layout, Keys is a list of AES keys. In the next one, it contains lists such as Symmetric.Aes and Asymmetric.Rsa. With
     /// <c>Version: 2</c>, it is one list again, and each entry has a KeySpec.
     /// </summary>
-    public static List<SeedEntry> AllOf(JsonObject seed)
+    public static List<SeedEntry> ReadAll(JsonObject seed)
     {
         var lists = seed["Keys"] is JsonObject groups
             ? groups.Select(group => group.Value).OfType<JsonObject>().SelectMany(kinds => kinds)

@@ -12,12 +12,12 @@ internal sealed class SeedMigration(MigrationKms kms, MigrationReport report, bo
     /// <exception cref="FormatException">The file has no keys.</exception>
     public async Task RunAsync(JsonObject seed)
     {
-        foreach (var place in UnreadMembers.In(seed))
+        foreach (var place in UnreadMembers.Find(seed))
         {
             report.Warn($"{place} is ignored. Check its spelling and its indentation.");
         }
 
-        var entries = SeedEntry.AllOf(seed);
+        var entries = SeedEntry.ReadAll(seed);
         if (entries is [])
         {
             throw new FormatException("it has no keys");
@@ -26,7 +26,7 @@ internal sealed class SeedMigration(MigrationKms kms, MigrationReport report, bo
         HashSet<string> usableIds = [];
         foreach (var entry in report.Track(entries))
         {
-            var result = await TryAsync(() => MoveKeyAsync(entry));
+            var result = await CatchFailureAsync(() => MoveKeyAsync(entry));
             if (result.Outcome is MoveOutcome.Moved or MoveOutcome.Present)
             {
                 usableIds.Add(entry.Id);
@@ -40,19 +40,19 @@ internal sealed class SeedMigration(MigrationKms kms, MigrationReport report, bo
             }
         }
 
-        var existingAliases = await kms.AliasesAsync();
+        var existingAliases = await kms.ListAliasesAsync();
         foreach (var alias in report.Track((seed["Aliases"] as JsonArray ?? []).OfType<JsonObject>(), "Aliases"))
         {
             var name = SeedEntry.AliasNameOf(alias);
             var id = alias.TargetKeyId();
             var result = usableIds.Contains(id)
-                ? await TryAsync(() => MoveAliasAsync(name, id, existingAliases[name].FirstOrDefault()))
+                ? await CatchFailureAsync(() => MoveAliasAsync(name, id, existingAliases[name].FirstOrDefault()))
                 : MoveResult.Stays("its key was not moved");
             report.Add("alias", name, result);
         }
     }
 
-    private static async Task<MoveResult> TryAsync(Func<Task<MoveResult>> move)
+    private static async Task<MoveResult> CatchFailureAsync(Func<Task<MoveResult>> move)
     {
         try
         {
@@ -68,7 +68,7 @@ internal sealed class SeedMigration(MigrationKms kms, MigrationReport report, bo
     {
         if (!SeedCopies.KeepsId(entry.Id))
         {
-            var change = $"its id is not a UUID in lower case, so programs must use an alias or the new id {_copies.IdOf(entry.Id)}".TrimEnd();
+            var change = $"its id is not a UUID in lower case, so programs must use an alias or the new id {_copies.FindIdInKms(entry.Id)}".TrimEnd();
             detail = detail is "" ? change : $"{detail}; {change}";
         }
 
@@ -79,14 +79,14 @@ internal sealed class SeedMigration(MigrationKms kms, MigrationReport report, bo
     {
         if (currentKeyId is not null)
         {
-            return currentKeyId == _copies.IdOf(id)
+            return currentKeyId == _copies.FindIdInKms(id)
                 ? new(MoveOutcome.Present, Detail: "")
                 : MoveResult.Failed($"the KMS has this alias for the key {currentKeyId}");
         }
 
         if (!report.IsDryRun)
         {
-            await kms.CallAsync("CreateAlias", new JsonObject { ["AliasName"] = name, ["TargetKeyId"] = _copies.IdOf(id) });
+            await kms.CallAsync("CreateAlias", new JsonObject { ["AliasName"] = name, ["TargetKeyId"] = _copies.FindIdInKms(id) });
         }
 
         return new(MoveOutcome.Moved, Detail: "");
@@ -106,7 +106,7 @@ internal sealed class SeedMigration(MigrationKms kms, MigrationReport report, bo
         }
 
         var copy = await _copies.FindAsync(entry.Id);
-        if (copy is not null && (copy.Field("KeySpec"), copy.Field("KeyUsage"), copy.Field("Origin")) != (key.Spec, key.Usage, ImportedMaterial.Imported))
+        if (copy is not null && (copy.Field("KeySpec"), copy.Field("KeyUsage"), copy.Field("Origin")) != (key.Spec, key.Usage, ImportedMaterial.ExternalOrigin))
         {
             return MoveResult.Failed("the KMS has another kind of key with this id");
         }
@@ -140,15 +140,15 @@ internal sealed class SeedMigration(MigrationKms kms, MigrationReport report, bo
             return symmetricResult ?? new(outcome, Detail: "");
         }
 
-        return await IsSameAsync(id, key)
+        return await HasSameMaterialAsync(id, key)
             ? new(outcome, $"verified by {(key.PublicKey is null ? "a MAC" : "its public key")}")
             : MoveResult.Failed("the KMS has other material under this id");
     }
 
-    private async Task<bool> IsSameAsync(string id, LocalKey key)
+    private async Task<bool> HasSameMaterialAsync(string id, LocalKey key)
     {
         var message = Challenge.Create();
-        var answer = await MaterialCheck.AskAsync(kms, id, key.Spec, message);
-        return MaterialCheck.Gives(key.Spec, key.Material, message, answer) == true;
+        var answer = await MaterialCheck.GetMacOrPublicKeyAsync(kms, id, key.Spec, message);
+        return MaterialCheck.MatchesAnswer(key.Spec, key.Material, message, answer) == true;
     }
 }

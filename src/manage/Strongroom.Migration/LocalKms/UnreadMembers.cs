@@ -5,37 +5,37 @@ namespace Strongroom.Migration.LocalKms;
 /// <summary>Finds the members of a local-kms file that have no effect. They are not refused, because local-kms ignores unknown members too.</summary>
 internal static class UnreadMembers
 {
-    private static readonly string[] OfMaterial = ["BackingKeys", "PrivateKeyPem", "PrivateKeyHex"];
+    private static readonly string[] MaterialMembers = ["BackingKeys", "PrivateKeyPem", "PrivateKeyHex"];
 
-    public static IEnumerable<string> In(JsonObject seed) =>
+    public static IEnumerable<string> Find(JsonObject seed) =>
         [
             .. UnknownMembers(seed, "the file", "Version", "Keys", "Aliases", "hsm", "roles"),
-            .. seed["Keys"] is JsonObject groups ? groups.SelectMany(group => InGroup(group.Value, $"Keys.{group.Key}")) : InList(seed["Keys"], "Keys"),
-            .. SeedEntry.AllOf(seed).SelectMany(InKey),
-            .. InList(seed["Aliases"], "Aliases"),
+            .. seed["Keys"] is JsonObject groups ? groups.SelectMany(group => FindInGroup(group.Value, $"Keys.{group.Key}")) : FindInList(seed["Keys"], "Keys"),
+            .. SeedEntry.ReadAll(seed).SelectMany(FindInKey),
+            .. FindInList(seed["Aliases"], "Aliases"),
             .. (seed["Aliases"] as JsonArray ?? []).OfType<JsonObject>().SelectMany(alias => UnknownMembers(alias, "an alias", "AliasName", "TargetKeyId")),
         ];
 
-    private static IEnumerable<string> InGroup(JsonNode? group, string place) =>
-        group is JsonObject lists ? lists.SelectMany(list => InList(list.Value, $"{place}.{list.Key}")) : PlaceIfPresent(group, place);
+    private static IEnumerable<string> FindInGroup(JsonNode? group, string place) =>
+        group is JsonObject lists ? lists.SelectMany(list => FindInList(list.Value, $"{place}.{list.Key}")) : PlaceIfPresent(group, place);
 
     // Returns the entries that are not mappings, or the list's own place if it is not a list.
-    private static IEnumerable<string> InList(JsonNode? list, string place) =>
+    private static IEnumerable<string> FindInList(JsonNode? list, string place) =>
         list is JsonArray entries
             ? entries.Index().Where(entry => entry.Item is not JsonObject).Select(entry => $"entry {entry.Index + 1} of {Printable.Text(place)}")
             : PlaceIfPresent(list, place);
 
     private static string[] PlaceIfPresent(JsonNode? member, string place) => member is null ? [] : [Printable.Text(place)];
 
-    private static IEnumerable<string> InKey(SeedEntry key)
+    private static IEnumerable<string> FindInKey(SeedEntry key)
     {
         var hasInlineMaterial = key.Material == key.Entry;
-        string[] known = ["KeyId", "Metadata", "Material", "NextKeyRotation", .. hasInlineMaterial ? OfMaterial : []];
+        string[] known = ["KeyId", "Metadata", "Material", "NextKeyRotation", .. hasInlineMaterial ? MaterialMembers : []];
         return
         [
             .. UnknownMembers(key.Entry, $"the key {key}", known),
             .. UnknownMembers(key.Metadata, $"the Metadata of the key {key}", "KeyId", "KeySpec", "KeyUsage", "Description", "Origin"),
-            .. hasInlineMaterial ? [] : UnknownMembers(key.Material, $"the Material of the key {key}", OfMaterial),
+            .. hasInlineMaterial ? [] : UnknownMembers(key.Material, $"the Material of the key {key}", MaterialMembers),
         ];
     }
 

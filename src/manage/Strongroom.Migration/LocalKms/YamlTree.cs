@@ -6,7 +6,7 @@ namespace Strongroom.Migration.LocalKms;
 /// <summary>Reads the first document of a YAML file, with its aliases and merge keys. Every scalar becomes a text or null.</summary>
 internal sealed class YamlTree(IParser parser)
 {
-    private const int Deepest = 16;
+    private const int MaxDepth = 16;
     private const string MergeKey = "<<";
 
     // Aliases can make a huge tree from a small file. So the size of the tree is limited: its characters, and a fixed amount for each node.
@@ -106,9 +106,9 @@ internal sealed class YamlTree(IParser parser)
     private void AddToSize(JsonNode? node, int depth, Mark place)
     {
         _size += SizeOfNode + (node is JsonValue text ? text.GetValue<string>().Length : 0);
-        if (depth > Deepest || _size > MaxSize)
+        if (depth > MaxDepth || _size > MaxSize)
         {
-            throw new FormatException($"line {place.Line} {(depth > Deepest ? "is nested too deeply" : "makes the document too large")}");
+            throw new FormatException($"line {place.Line} {(depth > MaxDepth ? "is nested too deeply" : "makes the document too large")}");
         }
 
         foreach (var (name, child) in node as JsonObject ?? [])

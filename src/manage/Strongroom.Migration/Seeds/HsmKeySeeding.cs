@@ -19,17 +19,17 @@ internal sealed class HsmKeySeeding(HsmSession session, HsmSeedKey key, Cancella
 
     private WireAttribute Label => new(Cka.Label, Encoding.UTF8.GetBytes(key.Label));
 
-    private WireAttribute Size =>
+    private WireAttribute SizeAttribute =>
         key switch
         {
-            { SecretLength: { } length } => Number(Cka.ValueLen, (ulong)length),
-            { Row.RsaBits: { } bits } => Number(Cka.ModulusBits, (ulong)bits),
-            _ => new(Cka.EcParams, key.Row!.Curve?.Oid ?? Ed25519),
+            { SecretLength: { } length } => NumberAttribute(Cka.ValueLen, (ulong)length),
+            { KmsSpec.RsaBits: { } bits } => NumberAttribute(Cka.ModulusBits, (ulong)bits),
+            _ => new(Cka.EcParams, key.KmsSpec!.Curve?.Oid ?? Ed25519),
         };
 
     public async Task RunAsync(bool checkOnly)
     {
-        var material = key.Read();
+        var material = key.ReadMaterial();
         using var clearedOnExit = new ClearedBytes(material);
         var handle = await EnsureKeyAsync(material, checkOnly);
         if (Class == Cko.PrivateKey && !checkOnly)
@@ -39,29 +39,30 @@ internal sealed class HsmKeySeeding(HsmSession session, HsmSeedKey key, Cancella
         }
     }
 
-    private static WireAttribute Flag(ulong type) => new(type, new byte[] { 1 });
+    private static WireAttribute TrueAttribute(ulong type) => new(type, new byte[] { 1 });
 
-    private static WireAttribute Number(ulong type, ulong value) => new(type, BitConverter.GetBytes(value));
+    private static WireAttribute NumberAttribute(ulong type, ulong value) => new(type, BitConverter.GetBytes(value));
 
-    private WireAttribute[] Names(ulong objectClass) => [Number(Cka.Class, objectClass), Number(Cka.KeyType, key.Kind.Type), Label, new(Cka.Id, key.IdBytes)];
+    private WireAttribute[] IdentityTemplate(ulong objectClass) =>
+        [NumberAttribute(Cka.Class, objectClass), NumberAttribute(Cka.KeyType, key.Kind.Type), Label, new(Cka.Id, key.IdBytes)];
 
-    private IEnumerable<WireAttribute> Uses(bool publicKey) =>
+    private IEnumerable<WireAttribute> UsageAttributes(bool publicKey) =>
         key.UsesOf(publicKey).Select(use => new WireAttribute(use.Type, BitConverter.GetBytes(use.IsOn)));
 
-    private WireAttribute[] PublicTemplate() => [.. Names(Cko.PublicKey), Flag(Cka.Token), .. Uses(publicKey: true)];
+    private WireAttribute[] PublicTemplate() => [.. IdentityTemplate(Cko.PublicKey), TrueAttribute(Cka.Token), .. UsageAttributes(publicKey: true)];
 
     private async Task<WireAttribute[]> ReadAsync(ulong handle, params ulong[] types) =>
         [.. types.Zip(await session.GetAttributesAsync(handle, types, cancel), (type, read) => new WireAttribute(type, read.Value.GetValueOrDefault()))];
 
-    private async Task<byte[]> ValueAsync(ulong handle, ulong type) => (await ReadAsync(handle, type))[0].Value.GetValueOrDefault().ToArray();
+    private async Task<byte[]> ReadValueAsync(ulong handle, ulong type) => (await ReadAsync(handle, type))[0].Value.GetValueOrDefault().ToArray();
 
     private async Task<bool> MatchesAsync(ulong handle, params WireAttribute[] template) => (await session.FindAsync(template, cancel)).Contains(handle);
 
     // Returns the handle of the secret or private key, or 0 if it is missing and must not be created.
     private async Task<ulong> EnsureKeyAsync(byte[]? material, bool checkOnly)
     {
-        WireAttribute[] template = [.. Names(Class), Flag(Cka.Token), .. Uses(publicKey: false)];
-        if (await session.FindAsync([Number(Cka.Class, Class), Label, Flag(Cka.Token)], cancel) is [var found, ..])
+        WireAttribute[] template = [.. IdentityTemplate(Class), TrueAttribute(Cka.Token), .. UsageAttributes(publicKey: false)];
+        if (await session.FindAsync([NumberAttribute(Cka.Class, Class), Label, TrueAttribute(Cka.Token)], cancel) is [var found, ..])
         {
             return await RequireSameAsync(found, material);
         }
@@ -78,16 +79,18 @@ internal sealed class HsmKeySeeding(HsmSession session, HsmSeedKey key, Cancella
     private async Task<ulong> RequireSameAsync(ulong existing, byte[]? material)
     {
         var fingerprint = Class == Cko.SecretKey ? Cka.CheckValue : Cka.PublicKeyInfo;
-        var hasSameSize = key.Row?.RsaBits is { } bits ? (await ValueAsync(existing, Cka.Modulus)).Length == bits / 8 : await MatchesAsync(existing, Size);
+        var hasSameSize = key.KmsSpec?.RsaBits is { } bits
+            ? (await ReadValueAsync(existing, Cka.Modulus)).Length == bits / 8
+            : await MatchesAsync(existing, SizeAttribute);
         var hasSameMaterial = true;
         if (material is not null)
         {
-            var existingValue = await ValueAsync(existing, fingerprint);
-            var temporary = await ImportAsync(material, Names(Class));
-            hasSameMaterial = Enumerable.SequenceEqual(existingValue, await ValueAsync(temporary, fingerprint));
+            var existingValue = await ReadValueAsync(existing, fingerprint);
+            var temporary = await ImportAsync(material, IdentityTemplate(Class));
+            hasSameMaterial = Enumerable.SequenceEqual(existingValue, await ReadValueAsync(temporary, fingerprint));
         }
 
-        return hasSameSize && hasSameMaterial && await MatchesAsync(existing, Names(Class))
+        return hasSameSize && hasSameMaterial && await MatchesAsync(existing, IdentityTemplate(Class))
             ? existing
             : throw new RefusalException(
                 $"The HSM has the key {key} with another spec, id or material than the seed file.",
@@ -98,7 +101,7 @@ internal sealed class HsmKeySeeding(HsmSession session, HsmSeedKey key, Cancella
     private async Task<ulong> GenerateAsync(WireAttribute[] template)
     {
         var mechanism = new WireMechanism(key.Kind.Generation, Shape: 0);
-        WireAttribute[] size = key.Kind.Type == Ckk.Rsa ? [Size, new(Cka.PublicExponent, Exponent)] : [Size];
+        WireAttribute[] size = key.Kind.Type == Ckk.Rsa ? [SizeAttribute, new(Cka.PublicExponent, Exponent)] : [SizeAttribute];
         return Class == Cko.SecretKey
             ? await session.GenerateKeyAsync(mechanism, [.. template, .. size], cancel)
             : (await session.GenerateKeyPairAsync(mechanism, [.. PublicTemplate(), .. size], template, cancel)).PrivateHandle;
@@ -109,7 +112,7 @@ internal sealed class HsmKeySeeding(HsmSession session, HsmSeedKey key, Cancella
     {
         using var aes = Aes.Create();
         var transportKey = await session.CreateObjectAsync(
-            [Number(Cka.Class, Cko.SecretKey), Number(Cka.KeyType, Ckk.Aes), new(Cka.Value, aes.Key), Flag(Cka.Unwrap)],
+            [NumberAttribute(Cka.Class, Cko.SecretKey), NumberAttribute(Cka.KeyType, Ckk.Aes), new(Cka.Value, aes.Key), TrueAttribute(Cka.Unwrap)],
             cancel
         );
         var handle = await session.UnwrapKeyAsync(new(Ckm.AesKeyWrapKwp, 0), transportKey, aes.EncryptKeyWrapPadded(material), template, cancel);
@@ -119,13 +122,13 @@ internal sealed class HsmKeySeeding(HsmSession session, HsmSeedKey key, Cancella
 
     private async Task EnsureCertificateAsync()
     {
-        WireAttribute[] names = [Number(Cka.Class, Cko.Certificate), Label, new(Cka.Id, key.IdBytes), Flag(Cka.Token)];
+        WireAttribute[] names = [NumberAttribute(Cka.Class, Cko.Certificate), Label, new(Cka.Id, key.IdBytes), TrueAttribute(Cka.Token)];
         if (key.Certificate is not null && await session.FindAsync(names, cancel) is [])
         {
             using var certificate = X509Certificate2.CreateFromPem(key.Certificate);
             WireAttribute[] content =
             [
-                Number(Cka.CertificateType, X509),
+                NumberAttribute(Cka.CertificateType, X509),
                 new(Cka.Subject, certificate.SubjectName.RawData),
                 new(Cka.Issuer, certificate.IssuerName.RawData),
                 new(Cka.Value, certificate.RawData),
@@ -137,7 +140,7 @@ internal sealed class HsmKeySeeding(HsmSession session, HsmSeedKey key, Cancella
     private async Task EnsurePublicKeyAsync(ulong privateKey)
     {
         var values = await ReadAsync(privateKey, key.Kind.Type == Ckk.Rsa ? [Cka.Modulus, Cka.PublicExponent] : [Cka.EcParams, Cka.EcPoint]);
-        if (await session.FindAsync([.. Names(Cko.PublicKey), .. values], cancel) is [])
+        if (await session.FindAsync([.. IdentityTemplate(Cko.PublicKey), .. values], cancel) is [])
         {
             await session.CreateObjectAsync([.. PublicTemplate(), .. values], cancel);
         }

@@ -10,7 +10,7 @@ internal sealed record HsmSeed(HsmSeed.User[]? Users = null, HsmSeedKey[]? Keys 
 {
     private const int MaxEntries = 1000;
     private const string CryptoUser = "crypto-user";
-    private static readonly StringComparer Names = StringComparer.OrdinalIgnoreCase;
+    private static readonly StringComparer NameComparer = StringComparer.OrdinalIgnoreCase;
 
     internal sealed record User(string Name, string Password, string Role = CryptoUser)
     {
@@ -47,10 +47,10 @@ internal sealed record HsmSeed(HsmSeed.User[]? Users = null, HsmSeedKey[]? Keys 
         var pin = defaultPin.Split(':', 2);
         var defaultOwner = new User(Name: pin[0], Password: pin[^1]);
         var step = "the login of admin"; // named in the error if the HSM refuses
-        var keysByOwner = (Keys ?? []).ToLookup(key => key.Owner ?? defaultOwner.Name, Names);
-        var everyone = users.Append(defaultOwner).DistinctBy(user => user.Name, Names).ToArray();
+        var keysByOwner = (Keys ?? []).ToLookup(key => key.Owner ?? defaultOwner.Name, NameComparer);
+        var everyone = users.Append(defaultOwner).DistinctBy(user => user.Name, NameComparer).ToArray();
         var cryptoUsers = everyone.Where(user => user.Role == CryptoUser).Select(user => user.Name);
-        if (keysByOwner.FirstOrDefault(keys => !cryptoUsers.Contains(keys.Key, Names)) is { } orphans)
+        if (keysByOwner.FirstOrDefault(keys => !cryptoUsers.Contains(keys.Key, NameComparer)) is { } orphans)
         {
             var rule = $"must be {defaultOwner.Name} or a crypto user of the file";
             throw new RefusalException($"{path}: the owner of the key {orphans.First()} {rule}, not {orphans.Key}.");
@@ -64,7 +64,7 @@ internal sealed record HsmSeed(HsmSeed.User[]? Users = null, HsmSeedKey[]? Keys 
                 await using var admin = await connect();
                 await admin.LoginAsync(UserType.So, "admin", adminPassword, cancel);
                 var existingNames = (await admin.ListUsersAsync(cancel)).Select(user => user.Name);
-                missing = [.. users.ExceptBy(existingNames, user => user.Name, Names)];
+                missing = [.. users.ExceptBy(existingNames, user => user.Name, NameComparer)];
                 foreach (var user in checkOnly ? [] : missing)
                 {
                     step = $"the user {user}";
@@ -122,7 +122,7 @@ internal sealed record HsmSeed(HsmSeed.User[]? Users = null, HsmSeedKey[]? Keys 
             return $"the user {invalidUser} needs a name of up to 31 letters, digits and _, and a password of 8 to 32 bytes without a colon";
         }
 
-        if (users.GroupBy(user => user.Name, Names).FirstOrDefault(group => group.Count() > 1) is { } sameName)
+        if (users.GroupBy(user => user.Name, NameComparer).FirstOrDefault(group => group.Count() > 1) is { } sameName)
         {
             return $"two users have the name {sameName.Key}";
         }

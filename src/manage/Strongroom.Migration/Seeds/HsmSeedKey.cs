@@ -41,14 +41,14 @@ internal sealed record HsmSeedKey(
         AesLengths.Keys.Concat(KmsKeySpec.All.Where(spec => spec is { ParameterSet: null, Name: not KmsKeySpec.Symmetric }).Select(spec => spec.Name));
 
     /// <summary>Null for AES.</summary>
-    internal KmsKeySpec? Row => KmsKeySpec.Find(Spec);
+    internal KmsKeySpec? KmsSpec => KmsKeySpec.Find(Spec);
 
-    internal int? SecretLength => Row is null ? AesLengths[Spec] : Row.SecretLength;
+    internal int? SecretLength => KmsSpec is null ? AesLengths[Spec] : KmsSpec.SecretLength;
 
     internal byte[] IdBytes => Id is null ? SHA256.HashData(Encoding.UTF8.GetBytes(Label))[..20] : Convert.FromHexString(Id);
 
     internal (ulong Type, ulong Generation, ulong[] Uses, ulong[] PublicUses) Kind =>
-        Row switch
+        KmsSpec switch
         {
             null => (Ckk.Aes, Ckm.AesKeyGen, [Cka.Encrypt, Cka.Decrypt], []),
             { SecretLength: not null } => (Ckk.GenericSecret, Ckm.GenericSecretKeyGen, [Cka.Sign, Cka.Verify], []),
@@ -81,14 +81,14 @@ internal sealed record HsmSeedKey(
     }
 
     /// <summary>Returns the bytes of a secret key, or a private key in PKCS#8. Null if the HSM must generate the key.</summary>
-    public byte[]? Read()
+    public byte[]? ReadMaterial()
     {
         if ((Material ?? PrivateKey) is null)
         {
             return null;
         }
 
-        return SecretLength is { } length ? SeedMaterial.ReadSecret(length, Material, PrivateKey) : SeedMaterial.Read(Row!, Material, PrivateKey);
+        return SecretLength is { } length ? SeedMaterial.ReadSecret(length, Material, PrivateKey) : SeedMaterial.Read(KmsSpec!, Material, PrivateKey);
     }
 
     public string? FindFault()
@@ -100,7 +100,7 @@ internal sealed record HsmSeedKey(
                 throw new FormatException($"\"spec\" must be one of {string.Join(", ", Specs)}");
             }
 
-            CryptographicOperations.ZeroMemory(Read()); // Throws if the material is not valid.
+            CryptographicOperations.ZeroMemory(ReadMaterial()); // Throws if the material is not valid.
             if (Uses?.Except(PossibleUses).Any() == true)
             {
                 throw new FormatException($"\"uses\" can have only {string.Join(", ", PossibleUses)}");

@@ -20,7 +20,7 @@ internal sealed class KmsSeed(string path, SeedKey[] keys, SeedRole[] roles, End
         SeedKey[] locatedKeys = [.. keys.Select(key => key with { Account = key.Account ?? original.Accounts[0], Region = key.Region ?? region })];
         Check(locatedKeys, original);
         var accounts = locatedKeys.Select(key => key.Account!).Distinct();
-        string[] withoutAdmin = [.. accounts.Where(account => Admin(original, account) is null)];
+        string[] withoutAdmin = [.. accounts.Where(account => FindUsableAdmin(original, account) is null)];
         var needsTemporaryUsers = withoutAdmin is not [];
         var accountsToUndo = WithAccounts(original).Accounts.Except(original.Accounts);
 
@@ -41,7 +41,7 @@ internal sealed class KmsSeed(string path, SeedKey[] keys, SeedRole[] roles, End
     }
 
     // Returns the user admin if it has an enabled access key. Only the first account's admin counts.
-    private static User? Admin(IdentityRecord all, string account)
+    private static User? FindUsableAdmin(IdentityRecord all, string account)
     {
         static bool IsUsableAdmin(User user) => user is { Name: EndpointFiles.Administrator, Keys: [{ IsDisabled: false }, ..] };
         return account == all.Accounts[0] ? Array.Find(all.Users, user => user.Account == account && IsUsableAdmin(user)) : null;
@@ -54,8 +54,8 @@ internal sealed class KmsSeed(string path, SeedKey[] keys, SeedRole[] roles, End
     {
         var now = TimeProvider.System.GetUtcNow();
         all = all.WithUser(account, TemporaryUser, now);
-        all = all.WithPolicy(all.Find(account, TemporaryUser), new UserPolicy("seed", Permissions));
-        return all.WithKey(all.Find(account, TemporaryUser), UniqueId.AccessKey(now));
+        all = all.WithPolicy(all.FindUser(account, TemporaryUser), new UserPolicy("seed", Permissions));
+        return all.WithKey(all.FindUser(account, TemporaryUser), UniqueId.NewAccessKey(now));
     }
 
     // Adds the accounts that the seed's keys and roles name, unless they exist.
@@ -107,7 +107,7 @@ internal sealed class KmsSeed(string path, SeedKey[] keys, SeedRole[] roles, End
         {
             try
             {
-                var caller = Admin(all, key.Account!) ?? all.Find(key.Account!, TemporaryUser);
+                var caller = FindUsableAdmin(all, key.Account!) ?? all.FindUser(key.Account!, TemporaryUser);
                 await send(caller, key.Region!, key.ToRequest(checkOnly));
             }
             catch (Exception refused) when (refused is AwsException or KmsClientException)

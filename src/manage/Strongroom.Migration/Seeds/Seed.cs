@@ -71,12 +71,12 @@ public sealed class Seed
         if (KmsKeyCount > 0 || _document.Roles is [_, ..])
         {
             var endpoint = new EndpointFiles(layout);
-            var region = (endpoint.Read() ?? throw EndpointFiles.Missing(layout)).Region;
+            var region = (endpoint.Read() ?? throw EndpointFiles.NoEndpointRefusal(layout)).Region;
             await new KmsSeed(_path, _document.Keys ?? [], _document.Roles ?? [], endpoint, send).ApplyAsync(region);
         }
 
         var keysWithMaterial = (_document.Hsm?.Keys ?? []).Where(key => (key.Material ?? key.PrivateKey) is not null);
-        KmsSeeding.NoteHsmKeys(layout, keysWithMaterial.Select(key => key.Label));
+        KmsSeeding.RecordSeededHsmKeys(layout, keysWithMaterial.Select(key => key.Label));
         await SeedHsmAsync(checkOnly: false);
 
         Task SeedHsmAsync(bool checkOnly) =>

@@ -43,14 +43,14 @@ internal sealed record SeedDocument(SeedKey[]? Keys = null, HsmSeed? Hsm = null,
             RefuseEmptyPolicies(tree);
             RefuseEmptyMaterial(tree);
             RefuseEmptyMaterial(tree["hsm"] as JsonObject);
-            if (!LocalSeedKeys.AreIn(tree))
+            if (!LocalSeedKeys.IsLocalKmsFormat(tree))
             {
-                return Bind(isJson ? text : tree.ToJsonString());
+                return Deserialize(isJson ? text : tree.ToJsonString());
             }
 
             var sections = new JsonObject { ["hsm"] = tree["hsm"]?.DeepClone(), ["roles"] = tree["roles"]?.DeepClone() };
-            var document = Bind(sections.ToJsonString());
-            return document with { Keys = LocalSeedKeys.Read(tree), Unread = [.. UnreadMembers.In(tree)] };
+            var document = Deserialize(sections.ToJsonString());
+            return document with { Keys = LocalSeedKeys.Read(tree), Unread = [.. UnreadMembers.Find(tree)] };
         }
         catch (JsonException wrong)
         {
@@ -90,7 +90,7 @@ internal sealed record SeedDocument(SeedKey[]? Keys = null, HsmSeed? Hsm = null,
         }
     }
 
-    private static SeedDocument Bind(string json) => SavedJson.Parse(json, SeedDocumentJson.Default.SeedDocument) ?? new();
+    private static SeedDocument Deserialize(string json) => SavedJson.Parse(json, SeedDocumentJson.Default.SeedDocument) ?? new();
 }
 
 [JsonSourceGenerationOptions(

@@ -20,12 +20,12 @@ internal sealed record SeedRole(string Name, string? Account = null, string? Pat
     /// <summary>Adds the role, or gives the existing one the seed's policies.</summary>
     public IdentityRecord AddTo(IdentityRecord all)
     {
-        var account = all.Account(Account);
+        var account = all.ResolveAccount(Account);
         var trust = Trust?.ToString() ?? $$"""{"Statement":[{"Effect":"Allow","Principal":{"AWS":"{{account}}"},"Action":"sts:AssumeRole"}]}""";
         all = Array.Find(all.AllRoles(), role => role.Account == account && role.Name == Name) is { } existing
             ? all.WithTrust(existing, Trust?.ToString(), maxSession: null)
             : all.WithRole(account, Name, trust, SessionSeconds, TimeProvider.System.GetUtcNow(), Path ?? "/");
         var stored = all.FindRole(account, Name);
-        return Policy is null ? all : all.WithPolicies(stored, IdentityChanges.Add(stored.Policies, new("seed", Policy.ToString()), Name));
+        return Policy is null ? all : all.WithPolicies(stored, IdentityChanges.AddPolicy(stored.Policies, new("seed", Policy.ToString()), Name));
     }
 }

@@ -28,7 +28,7 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
         foreach (var key in report.Track(contents.Keys))
         {
             var label = options.Prefix + (options.Label ?? key.Label);
-            var result = key.Obstacle is { } obstacle ? MoveResult.Failed(obstacle) : await TryAsync(() => MoveAsync(label, key));
+            var result = key.Obstacle is { } obstacle ? MoveResult.Failed(obstacle) : await CatchFailureAsync(() => MoveKeyAsync(label, key));
             report.Add($"{key.Kind} private key", label, result);
         }
 
@@ -39,17 +39,17 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
             var key = keysByHex[Convert.ToHexString(publicKey)].FirstOrDefault();
             var isKeyMoved = _movedKeys.TryGetValue(Convert.ToHexString(publicKey), out var namesOfMovedKey);
             string OwnLabel() => key?.Label ?? certificate.GetNameInfo(X509NameType.SimpleName, false);
-            var knownNames = isKeyMoved ? namesOfMovedKey : await FindNamesAsync(publicKey);
+            var knownNames = isKeyMoved ? namesOfMovedKey : await FindLabelAndIdAsync(publicKey);
             var (label, id) = knownNames ?? (options.Prefix + OwnLabel(), KeyImporter.IdOf(publicKey));
             var result =
                 key is null || isKeyMoved
-                    ? await TryAsync(() => Task.FromResult(Move(label, id, certificate)))
+                    ? await CatchFailureAsync(() => Task.FromResult(MoveCertificate(label, id, certificate)))
                     : MoveResult.Stays("its private key was not moved");
             report.Add("certificate", label, result);
         }
     }
 
-    private static async Task<MoveResult> TryAsync(Func<Task<MoveResult>> move)
+    private static async Task<MoveResult> CatchFailureAsync(Func<Task<MoveResult>> move)
     {
         try
         {
@@ -70,10 +70,10 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
             Ckk.EcMontgomery => [Derive],
             _ => [Sign],
         };
-        return ObjectAttributes.Of(Ck.Class.PrivateKey, (Ck.KeyType)key.Type).Allow(uses);
+        return ObjectAttributes.Of(Ck.Class.PrivateKey, (Ck.KeyType)key.Type).SetTrue(uses);
     }
 
-    private async Task<MoveResult> MoveAsync(string label, FileKey key)
+    private async Task<MoveResult> MoveKeyAsync(string label, FileKey key)
     {
         var publicKeyHex = Convert.ToHexString(key.PublicKey);
         var id = KeyImporter.IdOf(key.PublicKey);
@@ -85,7 +85,7 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
         using var clearKey = key.ToClearKey();
         var importer = new KeyImporter(_target, clearKey);
         var required = options.ForbidsExport ? new ObjectAttributes().Set(Extractable, false) : new();
-        var wanted = TokenTarget.TemplateOf(required, defaults: UsesOf(key).Allow(Token).Set(Label, label).Set(Id, id));
+        var wanted = TokenTarget.TemplateOf(required, defaults: UsesOf(key).SetTrue(Token).Set(Label, label).Set(Id, id));
         var existing = await importer.FindAsync(wanted);
         if (existing is null && !TryReserveLabel(label))
         {
@@ -103,14 +103,14 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
 
         // A key that was already stored may not be allowed to sign.
         var canSign = existing is null && key.Type is Ckk.Rsa or Ckk.Ec;
-        var isSameKey = canSign ? SignsLike(handle, key) : await importer.FindAsync(wanted) is not null;
+        var isSameKey = canSign ? SignsForPublicKey(handle, key) : await importer.FindAsync(wanted) is not null;
         if (!isSameKey)
         {
             return MoveResult.Failed("the key in the HSM is not the key in the file");
         }
 
         var stored = TokenObject.Read(token, handle);
-        var hasId = stored.Attributes[Id] is not [] || report.IsDryRun || TryGiveId(stored, id);
+        var hasId = stored.Attributes[Id] is not [] || report.IsDryRun || TrySetId(stored, id);
         var finalId = stored.Attributes[Id] is [_, ..] storedId ? storedId : id;
         _movedKeys[publicKeyHex] = (LabelOf(handle), finalId);
         var missingUses = (stored with { Attributes = UsesOf(key) }).UsesMissingIn(stored).ToArray();
@@ -129,12 +129,12 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
     // Returns false if an earlier key of this run, or a private key in the HSM, has the label.
     private bool TryReserveLabel(string label)
     {
-        var withLabel = ObjectAttributes.Of(Ck.Class.PrivateKey).Allow(Token).Set(Label, label);
+        var withLabel = ObjectAttributes.Of(Ck.Class.PrivateKey).SetTrue(Token).Set(Label, label);
         return _usedLabels.Add(label) && token.Find(withLabel) is [];
     }
 
     // Returns the label and the id of a private key that an earlier command has stored.
-    private async Task<(string Label, byte[] Id)?> FindNamesAsync(byte[] publicKey)
+    private async Task<(string Label, byte[] Id)?> FindLabelAndIdAsync(byte[] publicKey)
     {
         if (await KeyImporter.FindPrivateKeyAsync(_target, publicKey) is not { } handle)
         {
@@ -148,13 +148,13 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
             return (LabelOf(handle), storedId);
         }
 
-        return report.IsDryRun || TryGiveId(stored, id) ? (LabelOf(handle), id) : null;
+        return report.IsDryRun || TrySetId(stored, id) ? (LabelOf(handle), id) : null;
     }
 
     // Sets the id of a key and its public keys. `key import` sets none, but Java finds a certificate only by it.
-    private bool TryGiveId(TokenObject key, byte[] id)
+    private bool TrySetId(TokenObject key, byte[] id)
     {
-        var withoutId = ObjectAttributes.Of(Ck.Class.PublicKey).Allow(Token).Set(Id, []).Copy(key.Attributes, Modulus, EcPoint);
+        var withoutId = ObjectAttributes.Of(Ck.Class.PublicKey).SetTrue(Token).Set(Id, []).CopyFrom(key.Attributes, Modulus, EcPoint);
         var publicKeys = token.Find(withoutId).Where(_target.IsOwned);
         return publicKeys.Prepend(key.Handle).All(handle => token.TrySet(handle, new ObjectAttributes().Set(Id, id)));
     }
@@ -167,7 +167,7 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
         return label == expected ? "" : $"; its label is {label}";
     }
 
-    private bool SignsLike(ulong handle, FileKey key)
+    private bool SignsForPublicKey(ulong handle, FileKey key)
     {
         var challenge = Challenge.Create();
         using AsymmetricAlgorithm publicKey = key.Type == Ckk.Rsa ? RSA.Create() : ECDsa.Create();
@@ -177,9 +177,9 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
             : ((ECDsa)publicKey).VerifyData(challenge, token.Sign(Ck.Mechanism.Ecdsa, handle, SHA512.HashData(challenge)), HashAlgorithmName.SHA512);
     }
 
-    private MoveResult Move(string label, byte[] id, X509Certificate2 certificate)
+    private MoveResult MoveCertificate(string label, byte[] id, X509Certificate2 certificate)
     {
-        var template = ObjectAttributes.Of(Ck.Class.Certificate).Allow(Token).Set(Id, id).Set(Value, certificate.RawData);
+        var template = ObjectAttributes.Of(Ck.Class.Certificate).SetTrue(Token).Set(Id, id).Set(Value, certificate.RawData);
         var copies = token.Find(template);
         var isAmbiguous = WithLabel(Ck.Class.PrivateKey) is not [] && WithLabel(Ck.Class.Certificate).Except(copies).Any();
         var detail =
@@ -200,6 +200,6 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
 
         return new(MoveOutcome.Moved, detail, NeedsOriginal: isAmbiguous);
 
-        List<ulong> WithLabel(Ck.Class kind) => token.Find(ObjectAttributes.Of(kind).Allow(Token).Set(Label, label));
+        List<ulong> WithLabel(Ck.Class kind) => token.Find(ObjectAttributes.Of(kind).SetTrue(Token).Set(Label, label));
     }
 }

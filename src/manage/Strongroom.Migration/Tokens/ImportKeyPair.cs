@@ -14,8 +14,8 @@ internal sealed class ImportKeyPair
         _token = token;
         (var publicKey, _private) = token.GeneratePair(
             Ck.Mechanism.RsaKeyPairGen,
-            new ObjectAttributes().Set(Token, false).Set(ModulusBits, Bits).Set(PublicExponent, [1, 0, 1]).Allow(Wrap),
-            new ObjectAttributes().Set(Token, false).Set(Extractable, false).Set(Decrypt, false).Allow(Unwrap, Sensitive)
+            new ObjectAttributes().Set(Token, false).Set(ModulusBits, Bits).Set(PublicExponent, [1, 0, 1]).SetTrue(Wrap),
+            new ObjectAttributes().Set(Token, false).Set(Extractable, false).Set(Decrypt, false).SetTrue(Unwrap, Sensitive)
         );
         PublicKey = token.Read(publicKey, Modulus, PublicExponent);
     }
@@ -24,7 +24,7 @@ internal sealed class ImportKeyPair
 
     /// <summary>The template of a temporary AES key that can only wrap and unwrap.</summary>
     public static ObjectAttributes TransportTemplate =>
-        ObjectAttributes.Of(Ck.Class.SecretKey, Ck.KeyType.Aes).Set(Token, false).Set(Encrypt, false).Set(Decrypt, false).Allow(Wrap, Unwrap, Sensitive);
+        ObjectAttributes.Of(Ck.Class.SecretKey, Ck.KeyType.Aes).Set(Token, false).Set(Encrypt, false).Set(Decrypt, false).SetTrue(Wrap, Unwrap, Sensitive);
 
     public static RSA ToRsa(ObjectAttributes key) => RSA.Create(new RSAParameters { Modulus = key[Modulus], Exponent = key[PublicExponent] });
 

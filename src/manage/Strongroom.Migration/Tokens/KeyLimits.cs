@@ -10,7 +10,7 @@ internal static class KeyLimits
     private const byte ObjectIdentifierTag = 6;
 
     /// <summary>Returns why Strongroom can't store the key, or null.</summary>
-    public static string? ObstacleOf(ObjectAttributes key)
+    public static string? FindObstacle(ObjectAttributes key)
     {
         var bits = BitsOf(key);
         if (key is { KeyType: Ck.KeyType.Rsa, Class: Ck.Class.PrivateKey } && bits > 0 && bits != SupportedBits(key))
@@ -18,10 +18,10 @@ internal static class KeyLimits
             return $"Strongroom does not support RSA keys of {bits} bits";
         }
 
-        return HasOtherCurve(key) ? $"Strongroom does not support its curve, only {string.Join(", ", EcCurve.All)}" : null;
+        return HasUnsupportedCurve(key) ? $"Strongroom does not support its curve, only {string.Join(", ", EcCurve.All)}" : null;
     }
 
-    public static bool HasOtherCurve(ObjectAttributes key) =>
+    public static bool HasUnsupportedCurve(ObjectAttributes key) =>
         key.KeyType == Ck.KeyType.Ec && key[EcParameters] is [ObjectIdentifierTag, ..] curve && EcCurve.FromOid(curve) is null;
 
     /// <summary>Rounds the size of an RSA key up to 2048 to 4096 in steps of 256. Larger keys get 8192.</summary>

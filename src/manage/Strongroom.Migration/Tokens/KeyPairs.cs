@@ -31,7 +31,7 @@ internal sealed class KeyPairs
     }
 
     /// <summary>Returns why an object must stay with its private key, or null.</summary>
-    public string? ObstacleOf(ObjectAttributes item)
+    public string? FindObstacle(ObjectAttributes item)
     {
         var name = item[Id] is [] ? Label : Id;
         var nameHex = Convert.ToHexString(item[name]);
@@ -49,9 +49,9 @@ internal sealed class KeyPairs
         return likeliest!.Obstacle;
     }
 
-    private static string? EndOf(byte[] value) => value.Length < ComparedLength ? null : Convert.ToHexString(value.AsSpan(^ComparedLength));
+    private static string? LastBytesInHex(byte[] value) => value.Length < ComparedLength ? null : Convert.ToHexString(value.AsSpan(^ComparedLength));
 
-    private static string? PublicValueOf(ObjectAttributes key) => EndOf(key[Modulus]) ?? EndOf(key[EcPoint]);
+    private static string? PublicValueOf(ObjectAttributes key) => LastBytesInHex(key[Modulus]) ?? LastBytesInHex(key[EcPoint]);
 
     private static string? PublicValueOf(byte[] certificate)
     {
@@ -59,7 +59,7 @@ internal sealed class KeyPairs
         {
             using var parsed = X509CertificateLoader.LoadCertificate(certificate);
             using var rsa = parsed.GetRSAPublicKey();
-            return EndOf(rsa?.ExportParameters(false).Modulus ?? parsed.GetPublicKey());
+            return LastBytesInHex(rsa?.ExportParameters(false).Modulus ?? parsed.GetPublicKey());
         }
         catch (CryptographicException)
         {

@@ -6,10 +6,10 @@ namespace Strongroom.Migration.Tokens;
 internal static class KeyReplacement
 {
     /// <summary>Returns what the owner must do before the old token can be retired.</summary>
-    public static string Duties(ObjectAttributes key)
+    public static string DescribeNextSteps(ObjectAttributes key)
     {
-        var protectsData = key.Is(Decrypt) || key.Is(Unwrap) || key.Is(Derive) || key.Is(Decapsulate);
-        var computesMacs = key.Class == Ck.Class.SecretKey && (key.Is(Sign) || key.Is(Verify));
+        var protectsData = key.IsTrue(Decrypt) || key.IsTrue(Unwrap) || key.IsTrue(Derive) || key.IsTrue(Decapsulate);
+        var computesMacs = key.Class == Ck.Class.SecretKey && (key.IsTrue(Sign) || key.IsTrue(Verify));
         string?[] steps =
         [
             protectsData ? "re-encrypt its data" : null,
@@ -19,21 +19,21 @@ internal static class KeyReplacement
         return string.Join(", ", steps.OfType<string>());
     }
 
-    public static bool IsPossible(ObjectAttributes key) => GeneratorOf(key.KeyType) is not null && !KeyLimits.HasOtherCurve(key);
+    public static bool IsPossible(ObjectAttributes key) => GeneratorOf(key.KeyType) is not null && !KeyLimits.HasUnsupportedCurve(key);
 
     /// <summary>Returns the handle of the secret or private key.</summary>
     public static ulong Generate(TokenObject old, Pkcs11Token target)
     {
         var key = old.Attributes;
-        var template = old.Template();
+        var template = old.CopyTemplate();
         var generator = GeneratorOf(key.KeyType)!.Value;
         if (key.Class == Ck.Class.SecretKey)
         {
             var hasFixedLength = key.KeyType == Ck.KeyType.Des3;
-            return target.Generate(generator, hasFixedLength ? template : template.Copy(key, ValueLength));
+            return target.Generate(generator, hasFixedLength ? template : template.CopyFrom(key, ValueLength));
         }
 
-        var publicKey = PublicHalf.Template(key).Copy(key, EcParameters);
+        var publicKey = PublicHalf.Template(key).CopyFrom(key, EcParameters);
         if (key.KeyType == Ck.KeyType.Rsa)
         {
             publicKey.Set(ModulusBits, (ulong)KeyLimits.SupportedBits(key)).Set(PublicExponent, [1, 0, 1]);

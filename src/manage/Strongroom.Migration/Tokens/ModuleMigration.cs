@@ -17,7 +17,7 @@ public sealed class ModuleMigration(string module, Func<string, byte[][]> askPin
     public bool Replaces { get; init; }
 
     /// <summary>Whether Strongroom is the source.</summary>
-    public bool IsOut { get; init; }
+    public bool IsFromStrongroom { get; init; }
 
     public Task RunAsync(OwnToken strongroom, MigrationReport report, IProgress<ProgressReport> progress) => strongroom.UseAsync(report, ownToken =>
         {
@@ -34,14 +34,14 @@ public sealed class ModuleMigration(string module, Func<string, byte[][]> askPin
                 TypedText.ClearForms(forms, except: null);
             }
 
-            var (source, target) = IsOut ? (ownToken, otherToken) : (otherToken, ownToken);
-            new TokenMigration(source, target, report, Replaces, IsOut).Run(Labels);
+            var (source, target) = IsFromStrongroom ? (ownToken, otherToken) : (otherToken, ownToken);
+            new TokenMigration(source, target, report, Replaces, IsFromStrongroom).Run(Labels);
             progress.Note(
                 $"""
                 When you switch, change these settings of your applications:
-                  module  {(IsOut ? strongroom.Module : module)} -> {(IsOut ? module : strongroom.Module)}
+                  module  {(IsFromStrongroom ? strongroom.Module : module)} -> {(IsFromStrongroom ? module : strongroom.Module)}
                   token   {source.Label} -> {target.Label}, also after "token=" in PKCS#11 URIs
-                  PIN     {(IsOut ? $"the PIN of {otherToken.Label}" : "user:password of the crypto user")}
+                  PIN     {(IsFromStrongroom ? $"the PIN of {otherToken.Label}" : "user:password of the crypto user")}
                 """
             );
             return Task.CompletedTask;

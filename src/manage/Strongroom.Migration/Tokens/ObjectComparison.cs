@@ -23,7 +23,7 @@ internal sealed class ObjectComparison(TokenObject original, TokenObject copy, L
             return (false, "its length");
         }
 
-        foreach (var (by, check) in Checks())
+        foreach (var (by, check) in ListPossibleChecks())
         {
             try
             {
@@ -38,24 +38,24 @@ internal sealed class ObjectComparison(TokenObject original, TokenObject copy, L
         return null;
     }
 
-    private IEnumerable<(string By, Func<bool> Check)> Checks()
+    private IEnumerable<(string By, Func<bool> Check)> ListPossibleChecks()
     {
         var key = original.Attributes;
 
         // A key with CKA_ALWAYS_AUTHENTICATE would need the PIN again, and would leave its operation open without it.
-        bool Allows(Ck.Attribute use) => key.Is(use) && !key.Is(AlwaysAuthenticate);
+        bool Allows(Ck.Attribute use) => key.IsTrue(use) && !key.IsTrue(AlwaysAuthenticate);
         (bool Applies, string By, Func<bool> Check)[] checks =
         [
-            (key.KeyType == Ck.KeyType.Aes && Allows(Encrypt), "encryption", () => SameEncryption(Ck.Mechanism.AesEcb)),
-            (key.KeyType == Ck.KeyType.Aes && Allows(Decrypt), "decryption", () => SameDecryption(Ck.Mechanism.AesEcb)),
-            (key.KeyType == Ck.KeyType.Des3 && Allows(Decrypt), "decryption", () => SameDecryption(Ck.Mechanism.Des3Ecb)),
-            (key.KeyType == Ck.KeyType.Aes && Allows(Sign), "a MAC", () => SameSignature(Ck.Mechanism.AesCmac)),
-            (key.Class == Ck.Class.SecretKey && Allows(Sign), "a MAC", () => SameSignature(Ck.Mechanism.Sha256Hmac)),
-            (key.KeyType == Ck.KeyType.Rsa && Allows(Sign), "a signature", () => SameSignature(Ck.Mechanism.Sha256Rsa)),
-            (key.KeyType == Ck.KeyType.Rsa && Allows(Decrypt), "decryption", DecryptAlike),
-            (key.KeyType == Ck.KeyType.Ec && Allows(Sign), "a signature", SignForOnePoint),
-            (key.KeyType == Ck.KeyType.Ec && Allows(Derive), "key agreement", DeriveAlike),
-            (key.KeyType == Ck.KeyType.Edwards && Allows(Sign), "a signature", () => SameSignature(Ck.Mechanism.Eddsa)),
+            (key.KeyType == Ck.KeyType.Aes && Allows(Encrypt), "encryption", () => GiveSameEncryption(Ck.Mechanism.AesEcb)),
+            (key.KeyType == Ck.KeyType.Aes && Allows(Decrypt), "decryption", () => GiveSameDecryption(Ck.Mechanism.AesEcb)),
+            (key.KeyType == Ck.KeyType.Des3 && Allows(Decrypt), "decryption", () => GiveSameDecryption(Ck.Mechanism.Des3Ecb)),
+            (key.KeyType == Ck.KeyType.Aes && Allows(Sign), "a MAC", () => GiveSameSignature(Ck.Mechanism.AesCmac)),
+            (key.Class == Ck.Class.SecretKey && Allows(Sign), "a MAC", () => GiveSameSignature(Ck.Mechanism.Sha256Hmac)),
+            (key.KeyType == Ck.KeyType.Rsa && Allows(Sign), "a signature", () => GiveSameSignature(Ck.Mechanism.Sha256Rsa)),
+            (key.KeyType == Ck.KeyType.Rsa && Allows(Decrypt), "decryption", GiveSameRsaDecryption),
+            (key.KeyType == Ck.KeyType.Ec && Allows(Sign), "a signature", SignForSamePublicKey),
+            (key.KeyType == Ck.KeyType.Ec && Allows(Derive), "key agreement", DeriveSameSecret),
+            (key.KeyType == Ck.KeyType.Edwards && Allows(Sign), "a signature", () => GiveSameSignature(Ck.Mechanism.Eddsa)),
             // Private keys are left out, because tokens encode them differently.
             (key.Class == Ck.Class.SecretKey && !TokenChannel.NeedsRsa(key), "wrapping", () => channel.Value.WrapsEqually(original.Handle, copy.Handle)),
             (key[Modulus] is not [] && copy.Attributes[Modulus] is not [], "its public key", () => AreEqual(Modulus)),
@@ -68,33 +68,33 @@ internal sealed class ObjectComparison(TokenObject original, TokenObject copy, L
 
     private bool IsKnownToDiffer(Ck.Attribute name) => original.Attributes[name] is not [] && copy.Attributes[name] is not [] && !AreEqual(name);
 
-    private bool Same(Func<TokenObject, byte[]> operation) => CryptographicOperations.FixedTimeEquals(operation(original), operation(copy));
+    private bool GiveSameResult(Func<TokenObject, byte[]> operation) => CryptographicOperations.FixedTimeEquals(operation(original), operation(copy));
 
-    private bool SameEncryption(Ck.Mechanism mechanism) => Same(key => key.Owner.Encrypt(mechanism, key.Handle, _challenge));
+    private bool GiveSameEncryption(Ck.Mechanism mechanism) => GiveSameResult(key => key.Owner.Encrypt(mechanism, key.Handle, _challenge));
 
-    private bool SameDecryption(Ck.Mechanism mechanism) => Same(key => key.Owner.Decrypt(mechanism, key.Handle, _challenge));
+    private bool GiveSameDecryption(Ck.Mechanism mechanism) => GiveSameResult(key => key.Owner.Decrypt(mechanism, key.Handle, _challenge));
 
-    private bool SameSignature(Ck.Mechanism mechanism) => Same(key => key.Owner.Sign(mechanism, key.Handle, _challenge));
+    private bool GiveSameSignature(Ck.Mechanism mechanism) => GiveSameResult(key => key.Owner.Sign(mechanism, key.Handle, _challenge));
 
-    private bool DecryptAlike()
+    private bool GiveSameRsaDecryption()
     {
         using var rsa = ImportKeyPair.ToRsa(original.Attributes);
         var ciphertext = rsa.Encrypt(_challenge, RSAEncryptionPadding.OaepSHA1);
-        return Same(key => key.Owner.Decrypt(Pkcs11Mechanism.OaepSha1, key.Handle, ciphertext));
+        return GiveSameResult(key => key.Owner.Decrypt(Pkcs11Mechanism.OaepSha1, key.Handle, ciphertext));
     }
 
     // Strongroom's private keys show their public point. Those of other tokens usually don't.
-    private TokenObject WithPoint() => original.Attributes[EcPoint] is [] ? copy : original;
+    private TokenObject ChooseKeyWithPoint() => original.Attributes[EcPoint] is [] ? copy : original;
 
-    private bool SignForOnePoint()
+    private bool SignForSamePublicKey()
     {
-        var pointKey = WithPoint();
+        var pointKey = ChooseKeyWithPoint();
 
         // FIPS mode refuses a hash that is shorter than the curve, and some tokens refuse a longer one. The point has two coordinates after its header.
         var hash = SHA512.HashData(_challenge)[..Math.Clamp((pointKey.Attributes[EcPoint].Length - 3) / 2, 28, 64)];
         var signatures = new[] { original, copy }.Select(key => key.Owner.Sign(Ck.Mechanism.Ecdsa, key.Handle, hash)).ToList();
         var publicKey = pointKey.Owner.Create(
-            ObjectAttributes.Of(Ck.Class.PublicKey, Ck.KeyType.Ec).Set(Token, false).Copy(pointKey.Attributes, EcParameters, EcPoint).Allow(Verify)
+            ObjectAttributes.Of(Ck.Class.PublicKey, Ck.KeyType.Ec).Set(Token, false).CopyFrom(pointKey.Attributes, EcParameters, EcPoint).SetTrue(Verify)
         );
         var isSame = signatures.TrueForAll(signature => pointKey.Owner.Verify(Ck.Mechanism.Ecdsa, publicKey, hash, signature));
         pointKey.Owner.Destroy(publicKey);
@@ -102,13 +102,13 @@ internal sealed class ObjectComparison(TokenObject original, TokenObject copy, L
     }
 
     // Runs ECDH with both keys. The peer is the key's own public point, so no application uses the readable result.
-    private bool DeriveAlike()
+    private bool DeriveSameSecret()
     {
-        var point = AsnDecoder.ReadOctetString(WithPoint().Attributes[EcPoint], AsnEncodingRules.DER, out _);
-        return Same(key =>
+        var point = AsnDecoder.ReadOctetString(ChooseKeyWithPoint().Attributes[EcPoint], AsnEncodingRules.DER, out _);
+        return GiveSameResult(key =>
         {
             var template = ObjectAttributes.Of(Ck.Class.SecretKey, Ck.KeyType.Generic).Set(ValueLength, (ulong)(point.Length / 2));
-            var agreed = key.Owner.Derive(Pkcs11Mechanism.Ecdh(point), key.Handle, template.Set(Token, false).Set(Sensitive, false).Allow(Extractable));
+            var agreed = key.Owner.Derive(Pkcs11Mechanism.Ecdh(point), key.Handle, template.Set(Token, false).Set(Sensitive, false).SetTrue(Extractable));
             var value = key.Owner.Read(agreed, Value)[Value];
             key.Owner.Destroy(agreed);
             return value is [] ? throw new Pkcs11Exception(Ck.Result.CKR_ATTRIBUTE_SENSITIVE, "The agreed secret is not readable") : value;

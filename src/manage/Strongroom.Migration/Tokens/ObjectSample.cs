@@ -19,7 +19,7 @@ internal sealed record ObjectSample(string Method, string[] Results)
     {
         var key = item.Attributes;
         var isSecretKey = key.Class == Ck.Class.SecretKey;
-        var signs = key.Is(Sign) && !key.Is(AlwaysAuthenticate);
+        var signs = key.IsTrue(Sign) && !key.IsTrue(AlwaysAuthenticate);
         var hash = challenge[^28..]; // 224 bits, for ECDSA
         byte[] DecodePoint() => AsnDecoder.ReadOctetString(key[EcPoint], AsnEncodingRules.DER, out _);
         byte[] SignWith(Ck.Mechanism mechanism, byte[] data) => item.Owner.Sign(mechanism, item.Handle, data);
@@ -31,9 +31,9 @@ internal sealed record ObjectSample(string Method, string[] Results)
                 _ when !item.IsSecret => From("value", [.. key[Value], .. key[Modulus], .. key[EcPoint]]),
                 _ when key[Modulus] is not [] => From("modulus", key[Modulus]),
                 Ck.KeyType.Ec when key[EcPoint] is not [] => From(Point, DecodePoint()),
-                Ck.KeyType.Ec when signs => OfSignature(key[EcParameters], hash, SignWith(Ck.Mechanism.Ecdsa, hash)),
+                Ck.KeyType.Ec when signs => RecoverPublicPoints(key[EcParameters], hash, SignWith(Ck.Mechanism.Ecdsa, hash)),
                 Ck.KeyType.Edwards when signs => From("signature", SignWith(Ck.Mechanism.Eddsa, challenge)),
-                Ck.KeyType.Aes when key.Is(Encrypt) => From("encryption", EncryptChallenge()),
+                Ck.KeyType.Aes when key.IsTrue(Encrypt) => From("encryption", EncryptChallenge()),
                 _ when isSecretKey && signs => From("MAC", SignWith(Ck.Mechanism.Sha256Hmac, challenge)),
                 _ => None,
             };
@@ -45,7 +45,7 @@ internal sealed record ObjectSample(string Method, string[] Results)
     }
 
     /// <summary>Most tokens hide the point of a private key. An ECDSA signature leaves two candidates for it (SEC 1, 4.1.6).</summary>
-    public static ObjectSample OfSignature(byte[] parameters, byte[] hash, byte[] signature)
+    public static ObjectSample RecoverPublicPoints(byte[] parameters, byte[] hash, byte[] signature)
     {
         var oid = AsnDecoder.ReadObjectIdentifier(parameters, AsnEncodingRules.DER, out _);
         var half = signature.Length / 2;

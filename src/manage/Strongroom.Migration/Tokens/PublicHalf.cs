@@ -9,20 +9,20 @@ internal static class PublicHalf
     public static ObjectAttributes Template(ObjectAttributes privateKey) =>
         ObjectAttributes
             .Of(Ck.Class.PublicKey, privateKey.KeyType)
-            .Allow(Token)
-            .Copy(privateKey, Label, Id)
-            .Set(Verify, privateKey.Is(Sign))
-            .Set(Encrypt, privateKey.Is(Decrypt))
-            .Set(Wrap, privateKey.Is(Unwrap));
+            .SetTrue(Token)
+            .CopyFrom(privateKey, Label, Id)
+            .Set(Verify, privateKey.IsTrue(Sign))
+            .Set(Encrypt, privateKey.IsTrue(Decrypt))
+            .Set(Wrap, privateKey.IsTrue(Unwrap));
 
     /// <summary>Creates the public key of a private key in Strongroom, unless it exists.</summary>
     public static void Ensure(Pkcs11Token token, ulong privateKey, bool onlyVerifies = false)
     {
         var key = TokenObject.Read(token, privateKey).Attributes;
-        if (token.Find(ObjectAttributes.Of(Ck.Class.PublicKey).Allow(Token).Copy(key, Label, Id, Modulus, EcPoint)) is [])
+        if (token.Find(ObjectAttributes.Of(Ck.Class.PublicKey).SetTrue(Token).CopyFrom(key, Label, Id, Modulus, EcPoint)) is [])
         {
-            var template = onlyVerifies ? Template(key).Allow(Verify).Set(Encrypt, false) : Template(key);
-            token.Create(template.Copy(key, Modulus, PublicExponent, EcParameters, EcPoint));
+            var template = onlyVerifies ? Template(key).SetTrue(Verify).Set(Encrypt, false) : Template(key);
+            token.Create(template.CopyFrom(key, Modulus, PublicExponent, EcParameters, EcPoint));
         }
     }
 }

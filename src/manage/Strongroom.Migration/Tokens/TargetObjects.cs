@@ -8,16 +8,16 @@ internal sealed class TargetObjects(Pkcs11Token target, bool hasIndex)
 {
     private readonly Dictionary<string, List<TokenObject>> _objectsByNames = [];
     private readonly Lazy<ILookup<string, ulong>> _handlesByNames = new(() =>
-        target.Find(new ObjectAttributes().Allow(Token)).ToLookup(handle => NamesOf(target.Read(handle, Class, Label, Id)))
+        target.Find(new ObjectAttributes().SetTrue(Token)).ToLookup(handle => NamesOf(target.Read(handle, Class, Label, Id)))
     );
 
     /// <summary>Returns the objects with the class, label and id of an object of the source.</summary>
-    public List<TokenObject> NamedLike(TokenObject item)
+    public List<TokenObject> FindWithSameNames(TokenObject item)
     {
         var names = NamesOf(item.Attributes);
         if (!_objectsByNames.TryGetValue(names, out var objects))
         {
-            var handles = hasIndex ? target.Find(item.Names) : _handlesByNames.Value[names];
+            var handles = hasIndex ? target.Find(item.SameNamesTemplate) : _handlesByNames.Value[names];
             objects = [.. handles.Select(handle => TokenObject.Read(target, handle))];
             _objectsByNames[names] = objects;
         }

@@ -23,9 +23,13 @@ internal sealed class TokenChannel
     {
         _pair = new ImportKeyPair(target);
         _recipient = source.Create(
-            ObjectAttributes.Of(Ck.Class.PublicKey, Ck.KeyType.Rsa).Set(Token, false).Copy(_pair.PublicKey, Modulus, PublicExponent).Allow(Ck.Attribute.Wrap)
+            ObjectAttributes
+                .Of(Ck.Class.PublicKey, Ck.KeyType.Rsa)
+                .Set(Token, false)
+                .CopyFrom(_pair.PublicKey, Modulus, PublicExponent)
+                .SetTrue(Ck.Attribute.Wrap)
         );
-        var keyInSource = source.Generate(Ck.Mechanism.AesKeyGen, ImportKeyPair.TransportTemplate.Set(ValueLength, 32).Allow(Extractable));
+        var keyInSource = source.Generate(Ck.Mechanism.AesKeyGen, ImportKeyPair.TransportTemplate.Set(ValueLength, 32).SetTrue(Extractable));
 
         // SoftHSM 2.6 has OAEP only with SHA-1.
         (_oaep, var keyInTarget) = FirstAccepted([Pkcs11Mechanism.OaepSha256, Pkcs11Mechanism.OaepSha1], oaep =>
@@ -33,7 +37,7 @@ internal sealed class TokenChannel
         );
 
         // The wrappings have different check values, so a key unwraps only if both tokens mean the same wrapping.
-        var probe = source.Generate(Ck.Mechanism.AesKeyGen, ImportKeyPair.TransportTemplate.Set(ValueLength, 32).Allow(Extractable));
+        var probe = source.Generate(Ck.Mechanism.AesKeyGen, ImportKeyPair.TransportTemplate.Set(ValueLength, 32).SetTrue(Extractable));
         (_source, _target) = FirstAccepted(
             from wrapping in Wrappings
             from unwrapping in Wrappings
@@ -60,7 +64,7 @@ internal sealed class TokenChannel
         {
             return UnwrapOnce(key, wrapped, template);
         }
-        catch (Pkcs11Exception refused) when (refused.Result == Ck.Result.CKR_TEMPLATE_INCONSISTENT && !key.Attributes.Is(Sensitive))
+        catch (Pkcs11Exception refused) when (refused.Result == Ck.Result.CKR_TEMPLATE_INCONSISTENT && !key.Attributes.IsTrue(Sensitive))
         {
             return UnwrapOnce(key, wrapped, template.Set(Sensitive, true));
         }

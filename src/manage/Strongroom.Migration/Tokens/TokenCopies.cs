@@ -16,16 +16,16 @@ internal sealed class TokenCopies(Pkcs11Token target, TargetObjects objects, Laz
     private readonly Dictionary<ulong, List<TokenObject>> _incomparable = [];
 
     /// <summary>Looks for a verified copy. Must run for all objects first, so that no guess takes the copy of another object.</summary>
-    public void Compare(TokenObject item)
+    public void FindVerifiedCopy(TokenObject item)
     {
         _incomparable[item.Handle] = [];
-        foreach (var candidate in Candidates(item))
+        foreach (var candidate in ListCandidates(item))
         {
             var comparison = new ObjectComparison(item, candidate, channel).Run();
             if (comparison is { IsSame: true } proof)
             {
                 _verified[item.Handle] = (candidate, proof.By);
-                Claim(candidate.Handle);
+                TryClaim(candidate.Handle);
                 return;
             }
 
@@ -46,30 +46,30 @@ internal sealed class TokenCopies(Pkcs11Token target, TargetObjects objects, Laz
             return verified;
         }
 
-        var assumed = _incomparable[item.Handle].Find(other => Claim(other.Handle));
+        var assumed = _incomparable[item.Handle].Find(other => TryClaim(other.Handle));
         return assumed is null ? null : (assumed, null);
     }
 
     /// <summary>Claims a generated key with the same names and type, as --replace leaves it. False if none.</summary>
     public bool TakeReplacement(TokenObject key) =>
-        Namesakes(key).Exists(other => other.Attributes.KeyType == key.Attributes.KeyType && IsGenerated(other.Handle) && Claim(other.Handle));
+        ListUnclaimedNamesakes(key).Exists(other => other.Attributes.KeyType == key.Attributes.KeyType && IsGenerated(other.Handle) && TryClaim(other.Handle));
 
     /// <summary>Returns the objects of the target that have these names and belong to no object yet.</summary>
-    public List<TokenObject> Namesakes(TokenObject item) => objects.NamedLike(item).FindAll(other => !_claimed.Contains(other.Handle));
+    public List<TokenObject> ListUnclaimedNamesakes(TokenObject item) => objects.FindWithSameNames(item).FindAll(other => !_claimed.Contains(other.Handle));
 
     /// <summary>Returns false if the object already belongs to another one.</summary>
-    public bool Claim(ulong handle) => _claimed.Add(handle);
+    public bool TryClaim(ulong handle) => _claimed.Add(handle);
 
-    private bool IsGenerated(ulong handle) => target.Read(handle, Local).Is(Local);
+    private bool IsGenerated(ulong handle) => target.Read(handle, Local).IsTrue(Local);
 
     // Thousands of objects can have the same names. One sample of each rules out most pairs without further calls of the tokens.
-    private IEnumerable<TokenObject> Candidates(TokenObject item)
+    private IEnumerable<TokenObject> ListCandidates(TokenObject item)
     {
-        var namesakes = objects.NamedLike(item);
+        var namesakes = objects.FindWithSameNames(item);
         var itemSample = namesakes.Count < 2 ? null : ObjectSample.Of(item, _challenge);
         if (itemSample is null or { Method: ObjectSample.NoMethod })
         {
-            return Namesakes(item);
+            return ListUnclaimedNamesakes(item);
         }
 
         if (!_indexes.TryGetValue(namesakes, out var index))

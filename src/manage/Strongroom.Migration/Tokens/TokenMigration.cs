@@ -17,10 +17,10 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
     /// <param name="labels">Only objects with one of these labels are moved. Empty: all objects.</param>
     public void Run(string[] labels)
     {
-        var handles = labels is [] ? source.Find(new ObjectAttributes().Allow(Token)) : labels.Distinct().SelectMany(WithLabel);
+        var handles = labels is [] ? source.Find(new ObjectAttributes().SetTrue(Token)) : labels.Distinct().SelectMany(FindByLabel);
         var objects = report.Track(handles, "Reading").Select(handle => TokenObject.Read(source, handle)).ToList();
         var namesakes = objects.ToLookup(item => (item.Attributes.Class, item.Name));
-        var obstacles = report.Track(objects, "Finding earlier copies").ToDictionary(item => item.Handle, item => Try(() => Compare(item)));
+        var obstacles = report.Track(objects, "Finding earlier copies").ToDictionary(item => item.Handle, item => CatchFailure(() => FindEarlierCopy(item)));
 
         // Secret and private keys come first, because public keys and certificates follow their private key.
         var byClass = objects.OrderByDescending(item => item.Attributes.Class);
@@ -28,7 +28,7 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
         {
             var hasUniqueName = item.Name.Length > 0 && namesakes[(item.Attributes.Class, item.Name)].Count() == 1;
             TokenObject? copy = null; // set by Move
-            var result = obstacles[item.Handle] ?? Try(() => Move(item, hasUniqueName, out copy))!.Value;
+            var result = obstacles[item.Handle] ?? CatchFailure(() => Move(item, hasUniqueName, out copy))!.Value;
             report.Add(item.Kind, item.Name, result);
             if (item.Attributes.Class == Ck.Class.PrivateKey)
             {
@@ -44,12 +44,12 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
         }
     }
 
-    private List<ulong> WithLabel(string label) =>
-        source.Find(new ObjectAttributes().Allow(Token).Set(Label, label)) is [_, ..] handles
+    private List<ulong> FindByLabel(string label) =>
+        source.Find(new ObjectAttributes().SetTrue(Token).Set(Label, label)) is [_, ..] handles
             ? handles
             : throw new RefusalException($"{source.Label} has no object with the label {label}.", "--dry-run without --label lists all objects.");
 
-    private static MoveResult? Try(Func<MoveResult?> step)
+    private static MoveResult? CatchFailure(Func<MoveResult?> step)
     {
         try
         {
@@ -62,14 +62,14 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
     }
 
     /// <summary>Looks for an earlier copy of the object. Returns why the object must stay, or null.</summary>
-    private MoveResult? Compare(TokenObject item)
+    private MoveResult? FindEarlierCopy(TokenObject item)
     {
         if (!item.HasKnownType)
         {
             return MoveResult.Stays("this type is not supported");
         }
 
-        Copies.Compare(item);
+        Copies.FindVerifiedCopy(item);
         return null;
     }
 
@@ -79,14 +79,14 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
         copy = null;
 
         // Next to a new key with the same id, the old public key or certificate would mislead applications.
-        var pairObstacle = _pairs.ObstacleOf(item.Attributes);
+        var pairObstacle = _pairs.FindObstacle(item.Attributes);
         if (pairObstacle != PrivateKeyNotMoved && Copies.TakeCopy(item) is { } match)
         {
             copy = match.By is null ? null : match.Copy;
             return Describe(MoveOutcome.Present, item, match.Copy, match.By);
         }
 
-        var unsupportedReason = isOut ? null : KeyLimits.ObstacleOf(item.Attributes);
+        var unsupportedReason = isOut ? null : KeyLimits.FindObstacle(item.Attributes);
         if (!item.IsSecret && (pairObstacle ?? unsupportedReason) is { } reason)
         {
             return MoveResult.Stays(reason);
@@ -98,16 +98,16 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
         }
 
         byte[] wrapped = [];
-        var obstacle = item.IsSecret ? unsupportedReason ?? Wrap(item, out wrapped) : null;
+        var obstacle = item.IsSecret ? unsupportedReason ?? WrapOrFindObstacle(item, out wrapped) : null;
         if (obstacle is not null && Copies.TakeReplacement(item))
         {
             return new(
                 MoveOutcome.Replaced,
-                $"{obstacle}, and {target.Label} has generated another key with its names; {KeyReplacement.Duties(item.Attributes)}"
+                $"{obstacle}, and {target.Label} has generated another key with its names; {KeyReplacement.DescribeNextSteps(item.Attributes)}"
             );
         }
 
-        if (hasUniqueName && Copies.Namesakes(item) is not [])
+        if (hasUniqueName && Copies.ListUnclaimedNamesakes(item) is not [])
         {
             return MoveResult.Failed($"{target.Label} has another object with this label and id; rename one of them");
         }
@@ -122,15 +122,15 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
     }
 
     /// <summary>Returns why the key can't leave its token, or null.</summary>
-    private string? Wrap(TokenObject key, out byte[] wrapped)
+    private string? WrapOrFindObstacle(TokenObject key, out byte[] wrapped)
     {
         wrapped = [];
-        if (!key.Attributes.Is(Extractable))
+        if (!key.Attributes.IsTrue(Extractable))
         {
             return "it is not extractable";
         }
 
-        if (key.Attributes.Is(WrapWithTrusted))
+        if (key.Attributes.IsTrue(WrapWithTrusted))
         {
             return "only a trusted key may wrap it";
         }
@@ -160,16 +160,16 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
 
         if (!report.IsDryRun)
         {
-            Copies.Claim(KeyReplacement.Generate(key, target));
+            Copies.TryClaim(KeyReplacement.Generate(key, target));
         }
 
-        return new(MoveOutcome.Replaced, $"{obstacle}; {KeyReplacement.Duties(key.Attributes)}");
+        return new(MoveOutcome.Replaced, $"{obstacle}; {KeyReplacement.DescribeNextSteps(key.Attributes)}");
     }
 
     private MoveResult Copy(TokenObject item, byte[] wrapped, out TokenObject? copy)
     {
         copy = null;
-        var template = report.IsDryRun ? item.ProbeTemplate() : item.Template();
+        var template = report.IsDryRun ? item.ProbeTemplate() : item.CopyTemplate();
         ulong handle;
         try
         {
@@ -197,7 +197,7 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
             return MoveResult.Failed($"{comparison.Value.By} showed that the copy differs, so the copy was deleted");
         }
 
-        Copies.Claim(handle);
+        Copies.TryClaim(handle);
         return Describe(MoveOutcome.Moved, item, copy, comparison?.By);
     }
 
@@ -207,8 +207,8 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
         var detail =
             (verifiedBy is null ? "not verified, because the key allows no suitable operation" : $"verified by {verifiedBy}")
             + (lostUses is [] ? "" : $"; the copy does not allow: {string.Join(", ", lostUses)}")
-            + (copy.Attributes.Is(Sensitive) && !item.Attributes.Is(Sensitive) ? "; the copy is sensitive, so programs can't read its value" : "")
-            + (item.Attributes.Is(Trusted) ? "; an admin must mark the copy as trusted" : "");
+            + (copy.Attributes.IsTrue(Sensitive) && !item.Attributes.IsTrue(Sensitive) ? "; the copy is sensitive, so programs can't read its value" : "")
+            + (item.Attributes.IsTrue(Trusted) ? "; an admin must mark the copy as trusted" : "");
         return new(outcome, detail, NeedsOriginal: verifiedBy is null || lostUses is not []);
     }
 }

@@ -6,7 +6,7 @@ namespace Strongroom.Migration.Tokens;
 /// <summary>A key, certificate or data object of a token, with all its attributes that are not secret.</summary>
 internal sealed record TokenObject(Pkcs11Token Owner, ulong Handle, ObjectAttributes Attributes)
 {
-    private static readonly Ck.Attribute[] OfKeys = [KeyType, Id, StartDate, EndDate, Derive, AllowedMechanisms];
+    private static readonly Ck.Attribute[] CommonKeyAttributes = [KeyType, Id, StartDate, EndDate, Derive, AllowedMechanisms];
     private static readonly Ck.Attribute[] Uses = [Encrypt, Decrypt, Sign, Verify, Wrap, Unwrap, Derive, Encapsulate, Decapsulate];
     private static readonly Ck.Attribute[] Protection = [Sensitive, Extractable, WrapWithTrusted];
     private static readonly Ck.Attribute[] PublicNumbers = [Modulus, PublicExponent, EcParameters, EcPoint, ParameterSet];
@@ -39,11 +39,11 @@ internal sealed record TokenObject(Pkcs11Token Owner, ulong Handle, ObjectAttrib
     public bool HasTemplate => IsKey && Templates.Any(name => Owner.LengthOf(Handle, name) > 0);
 
     /// <summary>The template that finds objects with the same names.</summary>
-    public ObjectAttributes Names
+    public ObjectAttributes SameNamesTemplate
     {
         get
         {
-            var names = ObjectAttributes.Of(Attributes.Class).Allow(Token).Set(Label, Attributes[Label]);
+            var names = ObjectAttributes.Of(Attributes.Class).SetTrue(Token).Set(Label, Attributes[Label]);
             return Attributes.Class == Ck.Class.Data ? names : names.Set(Id, Attributes[Id]);
         }
     }
@@ -63,9 +63,21 @@ internal sealed record TokenObject(Pkcs11Token Owner, ulong Handle, ObjectAttrib
         var kind = token.Read(handle, Class).Class;
         Ck.Attribute[] names = kind switch
         {
-            Ck.Class.SecretKey => [.. OfKeys, .. Protection, Encrypt, Decrypt, Sign, Verify, Wrap, Unwrap, Trusted, ValueLength],
-            Ck.Class.PrivateKey => [.. OfKeys, .. Protection, .. PublicNumbers, Subject, Decrypt, Sign, SignRecover, Unwrap, Decapsulate, AlwaysAuthenticate],
-            Ck.Class.PublicKey => [.. OfKeys, .. PublicNumbers, Subject, Encrypt, Verify, VerifyRecover, Wrap, Encapsulate, Trusted, Value],
+            Ck.Class.SecretKey => [.. CommonKeyAttributes, .. Protection, Encrypt, Decrypt, Sign, Verify, Wrap, Unwrap, Trusted, ValueLength],
+            Ck.Class.PrivateKey =>
+            [
+                .. CommonKeyAttributes,
+                .. Protection,
+                .. PublicNumbers,
+                Subject,
+                Decrypt,
+                Sign,
+                SignRecover,
+                Unwrap,
+                Decapsulate,
+                AlwaysAuthenticate,
+            ],
+            Ck.Class.PublicKey => [.. CommonKeyAttributes, .. PublicNumbers, Subject, Encrypt, Verify, VerifyRecover, Wrap, Encapsulate, Trusted, Value],
             Ck.Class.Certificate => [CertificateType, Id, Subject, Issuer, SerialNumber, StartDate, EndDate, Trusted, Value],
             Ck.Class.Data => [Application, ObjectId, Value],
             _ => [],
@@ -74,22 +86,22 @@ internal sealed record TokenObject(Pkcs11Token Owner, ulong Handle, ObjectAttrib
     }
 
     /// <summary>The template for the object's copy. Only a security officer can set CKA_TRUSTED, and a wrapped key contains its own numbers.</summary>
-    public ObjectAttributes Template()
+    public ObjectAttributes CopyTemplate()
     {
         var names = Attributes.Values.Keys.Where(name => name is not (Trusted or ValueLength) && !IsInWrappedKey(name) && !HasDefault(name));
-        return new ObjectAttributes().Allow(Token).Copy(Attributes, names);
+        return new ObjectAttributes().SetTrue(Token).CopyFrom(Attributes, names);
 
         bool IsInWrappedKey(Ck.Attribute name) => IsSecret && PublicNumbers.Contains(name);
 
-        bool HasDefault(Ck.Attribute name) => Attributes.Is(name) ? TrueByDefault.Contains(name) : FalseByDefault.Contains(name);
+        bool HasDefault(Ck.Attribute name) => Attributes.IsTrue(name) ? TrueByDefault.Contains(name) : FalseByDefault.Contains(name);
     }
 
     /// <summary>The template for a dry run's copy: a session object that can be destroyed.</summary>
     public ObjectAttributes ProbeTemplate()
     {
-        var template = Template().Set(Token, false);
-        return template.Values.ContainsKey(Destroyable) ? template.Allow(Destroyable) : template;
+        var template = CopyTemplate().Set(Token, false);
+        return template.Values.ContainsKey(Destroyable) ? template.SetTrue(Destroyable) : template;
     }
 
-    public List<Ck.Attribute> UsesMissingIn(TokenObject other) => [.. Uses.Where(use => Attributes.Is(use) && !other.Attributes.Is(use))];
+    public List<Ck.Attribute> UsesMissingIn(TokenObject other) => [.. Uses.Where(use => Attributes.IsTrue(use) && !other.Attributes.IsTrue(use))];
 }

@@ -53,15 +53,15 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
     private static ObjectAttributes? TemplateOf(string type) =>
         type switch
         {
-            "aes128-gcm96" or "aes256-gcm96" => ObjectAttributes.Of(Ck.Class.SecretKey, Ck.KeyType.Aes).Allow(Encrypt, Decrypt),
-            "hmac" => ObjectAttributes.Of(Ck.Class.SecretKey, Ck.KeyType.Generic).Allow(Sign, Verify),
-            "rsa-2048" or "rsa-3072" or "rsa-4096" => ObjectAttributes.Of(Ck.Class.PrivateKey, Ck.KeyType.Rsa).Allow(Sign, Decrypt),
-            "ecdsa-p256" or "ecdsa-p384" or "ecdsa-p521" => ObjectAttributes.Of(Ck.Class.PrivateKey, Ck.KeyType.Ec).Allow(Sign),
-            "ed25519" => ObjectAttributes.Of(Ck.Class.PrivateKey, Ck.KeyType.Edwards).Allow(Sign),
+            "aes128-gcm96" or "aes256-gcm96" => ObjectAttributes.Of(Ck.Class.SecretKey, Ck.KeyType.Aes).SetTrue(Encrypt, Decrypt),
+            "hmac" => ObjectAttributes.Of(Ck.Class.SecretKey, Ck.KeyType.Generic).SetTrue(Sign, Verify),
+            "rsa-2048" or "rsa-3072" or "rsa-4096" => ObjectAttributes.Of(Ck.Class.PrivateKey, Ck.KeyType.Rsa).SetTrue(Sign, Decrypt),
+            "ecdsa-p256" or "ecdsa-p384" or "ecdsa-p521" => ObjectAttributes.Of(Ck.Class.PrivateKey, Ck.KeyType.Ec).SetTrue(Sign),
+            "ed25519" => ObjectAttributes.Of(Ck.Class.PrivateKey, Ck.KeyType.Edwards).SetTrue(Sign),
             _ => null,
         };
 
-    private static string? ObstacleOf(JsonObject key, int latestVersion)
+    private static string? FindObstacle(JsonObject key, int latestVersion)
     {
         if (TemplateOf($"{key["type"]}") is null)
         {
@@ -87,7 +87,7 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
         var key = await vault.CallAsync(HttpMethod.Get, $"keys/{escapedName}");
         var type = $"{key["type"]}";
         int Number(string member) => int.TryParse($"{key[member]}", out var number) ? number : 0;
-        if (ObstacleOf(key, Number("latest_version")) is { } obstacle)
+        if (FindObstacle(key, Number("latest_version")) is { } obstacle)
         {
             report.Add($"{type} key", name, MoveResult.Stays(obstacle));
             return;
@@ -120,31 +120,33 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
         }
     }
 
-    private List<ulong> Find(ObjectAttributes template) => token.Find(ObjectAttributes.Of(template.Class).Allow(Token).Copy(template, Label));
+    private List<ulong> FindByLabel(ObjectAttributes template) => token.Find(ObjectAttributes.Of(template.Class).SetTrue(Token).CopyFrom(template, Label));
 
     private MoveResult DescribeArchived(ObjectAttributes template) =>
-        Find(template) is []
+        FindByLabel(template) is []
             ? MoveResult.Stays("it is below min_decryption_version; lower that setting to move it, or trim it in Vault")
             : MoveResult.Failed("it is below min_decryption_version, but the HSM has a key with its label; delete that key, or lower the setting");
 
     // A retired version is below min_encryption_version, so its copy must not encrypt or sign.
     private async Task<MoveResult> MoveAsync(string name, int version, ObjectAttributes template, bool isRetired)
     {
-        var existing = Find(template);
+        var existing = FindByLabel(template);
         var writingUse = WritingUseOf(template);
         if (existing is [] && report.IsDryRun)
         {
             return new(MoveOutcome.Moved, Detail: "");
         }
 
-        var handle = existing is [] ? await ImportAsync(name, version, template.Allow(Token).Set(writingUse, !isRetired)) : existing[0];
-        var canWrite = token.Read(handle, writingUse).Is(writingUse);
+        var handle = existing is [] ? await ImportAsync(name, version, template.SetTrue(Token).Set(writingUse, !isRetired)) : existing[0];
+        var canWrite = token.Read(handle, writingUse).IsTrue(writingUse);
         if (!canWrite && report.IsDryRun)
         {
             return new(MoveOutcome.Present, "not verified in a dry run", NeedsOriginal: true);
         }
 
-        var isSameKey = canWrite ? await IsAcceptedAsync(name, version, template.KeyType, handle) : await IsSameAsync(name, version, template, handle);
+        var isSameKey = canWrite
+            ? await IsAcceptedByVaultAsync(name, version, template.KeyType, handle)
+            : await CompareThroughCopyAsync(name, version, template, handle);
         if (!isSameKey)
         {
             return MoveResult.Failed("the HSM has another key with this label; rename or delete it");
@@ -170,14 +172,14 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
 
     // Compares a key that may not encrypt or sign with Vault's key. Vault can check only a key that does,
     // so this imports a temporary copy that may. Vault checks that copy, and the HSM compares it with the key.
-    private async Task<bool> IsSameAsync(string name, int version, ObjectAttributes template, ulong key)
+    private async Task<bool> CompareThroughCopyAsync(string name, int version, ObjectAttributes template, ulong key)
     {
-        var probe = await ImportAsync(name, version, template.Set(Token, false).Allow(WritingUseOf(template)));
+        var probe = await ImportAsync(name, version, template.Set(Token, false).SetTrue(WritingUseOf(template)));
         try
         {
             var challenge = Challenge.Create();
             bool HasSame(Ck.Attribute part) => token.Read(probe, part)[part] is [_, ..] value && value.SequenceEqual(token.Read(key, part)[part]);
-            return await IsAcceptedAsync(name, version, template.KeyType, probe)
+            return await IsAcceptedByVaultAsync(name, version, template.KeyType, probe)
                 && template.KeyType switch
                 {
                     Ck.KeyType.Aes => token.Decrypt(Ck.Mechanism.AesEcb, key, token.Encrypt(Ck.Mechanism.AesEcb, probe, challenge)).SequenceEqual(challenge),
@@ -209,7 +211,7 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
     }
 
     // The HSM encrypts or signs, and Vault checks the result. The other direction would fail for versions below min_encryption_version.
-    private async Task<bool> IsAcceptedAsync(string name, int version, Ck.KeyType type, ulong key)
+    private async Task<bool> IsAcceptedByVaultAsync(string name, int version, Ck.KeyType type, ulong key)
     {
         var challenge = Challenge.Create();
         string InVaultFormat(byte[] value) => $"vault:v{version}:{(type == Ck.KeyType.Ec ? Base64Url.EncodeToString(value) : Convert.ToBase64String(value))}";

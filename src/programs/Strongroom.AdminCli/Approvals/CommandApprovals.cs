@@ -56,11 +56,11 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     // True while RepeatAsync runs the work. The work then ends before a wait, so it keeps no lock, draft or check.
     private bool IsRepeating { get; set; }
 
-    private bool Waits
+    private bool WaitsForApprovals
     {
         get
         {
-            if (parsed.GetValue(Wait) && (TokenPath is not null || Names.Length > 1))
+            if (parsed.GetValue(Wait) && (TokenPath is not null || AdminNames.Length > 1))
             {
                 throw new RefusalException("--wait is for a request that other admins approve.", "Leave it out, or leave out --approval and all but one --as.");
             }
@@ -71,13 +71,13 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
             }
 
             var waitsByDefault = WaitsOnTerminal && !Console.IsInputRedirected && TokenPath is null;
-            return parsed.GetValue(Wait) || (waitsByDefault && Names.Length == 1);
+            return parsed.GetValue(Wait) || (waitsByDefault && AdminNames.Length == 1);
         }
     }
 
     private string? TokenPath => parsed.GetValue(TokenFile);
 
-    private string[] Names => AdminCredentialsInput.NamesOf(parsed);
+    private string[] AdminNames => AdminCredentialsInput.NamesOf(parsed);
 
     private DeployedCluster Cluster => new ClusterControl(parsed.Layout()).Find(ClusterId);
 
@@ -85,8 +85,8 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
 
     private RequestApprover Approver => new(parsed, Cluster, Credentials);
 
-    /// <inheritdoc cref="AdminCredentialsInput.Again"/>
-    public static string[] Again(ParseResult parsed) => AdminCredentialsInput.Again(parsed);
+    /// <inheritdoc cref="AdminCredentialsInput.ArgumentsToRepeat"/>
+    public static string[] OptionsToRepeat(ParseResult parsed) => AdminCredentialsInput.ArgumentsToRepeat(parsed);
 
     /// <inheritdoc cref="TypedCredentials.Ask"/>
     public WireAdminWord[] AskAdmins(string purpose) => Credentials.Ask(purpose);
@@ -100,7 +100,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     /// </summary>
     public Task RunAsync(Func<Task> action, CancellationToken cancel)
     {
-        if (Waits)
+        if (WaitsForApprovals)
         {
             return RepeatAsync(action, request => Approver.AwaitAsync(request, cancel), cancel);
         }
@@ -117,7 +117,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
         }
         catch (HsmRefusedException refused) when (PendingRequests.IsWaiting(refused))
         {
-            throw Approver.Leave(await Approver.ReadAwaitedAsync(refused, cancel)); // shows the open request
+            throw Approver.ShowAndRefuse(await Approver.ReadAwaitedAsync(refused, cancel)); // shows the open request
         }
     }
 
@@ -129,7 +129,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
         Task RunAndWaitAsync() => procedure(true);
         Task RunWithoutWaitingAsync() => procedure(false);
 
-        if (Waits)
+        if (WaitsForApprovals)
         {
             return RepeatAsync(RunAndWaitAsync, request => Approver.AwaitAsync(request, cancel), cancel);
         }
@@ -153,7 +153,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
             // The requester's own password is the only one here, so other admins must approve the request.
             if (HasRequesterLoggedIn && request.Missing > 1)
             {
-                throw PendingRequests.Waiting(PendingRequests.WaitOf(request)!);
+                throw PendingRequests.WaitingError(PendingRequests.DescribeWait(request)!);
             }
 
             return Approver.ApproveByPasswordsAsync(request, purpose, answer, cancel);
@@ -179,7 +179,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
             }
             else if (parsed.GetValue(Machines.MachineOptions.NoWait))
             {
-                throw Approver.Leave(request);
+                throw Approver.ShowAndRefuse(request);
             }
             else
             {
@@ -192,7 +192,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     public Task<HsmClient> LoginAsync(Role role, CancellationToken cancel)
     {
         var cluster = Cluster;
-        if (Names.Length > 1 && (role != Role.Admin || TokenPath is not null))
+        if (AdminNames.Length > 1 && (role != Role.Admin || TokenPath is not null))
         {
             throw new RefusalException("Several --as are only for admins who approve with their passwords.", "Name only the acting user with --as.");
         }
@@ -204,8 +204,8 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     /// <param name="login">The operation's quorum service, in the login that runs it.</param>
     public async Task RunInLoginAsync(AdminApprovals login, ApprovedChange change, Func<Task> operation, CancellationToken cancel)
     {
-        var waits = Waits;
-        var approvalsNeeded = await login.CountAsync(cancel);
+        var waits = WaitsForApprovals;
+        var approvalsNeeded = await login.ReadQuorumAsync(cancel);
         if (approvalsNeeded > 1)
         {
             await login.CheckTargetAsync(change, cancel);
@@ -215,7 +215,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
         {
             // This file has CloudHSM's format. Its signatures are valid only in this login.
             await login.RequestAsync(file, change, cancel);
-            await RequestApprover.AwaitSignaturesAsync(approvalsNeeded, file, () => login.ShowAsync(file, cancel));
+            await RequestApprover.AwaitSignaturesAsync(approvalsNeeded, file, () => login.SubmitAsync(file, cancel));
         }
 
         try
@@ -225,18 +225,18 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
         catch (HsmRefusedException refused) when (refused.Rv == Ckr.FunctionRejected && TokenPath is null && approvalsNeeded > 1)
         {
             // The quorum is missing. Other admins approve later, or now while this waits, or by their passwords.
-            if (Names.Length == 1 && !waits)
+            if (AdminNames.Length == 1 && !waits)
             {
                 throw await Approver.LeaveRequestAsync(approvalsNeeded, login.Service, change, cancel);
             }
 
             var request = await Approver.OpenAsync(login.Service, change, cancel);
-            if (waits && IsRepeating && PendingRequests.WaitOf(request) is { } text)
+            if (waits && IsRepeating && PendingRequests.DescribeWait(request) is { } text)
             {
-                throw PendingRequests.Waiting(text, request); // RepeatAsync waits, and then starts the work again
+                throw PendingRequests.WaitingError(text, request); // RepeatAsync waits, and then starts the work again
             }
 
-            await (waits ? Approver.AwaitAsync(request, cancel) : Approver.SendPasswordsAsync(request, Credentials.Known, answer: "", cancel));
+            await (waits ? Approver.AwaitAsync(request, cancel) : Approver.SendPasswordsAsync(request, Credentials.ReadSoFar, answer: "", cancel));
             await RequestApprover.RunApprovedAsync(request, operation);
         }
     }
@@ -247,7 +247,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
 
     /// <summary>Like <see cref="RunAsync"/>, but several passwords also approve the requests of steps that send no credentials, such as a new right.</summary>
     public Task RunWithRequestsAsync(Func<Task> work, CancellationToken cancel) =>
-        !Waits && Names.Length > 1 && TokenPath is null
+        !WaitsForApprovals && AdminNames.Length > 1 && TokenPath is null
             ? RepeatAsync(work, request => Approver.ApproveByPasswordsAsync(request, "to approve this", answer: "", cancel), cancel)
             : RunAsync(work, cancel);
 
@@ -255,7 +255,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     public async Task ProveRequesterAsync(CancellationToken cancel)
     {
         // A signature file approves a request, and can't be used for a login.
-        if (AdminCredentialsInput.AreGiven(parsed) && Names.Length == 1 && TokenPath is null && !AdminCredentialsInput.HasSignatures(parsed))
+        if (AdminCredentialsInput.AreGiven(parsed) && AdminNames.Length == 1 && TokenPath is null && !AdminCredentialsInput.HasSignatures(parsed))
         {
             await using var admin = await LoginAsync(Role.Admin, cancel);
             HasRequesterLoggedIn = true;
@@ -276,7 +276,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     // An operation can need several requests, one after the other. Each is approved only once, so the loop ends.
     private async Task RepeatAsync(Func<Task> action, Func<WirePendingRequest, Task> approve, CancellationToken cancel)
     {
-        RepeatedInput.Keep();
+        RepeatedInput.EnableCache();
         IsRepeating = true;
         HashSet<string> approvedCodes = [];
         while (true)
@@ -292,7 +292,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
                 await approve(await Approver.ReadAwaitedAsync(refused, cancel));
                 approvedCodes.Add(code);
             }
-            catch (Exception refused) when (PendingRequests.FindAwaitedCode(refused) is { } code && Waits)
+            catch (Exception refused) when (PendingRequests.FindAwaitedCode(refused) is { } code && WaitsForApprovals)
             {
                 throw new RefusalException(
                     $"The approved request with the code {code} no longer permits this change. Another command has used it, or an admin has rejected it.",

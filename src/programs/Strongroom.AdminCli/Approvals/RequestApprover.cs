@@ -16,21 +16,21 @@ internal sealed class RequestApprover(ParseResult parsed, DeployedCluster cluste
     public Task<WirePendingRequest> ReadAwaitedAsync(Exception refusal, CancellationToken cancel) => _requests.ReadAwaitedAsync(refusal, cancel);
 
     /// <summary>Shows a request, and returns the refusal of a command that does not wait for it.</summary>
-    public Exception Leave(WirePendingRequest request)
+    public Exception ShowAndRefuse(WirePendingRequest request)
     {
-        Describe(request);
-        return PendingRequests.Waiting(PendingRequests.WaitOf(request) ?? $"request {request.Number} is approved now");
+        ShowRequest(request);
+        return PendingRequests.WaitingError(PendingRequests.DescribeWait(request) ?? $"request {request.Number} is approved now");
     }
 
     public async Task AwaitAsync(WirePendingRequest request, CancellationToken cancel)
     {
-        Describe(request);
+        ShowRequest(request);
         await _requests.AwaitAsync(request, new ScreenProgress { HasOnlyNotes = true }, TimeProvider.System, cancel);
     }
 
     public Task ApproveByPasswordsAsync(WirePendingRequest request, string purpose, string answer, CancellationToken cancel)
     {
-        Describe(request);
+        ShowRequest(request);
         return SendPasswordsAsync(request, credentials.Ask(purpose), answer, cancel);
     }
 
@@ -47,8 +47,8 @@ internal sealed class RequestApprover(ParseResult parsed, DeployedCluster cluste
         Screen.Note($"{path} is for request {request.Number}, with the code {OperationTexts.Code(request.Acts)}.");
         await AwaitSignaturesAsync((int)request.Missing, path, async () =>
         {
-            var updatedRequest = await _requests.AddSignaturesAsync(request, file.SignaturesIn(QuorumTokenFile.Read(path), path), answer, cancel);
-            if (PendingRequests.WaitOf(updatedRequest) is { } stillWaiting)
+            var updatedRequest = await _requests.AddSignaturesAsync(request, file.ReadSignatures(QuorumTokenFile.Read(path), path), answer, cancel);
+            if (PendingRequests.DescribeWait(updatedRequest) is { } stillWaiting)
             {
                 throw new InvalidDataException($"The {stillWaiting}."); // makes AwaitSignaturesAsync ask again
             }
@@ -58,10 +58,10 @@ internal sealed class RequestApprover(ParseResult parsed, DeployedCluster cluste
     /// <summary>Opens a request for <c>strongroom approve</c>, and returns the refusal that names it.</summary>
     public async Task<RefusalException> LeaveRequestAsync(int needed, QuorumService service, ApprovedChange change, CancellationToken cancel)
     {
-        var byFile = CalledCommand.Again(parsed, CommandApprovals.TokenFile.Name, DefaultFile);
+        var byFile = CalledCommand.FormatToRepeat(parsed, CommandApprovals.TokenFile.Name, DefaultFile);
         try
         {
-            if (PendingRequests.WaitOf(await OpenAsync(service, change, cancel)) is { } text)
+            if (PendingRequests.DescribeWait(await OpenAsync(service, change, cancel)) is { } text)
             {
                 return new RefusalException(
                     $"{needed} admins must approve this: {text}.",
@@ -88,7 +88,7 @@ internal sealed class RequestApprover(ParseResult parsed, DeployedCluster cluste
     public static Task AwaitSignaturesAsync(int needed, string file, Func<Task> useSignatures)
     {
         var prompt = needed > 1 ? $"{needed} admins must approve this" : "An admin must approve this";
-        return SignedFile.AwaitAsync(prompt, file, signer: "NAME", "the approvals were complete", useSignatures);
+        return SignedFile.WaitForSignaturesAsync(prompt, file, signer: "NAME", "the approvals were complete", useSignatures);
     }
 
     /// <summary>Runs an operation whose request was approved. Explains the refusal if the approval is gone.</summary>
@@ -108,5 +108,5 @@ internal sealed class RequestApprover(ParseResult parsed, DeployedCluster cluste
         }
     }
 
-    private void Describe(WirePendingRequest request) => WaitingRequests.Describe(request, cluster.Cluster).ForEach(Screen.Note);
+    private void ShowRequest(WirePendingRequest request) => WaitingRequests.Describe(request, cluster.Cluster).ForEach(Screen.Note);
 }

@@ -16,7 +16,7 @@ internal sealed class SignedText
     /// <exception cref="RefusalException">The file exists, or the text can't be shown as it is signed.</exception>
     public SignedText(string path, string text)
     {
-        _path = OutputFile.Check(path);
+        _path = OutputFile.RequireUnusedPath(path);
         if (text.Length == 0 || Printable.Text(text) != text)
         {
             throw new RefusalException("--text is empty, or contains characters that are not printable ASCII.");

@@ -14,7 +14,7 @@ internal sealed class SigningRequest(string path, byte[] value, ApprovalRequest?
     private const int ChallengeSize = 32;
 
     /// <summary>Null unless the file is for a request that waits in the cluster.</summary>
-    private RequestFile? Waiting { get; init; }
+    private RequestFile? WaitingRequest { get; init; }
 
     /// <summary>Reads any kind of token file, and checks that the bytes to sign belong to what is shown.</summary>
     /// <exception cref="InvalidDataException">The file is not a valid token file.</exception>
@@ -23,7 +23,7 @@ internal sealed class SigningRequest(string path, byte[] value, ApprovalRequest?
         var file = FileLock.WhenUnlocked(() => QuorumTokenFile.Read(path));
         if (RequestFile.Find(file, path) is { } waiting)
         {
-            return new SigningRequest(path, waiting.Digest(), request: null, isRegistration: false) { Waiting = waiting };
+            return new SigningRequest(path, waiting.Digest(), request: null, isRegistration: false) { WaitingRequest = waiting };
         }
 
         if (file["tokens"] is not null)
@@ -45,10 +45,10 @@ internal sealed class SigningRequest(string path, byte[] value, ApprovalRequest?
 
     public void Show(string user)
     {
-        if (Waiting is not null)
+        if (WaitingRequest is not null)
         {
-            Screen.Line($"{user} approves the request with the code {OperationTexts.Code(Waiting.Acts)} in {Printable.Text(Waiting.Cluster)}:");
-            Array.ForEach(Waiting.Acts.Split('\n'), operation => Screen.Line($"  {ApprovalText.OfOperation(operation)}"));
+            Screen.Line($"{user} approves the request with the code {OperationTexts.Code(WaitingRequest.Acts)} in {Printable.Text(WaitingRequest.Cluster)}:");
+            Array.ForEach(WaitingRequest.Acts.Split('\n'), operation => Screen.Line($"  {ApprovalText.DescribeOperation(operation)}"));
             return;
         }
 
@@ -68,7 +68,7 @@ internal sealed class SigningRequest(string path, byte[] value, ApprovalRequest?
         }
 
         Screen.Line($"{user} approves one operation:");
-        Screen.Line($"  operation     {ApprovalText.Of(request)}");
+        Screen.Line($"  operation     {ApprovalText.Describe(request)}");
         Screen.Line($"  requested by  {RoleName.Of(request.Role)} {Printable.Text(request.User)}");
         Screen.Line($"  cluster       {Printable.Text(request.Cluster)}, on {Printable.Text(request.Hsm)}");
     }
@@ -78,7 +78,7 @@ internal sealed class SigningRequest(string path, byte[] value, ApprovalRequest?
     {
         var signature = Convert.ToBase64String(key.Sign(value));
         var poll = new PollTimer(TimeSpan.MaxValue);
-        while (!FileLock.WhenUnlocked(() => TryChange(file => AddTo(file, user, signature))))
+        while (!FileLock.WhenUnlocked(() => TryChange(file => AddSignature(file, user, signature))))
         {
             poll.Block(); // another user has just signed
         }
@@ -105,10 +105,10 @@ internal sealed class SigningRequest(string path, byte[] value, ApprovalRequest?
             : throw new InvalidDataException($"{path} was changed: its \"unsigned\" does not belong to its \"approval_data\".");
     }
 
-    private void AddTo(JsonObject file, string user, string signature)
+    private void AddSignature(JsonObject file, string user, string signature)
     {
         // The file of a login or a registration takes only one signature.
-        if (request is null && Waiting is null)
+        if (request is null && WaitingRequest is null)
         {
             QuorumTokenFile.Only(file, path)["signed"] = signature;
             return;

@@ -14,7 +14,7 @@ internal sealed class TypedCredentials(ParseResult parsed, Func<string, byte[]?>
     private readonly List<WireAdminWord> _credentials = [];
 
     /// <summary>The credentials that were read so far.</summary>
-    public WireAdminWord[] Known => [.. _credentials];
+    public WireAdminWord[] ReadSoFar => [.. _credentials];
 
     /// <summary>Returns the admins' credentials. Only the first call asks for them.</summary>
     /// <param name="purpose">The end of the prompt, such as "to accept this".</param>
@@ -42,9 +42,9 @@ internal sealed class TypedCredentials(ParseResult parsed, Func<string, byte[]?>
         _credentials.Clear();
         byte[][]? loginPasswordForms = null; // set by the first call of ReadPassword
         AdminCredentialsInput.Read(parsed, _credentials, ReadPassword);
-        await new AdminPasswordCheck(parsed.Layout(), Screen.Progress).BeforeChangeAsync(cluster, [.. _credentials.Skip(1)], cancel);
+        await new AdminPasswordCheck(parsed.Layout(), Screen.Progress).CheckForChangeAsync(cluster, [.. _credentials.Skip(1)], cancel);
         var clusters = new ClusterControl(parsed.Layout());
-        var sign = SecondFactorLogin.Signer(parsed, name, cancel);
+        var sign = SecondFactorLogin.CreateSigner(parsed, name, cancel);
         var client = await UserLogin.LoginAsync(clusters, cluster, role, name, loginPasswordForms!, sign, cancel);
 
         try

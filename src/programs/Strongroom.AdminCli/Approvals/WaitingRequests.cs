@@ -27,7 +27,7 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
     };
     private static readonly Option<string?> BundleFile = new("--bundle")
     {
-        Description = $"names the cluster (default: {Bundle.OfAdmins} beside the key, or else this machine's deployment)",
+        Description = $"names the cluster (default: {Bundle.AdminsFileName} beside the key, or else this machine's deployment)",
         HelpName = "FILE",
     };
 
@@ -39,7 +39,7 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
 
     public async Task<int> RunAsync(string keyFile, CancellationToken cancel)
     {
-        var bundleBesideKey = Path.Combine(Path.GetDirectoryName(Path.GetFullPath(keyFile))!, Bundle.OfAdmins);
+        var bundleBesideKey = Path.Combine(Path.GetDirectoryName(Path.GetFullPath(keyFile))!, Bundle.AdminsFileName);
         var file = parsed.GetValue(BundleFile) ?? (File.Exists(bundleBesideKey) ? bundleBesideKey : null);
         if (file is not null)
         {
@@ -47,7 +47,7 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
             var connection = BundleOptions.ReadConnection(parsed);
             var updated = BundleOptions.ReadNewer(parsed) is { } newer ? bundle.UpdateFrom(newer) : bundle;
             var isDone = false;
-            async Task AskInClusterAsync(HsmClient client) => isDone = await AskAsync(client, bundle.Cluster, cancel);
+            async Task AskInClusterAsync(HsmClient client) => isDone = await ReviewRequestsAsync(client, bundle.Cluster, cancel);
             var currentBundle = await connection.UseAsync(updated, AskInClusterAsync, cancel);
             var withApprovedMachines = _approved.Aggregate(currentBundle, RequestApproval.WithMachineOf);
             BundleOptions.Update(parsed, file, bundle, withApprovedMachines);
@@ -66,7 +66,7 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
         var clusters = new ClusterControl(layout);
         var onlyCluster = clusters.Find(id: null);
         await using var localClient = await clusters.ConnectAsync(onlyCluster, cancel);
-        return await AskAsync(localClient, onlyCluster.Cluster, cancel) ? 0 : 1;
+        return await ReviewRequestsAsync(localClient, onlyCluster.Cluster, cancel) ? 0 : 1;
     }
 
     public void Dispose()
@@ -76,7 +76,7 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
     }
 
     // Returns false if the admin has declined all requests.
-    private async Task<bool> AskAsync(HsmClient client, string cluster, CancellationToken cancel)
+    private async Task<bool> ReviewRequestsAsync(HsmClient client, string cluster, CancellationToken cancel)
     {
         var codes = parsed.GetValue(Code) ?? [];
         var codesToReject = parsed.GetValue(Reject) ?? [];
@@ -111,7 +111,7 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
         var toApprove = codes is []
             ? Array.FindAll(waiting, request => WaitsForThisAdmin(request, canCertify: roots is not null))
             : Array.FindAll(waiting, request => codes.Contains(OperationTexts.Code(request.Acts)));
-        foreach (var request in waiting.Where(request => codes is [] && PendingRequests.WaitOf(request) is null))
+        foreach (var request in waiting.Where(request => codes is [] && PendingRequests.DescribeWait(request) is null))
         {
             Screen.Line($"Request {request.Number} (code {OperationTexts.Code(request.Acts)}) is approved, and not used yet.");
         }
@@ -175,7 +175,7 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
     {
         var approvedBy = request.Approvers is "" ? "" : $", approved by {Printable.Text(request.Approvers)}";
         var heading = $"Request {request.Number} in {cluster}, code {OperationTexts.Code(request.Acts)}{approvedBy}:";
-        return [heading, .. request.Acts.Split('\n').Select(operation => $"  {ApprovalText.OfOperation(operation)}")];
+        return [heading, .. request.Acts.Split('\n').Select(operation => $"  {ApprovalText.DescribeOperation(operation)}")];
     }
 
     private static void Show(WirePendingRequest request, string cluster) => Describe(request, cluster).ForEach(Screen.Line);
@@ -187,7 +187,7 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
         var (answer, note) = certifies ? await CertifyAsync(client, request, cluster, roots!, cancel) : ("", "");
         var updatedRequest = await RequestApproval.ApproveAsync(client, cluster, request, admin, _key, answer, cancel);
         Screen.Done($"{admin} has approved request {request.Number}{note}");
-        if (PendingRequests.WaitOf(updatedRequest) is { } text)
+        if (PendingRequests.DescribeWait(updatedRequest) is { } text)
         {
             var lacksCertificates = updatedRequest is { Question: not "", Answer: "" };
             Screen.Line($"The {text}.{(lacksCertificates ? HowToCertify(request) : "")}");
@@ -219,7 +219,7 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
             return (renewed, ", and the CAs have signed the new certificates");
         }
 
-        if (!RequestApproval.HasOwnQuestion(request, cluster))
+        if (!RequestApproval.HasMatchingCsr(request, cluster))
         {
             throw new RefusalException($"Request {request.Number} asks the identity CAs to certify another HSM than it names. It was not approved.");
         }

@@ -66,8 +66,8 @@ internal static partial class AppCommand
     private static async Task WriteBundleAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        var file = OutputFile.Check(Path.GetFullPath(parsed.GetValue(Out)!));
-        var bundle = await Bundle.OfAsync(layout, parsed.FindCluster(), cancel);
+        var file = OutputFile.RequireUnusedPath(Path.GetFullPath(parsed.GetValue(Out)!));
+        var bundle = await Bundle.CreateAsync(layout, parsed.FindCluster(), cancel);
         bundle.Write(file);
         Screen.Done($"{file} describes {bundle.Cluster}. It has no secret");
         Screen.Line("Copy it over a channel that you trust. Admins use the same option with `approve`. On each client, run:");
@@ -79,11 +79,11 @@ internal static partial class AppCommand
     {
         var layout = parsed.Layout();
         var name = parsed.GetValue(AppOptions.Name)!;
-        var file = OutputFile.Check(Path.GetFullPath(parsed.GetValue(Out)!));
+        var file = OutputFile.RequireUnusedPath(Path.GetFullPath(parsed.GetValue(Out)!));
         var isNew = overlap is null;
         if (isNew)
         {
-            RequireName(name);
+            RequireValidName(name);
         }
 
         var cluster = parsed.FindCluster();
@@ -101,7 +101,7 @@ internal static partial class AppCommand
         }
 
         using var approvals = new CommandApprovals(parsed);
-        await using var admin = await AppOptions.LoginIfAsync(hasPassword, approvals, cancel);
+        await using var admin = await AppOptions.LoginIfNeededAsync(hasPassword, approvals, cancel);
         var credentials = new AppCredentials(layout, cluster, admin, TimeProvider.System);
         var overlapNote = "";
         try
@@ -125,7 +125,7 @@ internal static partial class AppCommand
             Screen.Warning($"{name} can use KMS keys that exist already: {keys}.");
         }
 
-        var oldEnvironmentFile = new Applications(layout).EnvironmentOf(name);
+        var oldEnvironmentFile = new Applications(layout).EnvironmentFileOf(name);
         if (!isNew && File.Exists(oldEnvironmentFile))
         {
             Screen.Warning($"{oldEnvironmentFile} and {name}.bundle beside it have the former credentials. Programs that use them need the new file too.");
@@ -148,7 +148,7 @@ internal static partial class AppCommand
         return last - first < TimeSpan.FromMinutes(1) ? $". The former ones end at {first:u}" : $". The former ones end between {first:u} and {last:u}";
     }
 
-    internal static void RequireName(string name)
+    internal static void RequireValidName(string name)
     {
         // An application gets the keys with its name as their alias, and the KMS has such keys of its own.
         if (ApplicationList.IsReserved(name) || name is "aws" or "kmip")

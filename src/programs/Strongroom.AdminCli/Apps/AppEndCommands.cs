@@ -39,12 +39,14 @@ internal static class AppEndCommands
         using var approvals = new CommandApprovals(parsed) { WaitsOnTerminal = true };
         var revocation = new AppRevocation(layout, parsed.FindCluster(), Screen.Progress, TimeProvider.System)
         {
-            Found = application => Trail.CommandLog.Current?.Concern(application),
+            OnFound = application => Trail.CommandLog.Current?.RecordAffectedUser(application),
         };
         await revocation.RunAsync(name, () => AppOptions.LoginAsync(approvals, cancel), cancel);
         Screen.Done($"no credential of {name} works any more");
         Screen.Line("To give it new credentials, run:");
-        Screen.Command(OwnCommand.In(layout, "app rotate", [name, "--overlap", "1s", "--out", $"{name}-new.bundle", .. CommandApprovals.Again(parsed)]));
+        Screen.Command(
+            OwnCommand.In(layout, "app rotate", [name, "--overlap", "1s", "--out", $"{name}-new.bundle", .. CommandApprovals.OptionsToRepeat(parsed)])
+        );
     }
 
     private static async Task DeleteAsync(ParseResult parsed, CancellationToken cancel)
@@ -52,14 +54,14 @@ internal static class AppEndCommands
         var layout = parsed.Layout();
         var cluster = parsed.FindCluster();
         var application = await new ApplicationList(layout, cluster).RequireAsync(parsed.GetValue(AppOptions.Name)!, cancel);
-        Trail.CommandLog.Current?.Concern(application.Name);
+        Trail.CommandLog.Current?.RecordAffectedUser(application.Name);
         if (application.CryptoUser is null && parsed.GetValue(NewOwner) is not null)
         {
             Screen.Note($"{application.Name} has no crypto-user, so --new-owner gets nothing. KMS keys have no owner.");
         }
 
         using var approvals = new CommandApprovals(parsed) { WaitsOnTerminal = true };
-        await using var admin = await AppOptions.LoginIfAsync(application.CryptoUser is not null, approvals, cancel);
+        await using var admin = await AppOptions.LoginIfNeededAsync(application.CryptoUser is not null, approvals, cancel);
         var deletion = new AppDeletion(layout, cluster, Screen.Progress, TimeProvider.System)
         {
             NewOwner = parsed.GetValue(NewOwner),

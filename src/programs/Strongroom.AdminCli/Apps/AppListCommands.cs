@@ -47,14 +47,14 @@ internal static class AppListCommands
         var applications = new ApplicationList(parsed.Layout(), parsed.FindCluster());
         var application = await applications.RequireAsync(parsed.GetValue(AppOptions.Name)!, cancel);
         using var approvals = new CommandApprovals(parsed);
-        await using var admin = await AppOptions.LoginIfAsync(application.CryptoUser is not null, approvals, cancel);
+        await using var admin = await AppOptions.LoginIfNeededAsync(application.CryptoUser is not null, approvals, cancel);
         List<Credential> credentials = [];
         WireUserKey[] hsmKeys = [];
         UsableKey[] kmsKeys = [];
         if (application.CryptoUser is { } cryptoUser)
         {
             var details = await AppDescription.AskHsmAsync(admin!.Client, cryptoUser.Name, cancel);
-            credentials.AddRange(AppDescription.OfCryptoUser(cryptoUser, details, applications.FindRevocation(application.Name)?.PasswordEnded));
+            credentials.AddRange(AppDescription.ListHsmCredentials(cryptoUser, details, applications.FindRevocation(application.Name)?.PasswordEnded));
             hsmKeys = details.Keys;
         }
 
@@ -62,7 +62,10 @@ internal static class AppListCommands
         {
             var description = new AppDescription(parsed.Layout());
             var report = await description.AskKmsAsync(new(iamUser.Id) { ListsKeys = true }, cancel);
-            credentials.AddRange([.. description.OfIamUser(iamUser, applications.ReadRecords()!), .. AppDescription.OfClients(report.Clients)]);
+            credentials.AddRange([
+                .. description.ListIamCredentials(iamUser, applications.ReadRecords()!),
+                .. AppDescription.ListKmipCredentials(report.Clients),
+            ]);
             kmsKeys = report.Keys;
         }
 
@@ -146,12 +149,12 @@ internal static class AppListCommands
             Cell.List(key.Aliases),
             key.State,
             Cell.List(key.Through),
-            Shorten(key.Operations),
+            ShortenOperations(key.Operations),
             key.Conditions,
         ];
 
     // The table names only the first operations. The JSON has all of them.
-    private static Cell Shorten(string[] operations)
+    private static Cell ShortenOperations(string[] operations)
     {
         var all = Cell.List(operations);
         var more = operations.Length - MaxOperations;

@@ -17,7 +17,7 @@ internal static class AppOptions
     }
 
     /// <summary>Logs in as an admin if the application has a crypto-user. Otherwise only checks --as, and returns null.</summary>
-    public static async Task<AppAdmin?> LoginIfAsync(bool hasCryptoUser, CommandApprovals approvals, CancellationToken cancel)
+    public static async Task<AppAdmin?> LoginIfNeededAsync(bool hasCryptoUser, CommandApprovals approvals, CancellationToken cancel)
     {
         if (hasCryptoUser)
         {

@@ -8,7 +8,7 @@ namespace Strongroom.AdminCli.Apps;
 /// <summary>The options with which <c>connect</c> and <c>approve</c> use a bundle.</summary>
 internal static class BundleOptions
 {
-    private static readonly Option<IPAddress?> Address = AddressOption.Of(
+    private static readonly Option<IPAddress?> Address = AddressOption.WithDescription(
         "use only the HSM at this IP address, and leave the bundle unchanged: for a restored copy, or if the bundle's machines are gone"
     );
     private static readonly Option<string?> UpdateFrom = new("--update-from")
@@ -26,7 +26,7 @@ internal static class BundleOptions
     public static Option[] All => [Address, UpdateFrom, Certificate, Key];
 
     /// <summary>For commands that leave the bundle unchanged.</summary>
-    public static Option[] OfConnection => [Address, Certificate, Key];
+    public static Option[] ConnectionOptions => [Address, Certificate, Key];
 
     /// <summary>Connects without a login to the cluster of a bundle, or to that of this machine's deployment if <paramref name="file"/> is null.</summary>
     /// <param name="use">Gets the client and the cluster's id.</param>
@@ -46,7 +46,7 @@ internal static class BundleOptions
 
         if (!DeploymentFile.Exists(parsed.Layout()) || AreGiven(parsed))
         {
-            throw new RefusalException("No bundle names the cluster.", $"Get {Bundle.OfAdmins} from an admin, and name it with --bundle.");
+            throw new RefusalException("No bundle names the cluster.", $"Get {Bundle.AdminsFileName} from an admin, and name it with --bundle.");
         }
 
         var cluster = parsed.FindCluster();

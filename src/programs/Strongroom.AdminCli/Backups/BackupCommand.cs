@@ -51,7 +51,7 @@ internal static class BackupCommand
         var region = parsed.GetValue(Region);
         var options = new BackupOptions
         {
-            File = parsed.GetValue(OutputFile.Option) is { } given ? (OutputFile.Check(Path.GetFullPath(given)), OutputFile.WriteAsync) : null,
+            File = parsed.GetValue(OutputFile.Option) is { } given ? (OutputFile.RequireUnusedPath(Path.GetFullPath(given)), OutputFile.WriteAsync) : null,
             Region = region,
             WithoutKms = parsed.GetValue(WithoutKms),
         };
@@ -89,7 +89,7 @@ internal static class BackupCommand
             Screen.Warning($"Only the HSM's root.key opens it. Keep a copy of that file elsewhere, separate from the backups ({rootKey}).");
         }
 
-        if (RootOfTrustFiles.SetOf(layout.Hsm(hsm.Id)) is { } shareSet)
+        if (RootOfTrustFiles.ReadShareSetId(layout.Hsm(hsm.Id)) is { } shareSet)
         {
             Screen.Line($"The shares of set {shareSet} open it, on any machine.");
         }
@@ -101,7 +101,10 @@ internal static class BackupCommand
         {
             trialOptions = ["--without-kms"];
         }
-        else if (new RegionFiles(layout).Stored.Count > 0 || new SettingsInBackups(layout, new ClusterControl(layout).Find(hsm.Cluster)).AreSaved)
+        else if (
+            new RegionFiles(layout).RegionsWithRepository.Count > 0
+            || new SettingsInBackups(layout, new ClusterControl(layout).Find(hsm.Cluster)).AreSaved
+        )
         {
             trialOptions = ["--drill"];
         }

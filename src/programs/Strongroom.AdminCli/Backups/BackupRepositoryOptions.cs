@@ -9,7 +9,7 @@ internal static class BackupRepositoryOptions
     // The former name of --repository. Journals store it, so that release 0.10.0 can continue them.
     private const string StoredName = "--from";
 
-    public static readonly Option<string?> From = new("--repository")
+    public static readonly Option<string?> Repository = new("--repository")
     {
         Description = "the backup repository: a folder, or an S3 location",
         HelpName = "FOLDER|s3://BUCKET/PREFIX",
@@ -55,7 +55,7 @@ internal static class BackupRepositoryOptions
             .WithS3Options(parsed.GetValue(Authorities), parsed.GetValue(Encryption), parsed.GetValue(KmsKey));
 
     /// <summary>Returns --repository and its options for a command that continues this one, possibly in another folder.</summary>
-    public static IEnumerable<string> Again(ParseResult parsed)
+    public static IEnumerable<string> OptionsToRepeat(ParseResult parsed)
     {
         if (Find(parsed) is not { } repository)
         {
@@ -77,11 +77,11 @@ internal static class BackupRepositoryOptions
     /// <param name="dependent">Further options that are refused without --repository, as those for S3 are.</param>
     public static RegionRecord? Find(ParseResult parsed, params Option[] dependent)
     {
-        if (parsed.GetValue(From) is not { } store)
+        if (parsed.GetValue(Repository) is not { } store)
         {
             if (S3.Concat(dependent).FirstOrDefault(parsed.IsGiven) is { } given)
             {
-                throw new RefusalException($"Option '{given.Name}' needs '{From.Name}'.");
+                throw new RefusalException($"Option '{given.Name}' needs '{Repository.Name}'.");
             }
 
             return null;

@@ -56,7 +56,7 @@ internal static class RepositoryCommand
                 "keep",
                 "Cancel the expiry of a lost deployment's backups.",
                 "strongroom backup repository keep --region xx-central-1 --cluster cluster-abcdefghijk",
-                KeepAsync,
+                CancelExpiryAsync,
                 Region,
                 Cluster
             ),
@@ -73,7 +73,7 @@ internal static class RepositoryCommand
     {
         var layout = parsed.Layout();
         var regions = new RegionFiles(layout);
-        var region = parsed.GetValue(OwnRegion) ?? regions.TargetOf(regions.HomeRegion) ?? regions.HomeRegion;
+        var region = parsed.GetValue(OwnRegion) ?? regions.FindTargetRegion(regions.HomeRegion) ?? regions.HomeRegion;
         var repository = BackupRepositoryOptions.Parse(parsed, parsed.GetValue(Location)!, region);
         ServiceFolders.Require(layout, repository);
         layout.Create();
@@ -144,7 +144,7 @@ internal static class RepositoryCommand
         }
     }
 
-    private static async Task KeepAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task CancelExpiryAsync(ParseResult parsed, CancellationToken cancel)
     {
         await new LostBackups(parsed.Layout(), parsed.GetValue(Region)!).CancelAsync(parsed.GetValue(Cluster)!, cancel);
         Screen.Done($"the remaining backups of {parsed.GetValue(Cluster)} by lost deployments do not expire");
@@ -153,8 +153,8 @@ internal static class RepositoryCommand
     private static void List(ParseResult parsed)
     {
         var regions = new RegionFiles(parsed.Layout());
-        Results.Print(parsed, ["region", "backups"], [.. regions.Stored.Select(region => new Cell[] { region, regions.Read(region)!.Store })]);
-        foreach (var region in regions.Stored)
+        Results.Print(parsed, ["region", "backups"], [.. regions.RegionsWithRepository.Select(region => new Cell[] { region, regions.Read(region)!.Store })]);
+        foreach (var region in regions.RegionsWithRepository)
         {
             foreach (var files in regions.ListUncopied(region))
             {

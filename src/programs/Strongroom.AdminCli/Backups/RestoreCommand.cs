@@ -39,12 +39,12 @@ internal static class RestoreCommand
         Description = "copy of the lost HSM's root.key, if its root of trust was a file",
         HelpName = "FILE",
     };
-    private static readonly Option<string?> RootOfTrust = RootOfTrustOptions.Kind(
+    private static readonly Option<string?> RootOfTrust = RootOfTrustOptions.CreateKindOption(
         "the one that opens the backup, which is shares if the lost HSM had a TPM or an external key"
     );
     private static readonly Option<string> Zone = NewOption.WithDefault("--zone", "availability zone of the new HSM", "ZONE", "a");
 
-    private static readonly Option<IPAddress?> Address = AddressOption.Of(
+    private static readonly Option<IPAddress?> Address = AddressOption.WithDescription(
         "IP address of this machine for the new HSM. The AWS endpoint also uses it in a trial, or if this machine does not have the endpoint's old address (default: a loopback address, which only this machine reaches)"
     );
 
@@ -70,7 +70,7 @@ internal static class RestoreCommand
             (parsed, cancel) => RunAsync(parsed, pod: null, cancel),
             [
                 Backup,
-                BackupRepositoryOptions.From,
+                BackupRepositoryOptions.Repository,
                 .. BackupRepositoryOptions.S3,
                 Key,
                 Cluster,
@@ -105,7 +105,7 @@ internal static class RestoreCommand
         {
             IsAcceptedNext = approvals.AreChosen,
             KeepsKmsServers = pod is not null,
-            Machine = StoreOption.FindMachine(parsed, ClusterRestore.FindEarlierMachine(parsed.Layout())),
+            Machine = StoreOption.FindMachineName(parsed, ClusterRestore.FindEarlierMachine(parsed.Layout())),
             HasExternalKey = parsed.GetValue(RootOfTrust) is { } root && RootsOfTrust.IsExternal(root),
         };
         var layout = parsed.Layout();
@@ -129,7 +129,7 @@ internal static class RestoreCommand
         }
 
         // If a dry run names the identity CAs, it only checks their passphrase.
-        if (IsDryRun(parsed) && RootsOption.Again(parsed).Any())
+        if (IsDryRun(parsed) && RootsOption.OptionsToRepeat(parsed).Any())
         {
             CryptographicOperations.ZeroMemory(RootsOption.ReadPassphrase(parsed, RootsOption.Find(parsed)));
         }
@@ -187,10 +187,10 @@ internal static class RestoreCommand
                 ConfirmOtherCas = ConfirmOtherCas,
             };
             var commands = pod?.Commands ?? new TerminalHsmCommands();
-            var progress = pod?.WithoutAdvice ?? Screen.Progress;
+            var progress = pod?.CeremonyProgress ?? Screen.Progress;
             var restore = new ClusterRestore(layout, input, commands, progress, TimeProvider.System);
             var missing = await restore.RunAsync(cancel);
-            if (restore.Accepts && pod is null)
+            if (restore.IncludesAcceptance && pod is null)
             {
                 await StoreCommand.ShowAcceptedAsync(layout, new ClusterControl(layout).Find(backup.Cluster), cancel);
             }
@@ -215,8 +215,8 @@ internal static class RestoreCommand
     /// <summary>Returns the options with which the user repeats an interrupted restore.</summary>
     internal static string[] OptionsToContinue(ParseResult parsed, string path) =>
         [
-            .. BackupRepositoryOptions.Again(parsed),
-            .. OptionWords.Of(Backup, parsed.GetValue(BackupRepositoryOptions.From) is null ? path : parsed.GetValue(Backup)),
+            .. BackupRepositoryOptions.OptionsToRepeat(parsed),
+            .. OptionWords.Of(Backup, parsed.GetValue(BackupRepositoryOptions.Repository) is null ? path : parsed.GetValue(Backup)),
             .. OptionWords.Of(parsed, Cluster),
             .. parsed.GetValue(Key) is { } key ? [ReleasedKeyOption, Path.GetFullPath(key)] : Array.Empty<string>(),
             .. OptionWords.OfPath(parsed, RootKey),
@@ -225,9 +225,9 @@ internal static class RestoreCommand
             .. OptionWords.Of(parsed, RootOfTrust),
             .. OptionWords.Of(Zone, parsed.IsGiven(Zone) ? parsed.GetValue(Zone) : null),
             .. StoreOption.ArgumentsToResume(parsed),
-            .. NewHsmOptions.Given(parsed),
-            .. RootsOption.Again(parsed),
-            .. CommandApprovals.Again(parsed),
+            .. NewHsmOptions.ToHsmArguments(parsed),
+            .. RootsOption.OptionsToRepeat(parsed),
+            .. CommandApprovals.OptionsToRepeat(parsed),
             .. parsed.GetValue(StoreCommand.WaiveFipsProvider) ? [StoreCommand.WaiveFipsProvider.Name] : Array.Empty<string>(),
         ];
 
@@ -248,13 +248,13 @@ internal static class RestoreCommand
     // Without this, a test copy could write into production's repository, and be mistaken for the real cluster.
     internal static bool AskIfDrill(ParseResult parsed)
     {
-        var namesBackup = parsed.GetValue(Backup) is not null || parsed.GetValue(BackupRepositoryOptions.From) is not null;
+        var namesBackup = parsed.GetValue(Backup) is not null || parsed.GetValue(BackupRepositoryOptions.Repository) is not null;
         return namesBackup
             && !Console.IsInputRedirected
             && !parsed.GetValue(DryRun)
             && !parsed.GetValue(WithoutKms)
             && !ClusterRestore.HasBegun(parsed.Layout())
-            && Question.Decide(
+            && Question.AskUntilAnswered(
                 "Is this a drill, so that the original cluster keeps running?",
                 "Nothing was restored: the question got no answer. Repeat the command, and type yes or no.",
                 Console.In,

@@ -41,7 +41,7 @@ internal static class StoreCommand
     private static async Task MoveAsync(ParseResult parsed, CancellationToken cancel)
     {
         var cluster = parsed.GetValue(ClusterCommand.Cluster);
-        var machine = MachineOptions.NameOf(parsed);
+        var machine = MachineOptions.ChooseName(parsed);
         await new StoreMove(parsed.Layout(), cluster, machine, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System).RunAsync(cancel);
     }
 

@@ -39,14 +39,14 @@ internal static class StoredBackupCommands
                 "List the backups in a backup repository, the newest of each cluster first. Without --repository, it lists the deployment's repositories. It needs no key, and reads only the backups' cards. Exits with 1 if no backup is whole.",
                 "strongroom backup list --repository s3://vault/site --s3-credentials credentials",
                 ListAsync,
-                [BackupRepositoryOptions.From, .. BackupRepositoryOptions.S3, CommandLineOptions.Json]
+                [BackupRepositoryOptions.Repository, .. BackupRepositoryOptions.S3, CommandLineOptions.Json]
             ),
             CommandLineOptions.Command(
                 "prune",
                 "Delete the backups and old logs whose deletion the deployment has announced, but may not carry out. Run it on another machine, with credentials that can delete. Exits with 1 if they may not delete a backup or log that is due.",
                 "strongroom backup prune --repository s3://vault/site --s3-credentials expiry.credentials",
                 PruneAsync,
-                [BackupRepositoryOptions.From, .. BackupRepositoryOptions.S3, KeepDays, KeepLogDays, IncludingLast, DryRun]
+                [BackupRepositoryOptions.Repository, .. BackupRepositoryOptions.S3, KeepDays, KeepLogDays, IncludingLast, DryRun]
             ),
         ];
 
@@ -55,7 +55,7 @@ internal static class StoredBackupCommands
         var regions = new RegionFiles(parsed.Layout());
         RegionRecord[] repositories = BackupRepositoryOptions.Find(parsed) is { } namedRepository
             ? [namedRepository]
-            : [.. regions.Stored.Select(region => regions.Read(region)!).Distinct()];
+            : [.. regions.RegionsWithRepository.Select(region => regions.Read(region)!).Distinct()];
         if (repositories is [])
         {
             throw new RefusalException($"{parsed.Layout().Root} has no backup repository.", "Name one with --repository.");

@@ -51,7 +51,7 @@ internal static class CeremonyCommand
                 "create",
                 "Create the two identity CAs: the owner's and the manufacturer's. Keep their keys on an offline medium.",
                 "strongroom ceremony create --out /media/vault/roots --organisation 'Example Ltd'",
-                MakeRoots,
+                CreateIdentityCas,
                 [Out, Organisation, NoPassphrase, PassphraseFile]
             ),
             CommandLineOptions.Command(
@@ -71,7 +71,7 @@ internal static class CeremonyCommand
             )
         );
 
-    private static void MakeRoots(ParseResult parsed)
+    private static void CreateIdentityCas(ParseResult parsed)
     {
         var folder = Path.GetFullPath(parsed.GetValue(Out)!);
         var passphrase = parsed.GetValue(NoPassphrase)
@@ -94,7 +94,7 @@ internal static class CeremonyCommand
         var forms = roots.AreEncrypted ? ReadPassphraseForms(parsed) : [noPassphrase];
         try
         {
-            await CertifyWithAsync(parsed, roots, roots.Choose(forms), cancel);
+            await CertifyWithAsync(parsed, roots, roots.ChoosePassphrase(forms), cancel);
         }
         finally
         {

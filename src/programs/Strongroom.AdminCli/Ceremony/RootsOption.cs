@@ -52,7 +52,7 @@ internal static class RootsOption
     public static string Find(ParseResult parsed, string? cluster = null, bool isForNewCluster = false)
     {
         var layout = parsed.Layout();
-        var remembered = parsed.GetValue(Folder) is null ? Remembered(layout, cluster) : null;
+        var remembered = parsed.GetValue(Folder) is null ? FindRecordedFolder(layout, cluster) : null;
         var folder = Path.GetFullPath(parsed.GetValue(Folder) ?? remembered ?? layout.Ceremony);
         if (new CeremonyRoots(folder).Exist)
         {
@@ -90,7 +90,7 @@ internal static class RootsOption
     /// Returns the recorded folder of the HSMs' identity CAs, which may no longer be there. Null: use DIR/ceremony.
     /// The cluster's own CAs come first, because DIR/ceremony may have been created later for another cluster.
     /// </summary>
-    internal static string? Remembered(Layout layout, string? cluster)
+    internal static string? FindRecordedFolder(Layout layout, string? cluster)
     {
         var hsms = DeploymentFile.Read(layout).Hsms;
         var clusterFolder = FirstFolderOf(hsms.Where(hsm => hsm.Cluster == cluster));
@@ -114,5 +114,6 @@ internal static class RootsOption
     }
 
     /// <summary>Returns the given options for the identity CAs, for a command that continues this one.</summary>
-    public static IEnumerable<string> Again(ParseResult parsed) => [.. OptionWords.OfPath(parsed, Folder), .. OptionWords.OfPath(parsed, PassphraseFile)];
+    public static IEnumerable<string> OptionsToRepeat(ParseResult parsed) =>
+        [.. OptionWords.OfPath(parsed, Folder), .. OptionWords.OfPath(parsed, PassphraseFile)];
 }

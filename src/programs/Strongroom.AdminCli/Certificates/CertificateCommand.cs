@@ -21,7 +21,7 @@ internal static class CertificateCommand
         HelpName = "NUMBER",
     };
     private static readonly Option<string?> Hsm = new("--hsm") { Description = "HSM id (default: all HSMs of the cluster on this machine)", HelpName = "HSM" };
-    private static readonly Option[] Common = [CommandLineOptions.Directory, ClusterCommand.Cluster];
+    private static readonly Option[] CommonOptions = [CommandLineOptions.Directory, ClusterCommand.Cluster];
 
     public static Command Create() =>
         ExampleHelp.Group(
@@ -43,8 +43,8 @@ internal static class CertificateCommand
             "request",
             "Write the request for a new certificate of the cluster, which your CA signs.",
             "strongroom cluster certificate request --out cluster.csr",
-            RequestAsync,
-            [.. Common, Out]
+            WriteRequestAsync,
+            [.. CommonOptions, Out]
         );
 
     public static Command CreateClusterRenewal() =>
@@ -53,7 +53,7 @@ internal static class CertificateCommand
             "Install a new certificate of the cluster, from the same or another CA. Needs an admin, or the cluster's quorum of admins.",
             "strongroom cluster certificate renew --certificate cluster.crt --trust-anchor customerCA.crt --as admin",
             RenewClusterAsync,
-            [.. Common, ClusterCommand.SignedCert, ClusterCommand.TrustAnchor, .. CommandApprovals.Options]
+            [.. CommonOptions, ClusterCommand.SignedCert, ClusterCommand.TrustAnchor, .. CommandApprovals.Options]
         );
 
     public static Command CreateClientCa() =>
@@ -65,7 +65,7 @@ internal static class CertificateCommand
                 "Replace or add a CA for client certificates (mTLS), even if no client can connect. Needs an admin, or the cluster's quorum of admins.",
                 "strongroom cluster client-ca renew --trust-anchor clients.crt --replace-anchor 1 --as admin",
                 RenewClientAuthorityAsync,
-                [.. Common, ClusterCommand.TrustAnchor, Replace, .. CommandApprovals.Options]
+                [.. CommonOptions, ClusterCommand.TrustAnchor, Replace, .. CommandApprovals.Options]
             )
         );
 
@@ -78,7 +78,7 @@ internal static class CertificateCommand
                 "Certify the identities of this machine's HSMs again under the identity CAs. The HSMs keep serving.",
                 "strongroom hsm certificate renew --ceremony /media/vault/roots",
                 RenewHsmsAsync,
-                [.. Common, Hsm, .. RootsOption.All]
+                [.. CommonOptions, Hsm, .. RootsOption.All]
             )
         );
 
@@ -88,7 +88,7 @@ internal static class CertificateCommand
             "Extend the two identity CAs by 20 years from today. Their keys stay the same.",
             "strongroom ceremony renew --ceremony /media/vault/roots",
             RenewRoots,
-            [.. Common, .. RootsOption.All]
+            [.. CommonOptions, .. RootsOption.All]
         );
 
     public static Command CreateEtcd() =>
@@ -103,7 +103,7 @@ internal static class CertificateCommand
                     "Replace the certificates of the etcd that `up` runs, and restart its members. The cluster does not serve for some seconds.",
                     "strongroom etcd certificate renew",
                     RenewEtcdAsync,
-                    Common
+                    CommonOptions
                 )
             )
         );
@@ -124,7 +124,7 @@ internal static class CertificateCommand
         Screen.Table(headings, certificates, RowOf);
         Status.FindingText.Show(CertificateRules.Find(layout, certificates, DateTimeOffset.UtcNow), Screen.Warning);
 
-        Cell[] JsonRowOf(DatedCertificate certificate) => [.. RowOf(certificate), certificate.Source, certificate.Renewal(layout, now)];
+        Cell[] JsonRowOf(DatedCertificate certificate) => [.. RowOf(certificate), certificate.Source, certificate.DescribeRenewal(layout, now)];
 
         Cell[] RowOf(DatedCertificate certificate)
         {
@@ -139,7 +139,7 @@ internal static class CertificateCommand
         }
     }
 
-    private static async Task RequestAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task WriteRequestAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
         var cluster = parsed.FindCluster();
@@ -160,7 +160,7 @@ internal static class CertificateCommand
     {
         var certificate = ClusterCommand.ReadPem(parsed.GetValue(ClusterCommand.SignedCert)!);
         var anchor = ClusterCommand.ReadPem(parsed.GetValue(ClusterCommand.TrustAnchor)!);
-        return AsAdminsAsync(parsed, "to install the certificate", InstallAsync, cancel);
+        return RenewWithApprovalsAsync(parsed, "to install the certificate", InstallAsync, cancel);
 
         async Task InstallAsync(ClusterRenewal renewal, WireAdminWord[] credentials)
         {
@@ -175,7 +175,7 @@ internal static class CertificateCommand
     private static Task RenewClientAuthorityAsync(ParseResult parsed, CancellationToken cancel)
     {
         var anchor = ClusterCommand.ReadPem(parsed.GetValue(ClusterCommand.TrustAnchor)!);
-        return AsAdminsAsync(parsed, "to trust this CA", TrustAsync, cancel);
+        return RenewWithApprovalsAsync(parsed, "to trust this CA", TrustAsync, cancel);
 
         async Task TrustAsync(ClusterRenewal renewal, WireAdminWord[] credentials)
         {
@@ -224,7 +224,12 @@ internal static class CertificateCommand
     private static Task RenewEtcdAsync(ParseResult parsed, CancellationToken cancel) =>
         new ClusterRenewal(parsed.Layout(), parsed.FindCluster()).RenewEtcdAsync(Screen.Progress, TimeProvider.System, cancel);
 
-    private static async Task AsAdminsAsync(ParseResult parsed, string purpose, Func<ClusterRenewal, WireAdminWord[], Task> renew, CancellationToken cancel)
+    private static async Task RenewWithApprovalsAsync(
+        ParseResult parsed,
+        string purpose,
+        Func<ClusterRenewal, WireAdminWord[], Task> renew,
+        CancellationToken cancel
+    )
     {
         var renewal = new ClusterRenewal(parsed.Layout(), parsed.FindCluster());
         using var approvals = new CommandApprovals(parsed);

@@ -29,6 +29,6 @@ internal static class Actor
     {
         var name = parsed.GetValue(Name)!;
         var passwordForms = SecretInput.ReadExisting(parsed.GetValue(PasswordFile), $"Password of {name}");
-        return UserLogin.LoginAsync(client, Role.Admin, name, passwordForms, SecondFactorLogin.Signer(parsed, name, cancel), cancel);
+        return UserLogin.LoginAsync(client, Role.Admin, name, passwordForms, SecondFactorLogin.CreateSigner(parsed, name, cancel), cancel);
     }
 }

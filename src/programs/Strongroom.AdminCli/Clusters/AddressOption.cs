@@ -7,22 +7,22 @@ namespace Strongroom.AdminCli.Clusters;
 internal static class AddressOption
 {
     public static Option<IPAddress?> Address { get; } =
-        Of("IP address of this machine for the new HSM (default: a loopback address, which only this machine reaches)");
+        WithDescription("IP address of this machine for the new HSM (default: a loopback address, which only this machine reaches)");
 
     public static IPAddress Parse(string? text) =>
         IPAddress.TryParse(text, out var address) ? address : throw new RefusalException($"'{text}' is not an IP address.");
 
     /// <summary>Creates the option --address.</summary>
-    public static Option<IPAddress?> Of(string description, bool isRequired = false) =>
+    public static Option<IPAddress?> WithDescription(string description, bool isRequired = false) =>
         new("--address")
         {
             Description = description,
             Required = isRequired,
             HelpName = "IP",
-            CustomParser = ParseTyped,
+            CustomParser = ParseArgument,
         };
 
-    public static IPAddress? ParseTyped(ArgumentResult argument)
+    public static IPAddress? ParseArgument(ArgumentResult argument)
     {
         if (IPAddress.TryParse(argument.Tokens[0].Value, out var address))
         {

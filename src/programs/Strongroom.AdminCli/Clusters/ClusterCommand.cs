@@ -37,7 +37,7 @@ internal static class ClusterCommand
                     "show",
                     "Print the cluster's certificate request, which your CA signs.",
                     "strongroom cluster csr show --out cluster.csr",
-                    CsrAsync,
+                    ShowCsrAsync,
                     Cluster,
                     OutFile,
                     CommandLineOptions.Json
@@ -50,7 +50,7 @@ internal static class ClusterCommand
                     "export",
                     "Write the cluster's request and the certificates that prove its hardware.",
                     "strongroom cluster certificate export --out certificates",
-                    CertificatesAsync,
+                    ExportCertificatesAsync,
                     Cluster,
                     OutFolder,
                     CommandLineOptions.Json
@@ -82,14 +82,14 @@ internal static class ClusterCommand
                 "list",
                 "List the clusters of DIR and their HSMs.",
                 "strongroom cluster list --json",
-                DescribeAsync,
+                ListAsync,
                 Cluster,
                 CommandLineOptions.Json
             ),
             ExampleHelp.Group("key", "Replace the cluster key.", RotateKeyCommand.Create())
         );
 
-    private static async Task CsrAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task ShowCsrAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
         var cluster = parsed.FindCluster();
@@ -122,7 +122,7 @@ internal static class ClusterCommand
         );
     }
 
-    private static async Task CertificatesAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task ExportCertificatesAsync(ParseResult parsed, CancellationToken cancel)
     {
         var cluster = parsed.FindCluster();
         var certificates = await new ClusterControl(parsed.Layout()).GetCertificatesAsync(cluster, cancel);
@@ -155,7 +155,7 @@ internal static class ClusterCommand
         Screen.Line("The cluster has only one admin. If the password is lost, nobody can manage users. Create a second admin: user create NAME --role admin");
     }
 
-    private static async Task DescribeAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task ListAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
         var clusters = new ClusterControl(layout);
@@ -178,7 +178,7 @@ internal static class ClusterCommand
 
     private static void PrintTables(Layout layout, ClusterDescription[] descriptions)
     {
-        Screen.Table(["cluster", "state", "mode", "created"], descriptions, Row);
+        Screen.Table(["cluster", "state", "mode", "created"], descriptions, RowOf);
         Screen.Line();
         var hsmRows =
             from cluster in descriptions
@@ -203,7 +203,7 @@ internal static class ClusterCommand
         }
     }
 
-    private static Cell[] Row(ClusterDescription cluster)
+    private static Cell[] RowOf(ClusterDescription cluster)
     {
         var tone = cluster.State switch
         {

@@ -14,7 +14,7 @@ internal static class CreateClusterCommand
     private static readonly Option<string> Mode = NewOption
         .WithDefault("--mode", "the cluster's mode, which can't be changed later", "NON_FIPS|FIPS", "NON_FIPS")
         .AcceptOnlyFromAmong("NON_FIPS", "FIPS");
-    private static readonly Option<string?> RootOfTrust = RootOfTrustOptions.Kind("file, which is only for development");
+    private static readonly Option<string?> RootOfTrust = RootOfTrustOptions.CreateKindOption("file, which is only for development");
     private static readonly Option<string> Zone = NewOption.WithDefault("--zone", "availability zone of the HSM", "ZONE", "a");
 
     public static Command Create() =>
@@ -50,7 +50,7 @@ internal static class CreateClusterCommand
         {
             Mark = UnfinishedCommand.ClusterCreate,
         }.WithTypedOptions(parsed);
-        var commandToContinue = OwnCommand.In(layout, "cluster create", ["--cluster", cluster.Cluster, .. RootsOption.Again(parsed)]);
+        var commandToContinue = OwnCommand.In(layout, "cluster create", ["--cluster", cluster.Cluster, .. RootsOption.OptionsToRepeat(parsed)]);
         var provisioner = new HsmProvisioner(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System);
         var choices = new UnclaimedCluster(cluster, firstHsm, commandToContinue, passphrase);
         var setup = new ClusterSetup(layout, choices, provisioner, Screen.Progress, TimeProvider.System);

@@ -27,19 +27,24 @@ internal static class NewHsmOptions
     public static Option[] All => [.. RootOfTrustOptions.Details, Module, Config, Certificate];
 
     /// <summary>Adds strongroom-hsm's arguments, and the typed options, which a retry must not contradict.</summary>
-    public static NewHsm WithTypedOptions(this NewHsm hsm, ParseResult parsed) => hsm with { Options = Given(parsed), Given = ListTyped(parsed) };
+    public static NewHsm WithTypedOptions(this NewHsm hsm, ParseResult parsed) =>
+        hsm with
+        {
+            Options = ToHsmArguments(parsed),
+            Given = ListTypedOptions(parsed),
+        };
 
     /// <summary>Returns the options that were given, as arguments of strongroom-hsm create.</summary>
-    public static string[] Given(ParseResult parsed) =>
+    public static string[] ToHsmArguments(ParseResult parsed) =>
         [
-            .. RootOfTrustOptions.Given(parsed),
+            .. RootOfTrustOptions.ToHsmArguments(parsed),
             .. OptionWords.Of(parsed, Module),
             .. OptionWords.Of(parsed, Config),
             .. OptionWords.Of(Certificate, parsed.GetValue(Certificate)?.ToString(CultureInfo.InvariantCulture)),
         ];
 
     /// <summary>Returns all options of the command that were typed with one value.</summary>
-    public static (string Name, string Value)[] ListTyped(ParseResult parsed) =>
+    public static (string Name, string Value)[] ListTypedOptions(ParseResult parsed) =>
         [
             .. parsed
                 .CommandResult.Children.OfType<OptionResult>()

@@ -24,7 +24,7 @@ internal static class RootOfTrustOptions
     {
         Description = "for pkcs11: the PKCS#11 URI of an RSA key; for kms: a key's ARN (docs/operate/external-keys.md); if not given, the key that is in use",
         HelpName = "KEY",
-        Validators = { result => Array.ForEach([.. result.Tokens.Select(token => FindPin(token.Value)).OfType<string>()], result.AddError) },
+        Validators = { result => Array.ForEach([.. result.Tokens.Select(token => FindPinError(token.Value)).OfType<string>()], result.AddError) },
     };
     private static readonly Option<string?> Variables = new("--external-key-env")
     {
@@ -37,12 +37,12 @@ internal static class RootOfTrustOptions
     public static Option[] Details => [ShareSet, Tpm, Pcrs, ExternalKey, Variables];
 
     /// <summary>Returns an error if the URI has a PIN, or null. Call this before logging or saving the URI.</summary>
-    public static string? FindPin(string key) =>
+    public static string? FindPinError(string key) =>
         key.Contains("pin-value", StringComparison.OrdinalIgnoreCase)
             ? "pin-value is not supported. Write the PIN into a file, and name it with pin-source."
             : null;
 
-    public static Option<string?> Kind(string defaultDescription)
+    public static Option<string?> CreateKindOption(string defaultDescription)
     {
         string[] accepted = [.. RootsOfTrust.All];
         return new Option<string?>("--root-of-trust")
@@ -54,7 +54,7 @@ internal static class RootOfTrustOptions
 
     /// <summary>Returns the details that were given, as arguments of strongroom-hsm.</summary>
     /// <remarks>An empty --share-set is dropped. An empty --external-key-env is passed on as it is.</remarks>
-    public static string[] Given(ParseResult parsed) =>
+    public static string[] ToHsmArguments(ParseResult parsed) =>
         [
             .. parsed.GetValue(ShareSet) is "" ? [] : OptionWords.OfPath(parsed, ShareSet),
             .. OptionWords.Of(parsed, Tpm),

@@ -17,19 +17,22 @@ internal static class SecondFactorLogin
             HelpName = "FILE",
         };
 
-    public static Func<ReadOnlyMemory<byte>, Task<ReadOnlyMemory<byte>>> Signer(ParseResult parsed, string user, CancellationToken cancel) =>
+    public static Func<ReadOnlyMemory<byte>, Task<ReadOnlyMemory<byte>>> CreateSigner(ParseResult parsed, string user, CancellationToken cancel) =>
         challenge => SignAsync(parsed, user, challenge, cancel);
 
     public static async Task<ReadOnlyMemory<byte>> SignAsync(ParseResult parsed, string user, ReadOnlyMemory<byte> challenge, CancellationToken cancel)
     {
         if (parsed.GetValue(Token) is not { } file)
         {
-            throw new RefusalException($"{user} has a second factor. To get a file to sign, run:", CalledCommand.Again(parsed, Token.Name, DefaultFile));
+            throw new RefusalException(
+                $"{user} has a second factor. To get a file to sign, run:",
+                CalledCommand.FormatToRepeat(parsed, Token.Name, DefaultFile)
+            );
         }
 
         await QuorumTokenFile.WriteAsync(file, QuorumTokenFile.Unsigned(challenge), cancel);
         ReadOnlyMemory<byte> signature = default;
-        await SignedFile.AwaitAsync($"{user} must sign for the second factor", file, user, "the file was signed", () =>
+        await SignedFile.WaitForSignaturesAsync($"{user} must sign for the second factor", file, user, "the file was signed", () =>
         {
             var token = QuorumTokenFile.Only(QuorumTokenFile.Read(file), file);
             signature = QuorumTokenFile.Bytes(token, "signed", file);

@@ -15,7 +15,7 @@ internal static class SetAddressCommand
         Description = "HSM id; not needed if the cluster has one HSM on this machine",
         Arity = ArgumentArity.ZeroOrOne,
     };
-    private static readonly Option<IPAddress?> Address = AddressOption.Of("the HSM's new IP address on this machine", isRequired: true);
+    private static readonly Option<IPAddress?> Address = AddressOption.WithDescription("the HSM's new IP address on this machine", isRequired: true);
 
     public static Command Create() =>
         DeploymentCommand.Create(

@@ -37,7 +37,7 @@ internal static class SetRootOfTrustCommand
     {
         string[] kind = parsed.GetValue(Kind) is { } chosen ? ["--root-of-trust", chosen] : [];
         string[] shares = parsed.GetValue(Shares) ? ["--shares"] : [];
-        string[] options = [.. kind, .. RootOfTrustOptions.Given(parsed), .. shares];
+        string[] options = [.. kind, .. RootOfTrustOptions.ToHsmArguments(parsed), .. shares];
         var change = new RootOfTrustChange(parsed.Layout(), new TerminalHsmCommands(), Screen.Progress, TimeProvider.System);
         await change.RunAsync(parsed.GetValue(ClusterCommand.Cluster), parsed.GetValue(Hsm), options, cancel);
     }

@@ -10,7 +10,7 @@ internal static class SignedFile
     /// <param name="signer">The name of the user who signs, or a placeholder if several users sign.</param>
     /// <param name="awaited">Completes the error message "the input ended before …".</param>
     /// <param name="useSignatures">Throws an exception if they are missing or not valid.</param>
-    public static async Task AwaitAsync(string request, string file, string signer, string awaited, Func<Task> useSignatures)
+    public static async Task WaitForSignaturesAsync(string request, string file, string signer, string awaited, Func<Task> useSignatures)
     {
         Screen.Note($"{request}, in another terminal or on another machine that has {file}:");
         Screen.Note($"  $ {OwnCommand.Of("approve", file, "--as", signer, "--key", signer + ".key")}");

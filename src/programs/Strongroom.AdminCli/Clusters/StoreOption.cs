@@ -8,21 +8,22 @@ namespace Strongroom.AdminCli.Clusters;
 internal static class StoreOption
 {
     private const string InEtcd = "etcd";
-    private const string Variable = "STRONGROOM_DEFAULT_STORE";
+    private const string DefaultStoreVariable = "STRONGROOM_DEFAULT_STORE";
 
     public static Option<string> Store { get; } =
         new Option<string>("--store")
         {
-            Description = "where the cluster's records are stored: sqlite for HSMs on one machine, etcd for HSMs on several; $" + Variable + " if not given",
+            Description =
+                "where the cluster's records are stored: sqlite for HSMs on one machine, etcd for HSMs on several; $" + DefaultStoreVariable + " if not given",
             HelpName = "sqlite|etcd",
             DefaultValueFactory = result =>
             {
-                if (FromEnvironment is not (null or "sqlite" or InEtcd))
+                if (StoreFromEnvironment is not (null or "sqlite" or InEtcd))
                 {
-                    result.AddError($"{Variable} must be sqlite or etcd.");
+                    result.AddError($"{DefaultStoreVariable} must be sqlite or etcd.");
                 }
 
-                return FromEnvironment ?? "sqlite";
+                return StoreFromEnvironment ?? "sqlite";
             },
         }.AcceptOnlyFromAmong("sqlite", InEtcd);
 
@@ -45,23 +46,23 @@ internal static class StoreOption
 
     public static Option[] All => [Store, .. Etcd];
 
-    private static string? FromEnvironment => Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } store ? store : null;
+    private static string? StoreFromEnvironment => Environment.GetEnvironmentVariable(DefaultStoreVariable) is { Length: > 0 } store ? store : null;
 
     /// <summary>Whether the option or its variable names a store.</summary>
-    public static bool IsChosen(ParseResult parsed) => parsed.IsGiven(Store) || FromEnvironment is not null;
+    public static bool IsChosen(ParseResult parsed) => parsed.IsGiven(Store) || StoreFromEnvironment is not null;
 
     public static bool IsEtcd(ParseResult parsed) => parsed.GetValue(Store) == InEtcd;
 
     /// <summary>Returns this machine's name if Strongroom is to run etcd itself. Null for any other store.</summary>
     /// <param name="earlierName">The default, from an earlier run. With it, --machine needs no --store.</param>
-    public static string? FindMachine(ParseResult parsed, string? earlierName)
+    public static string? FindMachineName(ParseResult parsed, string? earlierName)
     {
         var typedName = parsed.GetValue(Machines.MachineOptions.Name);
         var continuesEarlierRun = earlierName is not null && typedName is not null && !IsChosen(parsed);
         var namesExternalEtcd = parsed.GetValue(Endpoints) is not (null or "") || Etcd.Any(parsed.IsGiven);
         if ((IsEtcd(parsed) || continuesEarlierRun) && !namesExternalEtcd)
         {
-            return typedName ?? earlierName ?? Machines.MachineOptions.NameOf(parsed);
+            return typedName ?? earlierName ?? Machines.MachineOptions.ChooseName(parsed);
         }
 
         if (typedName is not null)
@@ -80,7 +81,7 @@ internal static class StoreOption
     {
         if (IsEtcd(parsed))
         {
-            return FindEtcd(parsed);
+            return RequireEtcd(parsed);
         }
 
         if (Etcd.FirstOrDefault(parsed.IsGiven) is { } given)
@@ -92,13 +93,13 @@ internal static class StoreOption
     }
 
     /// <summary>Returns the etcd that the options name, for commands that support only etcd.</summary>
-    public static EtcdAccess FindEtcd(ParseResult parsed) =>
+    public static EtcdAccess RequireEtcd(ParseResult parsed) =>
         new(EtcdAccess.ParseEndpoints(RequireValue(parsed, Endpoints)), RequireFile(parsed, Ca), RequireFile(parsed, Certificate), RequireFile(parsed, Key));
 
     /// <summary>Returns the typed store options with absolute paths, so that they work in any directory.</summary>
     public static IEnumerable<string> ArgumentsToResume(ParseResult parsed)
     {
-        foreach (var (name, value) in NewHsmOptions.ListTyped(parsed))
+        foreach (var (name, value) in NewHsmOptions.ListTypedOptions(parsed))
         {
             var isFile = name == Ca.Name || name == Certificate.Name || name == Key.Name;
             if (isFile || name == Store.Name || name == Endpoints.Name || name == Machines.MachineOptions.Name.Name)

@@ -12,42 +12,42 @@ namespace Strongroom.AdminCli.Development;
 /// <summary><c>strongroom dev</c> runs a KMS and an HSM for tests in the foreground.</summary>
 internal static class DevCommand
 {
-    private const int Interrupted = 130;
+    private const int InterruptedExitCode = 130;
 
-    private static readonly Option<string?> Port = Text(
+    private static readonly Option<string?> Port = TextOption(
         "--port",
         "PORT",
         "the port for all clients; 0 for any free one (default: 4566, or with a command any free one if that is taken)"
     );
-    private static readonly Option<string?> Address = Text(
+    private static readonly Option<string?> Address = TextOption(
         "--address",
         "IP",
         "the address to listen on; everybody who reaches it is the admin (default: 127.0.0.1)"
     );
-    private static readonly Option<string?> SeedFile = Text(
+    private static readonly Option<string?> SeedFile = TextOption(
         "--seed",
         "FILE",
         "keys and users to create at each start and reset; also a seed file of local-kms"
     );
-    private static readonly Option<string?> Directory = Text(
+    private static readonly Option<string?> Directory = TextOption(
         "--dir",
         "DIR",
         "keep the data in this folder, which must be empty at first (default: a temporary folder)"
     );
-    private static readonly Option<string?> Account = Text("--account", "NUMBER", $"the AWS account (default: {DevelopmentRecord.Default.Account})");
-    private static readonly Option<string?> Region = Text(
+    private static readonly Option<string?> Account = TextOption("--account", "NUMBER", $"the AWS account (default: {DevelopmentRecord.Default.Account})");
+    private static readonly Option<string?> Region = TextOption(
         "--region",
         "REGION",
         $"the region of the cluster and of seeds; the others work too (default: {DevelopmentRecord.Default.Region})"
     );
-    private static readonly Option<string?> Pin = Text(
+    private static readonly Option<string?> Pin = TextOption(
         "--pin",
         "[USER:]PASSWORD",
         $"the crypto user of the HSM; its admin has the same password (default: {DevelopmentRecord.Default.Pin})"
     );
 
-    private static readonly Option<string?> Label = Text("--token-label", "TEXT", "the label of the PKCS#11 token (default: hsm1)");
-    private static readonly Option<string?> Endpoints = Text(
+    private static readonly Option<string?> Label = TextOption("--token-label", "TEXT", "the label of the PKCS#11 token (default: hsm1)");
+    private static readonly Option<string?> Endpoints = TextOption(
         "--endpoints",
         "all|own|kms",
         "the AWS services that the variables send here; own means KMS, STS, IAM and CloudHSM. Your other mocks keep the rest (default: all)"
@@ -55,7 +55,7 @@ internal static class DevCommand
 
     private static readonly Option<bool> Reset = new("--reset") { Description = "first delete the keys and users that --dir has kept" };
 
-    private static readonly Argument<string[]> Words = new("command")
+    private static readonly Argument<string[]> CommandWords = new("command")
     {
         Description = "after --: run this with the variables for AWS clients and PKCS#11, then end with its exit code",
     };
@@ -76,13 +76,13 @@ internal static class DevCommand
             Pin,
             Label,
             Endpoints,
-            Words
+            CommandWords
         );
 
-    private static Option<string?> Text(string name, string helpName, string description) => new(name) { Description = description, HelpName = helpName };
+    private static Option<string?> TextOption(string name, string helpName, string description) => new(name) { Description = description, HelpName = helpName };
 
     // The first that is set wins: the option, STRONGROOM_DEV_<OPTION>, the fallbacks (of local-kms, or earlier names).
-    private static string? Value(this ParseResult parsed, Option<string?> option, params string[] fallbacks)
+    private static string? GetOptionOrVariable(this ParseResult parsed, Option<string?> option, params string[] fallbacks)
     {
         var given = parsed.GetValue(option);
         if (given is "")
@@ -91,25 +91,25 @@ internal static class DevCommand
         }
 
         var ownVariable = "STRONGROOM_DEV_" + option.Name[2..].Replace('-', '_').ToUpperInvariant();
-        return given ?? fallbacks.Prepend(ownVariable).Select(Variable).FirstOrDefault(value => value is not null);
+        return given ?? fallbacks.Prepend(ownVariable).Select(ReadVariable).FirstOrDefault(value => value is not null);
     }
 
-    private static string? Variable(string name) => Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : null;
+    private static string? ReadVariable(string name) => Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : null;
 
     // KMS_DATA_PATH may contain the database of local-kms, so Strongroom uses a subfolder of it.
     internal static DevelopmentFolder OpenFolder(ParseResult parsed) =>
         DevelopmentFolder.Open(
-            parsed.Value(Directory) ?? (Variable("KMS_DATA_PATH") is { } data ? Path.Combine(data, "strongroom") : null),
+            parsed.GetOptionOrVariable(Directory) ?? (ReadVariable("KMS_DATA_PATH") is { } data ? Path.Combine(data, "strongroom") : null),
             parsed.GetValue(Reset),
             defaults =>
                 defaults with
                 {
-                    Account = parsed.Value(Account) ?? Variable("KMS_ACCOUNT_ID")?.PadLeft(defaults.Account.Length, '0') ?? defaults.Account,
-                    Region = parsed.Value(Region, "KMS_REGION") ?? defaults.Region,
+                    Account = parsed.GetOptionOrVariable(Account) ?? ReadVariable("KMS_ACCOUNT_ID")?.PadLeft(defaults.Account.Length, '0') ?? defaults.Account,
+                    Region = parsed.GetOptionOrVariable(Region, "KMS_REGION") ?? defaults.Region,
                     Pin = ChoosePin(parsed, defaults),
-                    Label = parsed.Value(Label, "STRONGROOM_DEV_LABEL") ?? defaults.Label,
-                    SetsOnlyKmsEndpoint = parsed.Value(Endpoints) == "kms",
-                    SetsOnlyOwnEndpoints = parsed.Value(Endpoints) switch
+                    Label = parsed.GetOptionOrVariable(Label, "STRONGROOM_DEV_LABEL") ?? defaults.Label,
+                    SetsOnlyKmsEndpoint = parsed.GetOptionOrVariable(Endpoints) == "kms",
+                    SetsOnlyOwnEndpoints = parsed.GetOptionOrVariable(Endpoints) switch
                     {
                         null or "all" => false,
                         "own" or "kms" => true,
@@ -120,7 +120,7 @@ internal static class DevCommand
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var commandWords = parsed.GetValue(Words) ?? [];
+        var commandWords = parsed.GetValue(CommandWords) ?? [];
         var fromDashes = parsed.Tokens.SkipWhile(token => token.Type != TokenType.DoubleDash).ToArray();
         var endsWithDashes = fromDashes.Length == 1;
         var hasWordsBeforeDashes = commandWords.Length > fromDashes.Skip(1).Count();
@@ -132,14 +132,15 @@ internal static class DevCommand
             );
         }
 
-        var address = Clusters.AddressOption.Parse(parsed.Value(Address) ?? "127.0.0.1");
+        var address = Clusters.AddressOption.Parse(parsed.GetOptionOrVariable(Address) ?? "127.0.0.1");
 
         // Many programs read PORT, so it is used only if another variable of local-kms is set.
         var replacesLocalKms =
-            commandWords is [] && (Variable("KMS_ACCOUNT_ID") ?? Variable("KMS_REGION") ?? Variable("KMS_SEED_PATH") ?? Variable("KMS_DATA_PATH")) is not null;
-        var ports = ChoosePorts(parsed.Value(Port, replacesLocalKms ? ["PORT"] : []), runsCommand: commandWords.Length > 0);
+            commandWords is []
+            && (ReadVariable("KMS_ACCOUNT_ID") ?? ReadVariable("KMS_REGION") ?? ReadVariable("KMS_SEED_PATH") ?? ReadVariable("KMS_DATA_PATH")) is not null;
+        var ports = ChoosePorts(parsed.GetOptionOrVariable(Port, replacesLocalKms ? ["PORT"] : []), runsCommand: commandWords.Length > 0);
         DevelopmentServer.AllowUnlockedMemory();
-        var seed = parsed.Value(SeedFile, "KMS_SEED_PATH") is { } file ? await Seed.ReadAsync(file, cancel) : null;
+        var seed = parsed.GetOptionOrVariable(SeedFile, "KMS_SEED_PATH") is { } file ? await Seed.ReadAsync(file, cancel) : null;
         foreach (var warning in seed?.Warnings ?? [])
         {
             await Console.Error.WriteLineAsync(warning, cancel);
@@ -147,7 +148,7 @@ internal static class DevCommand
 
         ShellSignals.RestoreBrokenPipeForChildren();
         var (code, wasInterrupted) = await ServeAsync(parsed, commandWords, address, ports, seed);
-        if (wasInterrupted && code == Interrupted)
+        if (wasInterrupted && code == InterruptedExitCode)
         {
             ShellSignals.EndByInterrupt();
         }
@@ -186,7 +187,7 @@ internal static class DevCommand
             await (command ?? Task.CompletedTask);
         }
 
-        var codeWithoutCommand = commandWords.Length > 0 ? Interrupted : 0;
+        var codeWithoutCommand = commandWords.Length > 0 ? InterruptedExitCode : 0;
         var code = command is null ? codeWithoutCommand : await command;
         return (code, wasInterrupted);
 
@@ -221,7 +222,7 @@ internal static class DevCommand
     }
 
     private static string ChoosePin(ParseResult parsed, DevelopmentRecord defaults) =>
-        parsed.Value(Pin) switch
+        parsed.GetOptionOrVariable(Pin) switch
         {
             null => defaults.Pin,
             var pin when pin.Contains(':', StringComparison.Ordinal) => pin,

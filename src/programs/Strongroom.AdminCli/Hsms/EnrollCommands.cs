@@ -88,7 +88,7 @@ internal static class EnrollCommands
         var clusterId = ClusterId.Parse(parsed.GetValue(Cluster)!);
         var rootOfTrust = parsed.GetValue(HsmMembersCommand.RootOfTrust);
         var usesMachineFips = parsed.GetValue(MachinesFips);
-        if (usesMachineFips && NewHsmOptions.Given(parsed).Contains("--fips-module"))
+        if (usesMachineFips && NewHsmOptions.ToHsmArguments(parsed).Contains("--fips-module"))
         {
             throw new RefusalException($"Give either {MachinesFips.Name} or --fips-module.");
         }
@@ -96,10 +96,10 @@ internal static class EnrollCommands
         var machineFips = usesMachineFips ? FipsFiles.OfMachine(layout) : null;
         if (usesMachineFips && machineFips is null)
         {
-            throw new RefusalException("This machine has no FIPS provider.", FipsFiles.HowToName(layout));
+            throw new RefusalException("This machine has no FIPS provider.", FipsFiles.FormatEnableCommand(layout));
         }
 
-        string[] options = [.. NewHsmOptions.Given(parsed), .. machineFips?.Options ?? []];
+        string[] options = [.. NewHsmOptions.ToHsmArguments(parsed), .. machineFips?.Options ?? []];
         var addition = new HsmAddition(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System);
         var (hsm, file, sha256) = await addition.EnrollAsync(
             clusterId,
@@ -109,7 +109,7 @@ internal static class EnrollCommands
             cancel,
             options,
             parsed.GetValue(WithServers),
-            NewHsmOptions.ListTyped(parsed)
+            NewHsmOptions.ListTypedOptions(parsed)
         );
         Screen.Done($"{hsm.Hsm} runs and applies to {clusterId}: {file}");
         Screen.Line("Next, copy that file to a machine of the cluster, and there:");
@@ -123,7 +123,13 @@ internal static class EnrollCommands
                     "--address is missing: the IP address of this machine at which the cluster's applications reach the HSM.",
                     "`ip -brief address` shows those of this machine."
                 );
-            return new NewHsm(rootOfTrust, parsed.GetValue(HsmMembersCommand.Zone)!, layout.Ceremony, address, StoreOption.FindEtcd(parsed).StoreOf(clusterId))
+            return new NewHsm(
+                rootOfTrust,
+                parsed.GetValue(HsmMembersCommand.Zone)!,
+                layout.Ceremony,
+                address,
+                StoreOption.RequireEtcd(parsed).StoreOf(clusterId)
+            )
             {
                 Id = parsed.GetValue(Hsm) is { } chosen ? HsmId.Parse(chosen) : null,
                 Options = options,

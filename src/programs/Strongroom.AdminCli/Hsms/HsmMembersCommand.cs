@@ -14,7 +14,7 @@ namespace Strongroom.AdminCli.Hsms;
 internal static class HsmMembersCommand
 {
     public static Option<string> Zone { get; } = NewOption.WithDefault("--zone", "availability zone of the new HSM", "ZONE", "b");
-    public static Option<string?> RootOfTrust { get; } = RootOfTrustOptions.Kind("the same as the cluster's other HSMs on this machine");
+    public static Option<string?> RootOfTrust { get; } = RootOfTrustOptions.CreateKindOption("the same as the cluster's other HSMs on this machine");
     public static readonly Argument<string> Hsm = new("HSM") { Description = "HSM id" };
 
     private static readonly Option<string?> Receipt = new("--receipt")
@@ -72,7 +72,7 @@ internal static class HsmMembersCommand
         var wanted = new NewHsm(parsed.GetValue(RootOfTrust), parsed.GetValue(Zone)!, ceremony, address).WithTypedOptions(parsed);
         var addition = new HsmAddition(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System);
         await approvals.RunAsync(
-            () => addition.AddAsync(parsed.GetValue(ClusterCommand.Cluster), wanted, passphrase, credentials, [.. RootsOption.Again(parsed)], cancel),
+            () => addition.AddAsync(parsed.GetValue(ClusterCommand.Cluster), wanted, passphrase, credentials, [.. RootsOption.OptionsToRepeat(parsed)], cancel),
             cancel
         );
     }
@@ -85,7 +85,7 @@ internal static class HsmMembersCommand
         var removal = new HsmRemoval(layout, Screen.Progress, TimeProvider.System);
         using var approvals = new CommandApprovals(parsed);
         var hasReceipt = parsed.GetValue(Receipt) is not null;
-        if (await removal.WarnOfLossAsync(cluster, id, hasReceipt, cancel) is { } warning)
+        if (await removal.FindLossWarningAsync(cluster, id, hasReceipt, cancel) is { } warning)
         {
             // Scripts for earlier releases expect no question, even if they inherit a terminal.
             if (!approvals.AreTyped)

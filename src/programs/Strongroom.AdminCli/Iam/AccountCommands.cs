@@ -27,7 +27,7 @@ internal static class AccountCommands
 
     private static async Task CreateAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var account = await IamCommand.RunAsync(parsed, "CreateAccount", cancel, ("AccountId", parsed.GetValue(Number)));
+        var account = await IamCommand.RunOperationAsync(parsed, "CreateAccount", cancel, ("AccountId", parsed.GetValue(Number)));
         Results.Print(parsed, "account", account["AccountId"]);
     }
 

@@ -32,7 +32,7 @@ internal static class ApiCommands
 
     private static async Task EnableAsync(ParseResult parsed, CancellationToken cancel)
     {
-        await IamCommand.RunAsync(parsed, "EnableIamApi", cancel);
+        await IamCommand.RunOperationAsync(parsed, "EnableIamApi", cancel);
         Show(parsed);
     }
 
@@ -43,7 +43,7 @@ internal static class ApiCommands
             throw new RefusalException("In development mode, the IAM API is always on.");
         }
 
-        await IamCommand.RunAsync(parsed, "DisableIamApi", cancel);
+        await IamCommand.RunOperationAsync(parsed, "DisableIamApi", cancel);
         Screen.Done("the IAM API is off");
     }
 
@@ -64,5 +64,6 @@ internal static class ApiCommands
         }
     }
 
-    private static bool IsAlwaysOn(ParseResult parsed) => DeploymentFile.Read(parsed.Layout()).Hsms.Any(hsm => DevelopmentMode.IsOf(hsm.Cluster));
+    private static bool IsAlwaysOn(ParseResult parsed) =>
+        DeploymentFile.Read(parsed.Layout()).Hsms.Any(hsm => DevelopmentMode.IsDevelopmentCluster(hsm.Cluster));
 }

@@ -13,12 +13,20 @@ internal static class GroupCommands
             "Manage groups, which give several users the same policies.",
             "strongroom iam group list",
             DeploymentCommand.Create("create", "Create a group.", "strongroom iam group create auditors", CreateGroup, IamCommand.Account, Group),
-            DeploymentCommand.Create("add", "Add a user.", "strongroom iam group add auditors --user app", Add, IamCommand.Account, Group, IamCommand.User),
+            DeploymentCommand.Create(
+                "add",
+                "Add a user.",
+                "strongroom iam group add auditors --user app",
+                AddUserAsync,
+                IamCommand.Account,
+                Group,
+                IamCommand.User
+            ),
             DeploymentCommand.Create(
                 "remove",
                 "Remove a user.",
                 "strongroom iam group remove auditors --user app",
-                Remove,
+                RemoveUserAsync,
                 IamCommand.Account,
                 Group,
                 IamCommand.User
@@ -36,10 +44,10 @@ internal static class GroupCommands
 
     private static Task CreateGroup(ParseResult parsed, CancellationToken cancel) => RunAsync(parsed, "CreateGroup", user: null, "created the group", cancel);
 
-    private static Task Add(ParseResult parsed, CancellationToken cancel) =>
+    private static Task AddUserAsync(ParseResult parsed, CancellationToken cancel) =>
         RunAsync(parsed, "AddUserToGroup", parsed.GetValue(IamCommand.User), "is in the group", cancel);
 
-    private static Task Remove(ParseResult parsed, CancellationToken cancel) =>
+    private static Task RemoveUserAsync(ParseResult parsed, CancellationToken cancel) =>
         RunAsync(parsed, "RemoveUserFromGroup", parsed.GetValue(IamCommand.User), "is not in the group", cancel);
 
     private static Task Delete(ParseResult parsed, CancellationToken cancel) => RunAsync(parsed, "DeleteGroup", user: null, "deleted the group", cancel);
@@ -55,7 +63,7 @@ internal static class GroupCommands
     // Runs an IAM operation on the group, and prints a line such as "app is in the group auditors".
     private static async Task RunAsync(ParseResult parsed, string operation, string? user, string outcome, CancellationToken cancel)
     {
-        await IamCommand.RunAsync(parsed, operation, cancel, ("GroupName", parsed.GetValue(Group)), ("UserName", user));
+        await IamCommand.RunOperationAsync(parsed, operation, cancel, ("GroupName", parsed.GetValue(Group)), ("UserName", user));
         Screen.Done($"{user} {outcome} {parsed.GetValue(Group)}".TrimStart());
     }
 }

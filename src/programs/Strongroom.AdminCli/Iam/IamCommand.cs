@@ -45,18 +45,18 @@ internal static class IamCommand
         );
 
     /// <summary>Returns the deployment's accounts, users and roles, with the changes of all machines.</summary>
-    public static IdentityStore Open(ParseResult parsed)
+    public static IdentityStore OpenIdentities(ParseResult parsed)
     {
         var identities = RequireEndpoint(parsed.Layout()).Identities;
         identities.Records.ReadNewest();
         return identities;
     }
 
-    public static IdentityRecord ReadRecord(ParseResult parsed) => Open(parsed).Read().Record;
+    public static IdentityRecord ReadRecord(ParseResult parsed) => OpenIdentities(parsed).Read().Record;
 
     /// <summary>Runs one of the <see cref="IdentityOperations"/> for --account, and returns its output.</summary>
     /// <param name="input">Members that are null are left out.</param>
-    public static async Task<Dictionary<string, string>> RunAsync(
+    public static async Task<Dictionary<string, string>> RunOperationAsync(
         ParseResult parsed,
         string operation,
         CancellationToken cancel,
@@ -65,9 +65,9 @@ internal static class IamCommand
     {
         var members = input.Where(member => member.Value is not null).ToDictionary(member => member.Name, member => member.Value!);
         var account = parsed.GetValue(Account);
-        Trail.CommandLog.Current?.Describe(operation, account, members);
+        Trail.CommandLog.Current?.RecordIamInput(operation, account, members);
         var output = await new IdentityRequests(parsed.Layout(), TimeProvider.System).SendAsync(new(operation, account, members), cancel);
-        Trail.CommandLog.Current?.Answer(output);
+        Trail.CommandLog.Current?.RecordIamOutput(output);
         return output;
     }
 
@@ -75,15 +75,15 @@ internal static class IamCommand
     public static User FindUser(ParseResult parsed, string name)
     {
         var record = ReadRecord(parsed);
-        return record.Find(record.Account(parsed.GetValue(Account)), name);
+        return record.FindUser(record.ResolveAccount(parsed.GetValue(Account)), name);
     }
 
     public static EndpointFiles RequireEndpoint(Layout layout) =>
-        new EndpointFiles(layout) is { Exist: true } files ? files : throw EndpointFiles.Missing(layout);
+        new EndpointFiles(layout) is { Exist: true } files ? files : throw EndpointFiles.NoEndpointRefusal(layout);
 
     private static void EndSessions(ParseResult parsed)
     {
-        var identities = Open(parsed);
+        var identities = OpenIdentities(parsed);
         identities.EndSessions();
         var isNotSharedYet = identities.Records.Local is { Home: RecordHome.SharedKms, Revision: 0 };
         if (isNotSharedYet)

@@ -37,13 +37,13 @@ internal static class IamUserCommands
 
     private static async Task CreateAsync(ParseResult parsed, CancellationToken cancel)
     {
-        await IamCommand.RunAsync(parsed, "CreateUser", cancel, ("UserName", parsed.GetValue(Name)), ("Path", parsed.GetValue(IamCommand.Path)));
+        await IamCommand.RunOperationAsync(parsed, "CreateUser", cancel, ("UserName", parsed.GetValue(Name)), ("Path", parsed.GetValue(IamCommand.Path)));
         Screen.Done($"created the user {parsed.GetValue(Name)}");
     }
 
     private static async Task DeleteAsync(ParseResult parsed, CancellationToken cancel)
     {
-        await IamCommand.RunAsync(parsed, "DeleteUser", cancel, ("UserName", parsed.GetValue(Name)));
+        await IamCommand.RunOperationAsync(parsed, "DeleteUser", cancel, ("UserName", parsed.GetValue(Name)));
         Screen.Done($"deleted the user {parsed.GetValue(Name)}; its access keys are refused");
     }
 

@@ -70,7 +70,7 @@ internal static class KeyCommands
     private static async Task CreateAsync(ParseResult parsed, CancellationToken cancel)
     {
         var user = parsed.GetValue(IamCommand.User)!;
-        var output = await IamCommand.RunAsync(parsed, "CreateAccessKey", cancel, ("UserName", user));
+        var output = await IamCommand.RunOperationAsync(parsed, "CreateAccessKey", cancel, ("UserName", user));
         var key = new PrintedNewKey(user, output["AccessKeyId"], output["SecretAccessKey"]);
         if (parsed.WantsJson())
         {
@@ -86,20 +86,20 @@ internal static class KeyCommands
     private static async Task DeleteAsync(ParseResult parsed, CancellationToken cancel)
     {
         var id = parsed.GetValue(KeyId)!;
-        await IamCommand.RunAsync(parsed, "DeleteAccessKey", cancel, ("AccessKeyId", id));
+        await IamCommand.RunOperationAsync(parsed, "DeleteAccessKey", cancel, ("AccessKeyId", id));
         Screen.Done($"deleted {id}");
     }
 
     private static async Task SetDisabledAsync(ParseResult parsed, bool isDisabled, CancellationToken cancel)
     {
         var id = parsed.GetValue(KeyId)!;
-        await IamCommand.RunAsync(parsed, "UpdateAccessKey", cancel, ("AccessKeyId", id), ("Status", isDisabled ? "Inactive" : "Active"));
+        await IamCommand.RunOperationAsync(parsed, "UpdateAccessKey", cancel, ("AccessKeyId", id), ("Status", isDisabled ? "Inactive" : "Active"));
         Screen.Done($"{(isDisabled ? "disabled" : "enabled")} {id}");
     }
 
     private static void List(ParseResult parsed)
     {
-        var identities = IamCommand.Open(parsed);
+        var identities = IamCommand.OpenIdentities(parsed);
         var uses = new SharedKeyUses(identities.Records).Read();
         PrintedKey[] keys =
         [
@@ -115,9 +115,9 @@ internal static class KeyCommands
     private static Cell[] RowOf(PrintedKey key)
     {
         var state = key.Status == "Active" ? new Cell("active", Tone.Good) : new Cell("disabled", Tone.Waiting);
-        var lastUse = key.LastUsed is { } used ? $"{Day(used)}, {key.LastService}" : "never";
-        return [key.AccessKeyId, key.User, key.Account, Day(key.Created), state, lastUse];
+        var lastUse = key.LastUsed is { } used ? $"{FormatDay(used)}, {key.LastService}" : "never";
+        return [key.AccessKeyId, key.User, key.Account, FormatDay(key.Created), state, lastUse];
     }
 
-    private static string Day(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
+    private static string FormatDay(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 }

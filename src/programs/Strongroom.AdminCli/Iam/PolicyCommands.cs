@@ -58,7 +58,7 @@ internal static class PolicyCommands
         var document = await PolicyFile.ReadAsync(file, cancel);
         await PolicyOwner.ChangeAsync(parsed, "Put", name, document, cancel);
         Screen.Done($"{PolicyOwner.NameOf(parsed)} has the policy {name}");
-        foreach (var idleStatement in Policy.Parse(document).FindIdleStatements())
+        foreach (var idleStatement in Policy.Parse(document).FindIneffective())
         {
             Screen.Warning($"The policy's {idleStatement}.");
         }

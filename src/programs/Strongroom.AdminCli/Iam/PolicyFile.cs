@@ -15,7 +15,7 @@ internal static class PolicyFile
     private const int MaxFileLength = 1 << 20;
 
     // Letters such as ü are not escaped, because escape sequences would count towards the policy's maximum length.
-    private static readonly JsonSerializerOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, WriteIndented = true };
+    private static readonly JsonSerializerOptions UnescapedJson = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, WriteIndented = true };
 
     /// <summary>Returns the file's text. Comments and trailing commas are removed, if it has any.</summary>
     /// <exception cref="RefusalException">The file does not exist, is too long, is not text, or is not JSON.</exception>
@@ -35,7 +35,7 @@ internal static class PolicyFile
         try
         {
             var document = SavedJson.ParseNode(text);
-            return document is null || IsStrictJson(text) ? text : document.ToJsonString(Plain);
+            return document is null || IsStrictJson(text) ? text : document.ToJsonString(UnescapedJson);
         }
         catch (JsonException malformed)
         {

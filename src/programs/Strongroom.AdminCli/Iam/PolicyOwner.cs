@@ -25,8 +25,8 @@ internal static class PolicyOwner
         var detachesManagedPolicy = document is null && policy?.StartsWith("arn:", StringComparison.Ordinal) == true;
         var owner = ($"{kind}Name", NameOf(parsed));
         return detachesManagedPolicy
-            ? IamCommand.RunAsync(parsed, $"Detach{kind}Policy", cancel, owner, ("PolicyArn", policy))
-            : IamCommand.RunAsync(parsed, $"{verb}{kind}Policy", cancel, owner, ("PolicyName", policy), ("PolicyDocument", document));
+            ? IamCommand.RunOperationAsync(parsed, $"Detach{kind}Policy", cancel, owner, ("PolicyArn", policy))
+            : IamCommand.RunOperationAsync(parsed, $"{verb}{kind}Policy", cancel, owner, ("PolicyName", policy), ("PolicyDocument", document));
     }
 
     private static string KindOf(ParseResult parsed)

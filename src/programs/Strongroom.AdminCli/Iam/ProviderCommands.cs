@@ -65,9 +65,9 @@ internal static class ProviderCommands
             throw new RefusalException("--system-cas can't be combined with --keys or --ca.", "Choose one source of the issuer's keys.");
         }
 
-        var keys = await ReadAsync(parsed.GetValue(Keys), IssuerFiles.CheckKeys, cancel);
-        var authorities = await ReadAsync(parsed.GetValue(Authorities), IssuerFiles.CheckAuthorities, cancel);
-        var output = await IamCommand.RunAsync(
+        var keys = await ReadCheckedFileAsync(parsed.GetValue(Keys), IssuerFiles.CheckKeys, cancel);
+        var authorities = await ReadCheckedFileAsync(parsed.GetValue(Authorities), IssuerFiles.CheckAuthorities, cancel);
+        var output = await IamCommand.RunOperationAsync(
             parsed,
             "PutOpenIDConnectProvider",
             cancel,
@@ -88,7 +88,7 @@ internal static class ProviderCommands
     }
 
     // Returns null if no file is named. The check runs here, so that a private key is refused before it is logged.
-    private static async Task<string?> ReadAsync(string? file, Func<string, string> check, CancellationToken cancel)
+    private static async Task<string?> ReadCheckedFileAsync(string? file, Func<string, string> check, CancellationToken cancel)
     {
         if (file is null)
         {
@@ -110,7 +110,7 @@ internal static class ProviderCommands
 
     private static async Task DeleteAsync(ParseResult parsed, CancellationToken cancel)
     {
-        await IamCommand.RunAsync(parsed, "DeleteOpenIDConnectProvider", cancel, ("Url", parsed.GetValue(Issuer)));
+        await IamCommand.RunOperationAsync(parsed, "DeleteOpenIDConnectProvider", cancel, ("Url", parsed.GetValue(Issuer)));
         Screen.Done($"deleted the provider {parsed.GetValue(Issuer)}; its sessions are refused");
     }
 

@@ -78,7 +78,7 @@ internal static class RoleCommands
                 "delete",
                 "Delete a role. Its sessions end at once.",
                 "strongroom iam role delete backup",
-                Delete,
+                DeleteAsync,
                 IamCommand.Account,
                 Role
             )
@@ -108,7 +108,7 @@ internal static class RoleCommands
     // Changes a role and returns its ARN. Warns of providers that are not registered.
     private static async Task<string> ChangeAsync(ParseResult parsed, string operation, string? trust, int? seconds, string? path, CancellationToken cancel)
     {
-        var role = await IamCommand.RunAsync(
+        var role = await IamCommand.RunOperationAsync(
             parsed,
             operation,
             cancel,
@@ -125,9 +125,9 @@ internal static class RoleCommands
         return role["Arn"];
     }
 
-    private static async Task Delete(ParseResult parsed, CancellationToken cancel)
+    private static async Task DeleteAsync(ParseResult parsed, CancellationToken cancel)
     {
-        await IamCommand.RunAsync(parsed, "DeleteRole", cancel, ("RoleName", parsed.GetValue(Role)));
+        await IamCommand.RunOperationAsync(parsed, "DeleteRole", cancel, ("RoleName", parsed.GetValue(Role)));
         Screen.Done($"deleted the role {parsed.GetValue(Role)}; its sessions are refused");
     }
 

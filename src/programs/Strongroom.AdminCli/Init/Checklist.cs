@@ -16,19 +16,19 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
         Screen.Heading("Store these now");
         var isCaHere = answers.Ca != InitAnswers.Elsewhere;
         var ca = isCaHere ? $" and {answers.Ca}" : "";
-        Item(
+        ShowItem(
             $"Identity CAs{(isCaHere ? " and the cluster's CA" : "")}: {answers.Ceremony}{ca}. You need them to add or restore an HSM. At all other times, lock the medium away."
         );
-        Item("The passphrase of the identity CAs: keep it separate from the medium.");
-        Item(DescribeUnsealingSecret());
+        ShowItem("The passphrase of the identity CAs: keep it separate from the medium.");
+        ShowItem(DescribeUnsealingSecret());
         foreach (var admin in answers.Admins!)
         {
-            Item(
-                $"{admin}: take {Path.Combine(answers.AdminKeys!, admin + ".key")} to your own computer, with a copy of {Bundle.OfAdmins} beside it, and delete the key here. If it was just created, its passphrase is the password that you set today."
+            ShowItem(
+                $"{admin}: take {Path.Combine(answers.AdminKeys!, admin + ".key")} to your own computer, with a copy of {Bundle.AdminsFileName} beside it, and delete the key here. If it was just created, its passphrase is the password that you set today."
             );
         }
 
-        Item(
+        ShowItem(
             $"The admins' passwords: a restore needs those of {Plural.Of(answers.Approvals, "admin")}, "
                 + "as they were at the time of the backup. Their keys are not enough. "
                 + "After a change, keep the old password until all earlier backups have expired."
@@ -37,38 +37,38 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
         var secrets = answers.Kms == InitAnswers.None ? "PIN" : "PIN and its access key for the KMS";
         foreach (var application in answers.Applications!)
         {
-            Item(
-                $"{application}: give {new Applications(layout).EnvironmentOf(application)} to this application only. It has its {secrets}. For another machine, use {application}.bundle beside it."
+            ShowItem(
+                $"{application}: give {new Applications(layout).EnvironmentFileOf(application)} to this application only. It has its {secrets}. For another machine, use {application}.bundle beside it."
             );
         }
 
-        ShowNext();
+        ShowNextSteps();
     }
 
     private void ShowBackups()
     {
         if (answers.Backups == InitAnswers.None)
         {
-            Item($"Backups: they are on this machine only. Copy {layout.Regions} to another one every day.");
+            ShowItem($"Backups: they are on this machine only. Copy {layout.Regions} to another one every day.");
         }
         else
         {
-            Item($"Backups: they go to {answers.Backups}. Keep {ProductionSetup.BackupKeyFile(answers)} separate from them.");
-            Item($"The options with which `strongroom restore` finds the backups: {string.Join(' ', RepositoryOptions().Select(ShellWord.Quote))}");
+            ShowItem($"Backups: they go to {answers.Backups}. Keep {ProductionSetup.BackupKeyFile(answers)} separate from them.");
+            ShowItem($"The options with which `strongroom restore` finds the backups: {string.Join(' ', ListRepositoryArguments().Select(ShellWord.Quote))}");
         }
 
         if (answers.S3Credentials is not null)
         {
-            Item($"Access to S3: keep a copy of {answers.S3Credentials}{(answers.S3Ca is null ? "" : $" and of {answers.S3Ca}")} away from this machine.");
+            ShowItem($"Access to S3: keep a copy of {answers.S3Credentials}{(answers.S3Ca is null ? "" : $" and of {answers.S3Ca}")} away from this machine.");
         }
 
         if (answers.FipsModule is not (null or InitAnswers.None))
         {
-            Item($"The FIPS module: keep a copy of {answers.FipsModule} or of its package. The restored cluster requires a module too.");
+            ShowItem($"The FIPS module: keep a copy of {answers.FipsModule} or of its package. The restored cluster requires a module too.");
         }
     }
 
-    private string[] RepositoryOptions()
+    private string[] ListRepositoryArguments()
     {
         (string Name, string? Value)[] options =
         [
@@ -82,7 +82,7 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
         return [.. options.Where(option => option.Value is not null).SelectMany(option => new[] { option.Name, option.Value! })];
     }
 
-    private void ShowNext()
+    private void ShowNextSteps()
     {
         Screen.Line();
         Screen.Heading("Next");
@@ -91,7 +91,7 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
         if (application is not null)
         {
             Screen.Line($"If {application} runs on this machine, in its shell:");
-            Screen.Command($". {ShellWord.Quote(new Applications(layout).EnvironmentOf(application))}");
+            Screen.Command($". {ShellWord.Quote(new Applications(layout).EnvironmentFileOf(application))}");
         }
 
         if (answers.Kms != InitAnswers.None && application is not null)
@@ -108,7 +108,7 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
         if (RootsOfTrust.NeedsPerson(answers.RootOfTrust!))
         {
             Screen.Line("After each start of this machine:");
-            if (ServiceUnit.Installed(layout) is null)
+            if (ServiceUnit.FindInstalled(layout) is null)
             {
                 Screen.Command(OwnService.StartCommand(layout.Root));
             }
@@ -119,7 +119,7 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
         string[] remoteAddresses = [.. answers.Hsms!.Where(address => address != InitAnswers.Local)];
         if (answers.Machine is not null && application is not null)
         {
-            Screen.Line($"On a client, when all machines have joined, with a copy of {new Applications(layout).BundleOf(application)}:");
+            Screen.Line($"On a client, when all machines have joined, with a copy of {new Applications(layout).BundleFileOf(application)}:");
             Screen.Command($"strongroom connect {application}.bundle");
         }
         else if (remoteAddresses.Length > 0)
@@ -129,7 +129,7 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
         }
     }
 
-    private static void Item(string text) => Screen.Line($"  [ ] {text}");
+    private static void ShowItem(string text) => Screen.Line($"  [ ] {text}");
 
     private string DescribeUnsealingSecret()
     {

@@ -40,11 +40,11 @@ internal static class InitCommand
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        DevelopmentMode.Refuse(layout);
+        DevelopmentMode.RequireOff(layout);
         var storedAnswersFile = InitAnswers.FileOf(layout);
         var createdUsers = InitAnswers.FindCreatedUsers(layout);
         var initialAnswers = parsed.GetValue(AnswersFile) is { } file ? InitAnswers.Read(file) : InitAnswers.ReadStored(layout);
-        RefuseDevelopment(layout);
+        RefuseClusterNotFromInit(layout);
         initialAnswers = ChooseStore(parsed, initialAnswers, layout);
         initialAnswers.RequireValidName();
         RefuseOtherStore(parsed, layout);
@@ -75,11 +75,14 @@ internal static class InitCommand
         }
 
         var commands = new TerminalHsmCommands(answers.HsmPassphraseFile);
-        var setup = new ProductionSetup(layout, commands, Screen.Progress, TimeProvider.System, answers, SecretInput.ReadAll) { CreatedUsers = createdUsers };
+        var setup = new ProductionSetup(layout, commands, Screen.Progress, TimeProvider.System, answers, SecretInput.ReadAllForms)
+        {
+            CreatedUsers = createdUsers,
+        };
         await setup.RunAsync(cancel);
         try
         {
-            if (!ServiceHandOver.Follows)
+            if (!ServiceHandOver.IsPending)
             {
                 await setup.BackUpAsync(cancel);
             }
@@ -90,7 +93,7 @@ internal static class InitCommand
             new Checklist(layout, answers).Show();
         }
 
-        if (answers.Machine is not null && !ServiceHandOver.Follows)
+        if (answers.Machine is not null && !ServiceHandOver.IsPending)
         {
             await MachineCommand.InviteAsync(layout, TimeSpan.FromHours(Invitation.DefaultValidHours), cancel);
         }
@@ -103,7 +106,7 @@ internal static class InitCommand
     internal static InitAnswers ChooseStore(ParseResult parsed, InitAnswers answers, Layout layout)
     {
         var stored = InitAnswers.ReadStored(layout);
-        var machine = StoreOption.FindMachine(parsed, answers.Machine ?? stored.Machine);
+        var machine = StoreOption.FindMachineName(parsed, answers.Machine ?? stored.Machine);
         var namedEtcd = machine is null ? StoreOption.Find(parsed) : null;
         answers = answers with { Name = parsed.GetValue(Balancer) ?? answers.Name ?? stored.Name };
         if (StoreOption.IsChosen(parsed) || machine is not null)
@@ -137,7 +140,7 @@ internal static class InitCommand
     }
 
     // Such a cluster may be for development. Its CAs and passwords are on this machine, and init would not move them.
-    private static void RefuseDevelopment(Layout layout)
+    private static void RefuseClusterNotFromInit(Layout layout)
     {
         if (!InitAnswers.AreStored(layout) && DeploymentFile.Read(layout).Clusters.Length > 0)
         {

@@ -19,7 +19,7 @@ internal sealed record InitQuestion(string Member, string Why, string Prompt, Fu
     public string[] Choices { get; init; } = [];
 
     /// <summary>Returns what is wrong with an answer. Returns null if the answer is valid.</summary>
-    public Func<string, string?> Fault { get; init; } = _ => null;
+    public Func<string, string?> FindFault { get; init; } = _ => null;
 
     /// <summary>Returns whether the question must be answered. This can depend on earlier answers.</summary>
     public Func<InitAnswers, bool> Applies { get; init; } = _ => true;
@@ -29,9 +29,9 @@ internal sealed record InitQuestion(string Member, string Why, string Prompt, Fu
 
     /// <summary>Returns what is wrong with a typed answer or with the file that it names, or null.</summary>
     /// <remarks>Don't use this for a saved answer: its file may be on a medium that is locked away.</remarks>
-    public string? FindFaultOfTyped(string text)
+    public string? FindFaultOfNewAnswer(string text)
     {
-        if (Fault(text) is { } fault)
+        if (FindFault(text) is { } fault)
         {
             return fault;
         }

@@ -20,7 +20,7 @@ internal static partial class InitQuestions
             (answers, text) => answers with { Organisation = text }
         )
         {
-            Fault = text => text.Length <= 60 ? null : "A name has at most 60 characters.",
+            FindFault = text => text.Length <= 60 ? null : "A name has at most 60 characters.",
         },
         new(
             "ceremony",
@@ -64,7 +64,7 @@ internal static partial class InitQuestions
             Applies = answers => answers.Mode == "FIPS",
             IsOptional = true,
             Default = _ => InitAnswers.None,
-            Fault = text => text == InitAnswers.None ? null : FileFault(text),
+            FindFault = text => text == InitAnswers.None ? null : FileFault(text),
             InputFile = text => text == InitAnswers.None ? null : text,
         },
         new(
@@ -76,7 +76,7 @@ internal static partial class InitQuestions
         )
         {
             Applies = answers => answers.FipsModule is not (null or InitAnswers.None),
-            Fault = FileFault,
+            FindFault = FileFault,
             InputFile = text => text,
         },
         new(
@@ -99,7 +99,7 @@ internal static partial class InitQuestions
         )
         {
             Applies = answers => RootsOfTrust.IsExternal(answers.RootOfTrust),
-            Fault = RootOfTrustOptions.FindPin,
+            FindFault = RootOfTrustOptions.FindPinError,
         },
         new(
             "external_key_env",
@@ -110,7 +110,7 @@ internal static partial class InitQuestions
         )
         {
             Applies = answers => RootsOfTrust.IsExternal(answers.RootOfTrust),
-            Fault = text => text == InitAnswers.None ? null : FileFault(text),
+            FindFault = text => text == InitAnswers.None ? null : FileFault(text),
             InputFile = text => text == InitAnswers.None ? null : text,
         },
         new(
@@ -122,7 +122,7 @@ internal static partial class InitQuestions
         )
         {
             Applies = answers => answers.RootOfTrust is not ("passphrase" or "file"),
-            InputFile = RootOfTrustFiles.SetFileAt,
+            InputFile = RootOfTrustFiles.ResolveSetFile,
         },
         new(
             "hsms",
@@ -133,7 +133,7 @@ internal static partial class InitQuestions
         )
         {
             Default = answers => answers.Machine is null ? $"{InitAnswers.Local} {InitAnswers.Local}" : null,
-            Fault = HsmsFault,
+            FindFault = HsmsFault,
         },
         new(
             "admins",
@@ -144,7 +144,7 @@ internal static partial class InitQuestions
         )
         {
             Default = _ => $"{InitAnswers.FirstAdmin} alice bob",
-            Fault = text => NameFault(text) ?? AdminsFault(text),
+            FindFault = text => NameFault(text) ?? AdminsFault(text),
         },
         new(
             "admin_keys",
@@ -165,7 +165,7 @@ internal static partial class InitQuestions
         )
         {
             Default = _ => "app",
-            Fault = text => text == InitAnswers.None ? null : NameFault(text),
+            FindFault = text => text == InitAnswers.None ? null : NameFault(text),
         },
         new(
             "kms",
@@ -176,7 +176,7 @@ internal static partial class InitQuestions
         )
         {
             Default = answers => answers is { Machine: not null, Hsms: [var address, ..] } ? address : InitAnswers.Local,
-            Fault = text => text == InitAnswers.None || IsAddress(text) ? null : $"{text} is neither an IP address nor 'local' or 'none'.",
+            FindFault = text => text == InitAnswers.None || IsAddress(text) ? null : $"{text} is neither an IP address nor 'local' or 'none'.",
         },
         new(
             "backups",
@@ -186,7 +186,7 @@ internal static partial class InitQuestions
             (answers, text) => answers with { Backups = text.Contains("://", StringComparison.Ordinal) ? text : FullPathOrNone(text) }
         )
         {
-            Fault = text =>
+            FindFault = text =>
                 text == InitAnswers.None || text.StartsWith("s3://", StringComparison.Ordinal) || Directory.Exists(text) ? null : $"There is no folder {text}.",
         },
         new(
@@ -198,7 +198,7 @@ internal static partial class InitQuestions
         )
         {
             Applies = IsS3,
-            Fault = text => File.Exists(text) ? null : $"There is no file {text}.",
+            FindFault = text => File.Exists(text) ? null : $"There is no file {text}.",
             InputFile = text => text,
         },
         new(

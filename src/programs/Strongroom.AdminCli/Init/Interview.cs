@@ -22,7 +22,7 @@ internal static class Interview
 
             if (question.Read(answers) is { } given)
             {
-                Check(question, given);
+                RequireValidAnswer(question, given);
                 continue;
             }
 
@@ -47,14 +47,14 @@ internal static class Interview
         return answers;
     }
 
-    private static void Check(InitQuestion question, string answer)
+    private static void RequireValidAnswer(InitQuestion question, string answer)
     {
         if (question.Choices.Length > 0 && !question.Choices.Contains(answer))
         {
             throw new RefusalException($"\"{question.Member}\" is {string.Join(" or ", question.Choices)}, not {answer}.");
         }
 
-        if (question.Fault(answer) is { } fault)
+        if (question.FindFault(answer) is { } fault)
         {
             throw new RefusalException($"\"{question.Member}\": {fault}");
         }
@@ -68,7 +68,7 @@ internal static class Interview
         // Spectre.Console adds the colon itself if it shows a default or a list of choices.
         var colon = defaultAnswer is null && question.Choices.Length == 0 ? ":" : "";
         var prompt = new TextPrompt<string>(Markup.Escape(question.Prompt + colon)).Validate(text =>
-            question.FindFaultOfTyped(text.Trim()) is { } fault ? ValidationResult.Error(Markup.Escape(fault)) : ValidationResult.Success()
+            question.FindFaultOfNewAnswer(text.Trim()) is { } fault ? ValidationResult.Error(Markup.Escape(fault)) : ValidationResult.Success()
         );
         if (defaultAnswer is not null)
         {

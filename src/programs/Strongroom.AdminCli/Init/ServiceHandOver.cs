@@ -16,26 +16,26 @@ namespace Strongroom.AdminCli.Init;
 internal sealed class ServiceHandOver(Layout layout, string service)
 {
     private const string Variable = "STRONGROOM_HAND_OVER";
-    private static readonly TimeSpan ServesWithin = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ServerStartTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Whether root's process does the hand-over after this process has ended.</summary>
-    public static bool Follows => Environment.GetEnvironmentVariable(Variable) is not null;
+    public static bool IsPending => Environment.GetEnvironmentVariable(Variable) is not null;
 
-    internal bool IsOfInit { get; init; }
+    internal bool IsAfterInit { get; init; }
 
-    internal bool IsOfDryRun { get; init; }
+    internal bool IsAfterDryRun { get; init; }
 
     /// <summary>Whether the command is the top-level init, join or restore, which end with the hand-over.</summary>
-    public static bool Ends(Command command) =>
+    public static bool AppliesTo(Command command) =>
         (command.Name is InitCommand.Name or "join" or "restore") && command.Parents.All(parent => parent is RootCommand);
 
     /// <summary>Returns the hand-over after init, join or restore. Null for others, and without a service.</summary>
     public static ServiceHandOver? For(ParseResult parsed)
     {
         var command = parsed.CommandResult.Command;
-        var setsMachineUp = Ends(command) && parsed.Action == command.Action; // not for --help
-        return setsMachineUp && ServiceUnit.Installed(parsed.Layout()) is { } service
-            ? new(parsed.Layout(), service) { IsOfInit = command.Name == InitCommand.Name, IsOfDryRun = RestoreCommand.IsDryRun(parsed) }
+        var setsMachineUp = AppliesTo(command) && parsed.Action == command.Action; // not for --help
+        return setsMachineUp && ServiceUnit.FindInstalled(parsed.Layout()) is { } service
+            ? new(parsed.Layout(), service) { IsAfterInit = command.Name == InitCommand.Name, IsAfterDryRun = RestoreCommand.IsDryRun(parsed) }
             : null;
     }
 
@@ -54,20 +54,20 @@ internal sealed class ServiceHandOver(Layout layout, string service)
         }
     }
 
-    /// <summary>Sets <see cref="Follows"/> for the process that runs the other steps.</summary>
-    public void Announce(ProcessStartInfo start) => start.Environment[Variable] = service;
+    /// <summary>Sets <see cref="IsPending"/> for the process that runs the other steps.</summary>
+    public void MarkAsPending(ProcessStartInfo start) => start.Environment[Variable] = service;
 
     /// <summary>The same step as a command for root, without the backup.</summary>
-    public string ByHand => $"systemctl enable --now {service}";
+    public string ManualCommand => $"systemctl enable --now {service}";
 
-    /// <summary>Shows <see cref="ByHand"/> if a service is installed but does not run, and no hand-over follows.</summary>
+    /// <summary>Shows <see cref="ManualCommand"/> if a service is installed but does not run, and no hand-over follows.</summary>
     /// <param name="purpose">Completes "To let the service …".</param>
     public static void ShowIfNeeded(Layout layout, string purpose)
     {
-        if (ServiceUnit.Installed(layout) is { } service && !Follows && ServiceUnit.Running(layout) is null)
+        if (ServiceUnit.FindInstalled(layout) is { } service && !IsPending && ServiceUnit.FindRunning(layout) is null)
         {
             Screen.Line($"To let the service {service} {purpose}, run as root:");
-            Screen.Command(new ServiceHandOver(layout, service).ByHand);
+            Screen.Command(new ServiceHandOver(layout, service).ManualCommand);
         }
     }
 
@@ -77,14 +77,14 @@ internal sealed class ServiceHandOver(Layout layout, string service)
         var isMachine = MachineList.Find(layout) is not null;
 
         // A copy that was restored for a drill starts at boot only with its own etcd, or if the service is enabled.
-        var mustStartAtBoot = IsOfInit || isMachine || ClusterRestore.HasReplacedLostSite(layout);
-        if (IsOfDryRun || (!mustStartAtBoot && ServiceUnit.Enabled(layout) is null))
+        var mustStartAtBoot = IsAfterInit || isMachine || ClusterRestore.HasReplacedLostSite(layout);
+        if (IsAfterDryRun || (!mustStartAtBoot && ServiceUnit.FindEnabled(layout) is null))
         {
             return 0;
         }
 
         Screen.Line();
-        var wasRunning = ServiceUnit.Running(layout) is not null;
+        var wasRunning = ServiceUnit.FindRunning(layout) is not null;
 
         // Scripts that follow the manual of 0.10.0 write a drop-in into this folder, without creating it.
         await RunProgramAsync("install", ["--directory", $"/etc/systemd/system/{service}.service.d"], cancel);
@@ -98,7 +98,7 @@ internal sealed class ServiceHandOver(Layout layout, string service)
             );
         }
 
-        if (!IsOfInit)
+        if (!IsAfterInit)
         {
             return 0;
         }
@@ -118,11 +118,11 @@ internal sealed class ServiceHandOver(Layout layout, string service)
     private async Task AwaitServersAsync(CancellationToken cancel)
     {
         var serverNames = ListWantedServers();
-        for (var poll = new PollTimer(ServesWithin); !poll.IsOver; await poll.PauseAsync(cancel))
+        for (var poll = new PollTimer(ServerStartTimeout); !poll.IsOver; await poll.PauseAsync(cancel))
         {
             var isProcessRunning = await AreRunningAsync(layout.SupervisorSocket, ["servers"]);
             var areServersRunning = isProcessRunning && await AreRunningAsync(layout.ServersSocket, serverNames);
-            if (areServersRunning && await HasStoreAsync(cancel))
+            if (areServersRunning && await CanReachStoreAsync(cancel))
             {
                 return;
             }
@@ -134,7 +134,7 @@ internal sealed class ServiceHandOver(Layout layout, string service)
     }
 
     // Whether this machine's HSM reaches etcd, which the service restarts. True if no list of machines has this one.
-    private async Task<bool> HasStoreAsync(CancellationToken cancel)
+    private async Task<bool> CanReachStoreAsync(CancellationToken cancel)
     {
         var machines = MachineList.Find(layout);
         var thisMachine = machines?.Known.FirstOrDefault(machine => machine.Name == machines.Member.Name);
@@ -148,7 +148,7 @@ internal sealed class ServiceHandOver(Layout layout, string service)
             return [];
         }
 
-        var hasKms = IsOfInit && new KmsFiles(layout).Read() is not null;
+        var hasKms = IsAfterInit && new KmsFiles(layout).Read() is not null;
         return hasKms ? [ChildReport.EndpointName, ChildReport.KmsName] : [ChildReport.EndpointName];
     }
 
@@ -158,7 +158,7 @@ internal sealed class ServiceHandOver(Layout layout, string service)
         {
             throw new RefusalException(
                 $"The cluster is set up, but `systemctl {string.Join(' ', arguments)}` failed. `journalctl -u {service}` may say why.",
-                IsOfInit ? OwnCommand.In(layout, InitCommand.Name) : "Correct that, and repeat the command."
+                IsAfterInit ? OwnCommand.In(layout, InitCommand.Name) : "Correct that, and repeat the command."
             );
         }
     }

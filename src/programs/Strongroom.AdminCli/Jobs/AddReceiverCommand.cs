@@ -25,7 +25,7 @@ internal static class AddReceiverCommand
                 "create",
                 "Let every HSM of the cluster send its audit log to a receiver, without a restart. All machines connect to it first.",
                 "strongroom audit receiver create siem --address siem.example.com:6514 --ca siem-ca.crt",
-                RunAsync,
+                CreateAsync,
                 [Name, To, Authority, Calls, .. JobCommands.Options]
             ),
             DeploymentCommand.Create(
@@ -60,7 +60,7 @@ internal static class AddReceiverCommand
 
     private static Task DeleteAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var run = JobCommands.Begin(parsed);
+        var run = JobCommands.CreateRun(parsed);
         return JobCommands.RunApprovedAsync(parsed, run, DeleteReceiverAsync, cancel);
 
         Task DeleteReceiverAsync()
@@ -70,9 +70,9 @@ internal static class AddReceiverCommand
         }
     }
 
-    private static Task RunAsync(ParseResult parsed, CancellationToken cancel)
+    private static Task CreateAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var run = JobCommands.Begin(parsed);
+        var run = JobCommands.CreateRun(parsed);
         return JobCommands.RunApprovedAsync(
             parsed,
             run,

@@ -27,19 +27,19 @@ internal static class JobCommands
                 "resume",
                 "Resume an open job from this machine, also after a part has failed. Shows each machine's progress until the job is done.",
                 "strongroom job resume",
-                (parsed, cancel) => Begin(parsed).ContinueAsync(parsed.GetValue(Name), cancel),
+                (parsed, cancel) => CreateRun(parsed).ContinueAsync(parsed.GetValue(Name), cancel),
                 [ClusterCommand.Cluster, Name]
             ),
             DeploymentCommand.Create(
                 "cancel",
                 "End an open job. The machines that have done their parts keep the change.",
                 "strongroom job cancel shares",
-                parsed => Begin(parsed).Cancel(parsed.GetValue(Name)),
+                parsed => CreateRun(parsed).Cancel(parsed.GetValue(Name)),
                 [ClusterCommand.Cluster, Name]
             )
         );
 
-    public static JobRun Begin(ParseResult parsed, DeployedCluster? cluster = null) =>
+    public static JobRun CreateRun(ParseResult parsed, DeployedCluster? cluster = null) =>
         new(parsed.Layout(), cluster ?? parsed.FindCluster(), new TerminalHsmCommands(), Screen.Progress);
 
     /// <summary>Runs a job with the admins' approval. Only for jobs that need no certificates from them.</summary>

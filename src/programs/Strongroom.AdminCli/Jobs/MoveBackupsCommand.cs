@@ -26,9 +26,9 @@ internal static class MoveBackupsCommand
 
     private static Task RunAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var run = JobCommands.Begin(parsed);
+        var run = JobCommands.CreateRun(parsed);
         var regions = new RegionFiles(parsed.Layout());
-        var region = parsed.GetValue(Region) ?? regions.TargetOf(regions.HomeRegion) ?? regions.HomeRegion;
+        var region = parsed.GetValue(Region) ?? regions.FindTargetRegion(regions.HomeRegion) ?? regions.HomeRegion;
         var repository = BackupRepositoryOptions.Parse(parsed, parsed.GetValue(Location)!, region);
         return JobCommands.RunApprovedAsync(parsed, run, () => RepositoryJob.RunAsync(run, region, repository, cancel), cancel);
     }

@@ -26,11 +26,11 @@ internal static class RenewCertificatesCommand
 
     private static async Task RunAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var run = JobCommands.Begin(parsed);
+        var run = JobCommands.CreateRun(parsed);
         var job = new CertificateJob(run, withCluster: !parsed.GetValue(KeepCluster));
         using var approvals = new CommandApprovals(parsed);
         var isApprovedElsewhere = run.HasQuorum && !approvals.AreChosen;
-        if (isApprovedElsewhere && (RootsOption.Again(parsed).Any() || RootsOption.FindCustomerCa(parsed) is not null))
+        if (isApprovedElsewhere && (RootsOption.OptionsToRepeat(parsed).Any() || RootsOption.FindCustomerCa(parsed) is not null))
         {
             throw new RefusalException(
                 "The CAs are not needed on this machine.",

@@ -24,7 +24,7 @@ internal static class RotateSharesCommand
 
     private static Task RunAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var run = JobCommands.Begin(parsed);
+        var run = JobCommands.CreateRun(parsed);
         return JobCommands.RunApprovedAsync(parsed, run, () => SharesJob.RunAsync(run, Path.GetFullPath(parsed.GetValue(Set)!), cancel), cancel);
     }
 }

@@ -39,7 +39,7 @@ internal static class UpgradeCommand
             }
             else
             {
-                await RestartJob.RunAsync(JobCommands.Begin(parsed, cluster), cancel);
+                await RestartJob.RunAsync(JobCommands.CreateRun(parsed, cluster), cancel);
             }
         }
     }

@@ -56,33 +56,40 @@ internal static class KmipClientCommands
         ExampleHelp.Group(
             "client",
             "Manage the clients and their certificates.",
-            KmipCommand.Of(
+            KmipCommand.CreateSubcommand(
                 "client create",
                 "Create a certificate with the permissions of an IAM user, and print the client's settings.",
                 "db1 --user mysql --for percona-mysql",
                 CreateAsync,
                 [User, NewName, Out, Scope, Key, Days, Certificate, For, CommandLineOptions.Json]
             ),
-            KmipCommand.Of(
+            KmipCommand.CreateSubcommand(
                 "client renew",
                 "Give a client a new certificate. Its older ones work until they expire or are revoked.",
                 "db1",
                 RenewAsync,
                 [Name, Out, Days, Certificate, For, CommandLineOptions.Json]
             ),
-            KmipCommand.Of("client revoke", "Revoke a client, or one of its certificates. Its objects are kept.", "db1", RevokeAsync, Name, Fingerprint),
-            KmipCommand.Of("client list", "List the clients, with a row for each certificate.", example: "", ListAsync, CommandLineOptions.Json)
+            KmipCommand.CreateSubcommand(
+                "client revoke",
+                "Revoke a client, or one of its certificates. Its objects are kept.",
+                "db1",
+                RevokeAsync,
+                Name,
+                Fingerprint
+            ),
+            KmipCommand.CreateSubcommand("client list", "List the clients, with a row for each certificate.", example: "", ListAsync, CommandLineOptions.Json)
         );
 
     private static async Task CreateAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel)
     {
         var user = parsed.GetValue(User)!;
-        var enrolment = Enrolment(parsed, kms, parsed.GetValue(NewName) ?? user);
+        var enrolment = CreateEnrolment(parsed, kms, parsed.GetValue(NewName) ?? user);
         Print(parsed, await enrolment.CreateAsync(user, parsed.GetValue(Scope), parsed.GetValue(Key), cancel));
     }
 
     private static async Task RenewAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel) =>
-        Print(parsed, await Enrolment(parsed, kms, parsed.GetValue(Name)!).RenewAsync(cancel));
+        Print(parsed, await CreateEnrolment(parsed, kms, parsed.GetValue(Name)!).RenewAsync(cancel));
 
     private static async Task RevokeAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel)
     {
@@ -107,15 +114,15 @@ internal static class KmipClientCommands
                 client.Text("ClientName"),
                 user,
                 client.Text("Scope"),
-                KmipCommand.Time(certificate["NotAfter"]),
+                KmipCommand.TimeCell(certificate["NotAfter"]),
                 $"{certificate["Fingerprint"]}",
                 client.Text("KeyId").Split('/')[^1],
-                KmipCommand.Time(certificate["LastUsedDate"]),
+                KmipCommand.TimeCell(certificate["LastUsedDate"]),
             };
         Results.Print(parsed, ["name", "user", "scope", "expires", "fingerprint", "KMS key", "last used"], [.. rows]);
     }
 
-    private static KmipEnrolment Enrolment(ParseResult parsed, KmsConnection kms, string name) =>
+    private static KmipEnrolment CreateEnrolment(ParseResult parsed, KmsConnection kms, string name) =>
         new(parsed.Layout(), kms, name, TimeProvider.System)
         {
             Folder = parsed.GetValue(Out),

@@ -51,14 +51,14 @@ internal static class KmipCommand
         ExampleHelp.Group(
             "kmip",
             "Let databases and storage systems keep their keys here, through KMIP.",
-            Of("enable", "Serve KMIP, with the endpoint's certificate.", example: "", ServeAsync, Port, Key),
-            Of("disable", "Stop serving KMIP on all machines. Clients and objects are kept.", example: "", DisableAsync),
+            CreateSubcommand("enable", "Serve KMIP, with the endpoint's certificate.", example: "", EnableAsync, Port, Key),
+            CreateSubcommand("disable", "Stop serving KMIP on all machines. Clients and objects are kept.", example: "", DisableAsync),
             KmipClientCommands.Create(),
             KmipScopeCommands.Create(),
             ExampleHelp.Group(
                 "object",
                 "Manage the keys and secrets of the clients.",
-                Of(
+                CreateSubcommand(
                     "object create",
                     "Create an AES-256 key for a client that only fetches keys, such as Ceph.",
                     "objects --client gateway",
@@ -67,9 +67,17 @@ internal static class KmipCommand
                     Name,
                     CommandLineOptions.Json
                 ),
-                Of("object list", "List the keys and secrets of KMIP clients.", "--scope mysql", ListAsync, Scope, Destroyed, CommandLineOptions.Json),
-                Of("object rename", "Replace the names of an object.", "ID master", RenameAsync, Id, ScopeOfId, NewNames),
-                Of(
+                CreateSubcommand(
+                    "object list",
+                    "List the keys and secrets of KMIP clients.",
+                    "--scope mysql",
+                    ListAsync,
+                    Scope,
+                    Destroyed,
+                    CommandLineOptions.Json
+                ),
+                CreateSubcommand("object rename", "Replace the names of an object.", "ID master", RenameAsync, Id, ScopeOfId, NewNames),
+                CreateSubcommand(
                     "object revoke",
                     "Deactivate an object. Clients can still fetch it to read their data.",
                     "ID --compromised",
@@ -78,14 +86,24 @@ internal static class KmipCommand
                     ScopeOfId,
                     Compromised
                 ),
-                Of("object delete", "Destroy an object. It can be restored for 30 days.", "ID", DestroyAsync, Id, ScopeOfId, Force),
-                Of("object restore", "Undo the destruction of an object.", "ID --activate", RestoreAsync, Id, ScopeOfId, Activate, AllowGet, WithoutTakenNames)
+                CreateSubcommand("object delete", "Destroy an object. It can be restored for 30 days.", "ID", DestroyAsync, Id, ScopeOfId, Force),
+                CreateSubcommand(
+                    "object restore",
+                    "Undo the destruction of an object.",
+                    "ID --activate",
+                    RestoreAsync,
+                    Id,
+                    ScopeOfId,
+                    Activate,
+                    AllowGet,
+                    WithoutTakenNames
+                )
             )
         );
 
     /// <summary>Creates a subcommand that calls the KMS of DIR.</summary>
     /// <remarks>The help shows the example as <c>strongroom kmip NAME EXAMPLE</c>.</remarks>
-    public static Command Of(
+    public static Command CreateSubcommand(
         string name,
         string purpose,
         string example,
@@ -98,15 +116,15 @@ internal static class KmipCommand
             $"strongroom kmip {name} {example}".TrimEnd(),
             async (parsed, cancel) =>
             {
-                using var kms = new KmsConnection(OwnKms.AccessOf(parsed.Layout()));
+                using var kms = new KmsConnection(OwnKms.ChooseAccess(parsed.Layout()));
                 await run(parsed, kms, cancel);
             },
             [CommandLineOptions.Directory, .. options]
         );
 
-    public static Cell Time(JsonNode? unixSeconds) => unixSeconds is null ? "" : Cell.Time(DateTimeOffset.UnixEpoch.AddSeconds((double)unixSeconds));
+    public static Cell TimeCell(JsonNode? unixSeconds) => unixSeconds is null ? "" : Cell.Time(DateTimeOffset.UnixEpoch.AddSeconds((double)unixSeconds));
 
-    private static async Task ServeAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel)
+    private static async Task EnableAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel)
     {
         var settings = await new KmipSetup(parsed.Layout(), TimeProvider.System).ServeAsync(kms, parsed.GetValue(Port), parsed.GetValue(Key), cancel);
         Screen.Done($"KMIP is served at {settings.Listens}; the objects of new scopes are encrypted under {settings.Key}");
@@ -125,24 +143,24 @@ internal static class KmipCommand
     {
         var filter = Members.Compact(new() { ["Scope"] = parsed.GetValue(Scope), ["OnlyDestroyed"] = parsed.GetValue(Destroyed) });
         var objects = await kms.ListAsync("ListKmipObjects", "Objects", filter, cancel);
-        Results.Print(parsed, Headings, objects, Row);
+        Results.Print(parsed, Headings, objects, RowOf);
     }
 
-    private static Cell[] Row(JsonObject item) =>
+    private static Cell[] RowOf(JsonObject item) =>
         [
             item.Text("ObjectId"),
             item.Text("Scope"),
-            Names(item, "Names"),
+            NamesCell(item, "Names"),
             item.Text("ObjectType"),
             $"{item["Algorithm"]}",
             item.Text("State"),
-            Time(item["CreationDate"]),
-            Time(item["DeletionDate"]),
+            TimeCell(item["CreationDate"]),
+            TimeCell(item["DeletionDate"]),
             item.OptionalText("UniqueIdentifier") is { } importedId && importedId != item.Text("ObjectId") ? importedId : "",
         ];
 
     // Makes the names printable, because clients can put control characters into them.
-    private static Cell Names(JsonObject item, string member)
+    private static Cell NamesCell(JsonObject item, string member)
     {
         var names = Cell.List(item.Texts(member));
         return names with { Text = Printable.Text(names.Text) };
@@ -162,7 +180,7 @@ internal static class KmipCommand
         var request = ObjectRequest(parsed);
         request["Names"] = Members.Array(parsed.GetValue(NewNames)!.Select(name => (JsonNode)name));
         var renamed = await kms.CallJsonAsync("RenameKmipObject", request, cancel);
-        Screen.Done($"{renamed["ObjectId"]} of the scope {renamed["Scope"]} has these names: {Names(renamed, "Names").Text}");
+        Screen.Done($"{renamed["ObjectId"]} of the scope {renamed["Scope"]} has these names: {NamesCell(renamed, "Names").Text}");
     }
 
     private static async Task RevokeAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel)
@@ -180,7 +198,9 @@ internal static class KmipCommand
         var request = ObjectRequest(parsed);
         request["Force"] = parsed.GetValue(Force);
         var destroyed = await kms.CallJsonAsync("DestroyKmipObject", request, cancel);
-        Screen.Done($"{destroyed["ObjectId"]} of the scope {destroyed["Scope"]} is destroyed. You can undo this until {Time(destroyed["DeletionDate"]).Text}:");
+        Screen.Done(
+            $"{destroyed["ObjectId"]} of the scope {destroyed["Scope"]} is destroyed. You can undo this until {TimeCell(destroyed["DeletionDate"]).Text}:"
+        );
         Screen.Command(OwnCommand.In(parsed.Layout(), "kmip object restore", destroyed.Text("ObjectId"), "--scope", destroyed.Text("Scope")));
     }
 
@@ -216,7 +236,7 @@ internal static class KmipCommand
 
         if (restored.Texts("LostNames") is not [])
         {
-            Screen.Warning($"It has lost these names, because other objects have them now: {Names(restored, "LostNames").Text}");
+            Screen.Warning($"It has lost these names, because other objects have them now: {NamesCell(restored, "LostNames").Text}");
         }
 
         if (restored.Text("State") is "Deactivated")

@@ -14,8 +14,8 @@ internal static class KmipScopeCommands
         ExampleHelp.Group(
             "scope",
             "Manage the scopes, in which clients share their objects.",
-            KmipCommand.Of("scope list", "List the scopes with their KMS keys.", example: "", ListAsync, CommandLineOptions.Json),
-            KmipCommand.Of(
+            KmipCommand.CreateSubcommand("scope list", "List the scopes with their KMS keys.", example: "", ListAsync, CommandLineOptions.Json),
+            KmipCommand.CreateSubcommand(
                 "scope set",
                 "Encrypt all objects of a scope under another KMS key. Their content stays the same.",
                 "mysql --kms-key alias/databases",

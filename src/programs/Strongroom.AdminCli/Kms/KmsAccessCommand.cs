@@ -27,7 +27,7 @@ internal static class KmsAccessCommand
 
     private static async Task RunAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var access = OwnKms.AccessOf(parsed.Layout());
+        var access = OwnKms.ChooseAccess(parsed.Layout());
         var keyParts = parsed.GetValue(Key)!.Split(':');
         var region = keyParts is ["arn", _, "kms", var arnRegion, ..] && RegionName.IsValid(arnRegion) ? arnRegion : access.Region;
         using var kms = new KmsConnection(access with { Region = region });

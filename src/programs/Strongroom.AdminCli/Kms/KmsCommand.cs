@@ -26,7 +26,7 @@ internal static class KmsCommand
                 "enable",
                 "Create this deployment's KMS, and let it use a cluster for its keys. Enrols a withdrawn server again, with a new identity.",
                 "strongroom kms enable --cluster cluster-abcdefghijk",
-                CreateAsync,
+                EnableAsync,
                 CommandApprovals.LoginOptions
             ),
             KmsAccessCommand.Create(),
@@ -39,7 +39,7 @@ internal static class KmsCommand
                     "list",
                     "List the KMS servers that may use keys in a cluster.",
                     "strongroom kms server list",
-                    ListAsync,
+                    ListServersAsync,
                     [.. Actor.Options, CommandLineOptions.Json]
                 ),
                 CommandLineOptions.Command(
@@ -66,7 +66,7 @@ internal static class KmsCommand
         return kms;
     }
 
-    private static async Task CreateAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task EnableAsync(ParseResult parsed, CancellationToken cancel)
     {
         using var approvals = new CommandApprovals(parsed);
         var enrolment = new KmsEnrolment(
@@ -79,7 +79,7 @@ internal static class KmsCommand
         await enrolment.RunAsync(parsed.GetValue(ClusterCommand.Cluster), cancel);
     }
 
-    private static async Task ListAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task ListServersAsync(ParseResult parsed, CancellationToken cancel)
     {
         await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
         var servers = await admin.ListKmsServersAsync(cancel);

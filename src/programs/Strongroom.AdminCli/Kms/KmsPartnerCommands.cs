@@ -98,7 +98,7 @@ internal static class KmsPartnerCommands
         var file = RequireNewFile(parsed);
         await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
         var (address, validUntil) = await admin.MakeKeyAddressAsync(cancel);
-        Write(file, AddressLabel, address.Span);
+        WriteNewPemFile(file, AddressLabel, address.Span);
         Screen.Done($"{file} is valid until {validUntil.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture)}; it is not secret");
         Screen.Line($"This cluster signs with the key {Convert.ToHexStringLower((await admin.ListKeyPartnersAsync(cancel)).Own.Span)}.");
         Screen.Line("Next, in the other cluster:");
@@ -107,7 +107,7 @@ internal static class KmsPartnerCommands
 
     private static async Task AddAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var address = await ReadAsync(parsed.GetValue(Address)!, AddressLabel, cancel);
+        var address = await ReadPemBlockAsync(parsed.GetValue(Address)!, AddressLabel, cancel);
         using var approvals = new CommandApprovals(parsed);
         await using var admin = await approvals.LoginAsync(Role.Admin, cancel);
         var name = parsed.GetValue(Name)!;
@@ -141,15 +141,15 @@ internal static class KmsPartnerCommands
     private static async Task ExportAsync(ParseResult parsed, CancellationToken cancel)
     {
         var file = RequireNewFile(parsed);
-        var address = await ReadAsync(parsed.GetValue(Address)!, AddressLabel, cancel);
+        var address = await ReadPemBlockAsync(parsed.GetValue(Address)!, AddressLabel, cancel);
         var request = new JsonObject { ["KeyId"] = parsed.GetValue(Key), ["Address"] = Convert.ToBase64String(address) };
         if (parsed.GetValue(Account) is { } account)
         {
             request["Account"] = account;
         }
 
-        var answer = await AskAsync("SendKey", request, cancel);
-        Write(file, ParcelLabel, Convert.FromBase64String(answer["Parcel"]!.GetValue<string>()));
+        var answer = await CallKmsAsync("SendKey", request, cancel);
+        WriteNewPemFile(file, ParcelLabel, Convert.FromBase64String(answer["Parcel"]!.GetValue<string>()));
         Screen.Done($"{answer["KeyId"]} is in {file}, which only the other cluster's HSMs can decrypt");
         Screen.Line("Next, in the other cluster, for any region but the primary's:");
         Screen.Command($"AWS_REGION=REGION strongroom kms key import {ShellWord.Quote(file)}");
@@ -157,13 +157,13 @@ internal static class KmsPartnerCommands
 
     private static async Task ImportAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var parcel = await ReadAsync(parsed.GetValue(Parcel)!, ParcelLabel, cancel);
-        var answer = await AskAsync("ReceiveKey", new JsonObject { ["Parcel"] = Convert.ToBase64String(parcel) }, cancel);
+        var parcel = await ReadPemBlockAsync(parsed.GetValue(Parcel)!, ParcelLabel, cancel);
+        var answer = await CallKmsAsync("ReceiveKey", new JsonObject { ["Parcel"] = Convert.ToBase64String(parcel) }, cancel);
         Screen.Done($"this cluster has {answer["KeyMetadata"]!["Arn"]}");
     }
 
     /// <summary>Calls the KMS with the credentials that the AWS CLI would use.</summary>
-    public static async Task<JsonObject> AskAsync(string operation, JsonObject input, CancellationToken cancel)
+    public static async Task<JsonObject> CallKmsAsync(string operation, JsonObject input, CancellationToken cancel)
     {
         using var kms = new KmsConnection(KmsAccess.Read(Environment.GetEnvironmentVariable));
         return JsonNode.Parse(await kms.CallAsync(operation, input, cancel))!.AsObject();
@@ -173,13 +173,13 @@ internal static class KmsPartnerCommands
     private static string RequireNewFile(ParseResult parsed) =>
         parsed.GetValue(NewFile) is { } file && !Path.Exists(file) ? file : throw new RefusalException($"{parsed.GetValue(NewFile)} is there already.");
 
-    private static void Write(string file, string label, ReadOnlySpan<byte> content)
+    private static void WriteNewPemFile(string file, string label, ReadOnlySpan<byte> content)
     {
         using var stream = new FileStream(file, FileMode.CreateNew, FileAccess.Write);
         stream.Write(System.Text.Encoding.ASCII.GetBytes(PemEncoding.WriteString(label, content) + "\n"));
     }
 
-    private static async Task<byte[]> ReadAsync(string file, string label, CancellationToken cancel)
+    private static async Task<byte[]> ReadPemBlockAsync(string file, string label, CancellationToken cancel)
     {
         var text = await SavedText.ReadPemFileAsync(file, cancel);
         for (var rest = text.AsSpan(); PemEncoding.TryFind(rest, out var fields); rest = rest[fields.Location.End..])

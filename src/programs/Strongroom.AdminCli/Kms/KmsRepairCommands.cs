@@ -73,7 +73,7 @@ internal static class KmsRepairCommands
     private static Task SetAsideAsync(ParseResult parsed, CancellationToken cancel) =>
         parsed.GetValue(GiveUp) is { } path
             ? CreateRepair(parsed, "to give it up", cancel).GiveUpAsync(path, cancel)
-            : CreateRepair(parsed, "to go on without them", cancel).SetAsideAsync(CalledCommand.Again(parsed), cancel);
+            : CreateRepair(parsed, "to go on without them", cancel).SetAsideAsync(CalledCommand.FormatToRepeat(parsed), cancel);
 
     private static async Task RestoreAsync(ParseResult parsed, CancellationToken cancel)
     {
@@ -98,7 +98,7 @@ internal static class KmsRepairCommands
         new(
             parsed.Layout(),
             (kms, statement) => ApproveAsync(parsed, kms, statement, purpose, cancel),
-            KmsPartnerCommands.AskAsync,
+            KmsPartnerCommands.CallKmsAsync,
             Screen.Progress,
             TimeProvider.System
         )

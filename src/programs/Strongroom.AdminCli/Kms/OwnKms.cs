@@ -8,7 +8,7 @@ namespace Strongroom.AdminCli.Kms;
 internal static class OwnKms
 {
     /// <summary>Returns the KMS's address and credentials. Warns if the shell's credentials are ignored.</summary>
-    public static KmsAccess AccessOf(Layout layout)
+    public static KmsAccess ChooseAccess(Layout layout)
     {
         if (EndpointEnvironment.FindIgnoredCredentials(layout, Environment.GetEnvironmentVariable) is { } variable)
         {

@@ -22,8 +22,8 @@ internal static class VolumeCommand
         Description = "luks2, or ext4 where the kernel has no device mapper (default: the format that this machine can mount)",
         HelpName = "luks2|ext4",
     }.AcceptOnlyFromAmong(StringComparer.OrdinalIgnoreCase, "luks2", "ext4");
-    private static readonly Argument<string> At = new("FOLDER") { Description = "an empty folder to mount it at" };
-    private static readonly Argument<string> To = new("COPY") { Description = "a new file" };
+    private static readonly Argument<string> MountPoint = new("FOLDER") { Description = "an empty folder to mount it at" };
+    private static readonly Argument<string> CopyFile = new("COPY") { Description = "a new file" };
 
     public static Command Create() =>
         ExampleHelp.Group(
@@ -47,7 +47,7 @@ internal static class VolumeCommand
                 "strongroom volume mount data.volume /srv/data",
                 MountAsync,
                 Volume,
-                At
+                MountPoint
             ),
             CommandLineOptions.Command("unmount", "Unmount a volume.", "strongroom volume unmount data.volume", UnmountAsync, Volume),
             CommandLineOptions.Command(
@@ -56,7 +56,7 @@ internal static class VolumeCommand
                 "strongroom volume copy data.volume copy.volume --kms-key alias/archive",
                 CopyAsync,
                 Volume,
-                To,
+                CopyFile,
                 NewKey
             ),
             CommandLineOptions.Command(
@@ -74,7 +74,7 @@ internal static class VolumeCommand
         var path = parsed.GetValue(Volume)!;
         using var kms = ConnectToKms();
         var kind = parsed.GetValue(Kind) is { } named ? Enum.Parse<VolumeKind>(named, ignoreCase: true) : VolumeControl.DefaultKind;
-        var size = Bytes(parsed.GetValue(Size), path);
+        var size = ParseSize(parsed.GetValue(Size), path);
         var key = parsed.GetValue(Key)!;
         var grantee = parsed.GetValue(Grantee);
         var (id, grant, hasRoom) = await new VolumeControl(kms).CreateAsync(path, size, kind, key, grantee, cancel);
@@ -88,8 +88,8 @@ internal static class VolumeCommand
     private static async Task MountAsync(ParseResult parsed, CancellationToken cancel)
     {
         using var kms = ConnectToKms();
-        await new VolumeControl(kms).AttachAsync(parsed.GetValue(Volume)!, parsed.GetValue(At)!, cancel);
-        Screen.Done($"{parsed.GetValue(Volume)} is mounted at {parsed.GetValue(At)}");
+        await new VolumeControl(kms).AttachAsync(parsed.GetValue(Volume)!, parsed.GetValue(MountPoint)!, cancel);
+        Screen.Done($"{parsed.GetValue(Volume)} is mounted at {parsed.GetValue(MountPoint)}");
     }
 
     private static async Task UnmountAsync(ParseResult parsed, CancellationToken cancel)
@@ -101,9 +101,9 @@ internal static class VolumeCommand
     private static async Task CopyAsync(ParseResult parsed, CancellationToken cancel)
     {
         using var kms = ConnectToKms();
-        var (id, hasRoom) = await new VolumeControl(kms).CopyAsync(parsed.GetValue(Volume)!, parsed.GetValue(To)!, parsed.GetValue(NewKey), cancel);
-        Screen.Done($"{id} in {parsed.GetValue(To)}");
-        WarnOfMissingRoom(parsed.GetValue(To)!, hasRoom);
+        var (id, hasRoom) = await new VolumeControl(kms).CopyAsync(parsed.GetValue(Volume)!, parsed.GetValue(CopyFile)!, parsed.GetValue(NewKey), cancel);
+        Screen.Done($"{id} in {parsed.GetValue(CopyFile)}");
+        WarnOfMissingRoom(parsed.GetValue(CopyFile)!, hasRoom);
     }
 
     private static async Task DescribeAsync(ParseResult parsed, CancellationToken cancel)
@@ -136,7 +136,7 @@ internal static class VolumeCommand
     private static VolumeKeys ConnectToKms() => new(KmsAccess.Read(Environment.GetEnvironmentVariable), TimeProvider.System);
 
     // Parses a size such as 10G. A block device needs no size, and then gets 0.
-    internal static long Bytes(string? size, string path)
+    internal static long ParseSize(string? size, string path)
     {
         if (size is null)
         {

@@ -26,7 +26,7 @@ internal static class ConfigCommand
     {
         var configuration = await BalancerConfiguration.ReadAsync(parsed.Layout(), cancel);
         var bind = parsed.GetValue(Bind) is { } text ? Clusters.AddressOption.Parse(text) : null;
-        Console.Out.Write(configuration.OfHaproxy(bind));
+        Console.Out.Write(configuration.FormatForHaproxy(bind));
     }
 
     private static async Task ShowPrometheusAsync(ParseResult parsed, CancellationToken cancel) =>

@@ -15,8 +15,8 @@ internal static class JoinCommand
     private static readonly Argument<string> Inviter = new("ADDRESS") { Description = "IP address of the machine that has printed the token" };
     private static readonly Option<string> Token = NewOption.Required("--token", "from `strongroom machine invite`", "TOKEN");
     private static readonly Option<string> Zone = NewOption.Required("--zone", "availability zone of this machine", "ZONE");
-    private static readonly Option<string?> RootOfTrust = RootOfTrustOptions.Kind("that of the inviting machine");
-    private static readonly Option<IPAddress?> Address = AddressOption.Of(
+    private static readonly Option<string?> RootOfTrust = RootOfTrustOptions.CreateKindOption("that of the inviting machine");
+    private static readonly Option<IPAddress?> Address = AddressOption.WithDescription(
         "IP address of this machine (default: the one from which it reaches the inviting machine)"
     );
 
@@ -35,7 +35,7 @@ internal static class JoinCommand
         var inviter = AddressOption.Parse(parsed.GetValue(Inviter));
         var wanted = new NewHsm(parsed.GetValue(RootOfTrust), parsed.GetValue(Zone)!, layout.Ceremony, parsed.GetValue(Address)).WithTypedOptions(parsed);
         var token = JoinToken.Parse(parsed.GetValue(Token)!);
-        var name = MachineOptions.NameOf(parsed);
+        var name = MachineOptions.ChooseName(parsed);
         var commands = new TerminalHsmCommands();
         await new MachineJoin(layout, inviter, token, name, wanted, commands, Screen.Progress, TimeProvider.System)
         {

@@ -44,7 +44,7 @@ internal static class MachineCommand
     private static readonly Argument<System.Net.IPAddress?> Address = new("ADDRESS")
     {
         Description = "the new IP address, which this machine must already have",
-        CustomParser = Clusters.AddressOption.ParseTyped,
+        CustomParser = Clusters.AddressOption.ParseArgument,
     };
 
     public static Command Create() =>
@@ -157,7 +157,7 @@ internal static class MachineCommand
         await new MachineRecovery(parsed.Layout(), parsed.GetValue(Off) ?? [], new TerminalHsmCommands(), AskAdmins, Screen.Progress, TimeProvider.System)
         {
             IgnoresNewerBackup = parsed.GetValue(IgnoreBackup),
-            AdminOptions = CommandApprovals.Again(parsed),
+            AdminOptions = CommandApprovals.OptionsToRepeat(parsed),
         }.RunAsync(cancel);
 
         WireAdminWord[] AskAdmins() => approvals.AskAdmins("to accept the recovery");

@@ -10,5 +10,5 @@ internal static class MachineOptions
 
     public static Option<bool> NoWait { get; } = new("--no-wait") { Description = "exit with 1 while admins have not approved; repeat the command afterwards" };
 
-    public static string NameOf(ParseResult parsed) => parsed.GetValue(Name) ?? MachineList.Find(parsed.Layout())?.Member.Name ?? Machine.DefaultName;
+    public static string ChooseName(ParseResult parsed) => parsed.GetValue(Name) ?? MachineList.Find(parsed.Layout())?.Member.Name ?? Machine.DefaultName;
 }

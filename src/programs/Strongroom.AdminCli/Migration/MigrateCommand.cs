@@ -26,7 +26,7 @@ internal static class MigrateCommand
         );
 
     /// <summary>Creates a subcommand. If its work stops early, the objects that were moved until then are still listed.</summary>
-    public static Command Source(
+    public static Command CreateSubcommand(
         string name,
         string purpose,
         string example,

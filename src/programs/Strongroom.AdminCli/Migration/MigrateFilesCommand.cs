@@ -16,7 +16,7 @@ internal static class MigrateFilesCommand
     private static readonly Option<bool> NotExtractable = new("--not-extractable") { Description = "let nobody export the private keys from the HSM" };
 
     public static Command Create() =>
-        MigrateCommand.Source(
+        MigrateCommand.CreateSubcommand(
             "files",
             "Import private keys with their certificates and chains from PEM, DER, PKCS#12, Java, SSH and OpenPGP files.",
             "strongroom migrate files web.key web.pem signer.p12",

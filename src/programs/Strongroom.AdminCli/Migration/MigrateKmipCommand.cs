@@ -24,7 +24,7 @@ internal static class MigrateKmipCommand
     );
 
     public static Command Create() =>
-        MigrateCommand.Source(
+        MigrateCommand.CreateSubcommand(
             "kmip",
             "Copy the objects of a KMIP server, with their identifiers, names and states.",
             "strongroom migrate kmip --from old.example.com:5696 --from-client old --to kms.example.com:5696 --to-client node1",

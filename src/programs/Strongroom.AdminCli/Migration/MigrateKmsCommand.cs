@@ -6,7 +6,7 @@ namespace Strongroom.AdminCli.Migration;
 
 internal static class MigrateKmsCommand
 {
-    private const string Prefix = "OTHER_";
+    private const string OtherKmsPrefix = "OTHER_";
     private static readonly Option<string?> Material = new("--material")
     {
         Description = "folder with the material of imported keys, as KEY-ID.bin: raw bytes, or PKCS#8 in DER",
@@ -18,9 +18,9 @@ internal static class MigrateKmsCommand
     };
 
     public static Command Create() =>
-        MigrateCommand.Source(
+        MigrateCommand.CreateSubcommand(
             "kms",
-            $"Copy the keys' aliases, policies, grants and tags from AWS KMS, LocalStack or moto. Variables such as {Prefix}AWS_ENDPOINT_URL name that KMS.",
+            $"Copy the keys' aliases, policies, grants and tags from AWS KMS, LocalStack or moto. Variables such as {OtherKmsPrefix}AWS_ENDPOINT_URL name that KMS.",
             "strongroom migrate kms --dry-run",
             RunAsync,
             Material,
@@ -32,11 +32,11 @@ internal static class MigrateKmsCommand
     private static async Task RunAsync(ParseResult parsed, MigrationReport report, CancellationToken cancel)
     {
         var strongroom = KmsAccess.Read(Environment.GetEnvironmentVariable);
-        var other = OtherAccess();
+        var other = ReadOtherKmsAccess();
         var isSameKms = strongroom.Endpoint == other.Endpoint && strongroom.Region == other.Region;
         if (isSameKms && strongroom.AccessKeyId == other.AccessKeyId)
         {
-            throw new RefusalException($"{Prefix}AWS_ENDPOINT_URL and AWS_ENDPOINT_URL name the same KMS and region.");
+            throw new RefusalException($"{OtherKmsPrefix}AWS_ENDPOINT_URL and AWS_ENDPOINT_URL name the same KMS and region.");
         }
 
         if (parsed.GetValue(Material) is { } folder && !Directory.Exists(folder))
@@ -52,17 +52,17 @@ internal static class MigrateKmsCommand
         await Migrations.BetweenKmsAsync(from, to, options, report, TimeProvider.System, cancel);
     }
 
-    private static KmsAccess OtherAccess()
+    private static KmsAccess ReadOtherKmsAccess()
     {
         try
         {
-            return KmsAccess.Read(name => Environment.GetEnvironmentVariable(Prefix + name));
+            return KmsAccess.Read(name => Environment.GetEnvironmentVariable(OtherKmsPrefix + name));
         }
         catch (KmsClientException missing)
         {
             throw new RefusalException(
-                Prefix + missing.Message, // the message begins with the variable's name
-                $"Name the other KMS with {Prefix}AWS_ENDPOINT_URL, {Prefix}AWS_REGION, {Prefix}AWS_ACCESS_KEY_ID and {Prefix}AWS_SECRET_ACCESS_KEY.",
+                OtherKmsPrefix + missing.Message, // the message begins with the variable's name
+                $"Name the other KMS with {OtherKmsPrefix}AWS_ENDPOINT_URL, {OtherKmsPrefix}AWS_REGION, {OtherKmsPrefix}AWS_ACCESS_KEY_ID and {OtherKmsPrefix}AWS_SECRET_ACCESS_KEY.",
                 missing
             );
         }

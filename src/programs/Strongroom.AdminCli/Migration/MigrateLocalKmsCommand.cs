@@ -8,7 +8,7 @@ internal static class MigrateLocalKmsCommand
     private static readonly Argument<string> Seed = new("FILE") { Description = "the seed file, YAML" };
 
     public static Command Create() =>
-        MigrateCommand.Source(
+        MigrateCommand.CreateSubcommand(
             "local-kms",
             "Create the keys and aliases of a seed file of local-kms in the KMS, with their ids.",
             "strongroom migrate local-kms seed.yaml",

@@ -20,11 +20,11 @@ internal static class MigrateTokenCommand
     private static readonly Option<bool> Replace = new("--replace") { Description = "generate a new key with the same names for each key that can't be moved" };
 
     public static Command Create() =>
-        MigrateCommand.Source(
+        MigrateCommand.CreateSubcommand(
             "pkcs11",
             "Copy keys, certificates and data from SoftHSM, AWS CloudHSM or another PKCS#11 token.",
             "strongroom migrate pkcs11 --module /usr/lib/softhsm/libsofthsm2.so --token-label old",
-            (parsed, report, _) => MigrationOf(parsed).RunAsync(new OwnToken(Environment.GetEnvironmentVariable), report, Screen.Progress),
+            (parsed, report, _) => CreateMigration(parsed).RunAsync(new OwnToken(Environment.GetEnvironmentVariable), report, Screen.Progress),
             Module,
             Token,
             PinFile,
@@ -33,12 +33,12 @@ internal static class MigrateTokenCommand
             MigrateCommand.Reverse
         );
 
-    internal static ModuleMigration MigrationOf(ParseResult parsed) =>
+    internal static ModuleMigration CreateMigration(ParseResult parsed) =>
         new(parsed.GetValue(Module)!, token => SecretInput.ReadExisting(parsed.GetValue(PinFile), $"PIN of {token}"))
         {
             Token = parsed.GetValue(Token),
             Labels = parsed.GetValue(Labels) ?? [],
             Replaces = parsed.GetValue(Replace),
-            IsOut = parsed.GetValue(MigrateCommand.Reverse),
+            IsFromStrongroom = parsed.GetValue(MigrateCommand.Reverse),
         };
 }

@@ -8,7 +8,7 @@ internal static class MigrateTransitCommand
     private static readonly Option<string> Mount = NewOption.WithDefault("--mount", "the path of the transit engine", "PATH", "transit");
 
     public static Command Create() =>
-        MigrateCommand.Source(
+        MigrateCommand.CreateSubcommand(
             "vault",
             "Copy the exportable keys of Vault's transit engine into the HSM. VAULT_ADDR and VAULT_TOKEN name the server.",
             "strongroom migrate vault --mount transit",

@@ -56,6 +56,6 @@ internal sealed class CustomerSide(Layout layout, DeployedCluster cluster)
         );
         return (ClusterFiles.ReadCustomerHsmCertificate(folder, name), authority.ReadCertificate());
 
-        Task<string> RunAsync(string command) => Tool.ShowAsync(folder, command, NoConfiguration, cancel);
+        Task<string> RunAsync(string command) => Tool.ShowAndRunAsync(folder, command, NoConfiguration, cancel);
     }
 }

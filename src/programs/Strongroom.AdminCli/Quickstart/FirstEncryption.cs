@@ -8,7 +8,7 @@ namespace Strongroom.AdminCli.Quickstart;
 internal sealed class FirstEncryption(Layout layout)
 {
     private const string Text = "Encrypted by a key that only the HSM has.\n";
-    private static readonly TimeSpan KmsServesWithin = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan KmsStartTimeout = TimeSpan.FromSeconds(60);
 
     private readonly ExampleFolder _files = new(layout, "first-encryption");
 
@@ -16,7 +16,7 @@ internal sealed class FirstEncryption(Layout layout)
     {
         Screen.Line();
         Screen.Heading("The unmodified AWS CLI encrypts with a KMS key");
-        if (!IsInstalled())
+        if (!IsAwsCliInstalled())
         {
             Screen.Warning(
                 "The AWS CLI is not installed (the package awscli, or on Ubuntu 24.04 the snap aws-cli), so the first encryption with a KMS key was skipped."
@@ -43,7 +43,7 @@ internal sealed class FirstEncryption(Layout layout)
         }
 
         Screen.Line($"    the files are in {_files.Folder}");
-        transcript.Finish("the AWS CLI encrypted a text with a KMS key, and decrypted it");
+        transcript.FinishStep("the AWS CLI encrypted a text with a KMS key, and decrypted it");
 
         // The wrapper script passes the endpoint to versions of the AWS CLI that do not know AWS_ENDPOINT_URL.
         async Task<string> AwsAsync(string command)
@@ -58,7 +58,7 @@ internal sealed class FirstEncryption(Layout layout)
     private async Task WaitForKmsAsync(CancellationToken cancel)
     {
         var reader = new StatusReader(layout);
-        var poll = new PollTimer(KmsServesWithin);
+        var poll = new PollTimer(KmsStartTimeout);
         while ((await reader.ReadAsync(cancel)).Kms is { IsServing: false } && !poll.IsOver)
         {
             await poll.PauseAsync(cancel);
@@ -66,7 +66,7 @@ internal sealed class FirstEncryption(Layout layout)
     }
 
     // Searches PATH, but skips the wrapper script of a deployment, which has strongroom.json in its parent folder.
-    private static bool IsInstalled() =>
+    private static bool IsAwsCliInstalled() =>
         (Environment.GetEnvironmentVariable("PATH") ?? "")
             .Split(':')
             .Select(folder => new FileInfo(Path.Combine(folder.Length > 0 ? folder : ".", "aws")))

@@ -52,7 +52,7 @@ internal static class QuickstartCommand
             throw new RefusalException($"A cluster has 1 to {ClusterLimits.MaxHsms} HSMs, not {hsmCount}.");
         }
 
-        DevelopmentMode.Refuse(layout);
+        DevelopmentMode.RequireOff(layout);
         layout.Create();
         Screen.Heading($"Strongroom in {layout.Root}");
         var wantsEtcd = StoreOption.IsChosen(parsed) ? StoreOption.IsEtcd(parsed) : (bool?)null;
@@ -62,10 +62,10 @@ internal static class QuickstartCommand
             await new ClusterSetup(layout, choices, provisioner, Screen.Progress, TimeProvider.System).RunAsync(cancel);
         }
 
-        ShowNext(layout);
+        ShowNextSteps(layout);
     }
 
-    private static void ShowNext(Layout layout)
+    private static void ShowNextSteps(Layout layout)
     {
         var console = new ConsoleFiles(layout).Read();
         if (console is not null)

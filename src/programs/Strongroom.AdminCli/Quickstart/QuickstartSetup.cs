@@ -68,7 +68,7 @@ internal sealed class QuickstartSetup(Layout layout, string mode, int hsms, bool
                 async () =>
                 {
                     await new SupervisorControl(Layout).StartAsync(cancel);
-                    await new OwnEtcd(Layout, cluster.Id, members).WaitAsync(cancel);
+                    await new OwnEtcd(Layout, cluster.Id, members).WaitForLeaderAsync(cancel);
                     return members;
                 },
                 started => $"etcd runs with {started.Length} members, on {string.Join(", ", started.Select(member => member.Address))}"
@@ -98,7 +98,7 @@ internal sealed class QuickstartSetup(Layout layout, string mode, int hsms, bool
 
     public override byte[] ChooseNewPassword(string user, Role role)
     {
-        _customer.WritePassword(user, RandomPassword.Draw());
+        _customer.WritePassword(user, RandomPassword.Generate());
         return _customer.ReadPassword(user);
     }
 
@@ -107,7 +107,7 @@ internal sealed class QuickstartSetup(Layout layout, string mode, int hsms, bool
     {
         var console = new ConsoleFiles(Layout);
         var isNew = !new EndpointFiles(Layout).Exist;
-        var endpoint = new EndpointSetup(Layout, TimeProvider.System).Run();
+        var endpoint = new EndpointSetup(Layout, TimeProvider.System).CreateIfMissing();
         if (isNew && !console.Exist)
         {
             console.Write(ConsoleFiles.Default(endpoint));
@@ -152,6 +152,6 @@ internal sealed class QuickstartSetup(Layout layout, string mode, int hsms, bool
     {
         await ClientFiles.WriteAsync(Layout, Cluster, Pin, cancel);
         Screen.Done($"wrote {Layout.EnvironmentFile}");
-        _transcript!.Finish($"{Cluster.Cluster} is active, with an admin, a crypto user and a KMS");
+        _transcript!.FinishStep($"{Cluster.Cluster} is active, with an admin, a crypto user and a KMS");
     }
 }

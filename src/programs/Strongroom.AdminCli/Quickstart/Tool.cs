@@ -7,9 +7,9 @@ namespace Strongroom.AdminCli.Quickstart;
 internal static class Tool
 {
     // Keeps a hung program from blocking quickstart. One second is usual, but a busy machine needs far longer.
-    private static readonly TimeSpan Within = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(5);
 
-    public static async Task<string> ShowAsync(string folder, string command, IReadOnlyDictionary<string, string> environment, CancellationToken cancel)
+    public static async Task<string> ShowAndRunAsync(string folder, string command, IReadOnlyDictionary<string, string> environment, CancellationToken cancel)
     {
         Screen.Command(command);
         return await RunAsync(folder, command, environment, cancel);
@@ -31,9 +31,9 @@ internal static class Tool
         static bool IsVariable(string word) => word.StartsWith("\"$", StringComparison.Ordinal);
         var expanded = command.Split(' ').Select(word => IsVariable(word) ? environment[word[2..^1]] : word);
         string[] words = program is null ? [.. expanded] : [program, .. expanded];
-        var start = StartInfo(folder, words, environment);
+        var start = CreateStartInfo(folder, words, environment);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        deadline.CancelAfter(Within);
+        deadline.CancelAfter(TimeLimit);
         try
         {
             var (exitCode, output, errors) = await ChildProcess.CaptureAsync(start, input: default, deadline.Token);
@@ -50,11 +50,11 @@ internal static class Tool
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            throw new RefusalException($"'{command}' did not end within {Within.TotalSeconds:0} s.");
+            throw new RefusalException($"'{command}' did not end within {TimeLimit.TotalSeconds:0} s.");
         }
     }
 
-    private static ProcessStartInfo StartInfo(string folder, string[] words, IReadOnlyDictionary<string, string> environment)
+    private static ProcessStartInfo CreateStartInfo(string folder, string[] words, IReadOnlyDictionary<string, string> environment)
     {
         // The other programs are on PATH. cloudhsm-cli is on PATH only after the user has sourced DIR/env.
         var start = new ProcessStartInfo(words[0] == "cloudhsm-cli" ? InstalledPrograms.CloudHsmCli : words[0], words[1..]) { WorkingDirectory = folder };

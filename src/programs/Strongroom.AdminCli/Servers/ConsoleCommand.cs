@@ -64,18 +64,18 @@ internal static class ConsoleCommand
                 "disable",
                 "Turn the web console off and delete its settings. Passwords are kept.",
                 "strongroom console disable",
-                (parsed, cancel) => Setup(parsed).DisableAsync(cancel)
+                (parsed, cancel) => CreateSetup(parsed).DisableAsync(cancel)
             ),
             ProviderCommand.Create()
         );
     }
 
-    public static ConsoleSetup Setup(ParseResult parsed) => new(parsed.Layout(), Screen.Progress, TimeProvider.System);
+    public static ConsoleSetup CreateSetup(ParseResult parsed) => new(parsed.Layout(), Screen.Progress, TimeProvider.System);
 
     private static async Task LogInAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        var setup = Setup(parsed);
+        var setup = CreateSetup(parsed);
         var settings = setup.Read();
         var user = IamCommand.FindUser(parsed, parsed.GetValue(User)!);
         await setup.RequireServingAsync(settings, cancel);
@@ -86,13 +86,13 @@ internal static class ConsoleCommand
 
     private static async Task EnableAsync(ParseResult parsed, CancellationToken cancel)
     {
-        await Setup(parsed).EnableAsync(old => Change(parsed, old), cancel);
+        await CreateSetup(parsed).EnableAsync(old => ApplyOptions(parsed, old), cancel);
         Screen.Line("To log in, run:");
         Screen.Command(OwnCommand.In(parsed.Layout(), "console login"));
     }
 
     /// <summary>Applies the options of <c>console enable</c>.</summary>
-    internal static ConsoleSettings Change(ParseResult parsed, ConsoleSettings old)
+    internal static ConsoleSettings ApplyOptions(ParseResult parsed, ConsoleSettings old)
     {
         return old with
         {

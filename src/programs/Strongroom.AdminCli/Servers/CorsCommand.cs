@@ -49,7 +49,7 @@ internal static class CorsCommand
     private static void List(ParseResult parsed) =>
         Results.PrintList(parsed, ReadEndpoint(parsed.Layout()).AllOrigins, "Web pages that may call the endpoint", "No web page may call the endpoint.");
 
-    private static EndpointRecord ReadEndpoint(Layout layout) => new EndpointFiles(layout).Read() ?? throw EndpointFiles.Missing(layout);
+    private static EndpointRecord ReadEndpoint(Layout layout) => new EndpointFiles(layout).Read() ?? throw EndpointFiles.NoEndpointRefusal(layout);
 
     private static string ParseOrigin(string origin) =>
         WebOrigins.Parse(origin)

@@ -52,7 +52,7 @@ internal static class EndpointCommand
                 "enable",
                 "Create the endpoint with a certificate and a first access key, and start it.",
                 "strongroom endpoint enable --region xx-central-1",
-                CreateAsync,
+                EnableAsync,
                 Address,
                 Port,
                 Region,
@@ -66,7 +66,7 @@ internal static class EndpointCommand
                     "renew",
                     "Issue a new certificate for the endpoint, signed by the CA that all servers of the KMS share. With --host-name, the given names replace this machine's earlier extra names. If the CA expires within a year, it is renewed too.",
                     "strongroom endpoint certificate renew --host-name kms.example.com",
-                    CertifyAsync,
+                    RenewCertificateAsync,
                     Names,
                     NewCa,
                     BuiltIn
@@ -85,30 +85,30 @@ internal static class EndpointCommand
             ProxyProtocolCommand.Create()
         );
 
-    private static async Task CreateAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task EnableAsync(ParseResult parsed, CancellationToken cancel)
     {
         var address = parsed.GetValue(Address);
         var port = parsed.GetValue(Port);
         var region = parsed.GetValue(Region)!;
         var names = parsed.GetValue(Names) ?? [];
-        await Changes(parsed).CreateAsync(address, port, region, parsed.GetValue(PlainHttp), names, cancel);
+        await CreateChanges(parsed).CreateAsync(address, port, region, parsed.GetValue(PlainHttp), names, cancel);
         Screen.Line("Next:");
         Screen.Command($". {Deployment.ShellWord.Quote(parsed.Layout().EnvironmentFile)}");
         Screen.Command("aws sts get-caller-identity");
     }
 
-    private static async Task CertifyAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task RenewCertificateAsync(ParseResult parsed, CancellationToken cancel)
     {
         if (!parsed.GetValue(BuiltIn))
         {
-            Changes(parsed).RequireBuiltIn();
+            CreateChanges(parsed).RequireBuiltIn();
         }
 
-        await Changes(parsed).CertifyAsync(parsed.GetValue(Names) ?? [], parsed.GetValue(NewCa), cancel);
+        await CreateChanges(parsed).CertifyAsync(parsed.GetValue(Names) ?? [], parsed.GetValue(NewCa), cancel);
     }
 
     private static void Install(ParseResult parsed) =>
-        Changes(parsed).Install(parsed.GetValue(Certificate)!, parsed.GetValue(Key)!, parsed.GetValue(Authority)!);
+        CreateChanges(parsed).Install(parsed.GetValue(Certificate)!, parsed.GetValue(Key)!, parsed.GetValue(Authority)!);
 
-    private static EndpointChanges Changes(ParseResult parsed) => new(parsed.Layout(), Screen.Progress, TimeProvider.System);
+    private static EndpointChanges CreateChanges(ParseResult parsed) => new(parsed.Layout(), Screen.Progress, TimeProvider.System);
 }

@@ -44,7 +44,7 @@ internal static class ProviderCommand
                 "enable",
                 "Let people log in to the console with OpenID Connect. This replaces the previous provider and ends all sessions.",
                 "strongroom console oidc enable --issuer https://login.example.com --client-id strongroom --client-secret-file secret.txt --group-role security=auditor",
-                RunAsync,
+                EnableAsync,
                 IamCommand.Account,
                 Issuer,
                 ClientId,
@@ -58,21 +58,21 @@ internal static class ProviderCommand
             DeploymentCommand.Create("disable", "Remove the provider.", "strongroom console oidc disable", DisableAsync)
         );
 
-    private static async Task RunAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task EnableAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var setup = ConsoleCommand.Setup(parsed);
-        var settings = setup.Read() with { Provider = Read(parsed) };
+        var setup = ConsoleCommand.CreateSetup(parsed);
+        var settings = setup.Read() with { Provider = ReadSettings(parsed) };
         await setup.ApplyAsync(settings, cancel);
         Screen.Line($"Register this redirect URI at the provider: {new Uri(settings.PublicAddress, "login/callback")}");
     }
 
     private static async Task DisableAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var setup = ConsoleCommand.Setup(parsed);
+        var setup = ConsoleCommand.CreateSetup(parsed);
         await setup.ApplyAsync(setup.Read() with { Provider = null }, cancel);
     }
 
-    internal static ProviderSettings Read(ParseResult parsed)
+    internal static ProviderSettings ReadSettings(ParseResult parsed)
     {
         if (parsed.GetValue(ClientId) is not { } clientId || parsed.GetValue(Roles) is not [_, ..] roles)
         {
@@ -81,7 +81,7 @@ internal static class ProviderCommand
 
         var issuer = parsed.GetValue(Issuer)!;
         var record = IamCommand.ReadRecord(parsed);
-        var account = record.Account(parsed.GetValue(IamCommand.Account));
+        var account = record.ResolveAccount(parsed.GetValue(IamCommand.Account));
         return new ProviderSettings(issuer, clientId, parsed.GetValue(Claim)!, parsed.GetValue(Scopes)!, [.. roles.Select(ToGroupRole)])
         {
             NameClaim = parsed.GetValue(NameClaim),

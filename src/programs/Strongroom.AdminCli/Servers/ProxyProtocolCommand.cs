@@ -50,13 +50,13 @@ internal static class ProxyProtocolCommand
         var value = hasNetworks ? string.Join(',', networks) : null;
         var endpoint = IamCommand.RequireEndpoint(parsed.Layout());
         var records = endpoint.Records.Change(all => Setting.Write(all, Setting.Proxies, value));
-        Print(parsed, ListedProxies.In(records).Select(network => $"{network}"));
+        Print(parsed, ListedProxies.ReadNetworks(records).Select(network => $"{network}"));
     }
 
     private static void List(ParseResult parsed)
     {
         var records = IamCommand.RequireEndpoint(parsed.Layout()).Records.ReadNewest();
-        Print(parsed, ListedProxies.In(records).Select(network => $"{network}"));
+        Print(parsed, ListedProxies.ReadNetworks(records).Select(network => $"{network}"));
     }
 
     private static void Print(ParseResult parsed, IEnumerable<string> networks) =>

@@ -88,11 +88,11 @@ internal static class VaultCommand
                     Machine
                 )
             ),
-            CreateReleasedList()
+            CreateLegacyList()
         );
 
     // Creates the hidden command `vault list`. Scripts for earlier releases read its combined output.
-    private static Command CreateReleasedList()
+    private static Command CreateLegacyList()
     {
         const string Purpose = "List the URL, tokens and secrets. Prefer `vault token list` and `vault secret list`.";
         var list = DeploymentCommand.Create("list", Purpose, "strongroom vault token list", List, CommandLineOptions.Json);
@@ -103,7 +103,7 @@ internal static class VaultCommand
     private static async Task ServeAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        var address = await Setup(parsed).ServeAsync(parsed.GetValue(Port), cancel);
+        var address = await CreateSetup(parsed).ServeAsync(parsed.GetValue(Port), cancel);
         var text = $"Vault's clients reach the KMS at https://{address}; {layout.Client}/endpoint-ca.crt certifies it";
         await StartedServer.ReportAsync(layout, address, text, cancel);
 
@@ -114,13 +114,13 @@ internal static class VaultCommand
     private static void CreateToken(ParseResult parsed)
     {
         var user = IamCommand.FindUser(parsed, parsed.GetValue(User)!);
-        Results.Print(parsed, "token", Setup(parsed).CreateToken(user.Id, parsed.GetValue(Name)!));
+        Results.Print(parsed, "token", CreateSetup(parsed).CreateToken(user.Id, parsed.GetValue(Name)!));
     }
 
     private static void DeleteToken(ParseResult parsed)
     {
         var name = parsed.GetValue(Name)!;
-        Setup(parsed).DeleteToken(name);
+        CreateSetup(parsed).DeleteToken(name);
         Screen.Done($"the token {name} is refused");
     }
 
@@ -128,9 +128,9 @@ internal static class VaultCommand
     {
         var mount = parsed.GetValue(Mount)!;
         var id = parsed.GetValue(Id)!;
-        var setup = Setup(parsed);
+        var setup = CreateSetup(parsed);
         await setup.AddCheckedSecretAsync(mount, id, parsed.GetValue(Key)!, cancel);
-        var obstacle = await setup.TryGenerateKeyAsync($"{mount}/{id}", () => OwnKms.AccessOf(parsed.Layout()), cancel);
+        var obstacle = await setup.TryGenerateKeyAsync($"{mount}/{id}", () => OwnKms.ChooseAccess(parsed.Layout()), cancel);
         Screen.Done($"programs read it at /v1/{mount}/data/{id}");
         if (obstacle is null)
         {
@@ -154,7 +154,7 @@ internal static class VaultCommand
             throw new RefusalException("Nothing would change: give another --new-mount, --new-id or both.");
         }
 
-        Setup(parsed).RenameSecret(mount, id, parsed.GetValue(Machine), newMount, newId);
+        CreateSetup(parsed).RenameSecret(mount, id, parsed.GetValue(Machine), newMount, newId);
         Screen.Done($"programs read it at /v1/{newMount}/data/{newId}");
         Screen.Warning(
             newMount == VaultSecret.RetiredMount
@@ -169,7 +169,7 @@ internal static class VaultCommand
 
     private static void List(ParseResult parsed)
     {
-        var record = Setup(parsed).Read();
+        var record = CreateSetup(parsed).Read();
         var tokens = TokenRows(parsed, record.Tokens);
         var secrets = SecretRows(record.Secrets);
         if (parsed.WantsJson())
@@ -190,9 +190,9 @@ internal static class VaultCommand
         }
     }
 
-    private static void ListTokens(ParseResult parsed) => Results.Print(parsed, TokenHeadings, TokenRows(parsed, Setup(parsed).Read().Tokens));
+    private static void ListTokens(ParseResult parsed) => Results.Print(parsed, TokenHeadings, TokenRows(parsed, CreateSetup(parsed).Read().Tokens));
 
-    private static void ListSecrets(ParseResult parsed) => Results.Print(parsed, SecretHeadings, SecretRows(Setup(parsed).Read().Secrets));
+    private static void ListSecrets(ParseResult parsed) => Results.Print(parsed, SecretHeadings, SecretRows(CreateSetup(parsed).Read().Secrets));
 
     private static Cell[][] TokenRows(ParseResult parsed, VaultToken[] tokens)
     {
@@ -204,13 +204,13 @@ internal static class VaultCommand
 
     private static Cell[][] SecretRows(VaultSecret[] secrets)
     {
-        Cell[] RowOf(VaultSecret secret) => [secret.Path, KeyOf(secret), StateOf(secret, secrets)];
+        Cell[] RowOf(VaultSecret secret) => [secret.Path, KeyOf(secret), DescribeState(secret, secrets)];
         static string KeyOf(VaultSecret secret) => SecretKeyUse.Of(secret)?.KeyId ?? secret.Key;
         return [.. secrets.Select(RowOf)];
     }
 
     // Names the secret's machine only if several machines have different data keys at this path.
-    internal static string StateOf(VaultSecret secret, VaultSecret[] allSecrets)
+    internal static string DescribeState(VaultSecret secret, VaultSecret[] allSecrets)
     {
         if (secret.Mount == VaultSecret.RetiredMount)
         {
@@ -222,8 +222,10 @@ internal static class VaultCommand
             return "not read yet";
         }
 
-        return VaultSecret.AreDifferent(allSecrets.Where(other => other.Path == secret.Path)) ? $"in use by the tokens of machine {secret.Machine}" : "in use";
+        return VaultSecret.HaveDifferentDataKeys(allSecrets.Where(other => other.Path == secret.Path))
+            ? $"in use by the tokens of machine {secret.Machine}"
+            : "in use";
     }
 
-    private static VaultSetup Setup(ParseResult parsed) => new(parsed.Layout(), TimeProvider.System);
+    private static VaultSetup CreateSetup(ParseResult parsed) => new(parsed.Layout(), TimeProvider.System);
 }

@@ -157,29 +157,29 @@ internal static class XksCommand
     private static async Task AddStoreAsync(ParseResult parsed, CancellationToken cancel)
     {
         var keys = parsed.GetValue(Keys) ?? [];
-        var store = Stores(parsed).Add(PathOf(parsed), keys, parsed.GetValue(Principals) ?? []);
-        Show(store.Path, store.Credentials[^1]);
-        await Stores(parsed).WarnOfMissingKeysAsync(keys, Screen.Progress, cancel);
+        var store = OpenStores(parsed).Add(ReadUriPath(parsed), keys, parsed.GetValue(Principals) ?? []);
+        PrintCredential(store.Path, store.Credentials[^1]);
+        await OpenStores(parsed).WarnOfMissingKeysAsync(keys, Screen.Progress, cancel);
     }
 
     private static void RemoveStore(ParseResult parsed)
     {
-        var path = PathOf(parsed);
-        Stores(parsed).Remove(path);
+        var path = ReadUriPath(parsed);
+        OpenStores(parsed).Remove(path);
         Screen.Done($"{path} is not served any more");
     }
 
     private static void AddCredential(ParseResult parsed)
     {
-        var path = PathOf(parsed);
-        Show(path, Stores(parsed).AddCredential(path));
+        var path = ReadUriPath(parsed);
+        PrintCredential(path, OpenStores(parsed).AddCredential(path));
     }
 
     private static void RemoveCredential(ParseResult parsed)
     {
-        var path = PathOf(parsed);
+        var path = ReadUriPath(parsed);
         var id = parsed.GetValue(AccessKeyId)!;
-        var changed = Stores(parsed).RemoveCredential(path, id);
+        var changed = OpenStores(parsed).RemoveCredential(path, id);
         Screen.Done($"{path} no longer accepts {id}");
         if (changed.Credentials.Length == 0)
         {
@@ -191,7 +191,7 @@ internal static class XksCommand
 
     private static void List(ParseResult parsed)
     {
-        var (record, storeRecords) = Stores(parsed).Read();
+        var (record, storeRecords) = OpenStores(parsed).Read();
         string[] headings = ["path", "credentials", "keys", "callers"];
         Cell[][] stores = [.. storeRecords.Select(RowOf)];
         if (parsed.WantsJson())
@@ -215,7 +215,7 @@ internal static class XksCommand
     private static void ListCredentials(ParseResult parsed)
     {
         var rows =
-            from store in Stores(parsed).Read().Stores
+            from store in OpenStores(parsed).Read().Stores
             from credential in store.Credentials
             select new Cell[] { credential.AccessKeyId, store.Path, Cell.Time(credential.Created) };
         Results.Print(parsed, ["credential", "path", "created"], rows.ToArray());
@@ -229,13 +229,13 @@ internal static class XksCommand
     }
 
     // AWS's console accepts this JSON. Its members are also parameters of `aws kms create-custom-key-store`.
-    private static void Show(string path, XksCredential credential)
+    private static void PrintCredential(string path, XksCredential credential)
     {
         var pair = new JsonObject { ["AccessKeyId"] = credential.AccessKeyId, ["RawSecretAccessKey"] = credential.Secret };
         Results.Print(new JsonObject { ["XksProxyUriPath"] = path, ["XksProxyAuthenticationCredential"] = pair });
     }
 
-    private static XksStores Stores(ParseResult parsed) => new(parsed.Layout(), TimeProvider.System);
+    private static XksStores OpenStores(ParseResult parsed) => new(parsed.Layout(), TimeProvider.System);
 
-    private static string PathOf(ParseResult parsed) => XksStores.PathOf(parsed.GetValue(Store) ?? parsed.GetValue(Prefix) ?? "");
+    private static string ReadUriPath(ParseResult parsed) => XksStores.PathOf(parsed.GetValue(Store) ?? parsed.GetValue(Prefix) ?? "");
 }

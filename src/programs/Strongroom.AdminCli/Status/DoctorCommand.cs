@@ -24,7 +24,7 @@ internal static class DoctorCommand
         }
         else
         {
-            foreach (var passed in findings.Of(FindingKind.Passed))
+            foreach (var passed in findings.OfKinds(FindingKind.Passed))
             {
                 Screen.Done(passed.Text);
             }

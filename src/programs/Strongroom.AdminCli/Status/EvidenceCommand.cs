@@ -13,7 +13,7 @@ namespace Strongroom.AdminCli.Status;
 internal static class EvidenceCommand
 {
     // As in `cloudhsm-cli audit`.
-    private const int Incomplete = 2;
+    private const int IncompleteExitCode = 2;
 
     private static readonly Option<string> Out = NewOption.Required("--out", "the folder to create", "FOLDER");
     private static readonly Option<string?> Since = new("--since")
@@ -53,7 +53,7 @@ internal static class EvidenceCommand
                 "Write evidence for an auditor: users, quorum, key events, failed logins, backups and violated rules, with the signed logs that prove them.",
                 "strongroom evidence create --out evidence-2026 --since 2026-01-01 --until 2026-12-31",
                 RunAsync,
-                [Out, Since, Until, Rules, Kms, Logs, RestoreTests, BundleFile, .. BundleOptions.OfConnection, .. Actor.Options]
+                [Out, Since, Until, Rules, Kms, Logs, RestoreTests, BundleFile, .. BundleOptions.ConnectionOptions, .. Actor.Options]
             )
         );
 
@@ -126,6 +126,6 @@ internal static class EvidenceCommand
         Screen.Line($"Read {Path.Combine(folder, "evidence.html")}. To verify the folder offline:");
         Screen.Command($"bash {ShellWord.Quote(Path.Combine(folder, "verify.sh"))}{rootArgument}");
         Screen.Command($"python3 {ShellWord.Quote(Path.Combine(folder, "verify-logs.py"))}{rootArgument}");
-        return report.Gaps.Count == 0 ? 0 : Incomplete;
+        return report.Gaps.Count == 0 ? 0 : IncompleteExitCode;
     }
 }

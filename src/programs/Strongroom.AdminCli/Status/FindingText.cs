@@ -23,13 +23,13 @@ internal static class FindingText
         from finding in findings
         let line = $"{finding.Kind.SeverityName} [{finding.Kind.Code}] {WithFullStop(finding.Text.TrimEnd('.'))}"
         group line by (finding.Kind, finding.Remedy) into causes
-        let remedyLines = causes.Key.Remedy!.Split('\n').Select(Indent)
+        let remedyLines = causes.Key.Remedy!.Split('\n').Select(IndentRemedyLine)
         select (causes.Key.Kind, string.Join('\n', causes.Concat(remedyLines)));
 
     // Adds no full stop if the text ends with a command, because people copy a command up to the end of its line.
     private static string WithFullStop(string cause) => cause.Split(". ")[^1].Contains(": strongroom ", StringComparison.Ordinal) ? cause : $"{cause}.";
 
-    private static string Indent(string line)
+    private static string IndentRemedyLine(string line)
     {
         string[] programs = [ShellWord.Quote(OwnCommand.Program), "systemctl", "kill", "rm"];
         var isCommand = programs.Any(program => line.StartsWith($"{program} ", StringComparison.Ordinal));

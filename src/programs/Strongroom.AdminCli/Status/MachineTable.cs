@@ -16,7 +16,7 @@ internal static class MachineTable
             Screen.Table(Headings, overview.Machines, RowOf);
             Screen.Line(
                 overview.OffSiteBackup is { } backupTime
-                    ? $"The newest off-site backup is {StatusTables.Duration((DateTimeOffset.UtcNow - backupTime).Duration())} old."
+                    ? $"The newest off-site backup is {StatusTables.FormatDuration((DateTimeOffset.UtcNow - backupTime).Duration())} old."
                     : "No machine knows of an off-site backup."
             );
             if (status.Forks is [])

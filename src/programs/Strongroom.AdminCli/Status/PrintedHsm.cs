@@ -5,7 +5,7 @@ namespace Strongroom.AdminCli.Status;
 
 /// <summary>
 /// One HSM in <c>strongroom status --json</c>. It has the values of <see cref="HsmStatus"/>, and two more: <paramref name="Remedy"/> is the command that helps
-/// if the HSM does not serve. <paramref name="CommitsBehind"/> comes from <see cref="DeploymentStatus.BehindOf"/>.
+/// if the HSM does not serve. <paramref name="CommitsBehind"/> comes from <see cref="DeploymentStatus.CountCommitsBehind"/>.
 /// </summary>
 internal sealed record PrintedHsm(
     string Hsm,
@@ -39,7 +39,7 @@ internal sealed record PrintedHsm(
             hsm.Starts,
             hsm.Epoch,
             hsm.Sequence,
-            status.BehindOf(hsm),
+            status.CountCommitsBehind(hsm),
             hsm.UptimeSeconds,
             hsm.Report.Counters,
             hsm.IsServing,

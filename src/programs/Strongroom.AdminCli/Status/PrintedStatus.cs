@@ -84,5 +84,5 @@ internal sealed record PrintedStatus(
             VersionWarnings = TextsOf(findings, FindingKind.OlderProgram),
         };
 
-    private static string[] TextsOf(FindingList findings, params FindingKind[] kinds) => [.. findings.Of(kinds).Select(finding => finding.Text)];
+    private static string[] TextsOf(FindingList findings, params FindingKind[] kinds) => [.. findings.OfKinds(kinds).Select(finding => finding.Text)];
 }

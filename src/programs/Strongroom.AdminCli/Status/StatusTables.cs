@@ -11,11 +11,11 @@ namespace Strongroom.AdminCli.Status;
 internal static class StatusTables
 {
     // The columns are divided between two tables, so that each fits into a terminal with 80 columns.
-    private static readonly string[] Service = ["HSM", "cluster", "state", "address", "up"];
-    private static readonly string[] Etcd = ["etcd", "state", "address", "starts"];
-    private static readonly string[] Elsewhere = ["on other machines", "zone", "state", "address"];
-    private static readonly string[] Content = ["HSM", "users", "keys", "sessions", "signatures", "epoch/seq", "starts"];
-    private static readonly string[] Limit = ["limit", "of", "used", "max", "dropped", "refused"];
+    private static readonly string[] ServiceHeadings = ["HSM", "cluster", "state", "address", "up"];
+    private static readonly string[] EtcdHeadings = ["etcd", "state", "address", "starts"];
+    private static readonly string[] ElsewhereHeadings = ["on other machines", "zone", "state", "address"];
+    private static readonly string[] ContentHeadings = ["HSM", "users", "keys", "sessions", "signatures", "epoch/seq", "starts"];
+    private static readonly string[] LimitHeadings = ["limit", "of", "used", "max", "dropped", "refused"];
 
     public static void Show(DeploymentStatus status, FindingList findings)
     {
@@ -28,11 +28,11 @@ internal static class StatusTables
             return;
         }
 
-        Screen.Table(Service, [.. status.Hsms.Select(ServiceRow)]);
-        ShowTable(Content, status.Hsms.Select(ContentRow));
-        ShowTable(Etcd, status.Etcd.Select(EtcdRow));
+        Screen.Table(ServiceHeadings, [.. status.Hsms.Select(ServiceRow)]);
+        ShowTableIfAnyRows(ContentHeadings, status.Hsms.Select(ContentRow));
+        ShowTableIfAnyRows(EtcdHeadings, status.Etcd.Select(EtcdRow));
         MachineTable.Show(status.AgreeingWith(findings));
-        ShowTable(Elsewhere, status.OtherHsms.Select(ElsewhereRow));
+        ShowTableIfAnyRows(ElsewhereHeadings, status.OtherHsms.Select(ElsewhereRow));
         ClusterKeyStatus.Report(status.Hsms, Screen.Progress);
         foreach (var gap in status.Backups.Select(backups => backups.Gap).OfType<string>())
         {
@@ -40,9 +40,9 @@ internal static class StatusTables
         }
     }
 
-    public static void ShowLimits(DeploymentStatus status) => ShowTable(Limit, LimitStatus.All(status).Select(LimitRow));
+    public static void ShowLimits(DeploymentStatus status) => ShowTableIfAnyRows(LimitHeadings, LimitStatus.All(status).Select(LimitRow));
 
-    private static void ShowTable(string[] headings, IEnumerable<Cell[]> rows)
+    private static void ShowTableIfAnyRows(string[] headings, IEnumerable<Cell[]> rows)
     {
         if (rows.ToArray() is [_, ..] all)
         {
@@ -76,7 +76,7 @@ internal static class StatusTables
 
         string DescribeOutage(string name, string cause)
         {
-            if (findings.Of(FindingKind.ServersSilent).Any())
+            if (findings.OfKinds(FindingKind.ServersSilent).Any())
             {
                 return "no answer";
             }
@@ -96,10 +96,10 @@ internal static class StatusTables
 
     private static Cell[] ServiceRow(HsmStatus hsm) => [hsm.Hsm, hsm.Cluster, StateOf(hsm), hsm.Address, UptimeOf(hsm)];
 
-    private static string UptimeOf(HsmStatus hsm) => IfAnswered(hsm, Duration(TimeSpan.FromSeconds(hsm.UptimeSeconds)));
+    private static string UptimeOf(HsmStatus hsm) => DashIfUnanswered(hsm, FormatDuration(TimeSpan.FromSeconds(hsm.UptimeSeconds)));
 
     // An HSM that has not answered has no version, and its values are zeros that must not be shown.
-    private static string IfAnswered(HsmStatus hsm, string value) => hsm.Report.Version is null ? "-" : value;
+    private static string DashIfUnanswered(HsmStatus hsm, string value) => hsm.Report.Version is null ? "-" : value;
 
     private static Cell[] EtcdRow(EtcdStatus member) =>
         [
@@ -109,25 +109,25 @@ internal static class StatusTables
             member.IsOwn ? member.Starts.ToString(CultureInfo.InvariantCulture) : "-",
         ];
 
-    private static Cell[] ElsewhereRow(HsmDescription hsm) => [hsm.Hsm, hsm.Zone, StateElsewhere(hsm), hsm.Address];
+    private static Cell[] ElsewhereRow(HsmDescription hsm) => [hsm.Hsm, hsm.Zone, RemoteStateOf(hsm), hsm.Address];
 
     private static Cell[] ContentRow(HsmStatus hsm) =>
         [
             hsm.Hsm,
-            Number(hsm.Report.Module.Users),
-            Number(hsm.Report.Module.Keys),
-            Number(hsm.Report.Module.Sessions),
-            IfAnswered(hsm, Number(hsm.Report.Module.Signatures)),
-            IfAnswered(hsm, $"{hsm.Epoch}/{hsm.Sequence}"),
+            FormatNumber(hsm.Report.Module.Users),
+            FormatNumber(hsm.Report.Module.Keys),
+            FormatNumber(hsm.Report.Module.Sessions),
+            DashIfUnanswered(hsm, FormatNumber(hsm.Report.Module.Signatures)),
+            DashIfUnanswered(hsm, $"{hsm.Epoch}/{hsm.Sequence}"),
             hsm.Starts.ToString(CultureInfo.InvariantCulture),
         ];
 
     private static Cell[] LimitRow(LimitStatus limit) =>
-        [limit.Name, limit.Of, Number(limit.Used), Number(limit.Max), Number(limit.Evicted), Number(limit.Refused)];
+        [limit.Name, limit.Of, FormatNumber(limit.Used), FormatNumber(limit.Max), FormatNumber(limit.Evicted), FormatNumber(limit.Refused)];
 
-    private static string Number(ulong? value) => value?.ToString(CultureInfo.InvariantCulture) ?? "-";
+    private static string FormatNumber(ulong? value) => value?.ToString(CultureInfo.InvariantCulture) ?? "-";
 
-    public static string Duration(TimeSpan time) =>
+    public static string FormatDuration(TimeSpan time) =>
         time switch
         {
             { TotalMinutes: < 1 } => $"{time.Seconds} s",
@@ -136,7 +136,7 @@ internal static class StatusTables
             _ => $"{(int)time.TotalDays} d",
         };
 
-    private static Cell StateElsewhere(HsmDescription hsm) =>
+    private static Cell RemoteStateOf(HsmDescription hsm) =>
         hsm switch
         {
             { State: CloudHsmState.Active } => new("active", Tone.Good),

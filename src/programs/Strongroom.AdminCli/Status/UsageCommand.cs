@@ -74,7 +74,7 @@ internal static class UsageCommand
         }
 
         string[] headings = prices is null ? Headings : [.. Headings, prices.Currency];
-        string[][] lines = [.. rows.Select(Line)];
+        string[][] lines = [.. rows.Select(FormatRow)];
         if (parsed.GetValue(Csv))
         {
             Screen.Line(string.Join('\n', lines.Prepend(headings).Select(line => string.Join(',', line))));
@@ -85,11 +85,19 @@ internal static class UsageCommand
         }
     }
 
-    private static string[] Line(PrintedUsage row)
+    private static string[] FormatRow(PrintedUsage row)
     {
-        string[] line = [row.Month, row.Cluster, row.Account, Number(row.HsmHours, "0.00"), Number(row.Operations, "0"), Number(row.BackupGibHours, "0.000")];
+        string[] line =
+        [
+            row.Month,
+            row.Cluster,
+            row.Account,
+            FormatNumber(row.HsmHours, "0.00"),
+            FormatNumber(row.Operations, "0"),
+            FormatNumber(row.BackupGibHours, "0.000"),
+        ];
         return row.Cost is { } cost ? [.. line, cost.ToString("0.00", CultureInfo.InvariantCulture)] : line;
     }
 
-    private static string Number(double value, string format) => value.ToString(format, CultureInfo.InvariantCulture);
+    private static string FormatNumber(double value, string format) => value.ToString(format, CultureInfo.InvariantCulture);
 }

@@ -8,10 +8,10 @@ internal static class RenewedProcess
     private const string Variable = "STRONGROOM_RENEWED";
 
     /// <summary>Whether this process has run another program before, whose children it still has.</summary>
-    public static bool IsThis { get; } = Environment.GetEnvironmentVariable(Variable) == $"{Environment.ProcessId}";
+    public static bool IsCurrentProcess { get; } = Environment.GetEnvironmentVariable(Variable) == $"{Environment.ProcessId}";
 
     /// <summary>Replaces this process by the installed program (exec). If that fails, returns the cause.</summary>
-    public static string Run(params string[] arguments)
+    public static string ExecInstalledProgram(params string[] arguments)
     {
         var variables = Environment.GetEnvironmentVariables();
         variables[Variable] = $"{Environment.ProcessId}";

@@ -9,7 +9,7 @@ internal static class RootSteps
     /// <summary>Runs systemctl for a request. Returns false if no service is installed, or systemctl fails.</summary>
     public static async Task<bool> RunAsync(Layout layout, RootRequest request)
     {
-        var service = ServiceUnit.Installed(layout);
+        var service = ServiceUnit.FindInstalled(layout);
         string[]? arguments = request switch
         {
             _ when service is null => null,

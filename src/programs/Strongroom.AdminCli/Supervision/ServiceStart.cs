@@ -21,14 +21,14 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
     private static readonly RetryPause FirstPause = new(TimeSpan.FromSeconds(5), TimeSpan.FromMinutes(10));
 
     // After this time, the service reports that it is ready in any case. The unit's TimeoutStartSec is much longer.
-    private static readonly TimeSpan TriedWithin = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ReadyTimeout = TimeSpan.FromMinutes(1);
 
     // If an HSM has ended this often since the service started, waiting does not help.
     private const int HopelessStarts = 3;
     private const int MaxCauseLength = 200;
 
     // The exit code of `strongroom-hsm unseal --detailed-exit-code`.
-    private const int WrongPassphrase = 3;
+    private const int WrongPassphraseCode = 3;
 
     // The last attempt to unseal each HSM. Only RunAsync uses this field.
     private readonly Dictionary<string, Attempt> _attempts = [];
@@ -95,8 +95,8 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
 
             // The service is ready after it has tried to start each HSM. If one HSM can't start, systemd must not end the others.
             var statusText = string.Join(", ", hsms.Select(hsm => Describe(hsm.Status, hsm.IsRefused)));
-            var isOverdue = Environment.TickCount64 - began > TriedWithin.TotalMilliseconds;
-            var areAllTried = hsms.All(hsm => IsTried(hsm.Status, passphraseFile is not null, hsm.IsRefused));
+            var isOverdue = Environment.TickCount64 - began > ReadyTimeout.TotalMilliseconds;
+            var areAllTried = hsms.All(hsm => IsDoneWaiting(hsm.Status, passphraseFile is not null, hsm.IsRefused));
             var wasReady = reportedText is not null;
             var isReady = wasReady || areAllTried || isOverdue;
             if (isReady && statusText != reportedText)
@@ -122,7 +122,7 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
     // Starts to unseal each HSM that needs it. Does not wait: one HSM's TPM or store must not delay the others.
     private void StartAttempts(IEnumerable<HsmStatus> hsms, string passphraseFile, CancellationToken cancel)
     {
-        foreach (var hsm in hsms.Where(MayTry))
+        foreach (var hsm in hsms.Where(IsAttemptDue))
         {
             var rootVersion = RootOfTrustFiles.VersionOf(layout.Hsm(hsm.Id));
             var previous = _attempts.GetValueOrDefault(hsm.Hsm);
@@ -141,15 +141,15 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
     // Whether to try the stored passphrase. An active HSM is tried too, to find an outdated one before the next start.
     internal static bool NeedsAttempt(HsmStatus hsm, bool hasNewRoot, int lastExitCode)
     {
-        var mayBeOutdated = RootsOfTrust.HasPassphrase(hsm.RootOfTrust) && (hasNewRoot || lastExitCode == WrongPassphrase);
+        var mayBeOutdated = RootsOfTrust.HasPassphrase(hsm.RootOfTrust) && (hasNewRoot || lastExitCode == WrongPassphraseCode);
         return hsm.State == HsmRunState.Sealed || (hsm.State == HsmRunState.Active && mayBeOutdated);
     }
 
     // Whether a failed attempt to unseal still counts: always for a wrong passphrase, otherwise only while sealed.
-    internal static bool IsFault(int exitCode, HsmRunState state) => exitCode == WrongPassphrase || (exitCode != 0 && state == HsmRunState.Sealed);
+    internal static bool IsFault(int exitCode, HsmRunState state) => exitCode == WrongPassphraseCode || (exitCode != 0 && state == HsmRunState.Sealed);
 
     // Whether the service has done all that it can for this HSM, so that waiting longer would not help.
-    internal static bool IsTried(HsmStatus hsm, bool hasPassphrase, bool wasRefused) =>
+    internal static bool IsDoneWaiting(HsmStatus hsm, bool hasPassphrase, bool wasRefused) =>
         hsm.State switch
         {
             HsmRunState.Down => hsm.Starts >= HopelessStarts,
@@ -158,7 +158,7 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
             _ => true,
         };
 
-    private bool MayTry(HsmStatus hsm) => !_attempts.TryGetValue(hsm.Hsm, out var last) || last.AllowsNext(hsm.Pid, Environment.TickCount64);
+    private bool IsAttemptDue(HsmStatus hsm) => !_attempts.TryGetValue(hsm.Hsm, out var last) || last.AllowsNext(hsm.Pid, Environment.TickCount64);
 
     private bool WasRefused(HsmStatus hsm) => _attempts.TryGetValue(hsm.Hsm, out var last) && last.WasRefusedBy(hsm.Pid);
 
@@ -174,12 +174,12 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
     // Returns false if the attempt counts as a fault.
     private async Task<bool> UnsealAsync(HsmStatus hsm, string file, CancellationToken cancel)
     {
-        var start = TerminalHsmCommands.FromFile(["unseal", "--detailed-exit-code", "--state", layout.Hsm(hsm.Id)], file);
+        var start = TerminalHsmCommands.StartInfoWithPassphrase(["unseal", "--detailed-exit-code", "--state", layout.Hsm(hsm.Id)], file);
         var (exitCode, errors) = await ChildProcess.CaptureErrorsAsync(start, cancel);
         var cause = errors.Trim().ReplaceLineEndings(" ");
 
         // An HSM that is not sealed also refuses the right passphrase. A command may have unsealed it during this attempt.
-        var hasFailed = IsFault(exitCode, hsm.State) && (exitCode == WrongPassphrase || !await IsUnsealedAsync(hsm.Hsm, cancel));
+        var hasFailed = IsFault(exitCode, hsm.State) && (exitCode == WrongPassphraseCode || !await IsUnsealedAsync(hsm.Hsm, cancel));
         if (hasFailed)
         {
             NotUnsealed(log, hsm.Hsm, cause);

@@ -21,7 +21,7 @@ namespace Strongroom.AdminCli.Supervision;
 internal static class SupervisorCommands
 {
     // The service's unit contains this exit code (RestartPreventExitStatus).
-    private const int AnotherRuns = 69;
+    private const int AlreadyRunningExitCode = 69;
 
     private static readonly Option<string?> Hsm = new("--hsm")
     {
@@ -82,7 +82,7 @@ internal static class SupervisorCommands
             throw new RefusalException($"There is nothing to start in {layout.Root}.", NextCommand.ToCreateHsm(layout.Root));
         }
 
-        CreateEndpoint(layout);
+        CreateMissingEndpoint(layout);
         await new OutdatedProcesses(layout, TimeProvider.System).RestartAsync(cancel);
         var otherVersion = await new SupervisorControl(layout).TakeOverAsync(cancel);
         await OwnService.RequireAsync(layout, TimeProvider.System, cancel);
@@ -94,7 +94,7 @@ internal static class SupervisorCommands
         }
 
         // HSMs that wait for a person (sealed, not activated) were started as requested. Only processes that fail are an error.
-        var areServersDown = status.IsServing && findings.Of(FindingKind.ServersDown).Any();
+        var areServersDown = status.IsServing && findings.OfKinds(FindingKind.ServersDown).Any();
         return areServersDown || status.Hsms.Any(hsm => hsm.State is HsmRunState.Down or HsmRunState.Failed) ? 1 : 0;
     }
 
@@ -109,18 +109,18 @@ internal static class SupervisorCommands
 
         var reader = DeploymentHealth.ReaderOf(layout);
         var fullStatus = await reader.ReadStatusAsync(cancel);
-        return statusAfterStart.IsServing || reader.AddFiles(fullStatus).Diagnose().Of(FindingKind.NoMajority).Any() ? fullStatus : statusAfterStart;
+        return statusAfterStart.IsServing || reader.AddFiles(fullStatus).Diagnose().OfKinds(FindingKind.NoMajority).Any() ? fullStatus : statusAfterStart;
     }
 
     // Quickstart deployments of older releases have no endpoint. A failure only warns, so that the HSMs still start.
-    internal static void CreateEndpoint(Layout layout)
+    internal static void CreateMissingEndpoint(Layout layout)
     {
         try
         {
             var endpoint = new EndpointSetup(layout, TimeProvider.System);
             if (endpoint.HasAuthority)
             {
-                endpoint.Run();
+                endpoint.CreateIfMissing();
             }
         }
         catch (Exception broken) when (broken is RefusalException or IdentityException or IOException or UnauthorizedAccessException)
@@ -132,9 +132,9 @@ internal static class SupervisorCommands
     private static async Task StopAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        var service = ServiceUnit.Running(layout);
+        var service = ServiceUnit.FindRunning(layout);
         await Screen.StepAsync("stopping", () => new SupervisorControl(layout).StopAsync(cancel), stopped => stopped ? "stopped" : "nothing was running");
-        if (service is not null && !ServiceUnit.IsOurs(service))
+        if (service is not null && !ServiceUnit.ContainsThisProcess(service))
         {
             Screen.Line($"The service {service} ended with it. To start it again:");
             Screen.Command($"systemctl start {service}");
@@ -216,13 +216,13 @@ internal static class SupervisorCommands
         {
             FindPassphraseFault = service.FindFault,
             HaveUnitsChanged = () => ServiceUnit.ReadOwnUnits() != unitsAtStart,
-            IsRenewed = RenewedProcess.IsThis,
+            IsRenewed = RenewedProcess.IsCurrentProcess,
         };
 
         // If a command has started a supervisor, the service or the container's first process ends it and takes over the HSMs.
         // The loop below repeats that if a command has started yet another supervisor meanwhile.
         var control = new SupervisorControl(layout);
-        var isService = Environment.ProcessId == 1 || ServiceUnit.Of(Environment.ProcessId) is not null;
+        var isService = Environment.ProcessId == 1 || ServiceUnit.FindByMainProcess(Environment.ProcessId) is not null;
         if (isService)
         {
             await control.YieldToServiceAsync(cancel);
@@ -244,7 +244,7 @@ internal static class SupervisorCommands
             await Console.Error.WriteLineAsync(line, CancellationToken.None);
             return 1;
         }
-        return AnotherRuns;
+        return AlreadyRunningExitCode;
     }
 
     // Replaces this process by the installed program. If the units have changed, it exits with 1 instead: they take
@@ -253,7 +253,7 @@ internal static class SupervisorCommands
     {
         if (ServiceUnit.ReadOwnUnits() == unitsAtStart)
         {
-            var failure = RenewedProcess.Run("supervise", "--dir", layout.Root); // returns only if exec fails
+            var failure = RenewedProcess.ExecInstalledProgram("supervise", "--dir", layout.Root); // returns only if exec fails
             throw new RefusalException(failure);
         }
 

@@ -36,7 +36,7 @@ internal sealed class TerminalHsmCommands(string? passphraseFile = null) : IHsmC
     }
 
     public async Task<bool> RunAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel) =>
-        await RunForCodeAsync(arguments, takesPassphrase, cancel) == 0;
+        await RunForExitCodeAsync(arguments, takesPassphrase, cancel) == 0;
 
     // A pipe can be read only once, so all steps share one process, which keeps the secrets that it has read.
     public Task<int> ProvisionAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel)
@@ -47,12 +47,12 @@ internal sealed class TerminalHsmCommands(string? passphraseFile = null) : IHsmC
             return _provision.RunAsync([.. arguments, "--passphrase-stdin"], cancel);
         }
 
-        return RunForCodeAsync(arguments, takesPassphrase, cancel);
+        return RunForExitCodeAsync(arguments, takesPassphrase, cancel);
     }
 
     public void ForgetSecrets() => Interlocked.Exchange(ref _provision, null)?.Dispose();
 
-    private async Task<int> RunForCodeAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel)
+    private async Task<int> RunForExitCodeAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel)
     {
         if (Simulated is { } simulated)
         {
@@ -61,7 +61,7 @@ internal sealed class TerminalHsmCommands(string? passphraseFile = null) : IHsmC
 
         if (takesPassphrase && passphraseFile is not null)
         {
-            return await ChildProcess.RunAsync(FromFile(arguments, passphraseFile), cancel);
+            return await ChildProcess.RunAsync(StartInfoWithPassphrase(arguments, passphraseFile), cancel);
         }
 
         var readsPipe = takesPassphrase && Console.IsInputRedirected;
@@ -72,7 +72,7 @@ internal sealed class TerminalHsmCommands(string? passphraseFile = null) : IHsmC
     /// Prepares to run strongroom-hsm with the file as its standard input. Bash opens the file, so this process never
     /// has the passphrase. A stored passphrase is not a person's guess, so it never counts towards zeroizing.
     /// </summary>
-    public static ProcessStartInfo FromFile(IEnumerable<string> arguments, string passphraseFile)
+    public static ProcessStartInfo StartInfoWithPassphrase(IEnumerable<string> arguments, string passphraseFile)
     {
         var start = HsmProgram.StartInfo([]);
         var program = start.FileName;

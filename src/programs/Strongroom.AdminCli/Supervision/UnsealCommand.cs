@@ -14,7 +14,7 @@ internal static class UnsealCommand
         Description = "use the recovery shares, because the TPM, the external key or the passphrase is not available",
     };
 
-    private static readonly Option<bool> Check = new("--require-unsealed") { Description = "exit with 1 if an HSM still waits for more shares" };
+    private static readonly Option<bool> RequireUnsealed = new("--require-unsealed") { Description = "exit with 1 if an HSM still waits for more shares" };
 
     public static Command Create() =>
         DeploymentCommand.Create(
@@ -23,7 +23,7 @@ internal static class UnsealCommand
             "strongroom unseal --dir /srv/strongroom",
             RunAsync,
             Shares,
-            Check
+            RequireUnsealed
         );
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
@@ -56,7 +56,7 @@ internal static class UnsealCommand
         {
             var stateFolder = layout.Hsm(hsm.Id);
             var needsShares = parsed.GetValue(Shares) || !RootsOfTrust.HasPassphrase(hsm.RootOfTrust);
-            var shareSet = needsShares ? RootOfTrustFiles.SetOf(stateFolder) : null;
+            var shareSet = needsShares ? RootOfTrustFiles.ReadShareSetId(stateFolder) : null;
             if (shareSet is not null && !askedShareSets.Add(shareSet))
             {
                 continue; // --siblings has already given this set's shares to all its HSMs
@@ -103,7 +103,7 @@ internal static class UnsealCommand
             Screen.Warning($"{hsm.Hsm} is STILL SEALED: {hsm.Cause}");
         }
 
-        return stillSealed is not [] && parsed.GetValue(Check) ? 1 : 0;
+        return stillSealed is not [] && parsed.GetValue(RequireUnsealed) ? 1 : 0;
     }
 
     private static async Task WarnOfRestoreAsync(Layout layout, IEnumerable<HsmId> sealedHsms, CancellationToken cancel)

@@ -31,7 +31,7 @@ internal static class AdminCredentialsInput
     public static string[] NamesOf(ParseResult parsed) => parsed.GetValue(As)!;
 
     /// <summary>Returns each --as. Password files are left out, because one may be a mistyped password.</summary>
-    public static string[] Again(ParseResult parsed) => AreGiven(parsed) ? [.. NamesOf(parsed).SelectMany(name => new[] { As.Name, name })] : [];
+    public static string[] ArgumentsToRepeat(ParseResult parsed) => AreGiven(parsed) ? [.. NamesOf(parsed).SelectMany(name => new[] { As.Name, name })] : [];
 
     public static bool HasPasswordFiles(ParseResult parsed) => parsed.GetValue(AsPasswordFile) is [_, ..];
 
@@ -73,7 +73,7 @@ internal static class AdminCredentialsInput
         for (var i = 0; i < admins.Length; i++)
         {
             credentials.Add(new WireAdminWord(admins[i], read(admins[i], files.ElementAtOrDefault(i)), signatures.GetValueOrDefault(admins[i])));
-            if (files is [] && IsOfShare(credentials[^1].Password.Span))
+            if (files is [] && IsLineOfKeyShare(credentials[^1].Password.Span))
             {
                 throw new RefusalException(
                     "The input has a key share where a password is expected. It was not sent as a password.",
@@ -117,6 +117,6 @@ internal static class AdminCredentialsInput
     }
 
     // An unsealed HSM leaves the shares unread in the pipe. Sent as passwords, they could lock the admin out.
-    private static bool IsOfShare(ReadOnlySpan<byte> line) =>
+    private static bool IsLineOfKeyShare(ReadOnlySpan<byte> line) =>
         line.StartsWith("# Strongroom key share"u8) || (line.StartsWith("share1"u8) && PublicText.Describe(line) is not null);
 }

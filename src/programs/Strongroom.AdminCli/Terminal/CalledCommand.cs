@@ -6,13 +6,13 @@ namespace Strongroom.AdminCli.Terminal;
 internal static class CalledCommand
 {
     // The repository's ./strongroom sets this variable, because it is not on the user's PATH.
-    private const string CalledAs = "STRONGROOM_COMMAND";
+    private const string CommandVariable = "STRONGROOM_COMMAND";
 
     public static string Program
     {
         get
         {
-            if (Environment.GetEnvironmentVariable(CalledAs) is { Length: > 0 } called)
+            if (Environment.GetEnvironmentVariable(CommandVariable) is { Length: > 0 } called)
             {
                 return called;
             }
@@ -22,7 +22,7 @@ internal static class CalledCommand
     }
 
     /// <summary>Returns the command that the user typed, with its options and additional ones.</summary>
-    public static string Again(ParseResult parsed, params IEnumerable<string> more)
+    public static string FormatToRepeat(ParseResult parsed, params IEnumerable<string> more)
     {
         // OwnCommand.In adds --dir itself.
         var given = ListGiven(parsed.CommandResult).Where(child => (child as OptionResult)?.Option != CommandLineOptions.Directory);

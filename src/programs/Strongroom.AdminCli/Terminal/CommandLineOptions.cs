@@ -89,8 +89,8 @@ internal static class CommandLineOptions
     // Returns the default of --dir. Quickstart is only for trials, so it never uses the installed service's directory.
     private static string FindDirectory(Command? command)
     {
-        var setsMachineUp = command is not null && ServiceHandOver.Ends(command) && Environment.IsPrivilegedProcess;
-        var createsInstalled = setsMachineUp && ServiceUnit.Installed(new(ServiceUnit.Home)) is not null;
+        var setsMachineUp = command is not null && ServiceHandOver.AppliesTo(command) && Environment.IsPrivilegedProcess;
+        var createsInstalled = setsMachineUp && ServiceUnit.FindInstalled(new(ServiceUnit.Home)) is not null;
         return FindDirectory(mayBeInstalled: command?.Name != QuickstartCommand.Name, createsInstalled);
     }
 }

@@ -13,20 +13,20 @@ namespace Strongroom.AdminCli.Terminal;
 internal static partial class DeploymentOwner
 {
     private const int AccessDenied = 13; // EACCES
-    private const string ChangedUser = "STRONGROOM_RUNS_AS_OWNER";
+    private const string RunsAsOwnerVariable = "STRONGROOM_RUNS_AS_OWNER";
 
     /// <summary>Whether root has started this command, which now runs as the owner.</summary>
-    public static bool WasRoot => Environment.GetEnvironmentVariable(ChangedUser) is not null;
+    public static bool WasStartedByRoot => Environment.GetEnvironmentVariable(RunsAsOwnerVariable) is not null;
 
     /// <summary>Reruns root's command as DIR's owner, and returns the exit code. Null: the caller runs it.</summary>
-    public static async Task<int?> RunAsync(ParseResult parsed, string[] arguments)
+    public static async Task<int?> RunAsOwnerIfRootAsync(ParseResult parsed, string[] arguments)
     {
         // The variable names the pipes to root's process. Remove it, so that child processes don't use them.
-        RootCaller.Open(Environment.GetEnvironmentVariable(RootCaller.Variable));
+        RootCaller.OpenPipes(Environment.GetEnvironmentVariable(RootCaller.Variable));
         Environment.SetEnvironmentVariable(RootCaller.Variable, null);
-        RootCaller.StartsService = RootCaller.IsWaiting && ServiceHandOver.Follows;
+        RootCaller.StartsService = RootCaller.IsWaiting && ServiceHandOver.IsPending;
         var usesDirectory = parsed.CommandResult.Command.Options.Contains(CommandLineOptions.Directory);
-        if (WasRoot && usesDirectory && IsHidden(parsed.Layout().Root))
+        if (WasStartedByRoot && usesDirectory && IsParentInaccessible(parsed.Layout().Root))
         {
             throw new RefusalException(
                 $"{parsed.Layout().Root} belongs to the user {Environment.UserName}, who can't enter the folders above it.",
@@ -56,11 +56,11 @@ internal static partial class DeploymentOwner
 
         // Programs store files in their home directory. Such files do not belong in root's home directory.
         start.Environment["HOME"] = parsed.Layout().Root;
-        start.Environment[ChangedUser] = "1";
+        start.Environment[RunsAsOwnerVariable] = "1";
 
         using var output = OutputFile.Open(parsed);
         output?.HandTo(start);
-        handOver?.Announce(start);
+        handOver?.MarkAsPending(start);
 
         // Ctrl-C reaches both processes. This process ignores it, because the command decides what to do.
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, context => context.Cancel = true);
@@ -70,7 +70,7 @@ internal static partial class DeploymentOwner
             return exitCode;
         }
 
-        output?.Keep();
+        output?.RenameDraft();
         return handOver is null ? 0 : await handOver.RunAsync(CancellationToken.None);
     }
 
@@ -82,7 +82,7 @@ internal static partial class DeploymentOwner
             return null;
         }
 
-        if (WasRoot)
+        if (WasStartedByRoot)
         {
             return $"The command runs as the user {Environment.UserName}, who owns the deployment. Give this user access to the path, for example with chown, or choose another path.";
         }
@@ -91,7 +91,7 @@ internal static partial class DeploymentOwner
         return $"Check that the user id {UnixUser.Own} has access to this path. In a container, mount a volume that belongs to this id.";
     }
 
-    private static bool IsHidden(string folder) => FileOwner.Find(folder) is null && Marshal.GetLastPInvokeError() == AccessDenied;
+    private static bool IsParentInaccessible(string folder) => FileOwner.Find(folder) is null && Marshal.GetLastPInvokeError() == AccessDenied;
 
     [LibraryImport("libc")]
     private static partial nint getpwuid(uint user);

@@ -8,7 +8,7 @@ internal sealed partial record EarlierSpelling(string Earlier, string Present, D
     public static IReadOnlyList<EarlierSpelling> All { get; } = [.. Table.Split('\n').Select(ParseRow)];
 
     /// <summary>Returns the name that a command had in release 0.10.0.</summary>
-    public static string NameOf(string present) => All.FirstOrDefault(row => row.Present == present)?.Earlier ?? present;
+    public static string EarlierNameOf(string present) => All.FirstOrDefault(row => row.Present == present)?.Earlier ?? present;
 
     /// <summary>Returns a command line in the present spelling.</summary>
     /// <param name="path">The command's name, in any spelling.</param>
@@ -16,20 +16,20 @@ internal sealed partial record EarlierSpelling(string Earlier, string Present, D
     public static string[] Rewrite(Command root, string path, string[] words)
     {
         var rows = RowsOf(path);
-        var knownOptions = rows.SelectMany(row => Find(root, row.Present)!.Options).ToArray();
+        var knownOptions = rows.SelectMany(row => FindCommand(root, row.Present)!.Options).ToArray();
         var changes = ChangesOf(rows, knownOptions);
         Option[] withDir = [.. knownOptions, CommandLineOptions.Directory]; // A group has no options, but allows --dir.
         var typedItems = TypedOption.Split(words, name => TakesValue(changes.GetValueOrDefault(name, name), withDir));
         var chosenRow = rows.First(row => row.Choosers is [] || typedItems.Exists(item => row.Choosers.Contains(item.Name) && !item.IsFalse));
-        var command = Find(root, chosenRow.Present)!;
+        var command = FindCommand(root, chosenRow.Present)!;
 
         // `backup` was a command, and is now a group. `iam key` was a group, and now has another name.
-        var commandNowAtPath = Find(root, path);
+        var commandNowAtPath = FindCommand(root, path);
         if (commandNowAtPath != command)
         {
             var firstWord = typedItems.Find(item => !item.Name.StartsWith('-'));
             var subcommandPath = $"{path} {firstWord?.Name}";
-            var isCommand = Find(root, subcommandPath) is not null || All.Any(row => row.Earlier == subcommandPath);
+            var isCommand = FindCommand(root, subcommandPath) is not null || All.Any(row => row.Earlier == subcommandPath);
             if (firstWord is not null && isCommand)
             {
                 var others = typedItems.Where(item => !ReferenceEquals(item, firstWord));
@@ -53,7 +53,7 @@ internal sealed partial record EarlierSpelling(string Earlier, string Present, D
             var name = changes.GetValueOrDefault(item.Name, item.Name);
             var isKnown = knownOptions.Any(known => known.Name == name) || rows.Any(row => row.Choosers.Contains(name));
             var becameArgument = !name.StartsWith('-') && name != item.Name;
-            if (item.Name == TypedOption.End)
+            if (item.Name == TypedOption.EndOfOptions)
             {
                 arguments.AddRange(item.Words[1..].Select(word => (command.Arguments.Count, word)));
             }
@@ -75,7 +75,7 @@ internal sealed partial record EarlierSpelling(string Earlier, string Present, D
 
         // Options could come in any order, but arguments can't. After --, a value can't be taken for an option.
         var values = arguments.OrderBy(argument => argument.Place).Select(argument => argument.Value);
-        string[] trailingWords = arguments is [] ? [] : [TypedOption.End, .. values];
+        string[] trailingWords = arguments is [] ? [] : [TypedOption.EndOfOptions, .. values];
         return [.. chosenRow.Present.Split(' ', StringSplitOptions.RemoveEmptyEntries), .. options, .. trailingWords];
     }
 
@@ -83,13 +83,13 @@ internal sealed partial record EarlierSpelling(string Earlier, string Present, D
     public static string Describe(Command root, string path)
     {
         // `endpoint origins` became two commands, and its name is gone. Its --help shows the one without choosers.
-        var renamed = All.FirstOrDefault(row => row.Present == path && row.Choosers is [] && Find(root, row.Earlier) is null);
+        var renamed = All.FirstOrDefault(row => row.Present == path && row.Choosers is [] && FindCommand(root, row.Earlier) is null);
         var rows = RowsOf(renamed?.Earlier ?? path);
-        var knownOptions = rows.SelectMany(row => Find(root, row.Present)!.Options);
+        var knownOptions = rows.SelectMany(row => FindCommand(root, row.Present)!.Options);
         var lines = ChangesOf(rows, [.. knownOptions]).Select(change => $"  {change.Key}  now {change.Value}\n").ToList();
         foreach (var row in rows.Where(row => row.Present != path))
         {
-            var names = Find(root, row.Present)!.Options.Select(option => option.Name).Union(row.Choosers);
+            var names = FindCommand(root, row.Present)!.Options.Select(option => option.Name).Union(row.Choosers);
             lines.Add($"  {string.Join(", ", names)}  now `{row.Present}`\n");
         }
 
@@ -116,7 +116,7 @@ internal sealed partial record EarlierSpelling(string Earlier, string Present, D
     private static bool TakesValue(string name, Option[] knownOptions) =>
         !name.StartsWith('-') || knownOptions.Any(option => (option.Name == name || option.Aliases.Contains(name)) && option.ValueType != typeof(bool));
 
-    private static Command? Find(Command root, string path) =>
+    private static Command? FindCommand(Command root, string path) =>
         path.Split(' ', StringSplitOptions.RemoveEmptyEntries)
             .Aggregate<string, Command?>(root, (parent, name) => parent?.Subcommands.FirstOrDefault(child => child.Name == name));
 

@@ -8,7 +8,7 @@ internal static class HelpCommands
     public static IEnumerable<Command> Create(RootCommand root)
     {
         var help = ExampleHelp.Add(new Command("help", "Explain a command.") { About }, "strongroom help cluster create");
-        help.SetAction((parsed, _) => Task.FromResult(Explain(root, parsed.GetValue(About) ?? [])));
+        help.SetAction((parsed, _) => Task.FromResult(ShowHelp(root, parsed.GetValue(About) ?? [])));
         yield return help;
 
         var version = ExampleHelp.Add(new Command("version", "Show the version.") { CommandLineOptions.Json }, "strongroom version");
@@ -28,11 +28,11 @@ internal static class HelpCommands
     }
 
     // With --help, the parser ignores unknown words. So the words are first parsed without it.
-    private static int Explain(RootCommand root, string[] words)
+    private static int ShowHelp(RootCommand root, string[] words)
     {
-        var withoutHelp = root.Parse(TypedCommand.Arrange(root, words));
-        var isMisspelt = withoutHelp.UnmatchedTokens.Count > 0 && TypedCommand.Refuse(withoutHelp);
-        return isMisspelt ? 1 : root.Parse(TypedCommand.Arrange(root, [.. words, "--help"])).Invoke();
+        var withoutHelp = root.Parse(TypedCommand.Normalize(root, words));
+        var isMisspelt = withoutHelp.UnmatchedTokens.Count > 0 && TypedCommand.ReportSyntaxError(withoutHelp);
+        return isMisspelt ? 1 : root.Parse(TypedCommand.Normalize(root, [.. words, "--help"])).Invoke();
     }
 
     private static void ShowVersion(RootCommand root, ParseResult parsed)

@@ -12,7 +12,7 @@ namespace Strongroom.AdminCli.Terminal;
 /// </summary>
 internal sealed partial class OutputFile : IDisposable
 {
-    private const string Descriptor = "STRONGROOM_OUTPUT_DESCRIPTOR";
+    private const string DescriptorVariable = "STRONGROOM_OUTPUT_DESCRIPTOR";
     private const int SetFlags = 2; // F_SETFD
 
     private readonly string _path;
@@ -20,7 +20,7 @@ internal sealed partial class OutputFile : IDisposable
 
     private OutputFile(string path)
     {
-        _path = Check(path);
+        _path = RequireUnusedPath(path);
         try
         {
             var options = new FileStreamOptions
@@ -29,7 +29,7 @@ internal sealed partial class OutputFile : IDisposable
                 Access = FileAccess.Write,
                 UnixCreateMode = PrivateFile.OwnerOnly,
             };
-            _draft = new FileStream(Draft, options);
+            _draft = new FileStream(DraftPath, options);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -41,13 +41,13 @@ internal sealed partial class OutputFile : IDisposable
     public static Option<string?> Option { get; } =
         new("--out") { Description = "file to write (default: DIR/backups/CLUSTER-TIME.backup)", HelpName = "FILE" };
 
-    private string Draft => _path + ".new";
+    private string DraftPath => _path + ".new";
 
     /// <summary>Opens the file that a command line names, for the command's process. Returns null if the command line names no file.</summary>
     public static OutputFile? Open(ParseResult parsed) =>
         parsed.CommandResult.Command.Options.Contains(Option) && parsed.GetValue(Option) is { } given ? new OutputFile(Path.GetFullPath(given)) : null;
 
-    public static string Check(string path)
+    public static string RequireUnusedPath(string path)
     {
         if (File.Exists(path))
         {
@@ -61,7 +61,7 @@ internal sealed partial class OutputFile : IDisposable
     public static async Task WriteAsync(string source, string path, CancellationToken cancel)
     {
         // If root started the command, root's process has opened the file, and renames it afterwards.
-        var inheritedDescriptor = Environment.GetEnvironmentVariable(Descriptor);
+        var inheritedDescriptor = Environment.GetEnvironmentVariable(DescriptorVariable);
         using var ownFile = inheritedDescriptor is null ? new OutputFile(path) : null;
         await using var target = ownFile?._draft
             ?? new FileStream(new SafeFileHandle(nint.Parse(inheritedDescriptor!, CultureInfo.InvariantCulture), ownsHandle: true), FileAccess.Write);
@@ -72,7 +72,7 @@ internal sealed partial class OutputFile : IDisposable
 
         await target.FlushAsync(cancel);
         DiskSync.File(target.SafeFileHandle, path);
-        ownFile?.Keep();
+        ownFile?.RenameDraft();
     }
 
     /// <summary>Lets a process write to the open file. Call this before the process starts.</summary>
@@ -80,24 +80,24 @@ internal sealed partial class OutputFile : IDisposable
     {
         if (fcntl(_draft.SafeFileHandle, SetFlags, 0) != 0) // clears FD_CLOEXEC
         {
-            throw new IOException($"{Draft}: {Marshal.GetLastPInvokeErrorMessage()}");
+            throw new IOException($"{DraftPath}: {Marshal.GetLastPInvokeErrorMessage()}");
         }
 
-        start.Environment[Descriptor] = _draft.SafeFileHandle.DangerousGetHandle().ToString(CultureInfo.InvariantCulture);
+        start.Environment[DescriptorVariable] = _draft.SafeFileHandle.DangerousGetHandle().ToString(CultureInfo.InvariantCulture);
     }
 
     /// <summary>Gives the complete file its final name.</summary>
-    public void Keep()
+    public void RenameDraft()
     {
-        File.Move(Draft, _path);
+        File.Move(DraftPath, _path);
         DiskSync.DirectoryOf(_path);
     }
 
-    /// <summary>Deletes the draft, unless <see cref="Keep"/> has already renamed it.</summary>
+    /// <summary>Deletes the draft, unless <see cref="RenameDraft"/> has already renamed it.</summary>
     public void Dispose()
     {
         _draft.Dispose();
-        File.Delete(Draft);
+        File.Delete(DraftPath);
     }
 
     [LibraryImport("libc", SetLastError = true)]

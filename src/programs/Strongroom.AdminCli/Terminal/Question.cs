@@ -18,7 +18,7 @@ internal static class Question
 
     /// <summary>Asks until the user types yes or no. Use it if a mistaken no would do harm too.</summary>
     /// <param name="noAnswer">The error message if the input ends first.</param>
-    public static bool Decide(string question, string noAnswer, TextReader input, TextWriter output)
+    public static bool AskUntilAnswered(string question, string noAnswer, TextReader input, TextWriter output)
     {
         while (true)
         {

@@ -10,8 +10,8 @@ internal static class Screen
 {
     private const int Gap = 2; // between the columns of a table
 
-    internal static readonly IAnsiConsole Results = Unwrapped(Console.Out);
-    internal static readonly IAnsiConsole Errors = Unwrapped(Console.Error);
+    internal static readonly IAnsiConsole Results = CreateUnwrappedConsole(Console.Out);
+    internal static readonly IAnsiConsole Errors = CreateUnwrappedConsole(Console.Error);
 
     private static bool IsTerminal => !Console.IsOutputRedirected;
 
@@ -21,19 +21,19 @@ internal static class Screen
     /// <summary>Prints what a library reports.</summary>
     public static IProgress<ProgressReport> Progress { get; } = new ScreenProgress();
 
-    public static void Line(string text = "") => Detail(text, coloured: null);
+    public static void Line(string text = "") => PrintUnlessHidden(text, coloured: null);
 
-    public static void Heading(string text) => Detail(text, $"[bold]{text}[/]");
+    public static void Heading(string text) => PrintUnlessHidden(text, $"[bold]{text}[/]");
 
     /// <summary>Prints a command as a person would type it.</summary>
-    public static void Command(string text) => Detail($"  $ {text}", $"  [dim]$[/] [cyan]{text}[/]");
+    public static void Command(string text) => PrintUnlessHidden($"  $ {text}", $"  [dim]$[/] [cyan]{text}[/]");
 
-    public static void Done(string text) => Detail($"ok  {text}", $"[green]✓[/] {text}");
+    public static void Done(string text) => PrintUnlessHidden($"ok  {text}", $"[green]✓[/] {text}");
 
     /// <summary>Does the same as <see cref="Done"/>, but a <see cref="Transcript"/> does not hide the line.</summary>
     public static void StepResult(string text)
     {
-        Transcript.Current?.KeepStep($"ok  {text}");
+        Transcript.Current?.AppendStep($"ok  {text}");
         Print($"ok  {text}", $"[green]✓[/] {text}");
     }
 
@@ -41,11 +41,11 @@ internal static class Screen
     public static void Note(string text) => Console.Error.WriteLine(text);
 
     /// <summary>Prints something that the user must not overlook, for example that this is a development deployment.</summary>
-    public static void Warning(string text) => ToErrors(text, "yellow");
+    public static void Warning(string text) => PrintToStandardError(text, "yellow");
 
     public static void Error(string text, string? remedy)
     {
-        ToErrors($"strongroom: {text}", "red");
+        PrintToStandardError($"strongroom: {text}", "red");
         if (remedy is not null)
         {
             Console.Error.WriteLine(remedy);
@@ -64,13 +64,13 @@ internal static class Screen
     {
         if (!IsTerminal)
         {
-            PlainTable(headings, rows);
+            PrintPlainTable(headings, rows);
             return;
         }
 
         if (rows.Count > 0 && WidthOf(headings, rows) > Width)
         {
-            Blocks(headings, rows);
+            PrintRowsAsBlocks(headings, rows);
             return;
         }
 
@@ -83,7 +83,7 @@ internal static class Screen
 
         foreach (var row in rows)
         {
-            table.AddRow(row.Select(cell => new Text(cell.Text, Tint(cell.Tone))));
+            table.AddRow(row.Select(cell => new Text(cell.Text, StyleOf(cell.Tone))));
         }
 
         AnsiConsole.Write(table);
@@ -91,9 +91,9 @@ internal static class Screen
 
     public static void Table<T>(string[] headings, IEnumerable<T> items, Func<T, Cell[]> rowOf) => Table(headings, [.. items.Select(rowOf)]);
 
-    private static void Detail(string plain, FormattableString? coloured)
+    private static void PrintUnlessHidden(string plain, FormattableString? coloured)
     {
-        if (Transcript.Current?.Hides(plain) != true)
+        if (Transcript.Current?.AppendAndCheckHidden(plain) != true)
         {
             Print(plain, coloured);
         }
@@ -112,7 +112,7 @@ internal static class Screen
     }
 
     // Prints one line for each cell. Narrower columns would split ids, which then could not be copied.
-    private static void Blocks(IReadOnlyList<string> headings, IReadOnlyList<IReadOnlyList<Cell>> rows)
+    private static void PrintRowsAsBlocks(IReadOnlyList<string> headings, IReadOnlyList<IReadOnlyList<Cell>> rows)
     {
         var indent = headings.Max(heading => heading.Length) + Gap;
         foreach (var (index, row) in rows.Index())
@@ -125,13 +125,13 @@ internal static class Screen
             foreach (var (heading, cell) in headings.Zip(row))
             {
                 Results.Write(new Text(heading.PadRight(indent), new Style(decoration: Decoration.Bold)));
-                Results.Write(new Text(cell.Text, Tint(cell.Tone)));
+                Results.Write(new Text(cell.Text, StyleOf(cell.Tone)));
                 Results.WriteLine();
             }
         }
     }
 
-    private static void PlainTable(IReadOnlyList<string> headings, IReadOnlyList<IReadOnlyList<Cell>> rows)
+    private static void PrintPlainTable(IReadOnlyList<string> headings, IReadOnlyList<IReadOnlyList<Cell>> rows)
     {
         var lines = rows.Select(row => row.Select(cell => cell.Text).ToArray()).Prepend([.. headings]).ToArray();
         var widths = headings.Select((_, column) => lines.Max(line => line[column].Length)).ToArray();
@@ -141,9 +141,9 @@ internal static class Screen
         }
     }
 
-    private static void ToErrors(string text, string colour)
+    private static void PrintToStandardError(string text, string colour)
     {
-        Transcript.Current?.Keep(text);
+        Transcript.Current?.Append(text);
         if (Console.IsErrorRedirected)
         {
             Console.Error.WriteLine(text);
@@ -155,14 +155,14 @@ internal static class Screen
     }
 
     // Spectre.Console inserts line breaks at its width, which would break commands that people copy.
-    private static IAnsiConsole Unwrapped(TextWriter writer)
+    private static IAnsiConsole CreateUnwrappedConsole(TextWriter writer)
     {
         var console = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(writer) });
         console.Profile.Width = 100_000;
         return console;
     }
 
-    private static Style Tint(Tone tone) =>
+    private static Style StyleOf(Tone tone) =>
         tone switch
         {
             Tone.Good => new Style(Color.Green),

@@ -17,14 +17,14 @@ internal static class SecretInput
     /// <param name="prompt">The text of the prompt, such as "Password of admin".</param>
     /// <param name="confirm">Whether the user has to type the secret twice, because it is new.</param>
     /// <returns>The secret in UTF-8, without the end of the line.</returns>
-    public static byte[] Read(string? file, string prompt, bool confirm = false) => TypedText.KeepFirstForm(ReadAll(file, prompt, confirm));
+    public static byte[] Read(string? file, string prompt, bool confirm = false) => TypedText.KeepFirstForm(ReadAllForms(file, prompt, confirm));
 
     /// <summary>
     /// Reads a secret that was set earlier. Returns the forms in which different releases stored it: converted to one Unicode form, as it was typed, and, if
     /// the file is not plain UTF-8, as the bytes of the file.
     /// </summary>
     /// <returns>The forms in UTF-8. Try them in this order.</returns>
-    public static byte[][] ReadExisting(string? file, string prompt) => ReadAll(file, prompt, confirm: false);
+    public static byte[][] ReadExisting(string? file, string prompt) => ReadAllForms(file, prompt, confirm: false);
 
     /// <summary>Waits until the user presses Enter. Reads only to the end of the line, because the next line of a pipe may be a password.</summary>
     /// <returns>False if the input ended first.</returns>
@@ -45,17 +45,17 @@ internal static class SecretInput
     }
 
     /// <summary>Like <see cref="Read"/>, but returns all forms of the secret (<see cref="ReadExisting"/>).</summary>
-    public static byte[][] ReadAll(string? file, string prompt, bool confirm)
+    public static byte[][] ReadAllForms(string? file, string prompt, bool confirm)
     {
         if (file is not null)
         {
             using var stream = Open(file);
-            return FirstLine(stream, file, prompt, isNew: confirm);
+            return ReadFirstLineForms(stream, file, prompt, isNew: confirm);
         }
 
         if (Console.IsInputRedirected)
         {
-            return FirstLine(Console.OpenStandardInput(), "standard input", prompt, isNew: confirm);
+            return ReadFirstLineForms(Console.OpenStandardInput(), "standard input", prompt, isNew: confirm);
         }
 
         using var secret = new ClearedBytes(ReadTyped(prompt));
@@ -84,7 +84,7 @@ internal static class SecretInput
     }
 
     // Returns the secret's Unicode forms. Earlier releases stored the raw bytes, so those come last if they differ.
-    private static byte[][] FirstLine(Stream stream, string origin, string prompt, bool isNew)
+    private static byte[][] ReadFirstLineForms(Stream stream, string origin, string prompt, bool isNew)
     {
         using var line = SecretLine.Read(stream, MaxSecretLength)
             ?? throw new RefusalException($"The first line of {origin} is longer than {MaxSecretLength} bytes.");

@@ -21,11 +21,11 @@ internal static class ShowCommands
         new("host", "host", "ADDRESS", "address", "10.0.0.12"),
         new("hsm", "HSM", "HSM", "hsm", "hsm-abcdefghijk"),
         new("iam access-key", "access key", "ID", "access_key_id", "AKIA…"),
-        new("iam group", "group", "GROUP", "group", "developers") { Matches = IsIamName },
-        new("iam oidc-provider", "provider", "ISSUER", "provider", "https://issuer.example") { Matches = IsProvider },
+        new("iam group", "group", "GROUP", "group", "developers") { Matches = MatchesIamName },
+        new("iam oidc-provider", "provider", "ISSUER", "provider", "https://issuer.example") { Matches = MatchesProvider },
         new("iam policy", "policy", "NAME", "name", "keys"),
-        new("iam role", "role", "NAME", "role", "backup") { Matches = IsIamName },
-        new("iam user", "IAM user", "NAME", "user", "alice") { Matches = IsIamName },
+        new("iam role", "role", "NAME", "role", "backup") { Matches = MatchesIamName },
+        new("iam user", "IAM user", "NAME", "user", "alice") { Matches = MatchesIamName },
         new("job", "open job", "JOB", "job", "shares"),
         new("kmip client", "client", "NAME", "name", "db1"),
         new("kmip object", "object", "ID", "id", "ID"),
@@ -38,7 +38,7 @@ internal static class ShowCommands
         new("vault secret", "secret", "PATH", "secret", "mariadb/1"),
         new("vault token", "token", "NAME", "token", "db1"),
         new("xks credential", "credential", "ID", "credential", "AKIA…"),
-        new("xks key-store", "key store", "PREFIX", "path", "team-a") { EntriesOf = KeyStoresOf, Matches = IsKeyStore },
+        new("xks key-store", "key store", "PREFIX", "path", "team-a") { EntriesOf = KeyStoresOf, Matches = MatchesKeyStore },
     ];
 
     public static void Add(Command root)
@@ -59,11 +59,11 @@ internal static class ShowCommands
         return CommandLineOptions.Command("show", $"Show one {noun.Title}.", example, ShowAsync, [name, .. options]);
 
         async Task ShowAsync(ParseResult parsed, CancellationToken cancel) =>
-            Print(parsed, await FindAsync(parsed, noun, list, parsed.GetValue(name)!, cancel));
+            Print(parsed, await FindEntriesAsync(parsed, noun, list, parsed.GetValue(name)!, cancel));
     }
 
     // Runs `list`, and returns its entries with this name. There can be several, for example in two accounts.
-    private static async Task<JsonObject[]> FindAsync(ParseResult parsed, Noun noun, Command list, string name, CancellationToken cancel)
+    private static async Task<JsonObject[]> FindEntriesAsync(ParseResult parsed, Noun noun, Command list, string name, CancellationToken cancel)
     {
         JsonObject[] entries = [];
         try
@@ -130,12 +130,12 @@ internal static class ShowCommands
 
     private static IEnumerable<JsonObject> KeyStoresOf(JsonNode document) => document["stores"]!.AsArray().OfType<JsonObject>();
 
-    private static bool IsIamName(string listed, string typed) => listed.Equals(typed, StringComparison.OrdinalIgnoreCase);
+    private static bool MatchesIamName(string listed, string typed) => listed.Equals(typed, StringComparison.OrdinalIgnoreCase);
 
-    private static bool IsProvider(string arn, string issuer) =>
+    private static bool MatchesProvider(string arn, string issuer) =>
         arn == issuer || arn.EndsWith($":oidc-provider/{issuer.Replace("https://", "", StringComparison.Ordinal)}", StringComparison.Ordinal);
 
-    private static bool IsKeyStore(string path, string prefix) => path == prefix || path == $"/{prefix}{XksStores.PathOf(prefix: "")}";
+    private static bool MatchesKeyStore(string path, string prefix) => path == prefix || path == $"/{prefix}{XksStores.PathOf(prefix: "")}";
 
     /// <param name="Member">The member of a listed entry that has its name.</param>
     private sealed record Noun(string Path, string Title, string Argument, string Member, string Example)

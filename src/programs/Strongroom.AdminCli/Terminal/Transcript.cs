@@ -21,7 +21,7 @@ internal sealed class Transcript : IDisposable
         };
         _file = new FileStream(path, options);
         _showsDetails = showsDetails;
-        Keep($"== {TimeProvider.System.GetUtcNow():u}");
+        Append($"== {TimeProvider.System.GetUtcNow():u}");
         Current = this;
     }
 
@@ -29,24 +29,24 @@ internal sealed class Transcript : IDisposable
     public static Transcript? Current { get; private set; }
 
     /// <summary>Appends a line that the screen shows in any case.</summary>
-    public void Keep(string line) => _file.Write(System.Text.Encoding.UTF8.GetBytes($"{line}\n"));
+    public void Append(string line) => _file.Write(System.Text.Encoding.UTF8.GetBytes($"{line}\n"));
 
     /// <summary>Appends a line of detail to the file. Returns true if the screen must not show it.</summary>
-    public bool Hides(string line)
+    public bool AppendAndCheckHidden(string line)
     {
-        Keep(line);
+        Append(line);
         return !_showsDetails;
     }
 
     /// <summary>Appends the result of a step. The next step begins now.</summary>
-    public void KeepStep(string line)
+    public void AppendStep(string line)
     {
-        Keep(line);
+        Append(line);
         _stepBegan = TimeProvider.System.GetTimestamp();
     }
 
     /// <summary>Shows that a step is finished, with the time since the step before it.</summary>
-    public void Finish(string result) => Screen.Progress.Step(result, TimeProvider.System.GetElapsedTime(_stepBegan));
+    public void FinishStep(string result) => Screen.Progress.Step(result, TimeProvider.System.GetElapsedTime(_stepBegan));
 
     public void Dispose()
     {

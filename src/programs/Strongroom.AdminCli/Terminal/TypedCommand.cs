@@ -6,10 +6,10 @@ namespace Strongroom.AdminCli.Terminal;
 /// <summary>Reads the command line as people type it. <c>--dir</c> may also come before the command, and a misspelt word gets a short answer.</summary>
 internal static class TypedCommand
 {
-    /// <summary>Replaces each <c>@FILE</c> by its words now, because <see cref="Arrange"/> needs them.</summary>
+    /// <summary>Replaces each <c>@FILE</c> by its words now, because <see cref="Normalize"/> needs them.</summary>
     public static string[] ExpandFiles(string[] words)
     {
-        string[] wordsBeforeEnd = [.. words.TakeWhile(word => word != TypedOption.End)];
+        string[] wordsBeforeEnd = [.. words.TakeWhile(word => word != TypedOption.EndOfOptions)];
         return [.. wordsBeforeEnd.SelectMany(Expand), .. words[wordsBeforeEnd.Length..]];
 
         // A dummy command lets the parser read the file. An unreadable @FILE stays, so that it is reported later.
@@ -18,7 +18,7 @@ internal static class TypedCommand
     }
 
     /// <summary>Replaces earlier spellings, and moves <c>--dir</c> behind the command, because the parser expects it there.</summary>
-    public static string[] Arrange(Command root, string[] words)
+    public static string[] Normalize(Command root, string[] words)
     {
         var command = root;
         var index = 0;
@@ -30,7 +30,7 @@ internal static class TypedCommand
             var path = string.Join(' ', [.. names, word]);
             if (EarlierSpelling.Synonyms.GetValueOrDefault(path) is { } presentPath)
             {
-                return Arrange(root, [.. presentPath.Split(' '), .. directoryWords, .. words[(index + 1)..]]);
+                return Normalize(root, [.. presentPath.Split(' '), .. directoryWords, .. words[(index + 1)..]]);
             }
 
             if (command.Subcommands.FirstOrDefault(child => child.Name == word) is { } subcommand)
@@ -62,7 +62,7 @@ internal static class TypedCommand
 
     /// <summary>Prints what is wrong with the command line, and returns whether it printed an error.</summary>
     /// <remarks>A missing subcommand is not reported here, because the parser then shows the help.</remarks>
-    public static bool Refuse(ParseResult parsed)
+    public static bool ReportSyntaxError(ParseResult parsed)
     {
         string[] unmatched = [.. OptionsTakenAsArguments(parsed), .. parsed.UnmatchedTokens];
         var command = parsed.CommandResult.Command;
@@ -84,7 +84,7 @@ internal static class TypedCommand
         else if (unknownWords is [var unknown, ..])
         {
             var isOption = unknown.StartsWith('-');
-            var nearest = Spelling.Nearest(unknown, isOption ? Options(parsed.CommandResult) : Commands(command));
+            var nearest = Spelling.Nearest(unknown, isOption ? ListVisibleLongOptions(parsed.CommandResult) : ListVisibleCommands(command));
             var wordFault = command.Subcommands.Count > 0 ? $"unknown command {Join(path, unknown)}" : $"unexpected word {unknown}";
             var remedy = nearest is null ? seeHelp : $"Did you mean: {OwnCommand.Of(Join(path, nearest))}";
             Screen.Error(isOption ? $"unknown option {unknown}" : wordFault, remedy);
@@ -98,7 +98,7 @@ internal static class TypedCommand
     }
 
     /// <summary>Returns the names of the options and arguments that were given an empty value.</summary>
-    public static string[] ListEmpty(ParseResult parsed) =>
+    public static string[] ListNamesOfEmptyValues(ParseResult parsed) =>
         [
             .. from given in parsed.CommandResult.Children
             where given.Tokens.Any(word => word.Value is "")
@@ -108,7 +108,7 @@ internal static class TypedCommand
     /// <summary>Whether an empty value would create files in the working directory, or a thing without a name.</summary>
     public static bool WouldCreateWithoutName(ParseResult parsed)
     {
-        var emptyNames = ListEmpty(parsed);
+        var emptyNames = ListNamesOfEmptyValues(parsed);
         var isCreation = parsed.CommandResult.Command.Name == "create";
         return parsed.Action == parsed.CommandResult.Command.Action && (emptyNames.Contains("--out") || (isCreation && emptyNames.Contains("NAME")));
     }
@@ -146,9 +146,9 @@ internal static class TypedCommand
         return name == CommandLineOptions.Directory.Name || CommandLineOptions.Directory.Aliases.Contains(name);
     }
 
-    private static IEnumerable<string> Commands(Command command) => command.Subcommands.Where(child => !child.Hidden).Select(child => child.Name);
+    private static IEnumerable<string> ListVisibleCommands(Command command) => command.Subcommands.Where(child => !child.Hidden).Select(child => child.Name);
 
-    private static IEnumerable<string> Options(CommandResult command) =>
+    private static IEnumerable<string> ListVisibleLongOptions(CommandResult command) =>
         command
             .Command.Options.Where(option => !option.Hidden)
             .SelectMany(option => option.Aliases.Prepend(option.Name))

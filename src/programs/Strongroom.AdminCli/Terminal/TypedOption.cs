@@ -3,7 +3,7 @@ namespace Strongroom.AdminCli.Terminal;
 /// <summary>An option with its value, as it was typed. Each other word stands for itself, and <c>--</c> has all words after it.</summary>
 internal sealed record TypedOption(string Name, string? Value, string[] Words)
 {
-    public const string End = "--";
+    public const string EndOfOptions = "--";
 
     public bool IsFalse => bool.TryParse(Value, out var value) && !value;
 
@@ -27,9 +27,9 @@ internal sealed record TypedOption(string Name, string? Value, string[] Words)
 
     private static TypedOption ReadFirst(string[] words, Func<string, bool> takesValue)
     {
-        if (words[0] == End)
+        if (words[0] == EndOfOptions)
         {
-            return new(End, null, words);
+            return new(EndOfOptions, null, words);
         }
 
         if (!words[0].StartsWith('-'))
@@ -43,7 +43,7 @@ internal sealed record TypedOption(string Name, string? Value, string[] Words)
             return new(parts[0], parts[1], words[..1]);
         }
 
-        var nextMayBeValue = words is [_, not End, ..];
+        var nextMayBeValue = words is [_, not EndOfOptions, ..];
         var hasValue = nextMayBeValue && (takesValue(parts[0]) || bool.TryParse(words[1], out _)); // or "--flag true"
         return hasValue ? new(parts[0], words[1], words[..2]) : new(parts[0], null, words[..1]);
     }

@@ -13,7 +13,7 @@ namespace Strongroom.AdminCli.Trail;
 internal static class AuditCommand
 {
     // As in `cloudhsm-cli audit`.
-    private const int Incomplete = 2;
+    private const int IncompleteExitCode = 2;
 
     private const string Example = "strongroom audit list --operation sign --hsm-key web --since 365d";
 
@@ -55,7 +55,7 @@ internal static class AuditCommand
         await using var reader = await AuditReader.OpenAsync(admin, await ArchivedAuditLogs.ListAsync(parsed.Layout(), cluster, cancel), AnswerWithin, cancel);
         if (parsed.GetValue(Key) is { } key)
         {
-            var isReference = FilterText.TryNumber(key, out var handle);
+            var isReference = FilterText.TryParseNumber(key, out var handle);
             var keys = isReference ? [handle] : await FindKeysAsync(admin, reader, key, filter.From, isJson, cancel);
             filter = filter with { Keys = keys };
         }
@@ -77,7 +77,7 @@ internal static class AuditCommand
             }
         }
 
-        return reader.Gaps.Count == 0 ? 0 : Incomplete;
+        return reader.Gaps.Count == 0 ? 0 : IncompleteExitCode;
     }
 
     private static EntryFilter ParseFilter(ParseResult parsed)

@@ -35,8 +35,8 @@ internal static class CallFilterOptions
             Result = parsed.GetValue(Result),
             Request = parsed.GetValue(Request),
             OnlyFailures = parsed.GetValue(Failures),
-            Since = Time(parsed, Since) ?? DateTimeOffset.MinValue,
-            Until = Time(parsed, Until) ?? DateTimeOffset.MaxValue,
+            Since = ReadTime(parsed, Since) ?? DateTimeOffset.MinValue,
+            Until = ReadTime(parsed, Until) ?? DateTimeOffset.MaxValue,
         };
 
         if (filter.Since > filter.Until)
@@ -60,7 +60,7 @@ internal static class CallFilterOptions
     }
 
     /// <summary>If the filter has an alias, adds all keys that it has named. Warns of none or several.</summary>
-    public static CallFilter WithHistory(CallFilter filter, Func<TrailSearch, IEnumerable<string>> searchTrail)
+    public static CallFilter WithAliasHistory(CallFilter filter, Func<TrailSearch, IEnumerable<string>> searchTrail)
     {
         if (filter.Key is null || !KeySelection.IsAlias(filter.Key.Name))
         {
@@ -111,7 +111,7 @@ internal static class CallFilterOptions
         }
     }
 
-    public static DateTimeOffset? Time(ParseResult parsed, Option<string?> option)
+    public static DateTimeOffset? ReadTime(ParseResult parsed, Option<string?> option)
     {
         if (parsed.GetValue(option) is not { } text)
         {

@@ -8,7 +8,7 @@ internal static class CallTable
 {
     /// <summary>Builds the table. If it is too wide, drops the request column, and then shortens the cells.</summary>
     /// <param name="width">The terminal's width. Null for a pipe.</param>
-    public static (string[] Headings, Cell[][] Rows) Of(IReadOnlyList<LoggedCall> calls, IReadOnlyList<KeyAliases.KeyAlias> aliases, int? width)
+    public static (string[] Headings, Cell[][] Rows) Build(IReadOnlyList<LoggedCall> calls, IReadOnlyList<KeyAliases.KeyAlias> aliases, int? width)
     {
         if (width is null)
         {
@@ -17,7 +17,7 @@ internal static class CallTable
         }
 
         string[] headings = ["time (UTC)", "caller", "operation", "key", "result", "request"];
-        var rows = Rows(call => [.. FirstCells(call, "yyyy-MM-dd HH:mm:ss", int.MaxValue), Result(call), call.Request]);
+        var rows = Rows(call => [.. FirstCells(call, "yyyy-MM-dd HH:mm:ss", int.MaxValue), ResultCell(call), call.Request]);
         if (Screen.WidthOf(headings, rows) > width)
         {
             headings = headings[..^1];
@@ -26,7 +26,7 @@ internal static class CallTable
 
         if (Screen.WidthOf(headings, rows) > width)
         {
-            rows = Rows(call => [.. FirstCells(call, "MM-dd HH:mm:ss", CallFilter.ShortId), Result(call) with { Text = ShortResult(call) }]);
+            rows = Rows(call => [.. FirstCells(call, "MM-dd HH:mm:ss", CallFilter.ShortId), ResultCell(call) with { Text = ShortResult(call) }]);
         }
 
         return (headings, rows);
@@ -35,11 +35,11 @@ internal static class CallTable
 
         Cell[] RowForPipe(LoggedCall call) =>
             [
-                Time(call, "yyyy-MM-ddTHH:mm:ss.fffZ"),
+                FormatTime(call, "yyyy-MM-ddTHH:mm:ss.fffZ"),
                 Printable.Text(call.Caller),
                 call.Operation,
-                Key(call),
-                Result(call),
+                KeyOf(call),
+                ResultCell(call),
                 call.Request,
                 Alias(call) ?? (call.AssumedBy is "" ? "" : "-"), // An empty cell would shift the next one for awk.
                 Printable.Text(call.AssumedBy),
@@ -47,14 +47,19 @@ internal static class CallTable
 
         // The alias that the call has used, or else a present alias of its key.
         string? Alias(LoggedCall call) =>
-            call.NamedAlias is { } named ? Printable.Text(named) : aliases.FirstOrDefault(alias => alias.KeyId == LoggedCall.NameIn(Key(call)))?.Name;
+            call.NamedAlias is { } named ? Printable.Text(named) : aliases.FirstOrDefault(alias => alias.KeyId == LoggedCall.NameIn(KeyOf(call)))?.Name;
 
         Cell[] FirstCells(LoggedCall call, string timeFormat, int idLength) =>
-            [Time(call, timeFormat), Printable.Text(Caller(call)), call.Operation, Alias(call) ?? string.Concat(LoggedCall.IdIn(Key(call)).Take(idLength))];
+            [
+                FormatTime(call, timeFormat),
+                Printable.Text(FormatCaller(call)),
+                call.Operation,
+                Alias(call) ?? string.Concat(LoggedCall.IdIn(KeyOf(call)).Take(idLength)),
+            ];
     }
 
     // Returns the caller's name, with its account only if that differs from the key's account (field 4 of the ARN).
-    private static string Caller(LoggedCall call)
+    private static string FormatCaller(LoggedCall call)
     {
         var arn = call.Keys is [var key, ..] ? key : call.Caller;
         var account = arn.Split(':').ElementAtOrDefault(4) ?? "";
@@ -62,11 +67,11 @@ internal static class CallTable
     }
 
     // Returns the call's first key. A refused call may have only the text that the caller sent, which can be anything.
-    private static string Key(LoggedCall call) => call.Keys is [var first, ..] ? first : Printable.Text(call.NamedKey);
+    private static string KeyOf(LoggedCall call) => call.Keys is [var first, ..] ? first : Printable.Text(call.NamedKey);
 
-    private static string Time(LoggedCall call, string format) => call.Time.UtcDateTime.ToString(format, CultureInfo.InvariantCulture);
+    private static string FormatTime(LoggedCall call, string format) => call.Time.UtcDateTime.ToString(format, CultureInfo.InvariantCulture);
 
-    private static Cell Result(LoggedCall call) => call.Error.Length > 0 ? new Cell(call.Error, Tone.Bad) : new Cell(CallFilter.Success, Tone.Good);
+    private static Cell ResultCell(LoggedCall call) => call.Error.Length > 0 ? new Cell(call.Error, Tone.Bad) : new Cell(CallFilter.Success, Tone.Good);
 
-    private static string ShortResult(LoggedCall call) => Result(call).Text.Replace("Exception", "", StringComparison.Ordinal);
+    private static string ShortResult(LoggedCall call) => ResultCell(call).Text.Replace("Exception", "", StringComparison.Ordinal);
 }

@@ -29,7 +29,7 @@ internal sealed partial class CommandLog(Layout layout, JsonObject logged, strin
         "console run",
         "cluster certificate export",
     ];
-    private static readonly string[] Reading = ["list", "show", "describe"];
+    private static readonly string[] ReadOnlyVerbs = ["list", "show", "describe"];
 
     // The only option whose value is a secret.
     private const string Token = "--token";
@@ -40,14 +40,14 @@ internal sealed partial class CommandLog(Layout layout, JsonObject logged, strin
     public static CommandLog? Current { get; private set; }
 
     // The kernel keeps the id with which a person has logged in, also through sudo and su.
-    private static string Person
+    private static string OperatorName
     {
         get
         {
             var id = File.Exists("/proc/self/loginuid") ? File.ReadAllText("/proc/self/loginuid") : null;
             if (id is null || id == $"{uint.MaxValue}") // the kernel's value if nobody has logged in
             {
-                return Environment.GetEnvironmentVariable("SUDO_USER") ?? (DeploymentOwner.WasRoot ? "root" : Environment.UserName);
+                return Environment.GetEnvironmentVariable("SUDO_USER") ?? (DeploymentOwner.WasStartedByRoot ? "root" : Environment.UserName);
             }
 
             var accounts = File.ReadLines("/etc/passwd").Select(line => line.Split(':'));
@@ -59,7 +59,7 @@ internal sealed partial class CommandLog(Layout layout, JsonObject logged, strin
     public static bool IsLogged(string command)
     {
         var isExempt = Unlogged.Any(name => $"{command} ".StartsWith($"{name} ", StringComparison.Ordinal));
-        return !isExempt && !Reading.Contains(command.Split(' ')[^1]);
+        return !isExempt && !ReadOnlyVerbs.Contains(command.Split(' ')[^1]);
     }
 
     /// <summary>Logs the command as interrupted, until <see cref="End"/> corrects that. Null: not logged.</summary>
@@ -73,12 +73,18 @@ internal sealed partial class CommandLog(Layout layout, JsonObject logged, strin
             return null;
         }
 
-        Requester.OfProcess = $"the operator {Person}";
-        var newEvent = CallLog.EventOf(Person, "Command", NameOf(EarlierSpelling.NameOf(name)), [], TimeProvider.System.GetUtcNow());
+        Requester.OfProcess = $"the operator {OperatorName}";
+        var newEvent = CallLog.CreateInternalEvent(
+            OperatorName,
+            "Command",
+            ToPascalCase(EarlierSpelling.EarlierNameOf(name)),
+            [],
+            TimeProvider.System.GetUtcNow()
+        );
         var commandLine = $"strongroom {name} {string.Join(' ', WordsOf(parsed.CommandResult))}".TrimEnd();
         newEvent["additionalEventData"] = new JsonObject
         {
-            ["command"] = Cut(PasswordInUrl().Replace(commandLine, "://…@")),
+            ["command"] = Truncate(PasswordInUrl().Replace(commandLine, "://…@")),
             ["began"] = EventWriter.TimeText(TimeProvider.System.GetUtcNow()),
             ["systemUser"] = Environment.UserName,
             ["machine"] = Environment.MachineName,
@@ -91,20 +97,20 @@ internal sealed partial class CommandLog(Layout layout, JsonObject logged, strin
     }
 
     /// <summary>Records the IAM operation and its input. A malformed AccessKeyId is left out.</summary>
-    public void Describe(string operation, string? account, Dictionary<string, string> input)
+    public void RecordIamInput(string operation, string? account, Dictionary<string, string> input)
     {
         logged["eventSource"] = "iam.amazonaws.com";
         logged["eventName"] = operation;
-        logged["recipientAccountId"] = Cut(account ?? "");
-        logged["requestParameters"] = MembersOf(input.Where(member => member.Key != "AccessKeyId" || LoggedCaller.IsKeyId(member.Value)));
+        logged["recipientAccountId"] = Truncate(account ?? "");
+        logged["requestParameters"] = ToCamelCaseJson(input.Where(member => member.Key != "AccessKeyId" || LoggedCaller.IsKeyId(member.Value)));
     }
 
     /// <summary>Records in the event which existing user the command changes, even if it then fails halfway.</summary>
-    public void Concern(string user) => logged["requestParameters"] = new JsonObject { ["userName"] = Cut(user) };
+    public void RecordAffectedUser(string user) => logged["requestParameters"] = new JsonObject { ["userName"] = Truncate(user) };
 
     /// <summary>Records the ids that an IAM operation returns. Other members, such as secrets, are left out.</summary>
-    public void Answer(Dictionary<string, string> output) =>
-        logged["responseElements"] = MembersOf(output.Where(member => member.Key is "AccessKeyId" or "AccountId" or "Arn"));
+    public void RecordIamOutput(Dictionary<string, string> output) =>
+        logged["responseElements"] = ToCamelCaseJson(output.Where(member => member.Key is "AccessKeyId" or "AccountId" or "Arn"));
 
     /// <summary>Logs the outcome. After a failure, omits options and error: they may contain a secret.</summary>
     public void End(int exitCode)
@@ -129,12 +135,12 @@ internal sealed partial class CommandLog(Layout layout, JsonObject logged, strin
     [GeneratedRegex("://[^/ ]*@")]
     private static partial Regex PasswordInUrl();
 
-    private static string NameOf(string command) => string.Concat(command.Split(' ', '-').Select(word => char.ToUpperInvariant(word[0]) + word[1..]));
+    private static string ToPascalCase(string command) => string.Concat(command.Split(' ', '-').Select(word => char.ToUpperInvariant(word[0]) + word[1..]));
 
-    private static string Cut(string text) => string.Concat(text.EnumerateRunes().Take(MaxText));
+    private static string Truncate(string text) => string.Concat(text.EnumerateRunes().Take(MaxText));
 
-    private static JsonObject MembersOf(IEnumerable<KeyValuePair<string, string>> members) =>
-        new(members.Select(member => KeyValuePair.Create(char.ToLowerInvariant(member.Key[0]) + member.Key[1..], (JsonNode?)Cut(member.Value))));
+    private static JsonObject ToCamelCaseJson(IEnumerable<KeyValuePair<string, string>> members) =>
+        new(members.Select(member => KeyValuePair.Create(char.ToLowerInvariant(member.Key[0]) + member.Key[1..], (JsonNode?)Truncate(member.Value))));
 
     // Returns the typed arguments and options for the log, with the secret value of --token hidden.
     private static IEnumerable<string> WordsOf(CommandResult command) =>

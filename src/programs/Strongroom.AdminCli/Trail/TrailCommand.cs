@@ -45,8 +45,8 @@ internal static class TrailCommand
         var filter = await CallFilterOptions.ReadAsync(parsed, aliases, cancel);
         var requestTime = TimeProvider.System.GetUtcNow();
         var logs = await DeploymentLogs.FetchAsync(parsed.Layout(), patience: TimeSpan.FromSeconds(3), cancel);
-        filter = CallFilterOptions.WithHistory(filter, logs.Read);
-        var newest = logs.ReadNewest(filter.ToSearch(), filter.Takes, parsed.GetValue(Lines), cancel);
+        filter = CallFilterOptions.WithAliasHistory(filter, logs.Read);
+        var newest = logs.ReadNewest(filter.ToSearch(), filter.Matches, parsed.GetValue(Lines), cancel);
 
         // If --lines has cut the list, gaps before its oldest call don't matter.
         var hasReachedLimit = newest.Count == parsed.GetValue(Lines);
@@ -81,7 +81,7 @@ internal static class TrailCommand
 
         LoggedCall[] calls = [.. newest.Select(LoggedCall.Parse)];
         var needsAliases = calls.Any(call => call.Keys.Count > 0 && call.NamedAlias is null);
-        var (headings, rows) = CallTable.Of(calls, needsAliases ? await aliases.ReadAsync(cancel) : [], Screen.Width);
+        var (headings, rows) = CallTable.Build(calls, needsAliases ? await aliases.ReadAsync(cancel) : [], Screen.Width);
         Screen.Table(headings, rows);
         return exitCode;
     }
@@ -97,33 +97,33 @@ internal static class TrailCommand
     private static async Task FollowAsync(ParseResult parsed, CancellationToken cancel)
     {
         var folders = new TrailFolders(parsed.Layout());
-        if (TrailPart.In(folders.Own) is [])
+        if (TrailPart.ListIn(folders.LocalLog) is [])
         {
-            throw new RefusalException($"There are no calls in {folders.Own} yet.");
+            throw new RefusalException($"There are no calls in {folders.LocalLog} yet.");
         }
 
         var filter = await CallFilterOptions.ReadAsync(parsed, new KeyAliases(parsed.Layout()), cancel);
         if (filter.Key is { } key && KeySelection.IsAlias(key.Name))
         {
             var logs = await DeploymentLogs.FetchAsync(parsed.Layout(), patience: TimeSpan.Zero, cancel);
-            filter = CallFilterOptions.WithHistory(filter, logs.Read);
+            filter = CallFilterOptions.WithAliasHistory(filter, logs.Read);
             foreach (var gap in key.GapsInHistory(logs))
             {
                 Screen.Warning(gap.ToJsonLine());
             }
         }
 
-        await LogTail.FollowAsync(() => TrailPart.In(folders.Own)[^1].File, Show, TimeProvider.System, cancel);
+        await LogTail.FollowAsync(() => TrailPart.ListIn(folders.LocalLog)[^1].File, Show, TimeProvider.System, cancel);
 
         void Show(string line)
         {
             // Track the alias if it gets another key. A change on another machine shows in the next call that uses it.
             if (filter.Key is not null && LoggedCall.TryParse(line) is { } call)
             {
-                filter = filter with { Key = filter.Key.After(call) };
+                filter = filter with { Key = filter.Key.WithKeysOf(call) };
             }
 
-            if (TrailLines.IsEvent(System.Text.Encoding.UTF8.GetBytes(line)) && filter.Takes(line))
+            if (TrailLines.IsEvent(System.Text.Encoding.UTF8.GetBytes(line)) && filter.Matches(line))
             {
                 Screen.Line(line);
             }

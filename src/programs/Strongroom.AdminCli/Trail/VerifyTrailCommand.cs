@@ -48,7 +48,7 @@ internal static class VerifyTrailCommand
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var since = CallFilterOptions.Time(parsed, CallFilterOptions.Since) ?? DateTimeOffset.MinValue;
+        var since = CallFilterOptions.ReadTime(parsed, CallFilterOptions.Since) ?? DateTimeOffset.MinValue;
         var now = TimeProvider.System.GetUtcNow();
         var days = parsed.GetValue(Days);
         if (days is < 1 or > 36500)
@@ -60,7 +60,7 @@ internal static class VerifyTrailCommand
         var verifiesCopy = (parsed.GetValue(Folder) ?? parsed.GetValue(Root) ?? parsed.GetValue(Head)) is not null;
         if (verifiesCopy)
         {
-            if (parsed.GetValue(Folder) is not { } namedFolder || TrailPart.In(namedFolder) is [])
+            if (parsed.GetValue(Folder) is not { } namedFolder || TrailPart.ListIn(namedFolder) is [])
             {
                 throw new RefusalException("--folder must name a folder with a trail.");
             }

@@ -24,11 +24,11 @@ internal static class AdminCommands
     };
     private static readonly Option<string?> BundleFile = new("--bundle")
     {
-        Description = $"as the newcomer: names the cluster (default: {Bundle.OfAdmins} in this folder, or else this machine's deployment)",
+        Description = $"as the newcomer: names the cluster (default: {Bundle.AdminsFileName} in this folder, or else this machine's deployment)",
         HelpName = "FILE",
     };
 
-    private static Option[] OfNewcomer => [PasswordFile, BundleFile, .. BundleOptions.OfConnection];
+    private static Option[] NewcomerOptions => [PasswordFile, BundleFile, .. BundleOptions.ConnectionOptions];
 
     public static Command Create()
     {
@@ -37,7 +37,7 @@ internal static class AdminCommands
             "Create an admin who can approve. The newcomer runs this first, and gets NAME.key and NAME.admin. Then an admin runs it with --from-file.",
             "strongroom admin create carol --from-file carol.admin --as alice",
             (parsed, cancel) => parsed.GetValue(From) is { } file ? CreateAsync(parsed, file, cancel) : PrepareAsync(parsed, cancel),
-            [From, .. CommandApprovals.LoginOptions, .. OfNewcomer, Name]
+            [From, .. CommandApprovals.LoginOptions, .. NewcomerOptions, Name]
         );
         var delete = CommandLineOptions.Command(
             "delete",
@@ -60,27 +60,27 @@ internal static class AdminCommands
     // The newcomer's step: writes their approval key, and the file with which an existing admin creates them.
     private static async Task PrepareAsync(ParseResult parsed, CancellationToken cancel)
     {
-        RefuseAny(parsed, [.. CommandApprovals.Options, Clusters.SecondFactorLogin.Token], $"needs {From.Name}");
+        RefuseIfAnyGiven(parsed, [.. CommandApprovals.Options, Clusters.SecondFactorLogin.Token], $"needs {From.Name}");
         var files = new NewAdminFiles(parsed.GetValue(Name)!);
         var password = SecretInput.Read(parsed.GetValue(PasswordFile), $"New password of {files.Name}", confirm: true);
         using var clearedOnExit = new ClearedBytes(password);
-        var bundle = parsed.GetValue(BundleFile) ?? (File.Exists(Bundle.OfAdmins) ? Bundle.OfAdmins : null);
+        var bundle = parsed.GetValue(BundleFile) ?? (File.Exists(Bundle.AdminsFileName) ? Bundle.AdminsFileName : null);
         var fingerprint = "";
         async Task PrepareInAsync(HsmClient client, string cluster) =>
             fingerprint = await NewAdmins.PrepareAsync(client, cluster, files, password, AskPassphrase, cancel);
         await BundleOptions.UseClusterAsync(parsed, bundle, PrepareInAsync, cancel);
-        Screen.Done($"wrote {files.Encrypted} with the fingerprint {fingerprint}");
+        Screen.Done($"wrote {files.EncryptedFile} with the fingerprint {fingerprint}");
         Screen.Line(
-            $"Keep {files.Key}, your approval key. Tell the approvers the fingerprint. Give {files.Encrypted} to an admin, who runs within seven days:"
+            $"Keep {files.KeyFile}, your approval key. Tell the approvers the fingerprint. Give {files.EncryptedFile} to an admin, who runs within seven days:"
         );
-        Screen.Command($"strongroom admin create {files.Name} --from-file {ShellWord.Quote(files.Encrypted)} --as ADMIN");
+        Screen.Command($"strongroom admin create {files.Name} --from-file {ShellWord.Quote(files.EncryptedFile)} --as ADMIN");
 
-        byte[][] AskPassphrase() => SecretInput.ReadExisting(file: null, $"Passphrase of {files.Key}");
+        byte[][] AskPassphrase() => SecretInput.ReadExisting(file: null, $"Passphrase of {files.KeyFile}");
     }
 
     private static async Task CreateAsync(ParseResult parsed, string file, CancellationToken cancel)
     {
-        RefuseAny(parsed, OfNewcomer, $"is for the newcomer, and can't be combined with {From.Name}");
+        RefuseIfAnyGiven(parsed, NewcomerOptions, $"is for the newcomer, and can't be combined with {From.Name}");
         var request = new CreateAdminRequest(new NewAdminFiles(parsed.GetValue(Name)!).Name, NewAdminFiles.Read(file));
         using var approvals = new CommandApprovals(parsed) { WaitsOnTerminal = true };
         await using var admin = await approvals.LoginAsync(Role.Admin, cancel);
@@ -98,7 +98,7 @@ internal static class AdminCommands
         Screen.Done($"deleted the admin {name}");
     }
 
-    private static void RefuseAny(ParseResult parsed, Option[] options, string cause)
+    private static void RefuseIfAnyGiven(ParseResult parsed, Option[] options, string cause)
     {
         if (Array.Find(options, parsed.IsGiven) is { } misplaced)
         {

@@ -14,8 +14,8 @@ namespace Strongroom.AdminCli.Users;
 internal static class UserCommands
 {
     private static readonly Argument<string> Name = new("NAME") { Description = "the user" };
-    private static readonly Option<string> UserRole = MakeRole("--role", "the user's role", "crypto-user");
-    private static readonly Option<string> AsRole = MakeRole("--as-role", "the role of the acting user", "admin");
+    private static readonly Option<string> UserRole = CreateRoleOption("--role", "the user's role", "crypto-user");
+    private static readonly Option<string> AsRole = CreateRoleOption("--as-role", "the role of the acting user", "admin");
     private static readonly Option<string?> NewOwner = new("--new-owner")
     {
         Description = "crypto-user who gets the deleted user's keys and other objects",
@@ -148,7 +148,7 @@ internal static class UserCommands
         var layout = parsed.Layout();
         var name = parsed.GetValue(Name)!;
         var applications = new ApplicationList(layout, parsed.FindCluster());
-        if (await new AppDescription(layout).NameOthersAsync(applications, name, cancel) is { } otherCredentials)
+        if (await new AppDescription(layout).NameIamCredentialsAsync(applications, name, cancel) is { } otherCredentials)
         {
             Screen.Warning($"The application {name} has other credentials, which still work: {otherCredentials}. To end them, run:");
             Screen.Note($"  $ {OwnCommand.In(layout, $"app {verb}", name)}");
@@ -157,7 +157,7 @@ internal static class UserCommands
 
     public static async Task ListAsync(ParseResult parsed, Role? onlyRole, CancellationToken cancel)
     {
-        await using var users = await ClusterUsers.AnonymousAsync(new(parsed.Layout()), parsed.FindCluster(), cancel);
+        await using var users = await ClusterUsers.ConnectAnonymouslyAsync(new(parsed.Layout()), parsed.FindCluster(), cancel);
         var all = await users.ListAsync(cancel);
         var list = onlyRole is { } role ? Array.FindAll(all, user => user.Role == RoleName.Of(role)) : all;
         Results.Print(parsed, list, PrintedJson.Default.UserDescriptionArray, ["user", "role", "locked"], user =>
@@ -168,6 +168,6 @@ internal static class UserCommands
     private static async Task<ClusterUsers> LoginAsync(ParseResult parsed, CommandApprovals approvals, CancellationToken cancel) =>
         new(await approvals.LoginAsync(RoleName.Parse(parsed.GetValue(AsRole)!), cancel));
 
-    private static Option<string> MakeRole(string name, string description, string defaultRole) =>
+    private static Option<string> CreateRoleOption(string name, string description, string defaultRole) =>
         NewOption.WithDefault(name, description, "ROLE", defaultRole).AcceptOnlyFromAmong(RoleName.All);
 }

@@ -50,7 +50,7 @@ internal static class AttestCommand
         await new AttestationFiles(folder).WriteAsync(reply, call.Cancel);
         return new JsonObject
         {
-            ["key-reference"] = KeyReference.Text(key),
+            ["key-reference"] = KeyReference.Format(key),
             ["path"] = folder,
             ["message"] = "Key attested successfully",
         };

@@ -14,14 +14,14 @@ internal static class AttestationChecks
         return nonce?.Length > maxLength ? throw new CommandRefusedException($"--nonce can have at most {maxLength} bytes") : nonce;
     }
 
-    public static void RequireOneKey(X509Certificate2[] certificates) =>
+    public static void RequireSameKey(X509Certificate2[] certificates) =>
         Require(
             certificates.All(certificate => ClusterTrust.KeySha256(certificate) == ClusterTrust.KeySha256(certificates[0])),
             "the identity's certificates are for different keys"
         );
 
     // One valid certificate is enough: those of the owner and of the manufacturer are for the same key.
-    public static void RequireValid(X509Certificate2[] certificates, X509Certificate2[] roots, string what, string rootFile)
+    public static void RequireTrustedChain(X509Certificate2[] certificates, X509Certificate2[] roots, string what, string rootFile)
     {
         foreach (var certificate in certificates)
         {

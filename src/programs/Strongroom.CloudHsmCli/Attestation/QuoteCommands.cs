@@ -56,7 +56,9 @@ internal static class QuoteCommands
             ["nonce"] = Convert.ToHexStringLower(nonce),
             ["path"] = call.Need(Folder),
         };
-        await using var client = makerCheck is null ? cluster.Single(hsm.Address) : cluster.Client.At(hsm.Address.Resolve(), TpmMakerCheck.AnswerWithin);
+        await using var client = makerCheck is null
+            ? cluster.CreateClientFor(hsm.Address)
+            : cluster.Client.At(hsm.Address.Resolve(), TpmMakerCheck.AnswerWithin);
         var reply = await client.CallAsync<GetQuoteRequest, GetQuoteReply>(new(nonce), call.Cancel);
         if (makerCheck is not null)
         {

@@ -38,9 +38,9 @@ internal sealed class QuoteFiles(string folder)
     public JsonObject Verify(string rootFile, byte[]? nonce)
     {
         var identity = LogCertificates.Read(Certificates);
-        RequireOneKey(identity);
+        RequireSameKey(identity);
         Require(identity.All(certificate => certificate.Subject == identity[0].Subject), "the identity's certificates have different subjects");
-        RequireValid(identity, LogCertificates.Read(rootFile), "the HSM's identity", rootFile);
+        RequireTrustedChain(identity, LogCertificates.Read(rootFile), "the HSM's identity", rootFile);
 
         using var key = ReadKey();
         var keySha256 = Convert.ToHexStringLower(SHA256.HashData(key.ExportSubjectPublicKeyInfo()));

@@ -7,7 +7,7 @@ namespace Strongroom.CloudHsmCli.Attestation;
 /// <param name="PcrDigest">The SHA-256 of their values.</param>
 internal sealed record QuoteStatement(byte[] Nonce, int[] Pcrs, byte[] PcrDigest)
 {
-    private const int ClockAndFirmware = 17 + 8;
+    private const int ClockAndFirmwareLength = 17 + 8;
 
     /// <summary>Returns null if the bytes are not a quote of one bank with SHA-256.</summary>
     public static QuoteStatement? Parse(ReadOnlySpan<byte> bytes)
@@ -18,14 +18,14 @@ internal sealed record QuoteStatement(byte[] Nonce, int[] Pcrs, byte[] PcrDigest
             bytes is not [0xFF, 0x54, 0x43, 0x47, 0x80, 0x18, .. var rest]
             || !TryTakeSized(ref rest, out _)
             || !TryTakeSized(ref rest, out var nonce)
-            || rest.Length < ClockAndFirmware
+            || rest.Length < ClockAndFirmwareLength
         )
         {
             return null;
         }
 
         // One bank (4 bytes), SHA-256 (0x000B), a PCR mask of 3 bytes, and a digest of 32 bytes.
-        if (rest[ClockAndFirmware..] is not [0, 0, 0, 1, 0, 0x0B, 3, var low, var middle, var high, 0, 32, .. { Length: 32 } digest])
+        if (rest[ClockAndFirmwareLength..] is not [0, 0, 0, 1, 0, 0x0B, 3, var low, var middle, var high, 0, 32, .. { Length: 32 } digest])
         {
             return null;
         }

@@ -34,12 +34,12 @@ internal sealed class TpmMakerCheck(string caFile)
         try
         {
             using var certificate = X509CertificateLoader.LoadCertificate(stored.Certificate.Span);
-            RequireValid([certificate], _authorities, $"the TPM's certificate from {certificate.Issuer}", caFile);
+            RequireTrustedChain([certificate], _authorities, $"the TPM's certificate from {certificate.Issuer}", caFile);
             using var endorsementKey = certificate.GetRSAPublicKey();
             Require(endorsementKey?.KeySize == 2048, "the TPM's certificate is not for an RSA key of 2048 bits");
 
             var secret = RandomNumberGenerator.GetBytes(32);
-            var challenge = await EncryptAsync(secret, endorsementKey!, NameOf(quoteKey.Span), cancel);
+            var challenge = await CreateChallengeAsync(secret, endorsementKey!, ComputeTpmName(quoteKey.Span), cancel);
             var opened = await hsm.CallAsync<OpenTpmChallengeRequest, OpenTpmChallengeReply>(challenge, cancel);
             Require(CryptographicOperations.FixedTimeEquals(opened.Answer.Span, secret), "the key of the quote is not in the certified TPM");
             return new JsonObject { ["certified-by"] = certificate.Issuer, ["serial"] = certificate.SerialNumber.ToLowerInvariant() };
@@ -52,7 +52,7 @@ internal sealed class TpmMakerCheck(string caFile)
 
     // Returns the key's TPM name in hex (TPM 2.0 Library, part 1, 16): 000b for SHA-256, then the hash of the
     // TPMT_PUBLIC, in which each coordinate follows its length (32).
-    private static string NameOf(ReadOnlySpan<byte> publicKey)
+    private static string ComputeTpmName(ReadOnlySpan<byte> publicKey)
     {
         using var key = ECDsa.Create();
         key.ImportSubjectPublicKeyInfo(publicKey, out _);
@@ -61,7 +61,7 @@ internal sealed class TpmMakerCheck(string caFile)
     }
 
     // tpm2_makecredential computes TPM2_MakeCredential without a TPM.
-    private static async Task<OpenTpmChallengeRequest> EncryptAsync(byte[] secret, RSA endorsementKey, string name, CancellationToken cancel)
+    private static async Task<OpenTpmChallengeRequest> CreateChallengeAsync(byte[] secret, RSA endorsementKey, string name, CancellationToken cancel)
     {
         if (OperatingSystem.IsWindows())
         {

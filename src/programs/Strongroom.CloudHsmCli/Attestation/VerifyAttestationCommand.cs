@@ -39,8 +39,8 @@ internal static class VerifyAttestationCommand
         var statement = Parse(files.Statement, statementBytes);
 
         var identity = LogCertificates.Read(files.HsmCertificates);
-        RequireOneKey(identity);
-        RequireValid(identity, LogCertificates.Read(call.Need(Root)), "the HSM's identity", call.Need(Root));
+        RequireSameKey(identity);
+        RequireTrustedChain(identity, LogCertificates.Read(call.Need(Root)), "the HSM's identity", call.Need(Root));
         RequireSigned(identity[0], HashAlgorithmName.SHA384, statementBytes, files.HsmSignature, "the HSM's identity");
         Require(
             identity[0].GetNameInfo(X509NameType.SimpleName, forIssuer: false) == $"HSM:{Text(statement, "hsm")}",
@@ -48,7 +48,7 @@ internal static class VerifyAttestationCommand
         );
 
         var cluster = LogCertificates.Read(files.ClusterCertificate);
-        RequireValid(cluster, LogCertificates.Read(call.Need(Ca)), "the cluster's certificate", call.Need(Ca));
+        RequireTrustedChain(cluster, LogCertificates.Read(call.Need(Ca)), "the cluster's certificate", call.Need(Ca));
         RequireSigned(cluster[0], HashAlgorithmName.SHA256, statementBytes, files.ClusterSignature, "the cluster");
 
         if (call.Get(Nonce) is { } nonce)

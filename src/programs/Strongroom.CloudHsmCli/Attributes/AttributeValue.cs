@@ -26,7 +26,7 @@ internal static class AttributeValue
 
     public static ulong ReadNumber(ReadOnlySpan<byte> value) => value.Length == sizeof(ulong) ? BinaryPrimitives.ReadUInt64LittleEndian(value) : 0;
 
-    public static JsonNode Print(KeyAttribute attribute, ReadOnlySpan<byte> value)
+    public static JsonNode ToJson(KeyAttribute attribute, ReadOnlySpan<byte> value)
     {
         var number = ReadNumber(value);
         return attribute.Form switch
@@ -74,9 +74,9 @@ internal static class AttributeValue
     }
 
     /// <summary>Returns all encodings that match a filter's value. "ec", for example, names two key types.</summary>
-    public static byte[][] Choices(KeyAttribute attribute, string text) =>
+    public static byte[][] EncodeAlternatives(KeyAttribute attribute, string text) =>
         attribute.Form == AttributeForm.KeyType
-            ? [.. Named(KeyKind.All, kind => kind.Name, attribute, text).Numbers.Select(Encode)]
+            ? [.. RequireChoice(KeyKind.All, kind => kind.Name, attribute, text).Numbers.Select(Encode)]
             : [Encode(attribute, text)];
 
     /// <summary>Reads a template, for example for CKA_UNWRAP_TEMPLATE: one or more NAME=VALUE, separated by spaces or commas.</summary>
@@ -90,7 +90,7 @@ internal static class AttributeValue
         {
             var definition = KeyAttribute.All.FirstOrDefault(attribute => attribute.Type == member.Type);
             var value = (member.Value ?? default).Span;
-            json[definition?.Name ?? $"0x{member.Type:x}"] = definition is null ? Hex(value) : Print(definition, value);
+            json[definition?.Name ?? $"0x{member.Type:x}"] = definition is null ? Hex(value) : ToJson(definition, value);
         }
 
         return json;
@@ -109,13 +109,13 @@ internal static class AttributeValue
             AttributeForm.Text => Encoding.UTF8.GetBytes(text),
             AttributeForm.Bytes => ParseHex(attribute.Name, text),
             AttributeForm.Number => Encode(ParseNumber(attribute.Name, text)),
-            AttributeForm.Class => Encode(Named(KeyClass.All, keyClass => keyClass.Name, attribute, text).Number),
-            AttributeForm.KeyType => Encode(Named(KeyKind.All, kind => kind.Name, attribute, text).Number),
+            AttributeForm.Class => Encode(RequireChoice(KeyClass.All, keyClass => keyClass.Name, attribute, text).Number),
+            AttributeForm.KeyType => Encode(RequireChoice(KeyKind.All, kind => kind.Name, attribute, text).Number),
             AttributeForm.Curve => Curve.Named(text).Parameters,
             AttributeForm.Point => WithOctetString(ParseHex(attribute.Name, text)),
             AttributeForm.Mechanisms => [.. MechanismList.Parse(text).SelectMany(number => Encode(number))],
             AttributeForm.Date => ParseDate(attribute.Name, text),
-            AttributeForm.ParameterSet => Encode(Named(MlDsaParameters.All, set => set.Name, attribute, text).Number),
+            AttributeForm.ParameterSet => Encode(RequireChoice(MlDsaParameters.All, set => set.Name, attribute, text).Number),
             AttributeForm.Template => throw new CommandRefusedException($"{attribute.Name} can't be searched for"),
             _ => throw new ArgumentOutOfRangeException(nameof(attribute)),
         };
@@ -149,7 +149,7 @@ internal static class AttributeValue
         return text.Length == 0 || isDate ? Encoding.ASCII.GetBytes(digits) : throw new CommandRefusedException($"{name} is a date, YYYY-MM-DD, not {text}");
     }
 
-    private static T Named<T>(IReadOnlyList<T> choices, Func<T, string> nameOf, KeyAttribute attribute, string text)
+    private static T RequireChoice<T>(IReadOnlyList<T> choices, Func<T, string> nameOf, KeyAttribute attribute, string text)
         where T : class =>
         choices.FirstOrDefault(choice => nameOf(choice) == text)
         ?? throw new CommandRefusedException($"{attribute.Name} can't be {text}. Allowed values: {string.Join(", ", choices.Select(nameOf))}");

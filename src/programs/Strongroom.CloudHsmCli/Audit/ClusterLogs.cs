@@ -28,12 +28,12 @@ internal sealed class ClusterLogs(Call call, ClusterLink link) : IAsyncDisposabl
     public IReadOnlyList<HsmLog> All => _logs;
 
     /// <summary>Whether the cluster has only this one HSM.</summary>
-    public bool IsOfOnlyHsm { get; private init; }
+    public bool ClusterHasOneHsm { get; private init; }
 
-    public IEnumerable<HsmLog> Reachable => _logs.Where(log => CauseOf(log) is null);
+    public IEnumerable<HsmLog> Reachable => _logs.Where(log => FindOutageCause(log) is null);
 
     /// <summary>Returns why the HSM of this log does not answer, or null if it answers.</summary>
-    public string? CauseOf(HsmLog log) => _missing.GetValueOrDefault(log.Hsm);
+    public string? FindOutageCause(HsmLog log) => _missing.GetValueOrDefault(log.Hsm);
 
     /// <summary>Finds the HSMs and logs in.</summary>
     /// <exception cref="CommandRefusedException">The cluster has no HSM with this id, or the HSM does not answer.</exception>
@@ -42,7 +42,7 @@ internal sealed class ClusterLogs(Call call, ClusterLink link) : IAsyncDisposabl
         var link = await call.LoggedInAsync();
         var wantedHsm = call.Get(Hsm);
         var hsms = await EveryHsm.FindAsync(link, wantedHsm, call.Cancel);
-        var logs = new ClusterLogs(call, link) { IsOfOnlyHsm = hsms.Count == 1 };
+        var logs = new ClusterLogs(call, link) { ClusterHasOneHsm = hsms.Count == 1 };
         foreach (var hsm in hsms.Where(hsm => wantedHsm is null || hsm.Hsm == wantedHsm))
         {
             logs.Add(hsm.Name, hsm.Address);
@@ -53,7 +53,7 @@ internal sealed class ClusterLogs(Call call, ClusterLink link) : IAsyncDisposabl
                     throw new CommandRefusedException($"{wantedHsm} does not answer: {cause}");
                 }
 
-                logs.Miss(hsm.Name, cause);
+                logs.MarkMissing(hsm.Name, cause);
             }
         }
 
@@ -63,18 +63,18 @@ internal sealed class ClusterLogs(Call call, ClusterLink link) : IAsyncDisposabl
     }
 
     /// <summary>Records that the events of an HSM are missing from the answer.</summary>
-    public void Miss(string hsm, string cause)
+    public void MarkMissing(string hsm, string cause)
     {
         _missing[hsm] = cause;
         call.IsIncomplete = true;
     }
 
     /// <summary>Adds the gaps and the missing HSMs to an answer, if there are any.</summary>
-    public JsonObject Complete(JsonObject answer, params IReadOnlyList<LogGap> gaps)
+    public JsonObject AddGapsAndMissingHsms(JsonObject answer, params IReadOnlyList<LogGap> gaps)
     {
-        foreach (var silent in _histories.Where(history => history.Silence is not null))
+        foreach (var silent in _histories.Where(history => history.UnreachableReason is not null))
         {
-            Miss(silent.Hsm, silent.Silence!);
+            MarkMissing(silent.Hsm, silent.UnreachableReason!);
         }
 
         if (gaps.Count > 0)
@@ -102,14 +102,16 @@ internal sealed class ClusterLogs(Call call, ClusterLink link) : IAsyncDisposabl
         _histories = call.Get(Hsm) is null ? formerHsms : [];
         foreach (var log in _logs)
         {
-            _histories.Add(CauseOf(log) is { } cause ? new(log.Hsm) { Silence = cause } : await HsmHistory.AskAsync(log.Hsm, log.Source, call.Cancel));
+            _histories.Add(
+                FindOutageCause(log) is { } cause ? new(log.Hsm) { UnreachableReason = cause } : await HsmHistory.AskAsync(log.Hsm, log.Source, call.Cancel)
+            );
         }
 
         return new(_histories, AuditArchive.OfClient());
     }
 
     /// <summary>Adds and returns the logs of HSMs that have joined the cluster. Empty if the request fails.</summary>
-    public async Task<IReadOnlyList<HsmLog>> FindNewAsync(CancellationToken cancel)
+    public async Task<IReadOnlyList<HsmLog>> AddNewHsmsAsync(CancellationToken cancel)
     {
         try
         {

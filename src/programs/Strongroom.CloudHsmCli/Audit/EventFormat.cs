@@ -8,7 +8,7 @@ internal static class EventFormat
     public const string JsonLinesName = "json";
     public const string AwsName = "aws";
 
-    public static Action<TextWriter, AuditEntry> Writer(string name) =>
+    public static Action<TextWriter, AuditEntry> ChooseWriter(string name) =>
         name == AwsName ? AwsText.Write : static (to, entry) => to.WriteLine(JsonLines.ToText(entry));
 
     public static Option<string> Option(string description) =>

@@ -9,11 +9,11 @@ namespace Strongroom.CloudHsmCli.Audit;
 internal static class EventTable
 {
     // From this width on, a terminal also has room for the HSM and the details.
-    private const int Wide = 130;
+    private const int WideTerminalColumns = 130;
 
-    public static async Task<JsonArray> RowsAsync(Call call, IReadOnlyCollection<AuditEntry> entries)
+    public static async Task<JsonArray> BuildRowsAsync(Call call, IReadOnlyCollection<AuditEntry> entries)
     {
-        var labels = await LabelsAsync(call, entries.Select(entry => entry.Event.Key).OfType<ulong>().Distinct());
+        var labels = await ReadKeyLabelsAsync(call, entries.Select(entry => entry.Event.Key).OfType<ulong>().Distinct());
         var rows = new JsonArray();
         foreach (var entry in entries)
         {
@@ -23,15 +23,15 @@ internal static class EventTable
                 row["keyLabel"] = label;
             }
 
-            rows.Add((JsonNode)Shorten(row));
+            rows.Add((JsonNode)SelectColumns(row));
         }
 
         return rows;
     }
 
-    private static JsonObject Shorten(JsonObject row)
+    private static JsonObject SelectColumns(JsonObject row)
     {
-        var isWide = !Console.IsOutputRedirected && Console.WindowWidth >= Wide;
+        var isWide = !Console.IsOutputRedirected && Console.WindowWidth >= WideTerminalColumns;
         var dateAndTime = Text("time")[.."yyyy-MM-ddTHH:mm:ss".Length].Replace('T', ' ');
         var shown = new JsonObject
         {
@@ -54,12 +54,12 @@ internal static class EventTable
     }
 
     // The log has no labels, so these are the current ones. Keys that were deleted have none.
-    private static async Task<Dictionary<ulong, string>> LabelsAsync(Call call, IEnumerable<ulong> handles)
+    private static async Task<Dictionary<ulong, string>> ReadKeyLabelsAsync(Call call, IEnumerable<ulong> handles)
     {
         var labels = new Dictionary<ulong, string>();
         foreach (var handle in handles)
         {
-            var filter = KeyFilter.Parse([$"key-reference={KeyReference.Text(handle)}"]);
+            var filter = KeyFilter.Parse([$"key-reference={KeyReference.Format(handle)}"]);
             var (_, keys) = await filter.FindAsync(await call.SessionAsync(), 0, 1, KeyView.BriefTypes, call.Cancel);
             if (keys is [{ Attributes: [{ Value: { IsEmpty: false } label }] }])
             {

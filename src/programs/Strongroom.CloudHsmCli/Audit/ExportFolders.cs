@@ -13,22 +13,22 @@ internal static class ExportFolders
 
     /// <summary>Returns the folder for an HSM's log. If an earlier export used a folder, the same folder is used again.</summary>
     /// <param name="isOnly">Whether the cluster has no other HSM.</param>
-    public static string Of(string directory, string hsm, bool isOnly)
+    public static string ChooseFolder(string directory, string hsm, bool isOnly)
     {
         var subfolder = Path.Combine(directory, hsm);
-        var usesTopFolder = !Directory.Exists(subfolder) && (isOnly || End(directory)?.Hsm == hsm);
+        var usesTopFolder = !Directory.Exists(subfolder) && (isOnly || ReadSignedEnd(directory)?.Hsm == hsm);
         return usesTopFolder ? directory : subfolder;
     }
 
     /// <summary>Returns the folders that contain a log. If there are none, returns the export's own folder.</summary>
-    public static IReadOnlyList<string> All(string directory)
+    public static IReadOnlyList<string> ListLogFolders(string directory)
     {
         string[] found = [.. Directory.GetDirectories(directory, HsmIds).Order(StringComparer.Ordinal).Prepend(directory).Where(HasLog)];
         return found.Length > 0 ? found : [directory];
     }
 
     /// <summary>Returns the signed end of the log in a folder, or null if there is none.</summary>
-    public static AuditHead? End(string directory)
+    public static AuditHead? ReadSignedEnd(string directory)
     {
         var end = Path.Combine(directory, LogFiles.End);
         return File.Exists(end) ? AuditHead.FromJson(SavedText.ReadFile(end)) : null;

@@ -44,11 +44,11 @@ internal static class ExportLogCommand
         {
             try
             {
-                exported.Add(await ExportAsync(log.Source, ExportFolders.Of(directory, log.Hsm, logs.IsOfOnlyHsm), call.Cancel));
+                exported.Add(await ExportAsync(log.Source, ExportFolders.ChooseFolder(directory, log.Hsm, logs.ClusterHasOneHsm), call.Cancel));
             }
             catch (HsmUnreachableException e) when (!isSingleLog)
             {
-                logs.Miss(log.Hsm, e.Message);
+                logs.MarkMissing(log.Hsm, e.Message);
             }
             catch (CommandRefusedException e) when (!isSingleLog)
             {
@@ -71,7 +71,7 @@ internal static class ExportLogCommand
             };
         if (format == EventFormat.JsonLinesName)
         {
-            var eventsOfEachHsm = ExportFolders.All(directory).Select(EventsIn);
+            var eventsOfEachHsm = ExportFolders.ListLogFolders(directory).Select(EventsIn);
             answer["text"] = await WriteEventsAsync(Path.Combine(directory, "events.jsonl"), format, EventOrder.MergeAsync(eventsOfEachHsm, call.Cancel));
         }
         else if (format == EventFormat.AwsName)
@@ -83,7 +83,7 @@ internal static class ExportLogCommand
             }
         }
 
-        return logs.Complete(answer, await FindGapsAsync(call, logs, directory));
+        return logs.AddGapsAndMissingHsms(answer, await FindGapsAsync(call, logs, directory));
     }
 
     // Finds gaps in the exported folder, because earlier exports can contain events that the HSMs no longer have.
@@ -100,8 +100,8 @@ internal static class ExportLogCommand
 
         var hsms = call.Get(ClusterLogs.Hsm) is null ? await HsmHistory.ListFormerAsync((await call.LoggedInAsync()).Client, call.Cancel) : [];
         HsmHistory HistoryOf(HsmLog log) =>
-            logs.CauseOf(log) is { } cause
-                ? new(log.Hsm) { Silence = cause }
+            logs.FindOutageCause(log) is { } cause
+                ? new(log.Hsm) { UnreachableReason = cause }
                 : new(log.Hsm) { Segments = archive.Segments.FindAll(copy => copy.Hsm == log.Hsm) };
         hsms.AddRange(logs.All.Select(HistoryOf));
         await using var reader = new AuditReader(hsms, archive);
@@ -126,10 +126,10 @@ internal static class ExportLogCommand
         var certificates = Path.Combine(directory, LogFiles.Certificates);
         if (!File.Exists(certificates))
         {
-            await WriteAsync(certificates, to => to.WriteAsync(listed.Certificates));
+            await WriteAtomicallyAsync(certificates, to => to.WriteAsync(listed.Certificates));
         }
 
-        await WriteAsync(Path.Combine(directory, LogFiles.End), to => to.WriteLineAsync(listed.Head));
+        await WriteAtomicallyAsync(Path.Combine(directory, LogFiles.End), to => to.WriteLineAsync(listed.Head));
         AuditHead[] anchors = earlierEnd is null ? [newest] : [newest, earlierEnd];
         var answer = VerifyLogCommand.Verify(directory, certificates, anchors);
         answer["path"] = directory;
@@ -138,7 +138,7 @@ internal static class ExportLogCommand
 
     private static AuditHead? ReadEarlierEnd(string directory, AuditHead newest)
     {
-        if (ExportFolders.End(directory) is not { } earlierEnd)
+        if (ExportFolders.ReadSignedEnd(directory) is not { } earlierEnd)
         {
             return LogFiles.Segments(directory).Count == 0
                 ? null
@@ -180,8 +180,8 @@ internal static class ExportLogCommand
 
     private static async Task<string> WriteEventsAsync(string path, string format, IAsyncEnumerable<AuditEntry> events)
     {
-        var write = EventFormat.Writer(format);
-        await WriteAsync(path, async to =>
+        var write = EventFormat.ChooseWriter(format);
+        await WriteAtomicallyAsync(path, async to =>
         {
             await foreach (var entry in events)
             {
@@ -191,7 +191,7 @@ internal static class ExportLogCommand
         return path;
     }
 
-    private static async Task WriteAsync(string path, Func<TextWriter, Task> write)
+    private static async Task WriteAtomicallyAsync(string path, Func<TextWriter, Task> write)
     {
         var temporary = path + ".tmp";
         using (var file = new FileStream(temporary, FileMode.Create, FileAccess.Write))

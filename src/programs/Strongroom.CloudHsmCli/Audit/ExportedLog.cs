@@ -13,7 +13,7 @@ internal sealed record ExportedLog(string Directory, string? Hsm, AuditHead? End
     /// <exception cref="CommandRefusedException">The folder does not contain a log of this HSM.</exception>
     public static IReadOnlyList<ExportedLog> Find(string directory, string? hsm, string? certificateFile)
     {
-        ExportedLog[] all = [.. ExportFolders.All(directory).Select(folder => Of(folder, folder == directory))];
+        ExportedLog[] all = [.. ExportFolders.ListLogFolders(directory).Select(folder => Of(folder, folder == directory))];
         ExportedLog[] wanted = [.. all.Where(log => hsm is null || log.Hsm == hsm)];
         return wanted.Length > 0
             ? wanted
@@ -23,14 +23,14 @@ internal sealed record ExportedLog(string Directory, string? Hsm, AuditHead? End
 
         ExportedLog Of(string folder, bool isTopFolder)
         {
-            var end = ExportFolders.End(folder);
+            var end = ExportFolders.ReadSignedEnd(folder);
             return new ExportedLog(folder, isTopFolder ? end?.Hsm : Path.GetFileName(folder), end, certificateFile);
         }
     }
 
     /// <summary>Returns the certificates that name this HSM, or all in the file if none does.</summary>
     /// <exception cref="CommandRefusedException">The file does not contain a certificate.</exception>
-    public X509Certificate2[] Certificates()
+    public X509Certificate2[] ReadCertificates()
     {
         var all = LogCertificates.Read(CertificateFile ?? Path.Combine(Directory, LogFiles.Certificates));
         X509Certificate2[] ofThisHsm = [.. all.Where(certificate => certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false) == $"HSM:{Hsm}")];

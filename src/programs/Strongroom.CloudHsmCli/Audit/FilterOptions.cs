@@ -50,7 +50,7 @@ internal static class FilterOptions
         }
 
         var since = filter.From ?? (onlyNewEvents ? DateTimeOffset.UtcNow : null);
-        var keys = await KeysAsync(call, key, since, takeNote ?? PrintNote);
+        var keys = await FindKeyHandlesAsync(call, key, since, takeNote ?? PrintNote);
         return filter with { Keys = keys };
     }
 
@@ -70,9 +70,9 @@ internal static class FilterOptions
     }
 
     // Resolves --key. A number is a handle, as in the first release. A label matches present and deleted keys.
-    private static async Task<IReadOnlySet<ulong>> KeysAsync(Call call, string key, DateTimeOffset? since, Action<string> takeNote)
+    private static async Task<IReadOnlySet<ulong>> FindKeyHandlesAsync(Call call, string key, DateTimeOffset? since, Action<string> takeNote)
     {
-        if (FilterText.TryNumber(key, out var handle))
+        if (FilterText.TryParseNumber(key, out var handle))
         {
             return new HashSet<ulong> { handle };
         }

@@ -26,15 +26,15 @@ internal static class FollowEventsCommand
     private static async Task RunAsync(Call call)
     {
         var filter = await FilterOptions.ReadAsync(call, onlyNewEvents: true);
-        var write = EventFormat.Writer(call.Need(Format));
+        var write = EventFormat.ChooseWriter(call.Need(Format));
         var started = DateTimeOffset.UtcNow;
         await using var logs = await ClusterLogs.OpenAsync(call);
         await WarnOfGapsAsync(logs, filter, call.Cancel);
 
         // An HSM that does not answer yet gets a start time, so that its events until it answers are not lost.
-        DateTimeOffset? SinceOf(HsmLog log) => logs.CauseOf(log) is null ? filter.From : filter.From ?? started;
-        List<FollowedLog> followed = [.. logs.All.Select(log => new FollowedLog(log, SinceOf(log), logs.CauseOf(log)))];
-        followed.ForEach(log => Report(log, earlierTrouble: null));
+        DateTimeOffset? SinceOf(HsmLog log) => logs.FindOutageCause(log) is null ? filter.From : filter.From ?? started;
+        List<FollowedLog> followed = [.. logs.All.Select(log => new FollowedLog(log, SinceOf(log), logs.FindOutageCause(log)))];
+        followed.ForEach(log => ReportOutageChange(log, earlierTrouble: null));
         try
         {
             await FollowAsync(call, logs, followed, filter, write);
@@ -45,7 +45,7 @@ internal static class FollowEventsCommand
         }
         finally
         {
-            call.IsIncomplete = followed.Exists(log => log.Trouble is not null);
+            call.IsIncomplete = followed.Exists(log => log.OutageCause is not null);
             followed.ForEach(log => log.Dispose());
         }
     }
@@ -57,17 +57,17 @@ internal static class FollowEventsCommand
         for (var round = 0; eventsLeft > 0; round++)
         {
             followed.ForEach(log => log.BeginReading(call.Cancel));
-            var reads = Task.WhenAll(followed.Where(log => log.Trouble is null).Select(log => log.Reading));
+            var reads = Task.WhenAll(followed.Where(log => log.OutageCause is null).Select(log => log.Reading));
             await Task.WhenAny(reads, Task.Delay(MaxWait, call.Cancel));
             call.Cancel.ThrowIfCancellationRequested();
             foreach (var log in followed)
             {
-                var earlierTrouble = log.Trouble;
+                var earlierTrouble = log.OutageCause;
                 log.Collect(round, filter, isOnly: followed.Count == 1);
-                Report(log, earlierTrouble);
+                ReportOutageChange(log, earlierTrouble);
             }
 
-            foreach (var entry in InOrder(followed, round).Take(eventsLeft))
+            foreach (var entry in TakePrintableEvents(followed, round).Take(eventsLeft))
             {
                 write(call.Shell.Output, entry);
                 eventsLeft--;
@@ -77,21 +77,21 @@ internal static class FollowEventsCommand
             if (Stopwatch.GetElapsedTime(lastSearch) > SearchInterval)
             {
                 lastSearch = Stopwatch.GetTimestamp();
-                var newLogs = await logs.FindNewAsync(call.Cancel);
+                var newLogs = await logs.AddNewHsmsAsync(call.Cancel);
                 followed.AddRange(newLogs.Select(log => new FollowedLog(log, since: DateTimeOffset.MinValue)));
             }
 
-            var hasCaughtUp = followed.TrueForAll(log => log.IsAtEnd || log.Trouble is not null);
+            var hasCaughtUp = followed.TrueForAll(log => log.IsAtEnd || log.OutageCause is not null);
             await Task.Delay(hasCaughtUp ? Pause : TimeSpan.Zero, call.Cancel);
         }
     }
 
     // Returns the events that can be printed now, because no HSM that answers can still send an earlier one. If the clocks of the HSMs
     // differ, an event waits for at most one more round.
-    private static IEnumerable<AuditEntry> InOrder(List<FollowedLog> followed, int round)
+    private static IEnumerable<AuditEntry> TakePrintableEvents(List<FollowedLog> followed, int round)
     {
-        var answering = followed.Where(log => log.Trouble is null).ToList();
-        var allReadUpTo = answering.Count > 0 ? answering.Min(log => log.UpTo) : DateTimeOffset.MaxValue;
+        var answering = followed.Where(log => log.OutageCause is null).ToList();
+        var allReadUpTo = answering.Count > 0 ? answering.Min(log => log.ReadUpTo) : DateTimeOffset.MaxValue;
         var areAtEnd = answering.TrueForAll(log => log.IsAtEnd);
         while (followed.Where(log => log.Next is not null).MinBy(log => log.Next!.Value.Entry.Event.Time) is { } earliest)
         {
@@ -102,18 +102,18 @@ internal static class FollowEventsCommand
                 yield break;
             }
 
-            earliest.Take();
+            earliest.RemoveNext();
             yield return entry;
         }
     }
 
-    private static void Report(FollowedLog log, string? earlierTrouble)
+    private static void ReportOutageChange(FollowedLog log, string? earlierTrouble)
     {
-        if (log.Trouble is { } cause && earlierTrouble is null)
+        if (log.OutageCause is { } cause && earlierTrouble is null)
         {
             Console.Error.WriteLine($"{log.Hsm} does not answer; its events follow when it is back: {cause}");
         }
-        else if (log.Trouble is null && earlierTrouble is not null)
+        else if (log.OutageCause is null && earlierTrouble is not null)
         {
             Console.Error.WriteLine($"{log.Hsm} answers again");
         }

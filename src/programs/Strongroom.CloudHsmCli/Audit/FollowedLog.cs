@@ -8,7 +8,7 @@ namespace Strongroom.CloudHsmCli.Audit;
 /// <param name="since">The time of the first event to print. Null: only events that are logged from now on.</param>
 internal sealed class FollowedLog(HsmLog log, DateTimeOffset? since, string? trouble = null) : IDisposable
 {
-    private const int Batch = 1000;
+    private const int BatchSize = 1000;
 
     private readonly Queue<(AuditEntry Entry, int Round)> _waiting = new();
     private AuditFollower? _follower;
@@ -18,24 +18,24 @@ internal sealed class FollowedLog(HsmLog log, DateTimeOffset? since, string? tro
     public string Hsm => log.Hsm;
 
     /// <summary>Why the HSM does not answer. Null if it answers.</summary>
-    public string? Trouble { get; private set; } = trouble;
+    public string? OutageCause { get; private set; } = trouble;
 
     public bool IsAtEnd { get; private set; }
 
     /// <summary>All events before this time have been read.</summary>
-    public DateTimeOffset UpTo { get; private set; }
+    public DateTimeOffset ReadUpTo { get; private set; }
 
     /// <summary>The next event and the round in which it was read. Null if there is none.</summary>
     public (AuditEntry Entry, int Round)? Next => _waiting.TryPeek(out var next) ? next : null;
 
-    public void Take() => _waiting.Dequeue();
+    public void RemoveNext() => _waiting.Dequeue();
 
     /// <summary>Completes when there is something to <see cref="Collect"/>. Never fails.</summary>
     public Task Reading => _reading is null ? Task.CompletedTask : Task.WhenAny(_reading);
 
     public void BeginReading(CancellationToken cancel)
     {
-        if (_reading is null && _waiting.Count < Batch)
+        if (_reading is null && _waiting.Count < BatchSize)
         {
             _readingSince = DateTimeOffset.UtcNow;
             _reading = ReadAsync(cancel);
@@ -54,19 +54,19 @@ internal sealed class FollowedLog(HsmLog log, DateTimeOffset? since, string? tro
 
         if (!_reading.IsCompleted)
         {
-            Trouble ??= isOnly ? null : "it is silent"; // a slow HSM matters only if it delays other logs
+            OutageCause ??= isOnly ? null : "it is silent"; // a slow HSM matters only if it delays other logs
             return;
         }
 
         try
         {
             var items = _reading.GetAwaiter().GetResult();
-            Trouble = null;
-            IsAtEnd = items.Count < Batch;
+            OutageCause = null;
+            IsAtEnd = items.Count < BatchSize;
             var events = items.Select(item => item.Entry).OfType<AuditEntry>().ToList();
-            var newest = events.Count > 0 ? events[^1].Event.Time : UpTo;
-            UpTo = IsAtEnd ? _readingSince : newest;
-            var wanted = events.Where(entry => filter.Takes(entry) && (since is null || entry.Event.Time >= since));
+            var newest = events.Count > 0 ? events[^1].Event.Time : ReadUpTo;
+            ReadUpTo = IsAtEnd ? _readingSince : newest;
+            var wanted = events.Where(entry => filter.Matches(entry) && (since is null || entry.Event.Time >= since));
             foreach (var entry in wanted)
             {
                 _waiting.Enqueue((entry, round));
@@ -74,7 +74,7 @@ internal sealed class FollowedLog(HsmLog log, DateTimeOffset? since, string? tro
         }
         catch (HsmUnreachableException e) when (!isOnly)
         {
-            Trouble = e.Message;
+            OutageCause = e.Message;
         }
         finally
         {
@@ -86,16 +86,16 @@ internal sealed class FollowedLog(HsmLog log, DateTimeOffset? since, string? tro
 
     private async Task<IReadOnlyList<FollowedItem>> ReadAsync(CancellationToken cancel)
     {
-        _follower ??= await FollowAsync(cancel);
-        return await _follower.NextAsync(Batch, cancel);
+        _follower ??= await CreateFollowerAsync(cancel);
+        return await _follower.NextAsync(BatchSize, cancel);
     }
 
     // Starts after the newest event. If since is set, starts with the first segment that can contain that time.
-    private async Task<AuditFollower> FollowAsync(CancellationToken cancel)
+    private async Task<AuditFollower> CreateFollowerAsync(CancellationToken cancel)
     {
         var listed = await log.Source.ListAsync(cancel);
         return since is null
             ? new AuditFollower(log.Source, (uint)listed.Segments[^1].Number, AuditHead.FromJson(listed.Head).Sequence)
-            : new AuditFollower(log.Source, (uint)AuditSource.Wanted(listed.Segments, 0, since).First().Number, 0);
+            : new AuditFollower(log.Source, (uint)AuditSource.SelectSegmentsFrom(listed.Segments, 0, since).First().Number, 0);
     }
 }

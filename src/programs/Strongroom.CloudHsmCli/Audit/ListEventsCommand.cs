@@ -46,12 +46,14 @@ internal static class ListEventsCommand
         var position = new ListPosition(call.Get(StartingToken), [.. logs.All.Select(log => log.Hsm)]);
         await using var reader = await logs.OpenReaderAsync();
         var (page, nextToken) = listsNewest
-            ? (await reader.ReadNewestAsync(filter, _ => true, count, position.Of, call.Cancel), null)
-            : await ReadPageAsync(reader.ReadAsync(filter, position.Of, call.Cancel), count, position);
+            ? (await reader.ReadNewestAsync(filter, _ => true, count, position.NextSequenceOf, call.Cancel), null)
+            : await ReadPageAsync(reader.ReadAsync(filter, position.NextSequenceOf, call.Cancel), count, position);
         var gaps = listsNewest ? reader.GapsAmong(page, count) : reader.Gaps;
         var answer = new JsonObject
         {
-            ["events"] = isTable ? await EventTable.RowsAsync(call, page) : new JsonArray([.. page.Select(entry => JsonNode.Parse(JsonLines.ToText(entry)))]),
+            ["events"] = isTable
+                ? await EventTable.BuildRowsAsync(call, page)
+                : new JsonArray([.. page.Select(entry => JsonNode.Parse(JsonLines.ToText(entry)))]),
             ["returned_event_count"] = page.Count,
         };
         if (nextToken is not null)
@@ -64,7 +66,7 @@ internal static class ListEventsCommand
             answer["note"] = note;
         }
 
-        return logs.Complete(answer, gaps);
+        return logs.AddGapsAndMissingHsms(answer, gaps);
     }
 
     private static async Task<(List<AuditEntry> Page, string? NextToken)> ReadPageAsync(IAsyncEnumerable<AuditEntry> entries, int count, ListPosition position)
@@ -78,7 +80,7 @@ internal static class ListEventsCommand
                 return (page, position.ToString());
             }
 
-            position.Pass(entry);
+            position.MoveAfter(entry);
             page.Add(entry);
         }
 

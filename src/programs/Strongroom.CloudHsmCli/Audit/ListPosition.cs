@@ -42,13 +42,13 @@ internal sealed class ListPosition
         }
     }
 
-    public ulong Of(string hsm) => _next.GetValueOrDefault(hsm);
+    public ulong NextSequenceOf(string hsm) => _next.GetValueOrDefault(hsm);
 
     /// <summary>Makes this event the next one of its log to be listed.</summary>
     public void StopAt(AuditEntry entry) => _next[entry.Log.Hsm] = entry.Event.Sequence;
 
     /// <summary>Continues after this event, which was listed.</summary>
-    public void Pass(AuditEntry entry) => _next[entry.Log.Hsm] = entry.Event.Sequence + 1;
+    public void MoveAfter(AuditEntry entry) => _next[entry.Log.Hsm] = entry.Event.Sequence + 1;
 
     public override string ToString() =>
         _next.Count == 1

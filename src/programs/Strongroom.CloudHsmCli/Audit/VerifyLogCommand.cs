@@ -62,7 +62,7 @@ internal static class VerifyLogCommand
         }
 
         var anchorNames = call.Get(Anchor) ?? [];
-        var anchors = anchorNames.Where(anchor => anchor != LiveAnchor).Select(Read).ToList();
+        var anchors = anchorNames.Where(anchor => anchor != LiveAnchor).Select(ReadAnchor).ToList();
         var copies = ExportedLog.Find(directory, call.Get(ClusterLogs.Hsm), call.Get(Certificate));
         if (copies.Count > 1 && anchors.Find(anchor => copies.All(log => log.Hsm != anchor.Hsm)) is { } strayAnchor)
         {
@@ -76,7 +76,7 @@ internal static class VerifyLogCommand
             await Console.Error.WriteLineAsync($"INCOMPLETE: {gap!["text"]}");
         }
 
-        return anchorNames.Contains(LiveAnchor) ? await CompareAsync(call, copies, answers, anchors) : Join(answers);
+        return anchorNames.Contains(LiveAnchor) ? await CompareWithLiveAsync(call, copies, answers, anchors) : MergeAnswers(answers);
     }
 
     // Verifies all logs, even after one has failed, so that every change is reported.
@@ -102,7 +102,7 @@ internal static class VerifyLogCommand
 
     private static JsonObject Verify(ExportedLog log, IReadOnlyList<AuditHead> anchors)
     {
-        var (answer, gaps) = Verify(log.Directory, log.Certificates(), log.End is { } end ? [.. anchors, end] : anchors);
+        var (answer, gaps) = Verify(log.Directory, log.ReadCertificates(), log.End is { } end ? [.. anchors, end] : anchors);
         if (gaps.Count > 0)
         {
             answer.Insert(1, Uncovered, new JsonArray([.. gaps.Select(gap => gap.ToJson())])); // After "intact".
@@ -117,7 +117,7 @@ internal static class VerifyLogCommand
         return answer;
     }
 
-    private static JsonObject Join(List<JsonObject> answers)
+    private static JsonObject MergeAnswers(List<JsonObject> answers)
     {
         if (answers is [var only])
         {
@@ -137,7 +137,12 @@ internal static class VerifyLogCommand
 
     // Adds to each answer how far its copy is behind the live log. The live log must be longer, because it records
     // this command's login. Otherwise the copy is verified against the live head, to detect a different log.
-    private static async Task<JsonObject> CompareAsync(Call call, IReadOnlyList<ExportedLog> copies, List<JsonObject> answers, IReadOnlyList<AuditHead> anchors)
+    private static async Task<JsonObject> CompareWithLiveAsync(
+        Call call,
+        IReadOnlyList<ExportedLog> copies,
+        List<JsonObject> answers,
+        IReadOnlyList<AuditHead> anchors
+    )
     {
         await using var logs = await ClusterLogs.OpenAsync(call);
         foreach (var log in logs.Reachable.ToArray())
@@ -147,7 +152,7 @@ internal static class VerifyLogCommand
             var index = isOnlyLog ? 0 : answers.FindIndex(answer => (string?)answer["hsm"] == log.Hsm);
             if (index < 0)
             {
-                logs.Miss(log.Hsm, $"its log is not in {call.Need(Directory)}");
+                logs.MarkMissing(log.Hsm, $"its log is not in {call.Need(Directory)}");
                 continue;
             }
 
@@ -166,14 +171,14 @@ internal static class VerifyLogCommand
             }
             catch (HsmUnreachableException e) when (logs.All.Count > 1)
             {
-                logs.Miss(log.Hsm, e.Message);
+                logs.MarkMissing(log.Hsm, e.Message);
             }
         }
 
-        return logs.Complete(Join(answers));
+        return logs.AddGapsAndMissingHsms(MergeAnswers(answers));
     }
 
-    private static AuditHead Read(string path)
+    private static AuditHead ReadAnchor(string path)
     {
         try
         {

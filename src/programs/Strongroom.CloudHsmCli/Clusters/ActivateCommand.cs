@@ -30,9 +30,9 @@ internal static class ActivateCommand
         }
 
         var givenCode = call.Get(Code) ?? call.Shell.Variable(CodeVariable);
-        var code = givenCode is null ? call.Prompt.Password("Enter the one-time activation code") : Encoding.UTF8.GetBytes(givenCode);
+        var code = givenCode is null ? call.Prompt.AskForPassword("Enter the one-time activation code") : Encoding.UTF8.GetBytes(givenCode);
         using var clearedCode = new ClearedBytes(code);
-        var password = PasswordChoice.New(call.Prompt, call.Get(Password));
+        var password = PasswordChoice.ReadNew(call.Prompt, call.Get(Password));
         using var clearedPassword = new ClearedBytes(password);
         await cluster.Client.ActivateAsync(code, password, call.Cancel);
         await Console.Error.WriteLineAsync(HealthCommand.OnlyAdmin);

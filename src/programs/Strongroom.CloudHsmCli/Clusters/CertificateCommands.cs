@@ -101,7 +101,7 @@ internal static class CertificateCommands
     {
         var request = new InstallCertificateRequest(Read(call.Need(Certificate)), Read(call.Need(Anchor)));
         var cluster = await LogInDespiteExpiryAsync(call);
-        await ApprovalFile.ShowAsync(call);
+        await ApprovalFile.SendIfGivenAsync(call);
         await cluster.Client.CallAsync<InstallCertificateRequest, InstallCertificateReply>(request, call.Cancel);
         return Call.Message("Certificate installed successfully");
     }

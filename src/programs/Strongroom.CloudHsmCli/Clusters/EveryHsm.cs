@@ -9,9 +9,9 @@ namespace Strongroom.CloudHsmCli.Clusters;
 internal static class EveryHsm
 {
     /// <summary>The time limit for all answers of an HSM.</summary>
-    public static readonly TimeSpan Within = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(3);
 
-    private static readonly TimeSpan SecondAttemptWithin = TimeSpan.FromSeconds(9);
+    private static readonly TimeSpan RetryTimeout = TimeSpan.FromSeconds(9);
 
     /// <summary>
     /// Returns the HSMs of the cluster, and whether they answer. This is for commands that fail without an HSM, so an HSM that is busy or
@@ -24,7 +24,7 @@ internal static class EveryHsm
         var triesAgain = cluster.Configuration.TriesAgain;
         try
         {
-            var hsms = await AskAsync(cluster, IdOf, Within, cancel);
+            var hsms = await AskAsync(cluster, IdOf, AnswerTimeout, cancel);
             var lacksNeededHsm = hsms.Any(hsm => hsm.Cause is not null && (needed is null || hsm.Hsm == needed));
             if (!triesAgain || !lacksNeededHsm)
             {
@@ -33,7 +33,7 @@ internal static class EveryHsm
         }
         catch (CommandRefusedException) when (triesAgain) { } // No HSM has answered.
 
-        return await AskAsync(cluster, IdOf, SecondAttemptWithin, cancel);
+        return await AskAsync(cluster, IdOf, RetryTimeout, cancel);
 
         static Task<string> IdOf(HsmClient hsm, GetClusterInfoReply info, CancellationToken cancel) => Task.FromResult(info.Hsm);
     }
@@ -121,11 +121,11 @@ internal static class EveryHsm
         }
 
         using var deadline = new AnswerDeadline(within, cancel);
-        await using var client = cluster.Single(address, within);
+        await using var client = cluster.CreateClientFor(address, within);
         try
         {
             var info = await deadline.AskAsync<GetClusterInfoReply, HsmUnreachableException>(client.GetClusterInfoAsync);
-            var places = await ListAsync(client, deadline.Token);
+            var places = await ListMembersAsync(client, deadline.Token);
             return new Reply<T>(address, info.Hsm, places, await ask(client, info, deadline.Token), Cause: null);
         }
         catch (Exception e) when (e is HsmUnreachableException or HsmNotTrustedException or HsmRefusedException)
@@ -140,7 +140,7 @@ internal static class EveryHsm
         Reply<T> Failed(string cause) => new(address, Hsm: null, Places: [], Value: null, cause);
     }
 
-    private static async Task<WireHsmPlace[]> ListAsync(HsmClient client, CancellationToken cancel)
+    private static async Task<WireHsmPlace[]> ListMembersAsync(HsmClient client, CancellationToken cancel)
     {
         try
         {

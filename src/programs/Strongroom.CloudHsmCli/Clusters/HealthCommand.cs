@@ -17,7 +17,7 @@ internal static class HealthCommand
     private const string AutoJoin = "auto-join";
 
     // The prefix of certificates that each HSM has for itself. All other certificates belong to the cluster.
-    private const string OfHardware = "hardware-";
+    private const string HardwarePrefix = "hardware-";
 
     public const string OnlyAdmin =
         "The cluster has only one admin. If the password is lost, nobody can manage users, accept a restored store or set a new password. Create a second admin: user create --username NAME --role admin";
@@ -30,7 +30,7 @@ internal static class HealthCommand
     private static async Task<JsonNode> RunAsync(Call call)
     {
         var cluster = call.Cluster();
-        var hsms = await EveryHsm.AskAsync(cluster, (hsm, _, cancel) => HsmHealth.AskAsync(hsm, cancel), EveryHsm.Within, call.Cancel);
+        var hsms = await EveryHsm.AskAsync(cluster, (hsm, _, cancel) => HsmHealth.AskAsync(hsm, cancel), EveryHsm.AnswerTimeout, call.Cancel);
         var answers = hsms.Select(hsm => hsm.Value).OfType<HsmHealth>().ToArray();
         var answeringHsm = hsms.First(hsm => hsm.Value is not null).Address;
 
@@ -39,14 +39,17 @@ internal static class HealthCommand
             ?? await TryListAsync(cluster, answeringHsm, client => client.ListSettingsAsync(call.Cancel));
         var users = await TryListAsync(cluster, answeringHsm, client => client.ListUsersAsync(call.Cancel));
         var admins = users.Count(user => user.Role == (ulong)Role.Admin);
-        string[] warnings = [.. hsms.SelectMany(hsm => Trouble(hsm, hsms.Count, settings)).Concat(OwnCertificates(cluster.Configuration)).Distinct()];
+        string[] warnings =
+        [
+            .. hsms.SelectMany(hsm => ListWarnings(hsm, hsms.Count, settings)).Concat(WarnOfClientCertificates(cluster.Configuration)).Distinct(),
+        ];
         var isDegraded = hsms.Any(hsm => hsm.Value is null or { IsStoreAway: true });
-        string StatusOfHsm(HsmAnswer<HsmHealth> hsm) => StatusOf(Trouble(hsm, hsms.Count, settings));
-        var described = hsms.Select(hsm => Describe(hsm, HsmHealth.Behind(hsm.Value, answers), StatusOfHsm(hsm)));
+        string StatusOfHsm(HsmAnswer<HsmHealth> hsm) => StatusOf(ListWarnings(hsm, hsms.Count, settings));
+        var described = hsms.Select(hsm => Describe(hsm, HsmHealth.CountCommitsBehind(hsm.Value, answers), StatusOfHsm(hsm)));
         var recommendations = UpgradeProgress
-            .Pending(answers)
+            .DescribeOutdatedHsms(answers)
             .Concat(admins == 1 ? [OnlyAdmin] : [])
-            .Concat(Recommendations(settings, hsms.Count))
+            .Concat(RecommendSettings(settings, hsms.Count))
             .Concat(WarnOfUnerasedHsms(answers))
             .Concat(WarnOfEarlierGcmUse(answers));
         return new JsonObject
@@ -64,19 +67,19 @@ internal static class HealthCommand
     private static string StatusOf(IEnumerable<string> warnings) => warnings.Any() ? "warning" : "ok";
 
     // Recommendations are not faults, so they do not change the status.
-    private static IEnumerable<string> Recommendations(WireSetting[] settings, int hsmCount)
+    private static IEnumerable<string> RecommendSettings(WireSetting[] settings, int hsmCount)
     {
-        if (Value(settings, WrapWithTrusted) == "off")
+        if (SettingValue(settings, WrapWithTrusted) == "off")
         {
             yield return $"An application can export the extractable keys that it owns. If no application needs that, run: cluster setting set --{WrapWithTrusted} on";
         }
 
-        if (hsmCount > 1 && Value(settings, RevocationWithin) is { } time and not DefaultRevocation)
+        if (hsmCount > 1 && SettingValue(settings, RevocationWithin) is { } time and not DefaultRevocation)
         {
             yield return $"A deleted key, a changed password or a locked user may still work on some HSMs for {time}. In return, HSMs keep serving that long while the store is unavailable. To go back to the default, run: cluster setting set --{RevocationWithin} {DefaultRevocation}";
         }
 
-        if (Value(settings, AutoJoin) == "on")
+        if (SettingValue(settings, AutoJoin) == "on")
         {
             yield return $"Any HSM that was certified under the same identity CAs can join and gets the cluster's keys, without an admin's approval. When all HSMs have joined, run: cluster setting set --{AutoJoin} off";
         }
@@ -87,7 +90,7 @@ internal static class HealthCommand
             .SelectMany(answer => answer.Unerased)
             .Distinct()
             .Select(removed =>
-                $"{removed.Hsm} was removed on {Day(DateTimeOffset.FromUnixTimeSeconds((long)removed.Removed))} while it did not answer, so it may still have the cluster's TLS key and the keys of that time. Destroy its disk. If somebody else may have it, generate new keys and replace the TLS key: cluster certificate request --next-key"
+                $"{removed.Hsm} was removed on {FormatDay(DateTimeOffset.FromUnixTimeSeconds((long)removed.Removed))} while it did not answer, so it may still have the cluster's TLS key and the keys of that time. Destroy its disk. If somebody else may have it, generate new keys and replace the TLS key: cluster certificate request --next-key"
             );
 
     private static IEnumerable<string> WarnOfEarlierGcmUse(HsmHealth[] answers) =>
@@ -95,17 +98,17 @@ internal static class HealthCommand
             .Where(answer => answer.EarlierGcm is { Complete: false } or { Keys: > 0 }) // Still searching, or found keys.
             .Select(answer =>
                 answer.EarlierGcm!.Value.Complete
-                    ? $"{answer.Health.Hsm}: an earlier release encrypted or wrapped by CKM_AES_GCM with {answer.EarlierGcm.Value.Keys} of the present keys, the last time on {Day(DateTimeOffset.FromUnixTimeSeconds((long)answer.EarlierGcm.Value.Last))}. If the program passed an IV of 12 zero bytes, as programs written for CloudHSM do, these messages can be compared and forged. The audit log does not record IVs, and knows nothing of uses before its first event. How to check and replace the keys: docs/reference/advisories.md"
+                    ? $"{answer.Health.Hsm}: an earlier release encrypted or wrapped by CKM_AES_GCM with {answer.EarlierGcm.Value.Keys} of the present keys, the last time on {FormatDay(DateTimeOffset.FromUnixTimeSeconds((long)answer.EarlierGcm.Value.Last))}. If the program passed an IV of 12 zero bytes, as programs written for CloudHSM do, these messages can be compared and forged. The audit log does not record IVs, and knows nothing of uses before its first event. How to check and replace the keys: docs/reference/advisories.md"
                     : $"{answer.Health.Hsm} is still looking in its audit log for keys that an earlier release used with CKM_AES_GCM. Ask again in some minutes"
             );
 
-    private static string? Value(WireSetting[] settings, string name) =>
+    private static string? SettingValue(WireSetting[] settings, string name) =>
         settings.Where(setting => setting.Name == name).Select(setting => setting.Value).FirstOrDefault();
 
     // Asks without a login. Returns an empty list if the HSM refuses or does not answer.
     private static async Task<T[]> TryListAsync<T>(ClusterLink cluster, HostAndPort hsm, Func<HsmClient, Task<IReadOnlyList<T>>> list)
     {
-        await using var client = cluster.Single(hsm, EveryHsm.Within);
+        await using var client = cluster.CreateClientFor(hsm, EveryHsm.AnswerTimeout);
         try
         {
             return [.. await list(client)];
@@ -116,7 +119,7 @@ internal static class HealthCommand
         }
     }
 
-    private static IEnumerable<string> Trouble(HsmAnswer<HsmHealth> hsm, int hsmCount, WireSetting[] settings)
+    private static IEnumerable<string> ListWarnings(HsmAnswer<HsmHealth> hsm, int hsmCount, WireSetting[] settings)
     {
         if (hsm.Value is not { Health: var health } answer)
         {
@@ -131,7 +134,7 @@ internal static class HealthCommand
         var consequence =
             hsmCount == 1
                 ? "keys are used, but changes are refused until it is back"
-                : $"keys are used for {Value(settings, RevocationWithin) ?? DefaultRevocation} after it became unavailable, then everything is refused until it is back";
+                : $"keys are used for {SettingValue(settings, RevocationWithin) ?? DefaultRevocation} after it became unavailable, then everything is refused until it is back";
         return
         [
             .. health.State == (ulong)HsmState.Active ? [] : new[] { $"{health.Hsm}: the cluster is not activated" },
@@ -146,15 +149,15 @@ internal static class HealthCommand
             .. answer.FullDisks.Select(disk => $"{health.Hsm}: the disk of its {disk} is full; keys are used, but changes are refused until there is room"),
             .. health
                 .Certificates.Where(life => life.Warning > 0)
-                .Select(life => Ends($"{OwnerOf(life.Name)}the {life.Name} certificate", DateTimeOffset.FromUnixTimeSeconds((long)life.NotAfter))),
+                .Select(life => DescribeExpiry($"{OwnerOf(life.Name)}the {life.Name} certificate", DateTimeOffset.FromUnixTimeSeconds((long)life.NotAfter))),
         ];
 
         // Certificates of the cluster get no HSM's name, so that each is reported once.
-        string OwnerOf(string name) => hsmCount == 1 || name.StartsWith(OfHardware, StringComparison.Ordinal) ? $"{health.Hsm}: " : "";
+        string OwnerOf(string name) => hsmCount == 1 || name.StartsWith(HardwarePrefix, StringComparison.Ordinal) ? $"{health.Hsm}: " : "";
     }
 
     // Checks the CA that this client uses to verify the cluster, and the certificate that this client presents to the cluster.
-    private static IEnumerable<string> OwnCertificates(ClusterConfiguration configuration)
+    private static IEnumerable<string> WarnOfClientCertificates(ClusterConfiguration configuration)
     {
         var caFile = configuration.Followed is null ? configuration.CaFile : null;
         foreach (var path in new[] { caFile, configuration.Client?.Certificate }.OfType<string>())
@@ -164,20 +167,22 @@ internal static class HealthCommand
                 var ends = new DateTimeOffset(certificate.NotAfter.ToUniversalTime());
                 if (WarningDays.Any(days => ends - DateTimeOffset.UtcNow < TimeSpan.FromDays(days)))
                 {
-                    yield return Ends($"{path}: {certificate.Subject}", ends);
+                    yield return DescribeExpiry($"{path}: {certificate.Subject}", ends);
                 }
             }
         }
     }
 
-    private static string Ends(string certificate, DateTimeOffset expiry)
+    private static string DescribeExpiry(string certificate, DateTimeOffset expiry)
     {
         var left = expiry - DateTimeOffset.UtcNow;
         var withinDays = WarningDays.FirstOrDefault(days => left < TimeSpan.FromDays(days));
-        return left < TimeSpan.Zero ? $"{certificate} has ended on {Day(expiry)}" : $"{certificate} ends within {withinDays} days, on {Day(expiry)}";
+        return left < TimeSpan.Zero
+            ? $"{certificate} has ended on {FormatDay(expiry)}"
+            : $"{certificate} ends within {withinDays} days, on {FormatDay(expiry)}";
     }
 
-    private static string Day(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
+    private static string FormatDay(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 
     private static JsonObject Describe(HsmAnswer<HsmHealth> hsm, ulong? behind, string status)
     {
@@ -215,7 +220,7 @@ internal static class HealthCommand
         {
             ["name"] = life.Name,
             ["subject"] = life.Subject,
-            ["not-after"] = HsmHealth.Text(ends),
+            ["not-after"] = HsmHealth.FormatTime(ends),
             ["days-left"] = (long)Math.Floor((ends - DateTimeOffset.UtcNow).TotalDays),
             ["warning-days"] = life.Warning,
         };

@@ -39,14 +39,14 @@ internal sealed record HsmHealth(
     public static async Task<HsmHealth> AskAsync(HsmClient client, CancellationToken cancel)
     {
         // Ask this first: the HSM reads the store for it, so that afterwards it reports the newest position.
-        var cluster = await OptionalAsync<GetClusterHealthRequest, GetClusterHealthReply>(client, new(), cancel);
+        var cluster = await TryCallAsync<GetClusterHealthRequest, GetClusterHealthReply>(client, new(), cancel);
         var began = Stopwatch.GetTimestamp();
         var health = await client.CallAsync<GetHealthRequest, GetHealthReply>(new(), cancel);
         var latency = Stopwatch.GetElapsedTime(began);
-        var disks = await OptionalAsync<GetFullDisksRequest, GetFullDisksReply>(client, new(), cancel);
-        var members = await OptionalAsync<GetStoreMembersRequest, GetStoreMembersReply>(client, new(), cancel);
-        var gcm = await OptionalAsync<GetEarlierGcmUseRequest, GetEarlierGcmUseReply>(client, new(), cancel);
-        var info = await OptionalAsync<GetClusterInfoRequest, GetClusterInfoReply>(client, new(), cancel);
+        var disks = await TryCallAsync<GetFullDisksRequest, GetFullDisksReply>(client, new(), cancel);
+        var members = await TryCallAsync<GetStoreMembersRequest, GetStoreMembersReply>(client, new(), cancel);
+        var gcm = await TryCallAsync<GetEarlierGcmUseRequest, GetEarlierGcmUseReply>(client, new(), cancel);
+        var info = await TryCallAsync<GetClusterInfoRequest, GetClusterInfoReply>(client, new(), cancel);
         return new HsmHealth(
             health,
             latency,
@@ -65,13 +65,13 @@ internal sealed record HsmHealth(
     }
 
     /// <summary>Returns how many commits an HSM is behind the newest commit of any HSM. Null if the HSM did not answer.</summary>
-    public static ulong? Behind(HsmHealth? hsm, IEnumerable<HsmHealth?> all) =>
+    public static ulong? CountCommitsBehind(HsmHealth? hsm, IEnumerable<HsmHealth?> all) =>
         hsm is null ? null : all.OfType<HsmHealth>().Max(other => other.Health.Sequence) - hsm.Health.Sequence;
 
-    public static string Text(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+    public static string FormatTime(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
     /// <summary>Returns null if the HSM refuses the request, as older releases do if they don't know it.</summary>
-    public static async Task<TReply?> OptionalAsync<TRequest, TReply>(HsmClient client, TRequest request, CancellationToken cancel)
+    public static async Task<TReply?> TryCallAsync<TRequest, TReply>(HsmClient client, TRequest request, CancellationToken cancel)
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : struct, IWireFields<TReply>
     {

@@ -12,9 +12,9 @@ internal static class HsmInfoCommand
 
     private static async Task<JsonNode> RunAsync(Call call)
     {
-        var hsms = await EveryHsm.AskAsync(call.Cluster(), AskAsync, EveryHsm.Within, call.Cancel);
+        var hsms = await EveryHsm.AskAsync(call.Cluster(), AskAsync, EveryHsm.AnswerTimeout, call.Cancel);
         var allHealth = hsms.Select(hsm => hsm.Value?.Health);
-        var described = hsms.Select(hsm => Describe(hsm, HsmHealth.Behind(hsm.Value?.Health, allHealth)));
+        var described = hsms.Select(hsm => Describe(hsm, HsmHealth.CountCommitsBehind(hsm.Value?.Health, allHealth)));
         return new JsonObject { ["hsms"] = new JsonArray([.. described]) };
     }
 
@@ -23,7 +23,7 @@ internal static class HsmInfoCommand
             info,
             await client.CallAsync<GetTokenInfoRequest, GetTokenInfoReply>(new(), cancel),
             await HsmHealth.AskAsync(client, cancel),
-            info.FipsProvider ? await HsmHealth.OptionalAsync<GetFipsModuleRequest, GetFipsModuleReply>(client, new(), cancel) : null
+            info.FipsProvider ? await HsmHealth.TryCallAsync<GetFipsModuleRequest, GetFipsModuleReply>(client, new(), cancel) : null
         );
 
     private static JsonObject Describe(HsmAnswer<Description> hsm, ulong? behind)
@@ -46,7 +46,7 @@ internal static class HsmInfoCommand
         {
             json["state"] = ((HsmState)answer.Info.State).ToString().ToLowerInvariant();
             json["commits-behind"] = behind;
-            json["certificate-ends"] = answer.Health.CertificateEnds is { } ends ? HsmHealth.Text(ends) : null;
+            json["certificate-ends"] = answer.Health.CertificateEnds is { } ends ? HsmHealth.FormatTime(ends) : null;
         }
         else
         {

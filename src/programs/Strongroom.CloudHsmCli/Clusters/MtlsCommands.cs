@@ -25,8 +25,8 @@ internal static class MtlsCommands
                 ApprovalFile.Option
             ),
             shell.Define("list-trust-anchors", "List the CAs whose client certificates are trusted", ListAsync),
-            shell.Define("get-enforcement", "Show whether clients must present a certificate", GetAsync),
-            shell.Define("set-enforcement", "Set whether clients must present a certificate", SetAsync, Level, ApprovalFile.Option),
+            shell.Define("get-enforcement", "Show whether clients must present a certificate", GetEnforcementAsync),
+            shell.Define("set-enforcement", "Set whether clients must present a certificate", SetEnforcementAsync, Level, ApprovalFile.Option),
         ];
 
     private static async Task<JsonNode> RegisterAsync(Call call)
@@ -41,7 +41,7 @@ internal static class MtlsCommands
 
         var certificates = await SavedText.ReadPemFileAsync(path, call.Cancel);
         var cluster = await call.LoggedInAsync();
-        await ApprovalFile.ShowAsync(call);
+        await ApprovalFile.SendIfGivenAsync(call);
         var reference = await cluster.Client.RegisterTrustAnchorAsync(certificates, call.Cancel);
         var anchors = await cluster.Client.ListTrustAnchorsAsync(call.Cancel);
         return new JsonObject { ["trust_anchor"] = Describe(anchors.First(anchor => anchor.Reference == reference)) };
@@ -51,25 +51,25 @@ internal static class MtlsCommands
     {
         var reference = ParseReference(call.Need(Reference));
         var cluster = await call.LoggedInAsync();
-        await ApprovalFile.ShowAsync(call);
+        await ApprovalFile.SendIfGivenAsync(call);
         await cluster.Client.DeregisterTrustAnchorAsync(reference, call.Cancel);
-        return Call.Message($"Trust anchor with reference {Text(reference)} deregistered successfully");
+        return Call.Message($"Trust anchor with reference {FormatReference(reference)} deregistered successfully");
     }
 
     private static async Task<JsonNode> ListAsync(Call call) =>
         new JsonObject { ["trust_anchors"] = new JsonArray([.. (await call.Cluster().Client.ListTrustAnchorsAsync(call.Cancel)).Select(Describe)]) };
 
-    private static async Task<JsonNode> GetAsync(Call call)
+    private static async Task<JsonNode> GetEnforcementAsync(Call call)
     {
         var cluster = await call.LoggedInAsync();
         return new JsonObject { ["mtls-enforcement-level"] = await cluster.Client.GetMtlsEnforcementAsync(call.Cancel) ? Cluster : None };
     }
 
-    private static async Task<JsonNode> SetAsync(Call call)
+    private static async Task<JsonNode> SetEnforcementAsync(Call call)
     {
         var level = call.Need(Level);
         var cluster = await call.LoggedInAsync();
-        await ApprovalFile.ShowAsync(call);
+        await ApprovalFile.SendIfGivenAsync(call);
         await cluster.Client.SetMtlsEnforcementAsync(level == Cluster, call.Cancel);
         return Call.Message($"Mtls enforcement level set to {char.ToUpperInvariant(level[0])}{level[1..]} successfully");
     }
@@ -77,15 +77,15 @@ internal static class MtlsCommands
     private static JsonObject Describe(WireTrustAnchor anchor) =>
         new()
         {
-            ["certificate-reference"] = Text(anchor.Reference),
+            ["certificate-reference"] = FormatReference(anchor.Reference),
             ["certificate"] = anchor.Certificates,
             ["cluster-coverage"] = "full",
         };
 
-    private static string Text(ulong reference) => $"0x{reference:x2}";
+    private static string FormatReference(ulong reference) => $"0x{reference:x2}";
 
     private static ulong ParseReference(string text) =>
-        FilterText.TryNumber(text, out var reference)
+        FilterText.TryParseNumber(text, out var reference)
             ? reference
             : throw new CommandRefusedException($"A certificate-reference is a number, 0x… or decimal, not {text}");
 }

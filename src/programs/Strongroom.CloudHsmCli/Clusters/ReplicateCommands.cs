@@ -13,7 +13,7 @@ namespace Strongroom.CloudHsmCli.Clusters;
 /// </summary>
 internal static class ReplicateCommands
 {
-    private const string OfDestination = "DESTINATION_";
+    private const string DestinationPrefix = "DESTINATION_";
     private static readonly Option<string[]> Filter = CommonOptions.Filter();
     private static readonly Option<string> Username = CommonOptions.Username();
     private static readonly Option<string> Role = CommonOptions.Role();
@@ -22,7 +22,7 @@ internal static class ReplicateCommands
         "configuration of the other cluster, as configure-cli writes it",
         "PATH"
     );
-    private static readonly Option<string?> Approval = ApprovalFile.Named("--approval", "sending");
+    private static readonly Option<string?> Approval = ApprovalFile.CreateOption("--approval", "sending");
 
     // A token is valid only in the login that created it, and the command logs in to the destination itself.
     private static readonly Option<string?> DestinationApproval = new("--destination-approval")
@@ -31,13 +31,13 @@ internal static class ReplicateCommands
         HelpName = "PATH",
     };
 
-    public static Command Key(CommandShell shell) =>
-        shell.Define("replicate", "Copy a key to a clone of the cluster", KeyAsync, Filter, Destination, Approval, DestinationApproval);
+    public static Command CreateForKey(CommandShell shell) =>
+        shell.Define("replicate", "Copy a key to a clone of the cluster", ReplicateKeyAsync, Filter, Destination, Approval, DestinationApproval);
 
-    public static Command User(CommandShell shell) =>
-        shell.Define("replicate", "Copy a user to a clone of the cluster", UserAsync, Username, Role, Destination, Approval, DestinationApproval);
+    public static Command CreateForUser(CommandShell shell) =>
+        shell.Define("replicate", "Copy a user to a clone of the cluster", ReplicateUserAsync, Username, Role, Destination, Approval, DestinationApproval);
 
-    private static async Task<JsonNode> KeyAsync(Call call)
+    private static async Task<JsonNode> ReplicateKeyAsync(Call call)
     {
         var filter = KeyFilter.Parse(call.Need(Filter));
         var source = await call.LoggedInAsync();
@@ -51,7 +51,7 @@ internal static class ReplicateCommands
         );
     }
 
-    private static async Task<JsonNode> UserAsync(Call call)
+    private static async Task<JsonNode> ReplicateUserAsync(Call call)
     {
         var identity = Identity.Of(call.Need(Username), call.Need(Role));
         var source = await call.LoggedInAsync();
@@ -73,14 +73,14 @@ internal static class ReplicateCommands
 
         // The destination has its own configuration file, and DESTINATION_NAME overrides the variable NAME.
         string? DestinationVariable(string name) =>
-            name == CliConfiguration.Variable ? destinationConfig : call.Shell.Variable(OfDestination + name) ?? call.Shell.Variable(name);
+            name == CliConfiguration.Variable ? destinationConfig : call.Shell.Variable(DestinationPrefix + name) ?? call.Shell.Variable(name);
 
         await using var destinationShell = new CommandShell(call.Prompt, call.Shell.Output, DestinationVariable);
 
         var destination = await destinationShell.LoggedInAsync(id: null, call.Cancel);
-        await ApprovalFile.ShowAsync(call, Approval);
-        var sent = await ExplainAsync("source", source.Client.CallAsync<SendReplicaRequest, SendReplicaReply>(request, call.Cancel));
-        var received = await ExplainAsync(
+        await ApprovalFile.SendIfGivenAsync(call, Approval);
+        var sent = await ExplainRefusalAsync("source", source.Client.CallAsync<SendReplicaRequest, SendReplicaReply>(request, call.Cancel));
+        var received = await ExplainRefusalAsync(
             "destination",
             destination.Client.CallAsync<ReceiveReplicaRequest, ReceiveReplicaReply>(new(sent.Path, sent.Content), call.Cancel)
         );
@@ -88,7 +88,7 @@ internal static class ReplicateCommands
     }
 
     // Adds to a refusal which cluster waits for approvals. The HSM's text can't say it, because both have the same id.
-    private static async Task<T> ExplainAsync<T>(string cluster, Task<T> call)
+    private static async Task<T> ExplainRefusalAsync<T>(string cluster, Task<T> call)
     {
         try
         {

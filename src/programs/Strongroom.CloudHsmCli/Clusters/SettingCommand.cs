@@ -10,43 +10,43 @@ internal static class SettingCommand
 {
     private static readonly Option<string?>[] Settings =
     [
-        Switch(
+        OnOffOption(
             "--pkcs1-decryption",
             "whether RSA PKCS#1 v1.5 can decrypt and unwrap. Older applications need it, but its errors can reveal plaintexts to an attacker"
         ),
         new("--login-age") { Description = "how long a login lasts after the password was entered: 30m, 12h, 90d, or off for no limit", HelpName = "AGE" },
-        Switch("--wrap-with-trusted", "whether sensitive keys can be wrapped only by trusted keys, so that an application can't export them"),
+        OnOffOption("--wrap-with-trusted", "whether sensitive keys can be wrapped only by trusted keys, so that an application can't export them"),
         new("--revocation-within")
         {
             Description =
                 "how soon every HSM refuses a revoked key, password or share: 1s to 1d. HSMs also keep serving this long while the store is unavailable",
             HelpName = "TIME",
         },
-        Switch("--auto-join", "whether HSMs that are certified under the cluster's identity CAs can join and get its keys without an admin's approval"),
+        OnOffOption("--auto-join", "whether HSMs that are certified under the cluster's identity CAs can join and get its keys without an admin's approval"),
         new("--kms-retention")
         {
             Description =
                 "how long copies of the KMS records and of the cluster's store stay usable: 1d to 3650d. A deleted KMS key can be recovered from them for this long",
             HelpName = "TIME",
         },
-        Switch(
+        OnOffOption(
             "--trusted-gcm-unwrap",
             "whether older trusted keys unwrap with AES-GCM. Their users may then be able to read the keys that were wrapped this way"
         ),
-        Switch("--short-wrap-tags", "whether trusted keys also unwrap older data whose GCM tag has fewer than 128 bits"),
-        Switch(
+        OnOffOption("--short-wrap-tags", "whether trusted keys also unwrap older data whose GCM tag has fewer than 128 bits"),
+        OnOffOption(
             "--approve-rights",
             "whether new credentials and rights in the KMS need the approvals for changes of users. One person can always withdraw them"
         ),
-        Switch("--restart-unsealed", "whether a planned restart keeps an HSM unsealed"),
-        Switch("--named-approvals", "whether admins approve only requests that name their act, and deleting a key needs the approvals for managing it"),
-        Switch("--password-approvals", "whether admins can approve with their passwords instead of their keys while the cluster serves"),
-        Switch("--local-socket", "whether programs on an HSM's machine can use an unencrypted Unix socket instead of TLS"),
-        Switch(
+        OnOffOption("--restart-unsealed", "whether a planned restart keeps an HSM unsealed"),
+        OnOffOption("--named-approvals", "whether admins approve only requests that name their act, and deleting a key needs the approvals for managing it"),
+        OnOffOption("--password-approvals", "whether admins can approve with their passwords instead of their keys while the cluster serves"),
+        OnOffOption("--local-socket", "whether programs on an HSM's machine can use an unencrypted Unix socket instead of TLS"),
+        OnOffOption(
             "--strict-fips",
             "in FIPS mode: whether the HSMs also check hashes that callers computed, and refuse the other uses that docs/security/fips.md lists"
         ),
-        Switch("--require-fips-provider", "in FIPS mode: whether HSMs without OpenSSL's FIPS provider are refused"),
+        OnOffOption("--require-fips-provider", "in FIPS mode: whether HSMs without OpenSSL's FIPS provider are refused"),
     ];
 
     public static IEnumerable<Command> CreateAll(CommandShell shell)
@@ -86,7 +86,7 @@ internal static class SettingCommand
             await RequireNoObjectionAsync(cluster, CheckLocalSocketAsync, "Upgrade and start every HSM.", call.Cancel);
         }
 
-        await ApprovalFile.ShowAsync(call);
+        await ApprovalFile.SendIfGivenAsync(call);
         await cluster.Client.ChangeSettingsAsync(changes, call.Cancel);
         return await DescribeAsync(cluster, call.Cancel);
     }
@@ -111,7 +111,7 @@ internal static class SettingCommand
         CancellationToken cancel
     )
     {
-        var hsms = await EveryHsm.AskAsync(cluster, check, EveryHsm.Within, cancel);
+        var hsms = await EveryHsm.AskAsync(cluster, check, EveryHsm.AnswerTimeout, cancel);
         if (hsms.FirstOrDefault(hsm => hsm.Value is not "") is { } objector)
         {
             throw new CommandRefusedException($"{objector.Name} {objector.Value ?? "does not answer"}, so nothing was changed. {remedy}");
@@ -129,6 +129,6 @@ internal static class SettingCommand
         return json;
     }
 
-    private static Option<string?> Switch(string name, string description) =>
+    private static Option<string?> OnOffOption(string name, string description) =>
         new Option<string?>(name) { Description = description, HelpName = "on|off" }.AcceptOnlyFromAmong("on", "off");
 }

@@ -52,7 +52,7 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
             }
 
             var entries = clusters.Select(entry => entry ?? throw new JsonException("a cluster is null"));
-            var configured = entries.Select(entry => ReadFollowed(path, entry));
+            var configured = entries.Select(entry => ReadWithLearnedFile(path, entry));
             return new CliConfiguration(path, [.. configured]) { Log = LogSettings.Of(document!) };
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException or FormatException or InvalidDataException)
@@ -83,9 +83,9 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
     }
 
     // Reads a cluster. Its learned_file, where clients store newer key pins and HSMs, overrides the configured ones.
-    private static ClusterConfiguration ReadFollowed(string path, JsonNode entry)
+    private static ClusterConfiguration ReadWithLearnedFile(string path, JsonNode entry)
     {
-        var configured = Read(entry);
+        var configured = ReadCluster(entry);
         if (entry["learned_file"] is null || configured.ClusterId is not { } id || FollowedCluster.Find(path, id) is not { } followed)
         {
             return configured;
@@ -101,7 +101,7 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
         };
     }
 
-    private static ClusterConfiguration Read(JsonNode entry)
+    private static ClusterConfiguration ReadCluster(JsonNode entry)
     {
         var isLibraryFormat = entry["hsms"] is not null;
         var cluster = isLibraryFormat ? entry : entry["cluster"] ?? throw new JsonException("a cluster has neither \"hsms\" nor \"cluster\"");
@@ -113,10 +113,10 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
         }
 
         var clusterId = (string?)cluster["cluster_id"] is { Length: > 0 } id ? id : null;
-        var caFile = Text(cluster, isLibraryFormat ? "ca_file" : "hsm_ca_file");
-        return new ClusterConfiguration(clusterId, caFile, (string?)cluster[ConfiguredKeys.Present], addresses)
+        var caFile = ReadRequiredText(cluster, isLibraryFormat ? "ca_file" : "hsm_ca_file");
+        return new ClusterConfiguration(clusterId, caFile, (string?)cluster[ConfiguredKeys.PresentSetting], addresses)
         {
-            NextKeySha256 = (string?)cluster[ConfiguredKeys.Next],
+            NextKeySha256 = (string?)cluster[ConfiguredKeys.NextSetting],
             Client = MtlsFiles.Of(cluster),
             Zone = (string?)cluster["zone"],
             TriesAgain = (string?)cluster["options"]?["retry_mode"] != "off",
@@ -131,15 +131,15 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
     }
 
     private static HostAndPort ReadAddress(JsonNode hsm, string hostMember) =>
-        Port(hsm["port"]) switch
+        ReadPort(hsm["port"]) switch
         {
-            null or 0 => new(Text(hsm, hostMember), HostAndPort.DefaultPort),
-            int port and > 0 and <= ushort.MaxValue => new(Text(hsm, hostMember), port),
+            null or 0 => new(ReadRequiredText(hsm, hostMember), HostAndPort.DefaultPort),
+            int port and > 0 and <= ushort.MaxValue => new(ReadRequiredText(hsm, hostMember), port),
             int port => throw new JsonException($"the port {port} is not between 1 and {ushort.MaxValue}"),
         };
 
     // The port is a number, but some tools write it as text.
-    private static int? Port(JsonNode? port)
+    private static int? ReadPort(JsonNode? port)
     {
         if (port?.GetValueKind() != JsonValueKind.String)
         {
@@ -151,6 +151,6 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
             : throw new JsonException($"the port \"{port}\" is not a number");
     }
 
-    private static string Text(JsonNode node, string name) =>
+    private static string ReadRequiredText(JsonNode node, string name) =>
         (string?)node[name] is { Length: > 0 } text ? text : throw new JsonException($"\"{name}\" is missing or empty");
 }

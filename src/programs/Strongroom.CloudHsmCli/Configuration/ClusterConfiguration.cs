@@ -29,7 +29,7 @@ internal sealed record ClusterConfiguration(string? ClusterId, string CaFile, st
     /// <summary>The files with the certificate that this client presents and its key. Null if none are configured.</summary>
     public MtlsFiles? Client { get; init; }
 
-    public SslStreamCertificateContext? ClientCertificate() => Client is null ? null : ReadClientCertificate(Client);
+    public SslStreamCertificateContext? LoadClientCertificate() => Client is null ? null : ReadClientCertificate(Client);
 
     public static SslStreamCertificateContext ReadClientCertificate(MtlsFiles files)
     {
@@ -43,7 +43,7 @@ internal sealed record ClusterConfiguration(string? ClusterId, string CaFile, st
         }
     }
 
-    public ClusterTrust Trust()
+    public ClusterTrust LoadTrust()
     {
         try
         {

@@ -16,10 +16,10 @@ internal static class ClusterDirectory
 {
     private const string Service = "cloudhsm";
     private const string Target = "BaldrApiService.DescribeClusters";
-    private static readonly TimeSpan Within = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(15);
 
     /// <exception cref="CommandRefusedException">No credentials, no answer, or no address of this cluster.</exception>
-    public static async Task<HostAndPort[]> AddressesAsync(string clusterId, string? region, string? endpoint, CancellationToken cancel)
+    public static async Task<HostAndPort[]> FetchAddressesAsync(string clusterId, string? region, string? endpoint, CancellationToken cancel)
     {
         region ??= Variable("AWS_REGION") ?? Variable("AWS_DEFAULT_REGION") ?? "us-east-1";
         var ignoresVariables = string.Equals(Variable("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS"), "true", StringComparison.OrdinalIgnoreCase);
@@ -36,16 +36,16 @@ internal static class ClusterDirectory
         }
 
         var body = new JsonObject { ["Filters"] = new JsonObject { ["clusterIds"] = new JsonArray(JsonValue.Create(clusterId)) } }.ToJsonString();
-        using var connections = new SocketsHttpHandler { SslOptions = new SslClientAuthenticationOptions { CertificateChainPolicy = Authorities() } };
-        using var http = new HttpClient(connections) { Timeout = Within };
-        using var request = Sign(url, region, Encoding.UTF8.GetBytes(body));
+        using var connections = new SocketsHttpHandler { SslOptions = new SslClientAuthenticationOptions { CertificateChainPolicy = ReadCaBundlePolicy() } };
+        using var http = new HttpClient(connections) { Timeout = RequestTimeout };
+        using var request = CreateSignedRequest(url, region, Encoding.UTF8.GetBytes(body));
         try
         {
             using var answer = await http.SendAsync(request, cancel);
             var text = await answer.Content.ReadAsStringAsync(cancel);
             return answer.IsSuccessStatusCode
-                ? Read(clusterId, JsonNode.Parse(text))
-                : throw new CommandRefusedException($"The CloudHSM API at {url.Host} refused: {Reason(text)} (HTTP {(int)answer.StatusCode})");
+                ? ReadAddresses(clusterId, JsonNode.Parse(text))
+                : throw new CommandRefusedException($"The CloudHSM API at {url.Host} refused: {ReadErrorMessage(text)} (HTTP {(int)answer.StatusCode})");
         }
         catch (Exception e)
             when (e is HttpRequestException or TaskCanceledException or JsonException or InvalidOperationException && !cancel.IsCancellationRequested)
@@ -58,7 +58,7 @@ internal static class ClusterDirectory
     }
 
     // Returns null to use the CAs of the system.
-    private static X509ChainPolicy? Authorities()
+    private static X509ChainPolicy? ReadCaBundlePolicy()
     {
         if (Variable("AWS_CA_BUNDLE") is not { } file)
         {
@@ -75,7 +75,7 @@ internal static class ClusterDirectory
         }
     }
 
-    private static HostAndPort[] Read(string clusterId, JsonNode? answer)
+    private static HostAndPort[] ReadAddresses(string clusterId, JsonNode? answer)
     {
         var cluster = answer?["Clusters"]?.AsArray().FirstOrDefault(entry => (string?)entry?["ClusterId"] == clusterId)
             ?? throw new CommandRefusedException($"The CloudHSM API knows no cluster {clusterId}");
@@ -85,7 +85,7 @@ internal static class ClusterDirectory
         return addresses.Length > 0 ? addresses : throw new CommandRefusedException($"{clusterId} has no HSM with an address");
     }
 
-    private static string Reason(string text)
+    private static string ReadErrorMessage(string text)
     {
         try
         {
@@ -98,7 +98,7 @@ internal static class ClusterDirectory
         }
     }
 
-    private static HttpRequestMessage Sign(Uri url, string region, byte[] body)
+    private static HttpRequestMessage CreateSignedRequest(Uri url, string region, byte[] body)
     {
         var id = Variable("AWS_ACCESS_KEY_ID");
         var secret = Variable("AWS_SECRET_ACCESS_KEY");

@@ -102,7 +102,7 @@ internal sealed class ConfigurationFile(string path, JsonObject document, bool i
     public void Save()
     {
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        DurableFile.Replace(path, Encoding.UTF8.GetBytes(Envelope.Text(document) + "\n"), mode: null);
+        DurableFile.Replace(path, Encoding.UTF8.GetBytes(Envelope.ToIndentedJson(document) + "\n"), mode: null);
     }
 
     // CloudHSM's format nests the cluster in the entry. In the PKCS#11 library's format, the entry is the cluster.

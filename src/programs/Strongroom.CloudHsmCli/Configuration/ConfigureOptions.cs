@@ -68,7 +68,7 @@ internal static class ConfigureOptions
     public static IReadOnlyList<ConfigureSwitch> Switches(Component component) =>
         [.. ConfigureSwitch.All.Where(toggle => toggle.OnlyFor is null || toggle.OnlyFor.Contains(component))];
 
-    public static IEnumerable<Option> OfCluster(Component component) =>
+    public static IEnumerable<Option> ClusterOptions(Component component) =>
         [
             Addresses,
             ClusterId,
@@ -83,7 +83,7 @@ internal static class ConfigureOptions
             .. Switches(component).SelectMany(toggle => toggle.Options),
         ];
 
-    public static IEnumerable<Option> OfLog => [LogFile, LogLevel, LogType, LogRotation];
+    public static IEnumerable<Option> LogOptions => [LogFile, LogLevel, LogType, LogRotation];
 
     /// <summary>Returns the log settings that the options change, with their names in the file.</summary>
     public static IReadOnlyDictionary<string, string> LogChanges(ParseResult parsed) =>

@@ -9,7 +9,7 @@ internal static class ConfigureTool
 {
     public static async Task<int> RunAsync(Component component, string[] args)
     {
-        Option[] options = [.. ConfigureOptions.OfCluster(component), .. ConfigureOptions.OfLog, ConfigureOptions.File];
+        Option[] options = [.. ConfigureOptions.ClusterOptions(component), .. ConfigureOptions.LogOptions, ConfigureOptions.File];
         var root = new RootCommand($"Write the configuration of {component.Name}. Example: {component.Tool} -a 10.0.0.9 --hsm-ca-cert customerCA.crt")
         {
             HelpName = OperatingSystem.IsWindows() ? component.Tool : null,
@@ -17,7 +17,7 @@ internal static class ConfigureTool
         Array.ForEach(options, root.Add);
         root.SetAction((parsed, cancel) => SetAsync(component, parsed, cancel));
         var add = new Command("add-cluster", $"Add a cluster. Example: {component.Tool} add-cluster --cluster-id cluster-1234567abcd -a 10.0.0.9");
-        Array.ForEach<Option>([.. ConfigureOptions.OfCluster(component), ConfigureOptions.File], add.Add);
+        Array.ForEach<Option>([.. ConfigureOptions.ClusterOptions(component), ConfigureOptions.File], add.Add);
         add.SetAction((parsed, cancel) => AddAsync(component, parsed, cancel));
         var remove = new Command("remove-cluster", $"Remove a cluster. Example: {component.Tool} remove-cluster --cluster-id cluster-1234567abcd");
         remove.Add(ConfigureOptions.ClusterId);
@@ -54,7 +54,7 @@ internal static class ConfigureTool
             );
         }
 
-        if (!ConfiguredCluster.IsAddressed(parsed))
+        if (!ConfiguredCluster.NamesCluster(parsed))
         {
             return await ChangeSettingsAsync(component, parsed, file, cancel);
         }
@@ -88,7 +88,7 @@ internal static class ConfigureTool
     private static async Task<int> AddAsync(Component component, ParseResult parsed, CancellationToken cancel)
     {
         var file = Open(component, parsed);
-        if (!ConfiguredCluster.IsAddressed(parsed))
+        if (!ConfiguredCluster.NamesCluster(parsed))
         {
             throw new CommandRefusedException("Name the cluster: --cluster-id ID, with -a ADDRESS if the CloudHSM API does not know it");
         }

@@ -10,7 +10,7 @@ namespace Strongroom.CloudHsmCli.Configuration;
 /// <param name="KeySha256">The hash of the key in the HSM's certificate, which the customer's CA validates.</param>
 internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaFile, HostAndPort[] Hsms)
 {
-    public static bool IsAddressed(ParseResult parsed) =>
+    public static bool NamesCluster(ParseResult parsed) =>
         parsed.GetValue(ConfigureOptions.Addresses) is { Length: > 0 } || parsed.GetValue(ConfigureOptions.ClusterId) is not null;
 
     /// <summary>Connects to the HSMs in the options, and reads the cluster's id, key and other HSMs.</summary>
@@ -21,12 +21,17 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
         var clusterId = parsed.GetValue(ConfigureOptions.ClusterId);
         var addresses = parsed.GetValue(ConfigureOptions.Addresses) is { Length: > 0 } given
             ? [.. given.Select(ParseAddress)]
-            : await ClusterDirectory.AddressesAsync(clusterId!, parsed.GetValue(ConfigureOptions.Region), parsed.GetValue(ConfigureOptions.Endpoint), cancel);
+            : await ClusterDirectory.FetchAddressesAsync(
+                clusterId!,
+                parsed.GetValue(ConfigureOptions.Region),
+                parsed.GetValue(ConfigureOptions.Endpoint),
+                cancel
+            );
         var caFile = Path.GetFullPath(
             parsed.GetValue(ConfigureOptions.CaFile) ?? (string?)configured?["hsm_ca_file"] ?? (string?)configured?["ca_file"] ?? DefaultPaths.CustomerCa
         );
-        var trust = new ClusterConfiguration(ClusterId: null, caFile, KeySha256: null, addresses).Trust();
-        var clientCertificate = ClientCertificate(parsed, configured);
+        var trust = new ClusterConfiguration(ClusterId: null, caFile, KeySha256: null, addresses).LoadTrust();
+        var clientCertificate = LoadClientCertificate(parsed, configured);
         var probe = await ProbeAsync(addresses, trust, clientCertificate, cancel);
         if (clusterId is not null && clusterId != probe.ClusterId)
         {
@@ -38,12 +43,12 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
     }
 
     /// <summary>Whether a configured cluster without an id can be this cluster. It can't if another key is pinned.</summary>
-    public bool CanBe(JsonObject cluster) => ConfigurationFile.IdOf(cluster) is null && ConfiguredKeys.Of(cluster).Accept(KeySha256);
+    public bool CanBe(JsonObject cluster) => ConfigurationFile.IdOf(cluster) is null && ConfiguredKeys.Of(cluster).Accepts(KeySha256);
 
     public void WriteTo(JsonObject cluster, Component component, ParseResult parsed)
     {
         var keys = ConfiguredKeys.Of(cluster);
-        if (!keys.Accept(KeySha256))
+        if (!keys.Accepts(KeySha256))
         {
             throw new CommandRefusedException(
                 $"{Id} is already configured with another key: SHA-256 {keys}; this HSM has {KeySha256}. If the cluster was created again, remove it first: {component.Tool} remove-cluster --cluster-id {Id}"
@@ -89,7 +94,7 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
             var hsms = CliConfiguration.ReadAddresses(cluster[isLibraryFormat ? "hsms" : "servers"] as JsonArray ?? [], isLibraryFormat);
             var keys = ConfiguredKeys.Of(cluster);
             var configuration = new ClusterConfiguration(ClusterId: null, caFile, keys.PresentKey, hsms) { NextKeySha256 = keys.NextKey };
-            await ProbeAsync(hsms, configuration.Trust(), ClientCertificate(parsed, cluster), cancel);
+            await ProbeAsync(hsms, configuration.LoadTrust(), LoadClientCertificate(parsed, cluster), cancel);
             cluster[isLibraryFormat ? "ca_file" : "hsm_ca_file"] = caFile;
         }
 
@@ -149,7 +154,7 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
     }
 
     // A cluster that requires mTLS shows its key only to clients that present a certificate.
-    private static SslStreamCertificateContext? ClientCertificate(ParseResult parsed, JsonObject? cluster)
+    private static SslStreamCertificateContext? LoadClientCertificate(ParseResult parsed, JsonObject? cluster)
     {
         if (parsed.GetValue(ConfigureOptions.ClientCertificate) is { } certificate)
         {

@@ -6,15 +6,15 @@ namespace Strongroom.CloudHsmCli.Configuration;
 /// </summary>
 internal sealed record ConfiguredKeys(string? PresentKey, string? NextKey)
 {
-    public const string Present = "cluster_key_sha256";
-    public const string Next = "next_cluster_key_sha256";
+    public const string PresentSetting = "cluster_key_sha256";
+    public const string NextSetting = "next_cluster_key_sha256";
 
     private const int HexDigits = 64;
 
-    public static ConfiguredKeys Of(JsonObject cluster) => new((string?)cluster[Present], (string?)cluster[Next]);
+    public static ConfiguredKeys Of(JsonObject cluster) => new((string?)cluster[PresentSetting], (string?)cluster[NextSetting]);
 
     /// <summary>Whether a server with this key may be the cluster. If no key is configured, every key is accepted.</summary>
-    public bool Accept(string key) =>
+    public bool Accepts(string key) =>
         PresentKey is null
         || string.Equals(PresentKey, key, StringComparison.OrdinalIgnoreCase)
         || string.Equals(NextKey, key, StringComparison.OrdinalIgnoreCase);
@@ -22,17 +22,17 @@ internal sealed record ConfiguredKeys(string? PresentKey, string? NextKey)
     /// <summary>Pins the key that the cluster presented. If it is the next key, it replaces the former one.</summary>
     public static void Pin(JsonObject cluster, string key)
     {
-        if (string.Equals((string?)cluster[Next], key, StringComparison.OrdinalIgnoreCase))
+        if (string.Equals((string?)cluster[NextSetting], key, StringComparison.OrdinalIgnoreCase))
         {
-            cluster.Remove(Next);
+            cluster.Remove(NextSetting);
         }
 
-        cluster[Present] = key;
+        cluster[PresentSetting] = key;
     }
 
     public static void AcceptNext(JsonObject cluster, string key)
     {
-        if (cluster[Present] is null)
+        if (cluster[PresentSetting] is null)
         {
             throw new CommandRefusedException(
                 $"No key of the cluster is configured yet, so a next key can't be added. First run the command with {ConfigureOptions.Addresses.Name} ADDRESS"
@@ -44,7 +44,7 @@ internal sealed record ConfiguredKeys(string? PresentKey, string? NextKey)
             throw new CommandRefusedException($"{ConfigureOptions.NextKey.Name}: {key} is not {HexDigits} hexadecimal digits");
         }
 
-        cluster[Next] = key.ToLowerInvariant();
+        cluster[NextSetting] = key.ToLowerInvariant();
     }
 
     public override string ToString() => NextKey is null ? $"{PresentKey}" : $"{PresentKey} or {NextKey}";

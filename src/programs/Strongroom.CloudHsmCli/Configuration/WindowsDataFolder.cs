@@ -14,9 +14,9 @@ internal static class WindowsDataFolder
     // Nothing is inherited. SYSTEM and administrators have full control, and users can read.
     private const string Acl = "D:P(A;OICI;FA;;;SY)(A;OICI;FA;;;BA)(A;OICI;FRFX;;;BU)";
 
-    private const FileSystemRights Replace =
+    private const FileSystemRights ReplaceRights =
         FileSystemRights.Delete | FileSystemRights.DeleteSubdirectoriesAndFiles | FileSystemRights.ChangePermissions | FileSystemRights.TakeOwnership;
-    private const FileSystemRights Change = Replace | FileSystemRights.WriteData | FileSystemRights.AppendData;
+    private const FileSystemRights ChangeRights = ReplaceRights | FileSystemRights.WriteData | FileSystemRights.AppendData;
 
     /// <summary>If a file belongs in the data folder, creates the folder, or removes other users' permission to write there.</summary>
     public static void Prepare(string file)
@@ -35,17 +35,17 @@ internal static class WindowsDataFolder
 
         // The folder above keeps its ACL, which decides who can write logs.
         folder.Parent!.Create();
-        CheckWithParents(folder.Parent, Replace);
+        CheckWithParents(folder.Parent, ReplaceRights);
         var acl = new DirectorySecurity();
         acl.SetSecurityDescriptorSddlForm(Acl, AccessControlSections.Access);
         folder.Create(acl);
-        var hasTrustedOwner = OtherUser(folder, rights: 0) is null;
-        if (hasTrustedOwner && OtherUser(folder, Change) is not null)
+        var hasTrustedOwner = FindUntrustedUser(folder, rights: 0) is null;
+        if (hasTrustedOwner && FindUntrustedUser(folder, ChangeRights) is not null)
         {
             folder.SetAccessControl(acl);
         }
 
-        CheckWithParents(folder, Change);
+        CheckWithParents(folder, ChangeRights);
         foreach (var entry in folder.EnumerateFiles("*.cfg"))
         {
             Check(entry.FullName);
@@ -57,7 +57,7 @@ internal static class WindowsDataFolder
     {
         if (File.Exists(file) && IsIn(Directory.GetParent(DefaultPaths.DataFolder)!, file))
         {
-            CheckWithParents(new FileInfo(file), Change);
+            CheckWithParents(new FileInfo(file), ChangeRights);
         }
     }
 
@@ -69,7 +69,7 @@ internal static class WindowsDataFolder
         var programData = new DirectoryInfo(Environment.GetFolderPath(Environment.SpecialFolder.CommonApplicationData));
         while (IsIn(programData, entry.FullName))
         {
-            if (OtherUser(entry, rights) is { } user)
+            if (FindUntrustedUser(entry, rights) is { } user)
             {
                 throw new CommandRefusedException(
                     $"{entry.FullName} is not trusted, because {user} owns it or can change it. Check its content. Then run as administrator: "
@@ -78,12 +78,12 @@ internal static class WindowsDataFolder
             }
 
             entry = Directory.GetParent(entry.FullName)!;
-            rights = Replace; // Others may add files to a parent, but must not be able to replace its entries.
+            rights = ReplaceRights; // Others may add files to a parent, but must not be able to replace its entries.
         }
     }
 
     // Returns the owner or a user with one of the rights, except the caller, SYSTEM and administrators. Else null.
-    private static SecurityIdentifier? OtherUser(FileSystemInfo entry, FileSystemRights rights)
+    private static SecurityIdentifier? FindUntrustedUser(FileSystemInfo entry, FileSystemRights rights)
     {
         using var identity = WindowsIdentity.GetCurrent();
         FileSystemSecurity acl = entry is DirectoryInfo folder ? folder.GetAccessControl() : ((FileInfo)entry).GetAccessControl();

@@ -38,7 +38,7 @@ internal sealed record HashFunction(string Name, ulong Mechanism, ulong Mgf, int
     public async Task<byte[]> ComputeAsync(Stream data, HsmSession session, HsmClient client, CancellationToken cancel) =>
         Local is { } local ? await CryptographicOperations.HashDataAsync(local, data, cancel) : await ComputeRemotelyAsync(data, session, client, cancel);
 
-    public byte[] Check(byte[] digest) =>
+    public byte[] RequireDigestLength(byte[] digest) =>
         digest.Length == Size ? digest : throw new CommandRefusedException($"A {Name} digest has {Size} bytes; {digest.Length} were given");
 
     private async Task<byte[]> ComputeRemotelyAsync(Stream data, HsmSession session, HsmClient client, CancellationToken cancel)

@@ -14,8 +14,8 @@ internal static class SignCommand
     private static async Task<JsonNode> RunAsync(Call call, SignatureAlgorithm algorithm)
     {
         var (session, key, mechanism, input) = await SignatureInput.ReadAsync(call, algorithm);
-        await ApprovalFile.ShowAsync(call);
+        await ApprovalFile.SendIfGivenAsync(call);
         var signature = await session.SignAsync(mechanism, key, input, call.Cancel);
-        return new JsonObject { ["key-reference"] = KeyReference.Text(key), ["signature"] = Convert.ToBase64String(signature.Span) };
+        return new JsonObject { ["key-reference"] = KeyReference.Format(key), ["signature"] = Convert.ToBase64String(signature.Span) };
     }
 }

@@ -38,34 +38,34 @@ internal sealed record SignatureAlgorithm(string Name, string Description, Optio
     public static IReadOnlyList<SignatureAlgorithm> All { get; } =
     [
         new("ecdsa", "ECDSA; the signature is r and s, one after the other", [HashFunction.Option, DataType], call =>
-            Hashed(call, Chosen(call), Mechanisms.Plain(Ckm.Ecdsa))
+            PlanWithHash(call, ChosenHash(call), Mechanisms.Plain(Ckm.Ecdsa))
         ),
         new("ed25519", "Ed25519", [], _ => new SignaturePlan(Mechanisms.Ed25519(), Hash: null, IsDigest: false)),
         new("ed25519ph", "Ed25519ph, which signs a digest; outside FIPS mode", [OnlySha512, DataType], call =>
-            Hashed(call, HashFunction.Sha512, Mechanisms.Ed25519OfDigest())
+            PlanWithHash(call, HashFunction.Sha512, Mechanisms.Ed25519OfDigest())
         ),
-        new("ml-dsa", "ML-DSA of data of at most 1 MiB", [RawOrMu, OnlyShake256], MlDsa),
+        new("ml-dsa", "ML-DSA of data of at most 1 MiB", [RawOrMu, OnlyShake256], PlanMlDsa),
         new("rsa-pkcs", "RSASSA-PKCS1-v1_5", [HashFunction.Option, DataType], call =>
-            Hashed(call, Chosen(call), Mechanisms.Plain(Ckm.RsaPkcs)) with
+            PlanWithHash(call, ChosenHash(call), Mechanisms.Plain(Ckm.RsaPkcs)) with
             {
-                Prefix = Chosen(call).DigestInfo,
+                Prefix = ChosenHash(call).DigestInfo,
             }
         ),
         new("rsa-pkcs-pss", "RSASSA-PSS", [HashFunction.Option, DataType, HashFunction.MgfOption, SaltLength], call =>
-            Hashed(call, Chosen(call), Pss(call, Chosen(call)))
+            PlanWithHash(call, ChosenHash(call), ReadPssMechanism(call, ChosenHash(call)))
         ),
     ];
 
-    private static SignaturePlan MlDsa(Call call) =>
+    private static SignaturePlan PlanMlDsa(Call call) =>
         call.Need(RawOrMu) == ExternalMu
             ? new SignaturePlan(Mechanisms.MlDsaOfMu(), Hash: null, IsDigest: true) { Size = MuSize }
             : new SignaturePlan(Mechanisms.MlDsa(), Hash: null, IsDigest: false);
 
-    private static HashFunction Chosen(Call call) => HashFunction.Named(call.Need(HashFunction.Option));
+    private static HashFunction ChosenHash(Call call) => HashFunction.Named(call.Need(HashFunction.Option));
 
-    private static SignaturePlan Hashed(Call call, HashFunction hash, WireMechanism mechanism) => new(mechanism, hash, call.Need(DataType) == Digest);
+    private static SignaturePlan PlanWithHash(Call call, HashFunction hash, WireMechanism mechanism) => new(mechanism, hash, call.Need(DataType) == Digest);
 
-    private static WireMechanism Pss(Call call, HashFunction hash) =>
+    private static WireMechanism ReadPssMechanism(Call call, HashFunction hash) =>
         call.Need(HashFunction.MgfOption) == hash.MgfName
             ? Mechanisms.Pss(hash.Mechanism, hash.Mgf, call.Need(SaltLength))
             : throw new CommandRefusedException(

@@ -17,7 +17,7 @@ internal static class SignatureInput
         var needsHashing = plan.Hash is not null && !plan.IsDigest;
 
         // Open the input before the login, but hash it afterwards: the HSM computes hashes that .NET lacks.
-        var unhashedInput = needsHashing ? null : plan.Check(Data.Read(call));
+        var unhashedInput = needsHashing ? null : plan.RequireValidLength(Data.Read(call));
         using var toHash = needsHashing ? Data.Open(call) : Stream.Null;
         var cluster = await call.LoggedInAsync();
         var session = await cluster.SessionAsync(call.Cancel);

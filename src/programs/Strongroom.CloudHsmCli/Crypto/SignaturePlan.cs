@@ -15,11 +15,11 @@ internal sealed record SignaturePlan(WireMechanism Mechanism, HashFunction? Hash
     public byte[] Prefix { get; init; } = [];
 
     /// <summary>Refuses a digest, or data that needs no hash, if the mechanism does not accept its length.</summary>
-    public byte[] Check(byte[] data)
+    public byte[] RequireValidLength(byte[] data)
     {
         if (Hash is not null)
         {
-            return Hash.Check(data);
+            return Hash.RequireDigestLength(data);
         }
 
         return Size is { } size && data.Length != size ? throw new CommandRefusedException($"The data must have {size} bytes; {data.Length} were given") : data;

@@ -18,7 +18,7 @@ internal static class ImportKeyCommands
     };
 
     private static readonly Option<string> Path = CommonOptions.Path("the file");
-    private static readonly Option<string> Label = NewKey.Label();
+    private static readonly Option<string> Label = NewKey.LabelOption();
     private static readonly Option<string?> PublicLabel = new("--public-label")
     {
         Description = "also store the public key, with this label",
@@ -51,24 +51,24 @@ internal static class ImportKeyCommands
 
     public static IEnumerable<Command> CreateAll(CommandShell shell)
     {
-        Option[] common = [Path, Label, PublicLabel, NewKey.Session, Attributes, PublicAttributes];
+        Option[] common = [Path, Label, PublicLabel, NewKey.SessionOption, Attributes, PublicAttributes];
         yield return Define(
             shell,
             "pkcs8",
             "Import a private key from PEM, DER, OpenSSH or PuTTY, also encrypted. Example: key import pkcs8 --path key.pem --label web --attributes sign=true",
-            PrivateKey,
+            ReadPrivateKey,
             [.. common, Passphrase]
         );
-        yield return Define(shell, "pkcs12", "Import the private key of a PKCS#12 file or a Java keystore", PrivateKey, [.. common, Passphrase]);
-        yield return Define(shell, "jwk", "Import a private or secret JSON Web Key", JwkKey, [.. common, OctClass]);
+        yield return Define(shell, "pkcs12", "Import the private key of a PKCS#12 file or a Java keystore", ReadPrivateKey, [.. common, Passphrase]);
+        yield return Define(shell, "jwk", "Import a private or secret JSON Web Key", ReadJwk, [.. common, OctClass]);
         yield return Define(
             shell,
             "raw",
             "Import a secret key from a file of raw bytes. Example: key import raw --path key.bin --label data --key-type-class aes",
-            RawKey,
+            ReadRawKey,
             Path,
             Label,
-            NewKey.Session,
+            NewKey.SessionOption,
             Attributes,
             SecretClass,
             KeepText
@@ -78,12 +78,12 @@ internal static class ImportKeyCommands
     private static Command Define(CommandShell shell, string name, string description, Func<Call, string, byte[], ClearKey> read, params Option[] options) =>
         shell.Define(name, description, call => RunAsync(call, read), options);
 
-    private static ClearKey PrivateKey(Call call, string path, byte[] file) =>
-        PrivateKeyChoice.Read(path, file, () => PasswordChoice.Existing(call.Prompt, call.Get(Passphrase)));
+    private static ClearKey ReadPrivateKey(Call call, string path, byte[] file) =>
+        PrivateKeyChoice.Read(path, file, () => PasswordChoice.ReadExisting(call.Prompt, call.Get(Passphrase)));
 
-    private static ClearKey JwkKey(Call call, string path, byte[] file) => Jwk.Read(path, file, SecretClasses[call.Need(OctClass)].Number);
+    private static ClearKey ReadJwk(Call call, string path, byte[] file) => Jwk.Read(path, file, SecretClasses[call.Need(OctClass)].Number);
 
-    private static ClearKey RawKey(Call call, string path, byte[] file)
+    private static ClearKey ReadRawKey(Call call, string path, byte[] file)
     {
         var kind = call.Need(SecretClass);
         var notes = RawKeyFile.Check(path, file, kind, call.Get(KeepText));
@@ -95,13 +95,13 @@ internal static class ImportKeyCommands
         var path = call.Need(Path);
         using var file = SecretFile.Read(path);
         using var key = read(call, path, file.Bytes);
-        var template = TemplateOf(call, key.Class == Cko.PrivateKey ? NewKey.Private : NewKey.Secret, call.Need(Label), Attributes);
+        var template = BuildTemplate(call, key.Class == Cko.PrivateKey ? NewKey.PrivateKeyDefaults : NewKey.SecretKeyDefaults, call.Need(Label), Attributes);
         var publicTemplate = call.Get(PublicLabel) switch
         {
             null when call.Get(PublicAttributes) is [_, ..] => throw new CommandRefusedException($"{PublicAttributes.Name} needs {PublicLabel.Name}"),
             null => null,
             _ when key.Class != Cko.PrivateKey => throw new CommandRefusedException($"{PublicLabel.Name}: a secret key has no public key"),
-            var label => TemplateOf(call, NewKey.Public, label, PublicAttributes),
+            var label => BuildTemplate(call, NewKey.PublicKeyDefaults, label, PublicAttributes),
         };
 
         var cluster = await call.LoggedInAsync();
@@ -125,9 +125,9 @@ internal static class ImportKeyCommands
         return answer;
     }
 
-    private static ImportTemplate TemplateOf(Call call, Func<string, bool, AttributeList> defaults, string label, Option<string[]> attributes)
+    private static ImportTemplate BuildTemplate(Call call, Func<string, bool, AttributeList> defaults, string label, Option<string[]> attributes)
     {
         var requested = new AttributeList().Set(Cka.Label, label).Set(call.Get(attributes) ?? []);
-        return new ImportTemplate(requested.ToArray(), defaults(label, call.Get(NewKey.Session)).ToArray());
+        return new ImportTemplate(requested.ToArray(), defaults(label, call.Get(NewKey.SessionOption)).ToArray());
     }
 }

@@ -93,19 +93,19 @@ internal static class RawKeyFile
         }
 
         // In UTF-8, the letters of the alphabets from Latin to Arabic have only bytes below 0xE0.
-        var isAlphabetic = hasUtf16Mark && CountFrom(0xE0, asUtf8) == 0;
-        var isMostlyAscii = CountFrom(0x80, asUtf8) <= asUtf8.Length / 2;
+        var isAlphabetic = hasUtf16Mark && CountBytesAtLeast(0xE0, asUtf8) == 0;
+        var isMostlyAscii = CountBytesAtLeast(0x80, asUtf8) <= asUtf8.Length / 2;
         return IsPrintable(asUtf8) && Utf8.IsValid(asUtf8) && (isAlphabetic || isMostlyAscii);
     }
 
     // ASCII with a few other characters. About one in 14,000 random keys of 16 bytes also passes, which only causes a note.
     private static bool IsLatin1(ReadOnlySpan<byte> text)
     {
-        var nonAscii = CountFrom(0x80, text);
+        var nonAscii = CountBytesAtLeast(0x80, text);
         return nonAscii < text.Length && nonAscii <= Math.Max(2, text.Length / 6);
     }
 
-    private static int CountFrom(byte minValue, ReadOnlySpan<byte> text)
+    private static int CountBytesAtLeast(byte minValue, ReadOnlySpan<byte> text)
     {
         var count = 0;
         foreach (var value in text)

@@ -34,7 +34,12 @@ internal static class SecureImport
         {
             var attributes = await session.GetAttributesAsync(pair.PublicHandle, [Cka.EcPoint], cancel);
             var (ownPoint, wrapped) = Wrap(AttributeValue.WithoutOctetString((attributes[0].Value ?? default).Span), key.Bytes);
-            var agreed = await session.DeriveKeyAsync(Mechanisms.EcdhX963Sha256(ownPoint, SharedInfo), pair.PrivateHandle, AgreedKey().ToArray(), cancel);
+            var agreed = await session.DeriveKeyAsync(
+                Mechanisms.EcdhX963Sha256(ownPoint, SharedInfo),
+                pair.PrivateHandle,
+                AgreedKeyTemplate().ToArray(),
+                cancel
+            );
             temporary.Add(agreed);
             return await session.UnwrapKeyAsync(Mechanisms.Plain(Ckm.AesKeyWrapKwp), agreed, wrapped, template, cancel);
         }
@@ -47,7 +52,7 @@ internal static class SecureImport
         }
     }
 
-    private static AttributeList AgreedKey() =>
+    private static AttributeList AgreedKeyTemplate() =>
         new AttributeList()
             .Set(Cka.Class, KeyClass.Secret.Number)
             .Set(Cka.KeyType, KeyKind.Aes.Number)

@@ -64,16 +64,16 @@ internal static class InteractiveCommand
     // As in a shell, a line that ends with a backslash continues on the next line.
     private static string? ReadLine(CommandShell shell, LineEditor editor)
     {
-        var line = ReadPart(editor, PromptText(shell));
-        while (line is not null && WordSplitter.GoesOn(line))
+        var line = ReadPhysicalLine(editor, PromptText(shell));
+        while (line is not null && WordSplitter.ContinuesOnNextLine(line))
         {
-            line = line[..^1] + ReadPart(editor, "> ");
+            line = line[..^1] + ReadPhysicalLine(editor, "> ");
         }
 
         return line;
     }
 
-    private static string? ReadPart(LineEditor editor, string prompt) =>
+    private static string? ReadPhysicalLine(LineEditor editor, string prompt) =>
         Console.IsInputRedirected || Console.IsOutputRedirected ? Console.In.ReadLine() : editor.Read(prompt);
 
     private static string PromptText(CommandShell shell)

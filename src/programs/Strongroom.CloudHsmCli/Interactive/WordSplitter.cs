@@ -14,7 +14,7 @@ internal static class WordSplitter
     /// Whether the line ends with a backslash that is not escaped by another one. Always false if the line is longer than
     /// <see cref="Split"/> accepts. On Windows, the backslash must follow a space.
     /// </summary>
-    public static bool GoesOn(string line)
+    public static bool ContinuesOnNextLine(string line)
     {
         var trailingBackslashes = line.Length - line.AsSpan().TrimEnd('\\').Length;
         var endsAsOnWindows = line.EndsWith(" \\", StringComparison.Ordinal);

@@ -6,13 +6,13 @@ namespace Strongroom.CloudHsmCli.Keys;
 internal static class ConditionTokens
 {
     /// <summary>The first character of a token that was quoted, so that 'and' can be a label.</summary>
-    public const char Quoted = '\0';
+    public const char QuotedMarker = '\0';
 
     private const int MaxLength = 4096;
-    private const string Signs = "()=!<>,";
+    private const string Punctuation = "()=!<>,";
 
     /// <summary>Whether a token is neither a word nor a quoted value.</summary>
-    public static bool IsSign(string token) => Signs.Contains(token[0], StringComparison.Ordinal);
+    public static bool IsPunctuation(string token) => Punctuation.Contains(token[0], StringComparison.Ordinal);
 
     public static IReadOnlyList<string> Split(string text)
     {
@@ -33,7 +33,7 @@ internal static class ConditionTokens
             {
                 tokens.Add(ReadQuoted(text, ref i));
             }
-            else if (Signs.Contains(text[i], StringComparison.Ordinal))
+            else if (Punctuation.Contains(text[i], StringComparison.Ordinal))
             {
                 var length = text.AsSpan(i) is ['=' or '!' or '<' or '>', '=', ..] ? 2 : 1; // ==, !=, <= or >=
                 tokens.Add(text.Substring(i, length));
@@ -42,7 +42,7 @@ internal static class ConditionTokens
             else
             {
                 var start = i;
-                while (i < text.Length && !char.IsWhiteSpace(text[i]) && !Signs.Contains(text[i], StringComparison.Ordinal))
+                while (i < text.Length && !char.IsWhiteSpace(text[i]) && !Punctuation.Contains(text[i], StringComparison.Ordinal))
                 {
                     i++;
                 }
@@ -58,7 +58,7 @@ internal static class ConditionTokens
     private static string ReadQuoted(string text, ref int position)
     {
         var mark = text[position++];
-        var value = new StringBuilder().Append(Quoted);
+        var value = new StringBuilder().Append(QuotedMarker);
         for (; position < text.Length; position++)
         {
             if (text[position] != mark)

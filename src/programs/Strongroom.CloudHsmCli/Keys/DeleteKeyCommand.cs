@@ -14,7 +14,7 @@ internal static class DeleteKeyCommand
         var filter = KeyFilter.Parse(call.Need(Filter));
         var session = await call.SessionAsync();
         var key = await filter.FindOneAsync(session, call.Cancel);
-        await ApprovalFile.ShowAsync(call);
+        await ApprovalFile.SendIfGivenAsync(call);
         await session.DestroyObjectAsync(key, call.Cancel);
         return Call.Message("Key deleted successfully");
     }

@@ -19,7 +19,7 @@ internal static class ExportKeyCommand
     private static readonly Option<string[]> Wrapping = CommonOptions.Filter("--wrapping-filter", required: false);
     private static readonly Option<string?> Recipient = new("--recipient") { Description = "the recipient's RSA public key, PEM", HelpName = "PATH" };
     private static readonly Option<string> Path = CommonOptions.Path("the file for the wrapped key");
-    private static readonly Option<string?> WrappingApproval = ApprovalFile.Named("--wrapping-approval", "the wrapping key");
+    private static readonly Option<string?> WrappingApproval = ApprovalFile.CreateOption("--wrapping-approval", "the wrapping key");
     private static readonly Option<string> Hash = new Option<string>("--hash-function")
     {
         Description = "the hash of OAEP and its mask",
@@ -59,14 +59,14 @@ internal static class ExportKeyCommand
             : await session.CreateObjectAsync(SessionKeyTemplate(recipientKey), call.Cancel);
         try
         {
-            var (name, mechanism) = await ChooseAsync(call, session, wrappingKey);
-            await ApprovalFile.ShowAsync(call, WrappingApproval);
-            await ApprovalFile.ShowAsync(call);
+            var (name, mechanism) = await ChooseMechanismAsync(call, session, wrappingKey);
+            await ApprovalFile.SendIfGivenAsync(call, WrappingApproval);
+            await ApprovalFile.SendIfGivenAsync(call);
             var reply = await session.WrapKeyAsync(mechanism, wrappingKey, key, call.Cancel);
             DurableFile.WriteOutput(call.Need(Path), reply.Wrapped.Span); // The user may delete the key next, so the file must be safely on disk.
             return new JsonObject
             {
-                ["key-reference"] = KeyReference.Text(key),
+                ["key-reference"] = KeyReference.Format(key),
                 ["method"] = name,
                 ["path"] = call.Need(Path),
                 ["message"] = "Key exported successfully",
@@ -81,7 +81,7 @@ internal static class ExportKeyCommand
         }
     }
 
-    private static async Task<(string Name, WireMechanism Mechanism)> ChooseAsync(Call call, HsmSession session, ulong wrappingKey)
+    private static async Task<(string Name, WireMechanism Mechanism)> ChooseMechanismAsync(Call call, HsmSession session, ulong wrappingKey)
     {
         var hash = HashFunction.Named(call.Need(Hash));
         var attributes = await session.GetAttributesAsync(wrappingKey, [Cka.KeyType], call.Cancel);

@@ -17,5 +17,5 @@ internal static class FindKeysCommand
             [Where, .. ListKeysCommand.PageOptions]
         );
 
-    private static Task<JsonNode> RunAsync(Call call) => ListKeysCommand.PageAsync(call, KeyFilter.Where(SearchCondition.Parse(call.Need(Where))));
+    private static Task<JsonNode> RunAsync(Call call) => ListKeysCommand.ListPageAsync(call, KeyFilter.Where(SearchCondition.Parse(call.Need(Where))));
 }

@@ -54,9 +54,9 @@ internal static class GenerateFileCommand
         var key = await filter.FindOneAsync(session, call.Cancel);
         var text = encoding switch
         {
-            Pem => PublicKeyPem(await PublicKeyAsync(session, key, call.Cancel)),
-            Reference or LegacyReference => await EngineReferenceAsync(session, key, encoding == LegacyReference, call.Cancel),
-            _ => await UriReferenceAsync(session, key, call.Cancel),
+            Pem => PublicKeyPem(await ReadPublicKeyAsync(session, key, call.Cancel)),
+            Reference or LegacyReference => await BuildEngineReferenceAsync(session, key, encoding == LegacyReference, call.Cancel),
+            _ => await BuildUriReferenceAsync(session, key, call.Cancel),
         };
         await File.WriteAllTextAsync(call.Need(Path), text, call.Cancel);
         return AnswerFor(encoding, text);
@@ -76,39 +76,41 @@ internal static class GenerateFileCommand
 
     private static string PublicKeyPem(ReadOnlyMemory<byte> info) => PemEncoding.WriteString("PUBLIC KEY", info.Span) + "\n";
 
-    private static async Task<ReadOnlyMemory<byte>> PublicKeyAsync(HsmSession session, ulong key, CancellationToken cancel)
+    private static async Task<ReadOnlyMemory<byte>> ReadPublicKeyAsync(HsmSession session, ulong key, CancellationToken cancel)
     {
         var results = await session.GetAttributesAsync(key, [Cka.PublicKeyInfo], cancel);
-        return results is [{ Value: { Length: > 0 } info }] ? info : throw new CommandRefusedException($"The key {KeyReference.Text(key)} has no public part");
+        return results is [{ Value: { Length: > 0 } info }]
+            ? info
+            : throw new CommandRefusedException($"The key {KeyReference.Format(key)} has no public part");
     }
 
-    private static async Task<string> EngineReferenceAsync(HsmSession session, ulong key, bool legacy, CancellationToken cancel)
+    private static async Task<string> BuildEngineReferenceAsync(HsmSession session, ulong key, bool legacy, CancellationToken cancel)
     {
         var results = await session.GetAttributesAsync(key, [Cka.Class], cancel);
-        CheckPrivate(key, results[0]);
-        return ReferencePem.Write(key, await PublicKeyAsync(session, key, cancel), legacy)
-            ?? throw new CommandRefusedException($"The key {KeyReference.Text(key)} is neither an RSA nor an EC key; {CloudHsmReference} is for other kinds");
+        RequirePrivateKey(key, results[0]);
+        return ReferencePem.Write(key, await ReadPublicKeyAsync(session, key, cancel), legacy)
+            ?? throw new CommandRefusedException($"The key {KeyReference.Format(key)} is neither an RSA nor an EC key; {CloudHsmReference} is for other kinds");
     }
 
-    private static void CheckPrivate(ulong key, WireAttributeResult keyClass)
+    private static void RequirePrivateKey(ulong key, WireAttributeResult keyClass)
     {
         if (AttributeValue.ReadNumber((keyClass.Value ?? default).Span) != KeyClass.Private.Number)
         {
-            throw new CommandRefusedException($"The key {KeyReference.Text(key)} is not a private key. Only private keys have references");
+            throw new CommandRefusedException($"The key {KeyReference.Format(key)} is not a private key. Only private keys have references");
         }
     }
 
     // Returns a cloudhsm-reference-pem file: the PKCS#11 URI as text and as PEM, then our provider's key reference.
-    private static async Task<string> UriReferenceAsync(HsmSession session, ulong key, CancellationToken cancel)
+    private static async Task<string> BuildUriReferenceAsync(HsmSession session, ulong key, CancellationToken cancel)
     {
         var results = await session.GetAttributesAsync(key, [Cka.Class, Cka.Label, Cka.Id, Cka.PublicKeyInfo], cancel);
-        CheckPrivate(key, results[0]);
+        RequirePrivateKey(key, results[0]);
         var label = results[1].Value ?? default;
         var id = results[2].Value ?? default;
         var publicKeyInfo = results[3].Value ?? default;
         if (label.IsEmpty && id.IsEmpty)
         {
-            throw new CommandRefusedException($"The key {KeyReference.Text(key)} has neither label nor id, so a reference can't name it");
+            throw new CommandRefusedException($"The key {KeyReference.Format(key)} has neither label nor id, so a reference can't name it");
         }
 
         // The label and id may not be unique, because other users can share keys with any label and id.
@@ -121,7 +123,7 @@ internal static class GenerateFileCommand
         if (await session.FindAsync(namesTemplate, cancel) is { Count: > 1 } several)
         {
             throw new CommandRefusedException(
-                $"{several.Count} private keys have this label and id, and programs would take any of them for the key that the reference names. Give the key an id of its own: key set-attribute --filter key-reference={KeyReference.Text(key)} --name id --value 0x…"
+                $"{several.Count} private keys have this label and id, and programs would take any of them for the key that the reference names. Give the key an id of its own: key set-attribute --filter key-reference={KeyReference.Format(key)} --name id --value 0x…"
             );
         }
 
@@ -136,11 +138,11 @@ internal static class GenerateFileCommand
         ];
         var uri = "pkcs11:" + string.Join(';', parts);
         var reference = publicKeyInfo.IsEmpty ? "" : KeyReferencePem.Write(key, publicKeyInfo.Span);
-        return $"{uri}\n{PemEncoding.WriteString("PKCS#11 PROVIDER URI", Encoded(uri))}\n{reference}";
+        return $"{uri}\n{PemEncoding.WriteString("PKCS#11 PROVIDER URI", EncodeProviderUri(uri))}\n{reference}";
     }
 
     // The format that pkcs11-provider reads: SEQUENCE { VisibleString, UTF8String }.
-    private static byte[] Encoded(string uri)
+    private static byte[] EncodeProviderUri(string uri)
     {
         var writer = new AsnWriter(AsnEncodingRules.DER);
         using (writer.PushSequence())

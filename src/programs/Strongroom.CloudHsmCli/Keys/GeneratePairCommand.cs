@@ -10,8 +10,8 @@ internal static class GeneratePairCommand
 {
     private const ulong MinExponent = 65537;
 
-    private static readonly Option<string> PublicLabel = NewKey.Label("--public-label");
-    private static readonly Option<string> PrivateLabel = NewKey.Label("--private-label");
+    private static readonly Option<string> PublicLabel = NewKey.LabelOption("--public-label");
+    private static readonly Option<string> PrivateLabel = NewKey.LabelOption("--private-label");
     private static readonly Option<string[]> PublicAttributes = CommonOptions.Attributes("--public-attributes");
     private static readonly Option<string[]> PrivateAttributes = CommonOptions.Attributes("--private-attributes");
     private static readonly Option<ulong> ModulusBits = CommonOptions.Required<ulong>("--modulus-size-bits", "2048 to 4096, a multiple of 256", "N");
@@ -26,7 +26,7 @@ internal static class GeneratePairCommand
 
     public static IEnumerable<Command> CreateAll(CommandShell shell)
     {
-        Option[] common = [PublicLabel, PrivateLabel, NewKey.Session, PublicAttributes, PrivateAttributes, .. NewKey.TermsOptions(ofPair: true)];
+        Option[] common = [PublicLabel, PrivateLabel, NewKey.SessionOption, PublicAttributes, PrivateAttributes, .. NewKey.TermsOptions(ofPair: true)];
         yield return shell.Define("rsa", "Generate an RSA key pair", RsaAsync, [ModulusBits, Exponent, .. common]);
         yield return shell.Define("ec", "Generate a key pair on an elliptic curve", EcAsync, [CurveName, .. common]);
         yield return shell.Define("ml-dsa", "Generate an ML-DSA key pair", MlDsaAsync, [MlDsaAlgorithm, .. common]);
@@ -54,16 +54,16 @@ internal static class GeneratePairCommand
 
     private static async Task<JsonNode> GenerateAsync(Call call, ulong mechanism, params WireAttribute[] parameters)
     {
-        var isSession = call.Get(NewKey.Session);
-        var publicTemplate = NewKey.Public(call.Need(PublicLabel), isSession).Set(call.Get(PublicAttributes) ?? []);
-        var privateTemplate = NewKey.Private(call.Need(PrivateLabel), isSession).Set(call.Get(PrivateAttributes) ?? []);
+        var isSession = call.Get(NewKey.SessionOption);
+        var publicTemplate = NewKey.PublicKeyDefaults(call.Need(PublicLabel), isSession).Set(call.Get(PublicAttributes) ?? []);
+        var privateTemplate = NewKey.PrivateKeyDefaults(call.Need(PrivateLabel), isSession).Set(call.Get(PrivateAttributes) ?? []);
         publicTemplate.Set(parameters);
         var session = await call.SessionAsync();
         var pair = await session.GenerateKeyPairAsync(
             Mechanisms.Plain(mechanism),
             publicTemplate.ToArray(),
             privateTemplate.ToArray(),
-            NewKey.Terms(call, ofPair: true),
+            NewKey.ReadTerms(call, ofPair: true),
             call.Cancel
         );
         return new JsonObject

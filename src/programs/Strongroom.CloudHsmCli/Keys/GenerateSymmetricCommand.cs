@@ -6,7 +6,7 @@ namespace Strongroom.CloudHsmCli.Keys;
 /// <summary>key generate-symmetric: generates a secret key in the HSM.</summary>
 internal static class GenerateSymmetricCommand
 {
-    private static readonly Option<string> Label = NewKey.Label();
+    private static readonly Option<string> Label = NewKey.LabelOption();
     private static readonly Option<ulong> Length = CommonOptions.Required<ulong>("--key-length-bytes", "length of the key in bytes", "N");
     private static readonly Option<string[]> Attributes = CommonOptions.Attributes();
 
@@ -17,13 +17,16 @@ internal static class GenerateSymmetricCommand
     }
 
     private static Command Create(CommandShell shell, string name, string description, ulong mechanism) =>
-        shell.Define(name, description, call => RunAsync(call, mechanism), [Label, Length, NewKey.Session, Attributes, .. NewKey.TermsOptions()]);
+        shell.Define(name, description, call => RunAsync(call, mechanism), [Label, Length, NewKey.SessionOption, Attributes, .. NewKey.TermsOptions()]);
 
     private static async Task<JsonNode> RunAsync(Call call, ulong mechanism)
     {
-        var template = NewKey.Secret(call.Need(Label), call.Get(NewKey.Session)).Set(Cka.ValueLen, call.Need(Length)).Set(call.Get(Attributes) ?? []);
+        var template = NewKey
+            .SecretKeyDefaults(call.Need(Label), call.Get(NewKey.SessionOption))
+            .Set(Cka.ValueLen, call.Need(Length))
+            .Set(call.Get(Attributes) ?? []);
         var session = await call.SessionAsync();
-        var key = await session.GenerateKeyAsync(Mechanisms.Plain(mechanism), template.ToArray(), NewKey.Terms(call), call.Cancel);
+        var key = await session.GenerateKeyAsync(Mechanisms.Plain(mechanism), template.ToArray(), NewKey.ReadTerms(call), call.Cancel);
         return new JsonObject { ["key"] = await KeyView.ReadAsync(session, key, call.Cancel) };
     }
 }

@@ -11,7 +11,7 @@ internal static class ImportPemCommand
     private const string RsaPublic = "rsa-public";
 
     private static readonly Option<string> Path = CommonOptions.Path("the PEM file");
-    private static readonly Option<string> Label = NewKey.Label();
+    private static readonly Option<string> Label = NewKey.LabelOption();
     private static readonly Option<string> KeyTypeClass = CommonOptions.OneOf(
         "--key-type-class",
         "the type of the key in the file",
@@ -23,12 +23,12 @@ internal static class ImportPemCommand
     private static readonly Option<string[]> Attributes = CommonOptions.Attributes();
 
     public static Command Create(CommandShell shell) =>
-        shell.Define("pem", "Import a public key from a PEM file", RunAsync, Path, Label, KeyTypeClass, NewKey.Session, Attributes);
+        shell.Define("pem", "Import a public key from a PEM file", RunAsync, Path, Label, KeyTypeClass, NewKey.SessionOption, Attributes);
 
     private static async Task<JsonNode> RunAsync(Call call)
     {
         var path = call.Need(Path);
-        var template = NewKey.Public(call.Need(Label), call.Get(NewKey.Session)).Set(Cka.Class, KeyClass.Public.Number);
+        var template = NewKey.PublicKeyDefaults(call.Need(Label), call.Get(NewKey.SessionOption)).Set(Cka.Class, KeyClass.Public.Number);
         ulong[] wanted = call.Need(KeyTypeClass) == RsaPublic ? [Ckk.Rsa] : [Ckk.Ec, Ckk.EcEdwards, Ckk.EcMontgomery];
         template.Set(SecretFile.ReadPublicKey(path, wanted)).Set(call.Get(Attributes) ?? []);
         var session = await call.SessionAsync();

@@ -29,7 +29,7 @@ internal sealed class KeyFilter(ulong? handle, WireQueryTerm[] query)
         }
 
         var query = new QueryBuilder();
-        foreach (var (index, (attribute, value)) in AttributeList.Split(terms.Select(AttributeTerm)).Index())
+        foreach (var (index, (attribute, value)) in AttributeList.Split(terms.Select(StripAttributePrefix)).Index())
         {
             query.Equal(attribute, value);
             if (index > 0)
@@ -90,11 +90,13 @@ internal sealed class KeyFilter(ulong? handle, WireQueryTerm[] query)
 
     private static ulong PageSize(int count) => (ulong)Math.Min(count, ClusterLimits.MaxSearchPage);
 
-    private static string AttributeTerm(string term) =>
+    private static string StripAttributePrefix(string term) =>
         term.StartsWith(AttributePrefix, StringComparison.Ordinal)
             ? term[AttributePrefix.Length..]
             : throw new CommandRefusedException($"A filter is key-reference=0x… or attr.NAME=VALUE, not {term}");
 
     private static ulong ParseReference(string text) =>
-        FilterText.TryNumber(text, out var number) ? number : throw new CommandRefusedException($"A key-reference is a number, 0x… or decimal, not {text}");
+        FilterText.TryParseNumber(text, out var number)
+            ? number
+            : throw new CommandRefusedException($"A key-reference is a number, 0x… or decimal, not {text}");
 }

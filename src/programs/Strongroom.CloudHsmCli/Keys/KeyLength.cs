@@ -10,15 +10,15 @@ namespace Strongroom.CloudHsmCli.Keys;
 /// </summary>
 internal static class KeyLength
 {
-    private const int Pkcs8OfEd25519 = 48; // RFC 8410, section 7
+    private const int Ed25519Pkcs8Length = 48; // RFC 8410, section 7
 
     // The lengths of fixed fields in DER.
-    private const int Version = 3;
-    private const int RsaOidAndNull = 13;
-    private const int EcOid = 9;
+    private const int VersionLength = 3;
+    private const int RsaAlgorithmLength = 13;
+    private const int EcOidLength = 9;
 
     // FIPS 204, table 2: the lengths of the public and the private key in bytes.
-    private static readonly Dictionary<ulong, (int Public, int Private)> MlDsa = new()
+    private static readonly Dictionary<ulong, (int Public, int Private)> MlDsaLengths = new()
     {
         [1] = (1312, 2560),
         [2] = (1952, 4032),
@@ -27,12 +27,12 @@ internal static class KeyLength
 
     /// <summary>Returns the value of key-length-bytes, or null if it can't be computed.</summary>
     /// <param name="read">Returns the value of an attribute, or an empty value if the key does not have it.</param>
-    public static JsonNode? Of(Func<ulong, ReadOnlyMemory<byte>> read)
+    public static JsonNode? Compute(Func<ulong, ReadOnlyMemory<byte>> read)
     {
         var isPrivate = AttributeValue.ReadNumber(read(Cka.Class).Span) == KeyClass.Private.Number;
         if (read(Cka.Modulus) is { Length: > 0 } modulus)
         {
-            return isPrivate ? Pkcs8OfRsa(modulus.Length, read(Cka.PublicExponent).Length) : 2 * modulus.Length;
+            return isPrivate ? RsaPkcs8Length(modulus.Length, read(Cka.PublicExponent).Length) : 2 * modulus.Length;
         }
 
         if (read(Cka.EcParams) is { Length: > 0 } curve)
@@ -48,10 +48,10 @@ internal static class KeyLength
                 return pointLength;
             }
 
-            return Curve.Of(curve.Span) is { IsEdwards: true } ? Pkcs8OfEd25519 : Pkcs8OfEc(curve.Length, pointLength);
+            return Curve.Of(curve.Span) is { IsEdwards: true } ? Ed25519Pkcs8Length : EcPkcs8Length(curve.Length, pointLength);
         }
 
-        if (read(Cka.ParameterSet) is { Length: > 0 } set && MlDsa.TryGetValue(AttributeValue.ReadNumber(set.Span), out var sizes))
+        if (read(Cka.ParameterSet) is { Length: > 0 } set && MlDsaLengths.TryGetValue(AttributeValue.ReadNumber(set.Span), out var sizes))
         {
             return isPrivate ? sizes.Private : sizes.Public;
         }
@@ -61,26 +61,26 @@ internal static class KeyLength
 
     // Estimates the length of an RSAPrivateKey (RFC 8017, A.1.2) in PKCS#8. DER adds a zero byte to an integer whose
     // highest bit is set. That is always so for the modulus and the primes, and is assumed for half of the others.
-    private static int Pkcs8OfRsa(int modulusLength, int exponentLength)
+    private static int RsaPkcs8Length(int modulusLength, int exponentLength)
     {
         var prime = modulusLength / 2;
         var publicExponent = Math.Max(exponentLength, 1);
         int[] lengths = [modulusLength + 1, publicExponent, modulusLength + 1, prime + 1, prime + 1, prime + 1, prime, prime];
-        return Pkcs8(RsaOidAndNull, Der(Version + lengths.Sum(Der)));
+        return Pkcs8Length(RsaAlgorithmLength, DerLength(VersionLength + lengths.Sum(DerLength)));
     }
 
     // ECPrivateKey (RFC 5915).
-    private static int Pkcs8OfEc(int curveLength, int pointLength)
+    private static int EcPkcs8Length(int curveLength, int pointLength)
     {
-        var privateKey = Der((pointLength - 1) / 2); // It is as long as one coordinate.
-        var publicKey = Der(Der(1 + pointLength)); // A tagged BIT STRING, whose first byte counts the unused bits.
-        return Pkcs8(EcOid + curveLength, Der(Version + privateKey + publicKey));
+        var privateKey = DerLength((pointLength - 1) / 2); // It is as long as one coordinate.
+        var publicKey = DerLength(DerLength(1 + pointLength)); // A tagged BIT STRING, whose first byte counts the unused bits.
+        return Pkcs8Length(EcOidLength + curveLength, DerLength(VersionLength + privateKey + publicKey));
     }
 
-    private static int Pkcs8(int algorithm, int key) => Der(Version + Der(algorithm) + Der(key));
+    private static int Pkcs8Length(int algorithm, int key) => DerLength(VersionLength + DerLength(algorithm) + DerLength(key));
 
     // Returns the length of a DER value with its header. No key has 64 KiB.
-    private static int Der(int content) =>
+    private static int DerLength(int content) =>
         content switch
         {
             < 0x80 => 2 + content,

@@ -7,7 +7,7 @@ namespace Strongroom.CloudHsmCli.Keys;
 internal static class KeyView
 {
     // The maximum number of concurrent requests on the connection.
-    private const int Batch = 128;
+    private const int BatchSize = 128;
 
     public static ulong[] Types { get; } = [.. KeyAttribute.All.Select(attribute => attribute.Type)];
 
@@ -16,68 +16,68 @@ internal static class KeyView
     public static async Task<JsonObject> ReadAsync(HsmSession session, ulong handle, CancellationToken cancel)
     {
         var attributes = await session.GetAttributesAsync(handle, Types, cancel);
-        return await WholeAsync(session, new WireFoundKey(handle, attributes), cancel);
+        return await DescribeFullyAsync(session, new WireFoundKey(handle, attributes), cancel);
     }
 
     /// <summary>Returns all details of keys whose <see cref="Types"/> have already been read.</summary>
-    public static async Task<IReadOnlyList<JsonObject>> WholeAsync(HsmSession session, IReadOnlyList<WireFoundKey> keys, CancellationToken cancel)
+    public static async Task<IReadOnlyList<JsonObject>> DescribeFullyAsync(HsmSession session, IReadOnlyList<WireFoundKey> keys, CancellationToken cancel)
     {
         var whole = new List<JsonObject>(keys.Count);
-        foreach (var batch in keys.Chunk(Batch))
+        foreach (var batch in keys.Chunk(BatchSize))
         {
-            whole.AddRange(await Task.WhenAll(batch.Select(key => WholeAsync(session, key, cancel))));
+            whole.AddRange(await Task.WhenAll(batch.Select(key => DescribeFullyAsync(session, key, cancel))));
         }
 
         return whole;
     }
 
-    private static async Task<JsonObject> WholeAsync(HsmSession session, WireFoundKey key, CancellationToken cancel)
+    private static async Task<JsonObject> DescribeFullyAsync(HsmSession session, WireFoundKey key, CancellationToken cancel)
     {
         var info = await session.Client.GetKeyInfoAsync(key.Handle, cancel);
         var values = key.Attributes.Where(result => result.Value is not null || result.Nested is not null).ToDictionary(result => result.Type);
         return new JsonObject
         {
-            ["key-reference"] = KeyReference.Text(key.Handle),
-            ["key-info"] = Info(info, values),
-            ["attributes"] = Attributes(values),
+            ["key-reference"] = KeyReference.Format(key.Handle),
+            ["key-info"] = DescribeKeyInfo(info, values),
+            ["attributes"] = DescribeAttributes(values),
         };
     }
 
     /// <summary>Returns only the reference and the label, as `key list` prints them without --verbose.</summary>
-    public static JsonObject Brief(ulong handle, WireAttributeResult[] results)
+    public static JsonObject DescribeBriefly(ulong handle, WireAttributeResult[] results)
     {
         var label = Array.Find(results, result => result.Type == Cka.Label).Value.GetValueOrDefault();
         var attributes = new JsonObject { ["label"] = System.Text.Encoding.UTF8.GetString(label.Span) };
-        return new JsonObject { ["key-reference"] = KeyReference.Text(handle), ["attributes"] = attributes };
+        return new JsonObject { ["key-reference"] = KeyReference.Format(handle), ["attributes"] = attributes };
     }
 
     /// <summary>
     /// Returns the value to print for a flag that a key does not have. In PKCS#11, a public key does not have attributes such as sensitive
     /// or extractable, but CloudHSM prints them for every key.
     /// </summary>
-    public static bool OfAbsent(KeyAttribute flag) => flag.Type == Cka.Extractable;
+    public static bool ValueOfAbsentFlag(KeyAttribute flag) => flag.Type == Cka.Extractable;
 
-    private static JsonObject Info(in GetKeyInfoReply info, Dictionary<ulong, WireAttributeResult> values)
+    private static JsonObject DescribeKeyInfo(in GetKeyInfoReply info, Dictionary<ulong, WireAttributeResult> values)
     {
         var isTokenKey = values.GetValueOrDefault(Cka.Token).Value is { Span: [not 0] };
         return new JsonObject
         {
-            ["key-owners"] = new JsonArray(User(info.Owner)),
-            ["shared-users"] = new JsonArray([.. info.SharedWith.Select(user => User(user.Name))]),
+            ["key-owners"] = new JsonArray(DescribeUser(info.Owner)),
+            ["shared-users"] = new JsonArray([.. info.SharedWith.Select(user => DescribeUser(user.Name))]),
             ["key-quorum-values"] = new JsonObject { ["manage-key-quorum-value"] = info.ManageQuorum, ["use-key-quorum-value"] = info.UseQuorum },
             ["cluster-coverage"] = isTokenKey ? "full" : "session",
         };
     }
 
     // All HSMs of a cluster have the same keys and shares, so the coverage is always "full".
-    private static JsonObject User(string name) => new() { ["username"] = name, ["key-coverage"] = "full" };
+    private static JsonObject DescribeUser(string name) => new() { ["username"] = name, ["key-coverage"] = "full" };
 
-    private static JsonObject Attributes(Dictionary<ulong, WireAttributeResult> values)
+    private static JsonObject DescribeAttributes(Dictionary<ulong, WireAttributeResult> values)
     {
         var json = new JsonObject();
         foreach (var attribute in KeyAttribute.All)
         {
-            if (Print(attribute, values) is { } printed)
+            if (FormatAttribute(attribute, values) is { } printed)
             {
                 json[attribute.Name] = printed;
             }
@@ -86,7 +86,7 @@ internal static class KeyView
         return json;
     }
 
-    private static JsonNode? Print(KeyAttribute attribute, Dictionary<ulong, WireAttributeResult> values)
+    private static JsonNode? FormatAttribute(KeyAttribute attribute, Dictionary<ulong, WireAttributeResult> values)
     {
         if (values.TryGetValue(attribute.Type, out var result))
         {
@@ -96,7 +96,7 @@ internal static class KeyView
             }
 
             var bytes = result.Value!.Value;
-            return attribute.MayBeAbsent && bytes.IsEmpty ? null : AttributeValue.Print(attribute, bytes.Span);
+            return attribute.MayBeAbsent && bytes.IsEmpty ? null : AttributeValue.ToJson(attribute, bytes.Span);
         }
 
         // The key lacks the attribute. CloudHSM still prints some of them, and null omits the others.
@@ -104,8 +104,8 @@ internal static class KeyView
         {
             Cka.Label => "",
             Cka.Id => "0x",
-            Cka.ValueLen => KeyLength.Of(type => values.GetValueOrDefault(type).Value ?? default),
-            _ when attribute.Form == AttributeForm.Flag => OfAbsent(attribute),
+            Cka.ValueLen => KeyLength.Compute(type => values.GetValueOrDefault(type).Value ?? default),
+            _ when attribute.Form == AttributeForm.Flag => ValueOfAbsentFlag(attribute),
             _ => null,
         };
     }

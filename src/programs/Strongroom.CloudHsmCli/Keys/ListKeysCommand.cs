@@ -21,9 +21,9 @@ internal static class ListKeysCommand
     public static Command Create(CommandShell shell) => shell.Define("list", "List keys", RunAsync, [Filter, .. PageOptions]);
 
     private static Task<JsonNode> RunAsync(Call call) =>
-        PageAsync(call, call.Get(Filter) is { Length: > 0 } terms ? KeyFilter.Parse(terms) : KeyFilter.Everything);
+        ListPageAsync(call, call.Get(Filter) is { Length: > 0 } terms ? KeyFilter.Parse(terms) : KeyFilter.Everything);
 
-    public static async Task<JsonNode> PageAsync(Call call, KeyFilter filter)
+    public static async Task<JsonNode> ListPageAsync(Call call, KeyFilter filter)
     {
         var start = ParseToken(call.Get(StartingToken) ?? "0");
         var count = call.Get(MaxItems);
@@ -38,7 +38,9 @@ internal static class ListKeysCommand
 
         // An older HSM hides most attributes from admins, CKA_LOCAL among them. They must not be printed as false.
         showsDetails &= keys.All(key => key.Attributes.Any(result => result is { Type: Cka.Local, Value: not null }));
-        var shown = showsDetails ? await KeyView.WholeAsync(session, keys, call.Cancel) : [.. keys.Select(key => KeyView.Brief(key.Handle, key.Attributes))];
+        var shown = showsDetails
+            ? await KeyView.DescribeFullyAsync(session, keys, call.Cancel)
+            : [.. keys.Select(key => KeyView.DescribeBriefly(key.Handle, key.Attributes))];
         var answer = new JsonObject
         {
             ["matched_keys"] = new JsonArray([.. shown]),

@@ -9,36 +9,37 @@ namespace Strongroom.CloudHsmCli.Keys;
 /// </summary>
 internal static class NewKey
 {
-    public static Option<string> Label(string name = "--label") => CommonOptions.Required<string>(name, "the key's label", "LABEL");
+    public static Option<string> LabelOption(string name = "--label") => CommonOptions.Required<string>(name, "the key's label", "LABEL");
 
-    public static Option<bool> Session { get; } = new("--session") { Description = "create a session key, which exists on one HSM and ends with this login" };
+    public static Option<bool> SessionOption { get; } =
+        new("--session") { Description = "create a session key, which exists on one HSM and ends with this login" };
 
     public static Option<string[]> ShareWith { get; } =
         CommonOptions.Several("--share-crypto-users", "crypto users who may use the new key", "USERNAME", required: false);
 
-    private static readonly Option<ulong> ManageQuorum = Quorum("--manage-key-quorum-value", "managing the key");
-    private static readonly Option<ulong> UseQuorum = Quorum("--use-key-quorum-value", "using the key");
-    private static readonly Option<ulong> ManagePrivateQuorum = Quorum("--manage-private-key-quorum-value", "managing the private key");
-    private static readonly Option<ulong> UsePrivateQuorum = Quorum("--use-private-key-quorum-value", "using the private key");
+    private static readonly Option<ulong> ManageQuorum = QuorumOption("--manage-key-quorum-value", "managing the key");
+    private static readonly Option<ulong> UseQuorum = QuorumOption("--use-key-quorum-value", "using the key");
+    private static readonly Option<ulong> ManagePrivateQuorum = QuorumOption("--manage-private-key-quorum-value", "managing the private key");
+    private static readonly Option<ulong> UsePrivateQuorum = QuorumOption("--use-private-key-quorum-value", "using the private key");
 
     /// <summary>Returns the options for sharing and approvals of a new key, or of a pair's private key.</summary>
     public static Option[] TermsOptions(bool ofPair = false) =>
         ofPair ? [ShareWith, ManagePrivateQuorum, UsePrivateQuorum] : [ShareWith, ManageQuorum, UseQuorum];
 
     /// <summary>Returns the users who share the new key, and how many approvals its use and management need.</summary>
-    public static KeyTerms Terms(Call call, bool ofPair = false) =>
+    public static KeyTerms ReadTerms(Call call, bool ofPair = false) =>
         new(
             [.. (call.Get(ShareWith) ?? []).Select(name => name.ToLowerInvariant())],
             call.Get(ofPair ? ManagePrivateQuorum : ManageQuorum),
             call.Get(ofPair ? UsePrivateQuorum : UseQuorum)
         );
 
-    private static Option<ulong> Quorum(string name, string what) =>
+    private static Option<ulong> QuorumOption(string name, string what) =>
         new(name) { Description = $"approvals needed for {what}: 0, or 2 to 8 and at most the number of the key's users", HelpName = "N" };
 
     /// <summary>Returns the template of a secret key. By default it can sign and verify.</summary>
-    public static AttributeList Secret(string label, bool session) =>
-        Common(label, session)
+    public static AttributeList SecretKeyDefaults(string label, bool session) =>
+        CommonDefaults(label, session)
             .Set(Cka.Private, true)
             .Set(Cka.Sensitive, true)
             .Set(Cka.Extractable, true)
@@ -50,8 +51,8 @@ internal static class NewKey
             .Set(Cka.Verify, true);
 
     /// <summary>Returns the template of a private key. By default it can't be used for anything.</summary>
-    public static AttributeList Private(string label, bool session) =>
-        Common(label, session)
+    public static AttributeList PrivateKeyDefaults(string label, bool session) =>
+        CommonDefaults(label, session)
             .Set(Cka.Private, true)
             .Set(Cka.Sensitive, true)
             .Set(Cka.Extractable, true)
@@ -60,9 +61,9 @@ internal static class NewKey
             .Set(Cka.Sign, false);
 
     /// <summary>Returns the template of a public key. By default it can't be used for anything.</summary>
-    public static AttributeList Public(string label, bool session) =>
-        Common(label, session).Set(Cka.Encrypt, false).Set(Cka.Wrap, false).Set(Cka.Verify, false);
+    public static AttributeList PublicKeyDefaults(string label, bool session) =>
+        CommonDefaults(label, session).Set(Cka.Encrypt, false).Set(Cka.Wrap, false).Set(Cka.Verify, false);
 
-    private static AttributeList Common(string label, bool session) =>
+    private static AttributeList CommonDefaults(string label, bool session) =>
         new AttributeList().Set(Cka.Token, !session).Set(Cka.Label, label).Set(Cka.Derive, false);
 }

@@ -12,7 +12,7 @@ internal sealed class QueryBuilder
     /// <summary>Matches keys for which commands print this text as the attribute's value.</summary>
     public QueryBuilder Equal(KeyAttribute attribute, string text)
     {
-        var choices = AttributeValue.Choices(attribute, text);
+        var choices = AttributeValue.EncodeAlternatives(attribute, text);
         Compare(QueryOperator.Equal, attribute, choices[0]);
         foreach (var choice in choices.Skip(1))
         {
@@ -21,25 +21,27 @@ internal sealed class QueryBuilder
 
         // KeyView also prints flags that a key does not have. A search for the printed value must find these keys too.
         var isTrue = choices[0] is [not 0];
-        var matchesAbsent = attribute.Form == AttributeForm.Flag && isTrue == KeyView.OfAbsent(attribute);
+        var matchesAbsent = attribute.Form == AttributeForm.Flag && isTrue == KeyView.ValueOfAbsentFlag(attribute);
         return matchesAbsent ? Present(attribute).Not().Or() : this;
     }
 
     /// <summary>Matches keys whose attribute matches a pattern with * and ?.</summary>
     public QueryBuilder Like(KeyAttribute attribute, string pattern) => Compare(QueryOperator.Like, attribute, System.Text.Encoding.UTF8.GetBytes(pattern));
 
-    public QueryBuilder Below(KeyAttribute attribute, string text) => Compare(QueryOperator.Below, attribute, AttributeValue.Choices(attribute, text)[0]);
+    public QueryBuilder Below(KeyAttribute attribute, string text) =>
+        Compare(QueryOperator.Below, attribute, AttributeValue.EncodeAlternatives(attribute, text)[0]);
 
-    public QueryBuilder Above(KeyAttribute attribute, string text) => Compare(QueryOperator.Above, attribute, AttributeValue.Choices(attribute, text)[0]);
+    public QueryBuilder Above(KeyAttribute attribute, string text) =>
+        Compare(QueryOperator.Above, attribute, AttributeValue.EncodeAlternatives(attribute, text)[0]);
 
     /// <summary>Matches keys that have the attribute with a value that is not empty.</summary>
     public QueryBuilder Present(KeyAttribute attribute) => Compare(QueryOperator.Present, attribute, null);
 
-    public QueryBuilder And() => Join(QueryOperator.And);
+    public QueryBuilder And() => AddLogicalOperator(QueryOperator.And);
 
-    public QueryBuilder Or() => Join(QueryOperator.Or);
+    public QueryBuilder Or() => AddLogicalOperator(QueryOperator.Or);
 
-    public QueryBuilder Not() => Join(QueryOperator.Not);
+    public QueryBuilder Not() => AddLogicalOperator(QueryOperator.Not);
 
     private QueryBuilder Compare(QueryOperator comparison, KeyAttribute attribute, byte[]? value)
     {
@@ -48,7 +50,7 @@ internal sealed class QueryBuilder
         return this;
     }
 
-    private QueryBuilder Join(QueryOperator join)
+    private QueryBuilder AddLogicalOperator(QueryOperator join)
     {
         _steps.Add(new WireQueryTerm((ulong)join, Type: null, Value: null));
         return this;

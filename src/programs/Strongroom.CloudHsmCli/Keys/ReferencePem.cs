@@ -29,8 +29,11 @@ internal static class ReferencePem
         var publicKey = info.ReadBitString(out _);
         return kind switch
         {
-            Rsa => Pem("RSA PRIVATE KEY", RsaKey(handle, publicKey)),
-            Ec => Pem(EcLabel, EcKey(legacy ? Reference(handle) : UnusableScalar(handle, publicKeyInfo.Span), algorithm.ReadEncodedValue(), publicKey)),
+            Rsa => ToPem("RSA PRIVATE KEY", EncodeRsaKey(handle, publicKey)),
+            Ec => ToPem(
+                EcLabel,
+                EncodeEcKey(legacy ? EncodeHandle(handle) : UnusableScalar(handle, publicKeyInfo.Span), algorithm.ReadEncodedValue(), publicKey)
+            ),
             _ => null,
         };
     }
@@ -38,7 +41,7 @@ internal static class ReferencePem
     /// <summary>Whether a result of <see cref="Write"/> is for an EC key.</summary>
     public static bool IsEc(string pem) => pem[PemEncoding.Find(pem).Label] == EcLabel;
 
-    private static AsnWriter RsaKey(ulong handle, byte[] publicKey)
+    private static AsnWriter EncodeRsaKey(ulong handle, byte[] publicKey)
     {
         var numbers = new AsnReader(publicKey, AsnEncodingRules.DER).ReadSequence();
         var writer = new AsnWriter(AsnEncodingRules.DER);
@@ -47,7 +50,7 @@ internal static class ReferencePem
             writer.WriteInteger(0); // version
             writer.WriteInteger(numbers.ReadInteger()); // modulus
             writer.WriteInteger(numbers.ReadInteger()); // public exponent
-            writer.WriteIntegerUnsigned(Reference(handle)); // in place of the private exponent
+            writer.WriteIntegerUnsigned(EncodeHandle(handle)); // in place of the private exponent
 
             // The primes, their exponents and the coefficient. The primes are even, so that software that uses this as a real key fails
             // instead of creating wrong signatures.
@@ -60,7 +63,7 @@ internal static class ReferencePem
         return writer;
     }
 
-    private static AsnWriter EcKey(byte[] scalar, ReadOnlyMemory<byte> curve, byte[] point)
+    private static AsnWriter EncodeEcKey(byte[] scalar, ReadOnlyMemory<byte> curve, byte[] point)
     {
         var writer = new AsnWriter(AsnEncodingRules.DER);
         using (writer.PushSequence())
@@ -88,12 +91,12 @@ internal static class ReferencePem
         using var key = ECDsa.Create();
         key.ImportSubjectPublicKeyInfo(publicKeyInfo, out _);
         var order = new BigInteger(key.ExportExplicitParameters(includePrivateParameters: false).Curve.Order, isUnsigned: true, isBigEndian: true);
-        var number = new BigInteger(Reference(handle), isUnsigned: true, isBigEndian: true) << FillerBits;
+        var number = new BigInteger(EncodeHandle(handle), isUnsigned: true, isBigEndian: true) << FillerBits;
         return (number + order - (number % order)).ToByteArray(isUnsigned: true, isBigEndian: true);
     }
 
     // Returns the number that stands in for the private key: a marker, zeros, and the handle.
-    private static byte[] Reference(ulong handle)
+    private static byte[] EncodeHandle(ulong handle)
     {
         var number = new byte[HandleOffset + sizeof(ulong)];
         "strongroom-key-1"u8.CopyTo(number);
@@ -101,5 +104,5 @@ internal static class ReferencePem
         return number;
     }
 
-    private static string Pem(string label, AsnWriter key) => PemEncoding.WriteString(label, key.Encode()) + "\n";
+    private static string ToPem(string label, AsnWriter key) => PemEncoding.WriteString(label, key.Encode()) + "\n";
 }

@@ -26,7 +26,7 @@ internal sealed class SearchCondition(IReadOnlyList<string> tokens)
     {
         Descend();
         ParseAnd();
-        while (Take("or"))
+        while (TryTake("or"))
         {
             ParseAnd();
             _query.Or();
@@ -38,7 +38,7 @@ internal sealed class SearchCondition(IReadOnlyList<string> tokens)
     private void ParseAnd()
     {
         ParseNot();
-        while (Take("and"))
+        while (TryTake("and"))
         {
             ParseNot();
             _query.And();
@@ -47,17 +47,17 @@ internal sealed class SearchCondition(IReadOnlyList<string> tokens)
 
     private void ParseNot()
     {
-        if (Take("not"))
+        if (TryTake("not"))
         {
             Descend();
             ParseNot();
             _query.Not();
             _depth--;
         }
-        else if (Take("("))
+        else if (TryTake("("))
         {
             ParseOr();
-            Need(")");
+            Expect(")");
         }
         else
         {
@@ -75,36 +75,36 @@ internal sealed class SearchCondition(IReadOnlyList<string> tokens)
 
     private void ParseComparison()
     {
-        var attribute = AttributeList.Named(Word("the name of an attribute"));
+        var attribute = AttributeList.Named(TakeWord("the name of an attribute"));
         switch (Peek())
         {
             case "=" or "==":
                 _next++;
-                _query.Equal(attribute, Value());
+                _query.Equal(attribute, TakeValue());
                 break;
             case "!=":
                 _next++;
-                _query.Equal(attribute, Value()).Not();
+                _query.Equal(attribute, TakeValue()).Not();
                 break;
             case "<":
                 _next++;
-                _query.Below(RequireOrdered(attribute), Value());
+                _query.Below(RequireOrdered(attribute), TakeValue());
                 break;
             case ">":
                 _next++;
-                _query.Above(RequireOrdered(attribute), Value());
+                _query.Above(RequireOrdered(attribute), TakeValue());
                 break;
             case "<=": // present, and not above
                 _next++;
-                _query.Present(RequireOrdered(attribute)).Above(attribute, Value()).Not().And();
+                _query.Present(RequireOrdered(attribute)).Above(attribute, TakeValue()).Not().And();
                 break;
             case ">=": // present, and not below
                 _next++;
-                _query.Present(RequireOrdered(attribute)).Below(attribute, Value()).Not().And();
+                _query.Present(RequireOrdered(attribute)).Below(attribute, TakeValue()).Not().And();
                 break;
             case "like":
                 _next++;
-                _query.Like(RequireText(attribute), Value());
+                _query.Like(RequireText(attribute), TakeValue());
                 break;
             case "in":
                 _next++;
@@ -118,14 +118,14 @@ internal sealed class SearchCondition(IReadOnlyList<string> tokens)
 
     private void ParseInList(KeyAttribute attribute)
     {
-        Need("(");
-        _query.Equal(attribute, Value());
-        while (Take(","))
+        Expect("(");
+        _query.Equal(attribute, TakeValue());
+        while (TryTake(","))
         {
-            _query.Equal(attribute, Value()).Or();
+            _query.Equal(attribute, TakeValue()).Or();
         }
 
-        Need(")");
+        Expect(")");
     }
 
     private static KeyAttribute RequireOrdered(KeyAttribute attribute) =>
@@ -140,27 +140,27 @@ internal sealed class SearchCondition(IReadOnlyList<string> tokens)
 
     private string? Peek() => _next < tokens.Count ? tokens[_next] : null;
 
-    private bool Take(string token)
+    private bool TryTake(string token)
     {
         var taken = Peek() == token;
         _next += taken ? 1 : 0;
         return taken;
     }
 
-    private void Need(string token)
+    private void Expect(string token)
     {
-        if (!Take(token))
+        if (!TryTake(token))
         {
             throw Unexpected(token);
         }
     }
 
     // Consumes a word or a quoted value. `expected` describes it for the error message.
-    private string Word(string expected) =>
-        Peek() is { } word && !ConditionTokens.IsSign(word) ? tokens[_next++].TrimStart(ConditionTokens.Quoted) : throw Unexpected(expected);
+    private string TakeWord(string expected) =>
+        Peek() is { } word && !ConditionTokens.IsPunctuation(word) ? tokens[_next++].TrimStart(ConditionTokens.QuotedMarker) : throw Unexpected(expected);
 
-    private string Value() => Word("a value");
+    private string TakeValue() => TakeWord("a value");
 
     private CommandRefusedException Unexpected(string wanted) =>
-        new($"The condition has {Peek()?.TrimStart(ConditionTokens.Quoted) ?? "its end"} where {wanted} is expected");
+        new($"The condition has {Peek()?.TrimStart(ConditionTokens.QuotedMarker) ?? "its end"} where {wanted} is expected");
 }

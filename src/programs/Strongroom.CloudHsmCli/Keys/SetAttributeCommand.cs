@@ -19,7 +19,7 @@ internal static class SetAttributeCommand
         var attribute = AttributeValue.Parse(AttributeList.Named(call.Need(Name)), call.Need(Value));
         var session = await call.SessionAsync();
         var key = await filter.FindOneAsync(session, call.Cancel);
-        await ApprovalFile.ShowAsync(call);
+        await ApprovalFile.SendIfGivenAsync(call);
         await session.SetAttributesAsync(key, [attribute], call.Cancel);
         return Call.Message("Attribute set successfully");
     }

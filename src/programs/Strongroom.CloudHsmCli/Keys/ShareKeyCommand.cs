@@ -25,7 +25,7 @@ internal static class ShareKeyCommand
         var cluster = await call.LoggedInAsync();
         var session = await cluster.SessionAsync(call.Cancel);
         var key = await filter.FindOneAsync(session, call.Cancel);
-        await ApprovalFile.ShowAsync(call);
+        await ApprovalFile.SendIfGivenAsync(call);
         var user = call.Need(Username);
         await (share ? cluster.Client.ShareKeyAsync(key, user, call.Cancel) : cluster.Client.UnshareKeyAsync(key, user, call.Cancel));
         return Call.Message(share ? "Key shared successfully" : "Key unshared successfully");

@@ -20,12 +20,12 @@ internal static class UnwrapCommand
     private static readonly Option<string[]> Filter = CommonOptions.Filter();
     private static readonly BinaryInput Data = new("--data", "the wrapped key");
     private static readonly Option<string> KeyTypeClass = CommonOptions.OneOf("--key-type-class", "the type of the wrapped key", "CLASS", [.. Classes.Keys]);
-    private static readonly Option<string> Label = NewKey.Label();
+    private static readonly Option<string> Label = NewKey.LabelOption();
     private static readonly Option<string[]> Attributes = CommonOptions.Attributes();
 
     public static IEnumerable<Command> CreateAll(CommandShell shell)
     {
-        Option[] ofNewKey = [KeyTypeClass, Label, NewKey.Session, Attributes, .. NewKey.TermsOptions()];
+        Option[] ofNewKey = [KeyTypeClass, Label, NewKey.SessionOption, Attributes, .. NewKey.TermsOptions()];
         foreach (var method in WrapMethod.All)
         {
             Option[] options = [Filter, .. Data.Options, .. ofNewKey, ApprovalFile.Option, .. method.UnwrapOptions];
@@ -38,28 +38,28 @@ internal static class UnwrapCommand
         var filter = KeyFilter.Parse(call.Need(Filter));
         var (keyClass, kind) = Classes[call.Need(KeyTypeClass)];
         var label = call.Need(Label);
-        var isSession = call.Get(NewKey.Session);
+        var isSession = call.Get(NewKey.SessionOption);
         var given = new AttributeList().Set(call.Get(Attributes) ?? []).ToArray();
-        var defaults = keyClass == KeyClass.Private ? NewKey.Private(label, isSession) : NewKey.Secret(label, isSession);
+        var defaults = keyClass == KeyClass.Private ? NewKey.PrivateKeyDefaults(label, isSession) : NewKey.SecretKeyDefaults(label, isSession);
         var mechanism = method.Mechanism(call);
-        var wrapped = method.Join(call, Data.Read(call));
+        var wrapped = method.PrependIv(call, Data.Read(call));
         var session = await call.SessionAsync();
         var unwrappingKey = await filter.FindOneAsync(session, call.Cancel);
-        foreach (var type in await PrescribedAsync(session, unwrappingKey, call.Cancel))
+        foreach (var type in await ReadTemplateTypesAsync(session, unwrappingKey, call.Cancel))
         {
             defaults.Remove(type);
         }
 
         var template = defaults.Set(Cka.Class, keyClass.Number).Set(given);
-        await ApprovalFile.ShowAsync(call);
-        var key = await UnwrapAsync(kind.Numbers, keyType =>
-            session.UnwrapKeyAsync(mechanism, unwrappingKey, wrapped, template.Set(Cka.KeyType, keyType).ToArray(), NewKey.Terms(call), call.Cancel)
+        await ApprovalFile.SendIfGivenAsync(call);
+        var key = await TryEachKeyTypeAsync(kind.Numbers, keyType =>
+            session.UnwrapKeyAsync(mechanism, unwrappingKey, wrapped, template.Set(Cka.KeyType, keyType).ToArray(), NewKey.ReadTerms(call), call.Cancel)
         );
         return new JsonObject { ["key"] = await KeyView.ReadAsync(session, key, call.Cancel) };
     }
 
     // A class such as ec-private covers several key types. The HSM refuses the wrong ones with WrappedKeyInvalid.
-    private static async Task<ulong> UnwrapAsync(ulong[] keyTypes, Func<ulong, Task<ulong>> unwrap)
+    private static async Task<ulong> TryEachKeyTypeAsync(ulong[] keyTypes, Func<ulong, Task<ulong>> unwrap)
     {
         foreach (var keyType in keyTypes[..^1])
         {
@@ -74,6 +74,6 @@ internal static class UnwrapCommand
     }
 
     // Returns the attributes that the unwrapping key's template sets. This program's defaults could contradict them.
-    private static async Task<IEnumerable<ulong>> PrescribedAsync(HsmSession session, ulong unwrapping, CancellationToken cancel) =>
+    private static async Task<IEnumerable<ulong>> ReadTemplateTypesAsync(HsmSession session, ulong unwrapping, CancellationToken cancel) =>
         await session.GetAttributesAsync(unwrapping, [Cka.UnwrapTemplate], cancel) is [{ Nested: { } members }] ? members.Select(member => member.Type) : [];
 }

@@ -15,8 +15,8 @@ internal static class WrapCommand
         HelpName = "PATH",
     };
 
-    private static readonly Option<string?> WrappingApproval = ApprovalFile.Named("--wrapping-approval", "the wrapping key");
-    private static readonly Option<string?> PayloadApproval = ApprovalFile.Named("--payload-approval", "the payload key");
+    private static readonly Option<string?> WrappingApproval = ApprovalFile.CreateOption("--wrapping-approval", "the wrapping key");
+    private static readonly Option<string?> PayloadApproval = ApprovalFile.CreateOption("--payload-approval", "the payload key");
 
     public static IEnumerable<Command> CreateAll(CommandShell shell) =>
         from method in WrapMethod.All
@@ -31,15 +31,15 @@ internal static class WrapCommand
         var session = await call.SessionAsync();
         var payload = await payloadFilter.FindOneAsync(session, call.Cancel);
         var wrapping = await wrappingFilter.FindOneAsync(session, call.Cancel);
-        await ApprovalFile.ShowAsync(call, WrappingApproval);
-        await ApprovalFile.ShowAsync(call, PayloadApproval);
+        await ApprovalFile.SendIfGivenAsync(call, WrappingApproval);
+        await ApprovalFile.SendIfGivenAsync(call, PayloadApproval);
         var reply = await session.WrapKeyAsync(mechanism, wrapping, payload, call.Cancel);
-        var (iv, wrapped) = method.Part(reply.Wrapped.ToArray());
+        var (iv, wrapped) = method.SplitOffIv(reply.Wrapped.ToArray());
         string FieldName(string words) => words.Replace(' ', method.Separator);
         var answer = new JsonObject
         {
-            [FieldName("payload key reference")] = KeyReference.Text(payload),
-            [FieldName("wrapping key reference")] = KeyReference.Text(wrapping),
+            [FieldName("payload key reference")] = KeyReference.Format(payload),
+            [FieldName("wrapping key reference")] = KeyReference.Format(wrapping),
         };
         if (iv is not null)
         {

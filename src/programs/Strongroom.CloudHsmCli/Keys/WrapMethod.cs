@@ -24,18 +24,18 @@ internal sealed record WrapMethod(
 
     public static IReadOnlyList<WrapMethod> All { get; } =
     [
-        new("aes-gcm", "AES-GCM; the IV is returned beside the wrapped key", [TagBits, Aad], Gcm, IvIsApart: true),
-        new("cloudhsm-aes-gcm", "AES-GCM; the IV is prepended to the wrapped key", [TagBits, Aad], Gcm),
+        new("aes-gcm", "AES-GCM; the IV is returned beside the wrapped key", [TagBits, Aad], ReadGcmMechanism, IvIsApart: true),
+        new("cloudhsm-aes-gcm", "AES-GCM; the IV is prepended to the wrapped key", [TagBits, Aad], ReadGcmMechanism),
         new("aes-no-pad", "AES key wrap (RFC 3394)", [], _ => Mechanisms.Plain(Ckm.AesKeyWrap)),
         new("aes-pkcs5-pad", "AES key wrap of a key that is padded to a multiple of 8 bytes", [], _ => Mechanisms.Plain(Ckm.CloudhsmAesKeyWrapPkcs5Pad)),
         new("aes-zero-pad", "AES key wrap with padding (RFC 5649)", [], _ => Mechanisms.Plain(Ckm.AesKeyWrapKwp)),
         new("rsa-pkcs", "RSAES-PKCS1-v1_5, outside FIPS mode", [], _ => Mechanisms.Plain(Ckm.RsaPkcs)),
-        new("rsa-oaep", "RSAES-OAEP", [HashFunction.Option, HashFunction.MgfOption], call => Oaep(call, Mechanisms.Oaep)),
+        new("rsa-oaep", "RSAES-OAEP", [HashFunction.Option, HashFunction.MgfOption], call => ReadOaepMechanism(call, Mechanisms.Oaep)),
         new(
             "rsa-aes",
             "RSAES-OAEP wraps an AES key, which wraps the key; for keys of any length",
             [HashFunction.Option, HashFunction.MgfOption],
-            call => Oaep(call, Mechanisms.RsaAes),
+            call => ReadOaepMechanism(call, Mechanisms.RsaAes),
             Separator: '-'
         ),
     ];
@@ -43,13 +43,14 @@ internal sealed record WrapMethod(
     public Option[] UnwrapOptions => IvIsApart ? [.. Options, Iv] : Options;
 
     /// <summary>Returns the bytes that the HSM must unwrap.</summary>
-    public byte[] Join(Call call, byte[] wrapped) => IvIsApart ? [.. AttributeValue.ParseHex("--iv", call.Need(Iv)), .. wrapped] : wrapped;
+    public byte[] PrependIv(Call call, byte[] wrapped) => IvIsApart ? [.. AttributeValue.ParseHex("--iv", call.Need(Iv)), .. wrapped] : wrapped;
 
     /// <summary>Splits the HSM's result into the IV, if it has its own field, and the wrapped key.</summary>
-    public (byte[]? Iv, byte[] Wrapped) Part(byte[] wrapped) => IvIsApart ? (wrapped[..IvSize], wrapped[IvSize..]) : (null, wrapped);
+    public (byte[]? Iv, byte[] Wrapped) SplitOffIv(byte[] wrapped) => IvIsApart ? (wrapped[..IvSize], wrapped[IvSize..]) : (null, wrapped);
 
-    private static WireMechanism Gcm(Call call) => Mechanisms.Gcm(call.Get(Aad) is { } aad ? AttributeValue.ParseHex("--aad", aad) : null, call.Need(TagBits));
+    private static WireMechanism ReadGcmMechanism(Call call) =>
+        Mechanisms.Gcm(call.Get(Aad) is { } aad ? AttributeValue.ParseHex("--aad", aad) : null, call.Need(TagBits));
 
-    private static WireMechanism Oaep(Call call, Func<ulong, ulong, WireMechanism> mechanism) =>
+    private static WireMechanism ReadOaepMechanism(Call call, Func<ulong, ulong, WireMechanism> mechanism) =>
         mechanism(HashFunction.Named(call.Need(HashFunction.Option)).Mechanism, HashFunction.OfMgf(call.Need(HashFunction.MgfOption)).Mgf);
 }

@@ -17,8 +17,8 @@ internal static class LogFile
     {
         if (interval != LogInterval.Never && new FileInfo(path) is { Exists: true, Length: > 0 } file)
         {
-            var oldPeriod = Beginning(interval, file.LastWriteTimeUtc);
-            if (oldPeriod != Beginning(interval, now))
+            var oldPeriod = StartOfPeriod(interval, file.LastWriteTimeUtc);
+            if (oldPeriod != StartOfPeriod(interval, now))
             {
                 Rename(path, $"{path}.{oldPeriod.ToString(interval == LogInterval.Hourly ? "yyyy-MM-dd-HH" : "yyyy-MM-dd", CultureInfo.InvariantCulture)}");
             }
@@ -40,7 +40,7 @@ internal static class LogFile
     }
 
     // Returns the beginning of the hour, day or week that contains the time. Weeks begin on Monday.
-    private static DateTime Beginning(LogInterval interval, DateTime time) =>
+    private static DateTime StartOfPeriod(LogInterval interval, DateTime time) =>
         interval switch
         {
             LogInterval.Hourly => time.Date.AddHours(time.Hour),

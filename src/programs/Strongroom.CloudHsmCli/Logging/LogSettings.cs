@@ -13,9 +13,13 @@ internal sealed record LogSettings(string? File, LogLevel Level, LogInterval Int
         }
 
         var file = (string?)logging["log_type"] == "term" ? null : (string?)logging["log_file"];
-        return new LogSettings(file, Choice((string?)logging["log_level"], LogLevel.Info), Choice((string?)logging["log_interval"], LogInterval.Never));
+        return new LogSettings(
+            file,
+            ParseOrDefault((string?)logging["log_level"], LogLevel.Info),
+            ParseOrDefault((string?)logging["log_interval"], LogInterval.Never)
+        );
     }
 
-    private static T Choice<T>(string? name, T defaultValue)
+    private static T ParseOrDefault<T>(string? name, T defaultValue)
         where T : struct, Enum => Enum.TryParse(name, ignoreCase: true, out T value) ? value : defaultValue;
 }

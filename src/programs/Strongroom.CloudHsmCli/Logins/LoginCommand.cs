@@ -22,14 +22,14 @@ internal static class LoginCommand
 
     private static async Task<JsonNode> RunAsync(Call call)
     {
-        using var credentials = Read(call);
+        using var credentials = ReadCredentials(call);
         await call.Cluster().LogInAsync(credentials, call.Cancel);
         return credentials.Identity.ToJson();
     }
 
     private static async Task<JsonNode> RunWithMfaAsync(Call call)
     {
-        using var credentials = Read(call);
+        using var credentials = ReadCredentials(call);
         var cluster = call.Cluster();
         var path = call.Need(Token);
         var challenge = (await cluster.Client.BeginMfaLoginAsync(credentials.Identity.UserType, credentials.Identity.Name, call.Cancel)).ToArray();
@@ -38,13 +38,13 @@ internal static class LoginCommand
         return credentials.Identity.ToJson();
     }
 
-    private static Credentials Read(Call call)
+    private static Credentials ReadCredentials(Call call)
     {
-        var identity = Identity.Of(Needed(call, Username), Needed(call, Role));
-        return new Credentials(identity, PasswordChoice.Existing(call.Prompt, call.Get(Password)));
+        var identity = Identity.Of(RequireOption(call, Username), RequireOption(call, Role));
+        return new Credentials(identity, PasswordChoice.ReadExisting(call.Prompt, call.Get(Password)));
     }
 
     // The parser can't require these options, because the command has a subcommand.
-    private static string Needed(Call call, Option<string> option) =>
+    private static string RequireOption(Call call, Option<string> option) =>
         call.Get(option) ?? throw new CommandRefusedException($"Option '{option.Name}' is required.");
 }

@@ -7,13 +7,13 @@ namespace Strongroom.CloudHsmCli.Logins;
 /// <summary>Gets a password from the command line, or asks for it. The caller must clear the returned bytes.</summary>
 internal static class PasswordChoice
 {
-    public static byte[] Existing(Prompt prompt, string? given) => given is null ? prompt.Password("Enter password") : Encoding.UTF8.GetBytes(given);
+    public static byte[] ReadExisting(Prompt prompt, string? given) => given is null ? prompt.AskForPassword("Enter password") : Encoding.UTF8.GetBytes(given);
 
     /// <summary>Returns a new password, normalised to one Unicode form.</summary>
     /// <exception cref="CommandRefusedException">The input is not UTF-8, or the password is a public text.</exception>
-    public static byte[] New(Prompt prompt, string? given)
+    public static byte[] ReadNew(Prompt prompt, string? given)
     {
-        var password = given is null ? prompt.NewPassword() : Encoding.UTF8.GetBytes(given);
+        var password = given is null ? prompt.AskForNewPassword() : Encoding.UTF8.GetBytes(given);
         using var clearedOnExit = new ClearedBytes(password);
         if (TypedText.HasLostLetters(password))
         {

@@ -9,7 +9,7 @@ internal static class ChallengeFiles
     private const int MaxKeyLength = 65536;
 
     /// <summary>Returns the SubjectPublicKeyInfo in a PEM file.</summary>
-    public static byte[] PublicKey(string path)
+    public static byte[] ReadPublicKey(string path)
     {
         if (new FileInfo(path) is { Exists: true, Length: > MaxKeyLength })
         {
@@ -35,5 +35,5 @@ internal static class ChallengeFiles
 
     /// <summary>Waits until a token file is signed, and returns the path of the signed file.</summary>
     public static string AskForSignedFile(Terminal.Prompt prompt, string path) =>
-        prompt.Line("Enter signed token file path (press enter if same as the unsigned token file)") is { Length: > 0 } answer ? answer : path;
+        prompt.AskForLine("Enter signed token file path (press enter if same as the unsigned token file)") is { Length: > 0 } answer ? answer : path;
 }

@@ -26,18 +26,18 @@ internal static class GenerateTokenCommand
         var name = call.Need(ServiceName);
         var path = call.Need(Token);
         var cluster = await call.LoggedInAsync();
-        var content = name == Service.Registration ? await RegistrationAsync(call, cluster) : await TokenAsync(call, cluster, Service.Named(name));
+        var content = name == Service.Registration ? await BeginRegistrationAsync(call, cluster) : await GenerateTokenAsync(call, cluster, Service.Named(name));
         await QuorumTokenFile.WriteAsync(path, content, call.Cancel);
         return new JsonObject { ["path"] = path };
     }
 
-    private static async Task<JsonObject> RegistrationAsync(Call call, ClusterLink cluster)
+    private static async Task<JsonObject> BeginRegistrationAsync(Call call, ClusterLink cluster)
     {
         var challenge = (await cluster.Client.BeginQuorumRegistrationAsync(call.Cancel)).ToArray();
         return QuorumTokenFile.Unsigned(SHA256.HashData(challenge), challenge);
     }
 
-    private static async Task<JsonObject> TokenAsync(Call call, ClusterLink cluster, Service service)
+    private static async Task<JsonObject> GenerateTokenAsync(Call call, ClusterLink cluster, Service service)
     {
         ulong? key = null;
         if (service.IsOfKeys)
@@ -49,6 +49,6 @@ internal static class GenerateTokenCommand
         }
 
         var data = await cluster.Client.GenerateQuorumTokenAsync(service.Number, key, call.Cancel);
-        return QuorumTokenFile.New(service.InFile, data, key is { } handle ? KeyReference.Text(handle) : null);
+        return QuorumTokenFile.New(service.InFile, data, key is { } handle ? KeyReference.Format(handle) : null);
     }
 }

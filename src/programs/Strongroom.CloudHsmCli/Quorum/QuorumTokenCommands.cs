@@ -44,7 +44,7 @@ internal static class QuorumTokenCommands
             {
                 ["username"] = token.User,
                 ["service"] = Service.NameOf(token.Service),
-                ["key-reference"] = KeyReference.Text(token.Key),
+                ["key-reference"] = KeyReference.Format(token.Key),
                 ["minimum-token-count"] = 1,
             };
 }

@@ -46,7 +46,7 @@ internal static class SettingsCommands
         var service = Service.Named(call.Need(ServiceName));
         var value = call.Need(Value);
         var cluster = await call.LoggedInAsync();
-        await ApprovalFile.ShowAsync(call);
+        await ApprovalFile.SendIfGivenAsync(call);
         await cluster.Client.SetQuorumValueAsync(service.Number, value, call.Cancel);
         return JsonValue.Create("Set Quorum Value successful");
     }

@@ -16,23 +16,23 @@ internal sealed class ClusterLink(ClusterConfiguration configuration) : IAsyncDi
 
     public ClusterConfiguration Configuration { get; } = configuration;
 
-    public HsmClient Client { get; } = new(Options(configuration, configuration.Hsms));
+    public HsmClient Client { get; } = new(BuildClientOptions(configuration, configuration.Hsms));
 
     public Identity? Login { get; private set; }
 
     /// <summary>Creates a client that connects to only one of the cluster's HSMs.</summary>
     /// <param name="reachWithin">The time limit for connecting. Null: the same as for the cluster.</param>
-    public HsmClient Single(HostAndPort hsm, TimeSpan? reachWithin = null) =>
-        new(Options(Configuration, [hsm]) with { FollowCluster = false, ReachWithin = reachWithin ?? ReachWithin });
+    public HsmClient CreateClientFor(HostAndPort hsm, TimeSpan? reachWithin = null) =>
+        new(BuildClientOptions(Configuration, [hsm]) with { FollowCluster = false, ReachWithin = reachWithin ?? ReachWithin });
 
     /// <summary>Returns the read-write session in which this program manages keys.</summary>
     public async Task<HsmSession> SessionAsync(CancellationToken cancel) => _session ??= await Client.OpenSessionAsync(readWrite: true, cancel);
 
     public Task LogInAsync(Credentials credentials, CancellationToken cancel) =>
-        InOneFormAsync(credentials, password => Client.LoginAsync(credentials.Identity.UserType, credentials.Identity.Name, password, cancel), cancel);
+        LogInWithAnyFormAsync(credentials, password => Client.LoginAsync(credentials.Identity.UserType, credentials.Identity.Name, password, cancel), cancel);
 
     public Task LogInAsync(Credentials credentials, ReadOnlyMemory<byte> challenge, ReadOnlyMemory<byte> signature, CancellationToken cancel) =>
-        InOneFormAsync(
+        LogInWithAnyFormAsync(
             credentials,
             password => Client.LoginWithMfaAsync(credentials.Identity.UserType, credentials.Identity.Name, password, challenge, signature, cancel),
             cancel
@@ -49,7 +49,7 @@ internal sealed class ClusterLink(ClusterConfiguration configuration) : IAsyncDi
     public ValueTask DisposeAsync() => Client.DisposeAsync();
 
     // Tries the Unicode forms of the password, because earlier releases may have stored it in another form.
-    private async Task InOneFormAsync(Credentials credentials, Func<byte[], Task> login, CancellationToken cancel)
+    private async Task LogInWithAnyFormAsync(Credentials credentials, Func<byte[], Task> login, CancellationToken cancel)
     {
         var forms = TypedText.FormsOf(credentials.Password.Span);
         try
@@ -63,14 +63,14 @@ internal sealed class ClusterLink(ClusterConfiguration configuration) : IAsyncDi
         }
     }
 
-    private static HsmClientOptions Options(ClusterConfiguration cluster, IReadOnlyList<HostAndPort> hsms) =>
+    private static HsmClientOptions BuildClientOptions(ClusterConfiguration cluster, IReadOnlyList<HostAndPort> hsms) =>
         new()
         {
             ClusterId = cluster.ClusterId,
             Hsms = HostAndPort.ResolveAny(hsms),
             Zone = cluster.Zone,
-            Trust = cluster.Trust(),
-            ClientCertificate = cluster.ClientCertificate(),
+            Trust = cluster.LoadTrust(),
+            ClientCertificate = cluster.LoadClientCertificate(),
             Application = $"cloudhsm-cli/{Assembly.GetExecutingAssembly().GetName().Version?.ToString(3)}",
             ReachWithin = ReachWithin,
             TriesAgain = cluster.TriesAgain,

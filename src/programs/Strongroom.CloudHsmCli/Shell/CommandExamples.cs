@@ -13,7 +13,7 @@ internal static partial class CommandExamples
         var hasExample = command.Description?.Contains(Mark, StringComparison.Ordinal) == true;
         if (command.Action is not null && name.Length > 0 && !hasExample)
         {
-            command.Description += $". {Mark}{Table.GetValueOrDefault(name) ?? Required(name, command)}";
+            command.Description += $". {Mark}{Table.GetValueOrDefault(name) ?? BuildDefaultExample(name, command)}";
         }
 
         foreach (var child in command.Subcommands)
@@ -22,6 +22,6 @@ internal static partial class CommandExamples
         }
     }
 
-    private static string Required(string name, Command command) =>
+    private static string BuildDefaultExample(string name, Command command) =>
         string.Join(' ', command.Options.Where(option => option.Required).Select(option => $"{option.Name} {option.HelpName}").Prepend(name));
 }

@@ -26,7 +26,7 @@ internal static class CommandLineRun
             var parsed = root.Parse(words.Count == 0 ? ["--help"] : words, Parsing);
             if (parsed.Action is ParseErrorAction)
             {
-                return Envelope.Refuse(shell, string.Join(' ', parsed.Errors.Select(error => error.Message)) + Suggestion(parsed));
+                return Envelope.Refuse(shell, string.Join(' ', parsed.Errors.Select(error => error.Message)) + SuggestSubcommand(parsed));
             }
 
             var status = await parsed.InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false, Output = shell.Output });
@@ -44,7 +44,7 @@ internal static class CommandLineRun
     }
 
     // The suggestion is part of the message, because AWS's form of an error has no other member for it.
-    private static string Suggestion(ParseResult parsed)
+    private static string SuggestSubcommand(ParseResult parsed)
     {
         var names = parsed.CommandResult.Command.Subcommands.Where(command => !command.Hidden).Select(command => command.Name);
         var nearest = parsed.UnmatchedTokens is [var unknown, ..] ? Spelling.Nearest(unknown, names) : null;

@@ -12,7 +12,7 @@ namespace Strongroom.CloudHsmCli.Shell;
 /// </summary>
 internal sealed class CommandShell(Prompt prompt, TextWriter output, Func<string, string?> environment) : IAsyncDisposable
 {
-    private const string FileName = "PATH"; // The name that the help shows for the value of every option that is a file.
+    private const string PathHelpName = "PATH"; // The name that the help shows for the value of every option that is a file.
 
     private readonly Dictionary<string, ClusterLink> _links = [];
     private CliConfiguration? _configuration;
@@ -96,7 +96,7 @@ internal sealed class CommandShell(Prompt prompt, TextWriter output, Func<string
 
         command.Validators.Add(result =>
         {
-            var fileOptions = result.Children.OfType<OptionResult>().Where(given => given.Option.HelpName == FileName);
+            var fileOptions = result.Children.OfType<OptionResult>().Where(given => given.Option.HelpName == PathHelpName);
             foreach (var file in fileOptions.Where(given => given.Tokens is [{ Value.Length: 0 }]))
             {
                 file.AddError($"{file.Option.Name}: the name of a file is empty");

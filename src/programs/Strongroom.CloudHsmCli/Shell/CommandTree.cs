@@ -58,7 +58,7 @@ internal static class CommandTree
                 Group("import", "Import a key into the cluster", [ImportPemCommand.Create(shell), .. ImportKeyCommands.CreateAll(shell)]),
                 FindKeysCommand.Create(shell),
                 ListKeysCommand.Create(shell),
-                ReplicateCommands.Key(shell),
+                ReplicateCommands.CreateForKey(shell),
                 SetAttributeCommand.Create(shell),
                 ShareKeyCommand.Share(shell),
                 ShareKeyCommand.Unshare(shell),
@@ -87,7 +87,7 @@ internal static class CommandTree
                 CreateUserCommand.Create(shell),
                 DeleteUserCommand.Create(shell),
                 ListUsersCommand.Create(shell),
-                ReplicateCommands.User(shell),
+                ReplicateCommands.CreateForUser(shell),
                 ChangePasswordCommand.Create(shell),
                 Group("change-mfa", "Change how a user logs in", ChangeMfaCommand.Create(shell)),
                 Group(

@@ -19,7 +19,7 @@ internal static class Envelope
     public static Task<int> RunAsync(Call call, Func<Call, Task<JsonNode>> command) => StreamAsync(call, async _ =>
         {
             var data = await command(call);
-            Print(call.Shell, call.Get(CommonOptions.Output) == CommonOptions.Table, Status(call), data);
+            Print(call.Shell, call.Get(CommonOptions.Output) == CommonOptions.Table, ExitStatusOf(call), data);
         });
 
     /// <summary>Runs a command that prints while it runs. Only a refusal is printed as an answer.</summary>
@@ -28,7 +28,7 @@ internal static class Envelope
         try
         {
             await command(call);
-            return Status(call);
+            return ExitStatusOf(call);
         }
         catch (Exception e)
         {
@@ -63,9 +63,9 @@ internal static class Envelope
         return Print(shell, asTable: false, errorCode: 1, JsonValue.Create(cause));
     }
 
-    public static string Text(JsonNode node) => node.ToJsonString(Pretty);
+    public static string ToIndentedJson(JsonNode node) => node.ToJsonString(Pretty);
 
-    private static int Status(Call call) => call.IsIncomplete ? Incomplete : 0;
+    private static int ExitStatusOf(Call call) => call.IsIncomplete ? Incomplete : 0;
 
     private static int Print(CommandShell shell, bool asTable, int errorCode, JsonNode data)
     {
@@ -75,7 +75,7 @@ internal static class Envelope
         }
         else
         {
-            shell.Output.WriteLine(Text(new JsonObject { ["error_code"] = errorCode, ["data"] = data }));
+            shell.Output.WriteLine(ToIndentedJson(new JsonObject { ["error_code"] = errorCode, ["data"] = data }));
         }
 
         shell.Output.Flush();

@@ -16,7 +16,7 @@ internal sealed class Prompt(TextReader input, TextWriter questions, bool isTerm
     public static Prompt OfThisProcess() => new(Console.In, Console.Error, !Console.IsInputRedirected);
 
     /// <summary>Asks for a password. The returned bytes (UTF-8) are pinned, and the caller must clear them.</summary>
-    public byte[] Password(string question)
+    public byte[] AskForPassword(string question)
     {
         if (isTerminal)
         {
@@ -42,10 +42,10 @@ internal sealed class Prompt(TextReader input, TextWriter questions, bool isTerm
         }
     }
 
-    public byte[] NewPassword()
+    public byte[] AskForNewPassword()
     {
-        var password = Password("Enter password");
-        using var repeated = new ClearedBytes(Password("Confirm password"));
+        var password = AskForPassword("Enter password");
+        using var repeated = new ClearedBytes(AskForPassword("Confirm password"));
         if (!repeated.Bytes.Span.SequenceEqual(password))
         {
             CryptographicOperations.ZeroMemory(password);
@@ -55,7 +55,7 @@ internal sealed class Prompt(TextReader input, TextWriter questions, bool isTerm
         return password;
     }
 
-    public string Line(string question)
+    public string AskForLine(string question)
     {
         questions.Write($"{question}: ");
         return ReadLine(question).Trim();

@@ -26,16 +26,16 @@ internal static class TableOutput
             case JsonArray { Count: 0 }:
                 break;
             case JsonArray values when !values.OfType<JsonObject>().Any():
-                console.Write(Values(title, values));
+                console.Write(BuildValueList(title, values));
                 break;
             case JsonArray rows:
-                console.Write(Rows(title, rows));
+                console.Write(BuildObjectTable(title, rows));
                 break;
             case JsonObject fields:
                 WriteFields(console, title, fields);
                 break;
             default:
-                console.WriteLine(Cell(data));
+                console.WriteLine(FormatCell(data));
                 break;
         }
     }
@@ -47,7 +47,7 @@ internal static class TableOutput
         scalars.AddColumns("", "");
         foreach (var (name, value) in fields.Where(field => field.Value is not (JsonArray or JsonObject)))
         {
-            scalars.AddRow(Bold(name), new Text(Cell(value)));
+            scalars.AddRow(Bold(name), new Text(FormatCell(value)));
         }
 
         // Print a list at the start of the answer before the scalars. Its count above it would look like a heading.
@@ -70,19 +70,19 @@ internal static class TableOutput
         }
     }
 
-    private static Table Values(string? title, JsonArray values)
+    private static Table BuildValueList(string? title, JsonArray values)
     {
         var table = new Table { Border = TableBorder.Rounded, ShowHeaders = title is not null };
         table.AddColumn(new TableColumn(Bold(title ?? "")));
         foreach (var value in values)
         {
-            table.AddRow(new Text(Cell(value)));
+            table.AddRow(new Text(FormatCell(value)));
         }
 
         return table;
     }
 
-    private static Table Rows(string? title, JsonArray rows)
+    private static Table BuildObjectTable(string? title, JsonArray rows)
     {
         var columns = rows.OfType<JsonObject>().SelectMany(row => row.Select(field => field.Key)).Distinct().ToArray();
         var table = NewTable(title);
@@ -93,7 +93,7 @@ internal static class TableOutput
 
         foreach (var row in rows.OfType<JsonObject>())
         {
-            table.AddRow(columns.Select(column => new Text(Cell(row[column]))));
+            table.AddRow(columns.Select(column => new Text(FormatCell(row[column]))));
         }
 
         return table;
@@ -103,12 +103,12 @@ internal static class TableOutput
 
     private static Text Bold(string text) => new(text, new Style(decoration: Decoration.Bold));
 
-    private static string Cell(JsonNode? value) =>
+    private static string FormatCell(JsonNode? value) =>
         value switch
         {
             null => "",
-            JsonArray list => string.Join("\n", list.Select(Cell)),
-            JsonObject fields => string.Join(", ", fields.Select(field => $"{field.Key} {Cell(field.Value)}")),
+            JsonArray list => string.Join("\n", list.Select(FormatCell)),
+            JsonObject fields => string.Join(", ", fields.Select(field => $"{field.Key} {FormatCell(field.Value)}")),
 
             // Labels come from other users. Control characters in them could change what the terminal shows.
             _ => string.Concat(value.ToString().Select(letter => char.IsControl(letter) && letter != '\n' ? '?' : letter)),

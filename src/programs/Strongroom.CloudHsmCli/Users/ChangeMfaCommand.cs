@@ -41,20 +41,20 @@ internal static class ChangeMfaCommand
         );
         if (tokenPath is not null)
         {
-            change = await SignAsync(call, cluster, tokenPath, change);
+            change = await AddSignedChallengeAsync(call, cluster, tokenPath, change);
         }
 
-        await ApprovalFile.ShowAsync(call);
+        await ApprovalFile.SendIfGivenAsync(call);
         await cluster.Client.ChangeMfaAsync(change, call.Cancel);
         return identity.ToJson();
     }
 
-    private static async Task<ChangeMfaRequest> SignAsync(Call call, ClusterLink cluster, string path, ChangeMfaRequest change)
+    private static async Task<ChangeMfaRequest> AddSignedChallengeAsync(Call call, ClusterLink cluster, string path, ChangeMfaRequest change)
     {
         var challenge = (await cluster.Client.BeginMfaRegistrationAsync(change.Name, (Role)change.Role, call.Cancel)).ToArray();
         await QuorumTokenFile.WriteAsync(path, QuorumTokenFile.Unsigned(challenge), call.Cancel);
         var signature = ChallengeFiles.AskForSignature(call.Prompt, path);
-        var publicKey = ChallengeFiles.PublicKey(call.Prompt.Line("Enter public key PEM file path"));
+        var publicKey = ChallengeFiles.ReadPublicKey(call.Prompt.AskForLine("Enter public key PEM file path"));
         return change with { Key = publicKey, Challenge = challenge, Signature = signature };
     }
 }

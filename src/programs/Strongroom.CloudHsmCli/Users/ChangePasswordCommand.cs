@@ -21,9 +21,9 @@ internal static class ChangePasswordCommand
     {
         var identity = Identity.Of(call.Need(Username), call.Need(Role));
         var cluster = await call.LoggedInAsync();
-        var password = PasswordChoice.New(call.Prompt, call.Get(Password));
+        var password = PasswordChoice.ReadNew(call.Prompt, call.Get(Password));
         using var clearedOnExit = new ClearedBytes(password);
-        await ApprovalFile.ShowAsync(call);
+        await ApprovalFile.SendIfGivenAsync(call);
         await cluster.Client.ChangePasswordAsync(identity.Name, identity.Role, password, call.Get(DeregisterQuorum), call.Get(DeregisterMfa), call.Cancel);
         return identity.ToJson();
     }

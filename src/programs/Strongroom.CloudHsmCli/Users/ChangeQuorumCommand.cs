@@ -24,7 +24,7 @@ internal static class ChangeQuorumCommand
     private static async Task<JsonNode> RunAsync(Call call)
     {
         var path = call.Need(SignedToken);
-        var key = ChallengeFiles.PublicKey(call.Need(PublicKey));
+        var key = ChallengeFiles.ReadPublicKey(call.Need(PublicKey));
         var token = QuorumTokenFile.Only(QuorumTokenFile.Read(path), path);
         var cluster = await call.LoggedInAsync();
         await cluster.Client.RegisterQuorumKeyAsync(

@@ -17,9 +17,9 @@ internal static class CreateUserCommand
     {
         var identity = Identity.Of(call.Need(Username), call.Need(Role));
         var cluster = await call.LoggedInAsync();
-        var password = PasswordChoice.New(call.Prompt, call.Get(Password));
+        var password = PasswordChoice.ReadNew(call.Prompt, call.Get(Password));
         using var clearedOnExit = new ClearedBytes(password);
-        await ApprovalFile.ShowAsync(call);
+        await ApprovalFile.SendIfGivenAsync(call);
         await cluster.Client.CreateUserAsync(identity.Name, identity.Role, password, call.Cancel);
         return identity.ToJson();
     }

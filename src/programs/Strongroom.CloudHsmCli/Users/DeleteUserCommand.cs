@@ -28,7 +28,7 @@ internal static class DeleteUserCommand
             throw new CommandRefusedException("--new-owner: only crypto-users own keys");
         }
 
-        await ApprovalFile.ShowAsync(call);
+        await ApprovalFile.SendIfGivenAsync(call);
         var answer = identity.ToJson();
         if (newOwner is null)
         {

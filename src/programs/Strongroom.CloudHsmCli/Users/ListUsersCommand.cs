@@ -20,11 +20,11 @@ internal static class ListUsersCommand
             ["username"] = user.Name,
             ["role"] = Identity.RoleName((Role)user.Role),
             ["locked"] = user.Locked ? "true" : "false",
-            ["mfa"] = Strategies(user.MultiFactor),
-            ["quorum"] = Strategies(user.Approves),
+            ["mfa"] = DescribeStrategies(user.MultiFactor),
+            ["quorum"] = DescribeStrategies(user.Approves),
             ["cluster-coverage"] = "full",
         };
 
-    private static JsonArray Strategies(bool tokenSign) =>
+    private static JsonArray DescribeStrategies(bool tokenSign) =>
         tokenSign ? new JsonArray(new JsonObject { ["strategy"] = "token-sign", ["status"] = "enabled" }) : new JsonArray();
 }

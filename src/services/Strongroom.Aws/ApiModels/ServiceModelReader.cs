@@ -28,7 +28,7 @@ internal static class ServiceModelReader
         var shapes = definitions.ToDictionary(shape => shape.Name, shape => ReadShape(shape.Name, shape.Value), StringComparer.Ordinal);
         foreach (var shape in definitions)
         {
-            Connect(shapes[shape.Name], shape.Value, shapes);
+            ResolveReferences(shapes[shape.Name], shape.Value, shapes);
         }
 
         var metadata = model.GetProperty("metadata");
@@ -37,7 +37,9 @@ internal static class ServiceModelReader
             metadata.GetProperty("targetPrefix").GetString()!,
             metadata.TryGetProperty("signingName", out var signingName) ? signingName.GetString()! : prefix,
             WithAdditions("operations").ToDictionary(operation => operation.Name, operation => ReadOperation(operation, shapes), StringComparer.Ordinal),
-            definitions.Where(shape => Has(shape.Value, "exception")).ToDictionary(shape => shape.Name, shape => shapes[shape.Name], StringComparer.Ordinal)
+            definitions
+                .Where(shape => HasTrait(shape.Value, "exception"))
+                .ToDictionary(shape => shape.Name, shape => shapes[shape.Name], StringComparer.Ordinal)
         )
         {
             Namespace = $"com.amazonaws.{prefix}",
@@ -49,11 +51,11 @@ internal static class ServiceModelReader
 
     private static ServiceOperation ReadOperation(JsonProperty operation, Dictionary<string, Shape> shapes)
     {
-        Shape? FindShape(string name) => operation.Value.TryGetProperty(name, out var reference) ? Target(reference, shapes) : null;
+        Shape? FindShape(string name) => operation.Value.TryGetProperty(name, out var reference) ? ResolveShape(reference, shapes) : null;
 
         var input = FindShape("input") ?? new Shape(operation.Name + "Request", ShapeKind.Structure);
         var errors = operation.Value.TryGetProperty("errors", out var list) ? list.EnumerateArray().ToArray() : [];
-        var errorsByCode = errors.Select(error => Target(error, shapes)).ToDictionary(error => error.Name, StringComparer.Ordinal);
+        var errorsByCode = errors.Select(error => ResolveShape(error, shapes)).ToDictionary(error => error.Name, StringComparer.Ordinal);
         return new ServiceOperation(operation.Name, input, FindShape("output"), errorsByCode);
     }
 
@@ -65,44 +67,44 @@ internal static class ServiceModelReader
             : null;
         return new Shape(name, Enum.Parse<ShapeKind>(shape.GetProperty("type").GetString()!, ignoreCase: true))
         {
-            Min = Number(shape, "min"),
-            Max = Number(shape, "max"),
+            Min = ReadNumber(shape, "min"),
+            Max = ReadNumber(shape, "max"),
             Pattern = pattern,
             WholePattern = pattern is null
                 ? null
                 : new(() => new Regex($@"\A(?:{pattern})\z", RegexOptions.CultureInvariant | RegexOptions.NonBacktracking | RegexOptions.Singleline)),
-            Values = Strings(shape, "enum"),
-            Required = Strings(shape, "required"),
-            IsSensitive = Has(shape, "sensitive"),
-            IsFault = Has(shape, "fault"),
+            Values = ReadStrings(shape, "enum"),
+            Required = ReadStrings(shape, "required"),
+            IsSensitive = HasTrait(shape, "sensitive"),
+            IsFault = HasTrait(shape, "fault"),
         };
     }
 
     // Shapes refer to each other, so connect them after all of them exist.
-    private static void Connect(Shape shape, JsonElement definition, Dictionary<string, Shape> shapes)
+    private static void ResolveReferences(Shape shape, JsonElement definition, Dictionary<string, Shape> shapes)
     {
         if (definition.TryGetProperty("members", out var members))
         {
-            shape.Members = members.EnumerateObject().ToDictionary(member => member.Name, member => Target(member.Value, shapes), StringComparer.Ordinal);
+            shape.Members = members.EnumerateObject().ToDictionary(member => member.Name, member => ResolveShape(member.Value, shapes), StringComparer.Ordinal);
         }
 
         if (definition.TryGetProperty("key", out var key))
         {
-            shape.Key = Target(key, shapes);
+            shape.Key = ResolveShape(key, shapes);
         }
 
         if (definition.TryGetProperty("member", out var item) || definition.TryGetProperty("value", out item))
         {
-            shape.Item = Target(item, shapes);
+            shape.Item = ResolveShape(item, shapes);
         }
     }
 
-    private static Shape Target(JsonElement reference, Dictionary<string, Shape> shapes) => shapes[reference.GetProperty("shape").GetString()!];
+    private static Shape ResolveShape(JsonElement reference, Dictionary<string, Shape> shapes) => shapes[reference.GetProperty("shape").GetString()!];
 
-    private static bool Has(JsonElement shape, string trait) => shape.TryGetProperty(trait, out var value) && value.ValueKind == JsonValueKind.True;
+    private static bool HasTrait(JsonElement shape, string trait) => shape.TryGetProperty(trait, out var value) && value.ValueKind == JsonValueKind.True;
 
-    private static long? Number(JsonElement shape, string name) => shape.TryGetProperty(name, out var value) ? value.GetInt64() : null;
+    private static long? ReadNumber(JsonElement shape, string name) => shape.TryGetProperty(name, out var value) ? value.GetInt64() : null;
 
-    private static string[] Strings(JsonElement shape, string name) =>
+    private static string[] ReadStrings(JsonElement shape, string name) =>
         shape.TryGetProperty(name, out var values) ? [.. values.EnumerateArray().Select(value => value.GetString()!)] : [];
 }

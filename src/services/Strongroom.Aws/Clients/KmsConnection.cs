@@ -15,12 +15,12 @@ namespace Strongroom.Aws.Clients;
 public sealed class KmsConnection(KmsAccess access, TimeProvider? time = null, KmsRetries? retries = null) : IDisposable
 {
     private const int MaxAnswerSize = 1 << 20;
-    private static readonly TimeSpan Within = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(20);
     private readonly TimeProvider _time = time ?? TimeProvider.System;
     private readonly KmsRetries _retries = retries ?? KmsRetries.Throttled;
     private readonly RequestSigner _signer = new(access.AccessKeyId, access.Secret, access.Region, "kms", access.SessionToken);
-    private readonly HttpClient _http = new(PrivateCa.Handler(access.Authorities)) { Timeout = Within, MaxResponseContentBufferSize = MaxAnswerSize };
+    private readonly HttpClient _http = new(PrivateCa.Handler(access.Authorities)) { Timeout = RequestTimeout, MaxResponseContentBufferSize = MaxAnswerSize };
 
     /// <summary>Returns the answer as JSON in UTF-8. The caller must clear an answer that contains a secret.</summary>
     /// <exception cref="KmsClientException">The KMS refused the request or does not answer.</exception>
@@ -83,7 +83,7 @@ public sealed class KmsConnection(KmsAccess access, TimeProvider? time = null, K
         {
             using var response = await _http.SendAsync(request, cancel);
             var answer = await response.Content.ReadAsByteArrayAsync(cancel);
-            return response.StatusCode == HttpStatusCode.OK ? answer : throw Refusal(operation, response.StatusCode, answer);
+            return response.StatusCode == HttpStatusCode.OK ? answer : throw ParseRefusal(operation, response.StatusCode, answer);
         }
         catch (HttpRequestException failed)
         {
@@ -94,11 +94,14 @@ public sealed class KmsConnection(KmsAccess access, TimeProvider? time = null, K
         }
         catch (TaskCanceledException) when (!cancel.IsCancellationRequested)
         {
-            throw new KmsClientException($"The KMS at {access.Endpoint} did not answer {operation} within {Within.TotalSeconds:0} s.") { IsTransient = true };
+            throw new KmsClientException($"The KMS at {access.Endpoint} did not answer {operation} within {RequestTimeout.TotalSeconds:0} s.")
+            {
+                IsTransient = true,
+            };
         }
     }
 
-    private static KmsClientException Refusal(string operation, HttpStatusCode status, byte[] answer)
+    private static KmsClientException ParseRefusal(string operation, HttpStatusCode status, byte[] answer)
     {
         var isTransient = status is HttpStatusCode.TooManyRequests or >= HttpStatusCode.InternalServerError;
         try

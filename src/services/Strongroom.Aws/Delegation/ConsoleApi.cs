@@ -22,7 +22,7 @@ public sealed class ConsoleApi : IAwsApi
     /// <param name="name">The operation's name, which is also the name of its permission.</param>
     /// <param name="members">The members' names, separated by spaces. Optional ones end with a question mark.</param>
     /// <param name="resource">Returns the ARN that the caller's policies must allow. Null if every caller may use the operation.</param>
-    public ConsoleApi With(string name, string members, Func<AwsCall, string>? resource, Func<AwsCall, CancellationToken, Task<JsonObject>> answer)
+    public ConsoleApi AddOperation(string name, string members, Func<AwsCall, string>? resource, Func<AwsCall, CancellationToken, Task<JsonObject>> answer)
     {
         var names = members.Split(' ', StringSplitOptions.RemoveEmptyEntries);
         var input = new Shape(name + "Request", ShapeKind.Structure)
@@ -35,8 +35,8 @@ public sealed class ConsoleApi : IAwsApi
         return this;
     }
 
-    public ConsoleApi With(string name, string members, Func<AwsCall, string>? resource, Func<AwsCall, JsonObject> answer) =>
-        With(name, members, resource, (call, _) => Task.FromResult(answer(call)));
+    public ConsoleApi AddOperation(string name, string members, Func<AwsCall, string>? resource, Func<AwsCall, JsonObject> answer) =>
+        AddOperation(name, members, resource, (call, _) => Task.FromResult(answer(call)));
 
     public IReadOnlyList<string> ResourcesOf(AwsCall call) => _operations[call.Operation].Resource is { } resource ? [resource(call)] : [];
 

@@ -9,7 +9,7 @@ namespace Strongroom.Aws.Delegation;
 /// <param name="Input">The input as a client would send it.</param>
 public sealed record DelegatedCall(string PrincipalId, string? SessionName, DateTimeOffset Began, string Api, string Operation, JsonObject Input)
 {
-    private static readonly string[] Reading = ["Describe", "Get", "List", "Lookup", "Simulate"];
+    private static readonly string[] ReadOnlyPrefixes = ["Describe", "Get", "List", "Lookup", "Simulate"];
 
     /// <summary>The browser's IP address. So a policy with aws:SourceIp also applies in the console.</summary>
     public required string Address { get; init; }
@@ -25,7 +25,7 @@ public sealed record DelegatedCall(string PrincipalId, string? SessionName, Date
     /// <summary>The permission that a check or an operation needs, such as cloudhsm:InitializeCluster. Null if it needs none.</summary>
     public string? Permission { get; init; }
 
-    public static bool IsReading(string operation) => Reading.Any(prefix => operation.StartsWith(prefix, StringComparison.Ordinal));
+    public static bool IsReadOnly(string operation) => ReadOnlyPrefixes.Any(prefix => operation.StartsWith(prefix, StringComparison.Ordinal));
 }
 
 public enum DelegatedKind

@@ -78,7 +78,10 @@ public static class DelegationSocket
             // In a call of the kind Act, the console's next line is the outcome. In other calls, this read ends only
             // if the console disconnects. The answer is computed on another thread, because it may block.
             var nextLine = reader.ReadLineAsync(deadline.Token).AsTask();
-            var answering = Task.Run(() => answer(call, () => LetActAsync(stream, nextLine, deadline.Token), deadline.Token), CancellationToken.None);
+            var answering = Task.Run(
+                () => answer(call, () => PermitAndAwaitOutcomeAsync(stream, nextLine, deadline.Token), deadline.Token),
+                CancellationToken.None
+            );
             if (call.Kind != DelegatedKind.Act && await Task.WhenAny(answering, nextLine) == nextLine)
             {
                 await deadline.CancelAsync(); // The console has left.
@@ -93,7 +96,7 @@ public static class DelegationSocket
         }
     }
 
-    private static async Task<OperationOutcome?> LetActAsync(NetworkStream stream, Task<string?> outcomeLine, CancellationToken cancel)
+    private static async Task<OperationOutcome?> PermitAndAwaitOutcomeAsync(NetworkStream stream, Task<string?> outcomeLine, CancellationToken cancel)
     {
         try
         {

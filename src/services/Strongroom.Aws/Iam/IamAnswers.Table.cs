@@ -33,65 +33,70 @@ internal sealed class IamAnswers(AwsCall call, IdentityCall found, DeploymentRec
     public JsonObject Write() =>
         call.Operation switch
         {
-            "CreateUser" or "GetUser" => new() { ["User"] = _shapes.WithTags(found.User) },
-            "CreateRole" or "GetRole" or "UpdateRoleDescription" => new() { ["Role"] = _shapes.WithTags(found.Role) },
-            "CreatePolicy" or "GetPolicy" => new() { ["Policy"] = _shapes.WithTags(found.Policy) },
-            "CreateGroup" => new() { ["Group"] = _shapes.Of(found.Group) },
-            "GetGroup" => With(Entities("Users", MembersOf(found.Group)), "Group", _shapes.Of(found.Group)),
-            "ListUsers" => Entities("Users", _all.Users),
-            "ListRoles" => Entities("Roles", _all.AllRoles()),
-            "ListGroups" => Entities("Groups", _all.AllGroups()),
-            "ListGroupsForUser" => Entities("Groups", _all.GroupsOf(found.User)),
-            "ListPolicies" => Entities("Policies", _all.AllManagedPolicies().Where(IsWanted)),
+            "CreateUser" or "GetUser" => new() { ["User"] = _shapes.DescribeWithTags(found.User) },
+            "CreateRole" or "GetRole" or "UpdateRoleDescription" => new() { ["Role"] = _shapes.DescribeWithTags(found.Role) },
+            "CreatePolicy" or "GetPolicy" => new() { ["Policy"] = _shapes.DescribeWithTags(found.Policy) },
+            "CreateGroup" => new() { ["Group"] = _shapes.Describe(found.Group) },
+            "GetGroup" => WithMember(ListEntities("Users", MembersOf(found.Group)), "Group", _shapes.Describe(found.Group)),
+            "ListUsers" => ListEntities("Users", _all.Users),
+            "ListRoles" => ListEntities("Roles", _all.AllRoles()),
+            "ListGroups" => ListEntities("Groups", _all.AllGroups()),
+            "ListGroupsForUser" => ListEntities("Groups", _all.GroupsOf(found.User)),
+            "ListPolicies" => ListEntities("Policies", _all.AllManagedPolicies().Where(MatchesPolicyFilters)),
             "ListEntitiesForPolicy" => ListHolders(found.Policy),
 
             "CreateAccessKey" => new()
             {
-                ["AccessKey"] = With(IamShapes.Of(found.User, found.User.Keys[^1]), "SecretAccessKey", found.Output["SecretAccessKey"]),
+                ["AccessKey"] = WithMember(IamShapes.Describe(found.User, found.User.Keys[^1]), "SecretAccessKey", found.Output["SecretAccessKey"]),
             },
-            "GetAccessKeyLastUsed" => LastUse(found["AccessKeyId"]),
-            "ListAccessKeys" => Page("AccessKeyMetadata", found.User.Keys, key => key.Id, key => IamShapes.Of(found.User, key)),
+            "GetAccessKeyLastUsed" => DescribeLastUse(found["AccessKeyId"]),
+            "ListAccessKeys" => WritePage("AccessKeyMetadata", found.User.Keys, key => key.Id, key => IamShapes.Describe(found.User, key)),
 
-            "GetUserPolicy" or "GetGroupPolicy" or "GetRolePolicy" => IamShapes.InlinePolicy(Holder, found["PolicyName"]),
-            "ListUserPolicies" or "ListGroupPolicies" or "ListRolePolicies" => Page(
+            "GetUserPolicy" or "GetGroupPolicy" or "GetRolePolicy" => IamShapes.DescribeInlinePolicy(Holder, found["PolicyName"]),
+            "ListUserPolicies" or "ListGroupPolicies" or "ListRolePolicies" => WritePage(
                 "PolicyNames",
                 Holder.Policies,
                 policy => policy.Name,
                 policy => policy.Name
             ),
-            "ListAttachedUserPolicies" or "ListAttachedGroupPolicies" or "ListAttachedRolePolicies" => Page(
+            "ListAttachedUserPolicies" or "ListAttachedGroupPolicies" or "ListAttachedRolePolicies" => WritePage(
                 "AttachedPolicies",
-                Visible((Holder.Attached ?? []).Select(arn => _all.FindManagedPolicy(found.Account, arn))),
+                FilterByAccountAndPath((Holder.Attached ?? []).Select(arn => _all.FindManagedPolicy(found.Account, arn))),
                 policy => policy.Name,
                 policy => new JsonObject { ["PolicyName"] = policy.Name, ["PolicyArn"] = _shapes.ArnOf(policy) }
             ),
 
-            "CreatePolicyVersion" => new() { ["PolicyVersion"] = IamShapes.Of(found.Policy, found.Policy.Versions[^1]) },
-            "GetPolicyVersion" => new() { ["PolicyVersion"] = IamShapes.Of(found.Policy, found.Policy.FindVersion(found["VersionId"]), withDocument: true) },
-            "ListPolicyVersions" => Page("Versions", found.Policy.Versions, NewestFirst, version => IamShapes.Of(found.Policy, version)),
+            "CreatePolicyVersion" => new() { ["PolicyVersion"] = IamShapes.Describe(found.Policy, found.Policy.Versions[^1]) },
+            "GetPolicyVersion" => new()
+            {
+                ["PolicyVersion"] = IamShapes.Describe(found.Policy, found.Policy.FindVersion(found["VersionId"]), withDocument: true),
+            },
+            "ListPolicyVersions" => WritePage("Versions", found.Policy.Versions, NewestFirstSortKey, version => IamShapes.Describe(found.Policy, version)),
 
             "CreateOpenIDConnectProvider" => new()
             {
                 ["OpenIDConnectProviderArn"] = _shapes.ArnOf(found.Provider),
                 ["Tags"] = IamShapes.TagsOf(found.Provider),
             },
-            "GetOpenIDConnectProvider" => IamShapes.Provider(found.Provider),
+            "GetOpenIDConnectProvider" => IamShapes.DescribeProvider(found.Provider),
             "ListOpenIDConnectProviders" => new()
             {
-                ["OpenIDConnectProviderList"] = Members.Array(Visible(_all.AllProviders()).Select(oidc => new JsonObject { ["Arn"] = _shapes.ArnOf(oidc) })),
+                ["OpenIDConnectProviderList"] = Members.Array(
+                    FilterByAccountAndPath(_all.AllProviders()).Select(oidc => new JsonObject { ["Arn"] = _shapes.ArnOf(oidc) })
+                ),
             },
 
-            "ListUserTags" => Tags(found.User),
-            "ListRoleTags" => Tags(found.Role),
-            "ListPolicyTags" => Tags(found.Policy),
-            "ListOpenIDConnectProviderTags" => Tags(found.Provider),
+            "ListUserTags" => ListTags(found.User),
+            "ListRoleTags" => ListTags(found.Role),
+            "ListPolicyTags" => ListTags(found.Policy),
+            "ListOpenIDConnectProviderTags" => ListTags(found.Provider),
 
             // Terraform asks before it deletes a role. The role must exist, and is never in an instance profile.
-            "ListInstanceProfilesForRole" when found.Role is not null => Entities("InstanceProfiles", []),
+            "ListInstanceProfilesForRole" when found.Role is not null => ListEntities("InstanceProfiles", []),
             _ => [],
         };
 
-    private static JsonObject With(JsonObject answer, string member, JsonNode value)
+    private static JsonObject WithMember(JsonObject answer, string member, JsonNode value)
     {
         answer[member] = value;
         return answer;
@@ -101,10 +106,10 @@ internal sealed class IamAnswers(AwsCall call, IdentityCall found, DeploymentRec
         _all.Users.IntersectBy(group.Members.Select(name => (found.Account, name)), user => (user.Account, user.Name));
 
     // Returns a key that sorts the highest version (v1, v2, …) first.
-    private static string NewestFirst(PolicyVersion version) =>
+    private static string NewestFirstSortKey(PolicyVersion version) =>
         $"{int.MaxValue - int.Parse(version.Id[1..], System.Globalization.CultureInfo.InvariantCulture):D10}";
 
-    private JsonObject LastUse(string keyId)
+    private JsonObject DescribeLastUse(string keyId)
     {
         var owner = _all.FindOwner(found.Account, keyId) ?? throw IdentityException.Missing($"The Access Key with id {keyId} cannot be found.");
         if (records.Keeper is { LacksKeyUses: true })
@@ -129,22 +134,24 @@ internal sealed class IamAnswers(AwsCall call, IdentityCall found, DeploymentRec
     private bool WantsOnlyAttached => call.Input.Flag("OnlyAttached") || found.Optional("PolicyUsageFilter") is not null;
 
     // Applies the filters of ListPolicies. No policy here belongs to AWS or is a permissions boundary.
-    private bool IsWanted(ManagedPolicy policy) =>
+    private bool MatchesPolicyFilters(ManagedPolicy policy) =>
         found.Optional("Scope") != "AWS" && !WantsBoundaries && (!WantsOnlyAttached || _all.HoldersOf(policy.Arn).Any());
 
-    private IEnumerable<IIamEntity> Visible(IEnumerable<IIamEntity> all) => all.Where(item => item.Account == call.Caller.AccountId && HasWantedPath(item));
+    private IEnumerable<IIamEntity> FilterByAccountAndPath(IEnumerable<IIamEntity> all) =>
+        all.Where(item => item.Account == call.Caller.AccountId && HasWantedPath(item));
 
     private bool HasWantedPath(IIamEntity entity) => (entity.Path ?? "/").StartsWith(found.Optional("PathPrefix") ?? "/", StringComparison.Ordinal);
 
-    private JsonObject Entities(string member, IEnumerable<IIamEntity> all) => Page(member, Visible(all), item => item.Name, _shapes.Of);
+    private JsonObject ListEntities(string member, IEnumerable<IIamEntity> all) =>
+        WritePage(member, FilterByAccountAndPath(all), item => item.Name, _shapes.Describe);
 
-    private JsonObject Tags(IIamEntity entity) => Page("Tags", entity.Tags ?? [], tag => tag.Key, IamShapes.Tag);
+    private JsonObject ListTags(IIamEntity entity) => WritePage("Tags", entity.Tags ?? [], tag => tag.Key, IamShapes.Tag);
 
     private JsonObject ListHolders(ManagedPolicy policy)
     {
         var kindFilter = found.Optional("EntityFilter");
         bool HasWantedKind(IIamEntity holder) => kindFilter is null || kindFilter == IamShapes.KindOf(holder);
-        var wanted = Visible(_all.HoldersOf(policy.Arn)).Where(holder => !WantsBoundaries && HasWantedKind(holder));
+        var wanted = FilterByAccountAndPath(_all.HoldersOf(policy.Arn)).Where(holder => !WantsBoundaries && HasWantedKind(holder));
         var (page, answer) = CutPage(wanted, item => $"{IamShapes.KindOf(item)}/{item.Name}");
         foreach (var kind in (string[])["User", "Group", "Role"])
         {
@@ -154,10 +161,10 @@ internal sealed class IamAnswers(AwsCall call, IdentityCall found, DeploymentRec
         return answer;
     }
 
-    private JsonObject Page<T>(string member, IEnumerable<T> all, Func<T, string> keyOf, Func<T, JsonNode> write)
+    private JsonObject WritePage<T>(string member, IEnumerable<T> all, Func<T, string> keyOf, Func<T, JsonNode> write)
     {
         var (page, answer) = CutPage(all, keyOf);
-        return With(answer, member, Members.Array(page.Select(write)));
+        return WithMember(answer, member, Members.Array(page.Select(write)));
     }
 
     // Returns the page after the request's Marker, sorted by key, and an answer that has only the paging members.

@@ -13,7 +13,7 @@ internal sealed class IamApi(IdentityStore identities, TimeProvider time) : IAws
 #pragma warning restore CA1001
 {
     // No server answers from records that are older than a second.
-    private static readonly TimeSpan SeenEverywhere = TimeSpan.FromSeconds(1.05);
+    private static readonly TimeSpan PropagationDelay = TimeSpan.FromSeconds(1.05);
 
     // A change blocks a thread, and simultaneous changes would only repeat each other's commits.
     private readonly SemaphoreSlim _lock = new(1);
@@ -42,7 +42,7 @@ internal sealed class IamApi(IdentityStore identities, TimeProvider time) : IAws
         );
         input[IdentityCall.OnlyIfEmpty] = "true"; // As in AWS, only empty users, groups and roles are deleted.
         var operation = new IdentityOperation(call.Operation, call.Caller.AccountId, input);
-        var finished = DelegatedCall.IsReading(call.Operation)
+        var finished = DelegatedCall.IsReadOnly(call.Operation)
             ? new IdentityCall(identities.Read().Record, operation, time.GetUtcNow(), Output: [])
             : await ChangeAsync(operation, cancel);
         return new IamAnswers(call, finished, identities.Records).Write();
@@ -61,7 +61,7 @@ internal sealed class IamApi(IdentityStore identities, TimeProvider time) : IAws
         // Wait until all servers know the change: the client's next call can reach another one and name the new role.
         if (identities.Records.Local.Home == RecordHome.SharedKms)
         {
-            await Task.Delay(SeenEverywhere, CancellationToken.None);
+            await Task.Delay(PropagationDelay, CancellationToken.None);
         }
 
         return committed;

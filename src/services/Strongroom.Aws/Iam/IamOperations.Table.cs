@@ -14,14 +14,14 @@ public sealed class IamOperations(IdentityStore identities, TimeProvider time)
     {
         var documents = new IdentityDocuments(identities);
         var api = new ConsoleApi("iam")
-            .With("ListUsers", "", _ => "*", documents.ListUsers)
-            .With("ListGroups", "", _ => "*", documents.ListGroups)
-            .With("ListRoles", "", _ => "*", documents.ListRoles)
-            .With("GetUser", "UserName", ResourceOf, call => AsAwsError(() => documents.Of(call, UserOf(Record, call))))
-            .With("GetGroup", "GroupName", ResourceOf, call => AsAwsError(() => IdentityDocuments.Of(call, GroupOf(Record, call))))
-            .With("GetRole", "RoleName", ResourceOf, call => AsAwsError(() => documents.Of(call, RoleOf(Record, call))))
+            .AddOperation("ListUsers", "", _ => "*", documents.ListUsers)
+            .AddOperation("ListGroups", "", _ => "*", documents.ListGroups)
+            .AddOperation("ListRoles", "", _ => "*", documents.ListRoles)
+            .AddOperation("GetUser", "UserName", ResourceOf, call => TranslateErrors(() => documents.Describe(call, UserOf(Record, call))))
+            .AddOperation("GetGroup", "GroupName", ResourceOf, call => TranslateErrors(() => IdentityDocuments.Describe(call, GroupOf(Record, call))))
+            .AddOperation("GetRole", "RoleName", ResourceOf, call => TranslateErrors(() => documents.Describe(call, RoleOf(Record, call))))
             // The KMS answers, so only this permission is checked here.
-            .With("SimulatePrincipalPolicy", "", _ => "*", _ => []);
+            .AddOperation("SimulatePrincipalPolicy", "", _ => "*", _ => []);
 
         Add("UserName", "CreateUser", "DeleteUser", "CreateAccessKey");
         Add("UserName AccessKeyId Status", "UpdateAccessKey");
@@ -38,7 +38,7 @@ public sealed class IamOperations(IdentityStore identities, TimeProvider time)
         return api;
 
         void Add(string members, params string[] names) =>
-            Array.ForEach(names, name => api.With(name, members, ResourceOf, call => Run(call, members.Split(' '))));
+            Array.ForEach(names, name => api.AddOperation(name, members, ResourceOf, call => Run(call, members.Split(' '))));
 
         void AddPolicies(string kind)
         {
@@ -51,15 +51,15 @@ public sealed class IamOperations(IdentityStore identities, TimeProvider time)
     public string ResourceOf(AwsCall call) => IamTarget.Prepare(call, Record);
 
     /// <exception cref="AwsException">The user that the member UserName names does not exist.</exception>
-    public User FindUser(AwsCall call) => AsAwsError(() => UserOf(Record, call));
+    public User FindUser(AwsCall call) => TranslateErrors(() => UserOf(Record, call));
 
-    private static User UserOf(IdentityRecord all, AwsCall call) => all.Find(call.Caller.AccountId, call.Input.Text("UserName"));
+    private static User UserOf(IdentityRecord all, AwsCall call) => all.FindUser(call.Caller.AccountId, call.Input.Text("UserName"));
 
     private static Group GroupOf(IdentityRecord all, AwsCall call) => all.FindGroup(call.Caller.AccountId, call.Input.Text("GroupName"));
 
     private static Role RoleOf(IdentityRecord all, AwsCall call) => all.FindRole(call.Caller.AccountId, call.Input.Text("RoleName"));
 
-    private static T AsAwsError<T>(Func<T> work)
+    private static T TranslateErrors<T>(Func<T> work)
     {
         try
         {
@@ -77,7 +77,7 @@ public sealed class IamOperations(IdentityStore identities, TimeProvider time)
         Requester.Current = call.Caller.Arn;
         try
         {
-            var output = AsAwsError(() => identities.Run(operation, time.GetUtcNow()));
+            var output = TranslateErrors(() => identities.Run(operation, time.GetUtcNow()));
             return new JsonObject(output.Select(member => KeyValuePair.Create(member.Key, (JsonNode?)member.Value)));
         }
         finally

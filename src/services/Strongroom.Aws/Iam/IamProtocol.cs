@@ -23,20 +23,20 @@ internal sealed class IamProtocol(IdentityStore identities, Authentication authe
     /// <summary>Whether the IAM API is served: after `iam enable`, and always in development mode.</summary>
     public bool IsOn => authentication.UnknownCallers is not null || identities.Records.Read().ServesIamApi();
 
-    public static bool IsMeant(HttpRequest request) => StsProtocol.IsQuery(request) && StsProtocol.SignedService(request) == Service;
+    public static bool IsIamRequest(HttpRequest request) => StsProtocol.IsQuery(request) && StsProtocol.FindSignedService(request) == Service;
 
     public async Task AnswerAsync(HttpContext http, ServedCall call, string requestId)
     {
         call.Api = Service;
         try
         {
-            var who = await authentication.RunAsync(http.Request, Service, mayBePresigned: false);
-            call.Identify(who);
+            var who = await authentication.AuthenticateAsync(http.Request, Service, mayBePresigned: false);
+            call.SetCaller(who);
             var parameters = QueryInput.Parameters(http.Request, who.Body);
-            var operation = Find(parameters.GetValueOrDefault("Action", ""), parameters.GetValueOrDefault("Version"));
+            var operation = FindOperation(parameters.GetValueOrDefault("Action", ""), parameters.GetValueOrDefault("Version"));
             call.Operation = operation.Name;
-            RequireOpenTo(who);
-            var input = InputOf(parameters, operation.Input, who.Caller);
+            RequireAvailableTo(who);
+            var input = ReadInput(parameters, operation.Input, who.Caller);
             var origin = CallOrigin.Of(http, who.Region);
             var signer = (who.Caller, who.Identities);
             var output = await CheckedCall.AnswerAsync(_api, operation, input, signer, origin, requestId, time.GetUtcNow(), http.RequestAborted, call);
@@ -45,7 +45,7 @@ internal sealed class IamProtocol(IdentityStore identities, Authentication authe
         catch (OperationCanceledException aborted) when (http.RequestAborted.IsCancellationRequested)
         {
             // The change has not begun, so the log must not show it as made.
-            call.Refuse("RequestAborted", aborted);
+            call.RecordRefusal("RequestAborted", aborted);
         }
         catch (Exception refusal) when (refusal is AwsException or SignatureException || (refusal is IdentityException && call.Caller is not null))
         {
@@ -55,12 +55,12 @@ internal sealed class IamProtocol(IdentityStore identities, Authentication authe
                 AwsException aws => ErrorOf(aws.Code),
                 _ => ErrorOf(((IdentityException)refusal).Code),
             };
-            call.Refuse(code, refusal);
+            call.RecordRefusal(code, refusal);
             await Answer.WriteErrorAsync(http, requestId, status, code, refusal.Message);
         }
     }
 
-    private static ServiceOperation Find(string action, string? version)
+    private static ServiceOperation FindOperation(string action, string? version)
     {
         if (version != Version)
         {
@@ -71,7 +71,7 @@ internal sealed class IamProtocol(IdentityStore identities, Authentication authe
         return ServiceModel.Iam.Operations.GetValueOrDefault(action) ?? throw new AwsException("InvalidAction", unknown);
     }
 
-    private static JsonObject InputOf(Dictionary<string, string> parameters, Shape shape, Caller caller)
+    private static JsonObject ReadInput(Dictionary<string, string> parameters, Shape shape, Caller caller)
     {
         var input = QueryInput.Read(parameters, shape);
 
@@ -103,7 +103,7 @@ internal sealed class IamProtocol(IdentityStore identities, Authentication authe
             _ => (code, JsonProtocol.StatusOf(model: null, code)),
         };
 
-    private void RequireOpenTo(Authentication.Authenticated who)
+    private void RequireAvailableTo(Authentication.Authenticated who)
     {
         if (!IsOn)
         {

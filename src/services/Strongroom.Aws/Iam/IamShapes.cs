@@ -16,7 +16,7 @@ internal sealed class IamShapes(IdentityRecord record, string region)
 
     public static JsonArray? TagsOf(IIamEntity entity) => entity.Tags is { } tags ? Members.Array(tags.Select(Tag)) : null;
 
-    public static JsonObject Of(User user, AccessKey key) =>
+    public static JsonObject Describe(User user, AccessKey key) =>
         new()
         {
             ["UserName"] = user.Name,
@@ -25,7 +25,7 @@ internal sealed class IamShapes(IdentityRecord record, string region)
             ["CreateDate"] = key.Created.ToUnixTimeSeconds(),
         };
 
-    public static JsonObject Of(ManagedPolicy policy, PolicyVersion version, bool withDocument = false) =>
+    public static JsonObject Describe(ManagedPolicy policy, PolicyVersion version, bool withDocument = false) =>
         new()
         {
             ["VersionId"] = version.Id,
@@ -34,7 +34,7 @@ internal sealed class IamShapes(IdentityRecord record, string region)
             ["Document"] = withDocument ? Uri.EscapeDataString(version.Document) : null,
         };
 
-    public static JsonObject InlinePolicy(IPolicyHolder holder, string name) =>
+    public static JsonObject DescribeInlinePolicy(IPolicyHolder holder, string name) =>
         Array.Find(holder.Policies, policy => policy.Name == name) is { } inline
             ? new()
             {
@@ -44,7 +44,7 @@ internal sealed class IamShapes(IdentityRecord record, string region)
             }
             : throw IdentityException.Missing($"The policy with name {name} cannot be found.");
 
-    public static JsonObject Provider(OidcProvider provider) =>
+    public static JsonObject DescribeProvider(OidcProvider provider) =>
         new()
         {
             // AWS omits the scheme. Terraform can't parse such a URL if it has a port, and would replace the provider in each run.
@@ -55,10 +55,10 @@ internal sealed class IamShapes(IdentityRecord record, string region)
             ["Tags"] = TagsOf(provider),
         };
 
-    public string ArnOf(IIamEntity entity) => Partitions.Shown(entity.Arn, region);
+    public string ArnOf(IIamEntity entity) => Partitions.ToShown(entity.Arn, region);
 
     /// <summary>Writes a user, group, role or managed policy as lists show it.</summary>
-    public JsonObject Of(IIamEntity entity)
+    public JsonObject Describe(IIamEntity entity)
     {
         var shown = NameAndId(entity);
         shown["Path"] = entity.Path ?? "/";
@@ -83,9 +83,9 @@ internal sealed class IamShapes(IdentityRecord record, string region)
         return shown;
     }
 
-    public JsonObject WithTags(IIamEntity entity)
+    public JsonObject DescribeWithTags(IIamEntity entity)
     {
-        var shown = Of(entity);
+        var shown = Describe(entity);
         shown["Tags"] = TagsOf(entity);
         return shown;
     }

@@ -41,7 +41,7 @@ internal sealed record IamTarget(string Arn, IIamEntity? Entity)
 
         IamTarget? ByArn(string member, IEnumerable<IIamEntity> candidates) =>
             input.OptionalText(member) is { } arn
-                ? new(arn, candidates.FirstOrDefault(item => item.Account == account && item.Arn == Partitions.Stored(arn)))
+                ? new(arn, candidates.FirstOrDefault(item => item.Account == account && item.Arn == Partitions.ToStored(arn)))
                 : null;
     }
 
@@ -50,9 +50,9 @@ internal sealed record IamTarget(string Arn, IIamEntity? Entity)
     {
         var target = Of(call, record);
         var context = call.Rights.Context;
-        context.SetTags(target.Entity, TagSet.Add(tags: null, TagSet.In(call.Input["Tags"])));
+        context.SetTags(target.Entity, TagSet.Add(tags: null, TagSet.ReadFrom(call.Input["Tags"])));
         context["aws:TagKeys"] = [.. context["aws:TagKeys"], .. call.Input.Texts("TagKeys")];
-        context["iam:PolicyARN"] = call.Input.OptionalText("PolicyArn") is { } arn ? [Partitions.Stored(arn)] : [];
+        context["iam:PolicyARN"] = call.Input.OptionalText("PolicyArn") is { } arn ? [Partitions.ToStored(arn)] : [];
         return target.Arn;
     }
 }

@@ -12,7 +12,7 @@ public static class IamWriters
     /// <remarks>Resources, conditions and denials are ignored.</remarks>
     public static IEnumerable<string> Find(IdentityRecord record)
     {
-        string[] actions = [.. ServiceModel.Iam.Operations.Keys.Where(name => !DelegatedCall.IsReading(name)).Select(name => $"iam:{name}")];
+        string[] actions = [.. ServiceModel.Iam.Operations.Keys.Where(name => !DelegatedCall.IsReadOnly(name)).Select(name => $"iam:{name}")];
         bool AllowsAnyChange(UserPolicy policy) => actions.Any(Policy.Parse(policy.Document).MayAllow);
         return record.Holders().Where(holder => record.PoliciesOf(holder).Any(AllowsAnyChange)).Select(holder => holder.Arn);
     }

@@ -9,30 +9,30 @@ internal sealed class IdentityDocuments(IdentityStore identities)
 {
     private IdentityRecord Record => identities.Read().Record;
 
-    public static JsonObject Of(AwsCall call, Group group) =>
+    public static JsonObject Describe(AwsCall call, Group group) =>
         new()
         {
             ["Arn"] = group.Arn,
             ["Members"] = Members.TextArray(group.Members),
-            ["Policies"] = IfAllowed(call, "GetGroupPolicy", group.Arn, () => Policies(group.Policies)),
+            ["Policies"] = IfAllowed(call, "GetGroupPolicy", group.Arn, () => DescribePolicies(group.Policies)),
             ["Attached"] = IfAllowed(call, "ListAttachedGroupPolicies", group.Arn, () => Arns(group.Attached)),
         };
 
-    public JsonObject Of(AwsCall call, User user) =>
+    public JsonObject Describe(AwsCall call, User user) =>
         new()
         {
             ["Arn"] = user.Arn,
             ["Id"] = user.Id,
             ["Created"] = Members.Seconds(user.Created),
             ["Groups"] = IfAllowed(call, "ListGroupsForUser", user.Arn, () =>
-                Members.TextArray(GroupsOf(call).Where(group => group.Members.Contains(user.Name)).Select(group => group.Name))
+                Members.TextArray(GroupsInAccount(call).Where(group => group.Members.Contains(user.Name)).Select(group => group.Name))
             ),
-            ["Policies"] = IfAllowed(call, "GetUserPolicy", user.Arn, () => Policies(user.Policies)),
+            ["Policies"] = IfAllowed(call, "GetUserPolicy", user.Arn, () => DescribePolicies(user.Policies)),
             ["Attached"] = IfAllowed(call, "ListAttachedUserPolicies", user.Arn, () => Arns(user.Attached)),
-            ["AccessKeys"] = IfAllowed(call, "ListAccessKeys", user.Arn, () => Keys(user)),
+            ["AccessKeys"] = IfAllowed(call, "ListAccessKeys", user.Arn, () => DescribeAccessKeys(user)),
         };
 
-    public JsonObject Of(AwsCall call, Role role) =>
+    public JsonObject Describe(AwsCall call, Role role) =>
         new()
         {
             ["Arn"] = role.Arn,
@@ -40,19 +40,21 @@ internal sealed class IdentityDocuments(IdentityStore identities)
             ["Created"] = Members.Seconds(role.Created),
             ["MaxSessionDuration"] = role.LongestSession,
             ["Trust"] = Record.Show(role.Trust, role.TrustedIds),
-            ["Policies"] = IfAllowed(call, "GetRolePolicy", role.Arn, () => Policies(role.Policies)),
+            ["Policies"] = IfAllowed(call, "GetRolePolicy", role.Arn, () => DescribePolicies(role.Policies)),
             ["Attached"] = IfAllowed(call, "ListAttachedRolePolicies", role.Arn, () => Arns(role.Attached)),
         };
 
     public JsonObject ListUsers(AwsCall call) =>
-        List(Record.Users.Where(user => user.Account == call.Caller.AccountId).Select(user => (user.Name, user.Arn, (DateTimeOffset?)user.Created)));
+        ToSortedList(Record.Users.Where(user => user.Account == call.Caller.AccountId).Select(user => (user.Name, user.Arn, (DateTimeOffset?)user.Created)));
 
     public JsonObject ListRoles(AwsCall call) =>
-        List(Record.AllRoles().Where(role => role.Account == call.Caller.AccountId).Select(role => (role.Name, role.Arn, (DateTimeOffset?)role.Created)));
+        ToSortedList(
+            Record.AllRoles().Where(role => role.Account == call.Caller.AccountId).Select(role => (role.Name, role.Arn, (DateTimeOffset?)role.Created))
+        );
 
-    public JsonObject ListGroups(AwsCall call) => List(GroupsOf(call).Select(group => (group.Name, group.Arn, (DateTimeOffset?)null)));
+    public JsonObject ListGroups(AwsCall call) => ToSortedList(GroupsInAccount(call).Select(group => (group.Name, group.Arn, (DateTimeOffset?)null)));
 
-    private static JsonObject List(IEnumerable<(string Name, string Arn, DateTimeOffset? Created)> all)
+    private static JsonObject ToSortedList(IEnumerable<(string Name, string Arn, DateTimeOffset? Created)> all)
     {
         var items = all.OrderBy(entity => entity.Name, StringComparer.OrdinalIgnoreCase)
             .Select(entity => new JsonObject
@@ -69,12 +71,12 @@ internal sealed class IdentityDocuments(IdentityStore identities)
 
     private static JsonArray Arns(string[]? attached) => Members.TextArray(attached ?? []);
 
-    private static JsonArray Policies(UserPolicy[] policies) =>
+    private static JsonArray DescribePolicies(UserPolicy[] policies) =>
         Members.Array(policies.Select(policy => new JsonObject { ["Name"] = policy.Name, ["Document"] = policy.Document }));
 
-    private IEnumerable<Group> GroupsOf(AwsCall call) => Record.AllGroups().Where(group => group.Account == call.Caller.AccountId);
+    private IEnumerable<Group> GroupsInAccount(AwsCall call) => Record.AllGroups().Where(group => group.Account == call.Caller.AccountId);
 
-    private JsonArray Keys(User user)
+    private JsonArray DescribeAccessKeys(User user)
     {
         var uses = new SharedKeyUses(identities.Records).Read();
         return Members.Array(

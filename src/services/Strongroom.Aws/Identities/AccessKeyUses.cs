@@ -52,7 +52,7 @@ public sealed class AccessKeyUses : IDisposable
     }
 
     /// <summary>Records the use of an access key, or of a token's <see cref="Records.VaultToken.UseId"/>.</summary>
-    public void Note(string accessKeyId, string service, string region)
+    public void RecordUse(string accessKeyId, string service, string region)
     {
         // Requests of the same second only read, so that the threads of a busy server do not compete for the entry.
         var now = _time.GetUtcNow();

@@ -13,11 +13,11 @@ internal static class EntityChanges
     public static IdentityRecord With(this IdentityRecord record, IIamEntity changed) =>
         changed switch
         {
-            User user => record with { Users = Put(record.Users, user) },
-            Group group => record with { Groups = Put(record.AllGroups(), group) },
-            Role role => record with { Roles = Put(record.AllRoles(), role) },
-            ManagedPolicy policy => record with { ManagedPolicies = Put(record.AllManagedPolicies(), policy) },
-            _ => record with { Providers = Put(record.AllProviders(), (OidcProvider)changed) },
+            User user => record with { Users = ReplaceOrAdd(record.Users, user) },
+            Group group => record with { Groups = ReplaceOrAdd(record.AllGroups(), group) },
+            Role role => record with { Roles = ReplaceOrAdd(record.AllRoles(), role) },
+            ManagedPolicy policy => record with { ManagedPolicies = ReplaceOrAdd(record.AllManagedPolicies(), policy) },
+            _ => record with { Providers = ReplaceOrAdd(record.AllProviders(), (OidcProvider)changed) },
         };
 
     public static IdentityRecord WithTags(this IdentityRecord record, IIamEntity entity, Dictionary<string, string>? tags) =>
@@ -60,9 +60,9 @@ internal static class EntityChanges
     }
 
     /// <summary>Returns null if empty. Empty lists are not stored, so that records can return to format 1.</summary>
-    public static T[]? OrNull<T>(this IEnumerable<T> items) => items.ToArray() is [_, ..] some ? some : null;
+    public static T[]? ToArrayOrNull<T>(this IEnumerable<T> items) => items.ToArray() is [_, ..] some ? some : null;
 
-    private static T[] Put<T>(T[] all, T changed)
+    private static T[] ReplaceOrAdd<T>(T[] all, T changed)
         where T : IIamEntity
     {
         var index = Array.FindIndex(all, entity => entity.Account == changed.Account && entity.Name == changed.Name);

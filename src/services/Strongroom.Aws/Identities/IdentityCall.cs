@@ -9,9 +9,9 @@ internal sealed record IdentityCall(IdentityRecord All, IdentityOperation Operat
     /// <summary>With this member, a user, group or role is deleted only if it has no keys, policies or memberships.</summary>
     public const string OnlyIfEmpty = "OnlyIfEmpty";
 
-    public string Account => All.Account(Operation.Account);
+    public string Account => All.ResolveAccount(Operation.Account);
 
-    public User User => All.Find(Account, this["UserName"]);
+    public User User => All.FindUser(Account, this["UserName"]);
 
     public Group Group => All.FindGroup(Account, this["GroupName"]);
 
@@ -35,24 +35,24 @@ internal sealed record IdentityCall(IdentityRecord All, IdentityOperation Operat
 
     public string? Optional(string member) => Operation.Input.GetValueOrDefault(member);
 
-    public string[] Texts(string member) => [.. List(member).Select(item => (string)item!).Distinct()];
+    public string[] Texts(string member) => [.. ParseJsonArray(member).Select(item => (string)item!).Distinct()];
 
     /// <summary>Runs an operation's next step with the same input, on the changed record.</summary>
     public IdentityRecord Then(IdentityRecord changed, Func<IdentityCall, IdentityRecord> next) => next(this with { All = changed });
 
     public IdentityRecord With(IIamEntity changed) => All.With(changed);
 
-    public UserPolicy[] Put(UserPolicy[] policies, string owner) =>
-        IdentityChanges.Add(policies, new UserPolicy(this["PolicyName"], this["PolicyDocument"]), owner);
+    public UserPolicy[] PutPolicy(UserPolicy[] policies, string owner) =>
+        IdentityChanges.AddPolicy(policies, new UserPolicy(this["PolicyName"], this["PolicyDocument"]), owner);
 
-    public UserPolicy[] Delete(UserPolicy[] policies) => IdentityChanges.Remove(policies, this["PolicyName"]);
+    public UserPolicy[] DeletePolicy(UserPolicy[] policies) => IdentityChanges.RemovePolicy(policies, this["PolicyName"]);
 
-    public IdentityRecord Tag(IIamEntity entity) => All.WithTags(entity, TagSet.Add(entity.Tags, TagSet.In(List("Tags"))));
+    public IdentityRecord Tag(IIamEntity entity) => All.WithTags(entity, TagSet.Add(entity.Tags, TagSet.ReadFrom(ParseJsonArray("Tags"))));
 
     public IdentityRecord Untag(IIamEntity entity) => All.WithTags(entity, TagSet.Remove(entity.Tags, Texts("TagKeys")));
 
     /// <summary>Returns the user, group or role. With OnlyIfEmpty, it throws if that is not empty.</summary>
-    public T Deletable<T>(T holder)
+    public T RequireDeletable<T>(T holder)
         where T : IPolicyHolder
     {
         if (Optional(OnlyIfEmpty) is not null)
@@ -63,5 +63,5 @@ internal sealed record IdentityCall(IdentityRecord All, IdentityOperation Operat
         return holder;
     }
 
-    private JsonArray List(string member) => JsonNode.Parse(Optional(member) ?? "[]")!.AsArray();
+    private JsonArray ParseJsonArray(string member) => JsonNode.Parse(Optional(member) ?? "[]")!.AsArray();
 }

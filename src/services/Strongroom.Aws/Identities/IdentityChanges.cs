@@ -9,12 +9,12 @@ public static partial class IdentityChanges
     private const int MaxAccounts = 1000;
     private const int MaxUsers = 5000;
 
-    public static User Find(this IdentityRecord record, string account, string name) =>
+    public static User FindUser(this IdentityRecord record, string account, string name) =>
         Array.Find(record.Users, user => user.Account == account && user.Name == name)
         ?? throw IdentityException.Missing($"The user with name {name} cannot be found in account {account}.");
 
     /// <summary>Returns the account that a command applies to: the named one, or else the first one.</summary>
-    public static string Account(this IdentityRecord record, string? named)
+    public static string ResolveAccount(this IdentityRecord record, string? named)
     {
         if (named is not null && !record.Accounts.Contains(named))
         {
@@ -28,7 +28,7 @@ public static partial class IdentityChanges
     {
         do
         {
-            account = UniqueId.Account();
+            account = UniqueId.NewAccountId();
         } while (record.Accounts.Contains(account));
         return record.WithAccount(account);
     }
@@ -71,7 +71,7 @@ public static partial class IdentityChanges
             throw IdentityException.Exists($"User with name {name} already exists.");
         }
 
-        return record.EndVacantTrust().With(new User(account, name, UniqueId.Of("AIDA"), now, [], []) { Path = CheckPath(path) });
+        return record.DistrustMissingPrincipals().With(new User(account, name, UniqueId.Generate("AIDA"), now, [], []) { Path = CheckPath(path) });
     }
 
     /// <summary>Deletes a user and removes it from its groups, because a later user with the same name must not be a member.</summary>
@@ -103,14 +103,14 @@ public static partial class IdentityChanges
     }
 
     public static IdentityRecord WithPolicy(this IdentityRecord record, User user, UserPolicy policy) =>
-        record.WithPolicies(user, Add(user.Policies, policy, user.Name));
+        record.WithPolicies(user, AddPolicy(user.Policies, policy, user.Name));
 
     public static IdentityRecord WithPolicies(this IdentityRecord record, User user, UserPolicy[] policies) => record.With(user with { Policies = policies });
 
     /// <summary>Adds a policy to those of a user, role or group, or replaces the one with the same name. The policy is checked first.</summary>
-    public static UserPolicy[] Add(UserPolicy[] policies, UserPolicy policy, string owner)
+    public static UserPolicy[] AddPolicy(UserPolicy[] policies, UserPolicy policy, string owner)
     {
-        Check(policy);
+        CheckPolicy(policy);
 
         UserPolicy[] changed = [.. policies.Where(other => other.Name != policy.Name), policy];
         return changed.Length <= User.MaxPolicies
@@ -118,13 +118,13 @@ public static partial class IdentityChanges
             : throw IdentityException.Limit($"{owner} already has {User.MaxPolicies} policies, which is the maximum.");
     }
 
-    public static UserPolicy[] Remove(UserPolicy[] policies, string name) =>
+    public static UserPolicy[] RemovePolicy(UserPolicy[] policies, string name) =>
         policies.Any(policy => policy.Name == name)
             ? [.. policies.Where(policy => policy.Name != name)]
             : throw IdentityException.Missing($"The policy with name {name} cannot be found.");
 
     /// <exception cref="IdentityException">The name or the document of a new policy is not valid.</exception>
-    internal static void Check(UserPolicy policy)
+    internal static void CheckPolicy(UserPolicy policy)
     {
         if (!PolicyName().IsMatch(policy.Name))
         {
@@ -133,7 +133,7 @@ public static partial class IdentityChanges
 
         try
         {
-            Policy.Parse(policy.Document).RequireNew();
+            Policy.Parse(policy.Document).RequireValidAsNew();
         }
         catch (PolicyException malformed)
         {

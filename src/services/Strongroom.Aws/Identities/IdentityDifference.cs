@@ -26,7 +26,7 @@ internal static class IdentityDifference
         return added.Concat(removed).Order(StringComparer.Ordinal);
 
         string Show(string value) =>
-            value.Length > MaxRepeatedLength && shown.Contains(value, StringComparison.Ordinal) ? $"the text above with {HashOf(value)}" : value;
+            value.Length > MaxRepeatedLength && shown.Contains(value, StringComparison.Ordinal) ? $"the text above with {DescribeHash(value)}" : value;
     }
 
     // Flattens a record into facts that can be compared. Access keys whose ids are not in oldKeys count as new.
@@ -42,7 +42,9 @@ internal static class IdentityDifference
         foreach (var entity in entities)
         {
             facts.Add(new(entity.Arn));
-            facts.AddRange(CommonFactsOf(entity).Concat(OwnFactsOf(entity, oldKeys)).Select(fact => fact with { Subject = $"{fact.Subject} of {entity.Arn}" }));
+            facts.AddRange(
+                CommonFactsOf(entity).Concat(KindSpecificFactsOf(entity, oldKeys)).Select(fact => fact with { Subject = $"{fact.Subject} of {entity.Arn}" })
+            );
         }
 
         return facts.FindAll(fact => fact.Value is not null); // A null value means that the subject does not exist.
@@ -52,20 +54,20 @@ internal static class IdentityDifference
         [
             .. (entity.Tags ?? []).Select(tag => new Fact($"the tag {Quote(tag.Key)}", Quote(tag.Value))),
             .. ((entity as IPolicyHolder)?.Policies ?? []).Select(policy => new Fact($"the policy {Quote(policy.Name)}", policy.Document)),
-            .. Each("the attached policy", (entity as IPolicyHolder)?.Attached),
+            .. FactForEach("the attached policy", (entity as IPolicyHolder)?.Attached),
         ];
 
-    private static Fact[] OwnFactsOf(IIamEntity entity, HashSet<string> oldKeys) =>
+    private static Fact[] KindSpecificFactsOf(IIamEntity entity, HashSet<string> oldKeys) =>
         entity switch
         {
             User user => [.. user.Keys.Select(key => FactOfKey(key, oldKeys))],
-            Group team => [.. Each("the member", team.Members)],
+            Group team => [.. FactForEach("the member", team.Members)],
             Role role =>
             [
                 new("the trust policy", role.Trust),
                 new("the longest session", $"{role.LongestSession} s"),
                 new("the description", Quote(role.Description)),
-                .. Each("the excluded principal", role.NoLongerTrusted),
+                .. FactForEach("the excluded principal", role.NoLongerTrusted),
             ],
             ManagedPolicy policy =>
             [
@@ -75,8 +77,8 @@ internal static class IdentityDifference
             ],
             OidcProvider provider =>
             [
-                new("the source of keys", $"the settings with {HashOf(provider.KeySource)}"),
-                .. Each("the audience", provider.Audiences),
+                new("the source of keys", $"the settings with {DescribeHash(provider.KeySource)}"),
+                .. FactForEach("the audience", provider.Audiences),
             ],
             _ => throw new ArgumentException($"{entity.Arn} is of an unknown kind.", nameof(entity)),
         };
@@ -85,11 +87,11 @@ internal static class IdentityDifference
     private static Fact FactOfKey(AccessKey key, HashSet<string> oldKeys) =>
         new(oldKeys.Contains(key.Id) ? $"the access key {key.Id}" : "a new access key", key.IsDisabled ? "disabled" : "enabled");
 
-    private static IEnumerable<Fact> Each(string kind, string[]? names) => (names ?? []).Select(name => new Fact($"{kind} {Quote(name)}"));
+    private static IEnumerable<Fact> FactForEach(string kind, string[]? names) => (names ?? []).Select(name => new Fact($"{kind} {Quote(name)}"));
 
     private static string? Quote(string? text) => text is null ? null : RightsText.Quote(text);
 
-    private static string HashOf(string text) => $"the SHA-256 {Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))}";
+    private static string DescribeHash(string text) => $"the SHA-256 {Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))}";
 
     // The value is empty if the subject only exists, and null if it does not.
     private sealed record Fact(string Subject, string? Value = "");

@@ -14,18 +14,18 @@ public static class IdentityMerge
         var roles = MergeLists(common?.Roles, first.AllRoles(), second.AllRoles(), role => role.Id, MergeRole);
         var joined = second with
         {
-            Accounts = MergeLists(common?.Accounts, first.Accounts, second.Accounts, account => account, Newer),
+            Accounts = MergeLists(common?.Accounts, first.Accounts, second.Accounts, account => account, PickChanged),
             ManagedPolicies = Union(first.ManagedPolicies, second.ManagedPolicies, policy => policy.Arn),
             Providers = Union(first.Providers, second.Providers, provider => provider.Arn),
-            Users = OneOfEachName(users, user => (user.Account, user.Name), MergeUser),
-            Roles = OneOfEachName(roles, role => (role.Account, role.Name), MergeRole),
+            Users = MergeSameNames(users, user => (user.Account, user.Name), MergeUser),
+            Roles = MergeSameNames(roles, role => (role.Account, role.Name), MergeRole),
         };
 
         // Members of groups are merged as ids. Each id then becomes the name of its merged user, if that still exists.
         var mergedNames = joined.Users.ToDictionary(user => (user.Account, user.Name.ToUpperInvariant()), user => user.Name);
         var namesById = users.ToDictionary(user => user.Id, user => mergedNames[(user.Account, user.Name.ToUpperInvariant())]);
-        var commonGroups = common is null ? null : GroupsById(common);
-        var groups = MergeLists(commonGroups, GroupsById(first), GroupsById(second), group => $"{group.Account}/{group.Name}", MergeGroup)
+        var commonGroups = common is null ? null : GroupsWithMemberIds(common);
+        var groups = MergeLists(commonGroups, GroupsWithMemberIds(first), GroupsWithMemberIds(second), group => $"{group.Account}/{group.Name}", MergeGroup)
             .Select(group => group with { Members = [.. group.Members.Where(namesById.ContainsKey).Select(id => namesById[id]).Distinct()] });
         return joined with { Groups = [.. groups] };
     }
@@ -36,8 +36,8 @@ public static class IdentityMerge
         {
             Attached = Union(first.Attached, second.Attached, arn => arn),
             Tags = Union(first.Tags, second.Tags, tag => tag.Key.ToUpperInvariant())?.ToDictionary(),
-            Keys = MergeLists(old?.Keys, first.Keys, second.Keys, key => key.Id, Newer),
-            Policies = MergeLists(old?.Policies, first.Policies, second.Policies, policy => policy.Name, Newer),
+            Keys = MergeLists(old?.Keys, first.Keys, second.Keys, key => key.Id, PickChanged),
+            Policies = MergeLists(old?.Policies, first.Policies, second.Policies, policy => policy.Name, PickChanged),
         };
 
     // Three-way merge. The trust policy and its ids are taken together from the server that has changed them.
@@ -53,7 +53,7 @@ public static class IdentityMerge
             Trust = trustSource.Trust,
             TrustedIds = trustSource.TrustedIds,
             NoLongerTrusted = trustSource.NoLongerTrusted,
-            Policies = MergeLists(old?.Policies, first.Policies, second.Policies, policy => policy.Name, Newer),
+            Policies = MergeLists(old?.Policies, first.Policies, second.Policies, policy => policy.Name, PickChanged),
             LongestSession = old?.LongestSession == second.LongestSession ? first.LongestSession : second.LongestSession,
         };
     }
@@ -62,16 +62,16 @@ public static class IdentityMerge
         second with
         {
             Attached = Union(first.Attached, second.Attached, arn => arn),
-            Members = MergeLists(old?.Members, first.Members, second.Members, id => id, Newer),
-            Policies = MergeLists(old?.Policies, first.Policies, second.Policies, policy => policy.Name, Newer),
+            Members = MergeLists(old?.Members, first.Members, second.Members, id => id, PickChanged),
+            Policies = MergeLists(old?.Policies, first.Policies, second.Policies, policy => policy.Name, PickChanged),
         };
 
     // Keeps all items of both servers. Deletions need no handling: only release 0.1 leaves a common version to
     // compare with, and it had no tags, managed policies or providers.
-    private static T[]? Union<T>(IEnumerable<T>? first, IEnumerable<T>? second, Func<T, string> id) => (second ?? []).UnionBy(first ?? [], id).OrNull();
+    private static T[]? Union<T>(IEnumerable<T>? first, IEnumerable<T>? second, Func<T, string> id) => (second ?? []).UnionBy(first ?? [], id).ToArrayOrNull();
 
     // Keeps the version that was changed, or the second if both were.
-    private static T Newer<T>(T? old, T first, T second) => Equals(old, second) ? first : second;
+    private static T PickChanged<T>(T? old, T first, T second) => Equals(old, second) ? first : second;
 
     /// <summary>Three-way merge of lists whose items are matched by id. Deleted items stay deleted.</summary>
     /// <param name="second">The items of the other server. Their order is kept, so that both servers get equal bytes.</param>
@@ -95,7 +95,7 @@ public static class IdentityMerge
     }
 
     // Merges users or roles that both servers created under one name. A single server would have only one of them.
-    private static T[] OneOfEachName<T>(T[] items, Func<T, (string Account, string Name)> name, Func<T?, T, T, T> merge)
+    private static T[] MergeSameNames<T>(T[] items, Func<T, (string Account, string Name)> name, Func<T?, T, T, T> merge)
         where T : class =>
         [
             .. items
@@ -104,7 +104,7 @@ public static class IdentityMerge
         ];
 
     // Replaces members' names by their ids, so that a later user with the same name does not inherit the groups.
-    private static Group[] GroupsById(IdentityRecord record)
+    private static Group[] GroupsWithMemberIds(IdentityRecord record)
     {
         var ids = record.Users.ToDictionary(user => (user.Account, user.Name), user => user.Id);
         return Array.ConvertAll(record.AllGroups(), group => group with { Members = [.. IdsOf(group)] });

@@ -9,28 +9,28 @@ public static class IdentityOperations
     {
         ["CreateAccount"] = CreateAccount,
         ["CreateUser"] = call => call.Then(call.All.WithUser(call.Account, call["UserName"], call.Now, call.Path), next => next.Tag(next.User)),
-        ["DeleteUser"] = call => call.All.WithoutUser(call.Deletable(call.User)),
+        ["DeleteUser"] = call => call.All.WithoutUser(call.RequireDeletable(call.User)),
         ["CreateAccessKey"] = CreateAccessKey,
         ["UpdateAccessKey"] = call => call.All.WithKeyDisabled(call.KeyId, call["Status"] != "Active"),
         ["DeleteAccessKey"] = call => call.All.WithoutKey(call.KeyId),
-        ["PutUserPolicy"] = call => call.All.WithPolicies(call.User, call.Put(call.User.Policies, call.User.Name)),
-        ["DeleteUserPolicy"] = call => call.All.WithPolicies(call.User, call.Delete(call.User.Policies)),
+        ["PutUserPolicy"] = call => call.All.WithPolicies(call.User, call.PutPolicy(call.User.Policies, call.User.Name)),
+        ["DeleteUserPolicy"] = call => call.All.WithPolicies(call.User, call.DeletePolicy(call.User.Policies)),
         ["CreateGroup"] = call =>
             call.Then(call.All.WithGroup(call.Account, call["GroupName"]), next =>
                 next.With(next.Group with { Path = IdentityChanges.CheckPath(call.Path), Created = call.Now })
             ),
-        ["DeleteGroup"] = call => call.All.WithoutGroup(call.Deletable(call.Group)),
+        ["DeleteGroup"] = call => call.All.WithoutGroup(call.RequireDeletable(call.Group)),
         ["AddUserToGroup"] = call => call.With(call.Group with { Members = [.. call.Group.Members.Union([call.User.Name])] }),
         ["RemoveUserFromGroup"] = call => call.With(call.Group with { Members = [.. call.Group.Members.Except([call.User.Name])] }),
-        ["PutGroupPolicy"] = call => call.With(call.Group with { Policies = call.Put(call.Group.Policies, call.Group.Name) }),
-        ["DeleteGroupPolicy"] = call => call.With(call.Group with { Policies = call.Delete(call.Group.Policies) }),
+        ["PutGroupPolicy"] = call => call.With(call.Group with { Policies = call.PutPolicy(call.Group.Policies, call.Group.Name) }),
+        ["DeleteGroupPolicy"] = call => call.With(call.Group with { Policies = call.DeletePolicy(call.Group.Policies) }),
         ["CreateRole"] = CreateRole,
         ["UpdateRole"] = UpdateRole,
         ["UpdateRoleDescription"] = UpdateRole,
         ["UpdateAssumeRolePolicy"] = call => DescribeRole(call with { All = call.All.WithTrust(call.Role, call.Optional("PolicyDocument"), call.MaxSession) }),
-        ["DeleteRole"] = call => call.All.WithoutRole(call.Deletable(call.Role)),
-        ["PutRolePolicy"] = call => call.All.WithPolicies(call.Role, call.Put(call.Role.Policies, call.Role.Name)),
-        ["DeleteRolePolicy"] = call => call.All.WithPolicies(call.Role, call.Delete(call.Role.Policies)),
+        ["DeleteRole"] = call => call.All.WithoutRole(call.RequireDeletable(call.Role)),
+        ["PutRolePolicy"] = call => call.All.WithPolicies(call.Role, call.PutPolicy(call.Role.Policies, call.Role.Name)),
+        ["DeleteRolePolicy"] = call => call.All.WithPolicies(call.Role, call.DeletePolicy(call.Role.Policies)),
         ["CreatePolicy"] = CreatePolicy,
         ["DeletePolicy"] = call => call.All.WithoutManagedPolicy(call.Policy),
         ["CreatePolicyVersion"] = call => call.With(call.Policy.WithVersion(call["PolicyDocument"], call.Optional("SetAsDefault") == "true", call.Now)),
@@ -134,7 +134,7 @@ public static class IdentityOperations
 
     private static IdentityRecord CreateAccessKey(IdentityCall call)
     {
-        var key = UniqueId.AccessKey(call.Now);
+        var key = UniqueId.NewAccessKey(call.Now);
         call.Output["AccessKeyId"] = key.Id;
         call.Output["SecretAccessKey"] = key.Secret;
         return call.All.WithKey(call.User, key);
@@ -144,7 +144,7 @@ public static class IdentityOperations
     private static IdentityRecord DescribeRole(IdentityCall call)
     {
         call.Output["Arn"] = call.Role.Arn;
-        call.Output["UnknownPrincipals"] = string.Join('\n', call.All.FindUnregistered(call.Role.ReadTrust()));
+        call.Output["UnknownPrincipals"] = string.Join('\n', call.All.FindUnknownProviders(call.Role.ReadTrust()));
         return call.All;
     }
 }

@@ -32,8 +32,8 @@ public static class IdentityRecords
         Role[] roles = [.. records.All(Roles).OrderBy(role => role.Created)];
         return new IdentityRecord(IdentityRecord.CurrentFormat, head.Accounts, users, roles, [.. records.All(Groups)])
         {
-            ManagedPolicies = records.All(ManagedPolicies).OrNull(),
-            Providers = records.All(Providers).OrNull(),
+            ManagedPolicies = records.All(ManagedPolicies).ToArrayOrNull(),
+            Providers = records.All(Providers).ToArrayOrNull(),
             ServesApi = head.ServesApi,
         };
     }
@@ -55,12 +55,12 @@ public static class IdentityRecords
 
     /// <summary>Whether another set certainly has the same identities. This takes constant time.</summary>
     public static bool SharesIdentities(this RecordSet records, RecordSet other) =>
-        records.Shares(Accounts, other)
-        && records.Shares(Users, other)
-        && records.Shares(Roles, other)
-        && records.Shares(Groups, other)
-        && records.Shares(ManagedPolicies, other)
-        && records.Shares(Providers, other);
+        records.HasSameRecords(Accounts, other)
+        && records.HasSameRecords(Users, other)
+        && records.HasSameRecords(Roles, other)
+        && records.HasSameRecords(Groups, other)
+        && records.HasSameRecords(ManagedPolicies, other)
+        && records.HasSameRecords(Providers, other);
 
     internal static bool ServesIamApi(this RecordSet records) => HeadOf(records) is { ServesApi: true };
 

@@ -28,7 +28,7 @@ public sealed class IdentityStore(DeploymentRecords records)
         {
             // Parsing is slow, so the identities are reused if only other records have changed.
             var unchanged = cached is not null && all.SharesIdentities(cached.Source) ? cached.Identities : null;
-            var identities = unchanged ?? new KnownIdentities(all.Identities() ?? throw Missing());
+            var identities = unchanged ?? new KnownIdentities(all.Identities() ?? throw NoIdentitiesError());
             cached = new Cached(all, identities);
             _cached = cached;
         }
@@ -41,7 +41,7 @@ public sealed class IdentityStore(DeploymentRecords records)
     {
         var committed = records.Change(all =>
         {
-            var before = all.Identities() ?? new IdentityRecord(IdentityRecord.CurrentFormat, [UniqueId.Account()], Users: []);
+            var before = all.Identities() ?? new IdentityRecord(IdentityRecord.CurrentFormat, [UniqueId.NewAccountId()], Users: []);
             var changed = all.WithIdentities(change(before));
             var hasSessionKey = changed.Find(SessionKey.Kind, SessionKey.Current) is not null;
             return hasSessionKey ? changed : changed.With(SessionKey.Kind, SessionKey.New());
@@ -49,6 +49,6 @@ public sealed class IdentityStore(DeploymentRecords records)
         return committed.Identities()!;
     }
 
-    private IdentityException Missing() =>
+    private IdentityException NoIdentitiesError() =>
         new($"{records.Folder} has no copy of the accounts and users. If the deployment has a KMS, it writes the copy when it serves.");
 }

@@ -66,7 +66,7 @@ public static class IssuerFiles
                     X = key.X,
                     Y = key.Y,
                 });
-            return usable.OrNull()
+            return usable.ToArrayOrNull()
                 ?? throw IdentityException.Invalid("The key set has no signing key. It needs an EC key, or an RSA key of at least 2048 bits.");
         }
         catch (Exception malformed) when (malformed is ArgumentException or JsonException or FormatException or InvalidOperationException)

@@ -7,7 +7,7 @@ public static class ManagedPolicyChanges
 {
     private const int MaxPolicies = 1500;
     private const int MaxVersions = 5;
-    private const int MaxLength = 6144;
+    private const int MaxDocumentLength = 6144;
     private const int MaxAttached = 20;
 
     public static ManagedPolicy[] AllManagedPolicies(this IdentityRecord record) => record.ManagedPolicies ?? [];
@@ -19,7 +19,7 @@ public static class ManagedPolicyChanges
     // Comparing the name first saves building the ARN of every policy.
     internal static ManagedPolicy FindManagedPolicy(this IdentityRecord record, string account, string arn) =>
         Array.Find(record.AllManagedPolicies(), policy =>
-            policy.Account == account && arn.EndsWith(policy.Name, StringComparison.Ordinal) && policy.Arn == Partitions.Stored(arn)
+            policy.Account == account && arn.EndsWith(policy.Name, StringComparison.Ordinal) && policy.Arn == Partitions.ToStored(arn)
         )
         ?? throw IdentityException.Missing(
             arn.Contains("::aws:", StringComparison.Ordinal)
@@ -43,7 +43,7 @@ public static class ManagedPolicyChanges
             throw IdentityException.Limit($"There are already {MaxPolicies} managed policies, which is the maximum.");
         }
 
-        return new ManagedPolicy(account, name, UniqueId.Of("ANPA"), now, Versions: [], DefaultVersion: "", LastVersion: 0);
+        return new ManagedPolicy(account, name, UniqueId.Generate("ANPA"), now, Versions: [], DefaultVersion: "", LastVersion: 0);
     }
 
     internal static IdentityRecord WithoutManagedPolicy(this IdentityRecord record, ManagedPolicy policy)
@@ -59,17 +59,17 @@ public static class ManagedPolicyChanges
         }
 
         var remaining = record.AllManagedPolicies().Where(other => other.Id != policy.Id);
-        return record with { ManagedPolicies = remaining.OrNull() };
+        return record with { ManagedPolicies = remaining.ToArrayOrNull() };
     }
 
     internal static ManagedPolicy WithVersion(this ManagedPolicy policy, string document, bool isDefault, DateTimeOffset now)
     {
-        if (ResourcePolicy.LengthOf(document) > MaxLength)
+        if (ResourcePolicy.LengthOf(document) > MaxDocumentLength)
         {
-            throw IdentityException.Limit($"A managed policy can have up to {MaxLength} characters, white space not counted. Split it.");
+            throw IdentityException.Limit($"A managed policy can have up to {MaxDocumentLength} characters, white space not counted. Split it.");
         }
 
-        IdentityChanges.Check(new UserPolicy(policy.Name, document));
+        IdentityChanges.CheckPolicy(new UserPolicy(policy.Name, document));
         var version = new PolicyVersion($"v{policy.LastVersion + 1}", document, now);
         if (policy.Versions.Length >= MaxVersions)
         {
@@ -108,6 +108,6 @@ public static class ManagedPolicyChanges
 
     internal static IdentityRecord Detach(this IdentityRecord record, IPolicyHolder holder, ManagedPolicy policy) =>
         holder.Attached?.Contains(policy.Arn) == true
-            ? record.WithAttached(holder, holder.Attached.Except([policy.Arn]).OrNull())
+            ? record.WithAttached(holder, holder.Attached.Except([policy.Arn]).ToArrayOrNull())
             : throw IdentityException.Missing($"The policy {policy.Arn} is not attached to {holder.Name}.");
 }

@@ -10,7 +10,7 @@ public static class PrincipalBinding
 {
     /// <param name="name">An account, its root, or the ARN of a user, a role or a role's session.</param>
     public static bool HasPrincipal(this IdentityRecord record, string name) =>
-        record.Accounts.Any(account => name == account || Partitions.Stored(name) == $"arn:aws:iam::{account}:root") || record.IdOf(name) is not null;
+        record.Accounts.Any(account => name == account || Partitions.ToStored(name) == $"arn:aws:iam::{account}:root") || record.IdOf(name) is not null;
 
     /// <summary>
     /// Returns the unique id that callers have as a user, a role or a role's session. Returns null if it does not exist or is an account.
@@ -19,7 +19,7 @@ public static class PrincipalBinding
     public static string? IdOf(this IdentityRecord record, string arn)
     {
         // Comparing the name first saves building the ARN of every user and role.
-        var stored = Partitions.Stored(arn);
+        var stored = Partitions.ToStored(arn);
         return record.Users.FirstOrDefault(user => stored.EndsWith(user.Name, StringComparison.Ordinal) && user.Arn == stored)?.Id
             ?? record.AllRoles().FirstOrDefault(role => stored.EndsWith(role.Name, StringComparison.Ordinal) && role.Arn == stored)?.Id
             ?? IdOfSession(record, stored);
@@ -67,7 +67,7 @@ public static class PrincipalBinding
         IReadOnlyDictionary<string, string>? ids
     ) =>
         from name in stored.Principals
-        let id = IsId(name) ? name : record.IdIfDeleted(name, ids?.GetValueOrDefault(name))
+        let id = IsUniqueId(name) ? name : record.IdIfDeleted(name, ids?.GetValueOrDefault(name))
         where id is not null
         select (name, id);
 
@@ -77,22 +77,22 @@ public static class PrincipalBinding
     public static string Show(this IdentityRecord record, string policy, IReadOnlyDictionary<string, string>? ids, string region = "") =>
         PrincipalText.Replace(policy, name =>
             IdentityChanges.IsAccount(name)
-                ? Partitions.Shown($"arn:aws:iam::{name}:root", region)
-                : record.IdIfDeleted(name, ids?.GetValueOrDefault(Partitions.Stored(name)))
+                ? Partitions.ToShown($"arn:aws:iam::{name}:root", region)
+                : record.IdIfDeleted(name, ids?.GetValueOrDefault(Partitions.ToStored(name)))
         );
 
     /// <summary>Lists the users and roles that an earlier release has stored without an id.</summary>
     public static IEnumerable<string> FindUnbound(ResourcePolicy stored, IReadOnlyDictionary<string, string>? ids) =>
-        stored.Principals.Where(name => !IsAccount(name) && !IsId(name) && ids?.ContainsKey(name) != true);
+        stored.Principals.Where(name => !IsAccount(name) && !IsUniqueId(name) && ids?.ContainsKey(name) != true);
 
     /// <summary>Stops trusting principals that were stored without an id and no longer exist.</summary>
     /// <remarks>Call this before a user or role is created, so that it inherits no trust by its name.</remarks>
-    internal static IdentityRecord EndVacantTrust(this IdentityRecord record)
+    internal static IdentityRecord DistrustMissingPrincipals(this IdentityRecord record)
     {
         foreach (var role in record.AllRoles())
         {
             var missing = FindUnbound(ResourcePolicy.ParseTrust(role.Trust), role.TrustedIds).Where(name => !record.HasPrincipal(name));
-            if (missing.Except(role.NoLongerTrusted ?? []).OrNull() is { } newlyMissing)
+            if (missing.Except(role.NoLongerTrusted ?? []).ToArrayOrNull() is { } newlyMissing)
             {
                 record = record.With(role with { NoLongerTrusted = [.. role.NoLongerTrusted ?? [], .. newlyMissing] });
             }
@@ -101,5 +101,5 @@ public static class PrincipalBinding
         return record;
     }
 
-    private static bool IsId(string name) => name.StartsWith("AIDA", StringComparison.Ordinal) || name.StartsWith("AROA", StringComparison.Ordinal);
+    private static bool IsUniqueId(string name) => name.StartsWith("AIDA", StringComparison.Ordinal) || name.StartsWith("AROA", StringComparison.Ordinal);
 }

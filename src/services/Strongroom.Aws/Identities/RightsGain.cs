@@ -15,7 +15,7 @@ public static class RightsGain
 
     // Writes to all folders but these need an approval. These give nobody the use of a key, or are checked otherwise:
     // identities are compared separately, and a console login is set up only through an approved address.
-    private static readonly string[] Harmless =
+    private static readonly string[] FoldersWithoutRights =
     [
         "accounts",
         "users",
@@ -40,7 +40,7 @@ public static class RightsGain
 
     // The approval's text also lists writes to these folders that give no rights. It omits console sessions and
     // addresses, because they expire meanwhile, and a repeated command would then get another text.
-    private static readonly string[] Named = ["vault-tokens", "vault-secrets", "xks-stores"];
+    private static readonly string[] FoldersListedInDetail = ["vault-tokens", "vault-secrets", "xks-stores"];
 
     public static bool NeedsApproval(RecordSet records) => records.Find(Setting.Kind, SettingName) is not null;
 
@@ -53,7 +53,7 @@ public static class RightsGain
     {
         var after = before.Apply(writes);
         var keepsIdentities = after.SharesIdentities(before);
-        var identityGains = keepsIdentities ? [] : OfIdentities(before.Identities(), after.Identities());
+        var identityGains = keepsIdentities ? [] : DescribeIdentityGains(before.Identities(), after.Identities());
         string[] gains = [.. identityGains, .. writes.Select(GainOf).OfType<string>()];
         if (gains is [])
         {
@@ -64,7 +64,7 @@ public static class RightsGain
         var summary = string.Join("; ", gains);
         var edits = keepsIdentities ? [] : IdentityDifference.Describe(before.Identities(), after.Identities(), summary);
         var otherWrites = writes
-            .Where(write => Named.Contains(write.Path.Split('/')[0]) && GainOf(write) is null)
+            .Where(write => FoldersListedInDetail.Contains(write.Path.Split('/')[0]) && GainOf(write) is null)
             .Select(write => $"{(write.Content is null ? "remove" : "write")} {RightsText.Quote(write.Path)}");
         string[] steps = [.. edits, .. otherWrites];
         return steps is [] ? summary : $"{summary}. In detail: {string.Join("; ", steps)}";
@@ -77,7 +77,7 @@ public static class RightsGain
                 return "change this server's copy of the setting approve-rights";
             }
 
-            if (write.Content is null || Harmless.Contains(folder))
+            if (write.Content is null || FoldersWithoutRights.Contains(folder))
             {
                 return null;
             }
@@ -88,14 +88,14 @@ public static class RightsGain
             {
                 "vault-tokens" => $"create the Vault token {written["Name"]} for {UserOf(written["UserId"])}",
                 "console-addresses" => $"create an address that logs {UserOf(written["user_id"])} in to the console",
-                "xks-stores" => OfKeyStore(old, written),
+                "xks-stores" => DescribeKeyStoreGain(old, written),
                 "settings" when $"{written["name"]}" == Setting.NewConsoleProxies =>
                     $"let a console believe the browsers' addresses that these proxies name: {written["value"]}",
                 "settings" when $"{written["name"]}" == Setting.Proxies && AddsProxy(old, written) =>
                     $"believe the callers' addresses that these proxies name: {written["value"]}",
                 "settings" => null,
                 "shared-settings" => ProviderIn(written) is { } provider && !JsonNode.DeepEquals(provider, ProviderIn(old))
-                    ? RightsText.OfSingleSignOn(provider, ConsoleIn(written)!["idle_minutes"], after.Identities())
+                    ? RightsText.DescribeSingleSignOn(provider, ParseConsoleSettings(written)!["idle_minutes"], after.Identities())
                     : null,
                 _ => $"write {write.Path}",
             };
@@ -108,7 +108,7 @@ public static class RightsGain
     private static bool AddsProxy(JsonNode? old, JsonNode updated) => $"{updated["value"]}".Split(',').Except($"{old?["value"]}".Split(',')).Any();
 
     // Returns null unless an external key store gets new credentials or keys, or admits more callers.
-    private static string? OfKeyStore(JsonNode? old, JsonNode updated)
+    private static string? DescribeKeyStoreGain(JsonNode? old, JsonNode updated)
     {
         var addedCredentials = CountAdded("Credentials");
         var addedKeys = CountAdded("Keys");
@@ -125,7 +125,7 @@ public static class RightsGain
         bool WasListed(string member, JsonNode? item) => old?[member]?.AsArray().Any(other => JsonNode.DeepEquals(item, other)) == true;
     }
 
-    private static IEnumerable<string> OfIdentities(IdentityRecord? before, IdentityRecord? after)
+    private static IEnumerable<string> DescribeIdentityGains(IdentityRecord? before, IdentityRecord? after)
     {
         var oldUsers = (before?.Users ?? []).ToDictionary(user => user.Id);
         var oldRoles = (before?.AllRoles() ?? []).ToDictionary(role => role.Id);
@@ -145,8 +145,8 @@ public static class RightsGain
 
             ComparePolicies(
                 user.Arn,
-                old is null ? [] : [.. before!.PoliciesOf(old).Select(Label), .. oldGroupPolicies[(old.Account, old.Name)]],
-                [.. after!.PoliciesOf(user).Select(Label), .. newGroupPolicies[(user.Account, user.Name)]]
+                old is null ? [] : [.. before!.PoliciesOf(old).Select(WithLabel), .. oldGroupPolicies[(old.Account, old.Name)]],
+                [.. after!.PoliciesOf(user).Select(WithLabel), .. newGroupPolicies[(user.Account, user.Name)]]
             );
             CompareTags(old, user);
         }
@@ -159,11 +159,11 @@ public static class RightsGain
                 gains.Add(($"set the trust policy {PolicyText.Format(role.Trust)}, with sessions of up to {role.LongestSession} s, of", role.Arn));
             }
 
-            ComparePolicies(role.Arn, old is null ? [] : [.. before!.PoliciesOf(old).Select(Label)], [.. after!.PoliciesOf(role).Select(Label)]);
+            ComparePolicies(role.Arn, old is null ? [] : [.. before!.PoliciesOf(old).Select(WithLabel)], [.. after!.PoliciesOf(role).Select(WithLabel)]);
             CompareTags(old, role);
         }
 
-        gains.AddRange(OfProviders(before?.Providers ?? [], after?.Providers ?? []));
+        gains.AddRange(DescribeProviderGains(before?.Providers ?? [], after?.Providers ?? []));
         if (after is { ServesApi: true } && before is not { ServesApi: true })
         {
             gains.Add(("turn on the IAM API for", "all accounts"));
@@ -181,19 +181,19 @@ public static class RightsGain
         // A policy can allow by a principal's tag, and also deny by it. So each change counts.
         void CompareTags(IIamEntity? old, IIamEntity updated)
         {
-            if (TagsOf(old) != TagsOf(updated))
+            if (FormatTags(old) != FormatTags(updated))
             {
-                gains.Add(($"set the tags [{TagsOf(updated)}] of", updated.Arn));
+                gains.Add(($"set the tags [{FormatTags(updated)}] of", updated.Arn));
             }
         }
 
         // Removing a Deny gives a right too.
         void ComparePolicies(string holder, LabelledPolicy[] old, LabelledPolicy[] updated)
         {
-            var allowing = OnlyIn(updated, old, denial: false).ToArray();
+            var allowing = DescribePoliciesOnlyIn(updated, old, denial: false).ToArray();
             gains.AddRange(allowing.Select(policy => ($"give the policy {policy} to", holder)));
-            newDenials.AddRange(OnlyIn(updated, old, denial: true).Except(allowing).Select(policy => ($"give the policy {policy} to", holder)));
-            gains.AddRange(OnlyIn(old, updated, denial: true).Select(policy => ($"take the policy {policy} from", holder)));
+            newDenials.AddRange(DescribePoliciesOnlyIn(updated, old, denial: true).Except(allowing).Select(policy => ($"give the policy {policy} to", holder)));
+            gains.AddRange(DescribePoliciesOnlyIn(old, updated, denial: true).Select(policy => ($"take the policy {policy} from", holder)));
         }
     }
 
@@ -204,24 +204,25 @@ public static class RightsGain
         || (role.TrustedIds ?? []).Except(old.TrustedIds ?? []).Any()
         || (old.NoLongerTrusted ?? []).Except(role.NoLongerTrusted ?? []).Any();
 
-    private static LabelledPolicy Label(UserPolicy policy) => new(RightsText.Quote(policy.Name), policy.Document);
+    private static LabelledPolicy WithLabel(UserPolicy policy) => new(RightsText.Quote(policy.Name), policy.Document);
 
     // Describes the policies that the others lack, and that have a Deny (or, if denial is false, an Allow).
-    private static IEnumerable<string> OnlyIn(LabelledPolicy[] policies, LabelledPolicy[] others, bool denial) =>
+    private static IEnumerable<string> DescribePoliciesOnlyIn(LabelledPolicy[] policies, LabelledPolicy[] others, bool denial) =>
         policies
-            .Where(policy => !Array.Exists(others, other => other.Document == policy.Document) && Policy.Parse(policy.Document).Has(denial))
+            .Where(policy => !Array.Exists(others, other => other.Document == policy.Document) && Policy.Parse(policy.Document).HasEffect(denial))
             .Select(policy => $"{policy.Label} with the text {PolicyText.Format(policy.Document)}");
 
-    private static string TagsOf(IIamEntity? entity) => entity?.Tags is { } tags ? string.Join(", ", tags.Select(tag => $"'{tag.Key}': '{tag.Value}'")) : "";
+    private static string FormatTags(IIamEntity? entity) =>
+        entity?.Tags is { } tags ? string.Join(", ", tags.Select(tag => $"'{tag.Key}': '{tag.Value}'")) : "";
 
     // Describes providers that are new, or have other keys, more audiences or another rule for the claim azp.
-    private static IEnumerable<(string Change, string Holder)> OfProviders(OidcProvider[] before, OidcProvider[] after) =>
+    private static IEnumerable<(string Change, string Holder)> DescribeProviderGains(OidcProvider[] before, OidcProvider[] after) =>
         from provider in after
         let old = Array.Find(before, other => other.Id == provider.Id && other.Arn == provider.Arn)
         where old?.KeySource != provider.KeySource || provider.Audiences.Except(old!.Audiences).Any() || old.ChecksAzp != provider.ChecksAzp
         let audiences = Members.TextArray(provider.Audiences).ToJsonString()
-        let keys = provider.Keys is { } stored ? RightsText.OfKeySet(stored) : "the issuer's published keys"
-        let authorities = RightsText.OfAuthorities(provider.Authorities)
+        let keys = provider.Keys is { } stored ? RightsText.DescribeKeySet(stored) : "the issuer's published keys"
+        let authorities = RightsText.DescribeAuthorities(provider.Authorities)
         let pins = provider.Thumbprints is [] ? "" : $", trusting the thumbprints {string.Join(' ', provider.Thumbprints)}"
         select ($"accept tokens for the audiences {audiences}, signed with {keys}{authorities}{pins}, from", provider.Arn);
 
@@ -234,9 +235,9 @@ public static class RightsGain
             select (@group.Account, member, policy: new LabelledPolicy($"{RightsText.Quote(policy.Name)} of the group {@group.Name}", policy.Document))
         ).ToLookup(row => (row.Account, row.member), row => row.policy);
 
-    private static JsonNode? ProviderIn(JsonNode? shared) => ConsoleIn(shared)?["provider"];
+    private static JsonNode? ProviderIn(JsonNode? shared) => ParseConsoleSettings(shared)?["provider"];
 
-    private static JsonNode? ConsoleIn(JsonNode? shared) =>
+    private static JsonNode? ParseConsoleSettings(JsonNode? shared) =>
         (string?)shared?["name"] == "console" && (string?)shared["json"] is { } json ? JsonNode.Parse(json) : null;
 
     private sealed record LabelledPolicy(string Label, string Document);

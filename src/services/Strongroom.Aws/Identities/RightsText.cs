@@ -15,14 +15,14 @@ public static class RightsText
         '"' + OperationTexts.Escape(text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)) + '"';
 
     /// <summary>The fingerprint has the form that <c>openssl x509 -fingerprint -sha256</c> prints.</summary>
-    public static string OfCertificate(X509Certificate2 certificate)
+    public static string DescribeCertificate(X509Certificate2 certificate)
     {
         var fingerprint = BitConverter.ToString(certificate.GetCertHash(HashAlgorithmName.SHA256)).Replace('-', ':');
         return $"{Quote(certificate.Subject)} (SHA-256 fingerprint {fingerprint})";
     }
 
     /// <summary>Returns a clause that lists the CAs, or "" for null, which means the machine's own CAs.</summary>
-    internal static string OfAuthorities(string? pem)
+    internal static string DescribeAuthorities(string? pem)
     {
         if (pem is null)
         {
@@ -33,7 +33,7 @@ public static class RightsText
         try
         {
             certificates.ImportFromPem(pem);
-            return $", trusting the CAs [{string.Join(", ", certificates.Select(OfCertificate))}]";
+            return $", trusting the CAs [{string.Join(", ", certificates.Select(DescribeCertificate))}]";
         }
         catch (CryptographicException)
         {
@@ -49,7 +49,7 @@ public static class RightsText
     }
 
     /// <summary>Names each key that can verify tokens.</summary>
-    internal static string OfKeySet(string json)
+    internal static string DescribeKeySet(string json)
     {
         var keySetText = $"the key set with the SHA-256 {Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(json)))}";
         try
@@ -67,14 +67,14 @@ public static class RightsText
     }
 
     /// <summary>Describes single sign-on for approval. The client secret is shown only as a hash.</summary>
-    internal static string OfSingleSignOn(JsonNode provider, JsonNode? idleMinutes, IdentityRecord? identities)
+    internal static string DescribeSingleSignOn(JsonNode provider, JsonNode? idleMinutes, IdentityRecord? identities)
     {
         var roles = (provider["roles"] as JsonArray ?? []).Select(pair => $"the group {Show(pair?["group"])} gets {RoleOf(pair?["role_id"])}");
         var secret = provider["client_secret"] is { } hidden ? $"the client secret with the hash {HashOf(hidden)}" : "no client secret";
         var names = provider["name_claim"] is { } claim ? $"the claim {Show(claim)}" : "the verified e-mail address or the subject";
         return $"let {Show(provider["issuer"])} log people in to the console, with the client id {Show(provider["client_id"])}, {secret}, "
             + $"the scopes {Show(provider["scopes"])}, names from {names}, and groups from the claim {Show(provider["groups_claim"])}"
-            + $"{OfAuthorities((string?)provider["authorities"])}: {string.Join(", or else ", roles)}. Sessions end after {idleMinutes?.ToJsonString()} idle minutes";
+            + $"{DescribeAuthorities((string?)provider["authorities"])}: {string.Join(", or else ", roles)}. Sessions end after {idleMinutes?.ToJsonString()} idle minutes";
 
         // The secret can verify ID tokens. Without the prefix, a long secret's hash is its HMAC key (RFC 2104, 2).
         static string HashOf(JsonNode value) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"client-secret:{value}")));

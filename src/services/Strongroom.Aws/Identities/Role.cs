@@ -13,7 +13,7 @@ namespace Strongroom.Aws.Identities;
 public sealed record Role(string Account, string Name, string Id, DateTimeOffset Created, string Trust, UserPolicy[] Policies, int LongestSession)
     : IPolicyHolder
 {
-    internal const string EarlierTrust = "an earlier release has stored the trust policy. Review it, and set it again with `strongroom iam role set`";
+    internal const string OutdatedTrustMessage = "an earlier release has stored the trust policy. Review it, and set it again with `strongroom iam role set`";
 
     /// <summary>The path in the ARN, which begins and ends with /. Null for the path /.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -47,14 +47,14 @@ public sealed record Role(string Account, string Name, string Id, DateTimeOffset
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasCurrentTrust { get; init; }
 
-    /// <inheritdoc cref="StatementCheck.FindIdle"/>
-    public IEnumerable<string> FindIdleTrust()
+    /// <inheritdoc cref="StatementCheck.FindIneffective"/>
+    public IEnumerable<string> FindIneffectiveTrust()
     {
-        var idle = StatementCheck.FindIdle([.. ResourcePolicy.ParseTrust(Trust).Statements], admitsProviders: true);
+        var idle = StatementCheck.FindIneffective([.. ResourcePolicy.ParseTrust(Trust).Statements], admitsProviders: true);
         var ignoresProviders = !HasCurrentTrust && ReadTrust().Providers.Any();
-        return ignoresProviders ? idle.Append($"its Federated principals are not admitted, because {EarlierTrust}") : idle;
+        return ignoresProviders ? idle.Append($"its Federated principals are not admitted, because {OutdatedTrustMessage}") : idle;
     }
 
     /// <summary>Returns the trust policy, bound to unique ids and without Allows for missing principals.</summary>
-    internal ResourcePolicy ReadTrust() => ResourcePolicy.ParseTrust(Trust).WithoutAllowing(NoLongerTrusted ?? []).With(TrustedIds ?? []);
+    internal ResourcePolicy ReadTrust() => ResourcePolicy.ParseTrust(Trust).WithoutAllowing(NoLongerTrusted ?? []).WithPrincipalIds(TrustedIds ?? []);
 }

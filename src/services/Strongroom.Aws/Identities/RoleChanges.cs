@@ -44,11 +44,11 @@ public static class RoleChanges
             throw IdentityException.Limit($"There are already {MaxRoles} roles, which is the maximum.");
         }
 
-        var created = new Role(account, name, UniqueId.Of("AROA"), now, trust, [], maxSession) { Path = IdentityChanges.CheckPath(path) };
+        var created = new Role(account, name, UniqueId.Generate("AROA"), now, trust, [], maxSession) { Path = IdentityChanges.CheckPath(path) };
 
         // The new role is added before its trust policy is bound, because a role may trust itself.
-        var cleaned = record.EndVacantTrust();
-        return cleaned.With(record.With(created).Trusting(created, exempt: []));
+        var cleaned = record.DistrustMissingPrincipals();
+        return cleaned.With(record.With(created).WithBoundTrust(created, exempt: []));
     }
 
     /// <summary>Changes a role's trust policy and the maximum duration of its sessions. Existing sessions continue.</summary>
@@ -58,7 +58,7 @@ public static class RoleChanges
         var changed = role with { LongestSession = maxSession ?? role.LongestSession };
         var deleted = record.FindDeleted(ResourcePolicy.ParseTrust(role.Trust), role.TrustedIds);
         var exempt = deleted.Select(principal => principal.Id); // The new policy may keep deleted principals.
-        changed = trust is null ? Checked(changed) : record.Trusting(changed with { Trust = trust }, exempt);
+        changed = trust is null ? RequireValidDuration(changed) : record.WithBoundTrust(changed with { Trust = trust }, exempt);
         return record.With(changed);
     }
 
@@ -76,7 +76,7 @@ public static class RoleChanges
         return unbound.Concat(StatementCheck.FindOutdated(trust.Statements, () => record.BindTrust(role, exempt)));
     }
 
-    internal static IEnumerable<string> FindUnregistered(this IdentityRecord record, ResourcePolicy trust) =>
+    internal static IEnumerable<string> FindUnknownProviders(this IdentityRecord record, ResourcePolicy trust) =>
         trust.Providers.Except(record.AllProviders().Select(provider => provider.Arn));
 
     public static IdentityRecord WithoutRole(this IdentityRecord record, Role role) =>
@@ -110,11 +110,11 @@ public static class RoleChanges
         };
 
     // Returns the role with the unique ids of the principals in its new trust policy. Exempt ones need not exist.
-    private static Role Trusting(this IdentityRecord record, Role role, IEnumerable<string> exempt)
+    private static Role WithBoundTrust(this IdentityRecord record, Role role, IEnumerable<string> exempt)
     {
         try
         {
-            return Checked(role) with { TrustedIds = record.BindTrust(role, exempt), HasCurrentTrust = true, NoLongerTrusted = null };
+            return RequireValidDuration(role) with { TrustedIds = record.BindTrust(role, exempt), HasCurrentTrust = true, NoLongerTrusted = null };
         }
         catch (PolicyException malformed)
         {
@@ -135,7 +135,7 @@ public static class RoleChanges
         {
             // An Allow may name a provider before it is registered, because its URL will mean the same issuer later.
             // A Deny may not, so Bind gets those providers and refuses them.
-            var unregisteredInDenials = record.FindUnregistered(trust).Intersect(trust.Denied);
+            var unregisteredInDenials = record.FindUnknownProviders(trust).Intersect(trust.PrincipalsInDenials);
             return record.Bind(trust.Principals.Except(exempt).Concat(unregisteredInDenials));
         }
         catch (PolicyException unknown)
@@ -145,7 +145,7 @@ public static class RoleChanges
         }
     }
 
-    private static Role Checked(Role role) =>
+    private static Role RequireValidDuration(Role role) =>
         role.LongestSession is >= MinSession and <= MaxSession
             ? role
             : throw IdentityException.Invalid($"A role's maximum session duration must be {MinSession} to {MaxSession} seconds.");

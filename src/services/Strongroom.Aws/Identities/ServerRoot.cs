@@ -74,7 +74,7 @@ public sealed class ServerRoot : IDisposable
         var content = new byte[HeaderSize + plaintext.Length + TagSize];
         content[0] = Version;
         RandomNumberGenerator.Fill(content.AsSpan(1, SaltSize + NonceSize));
-        using var cipher = Cipher(purpose, content.AsSpan(1, SaltSize));
+        using var cipher = DeriveCipher(purpose, content.AsSpan(1, SaltSize));
         var nonce = content.AsSpan(1 + SaltSize, NonceSize);
         var tag = content.AsSpan(HeaderSize + plaintext.Length);
         cipher.Encrypt(nonce, plaintext, content.AsSpan(HeaderSize, plaintext.Length), tag);
@@ -92,7 +92,7 @@ public sealed class ServerRoot : IDisposable
         var plaintext = new byte[content.Length - HeaderSize - TagSize];
         try
         {
-            using var cipher = Cipher(purpose, content.Slice(1, SaltSize));
+            using var cipher = DeriveCipher(purpose, content.Slice(1, SaltSize));
             cipher.Decrypt(content.Slice(1 + SaltSize, NonceSize), content[HeaderSize..^TagSize], content[^TagSize..], plaintext);
             return plaintext;
         }
@@ -104,7 +104,7 @@ public sealed class ServerRoot : IDisposable
 
     public void Dispose() => CryptographicOperations.ZeroMemory(_key);
 
-    private AesGcm Cipher(string purpose, ReadOnlySpan<byte> salt)
+    private AesGcm DeriveCipher(string purpose, ReadOnlySpan<byte> salt)
     {
         Span<byte> key = stackalloc byte[KeySize];
         HKDF.DeriveKey(HashAlgorithmName.SHA256, _key, key, salt, Encoding.UTF8.GetBytes("strongroom api v1\0" + purpose));

@@ -16,7 +16,7 @@ internal sealed class SessionTokens(IdentityStore identities)
 
     // Format 2 has a scope. Earlier servers would ignore it, so they must not be able to open such a token.
     private const string ScopedPurpose = "session 2";
-    private const int MaxKept = 1000;
+    private const int MaxCachedTokens = 1000;
 
     // Any request can replace it. Each request compares it with the records, so a lost update does no harm.
     private volatile TokenKeys? _keys;
@@ -54,7 +54,7 @@ internal sealed class SessionTokens(IdentityStore identities)
         SessionScope? scope = null
     )
     {
-        var session = new Session(UniqueId.OfAccessKey(KeyPrefix), UniqueId.Secret(), parentKeyId, now + lifetime, roleId, name, takenOnBy, now, scope);
+        var session = new Session(UniqueId.NewAccessKeyId(KeyPrefix), UniqueId.NewSecret(), parentKeyId, now + lifetime, roleId, name, takenOnBy, now, scope);
         var key = CurrentKeys().All[0]; // The current key is first.
         var content = JsonSerializer.SerializeToUtf8Bytes(session, IdentityJson.Default.Session);
         return (session, Convert.ToBase64String(key.Seal(scope is null ? Purpose : ScopedPurpose, content)));
@@ -75,7 +75,7 @@ internal sealed class SessionTokens(IdentityStore identities)
     {
         var records = identities.Records.Read();
         var now = DateTimeOffset.UtcNow;
-        if (_keys is { } cached && records.Shares(SessionKey.Kind, cached.Source) && !HasPassed(cached.Until))
+        if (_keys is { } cached && records.HasSameRecords(SessionKey.Kind, cached.Source) && !HasPassed(cached.Until))
         {
             return cached;
         }
@@ -105,7 +105,7 @@ internal sealed class SessionTokens(IdentityStore identities)
             return null;
         }
 
-        if (keys.Opened.Count >= MaxKept)
+        if (keys.Opened.Count >= MaxCachedTokens)
         {
             keys.Opened.Clear();
         }

@@ -8,7 +8,7 @@ internal static partial class TagSet
 {
     private const int MaxTags = 50;
 
-    public static IEnumerable<(string Key, string Value)> In(JsonNode? list) =>
+    public static IEnumerable<(string Key, string Value)> ReadFrom(JsonNode? list) =>
         (list?.AsArray() ?? []).Select(tag => ((string?)tag!["Key"] ?? "", (string?)tag["Value"] ?? ""));
 
     /// <summary>Adds tags, or replaces those with the same keys.</summary>
@@ -37,11 +37,11 @@ internal static partial class TagSet
             all.TryAdd(key, value); // An added tag wins over the old one with its key.
         }
 
-        return all.Count <= MaxTags ? Sorted(all) : throw IdentityException.Limit($"There would be {all.Count} tags, but the maximum is {MaxTags}.");
+        return all.Count <= MaxTags ? SortedOrNull(all) : throw IdentityException.Limit($"There would be {all.Count} tags, but the maximum is {MaxTags}.");
     }
 
     public static Dictionary<string, string>? Remove(Dictionary<string, string>? tags, string[] keys) =>
-        Sorted((tags ?? []).Where(tag => !keys.Contains(tag.Key, StringComparer.OrdinalIgnoreCase)));
+        SortedOrNull((tags ?? []).Where(tag => !keys.Contains(tag.Key, StringComparer.OrdinalIgnoreCase)));
 
     /// <summary>Sets a condition key for each tag, such as aws:PrincipalTag/team.</summary>
     public static void SetTags(this Dictionary<string, string[]> context, string prefix, Dictionary<string, string>? tags)
@@ -61,8 +61,8 @@ internal static partial class TagSet
         context["aws:TagKeys"] = [.. (requested ?? []).Keys];
     }
 
-    private static Dictionary<string, string>? Sorted(IEnumerable<KeyValuePair<string, string>> tags) =>
-        tags.OrderBy(tag => tag.Key, StringComparer.Ordinal).OrNull()?.ToDictionary();
+    private static Dictionary<string, string>? SortedOrNull(IEnumerable<KeyValuePair<string, string>> tags) =>
+        tags.OrderBy(tag => tag.Key, StringComparer.Ordinal).ToArrayOrNull()?.ToDictionary();
 
     [GeneratedRegex(@"\A[\p{L}\p{Z}\p{N}_.:/=+\-@]*\z")]
     private static partial Regex Letters();

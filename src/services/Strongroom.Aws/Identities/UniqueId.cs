@@ -15,19 +15,19 @@ public static class UniqueId
     // A secret has 40 of these 64 characters: 240 bits.
     private const string SecretLetters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
-    public static AccessKey AccessKey(DateTimeOffset now) => new(OfAccessKey("AKIA"), Secret(), now);
+    public static AccessKey NewAccessKey(DateTimeOffset now) => new(NewAccessKeyId("AKIA"), NewSecret(), now);
 
     /// <summary>Ends with a checksum, so that development mode can tell even a deleted key from a dummy.</summary>
-    internal static string OfAccessKey(string prefix) => WithChecksum(Of(prefix));
+    internal static string NewAccessKeyId(string prefix) => WithChecksum(Generate(prefix));
 
     /// <summary>Whether any deployment since release 0.8.0 has issued this access key id. This authenticates nobody.</summary>
-    internal static bool IsIssued(string id) => id.Length > ChecksumLength && id == WithChecksum(id);
+    internal static bool HasValidChecksum(string id) => id.Length > ChecksumLength && id == WithChecksum(id);
 
-    internal static string Secret() => RandomNumberGenerator.GetString(SecretLetters, 40);
+    internal static string NewSecret() => RandomNumberGenerator.GetString(SecretLetters, 40);
 
-    internal static string Of(string prefix) => prefix + RandomNumberGenerator.GetString(Letters, 16);
+    internal static string Generate(string prefix) => prefix + RandomNumberGenerator.GetString(Letters, 16);
 
-    internal static string Account() => RandomNumberGenerator.GetInt32(1, int.MaxValue).ToString("D12", CultureInfo.InvariantCulture);
+    internal static string NewAccountId() => RandomNumberGenerator.GetInt32(1, int.MaxValue).ToString("D12", CultureInfo.InvariantCulture);
 
     // Replaces the id's last characters with the checksum of the others.
     private static string WithChecksum(string id)

@@ -17,7 +17,7 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
 
     public const string Version = "1.11";
 
-    private const int MaxText = 1024;
+    private const int MaxTextLength = 1024;
 
     // Guards the field below.
     private readonly Lock _lock = new();
@@ -29,7 +29,7 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
     /// <param name="call">Adds its outcome to the event.</param>
     public async Task<T> RunAsync<T>(JsonObject trailEvent, Func<Task<T>> call)
     {
-        using var reserved = Open().Promise(JsonText.Bytes(trailEvent).Length + MaxOutcomeLength);
+        using var reserved = Open().Reserve(JsonText.Bytes(trailEvent).Length + MaxOutcomeLength);
         var result = await call();
         reserved.Append(JsonText.Bytes(trailEvent));
         return result;
@@ -39,7 +39,7 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
 
     /// <summary>Returns an event that no API's caller has caused.</summary>
     /// <param name="actor">A person, or the part of Strongroom that has acted.</param>
-    public static JsonObject EventOf(string actor, string type, string name, JsonObject parameters, DateTimeOffset now) =>
+    public static JsonObject CreateInternalEvent(string actor, string type, string name, JsonObject parameters, DateTimeOffset now) =>
         new()
         {
             ["eventVersion"] = Version,
@@ -55,7 +55,7 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
         };
 
     /// <summary>Reserves room for the event of a call that is about to change something.</summary>
-    public void Reserve(ServedCall call) => call.Place = Open().Promise(Write(call).Length + MaxOutcomeLength);
+    public void Reserve(ServedCall call) => call.Place = Open().Reserve(SerializeEvent(call).Length + MaxOutcomeLength);
 
     /// <summary>Logs a call, unless it is already logged, or is unsigned and succeeded without a session.</summary>
     public async Task WriteAsync(ServedCall call)
@@ -74,11 +74,11 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
         {
             if (reserved is null)
             {
-                await OpenOnce().Queue.AppendAsync(Write(call), Stages.ShouldYield);
+                await OpenOnce().Queue.AppendAsync(SerializeEvent(call), Stages.ShouldYield);
             }
             else
             {
-                reserved.Append(Write(call));
+                reserved.Append(SerializeEvent(call));
             }
         }
         catch (Exception failed) when ((failed is IOException or UnauthorizedAccessException) && call.Error is not null)
@@ -95,12 +95,12 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
         }
     }
 
-    private static void WriteText(Utf8JsonWriter json, ReadOnlySpan<byte> name, string? text)
+    private static void WriteTruncated(Utf8JsonWriter json, ReadOnlySpan<byte> name, string? text)
     {
         if (text is not null)
         {
-            var wouldSplitSurrogates = text.Length > MaxText && char.IsLowSurrogate(text[MaxText]);
-            var length = wouldSplitSurrogates ? MaxText - 1 : Math.Min(text.Length, MaxText);
+            var wouldSplitSurrogates = text.Length > MaxTextLength && char.IsLowSurrogate(text[MaxTextLength]);
+            var length = wouldSplitSurrogates ? MaxTextLength - 1 : Math.Min(text.Length, MaxTextLength);
             json.WriteString(name, text[..length]);
         }
     }
@@ -120,7 +120,7 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
     }
 
     // The result is valid until this thread writes the next event.
-    private ReadOnlySpan<byte> Write(ServedCall call)
+    private ReadOnlySpan<byte> SerializeEvent(ServedCall call)
     {
         var json = EventWriter.Begin();
         var id = call.RequestId ?? RequestId.Next();
@@ -140,8 +140,8 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
         {
             json.WriteStartObject();
             json.WriteString("type"u8, call.Principal is null ? "Unknown" : "AWSAccount");
-            WriteText(json, "arn"u8, call.Principal);
-            WriteText(json, "accessKeyId"u8, call.AccessKeyId);
+            WriteTruncated(json, "arn"u8, call.Principal);
+            WriteTruncated(json, "accessKeyId"u8, call.AccessKeyId);
             json.WriteEndObject();
         }
 
@@ -149,10 +149,10 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
         json.WriteString("eventSource"u8, call.Api is "kms" or "sts" or "iam" or "cloudhsm" ? $"{call.Api}.amazonaws.com" : $"{call.Api}.strongroom");
         json.WriteString("eventName"u8, call.Operation);
         json.WriteString("awsRegion"u8, region);
-        WriteText(json, "sourceIPAddress"u8, call.Origin.Address);
-        WriteText(json, "userAgent"u8, call.Origin.UserAgent);
-        WriteText(json, "errorCode"u8, call.Error);
-        WriteText(json, "errorMessage"u8, call.Error is null ? null : call.Message);
+        WriteTruncated(json, "sourceIPAddress"u8, call.Origin.Address);
+        WriteTruncated(json, "userAgent"u8, call.Origin.UserAgent);
+        WriteTruncated(json, "errorCode"u8, call.Error);
+        WriteTruncated(json, "errorMessage"u8, call.Error is null ? null : call.Message);
         json.WritePropertyName("requestParameters"u8);
         (call.Parameters ?? []).WriteTo(json);
         json.WritePropertyName("responseElements"u8);

@@ -13,7 +13,7 @@ public static class LoggedCaller
         json.WriteStartObject();
         json.WriteString("type"u8, caller.RoleArn is null ? "IAMUser"u8 : "AssumedRole"u8);
         json.WriteString("principalId"u8, caller.UserId);
-        json.WriteString("arn"u8, Partitions.Shown(caller.Arn, region));
+        json.WriteString("arn"u8, Partitions.ToShown(caller.Arn, region));
         json.WriteString("accountId"u8, caller.AccountId);
         if (caller.AccessKeyId is not null)
         {
@@ -59,13 +59,13 @@ public static class LoggedCaller
         json.WriteStartObject("sessionIssuer");
         json.WriteString("type", "Role");
         json.WriteString("principalId", caller.PrincipalId);
-        json.WriteString("arn", Partitions.Shown(caller.PrincipalArn, region));
+        json.WriteString("arn", Partitions.ToShown(caller.PrincipalArn, region));
         json.WriteString("accountId", caller.AccountId);
         json.WriteString("userName", NameIn(caller.PrincipalArn));
         json.WriteEndObject();
         if (caller.TakenOnBy is not null)
         {
-            json.WriteString("sourceIdentity", Partitions.Shown(caller.TakenOnBy, region));
+            json.WriteString("sourceIdentity", Partitions.ToShown(caller.TakenOnBy, region));
         }
 
         json.WriteEndObject();

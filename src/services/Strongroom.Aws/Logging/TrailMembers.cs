@@ -8,9 +8,9 @@ namespace Strongroom.Aws.Logging;
 public static class TrailMembers
 {
     // Omitted from responses. The event has the long ones as parameters of the request, and CloudTrail has no grant tokens.
-    private static readonly string[] NotRepeated = ["Description", "GrantToken", "LostNames", "Names", "Policy", "ReplicaPolicy", "ReplicaTags"];
+    private static readonly string[] OmittedFromResponses = ["Description", "GrantToken", "LostNames", "Names", "Policy", "ReplicaPolicy", "ReplicaTags"];
 
-    public static JsonObject Of(JsonObject input, Shape shape)
+    public static JsonObject ToLoggable(JsonObject input, Shape shape)
     {
         using var bytes = new MemoryStream();
         using (var json = new Utf8JsonWriter(bytes))
@@ -41,8 +41,8 @@ public static class TrailMembers
         for (var i = 0; i < members.Count; i++)
         {
             var (name, value) = members.GetAt(i);
-            var isOmitted = isResponse && NotRepeated.Contains(name);
-            if (value is not null && !isOmitted && shape.Members.TryGetValue(name, out var memberShape) && IsShown(memberShape))
+            var isOmitted = isResponse && OmittedFromResponses.Contains(name);
+            if (value is not null && !isOmitted && shape.Members.TryGetValue(name, out var memberShape) && IsLoggable(memberShape))
             {
                 name.CopyTo(camelCase);
                 camelCase[0] = char.ToLowerInvariant(name[0]);
@@ -66,7 +66,7 @@ public static class TrailMembers
                 foreach (var (name, inner) in members)
                 {
                     var memberShape = shape.Kind == ShapeKind.Map ? shape.Item! : shape.Members[name];
-                    if (IsShown(memberShape))
+                    if (IsLoggable(memberShape))
                     {
                         json.WritePropertyName(name);
                         WriteValue(json, inner!, memberShape, isResponse);
@@ -91,6 +91,6 @@ public static class TrailMembers
     }
 
     // A list or map of sensitive values is sensitive too.
-    private static bool IsShown(Shape shape) =>
-        shape is { Kind: not ShapeKind.Blob, IsSensitive: false } && (shape.Item is null || IsShown(shape.Item)) && shape.Key?.IsSensitive != true;
+    private static bool IsLoggable(Shape shape) =>
+        shape is { Kind: not ShapeKind.Blob, IsSensitive: false } && (shape.Item is null || IsLoggable(shape.Item)) && shape.Key?.IsSensitive != true;
 }

@@ -36,7 +36,7 @@ internal sealed class Condition
         Key = normalize(key);
         Wanted = Array.ConvertAll(wanted, normalize);
         _isNamedByClient = ConditionKeys.IsNamedByClient(key);
-        Wanted = _isNamedByClient ? Wanted : Array.ConvertAll(Wanted, Partitions.StoredIfGlobal);
+        Wanted = _isNamedByClient ? Wanted : Array.ConvertAll(Wanted, Partitions.ToStoredIfGlobal);
         _given = (name, key, wanted);
 
         // The name has the form [Quantifier:]Comparison[IfExists].
@@ -64,11 +64,11 @@ internal sealed class Condition
 
         if (!ConditionKeys.IsKnown(key))
         {
-            throw new PolicyException($"The condition key {key} is not supported. Supported keys: {ConditionKeys.All}.");
+            throw new PolicyException($"The condition key {key} is not supported. Supported keys: {ConditionKeys.SupportedKeysText}.");
         }
 
         ConditionKeys.RequireKnownVariables(wanted);
-        if (Array.Find(wanted, value => !CanCompare(value)) is { } wrong)
+        if (Array.Find(wanted, value => !IsValidOperand(value)) is { } wrong)
         {
             throw new PolicyException($"{name} of {key} can't be compared with '{wrong}'.");
         }
@@ -83,21 +83,21 @@ internal sealed class Condition
 
     public bool IsNegated => _operator is { IsNegated: true };
 
-    private bool NeedsNoMatch => IsNegated && _quantifier == Quantifier.OneValue;
+    private bool IsPlainNegation => IsNegated && _quantifier == Quantifier.OneValue;
 
     /// <summary>The request's value must match one of these. Empty for negated operators, and for those that don't compare texts.</summary>
     public string[] RequiredPatterns => _needsMatch ? Wanted : [];
 
     /// <summary>The condition as a part of a sentence.</summary>
-    public string Words => ConditionWords.Of(_given.Name, _given.Key, _given.Wanted);
+    public string Words => ConditionWords.Describe(_given.Name, _given.Key, _given.Wanted);
 
     /// <summary>Whether the condition is false for every request that has no value for its key.</summary>
     public bool NeedsValue => !Holds(new Dictionary<string, string[]>(), isDenial: false);
 
     /// <summary>Whether AWS KMS refuses the condition, because it seems to require an entry or a tag, but holds without it.</summary>
-    public bool IsOverlyPermissive => _quantifier == Quantifier.AllValues && IsEntryOrTag;
+    public bool IsOverlyPermissive => _quantifier == Quantifier.AllValues && IsContextOrTagKey;
 
-    private bool IsEntryOrTag =>
+    private bool IsContextOrTagKey =>
         Key.StartsWith("kms:EncryptionContext:", StringComparison.OrdinalIgnoreCase) || Key.StartsWith("aws:RequestTag/", StringComparison.OrdinalIgnoreCase);
 
     public bool HasVariables => Array.Exists(Wanted, Wildcards.HasVariables);
@@ -118,7 +118,7 @@ internal sealed class Condition
     /// <summary>Says how an Allow with this condition admits fewer requests than before release 0.10. Null if it needs no review.</summary>
     public string? DescribeNarrowing()
     {
-        if (NeedsNoMatch && ConditionKeys.CanBeList(Key))
+        if (IsPlainNegation && ConditionKeys.CanBeList(Key))
         {
             return $"it no longer applies if only some values of {Key} are excluded. Write ForAllValues:{_given.Name} to confirm that";
         }
@@ -157,7 +157,7 @@ internal sealed class Condition
     public bool HoldsFor(string[] values) => Holds(new Dictionary<string, string[]> { [Key] = values }, isDenial: true);
 
     // The operator Null takes true or false. A value with a variable can't be checked before it is expanded.
-    private bool CanCompare(string wanted) =>
+    private bool IsValidOperand(string wanted) =>
         _operator is null ? bool.TryParse(wanted, out _) : wanted.Contains("${", StringComparison.Ordinal) || _operator.Takes(wanted);
 
     private bool Holds(IReadOnlyDictionary<string, string[]> context, bool isDenial)
@@ -178,16 +178,16 @@ internal sealed class Condition
         // AWS's rule: if the key has no value, ForAllValues and negated operators are true, and all others are false.
         if (values.Length == 0)
         {
-            return _holdsWithoutValue || _quantifier == Quantifier.AllValues || NeedsNoMatch;
+            return _holdsWithoutValue || _quantifier == Quantifier.AllValues || IsPlainNegation;
         }
 
-        return NeedsAll(isDenial) ? values.All(value => Accepts(value, context)) : values.Any(value => Accepts(value, context));
+        return MustAllValuesPass(isDenial) ? values.All(value => Accepts(value, context)) : values.Any(value => Accepts(value, context));
     }
 
     // Whether all of the request's values must pass the comparison, or only one. A client could hide a value behind
     // another one: in names that differ only in case, or in a list under an operator such as StringNotEquals.
     // In those cases, one value is enough for a Deny, but an Allow needs all.
-    private bool NeedsAll(bool isDenial) => (_isNamedByClient || NeedsNoMatch) ? !isDenial : _quantifier == Quantifier.AllValues;
+    private bool MustAllValuesPass(bool isDenial) => (_isNamedByClient || IsPlainNegation) ? !isDenial : _quantifier == Quantifier.AllValues;
 
     private bool Accepts(string value, IReadOnlyDictionary<string, string[]> context)
     {
@@ -198,7 +198,7 @@ internal sealed class Condition
     // Policies of earlier releases name the partition aws in every region, so an ARN also matches in that form.
     private bool MatchesAsStored(string value, IReadOnlyDictionary<string, string[]> context)
     {
-        var stored = _isNamedByClient ? value : Partitions.Stored(value);
+        var stored = _isNamedByClient ? value : Partitions.ToStored(value);
         return stored != value && Matches(stored, context);
     }
 

@@ -13,7 +13,7 @@ public static class ConditionKeys
     // Number of keys that have a value in most requests, including those of KMS.
     private const int ExpectedKeys = 30;
 
-    private static readonly FrozenSet<string> Given = Names(
+    private static readonly FrozenSet<string> KeysWithValues = IgnoreCaseSet(
         "aws:CurrentTime",
         "aws:EpochTime",
         "aws:FederatedProvider",
@@ -71,7 +71,7 @@ public static class ConditionKeys
         "sts:TransitiveTagKeys"
     );
 
-    private static readonly FrozenSet<string> Absent = Names(
+    private static readonly FrozenSet<string> AlwaysAbsentKeys = IgnoreCaseSet(
         "aws:AssumedRoot",
         "aws:CalledVia",
         "aws:CalledViaAWSMCP",
@@ -113,9 +113,9 @@ public static class ConditionKeys
         "sts:TaskPolicyArn"
     );
 
-    private static readonly FrozenSet<string> OwnServices = Names("aws", "cloudhsm", "kms", "sts");
+    private static readonly FrozenSet<string> OwnServices = IgnoreCaseSet("aws", "cloudhsm", "kms", "sts");
 
-    private static readonly FrozenSet<string> Lists = Names(
+    private static readonly FrozenSet<string> MultiValuedKeys = IgnoreCaseSet(
         "aws:TagKeys",
         "kms:EncryptionContextKeys",
         "kms:GrantOperations",
@@ -126,7 +126,7 @@ public static class ConditionKeys
     private static readonly string[] False = ["false"];
 
     // Keys that end with a name from the request.
-    private static readonly string[] Families =
+    private static readonly string[] ClientNamedPrefixes =
     [
         "aws:RequestTag/",
         "aws:ResourceTag/",
@@ -140,43 +140,47 @@ public static class ConditionKeys
     /// </summary>
     public static string[] OmittedFalse { get; } = ["false"];
 
-    public static bool IsKnown(string key) => Given.Contains(key) || Absent.Contains(key) || IsNamedByClient(key) || IsOfOtherService(key);
+    public static bool IsKnown(string key) => KeysWithValues.Contains(key) || AlwaysAbsentKeys.Contains(key) || IsNamedByClient(key) || IsOfOtherService(key);
 
     /// <exception cref="PolicyException">A variable in one of these texts is not a known key.</exception>
     internal static void RequireKnownVariables(string[] texts)
     {
         if (texts.SelectMany(Wildcards.VariablesOf).FirstOrDefault(key => !IsKnown(key)) is { } unknown)
         {
-            throw new PolicyException($"The variable ${{{unknown}}} is not supported. Supported variables: {All}.");
+            throw new PolicyException($"The variable ${{{unknown}}} is not supported. Supported variables: {SupportedKeysText}.");
         }
     }
 
     /// <summary>Whether clients choose the key's ending, e.g. a tag's name. It can have several values.</summary>
-    internal static bool IsNamedByClient(string key) => Array.Exists(Families, family => key.StartsWith(family, StringComparison.OrdinalIgnoreCase));
+    internal static bool IsNamedByClient(string key) => Array.Exists(ClientNamedPrefixes, family => key.StartsWith(family, StringComparison.OrdinalIgnoreCase));
 
-    internal static bool IsAlwaysAbsent(string key) => Absent.Contains(key);
+    internal static bool IsAlwaysAbsent(string key) => AlwaysAbsentKeys.Contains(key);
 
     /// <summary>Whether a request can have several values for the key. Any claim of a token except its subject can be a list.</summary>
     internal static bool CanBeList(string key) =>
-        Lists.Contains(key)
+        MultiValuedKeys.Contains(key)
         || (IsOfOtherService(key) && !key.StartsWith("iam:", StringComparison.OrdinalIgnoreCase) && !key.EndsWith(":sub", StringComparison.OrdinalIgnoreCase));
 
-    public static string All => string.Join(", ", Given.Concat(Absent).Concat(Families.Select(family => family + "…")).Order(StringComparer.OrdinalIgnoreCase));
+    public static string SupportedKeysText =>
+        string.Join(
+            ", ",
+            KeysWithValues.Concat(AlwaysAbsentKeys).Concat(ClientNamedPrefixes.Select(family => family + "…")).Order(StringComparer.OrdinalIgnoreCase)
+        );
 
-    internal static Dictionary<string, string[]> Of(Caller caller, CallOrigin origin, DateTimeOffset now, string? service = null)
+    internal static Dictionary<string, string[]> CreateContext(Caller caller, CallOrigin origin, DateTimeOffset now, string? service = null)
     {
-        var context = Of(origin, now);
+        var context = CreateContext(origin, now);
 
         // An empty list means that the key has no value. As in AWS, only temporary credentials have one for MFA.
         var isTemporary = caller.SessionBegan is not null || caller.RoleArn is not null;
         context["aws:MultiFactorAuthPresent"] = isTemporary ? False : [];
         context["aws:PrincipalAccount"] = [caller.AccountId];
-        context["aws:PrincipalArn"] = [Partitions.Shown(caller.PrincipalArn, origin.Region)];
+        context["aws:PrincipalArn"] = [Partitions.ToShown(caller.PrincipalArn, origin.Region)];
         context["aws:PrincipalIsAWSService"] = False;
         context["aws:PrincipalType"] = [caller.RoleArn is null ? "User" : "AssumedRole"];
         context["aws:RequestedRegion"] = [origin.Region];
         context["aws:ResourceAccount"] = [caller.AccountId]; // an API whose resources can belong to other accounts replaces this value
-        context["aws:TokenIssueTime"] = caller.SessionBegan is { } began ? [Text(began)] : [];
+        context["aws:TokenIssueTime"] = caller.SessionBegan is { } began ? [FormatTime(began)] : [];
         context["aws:userid"] = [caller.UserId];
         context["aws:username"] = caller.RoleArn is null ? [caller.Arn[(caller.Arn.LastIndexOf('/') + 1)..]] : [];
         context["aws:ViaAWSService"] = False;
@@ -185,10 +189,10 @@ public static class ConditionKeys
     }
 
     /// <summary>Returns the condition keys that don't depend on a caller, so unsigned requests have them too.</summary>
-    internal static Dictionary<string, string[]> Of(CallOrigin origin, DateTimeOffset now) =>
+    internal static Dictionary<string, string[]> CreateContext(CallOrigin origin, DateTimeOffset now) =>
         new(ExpectedKeys, StringComparer.OrdinalIgnoreCase)
         {
-            ["aws:CurrentTime"] = [Text(now)],
+            ["aws:CurrentTime"] = [FormatTime(now)],
             ["aws:EpochTime"] = [now.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture)],
             ["aws:Referer"] = string.IsNullOrEmpty(origin.Referer) ? [] : [origin.Referer],
             ["aws:SecureTransport"] = [origin.IsSecure ? "true" : "false"],
@@ -202,7 +206,7 @@ public static class ConditionKeys
         && !OwnServices.Contains(service)
         && service.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '.' or '/' or '_');
 
-    private static string Text(DateTimeOffset time) => time.UtcDateTime.ToString("s", CultureInfo.InvariantCulture) + "Z";
+    private static string FormatTime(DateTimeOffset time) => time.UtcDateTime.ToString("s", CultureInfo.InvariantCulture) + "Z";
 
-    private static FrozenSet<string> Names(params string[] names) => names.ToFrozenSet(StringComparer.OrdinalIgnoreCase);
+    private static FrozenSet<string> IgnoreCaseSet(params string[] names) => names.ToFrozenSet(StringComparer.OrdinalIgnoreCase);
 }

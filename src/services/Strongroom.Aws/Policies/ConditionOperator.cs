@@ -9,11 +9,11 @@ namespace Strongroom.Aws.Policies;
 /// <param name="Takes">Whether a value in the policy is valid for this operator.</param>
 internal sealed record ConditionOperator(bool IsNegated, Func<string, string, IReadOnlyDictionary<string, string[]>, bool> Matches, Func<string, bool> Takes)
 {
-    private static readonly Dictionary<string, ConditionOperator> All = Table();
+    private static readonly Dictionary<string, ConditionOperator> All = BuildTable();
 
     public static ConditionOperator? Find(string name) => All.GetValueOrDefault(name);
 
-    private static Dictionary<string, ConditionOperator> Table()
+    private static Dictionary<string, ConditionOperator> BuildTable()
     {
         var all = new Dictionary<string, ConditionOperator>(StringComparer.Ordinal);
         AddPair("StringLike", "StringNotLike", (value, wanted, context) => Wildcards.Match(wanted, value, context), _ => true);
@@ -21,9 +21,9 @@ internal sealed record ConditionOperator(bool IsNegated, Func<string, string, IR
         AddPair("ArnEquals", "ArnNotEquals", MatchArn, _ => true);
         Add("StringEquals", "StringNotEquals", (value, wanted) => value == wanted, _ => true);
         Add("StringEqualsIgnoreCase", "StringNotEqualsIgnoreCase", (value, wanted) => value.Equals(wanted, StringComparison.OrdinalIgnoreCase), _ => true);
-        Add("IpAddress", "NotIpAddress", IsInNetwork, wanted => Network(wanted) is not null);
-        Add("NumericEquals", "NumericNotEquals", (value, wanted) => Compare(Number, value, wanted) == 0, IsNumber);
-        Add("DateEquals", "DateNotEquals", (value, wanted) => Compare(Date, value, wanted) == 0, IsDate);
+        Add("IpAddress", "NotIpAddress", IsInNetwork, wanted => ParseNetwork(wanted) is not null);
+        Add("NumericEquals", "NumericNotEquals", (value, wanted) => Compare(ParseNumber, value, wanted) == 0, IsNumber);
+        Add("DateEquals", "DateNotEquals", (value, wanted) => Compare(ParseDate, value, wanted) == 0, IsDate);
         Add("BinaryEquals", negated: null, (value, wanted) => value == wanted, _ => true);
         Add("Bool", negated: null, (value, wanted) => value.Equals(wanted, StringComparison.OrdinalIgnoreCase), wanted => bool.TryParse(wanted, out _));
         (string Name, Func<int, bool> Holds)[] orders =
@@ -35,14 +35,14 @@ internal sealed record ConditionOperator(bool IsNegated, Func<string, string, IR
         ];
         foreach (var (name, holds) in orders)
         {
-            Add("Numeric" + name, negated: null, (value, wanted) => Compare(Number, value, wanted) is { } order && holds(order), IsNumber);
-            Add("Date" + name, negated: null, (value, wanted) => Compare(Date, value, wanted) is { } order && holds(order), IsDate);
+            Add("Numeric" + name, negated: null, (value, wanted) => Compare(ParseNumber, value, wanted) is { } order && holds(order), IsNumber);
+            Add("Date" + name, negated: null, (value, wanted) => Compare(ParseDate, value, wanted) is { } order && holds(order), IsDate);
         }
 
         return all;
 
-        static bool IsNumber(string text) => Number(text) is not null;
-        static bool IsDate(string text) => Date(text) is not null;
+        static bool IsNumber(string text) => ParseNumber(text) is not null;
+        static bool IsDate(string text) => ParseDate(text) is not null;
 
         // Adds an operator that compares with the policy's value after its variables are expanded.
         void Add(string name, string? negated, Func<string, string, bool> matches, Func<string, bool> takes) =>
@@ -67,9 +67,9 @@ internal sealed record ConditionOperator(bool IsNegated, Func<string, string, IR
     }
 
     private static bool IsInNetwork(string value, string wanted) =>
-        IPAddress.TryParse(value, out var address) && Network(wanted) is { } network && network.Contains(address);
+        IPAddress.TryParse(value, out var address) && ParseNetwork(wanted) is { } network && network.Contains(address);
 
-    private static IPNetwork? Network(string text)
+    private static IPNetwork? ParseNetwork(string text)
     {
         if (IPNetwork.TryParse(text, out var network))
         {
@@ -82,11 +82,11 @@ internal sealed record ConditionOperator(bool IsNegated, Func<string, string, IR
     private static int? Compare<T>(Func<string, T?> read, string value, string wanted)
         where T : struct, IComparable<T> => read(value) is { } left && read(wanted) is { } right ? left.CompareTo(right) : null;
 
-    private static decimal? Number(string text) =>
+    private static decimal? ParseNumber(string text) =>
         decimal.TryParse(text, NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number) ? number : null;
 
     // Parses ISO 8601, or seconds since 1970 with an optional fraction.
-    private static DateTimeOffset? Date(string text)
+    private static DateTimeOffset? ParseDate(string text)
     {
         // A number up to 9999 can be a year. The upper limit is the beginning of the year 10000.
         const NumberStyles Styles = NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent;

@@ -32,19 +32,19 @@ internal sealed record ConditionValues(string Words, string[] Forms, bool IsEnum
         ("kms:GranteePrincipal kms:RetiringPrincipal", () =>
             Like("the ARN of an account, user, role or session", $"{UserOrRole} {Iam}root arn:aws~:sts::{Account}:! {Account} AIDA~ AROA! ~.amazonaws.~")
         ),
-        ("kms:KeySpec kms:CustomerMasterKeySpec", () => OfMember("CreateKey", "KeySpec")),
-        ("kms:KeyUsage kms:CustomerMasterKeyUsage", () => OfMember("CreateKey", "KeyUsage")),
-        ("kms:KeyOrigin", () => OfMember("CreateKey", "Origin")),
-        ("kms:DataKeyPairSpec", () => OfMember("GenerateDataKeyPair", "KeyPairSpec")),
-        ("kms:EncryptionAlgorithm", () => OfMember("Encrypt", "EncryptionAlgorithm")),
-        ("kms:ExpirationModel", () => OfMember("ImportKeyMaterial", "ExpirationModel")),
-        ("kms:GrantOperations", () => OfMember("CreateGrant", "Operations")),
-        ("kms:KeyAgreementAlgorithm", () => OfMember("DeriveSharedSecret", "KeyAgreementAlgorithm")),
-        ("kms:MacAlgorithm", () => OfMember("GenerateMac", "MacAlgorithm")),
-        ("kms:MessageType", () => OfMember("Sign", "MessageType")),
-        ("kms:SigningAlgorithm", () => OfMember("Sign", "SigningAlgorithm")),
-        ("kms:WrappingAlgorithm", () => OfMember("GetParametersForImport", "WrappingAlgorithm")),
-        ("kms:WrappingKeySpec", () => OfMember("GetParametersForImport", "WrappingKeySpec")),
+        ("kms:KeySpec kms:CustomerMasterKeySpec", () => FromKmsEnum("CreateKey", "KeySpec")),
+        ("kms:KeyUsage kms:CustomerMasterKeyUsage", () => FromKmsEnum("CreateKey", "KeyUsage")),
+        ("kms:KeyOrigin", () => FromKmsEnum("CreateKey", "Origin")),
+        ("kms:DataKeyPairSpec", () => FromKmsEnum("GenerateDataKeyPair", "KeyPairSpec")),
+        ("kms:EncryptionAlgorithm", () => FromKmsEnum("Encrypt", "EncryptionAlgorithm")),
+        ("kms:ExpirationModel", () => FromKmsEnum("ImportKeyMaterial", "ExpirationModel")),
+        ("kms:GrantOperations", () => FromKmsEnum("CreateGrant", "Operations")),
+        ("kms:KeyAgreementAlgorithm", () => FromKmsEnum("DeriveSharedSecret", "KeyAgreementAlgorithm")),
+        ("kms:MacAlgorithm", () => FromKmsEnum("GenerateMac", "MacAlgorithm")),
+        ("kms:MessageType", () => FromKmsEnum("Sign", "MessageType")),
+        ("kms:SigningAlgorithm", () => FromKmsEnum("Sign", "SigningAlgorithm")),
+        ("kms:WrappingAlgorithm", () => FromKmsEnum("GetParametersForImport", "WrappingAlgorithm")),
+        ("kms:WrappingKeySpec", () => FromKmsEnum("GetParametersForImport", "WrappingKeySpec")),
         ("kms:GrantConstraintType", () => OneOf("EncryptionContextEquals", "EncryptionContextSubset", "SourceArn")),
         ("kms:MultiRegionKeyType", () => OneOf("PRIMARY", "REPLICA")),
         ("kms:RotationPeriodInDays", () => Between(90, 2560)),
@@ -63,7 +63,7 @@ internal sealed record ConditionValues(string Words, string[] Forms, bool IsEnum
     private static ConditionValues Between(int min, int max) =>
         new($"a number from {min} to {max}", [.. Enumerable.Range(min, max - min + 1).Select(number => $"{number}")], IsEnumeration: true);
 
-    private static ConditionValues OfMember(string operation, string member)
+    private static ConditionValues FromKmsEnum(string operation, string member)
     {
         var shape = ServiceModel.Kms.Operations[operation].Input.Members[member];
         return OneOf([.. (shape.Item ?? shape).Values]);

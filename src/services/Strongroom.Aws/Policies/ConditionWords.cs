@@ -24,7 +24,7 @@ internal static class ConditionWords
         ("", "is"),
     ];
 
-    public static string Of(string operatorName, string key, string[] wanted)
+    public static string Describe(string operatorName, string key, string[] wanted)
     {
         const string IfExists = "IfExists";
         var subject = operatorName.Split(':')[0] switch

@@ -5,7 +5,7 @@ namespace Strongroom.Aws.Policies;
 /// <summary>The policy of a key that is created without one. It leaves access to the policies of the account's users.</summary>
 public static class DefaultKeyPolicy
 {
-    public static string Of(string account, string region) =>
+    public static string Create(string account, string region) =>
         new JsonObject
         {
             ["Version"] = "2012-10-17",
@@ -15,7 +15,7 @@ public static class DefaultKeyPolicy
                 {
                     ["Sid"] = "Enable IAM User Permissions",
                     ["Effect"] = "Allow",
-                    ["Principal"] = new JsonObject { ["AWS"] = Partitions.Shown($"arn:aws:iam::{account}:root", region) },
+                    ["Principal"] = new JsonObject { ["AWS"] = Partitions.ToShown($"arn:aws:iam::{account}:root", region) },
                     ["Action"] = "kms:*",
                     ["Resource"] = "*",
                 }

@@ -29,47 +29,47 @@ public sealed class Policy
 
     /// <summary>Checks a new policy. Policies that an earlier release has stored need not follow these rules.</summary>
     /// <exception cref="PolicyException">The policy would not mean the same as in AWS.</exception>
-    public Policy RequireNew()
+    public Policy RequireValidAsNew()
     {
         PolicyText.RequireUnicode(_document);
-        PolicyText.RequireLabels(_document);
-        StatementCheck.RequireNew(_statements);
+        PolicyText.RequireValidIds(_document);
+        StatementCheck.RequireValidAsNew(_statements);
         return this;
     }
 
-    /// <inheritdoc cref="StatementCheck.FindIdle"/>
-    public IEnumerable<string> FindIdleStatements() => StatementCheck.FindIdle(_statements);
+    /// <inheritdoc cref="StatementCheck.FindIneffective"/>
+    public IEnumerable<string> FindIneffective() => StatementCheck.FindIneffective(_statements);
 
     /// <inheritdoc cref="StatementCheck.FindOutdated" path="/summary"/>
-    public IEnumerable<string> FindOutdated() => StatementCheck.FindOutdated(_statements, RequireNew);
+    public IEnumerable<string> FindOutdated() => StatementCheck.FindOutdated(_statements, RequireValidAsNew);
 
     /// <summary>Whether the policy has a statement with this effect: Deny for true, Allow for false.</summary>
-    internal bool Has(bool denial) => Array.Exists(_statements, statement => statement.IsDenial == denial);
+    internal bool HasEffect(bool denial) => Array.Exists(_statements, statement => statement.IsDenial == denial);
 
     /// <summary>Returns the statements that list an action without a wildcard.</summary>
-    internal Policy Naming(string action) =>
+    internal Policy FilterByExactAction(string action) =>
         new(Array.FindAll(_statements, rule => !rule.ExceptActions && rule.Actions.Contains(action, StringComparer.OrdinalIgnoreCase)));
 
-    internal bool MayAllow(string action) => Array.Exists(_statements, statement => !statement.IsDenial && statement.Names(action));
+    internal bool MayAllow(string action) => Array.Exists(_statements, statement => !statement.IsDenial && statement.CoversAction(action));
 
     /// <summary>Returns these policies without the conditions that a forecast can't decide.</summary>
-    internal static Policy For(IEnumerable<Policy> policies, Outlook outlook) =>
+    internal static Policy RewriteForForecast(IEnumerable<Policy> policies, Outlook outlook) =>
         new(UnknownValues.Rewrite(policies.SelectMany(policy => policy._statements), outlook));
 
     /// <summary>Omits the conditions that a forecast can't decide. Cached, because reports ask for each key.</summary>
-    internal Policy For(Outlook outlook)
+    internal Policy RewriteForForecast(Outlook outlook)
     {
         var last = _rewritten;
         if (last?.Outlook != outlook)
         {
-            last = new Rewritten(outlook, For([this], outlook));
+            last = new Rewritten(outlook, RewriteForForecast([this], outlook));
             _rewritten = last;
         }
 
         return last.Policy;
     }
 
-    internal static IEnumerable<string> DescribeOpen(IEnumerable<Policy> policies, Outlook outlook, PolicyRequest request) =>
+    internal static IEnumerable<string> DescribeUndecided(IEnumerable<Policy> policies, Outlook outlook, PolicyRequest request) =>
         UnknownValues.Describe(policies.SelectMany(policy => policy._statements), outlook, request);
 
     /// <summary>Decides by all policies of a caller. A Deny always wins. Without an Allow, the call is refused.</summary>

@@ -7,7 +7,7 @@ namespace Strongroom.Aws.Policies;
 /// <param name="isOfResource">True for a resource's policy, which has principals. False for a user's.</param>
 internal sealed class PolicyReader(int maxLength, bool isOfResource)
 {
-    private const int DeepestDocument = 8;
+    private const int MaxJsonDepth = 8;
     private static readonly string[] StatementMembers = ["Sid", "Effect", "Action", "NotAction", "Resource", "NotResource", "Condition"];
 
     public Statement[] Read(string document)
@@ -21,9 +21,9 @@ internal sealed class PolicyReader(int maxLength, bool isOfResource)
 
         try
         {
-            using var json = JsonDocument.Parse(document, new JsonDocumentOptions { MaxDepth = DeepestDocument, AllowDuplicateProperties = false });
-            var root = Members(json.RootElement, "The policy", ["Version", "Id", "Statement"]);
-            if (root.TryGetValue("Version", out var version) && Text(version, "Version") is not ("2012-10-17" or "2008-10-17"))
+            using var json = JsonDocument.Parse(document, new JsonDocumentOptions { MaxDepth = MaxJsonDepth, AllowDuplicateProperties = false });
+            var root = ReadKnownMembers(json.RootElement, "The policy", ["Version", "Id", "Statement"]);
+            if (root.TryGetValue("Version", out var version) && ReadText(version, "Version") is not ("2012-10-17" or "2008-10-17"))
             {
                 throw new PolicyException("Version must be 2012-10-17.");
             }
@@ -44,10 +44,10 @@ internal sealed class PolicyReader(int maxLength, bool isOfResource)
 
     private Statement ReadStatement(JsonElement statement)
     {
-        var members = Members(statement, "A statement", isOfResource ? [.. StatementMembers, "Principal", "NotPrincipal"] : StatementMembers);
-        var effectText = members.TryGetValue("Effect", out var effect) ? Text(effect, "Effect") : "";
-        var (actions, exceptActions) = Either(members, "Action", "NotAction");
-        var (resources, exceptResources) = Either(members, "Resource", "NotResource");
+        var members = ReadKnownMembers(statement, "A statement", isOfResource ? [.. StatementMembers, "Principal", "NotPrincipal"] : StatementMembers);
+        var effectText = members.TryGetValue("Effect", out var effect) ? ReadText(effect, "Effect") : "";
+        var (actions, exceptActions) = ReadMemberOrNegation(members, "Action", "NotAction");
+        var (resources, exceptResources) = ReadMemberOrNegation(members, "Resource", "NotResource");
         if (Array.Find(actions, name => name != "*" && name.Split(':') is not [{ Length: > 0 }, { Length: > 0 }]) is { } action)
         {
             throw new PolicyException($"The action '{action}' is not * or service:operation.");
@@ -61,7 +61,7 @@ internal sealed class PolicyReader(int maxLength, bool isOfResource)
             _ => throw new PolicyException("Effect must be Allow or Deny."),
         };
         var conditions = members.TryGetValue("Condition", out var given) ? ReadConditions(given) : [];
-        return new Statement(isDenial, actions, exceptActions, Array.ConvertAll(resources, Partitions.StoredIfGlobal), exceptResources, conditions)
+        return new Statement(isDenial, actions, exceptActions, Array.ConvertAll(resources, Partitions.ToStoredIfGlobal), exceptResources, conditions)
         {
             Principals = isOfResource ? ReadPrincipals(members) : null,
         };
@@ -79,13 +79,13 @@ internal sealed class PolicyReader(int maxLength, bool isOfResource)
         var principal = members[isNotPrincipal ? "NotPrincipal" : "Principal"];
         if (principal.ValueKind != JsonValueKind.Object)
         {
-            return Text(principal, "Principal") == "*"
+            return ReadText(principal, "Principal") == "*"
                 ? new Principals(["*"], isNotPrincipal)
                 : throw new PolicyException("""Principal is "*" or {"AWS": …}.""");
         }
 
-        var awsNames = principal.EnumerateObject().Where(kind => kind.Name == "AWS").SelectMany(kind => Texts(kind.Value, kind.Name));
-        return new Principals([.. awsNames.Select(Partitions.Stored)], isNotPrincipal)
+        var awsNames = principal.EnumerateObject().Where(kind => kind.Name == "AWS").SelectMany(kind => ReadTexts(kind.Value, kind.Name));
+        return new Principals([.. awsNames.Select(Partitions.ToStored)], isNotPrincipal)
         {
             Federated = principal.TryGetProperty("Federated", out var providers) ? ReadProviders(providers) : [],
             OtherKinds = [.. principal.EnumerateObject().Select(kind => kind.Name).Where(kind => kind != "AWS")],
@@ -97,7 +97,7 @@ internal sealed class PolicyReader(int maxLength, bool isOfResource)
     {
         try
         {
-            return Array.ConvertAll(Texts(value, "Federated"), Partitions.Stored);
+            return Array.ConvertAll(ReadTexts(value, "Federated"), Partitions.ToStored);
         }
         catch (Exception malformed) when (malformed is PolicyException or InvalidOperationException)
         {
@@ -107,24 +107,24 @@ internal sealed class PolicyReader(int maxLength, bool isOfResource)
 
     private static Condition[] ReadConditions(JsonElement conditions) =>
         [
-            .. from comparison in Object(conditions, "Condition")
-            from key in Object(comparison.Value, comparison.Name)
-            select new Condition(comparison.Name, key.Name, Texts(key.Value, key.Name)),
+            .. from comparison in EnumerateMembers(conditions, "Condition")
+            from key in EnumerateMembers(comparison.Value, comparison.Name)
+            select new Condition(comparison.Name, key.Name, ReadTexts(key.Value, key.Name)),
         ];
 
     // Reads a member or its Not… form. AWS accepts a resource's statement without either; it then applies to nothing.
-    private (string[] Patterns, bool Except) Either(Dictionary<string, JsonElement> members, string name, string negatedName) =>
+    private (string[] Patterns, bool Except) ReadMemberOrNegation(Dictionary<string, JsonElement> members, string name, string negatedName) =>
         (members.TryGetValue(name, out var patterns), members.TryGetValue(negatedName, out var exceptions)) switch
         {
-            (true, false) => (Texts(patterns, name), false),
-            (false, true) => (Texts(exceptions, negatedName), true),
+            (true, false) => (ReadTexts(patterns, name), false),
+            (false, true) => (ReadTexts(exceptions, negatedName), true),
             (false, false) when isOfResource => ([], false),
             _ => throw new PolicyException($"A statement needs either {name} or {negatedName}."),
         };
 
-    private Dictionary<string, JsonElement> Members(JsonElement value, string what, string[] allowed)
+    private Dictionary<string, JsonElement> ReadKnownMembers(JsonElement value, string what, string[] allowed)
     {
-        var members = Object(value, what).ToDictionary(member => member.Name, member => member.Value, StringComparer.Ordinal);
+        var members = EnumerateMembers(value, what).ToDictionary(member => member.Name, member => member.Value, StringComparer.Ordinal);
         var policyKind = isOfResource ? "resource" : "user";
         if (members.Keys.FirstOrDefault(name => !allowed.Contains(name)) is { } unknown)
         {
@@ -135,22 +135,22 @@ internal sealed class PolicyReader(int maxLength, bool isOfResource)
         return members;
     }
 
-    private static JsonElement.ObjectEnumerator Object(JsonElement value, string what) =>
+    private static JsonElement.ObjectEnumerator EnumerateMembers(JsonElement value, string what) =>
         value.ValueKind == JsonValueKind.Object ? value.EnumerateObject() : throw new PolicyException($"{what} must be a JSON object.");
 
-    private static string[] Texts(JsonElement value, string what)
+    private static string[] ReadTexts(JsonElement value, string what)
     {
         if (value.ValueKind != JsonValueKind.Array)
         {
-            return [Text(value, what)];
+            return [ReadText(value, what)];
         }
 
         return value.GetArrayLength() > 0
-            ? [.. value.EnumerateArray().Select(item => Text(item, what))]
+            ? [.. value.EnumerateArray().Select(item => ReadText(item, what))]
             : throw new PolicyException($"{what} is an empty list.");
     }
 
-    private static string Text(JsonElement value, string what) =>
+    private static string ReadText(JsonElement value, string what) =>
         value.ValueKind switch
         {
             JsonValueKind.String => value.GetString()!,

@@ -14,7 +14,7 @@ public sealed record PolicyRequest(string Action, string Resource, IReadOnlyDict
     /// Values of the condition keys, normalised to the Unicode form in which policies are compared. Otherwise a tag that was typed on
     /// another machine could avoid a Deny for a name that looks the same.
     /// </summary>
-    public IReadOnlyDictionary<string, string[]> Context => field ??= InOneForm(ExactContext);
+    public IReadOnlyDictionary<string, string[]> Context => field ??= NormalizeUnicode(ExactContext);
 
     /// <summary>The values as the request has them. Keys that the action does not have in <see cref="PolicyAction"/> are left out.</summary>
     internal IReadOnlyDictionary<string, string[]> ExactContext { get; } =
@@ -26,15 +26,16 @@ public sealed record PolicyRequest(string Action, string Resource, IReadOnlyDict
     /// Also has kms:EncryptionAlgorithm in the other actions on a symmetric key, as before 0.5.0. Otherwise a stored Deny of other algorithms would lock
     /// the key's policy.
     /// </summary>
-    internal IReadOnlyDictionary<string, string[]> ContextOfDenials => field ??= ExactContext == Given ? Context : InOneForm(Given);
+    internal IReadOnlyDictionary<string, string[]> ContextOfDenials =>
+        field ??= ExactContext == UnfilteredContext ? Context : NormalizeUnicode(UnfilteredContext);
 
-    private IReadOnlyDictionary<string, string[]> Given { get; } = Context;
+    private IReadOnlyDictionary<string, string[]> UnfilteredContext { get; } = Context;
 
     /// <summary>Returns a request for policies that have neither conditions nor variables.</summary>
     public static PolicyRequest WithoutValues(string action, string resource) => new(action, resource, ReadOnlyDictionary<string, string[]>.Empty);
 
     // Normalises the Unicode form of keys and values. Keys that become equal are merged.
-    private static IReadOnlyDictionary<string, string[]> InOneForm(IReadOnlyDictionary<string, string[]> context)
+    private static IReadOnlyDictionary<string, string[]> NormalizeUnicode(IReadOnlyDictionary<string, string[]> context)
     {
         var isAscii = true;
         foreach (var (key, values) in context)

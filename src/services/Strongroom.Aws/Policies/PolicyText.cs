@@ -21,7 +21,7 @@ public static class PolicyText
 
     /// <summary>Applies IAM's rules for Id and Sid. Key policies may repeat a Sid.</summary>
     /// <exception cref="PolicyException">One of them is not a string, or two statements have the same Sid.</exception>
-    internal static void RequireLabels(string? document)
+    internal static void RequireValidIds(string? document)
     {
         var root = JsonNode.Parse(document ?? "{}")!;
         JsonNode?[] statements = root["Statement"] is JsonArray list ? [.. list] : [root["Statement"]];

@@ -23,7 +23,7 @@ internal sealed record Principals(string[] Names, bool Except)
         Caller,
     }
 
-    public Match Find(Caller caller, bool isDenial)
+    public Match MatchCaller(Caller caller, bool isDenial)
     {
         var listedAs = Match.None;
         foreach (var name in Names)

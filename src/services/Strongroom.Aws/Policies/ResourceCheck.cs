@@ -3,7 +3,7 @@ namespace Strongroom.Aws.Policies;
 /// <summary>Checks the form of one resource in a new policy. Each method returns the fault, or null.</summary>
 internal static class ResourceCheck
 {
-    public const string NameTheKey = "Write the ARN with the key's id, or use a condition on kms:ResourceAliases";
+    public const string UseKeyIdHint = "Write the ARN with the key's id, or use a condition on kms:ResourceAliases";
 
     private const string Form = "arn:PARTITION:SERVICE:REGION:ACCOUNT:RESOURCE";
 
@@ -30,12 +30,12 @@ internal static class ResourceCheck
         "u2f/",
     ];
 
-    public static bool IsNoArn(string resource) => resource != "*" && !resource.StartsWith("arn:", StringComparison.Ordinal);
+    public static bool IsNotArn(string resource) => resource != "*" && !resource.StartsWith("arn:", StringComparison.Ordinal);
 
     /// <summary>Returns why AWS would refuse this resource of a policy, or null if it is well-formed.</summary>
     public static string? FindMalformed(string resource)
     {
-        if (IsNoArn(resource))
+        if (IsNotArn(resource))
         {
             return $"Resource {resource} must be in ARN format or \"*\"";
         }
@@ -51,7 +51,7 @@ internal static class ResourceCheck
             return $"Partition \"{partition}\" is not valid for resource {resource}. Write {Form}";
         }
 
-        if (parts is [_, _, "iam" or "sts", var region, ..] && FixedPart(region) is not "")
+        if (parts is [_, _, "iam" or "sts", var region, ..] && LiteralPrefix(region) is not "")
         {
             return $"IAM resource {resource} cannot contain region information. Write two colons before the account";
         }
@@ -89,16 +89,16 @@ internal static class ResourceCheck
         }
 
         var canBeKeyId = Array.Exists(KeyForms, form => ValueForm.CanMatch(form, name, hasWildcards: true));
-        return canBeKeyId ? null : $"{resource} matches nothing, because no key can have this id. {NameTheKey}";
+        return canBeKeyId ? null : $"{resource} matches nothing, because no key can have this id. {UseKeyIdHint}";
     }
 
     // Returns the text before the first wildcard or variable.
-    private static string FixedPart(string pattern) => pattern.Split('*', '?', '$')[0];
+    private static string LiteralPrefix(string pattern) => pattern.Split('*', '?', '$')[0];
 
     // Whether a text that matches the pattern can have this beginning.
     private static bool CanBeginWith(string pattern, string beginning) =>
         pattern.StartsWith(beginning, StringComparison.Ordinal)
-        || (FixedPart(pattern) != pattern && beginning.StartsWith(FixedPart(pattern), StringComparison.Ordinal));
+        || (LiteralPrefix(pattern) != pattern && beginning.StartsWith(LiteralPrefix(pattern), StringComparison.Ordinal));
 
     // A * can stand for the missing colons only if it comes before the resource's type.
     private static bool CanSpanColons(string pattern) => pattern.Split('/')[0].Contains('*', StringComparison.Ordinal);

@@ -24,7 +24,8 @@ public sealed class ResourcePolicy
     /// <summary>All accounts and users in the policy.</summary>
     public IEnumerable<string> Principals => _statements.SelectMany(statement => statement.Principals!.Names).Where(name => name != "*").Distinct();
 
-    public IEnumerable<string> Denied => _statements.Where(rule => rule.IsDenial).SelectMany(rule => rule.Principals!.Names.Concat(rule.Principals.Federated));
+    public IEnumerable<string> PrincipalsInDenials =>
+        _statements.Where(rule => rule.IsDenial).SelectMany(rule => rule.Principals!.Names.Concat(rule.Principals.Federated));
 
     internal IEnumerable<string> Providers => _statements.SelectMany(statement => statement.Principals!.Federated);
 
@@ -42,10 +43,10 @@ public sealed class ResourcePolicy
 
     /// <summary>Checks a new policy. Policies that an earlier release has stored need not follow these rules.</summary>
     /// <exception cref="PolicyException">AWS would refuse the policy.</exception>
-    public ResourcePolicy RequireNew(string service)
+    public ResourcePolicy RequireValidAsNew(string service)
     {
         PolicyText.RequireUnicode(_document);
-        StatementCheck.RequireNew(_statements);
+        StatementCheck.RequireValidAsNew(_statements);
         StatementCheck.RequireDenialsAbout(service, _statements);
         var allowsByNotPrincipal = _statements.Any(statement => statement is { IsDenial: false, Principals.Except: true });
         return allowsByNotPrincipal
@@ -55,7 +56,7 @@ public sealed class ResourcePolicy
 
     /// <summary>Replaces ARNs by unique ids, so that later users and roles with the same name don't match.</summary>
     /// <param name="ids">The unique ids by ARN. Principals without an id are not changed.</param>
-    public ResourcePolicy With(IReadOnlyDictionary<string, string> ids) =>
+    public ResourcePolicy WithPrincipalIds(IReadOnlyDictionary<string, string> ids) =>
         new(Array.ConvertAll(_statements, rule => WithNames(rule, rule.Principals!.Names.Select(name => ids.GetValueOrDefault(name, name)))));
 
     /// <exception cref="PolicyException">The policy is malformed or not supported, or AWS would refuse it.</exception>
@@ -73,9 +74,9 @@ public sealed class ResourcePolicy
         }
 
         PolicyText.RequireUnicode(document);
-        StatementCheck.RequireNew(trust._statements, admitsProviders: true);
+        StatementCheck.RequireValidAsNew(trust._statements, admitsProviders: true);
         StatementCheck.RequireDenialsAbout("sts", trust._statements);
-        return WebTrust.RequireNew(trust);
+        return WebTrust.ValidateNewPolicy(trust);
     }
 
     /// <summary>Returns the policy without these principals where a name gives access: in an Allow, and in the NotPrincipal of a Deny.</summary>
@@ -95,27 +96,27 @@ public sealed class ResourcePolicy
             : WithDefaultResource(statements, document);
     }
 
-    /// <inheritdoc cref="StatementCheck.FindIdle"/>
-    public IEnumerable<string> FindIdleStatements() => StatementCheck.FindIdle(_statements);
+    /// <inheritdoc cref="StatementCheck.FindIneffective"/>
+    public IEnumerable<string> FindIneffective() => StatementCheck.FindIneffective(_statements);
 
     /// <inheritdoc cref="StatementCheck.FindOutdated" path="/summary"/>
-    public IEnumerable<string> FindOutdated(string service) => StatementCheck.FindOutdated(_statements, () => RequireNew(service));
+    public IEnumerable<string> FindOutdated(string service) => StatementCheck.FindOutdated(_statements, () => RequireValidAsNew(service));
 
     /// <summary>Describes the first Deny that does not cover the resource which has this policy. Null if there is none.</summary>
     /// <param name="inAnyRegion">Whether replicas in other regions may share the policy.</param>
-    public string? FindDenialOfOthers(string arn, bool inAnyRegion = false)
+    public string? FindMisdirectedDenial(string arn, bool inAnyRegion = false)
     {
         var index = Array.FindIndex(_statements, statement => statement.IsDenial && !statement.CanCover(arn, inAnyRegion));
         return index < 0 ? null : $"statement {index + 1} denies nothing, because this policy applies only to {arn}. Write \"Resource\": \"*\"";
     }
 
     /// <summary>Returns the policy without the conditions that a forecast can't decide.</summary>
-    public ResourcePolicy For(Outlook outlook) => NeedsValues ? new(UnknownValues.Rewrite(_statements, outlook)) : this;
+    public ResourcePolicy RewriteForForecast(Outlook outlook) => NeedsValues ? new(UnknownValues.Rewrite(_statements, outlook)) : this;
 
     /// <summary>Describes the conditions that a forecast can't decide and that matter for a caller's request.</summary>
-    public IEnumerable<string> DescribeOpen(Caller caller, Outlook outlook, PolicyRequest request)
+    public IEnumerable<string> DescribeUndecided(Caller caller, Outlook outlook, PolicyRequest request)
     {
-        var forCaller = _statements.Where(rule => rule.Principals!.Find(caller, rule.IsDenial) != Policies.Principals.Match.None);
+        var forCaller = _statements.Where(rule => rule.Principals!.MatchCaller(caller, rule.IsDenial) != Policies.Principals.Match.None);
         return UnknownValues.Describe(forCaller, outlook, request);
     }
 
@@ -139,7 +140,7 @@ public sealed class ResourcePolicy
         where !statement.IsDenial && !Array.Exists(statement.Conditions, condition => condition.AdmitsOnly(account))
         from principal in statement.Principals!.Names
         where IsOutside(principal, account)
-        select (principal, action, WordsOf(statement), denials);
+        select (principal, action, DescribeConditions(statement), denials);
 
     /// <summary>Returns a text for detecting changes of the denials that can apply outside an account.</summary>
     public string DenialsForOutsiders(string account, string action, string resource) =>
@@ -147,7 +148,7 @@ public sealed class ResourcePolicy
             ';',
             from denial in StatementsThatMayApply(action, resource)
             where denial.IsDenial && (denial.Principals!.Except || denial.Principals.Names.Any(name => IsOutside(name, account)))
-            select $"{denial.Principals!.Except} {string.Join(',', [.. denial.Principals.Names, .. denial.Resources])} {WordsOf(denial)}"
+            select $"{denial.Principals!.Except} {string.Join(',', [.. denial.Principals.Names, .. denial.Resources])} {DescribeConditions(denial)}"
         );
 
     public ResourceDecision Decide(Caller caller, PolicyRequest request)
@@ -156,7 +157,7 @@ public sealed class ResourcePolicy
         var allowsAccount = false;
         foreach (var statement in _statements)
         {
-            var match = statement.Principals!.Find(caller, statement.IsDenial);
+            var match = statement.Principals!.MatchCaller(caller, statement.IsDenial);
             if (match == Policies.Principals.Match.None || !statement.AppliesTo(request))
             {
                 continue;
@@ -194,13 +195,13 @@ public sealed class ResourcePolicy
         return hasVariables ? unconditional with { Resources = ["*"], ExceptResources = false } : unconditional;
     }
 
-    private static string WordsOf(Statement statement)
+    private static string DescribeConditions(Statement statement)
     {
-        string[] words = [.. statement.Conditions.Select(condition => condition.Words), .. VariableResource(statement)];
+        string[] words = [.. statement.Conditions.Select(condition => condition.Words), .. DescribeVariableResources(statement)];
         return words is [] ? "" : $"if {string.Join(" and ", words)}";
     }
 
-    private static string[] VariableResource(Statement statement) =>
+    private static string[] DescribeVariableResources(Statement statement) =>
         Array.Exists(statement.Resources, Wildcards.HasVariables)
             ? [$"the key {(statement.ExceptResources ? "is not" : "is")} {string.Join(" or ", statement.Resources)}"]
             : [];

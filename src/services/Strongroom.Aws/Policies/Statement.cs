@@ -32,18 +32,18 @@ internal sealed record Statement(bool IsDenial, string[] Actions, bool ExceptAct
     }
 
     /// <summary>Whether the statement applies to an action. With NotAction, it applies if no pattern matches.</summary>
-    public bool Names(string action) => ExceptActions != Matches(Actions, action, context: null, ignoreCase: true);
+    public bool CoversAction(string action) => ExceptActions != MatchesAny(Actions, action, context: null, ignoreCase: true);
 
     public bool AppliesTo(PolicyRequest request)
     {
-        if (!Names(request.Action))
+        if (!CoversAction(request.Action))
         {
             return false;
         }
 
         // In doubt a Deny applies: it covers the resource if one of its variables has several values.
         var variables = HasVariables ? request.Context : null;
-        var isCovered = Covers(request.Resource, variables) || (IsDenial && variables is not null && IsAmbiguous(variables));
+        var isCovered = CoversResource(request.Resource, variables) || (IsDenial && variables is not null && HasAmbiguousResource(variables));
         if (!isCovered)
         {
             return false;
@@ -51,7 +51,7 @@ internal sealed record Statement(bool IsDenial, string[] Actions, bool ExceptAct
 
         // An Allow must also match the values before Unicode normalisation, see Condition.Holds.
         var wasNormalized = variables is not null && variables != request.ExactContext;
-        if (!IsDenial && wasNormalized && !Covers(request.Resource, request.ExactContext))
+        if (!IsDenial && wasNormalized && !CoversResource(request.Resource, request.ExactContext))
         {
             return false;
         }
@@ -73,28 +73,29 @@ internal sealed record Statement(bool IsDenial, string[] Actions, bool ExceptAct
     {
         if (ExceptResources)
         {
-            return inAnyRegion || Covers(arn, variables: null);
+            return inAnyRegion || CoversResource(arn, variables: null);
         }
 
         var parts = arn.Split(':', 6);
         parts[3] = inAnyRegion ? "~" : parts[3]; // In a ValueForm, ~ stands for any text: here, any region.
         var form = string.Join(':', parts);
         return Array.Exists(Resources, pattern =>
-            ValueForm.CanMatch(form, pattern, hasWildcards: true) || ValueForm.CanMatch(Partitions.Stored(form), pattern, hasWildcards: true)
+            ValueForm.CanMatch(form, pattern, hasWildcards: true) || ValueForm.CanMatch(Partitions.ToStored(form), pattern, hasWildcards: true)
         );
     }
 
     // Policies stored by earlier releases have ARNs with the partition aws in every region. They must still apply.
-    private bool Covers(string resource, IReadOnlyDictionary<string, string[]>? variables)
+    private bool CoversResource(string resource, IReadOnlyDictionary<string, string[]>? variables)
     {
-        var stored = Partitions.Stored(resource);
-        var isListed = Matches(Resources, resource, variables) || (stored != resource && Matches(Resources, stored, variables));
+        var stored = Partitions.ToStored(resource);
+        var isListed = MatchesAny(Resources, resource, variables) || (stored != resource && MatchesAny(Resources, stored, variables));
         return ExceptResources ? !isListed : isListed;
     }
 
-    private bool IsAmbiguous(IReadOnlyDictionary<string, string[]> context) => Array.Exists(Resources, pattern => Wildcards.IsAmbiguous(pattern, context));
+    private bool HasAmbiguousResource(IReadOnlyDictionary<string, string[]> context) =>
+        Array.Exists(Resources, pattern => Wildcards.IsAmbiguous(pattern, context));
 
-    private static bool Matches(string[] patterns, string text, IReadOnlyDictionary<string, string[]>? context, bool ignoreCase = false)
+    private static bool MatchesAny(string[] patterns, string text, IReadOnlyDictionary<string, string[]>? context, bool ignoreCase = false)
     {
         foreach (var pattern in patterns)
         {

@@ -4,7 +4,7 @@ namespace Strongroom.Aws.Policies;
 internal static class StatementCheck
 {
     /// <exception cref="PolicyException">AWS refuses a statement, or it would allow more than it seems to.</exception>
-    public static void RequireNew(Statement[] statements, bool admitsProviders = false)
+    public static void RequireValidAsNew(Statement[] statements, bool admitsProviders = false)
     {
         Statement.RequireVersion(statements);
         foreach (var (index, statement) in statements.Index())
@@ -22,17 +22,17 @@ internal static class StatementCheck
                 );
             }
 
-            if (FindEmptyRestriction(statement) is { } empty)
+            if (FindUselessRestriction(statement) is { } empty)
             {
                 throw new PolicyException($"Statement {number}: {empty}.");
             }
 
-            if (statement.IsDenial && FindEmptyDenial(statement, admitsProviders) is { } cause)
+            if (statement.IsDenial && FindWhyDeniesNothing(statement, admitsProviders) is { } cause)
             {
                 throw new PolicyException($"Statement {number}: it would deny nothing, because {cause}.");
             }
 
-            if (FindIdleResource(statement) is { } resource)
+            if (FindUselessResource(statement) is { } resource)
             {
                 throw new PolicyException($"Statement {number}: {resource}.");
             }
@@ -50,9 +50,9 @@ internal static class StatementCheck
     }
 
     /// <summary>Says for each statement that can never apply, or that restricts less than it seems to, why that is so.</summary>
-    public static IEnumerable<string> FindIdle(Statement[] statements, bool admitsProviders = false) =>
+    public static IEnumerable<string> FindIneffective(Statement[] statements, bool admitsProviders = false) =>
         from numbered in statements.Index()
-        let finding = FindIdleCause(numbered.Item, admitsProviders) is { } cause ? $"never applies, because {cause}" : FindIdlePart(numbered.Item)
+        let finding = FindWhyNeverApplies(numbered.Item, admitsProviders) is { } cause ? $"never applies, because {cause}" : FindIneffectivePart(numbered.Item)
         where finding is not null
         select $"statement {numbered.Index + 1} {finding}";
 
@@ -113,13 +113,13 @@ internal static class StatementCheck
     }
 
     // Finds an action or resource that is listed to restrict access, but matches nothing. Null if there is none.
-    private static string? FindEmptyRestriction(Statement statement)
+    private static string? FindUselessRestriction(Statement statement)
     {
         // A Deny with Action and an Allow with NotAction restrict. A misspelt action there would restrict nothing.
         var restrictsActions = statement.IsDenial != statement.ExceptActions;
         if (restrictsActions && Array.Find(statement.Actions, PolicyAction.IsUnknown) is { } action)
         {
-            return $"there is no action {action}, so the statement would not keep anybody from it{Suggest(action)}";
+            return $"there is no action {action}, so the statement would not keep anybody from it{SuggestAction(action)}";
         }
 
         if (restrictsActions && FirstFault(statement.Actions, ServiceNames.FindTypo) is { } typo)
@@ -135,7 +135,7 @@ internal static class StatementCheck
         var allowed = statement is { IsDenial: false, ExceptResources: true } ? KnownActionsOf(statement) : null;
         if (allowed is [_, ..] && !allowed.Any(allowedAction => Array.Exists(statement.Resources, allowedAction.CanBeAbout)))
         {
-            return $"its NotResource would except nothing, because {OtherResources(allowed[0])}";
+            return $"its NotResource would except nothing, because {DescribeExpectedResource(allowed[0])}";
         }
 
         return null;
@@ -146,7 +146,7 @@ internal static class StatementCheck
 
     // Returns why a Deny can never apply, or null. A Deny that is only about AWS's services, networks or
     // organisations is not reported, although no such requests exist here.
-    private static string? FindEmptyDenial(Statement statement, bool admitsProviders)
+    private static string? FindWhyDeniesNothing(Statement statement, bool admitsProviders)
     {
         if (!admitsProviders && statement.Principals is { Names: [], Federated: not [], Except: false })
         {
@@ -156,7 +156,7 @@ internal static class StatementCheck
         return FindContradiction(statement) ?? ConditionCheck.FindImpossible(statement.Conditions);
     }
 
-    private static string? FindIdleCause(Statement statement, bool admitsProviders)
+    private static string? FindWhyNeverApplies(Statement statement, bool admitsProviders)
     {
         var admitsWebIdentity = admitsProviders && statement.Principals is { Federated: not [] };
         if (statement.Principals is { Names: [], Except: false } principals && !admitsWebIdentity)
@@ -170,24 +170,24 @@ internal static class StatementCheck
     }
 
     // Finds a KMS resource that is listed to protect a key, but that no call of the statement's actions can name.
-    private static string? FindIdleResource(Statement statement)
+    private static string? FindUselessResource(Statement statement)
     {
         if (!RestrictsResources(statement))
         {
             return null;
         }
 
-        var actions = PolicyAction.Matching("*").Where(action => statement.Names(action.Name)).ToArray();
+        var actions = PolicyAction.Matching("*").Where(action => statement.CoversAction(action.Name)).ToArray();
         var unused = Array.Find(statement.Resources, resource =>
             Wildcards.ArnParts(resource) is [_, _, "kms", _, _, _] && !actions.Any(action => action.CanBeAbout(resource))
         );
         return unused is null
             ? FirstFault(statement.Resources, ResourceCheck.FindWrongKeyId)
-            : $"none of its actions is checked on {unused}. {ResourceCheck.NameTheKey}";
+            : $"none of its actions is checked on {unused}. {ResourceCheck.UseKeyIdHint}";
     }
 
     // Describes a value, resource or action without effect, or returns null. Such statements are not refused.
-    private static string? FindIdlePart(Statement statement)
+    private static string? FindIneffectivePart(Statement statement)
     {
         // A wrong value restricts nothing in a plain condition of a Deny, or in a negated condition of an Allow.
         var restrictions = statement.Conditions.Where(condition => condition.IsNegated != statement.IsDenial);
@@ -202,15 +202,17 @@ internal static class StatementCheck
         }
 
         var alias = Array.Find(statement.Resources, resource => resource.Contains(":alias/", StringComparison.Ordinal));
-        if (alias is not null && PolicyAction.All.Values.Any(action => action.Resources is ["key/"] && statement.Names(action.Name)))
+        if (alias is not null && PolicyAction.All.Values.Any(action => action.Resources is ["key/"] && statement.CoversAction(action.Name)))
         {
-            return $"protects only the alias {alias}, and not its key. {ResourceCheck.NameTheKey}";
+            return $"protects only the alias {alias}, and not its key. {ResourceCheck.UseKeyIdHint}";
         }
 
         var listed = statement
             .Actions.Where(action => !statement.ExceptActions && !action.Contains('*', StringComparison.Ordinal))
             .SelectMany(PolicyAction.Matching);
-        return listed.FirstOrDefault(action => !IsAbout(statement, action)) is { } missed ? $"has an action without effect: {OtherResources(missed)}" : null;
+        return listed.FirstOrDefault(action => !CanCoverResourcesOf(statement, action)) is { } missed
+            ? $"has an action without effect: {DescribeExpectedResource(missed)}"
+            : null;
     }
 
     // Returns why no request can have the statement's actions, resources, principals and condition keys, or null.
@@ -234,7 +236,7 @@ internal static class StatementCheck
             return "it excepts everything";
         }
 
-        if (!statement.ExceptResources && Array.TrueForAll(statement.Resources, ResourceCheck.IsNoArn))
+        if (!statement.ExceptResources && Array.TrueForAll(statement.Resources, ResourceCheck.IsNotArn))
         {
             return $"{statement.Resources[0]} is not an ARN";
         }
@@ -249,9 +251,9 @@ internal static class StatementCheck
             return $"there is no action {statement.Actions[0]}";
         }
 
-        var possibleActions = Array.FindAll(actions, action => IsAbout(statement, action));
+        var possibleActions = Array.FindAll(actions, action => CanCoverResourcesOf(statement, action));
         return possibleActions is []
-            ? OtherResources(actions[0])
+            ? DescribeExpectedResource(actions[0])
             : FindMissingValue(statement, condition =>
                 !possibleActions.Any(action => action.CanHave(condition.Key)) && !IsKeptForDenials(statement, condition)
             );
@@ -275,7 +277,7 @@ internal static class StatementCheck
         return areAllKnown ? [.. statement.Actions.SelectMany(PolicyAction.Matching)] : null;
     }
 
-    private static string Suggest(string action)
+    private static string SuggestAction(string action)
     {
         if (action.Equals("kms:ReEncrypt", StringComparison.OrdinalIgnoreCase))
         {
@@ -285,9 +287,10 @@ internal static class StatementCheck
         return Files.Spelling.Nearest(action, PolicyAction.ListNames()) is { } nearest ? $". The nearest action is {nearest}" : "";
     }
 
-    private static bool IsAbout(Statement statement, PolicyAction action) => statement.ExceptResources || Array.Exists(statement.Resources, action.CanBeAbout);
+    private static bool CanCoverResourcesOf(Statement statement, PolicyAction action) =>
+        statement.ExceptResources || Array.Exists(statement.Resources, action.CanBeAbout);
 
-    private static string OtherResources(PolicyAction action) =>
+    private static string DescribeExpectedResource(PolicyAction action) =>
         action.Resources is ["*"]
             ? $"{action.Name} has no resource, and needs \"Resource\": \"*\""
             : $"{action.Name} is checked on other resources, such as arn:aws:{action.OwnerOfResources}:{(action.OwnerOfResources == "iam" ? "" : "REGION")}:ACCOUNT:{action.Resources[0]}…";

@@ -102,7 +102,7 @@ internal static class TokenOwners
 
     /// <summary>Whether a condition admits only tokens of one owner, judged by the text before any wildcard.</summary>
     /// <param name="issuer">Its URL without https://.</param>
-    public static bool IsNamedBy(Condition condition, string issuer)
+    public static bool AdmitsOnlyOneOwner(Condition condition, string issuer)
     {
         if (!condition.Key.StartsWith($"{issuer}:", StringComparison.OrdinalIgnoreCase) || condition.RequiredPatterns is [])
         {

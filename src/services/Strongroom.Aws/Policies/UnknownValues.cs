@@ -8,28 +8,28 @@ namespace Strongroom.Aws.Policies;
 /// </summary>
 internal static class UnknownValues
 {
-    private static readonly FrozenSet<string> OfCaller = Names(
+    private static readonly FrozenSet<string> CallerKeys = ParseKeySet(
         "aws:PrincipalAccount aws:PrincipalArn aws:PrincipalIsAWSService aws:PrincipalType aws:username kms:CallerAccount "
             + "aws:MultiFactorAuthPresent aws:ViaAWSService kms:GrantIsForAWSResource aws:RequestedRegion aws:ResourceAccount"
     );
 
-    private static readonly FrozenSet<string> OfOrigin = Names(
+    private static readonly FrozenSet<string> OriginKeys = ParseKeySet(
         "aws:CurrentTime aws:EpochTime aws:SecureTransport aws:SourceIp aws:TokenIssueTime aws:UserAgent"
     );
 
-    private static readonly FrozenSet<string> OfKey = Names(
+    private static readonly FrozenSet<string> KmsKeyPropertyKeys = ParseKeySet(
         "kms:KeySpec kms:CustomerMasterKeySpec kms:KeyUsage kms:CustomerMasterKeyUsage kms:KeyOrigin kms:MultiRegion kms:MultiRegionKeyType "
             + "kms:ResourceAliases kms:TrailingDaysWithoutKeyUsage"
     );
 
-    private static readonly FrozenSet<string> OfSomeActions = Names("kms:GrantIsForAWSResource kms:TrailingDaysWithoutKeyUsage");
+    private static readonly FrozenSet<string> ActionSpecificKeys = ParseKeySet("kms:GrantIsForAWSResource kms:TrailingDaysWithoutKeyUsage");
 
     public static Statement[] Rewrite(IEnumerable<Statement> statements, Outlook outlook) =>
         [
             .. from statement in statements
             let knownPart = WithoutUnknown(statement, outlook)
             let isFullyKnown = ReferenceEquals(knownPart, statement)
-            where isFullyKnown || CountsWhileOpen(statement, outlook)
+            where isFullyKnown || KeepsUndecided(statement, outlook)
             where !(outlook.IgnoresActions && statement.IsDenial) // A Deny may apply to only some actions.
             select outlook.IgnoresActions ? knownPart with { Actions = ["*"], ExceptActions = false } : knownPart,
         ];
@@ -40,18 +40,18 @@ internal static class UnknownValues
         let knownPart = WithoutUnknown(statement, outlook)
         where !ReferenceEquals(knownPart, statement) && knownPart.AppliesTo(request)
         let undecided = statement.Conditions.Except(knownPart.Conditions)
-        let conditionTexts = undecided.Select(condition => condition.Words + KnownValues(condition, outlook, request))
+        let conditionTexts = undecided.Select(condition => condition.Words + DescribeKnownValues(condition, outlook, request))
         let verb = statement.ExceptResources ? "is not" : "is"
         let isResourceKnown = knownPart.Resources == statement.Resources
         let resourceTexts = isResourceKnown ? [] : new[] { $"the key {verb} {string.Join(" or ", statement.Resources)}" }
         select $"{(statement.IsDenial ? "not if" : "if")} {string.Join(" and ", conditionTexts.Concat(resourceTexts))}";
 
     // Whether to keep a statement that depends on unknown values: a Deny in the worst case, an Allow in the best.
-    private static bool CountsWhileOpen(Statement statement, Outlook outlook) =>
+    private static bool KeepsUndecided(Statement statement, Outlook outlook) =>
         statement.IsDenial ? outlook is { IsWorst: true, IgnoresOpenDenials: false } : !outlook.IsWorst;
 
     // Describes the known values that a condition compares with unknown ones, such as a tag of the key.
-    private static string KnownValues(Condition condition, Outlook outlook, PolicyRequest request) =>
+    private static string DescribeKnownValues(Condition condition, Outlook outlook, PolicyRequest request) =>
         string.Concat(
             from key in condition.Keys.Distinct()
             where IsKnown(key, outlook)
@@ -83,7 +83,7 @@ internal static class UnknownValues
             return false;
         }
 
-        if (outlook.IsForAllActions && OfSomeActions.Contains(key))
+        if (outlook.IsForAllActions && ActionSpecificKeys.Contains(key))
         {
             return false;
         }
@@ -94,13 +94,13 @@ internal static class UnknownValues
 
     // Whether the value of a condition key follows from the parts of the request that are known.
     private static bool IsKnown(string key, Known knownParts) =>
-        OfCaller.Contains(key)
+        CallerKeys.Contains(key)
         || (knownParts.HasFlag(Known.Session) && key.Equals("aws:userid", StringComparison.OrdinalIgnoreCase))
         || (knownParts.HasFlag(Known.Alias) && key.Equals("kms:RequestAlias", StringComparison.OrdinalIgnoreCase))
         || (knownParts.HasFlag(Known.EncryptionContext) && key.StartsWith("kms:EncryptionContext", StringComparison.OrdinalIgnoreCase))
         || ConditionKeys.IsAlwaysAbsent(key)
-        || (knownParts.HasFlag(Known.Origin) && OfOrigin.Contains(key))
-        || (knownParts.HasFlag(Known.Resource) && (OfKey.Contains(key) || key.StartsWith("aws:ResourceTag/", StringComparison.OrdinalIgnoreCase)));
+        || (knownParts.HasFlag(Known.Origin) && OriginKeys.Contains(key))
+        || (knownParts.HasFlag(Known.Resource) && (KmsKeyPropertyKeys.Contains(key) || key.StartsWith("aws:ResourceTag/", StringComparison.OrdinalIgnoreCase)));
 
-    private static FrozenSet<string> Names(string names) => names.Split(' ').ToFrozenSet(StringComparer.OrdinalIgnoreCase);
+    private static FrozenSet<string> ParseKeySet(string names) => names.Split(' ').ToFrozenSet(StringComparer.OrdinalIgnoreCase);
 }

@@ -12,7 +12,7 @@ internal static class ValueForm
         // The positions in the form that the text so far can lead to.
         var reached = new bool[form.Length + 1];
         reached[0] = true;
-        SkipRuns(form, reached, skipsAll: false);
+        MarkSkippablePositions(form, reached, skipsAll: false);
         var parts = text.Split("${", 2);
         foreach (var letter in parts[0])
         {
@@ -22,35 +22,35 @@ internal static class ValueForm
                 var next = new bool[reached.Length];
                 for (var at = 0; at < form.Length; at++)
                 {
-                    var accepts = (hasWildcards && letter == '?') || Fits(form[at], letter, ignoreCase);
-                    var after = IsRun(form[at]) ? at : at + 1; // A run can take more letters.
+                    var accepts = (hasWildcards && letter == '?') || Accepts(form[at], letter, ignoreCase);
+                    var after = MatchesManyLetters(form[at]) ? at : at + 1; // A run can take more letters.
                     next[after] |= reached[at] && accepts;
                 }
 
                 reached = next;
             }
 
-            SkipRuns(form, reached, skipsAll: isStar);
+            MarkSkippablePositions(form, reached, skipsAll: isStar);
         }
 
-        SkipRuns(form, reached, skipsAll: parts.Length > 1);
+        MarkSkippablePositions(form, reached, skipsAll: parts.Length > 1);
         return reached[^1];
     }
 
     // Marks the form's positions that are reachable without reading a letter, because *, !, ^ and ~ can match nothing.
     // With skipsAll, the text has a * or a variable here, so all later positions are reachable.
-    private static void SkipRuns(string form, bool[] reached, bool skipsAll)
+    private static void MarkSkippablePositions(string form, bool[] reached, bool skipsAll)
     {
         for (var at = 0; at < form.Length; at++)
         {
-            reached[at + 1] |= reached[at] && (skipsAll || IsRun(form[at]));
+            reached[at + 1] |= reached[at] && (skipsAll || MatchesManyLetters(form[at]));
         }
     }
 
-    private static bool IsRun(char sign) => sign is '*' or '!' or '^' or '~';
+    private static bool MatchesManyLetters(char sign) => sign is '*' or '!' or '^' or '~';
 
     // Whether a sign of a form accepts a letter. A sign without a special meaning accepts only itself.
-    private static bool Fits(char sign, char letter, bool ignoreCase) =>
+    private static bool Accepts(char sign, char letter, bool ignoreCase) =>
         sign switch
         {
             '*' => true,

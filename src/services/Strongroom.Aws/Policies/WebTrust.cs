@@ -5,11 +5,11 @@ internal static class WebTrust
 {
     public const string Action = "sts:AssumeRoleWithWebIdentity";
 
-    private const string Type = "oidc-provider/";
+    private const string ProviderPrefix = "oidc-provider/";
 
     /// <summary>Checks a new trust policy. Public issuers sign tokens for all their customers, so each Allow must name a token's owner.</summary>
     /// <exception cref="PolicyException">A statement does not do so, denies nothing, or names something other than a provider.</exception>
-    public static ResourcePolicy RequireNew(ResourcePolicy trust)
+    public static ResourcePolicy ValidateNewPolicy(ResourcePolicy trust)
     {
         foreach (var (at, statement) in trust.Statements.Index())
         {
@@ -28,7 +28,11 @@ internal static class WebTrust
 
             foreach (var issuer in statement.Principals!.Federated.Select(IssuerOf))
             {
-                if (!statement.IsDenial && statement.Names(Action) && !statement.Conditions.Any(condition => TokenOwners.IsNamedBy(condition, issuer)))
+                if (
+                    !statement.IsDenial
+                    && statement.CoversAction(Action)
+                    && !statement.Conditions.Any(condition => TokenOwners.AdmitsOnlyOneOwner(condition, issuer))
+                )
                 {
                     throw new PolicyException(
                         $"It would admit too many tokens of {issuer}. Add a condition StringEquals or StringLike on {issuer}:sub, "
@@ -44,11 +48,11 @@ internal static class WebTrust
 
     /// <summary>Checks a token against a trust policy. An Allow must name the provider. A Deny may name "*".</summary>
     /// <returns>Why the request is refused, or null if it is allowed. The text quotes the policy, so it is not for the caller.</returns>
-    public static string? Refuse(ResourcePolicy trust, string providerArn, PolicyRequest request)
+    public static string? FindRefusalReason(ResourcePolicy trust, string providerArn, PolicyRequest request)
     {
         var relevant = trust
             .Statements.Select((statement, at) => (Statement: statement, Number: at + 1))
-            .Where(rule => Concerns(rule.Statement, providerArn) && rule.Statement.Names(request.Action))
+            .Where(rule => CoversProvider(rule.Statement, providerArn) && rule.Statement.CoversAction(request.Action))
             .ToArray();
         var denial = Array.Find(relevant, rule => rule.Statement.IsDenial && rule.Statement.AppliesTo(request));
         if (denial.Statement is not null)
@@ -67,7 +71,7 @@ internal static class WebTrust
             : string.Join("; ", unmetConditions.DefaultIfEmpty($"no statement of the trust policy allows it to {providerArn}"));
     }
 
-    private static bool Concerns(Statement statement, string providerArn) =>
+    private static bool CoversProvider(Statement statement, string providerArn) =>
         statement.Principals!.Federated.Contains(providerArn) || (statement.IsDenial && statement.Principals.Names.Contains("*"));
 
     // Whether the principals of a Deny ever call its actions. A Deny that matters only in AWS is accepted too.
@@ -75,11 +79,11 @@ internal static class WebTrust
     {
         var names = denial.Principals!.Names;
         var providers = denial.Principals.Federated;
-        var isOnlyForAws = (names is [] && providers is []) || denial.Names("sts:SetSourceIdentity") || denial.Names("sts:SetContext");
+        var isOnlyForAws = (names is [] && providers is []) || denial.CoversAction("sts:SetSourceIdentity") || denial.CoversAction("sts:SetContext");
         return isOnlyForAws
-            || denial.Names("sts:TagSession")
-            || (names is not [] && denial.Names("sts:AssumeRole"))
-            || ((providers is not [] || names.Contains("*")) && denial.Names(Action));
+            || denial.CoversAction("sts:TagSession")
+            || (names is not [] && denial.CoversAction("sts:AssumeRole"))
+            || ((providers is not [] || names.Contains("*")) && denial.CoversAction(Action));
     }
 
     // Finds a condition key that begins with an unknown issuer, probably mistyped. No token has a value for it.
@@ -98,8 +102,10 @@ internal static class WebTrust
 
     private static string IssuerOf(string arn) =>
         arn.Split(':', 6) is ["arn", "aws", "iam", "", { Length: 12 }, var resource]
-        && resource.StartsWith(Type, StringComparison.Ordinal)
+        && resource.StartsWith(ProviderPrefix, StringComparison.Ordinal)
         && !resource.AsSpan().ContainsAny('*', '?')
-            ? resource[Type.Length..]
-            : throw new PolicyException($"The Federated principal {arn} is not an OpenID Connect provider. Write arn:aws:iam::ACCOUNT:{Type}HOST/PATH.");
+            ? resource[ProviderPrefix.Length..]
+            : throw new PolicyException(
+                $"The Federated principal {arn} is not an OpenID Connect provider. Write arn:aws:iam::ACCOUNT:{ProviderPrefix}HOST/PATH."
+            );
 }

@@ -67,7 +67,7 @@ internal static partial class Wildcards
     public static bool HasVariables(string pattern) => Variable().IsMatch(pattern);
 
     public static IEnumerable<string> VariablesOf(string pattern) =>
-        Variable().Matches(pattern).Select(variable => Parts(variable.Groups[1].Value).Name).Where(name => name is not ("*" or "?" or "$"));
+        Variable().Matches(pattern).Select(variable => ParseVariable(variable.Groups[1].Value).Name).Where(name => name is not ("*" or "?" or "$"));
 
     /// <summary>Whether a variable has several values, because a client has sent names that differ only in upper and lower case.</summary>
     public static bool IsAmbiguous(string pattern, IReadOnlyDictionary<string, string[]> context) =>
@@ -81,7 +81,7 @@ internal static partial class Wildcards
     // ${*}, ${?} and ${$} stand for the literal character.
     private static string? ValueOf(string variable, IReadOnlyDictionary<string, string[]> context)
     {
-        var (name, defaultValue) = Parts(variable);
+        var (name, defaultValue) = ParseVariable(variable);
         if (name is "*" or "?" or "$")
         {
             return name;
@@ -96,7 +96,7 @@ internal static partial class Wildcards
     }
 
     // A variable can have a default value: ${aws:PrincipalTag/team, 'everybody'}.
-    private static (string Name, string? Default) Parts(string variable)
+    private static (string Name, string? Default) ParseVariable(string variable)
     {
         var comma = variable.IndexOf(',', StringComparison.Ordinal);
         var afterComma = comma >= 0 ? variable[(comma + 1)..].Trim() : "";
@@ -113,12 +113,15 @@ internal static partial class Wildcards
         var afterStar = 0; // The position in the text where the match of that * ends.
         while (inText < text.Length)
         {
-            if (inPattern < pattern.Length && IsWild(pattern, isLiteral, inPattern, '*'))
+            if (inPattern < pattern.Length && IsWildcardAt(pattern, isLiteral, inPattern, '*'))
             {
                 lastStar = inPattern++;
                 afterStar = inText;
             }
-            else if (inPattern < pattern.Length && (IsWild(pattern, isLiteral, inPattern, '?') || Same(pattern[inPattern], text[inText], ignoreCase)))
+            else if (
+                inPattern < pattern.Length
+                && (IsWildcardAt(pattern, isLiteral, inPattern, '?') || IsSameLetter(pattern[inPattern], text[inText], ignoreCase))
+            )
             {
                 inPattern++;
                 inText++;
@@ -134,7 +137,7 @@ internal static partial class Wildcards
             }
         }
 
-        while (inPattern < pattern.Length && IsWild(pattern, isLiteral, inPattern, '*'))
+        while (inPattern < pattern.Length && IsWildcardAt(pattern, isLiteral, inPattern, '*'))
         {
             inPattern++;
         }
@@ -142,10 +145,10 @@ internal static partial class Wildcards
         return inPattern == pattern.Length;
     }
 
-    private static bool IsWild(ReadOnlySpan<char> pattern, ReadOnlySpan<bool> isLiteral, int at, char wildcard) =>
+    private static bool IsWildcardAt(ReadOnlySpan<char> pattern, ReadOnlySpan<bool> isLiteral, int at, char wildcard) =>
         pattern[at] == wildcard && (isLiteral.IsEmpty || !isLiteral[at]);
 
-    private static bool Same(char one, char other, bool ignoreCase) =>
+    private static bool IsSameLetter(char one, char other, bool ignoreCase) =>
         one == other || (ignoreCase && char.ToLowerInvariant(one) == char.ToLowerInvariant(other));
 
     [GeneratedRegex(@"\$\{([^}]*)\}")]

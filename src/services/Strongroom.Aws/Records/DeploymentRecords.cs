@@ -50,15 +50,15 @@ public sealed class DeploymentRecords(string folder)
     }
 
     /// <exception cref="IdentityException">The file can't be read, or was changed.</exception>
-    public LocalRecords Local => Recent.Local;
+    public LocalRecords Local => RecentSnapshot.Local;
 
-    private LocalRecords Missing => HasKms() ? LocalRecords.Lost : LocalRecords.Empty;
+    private LocalRecords RecordsIfNoFile => HasKms() ? LocalRecords.Lost : LocalRecords.Empty;
 
-    private Snapshot Recent => _last is { } last && Environment.TickCount64 - last.At < Interval.TotalMilliseconds ? last : Reread();
+    private Snapshot RecentSnapshot => _last is { } last && Environment.TickCount64 - last.At < Interval.TotalMilliseconds ? last : Reread();
 
     /// <summary>Returns the records as this machine knows them. Before a server authenticates with them, it must call <see cref="FollowAsync"/>.</summary>
     /// <exception cref="IdentityException">The file can't be read, or was changed.</exception>
-    public RecordSet Read() => Recent.Current;
+    public RecordSet Read() => RecentSnapshot.Current;
 
     /// <inheritdoc cref="IRecordKeeper.FollowAsync"/>
     public ValueTask FollowAsync(bool needsKms, CancellationToken cancel) => Keeper?.FollowAsync(needsKms, cancel) ?? ValueTask.CompletedTask;
@@ -67,7 +67,7 @@ public sealed class DeploymentRecords(string folder)
     /// <exception cref="IdentityException">There are several machines, and this one can't read the current records.</exception>
     public RecordSet ReadNewest()
     {
-        Refresh();
+        TryRefreshFromKms();
         return Reread().Current;
     }
 
@@ -79,8 +79,8 @@ public sealed class DeploymentRecords(string folder)
         var began = Stopwatch.GetTimestamp();
         while (Stopwatch.GetElapsedTime(began) < CommitWithin)
         {
-            var isKmsServing = Refresh();
-            var changed = isKmsServing ? TryCommit(change) : TryChangeHere(change);
+            var isKmsServing = TryRefreshFromKms();
+            var changed = isKmsServing ? TryCommit(change) : TryChangeLocally(change);
             if (changed is not null)
             {
                 Thread.Sleep(SeenWithin); // Until then, other processes may still use the old records.
@@ -133,7 +133,7 @@ public sealed class DeploymentRecords(string folder)
         {
             var stored = _file.Read();
             var ofEarlierRelease = stored is null ? Earlier?.Read() : null;
-            var before = stored ?? ofEarlierRelease ?? Missing;
+            var before = stored ?? ofEarlierRelease ?? RecordsIfNoFile;
             var after = change(before);
             if (ofEarlierRelease is not null)
             {
@@ -172,7 +172,7 @@ public sealed class DeploymentRecords(string folder)
         lock (_lock)
         {
             var now = Environment.TickCount64;
-            var local = _file.Read() ?? Earlier?.Read() ?? Missing;
+            var local = _file.Read() ?? Earlier?.Read() ?? RecordsIfNoFile;
             var current = _last is { } last && ReferenceEquals(last.Local, local) ? last.Current : local.WithQueue();
             return _last = new Snapshot(local, current, now);
         }
@@ -180,9 +180,9 @@ public sealed class DeploymentRecords(string folder)
 
     // Lets the KMS update this machine's copy, by a commit without writes. Returns false if it does not serve.
     // If it reports a cause and other machines share the records, throws instead: the local copy may be stale.
-    private bool Refresh()
+    private bool TryRefreshFromKms()
     {
-        var answer = Reread().Local.Home == RecordHome.File ? new CommitAnswer(CommitOutcome.Away) : Ask(version: 0, writes: []);
+        var answer = Reread().Local.Home == RecordHome.File ? new CommitAnswer(CommitOutcome.Away) : CommitThroughKms(version: 0, writes: []);
         if (answer is { Outcome: not CommitOutcome.Committed, Cause.Length: > 0 })
         {
             RequireSingleMachine(answer.Cause);
@@ -202,7 +202,7 @@ public sealed class DeploymentRecords(string folder)
         }
     }
 
-    private CommitAnswer Ask(long version, RecordWrite[] writes) =>
+    private CommitAnswer CommitThroughKms(long version, RecordWrite[] writes) =>
         Keeper is { } keeper
             ? keeper.CommitAsync(version, writes, CancellationToken.None).GetAwaiter().GetResult()
             : new(CommitOutcome.Away, "its KMS server does not run");
@@ -212,7 +212,7 @@ public sealed class DeploymentRecords(string folder)
     {
         var (local, before, _) = Reread();
         var writes = before.WritesTo(change(before));
-        var answer = writes is [] ? new CommitAnswer(CommitOutcome.Committed) : Ask(local.Version, writes);
+        var answer = writes is [] ? new CommitAnswer(CommitOutcome.Committed) : CommitThroughKms(local.Version, writes);
         if (answer.Outcome == CommitOutcome.Away)
         {
             RequireSingleMachine(answer.Cause);
@@ -221,7 +221,7 @@ public sealed class DeploymentRecords(string folder)
         return answer.Outcome switch
         {
             CommitOutcome.Committed => Reread().Current,
-            CommitOutcome.Away => TryChangeHere(change),
+            CommitOutcome.Away => TryChangeLocally(change),
             CommitOutcome.Failed when answer.IsRefused => throw IdentityException.Denied(answer.Cause),
             CommitOutcome.Failed => throw new IdentityException(answer.Cause),
             _ => null,
@@ -230,7 +230,7 @@ public sealed class DeploymentRecords(string folder)
 
     // While no KMS serves, changes the file or queues the change. If other machines now share the KMS, changes nothing
     // and returns null.
-    private RecordSet? TryChangeHere(Func<RecordSet, RecordSet> change)
+    private RecordSet? TryChangeLocally(Func<RecordSet, RecordSet> change)
     {
         var changed = Update(local =>
         {

@@ -8,11 +8,11 @@ namespace Strongroom.Aws.Records;
 public sealed record QueuedChange(string Id, string Basis, RecordWrite[] Writes)
 {
     public static QueuedChange Of(RecordSet records, RecordWrite[] writes) =>
-        new(RandomNumberGenerator.GetHexString(32, lowercase: true), BasisOf(records, writes), writes);
+        new(RandomNumberGenerator.GetHexString(32, lowercase: true), HashReplacedRecords(records, writes), writes);
 
     /// <summary>Whether these records are still those that the command has seen.</summary>
-    public bool Fits(RecordSet records) => BasisOf(records, Writes) == Basis;
+    public bool HasSameBasis(RecordSet records) => HashReplacedRecords(records, Writes) == Basis;
 
-    private static string BasisOf(RecordSet records, RecordWrite[] writes) =>
+    private static string HashReplacedRecords(RecordSet records, RecordWrite[] writes) =>
         Convert.ToHexStringLower(SHA256.HashData([.. writes.SelectMany(write => SHA256.HashData(records.ContentOf(write.Path) ?? []))]));
 }

@@ -22,28 +22,28 @@ public sealed class RecordSet
     public IEnumerable<string> Folders => _folders.Where(folder => !folder.Value.IsEmpty).Select(folder => folder.Key);
 
     public T? Find<T>(RecordKind<T> kind, string name)
-        where T : class => In(kind.Folder).GetValueOrDefault(name)?.Parse(kind);
+        where T : class => RecordsIn(kind.Folder).GetValueOrDefault(name)?.Parse(kind);
 
     /// <summary>Returns the records of a kind, ordered by name.</summary>
     public IEnumerable<T> All<T>(RecordKind<T> kind)
-        where T : class => In(kind.Folder).Values.Select(value => value.Parse(kind));
+        where T : class => RecordsIn(kind.Folder).Values.Select(value => value.Parse(kind));
 
     /// <summary>Whether another set certainly has the same records of a kind. This takes constant time.</summary>
-    public bool Shares<T>(RecordKind<T> kind, RecordSet other)
-        where T : class => In(kind.Folder) == other.In(kind.Folder);
+    public bool HasSameRecords<T>(RecordKind<T> kind, RecordSet other)
+        where T : class => RecordsIn(kind.Folder) == other.RecordsIn(kind.Folder);
 
     /// <summary>Adds a record, or replaces the record with the same name.</summary>
     public RecordSet With<T>(RecordKind<T> kind, T record)
-        where T : class => WithFolder(kind.Folder, Put(In(kind.Folder), kind, record));
+        where T : class => WithFolder(kind.Folder, Put(RecordsIn(kind.Folder), kind, record));
 
     public RecordSet Without<T>(RecordKind<T> kind, Func<T, bool> isMeant)
-        where T : class => WithFolder(kind.Folder, In(kind.Folder).RemoveRange(All(kind).Where(isMeant).Select(kind.NameOf)));
+        where T : class => WithFolder(kind.Folder, RecordsIn(kind.Folder).RemoveRange(All(kind).Where(isMeant).Select(kind.NameOf)));
 
     /// <summary>Replaces all records of a kind with the given ones.</summary>
     public RecordSet WithOnly<T>(RecordKind<T> kind, IReadOnlyCollection<T> records)
         where T : class
     {
-        var folder = In(kind.Folder).RemoveRange(In(kind.Folder).Keys.Except(records.Select(kind.NameOf)));
+        var folder = RecordsIn(kind.Folder).RemoveRange(RecordsIn(kind.Folder).Keys.Except(records.Select(kind.NameOf)));
         foreach (var record in records)
         {
             folder = Put(folder, kind, record);
@@ -52,7 +52,7 @@ public sealed class RecordSet
         return WithFolder(kind.Folder, folder);
     }
 
-    public byte[]? ContentOf(string path) => path.Split('/', 2) is [var folder, var name] ? In(folder).GetValueOrDefault(name)?.Content : null;
+    public byte[]? ContentOf(string path) => path.Split('/', 2) is [var folder, var name] ? RecordsIn(folder).GetValueOrDefault(name)?.Content : null;
 
     public RecordSet Apply(IEnumerable<RecordWrite> writes)
     {
@@ -60,7 +60,7 @@ public sealed class RecordSet
         foreach (var write in writes)
         {
             var parts = write.Path.Split('/', 2);
-            var folder = changed.In(parts[0]);
+            var folder = changed.RecordsIn(parts[0]);
             changed = changed.WithFolder(parts[0], write.Content is null ? folder.Remove(parts[1]) : Put(folder, parts[1], new Value(write.Content)));
         }
 
@@ -70,16 +70,20 @@ public sealed class RecordSet
     /// <summary>Returns the writes that turn this set into another one. Deletions are last, so that no record is missing while others still name it.</summary>
     public RecordWrite[] WritesTo(RecordSet other)
     {
-        var folders = _folders.Keys.Union(other._folders.Keys).Where(folder => In(folder) != other.In(folder)).Order(StringComparer.Ordinal).ToArray();
+        var folders = _folders
+            .Keys.Union(other._folders.Keys)
+            .Where(folder => RecordsIn(folder) != other.RecordsIn(folder))
+            .Order(StringComparer.Ordinal)
+            .ToArray();
         var puts =
             from folder in folders
-            from record in other.In(folder)
-            where !record.Value.IsSame(In(folder).GetValueOrDefault(record.Key))
+            from record in other.RecordsIn(folder)
+            where !record.Value.IsSame(RecordsIn(folder).GetValueOrDefault(record.Key))
             select new RecordWrite($"{folder}/{record.Key}", record.Value.Content);
         var deletions =
             from folder in folders
-            from name in In(folder).Keys
-            where !other.In(folder).ContainsKey(name)
+            from name in RecordsIn(folder).Keys
+            where !other.RecordsIn(folder).ContainsKey(name)
             select new RecordWrite($"{folder}/{name}", Content: null);
         return [.. puts, .. deletions];
     }
@@ -95,10 +99,10 @@ public sealed class RecordSet
     private static ImmutableSortedDictionary<string, Value> Put(ImmutableSortedDictionary<string, Value> folder, string name, Value value) =>
         value.IsSame(folder.GetValueOrDefault(name)) ? folder : folder.SetItem(name, value);
 
-    private ImmutableSortedDictionary<string, Value> In(string folder) => _folders.GetValueOrDefault(folder, NoRecords);
+    private ImmutableSortedDictionary<string, Value> RecordsIn(string folder) => _folders.GetValueOrDefault(folder, NoRecords);
 
     private RecordSet WithFolder(string folder, ImmutableSortedDictionary<string, Value> records) =>
-        records == In(folder) ? this : new RecordSet(new(_folders) { [folder] = records });
+        records == RecordsIn(folder) ? this : new RecordSet(new(_folders) { [folder] = records });
 
     private sealed class Value(byte[] content)
     {

@@ -27,7 +27,7 @@ public sealed class RecordSocket(Func<string> findPath) : IRecordKeeper
             {
                 Requester.Current = request.Requester;
                 return request.Operation is { } operation
-                    ? await Task.Factory.StartNew(() => Answer(() => run(operation)), cancel, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+                    ? await Task.Factory.StartNew(() => RunOperation(() => run(operation)), cancel, TaskCreationOptions.LongRunning, TaskScheduler.Default)
                     : await keeper.CommitAsync(request.Version, request.Writes ?? [], cancel);
             },
             stop
@@ -51,7 +51,7 @@ public sealed class RecordSocket(Func<string> findPath) : IRecordKeeper
         return answer.Outcome == CommitOutcome.Failed ? throw new IdentityException(answer.Cause) : answer.Output;
     }
 
-    private static CommitAnswer Answer(Func<Dictionary<string, string>> run)
+    private static CommitAnswer RunOperation(Func<Dictionary<string, string>> run)
     {
         try
         {

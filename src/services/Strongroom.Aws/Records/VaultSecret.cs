@@ -44,7 +44,7 @@ public sealed record VaultSecret(string Mount, string Id, string Key, string? Ci
         };
 
     /// <summary>Returns the different data keys at a path. If none was generated yet, returns the secret that will get one.</summary>
-    public static VaultSecret[] At(RecordSet records, string path)
+    public static VaultSecret[] FindAtPath(RecordSet records, string path)
     {
         VaultSecret[] all = [.. records.All(Kind).Where(secret => secret.Path == path)];
         var generated = Array.FindAll(all, secret => secret.Ciphertext is not null);
@@ -58,8 +58,9 @@ public sealed record VaultSecret(string Mount, string Id, string Key, string? Ci
         return unread.Aggregate(records, (all, secret) => all.With(Kind, secret with { IsUnread = false }));
     }
 
-    public static bool AreDifferent(IEnumerable<VaultSecret> secrets) => secrets.Select(secret => secret.Ciphertext).OfType<string>().Distinct().Count() > 1;
+    public static bool HaveDifferentDataKeys(IEnumerable<VaultSecret> secrets) =>
+        secrets.Select(secret => secret.Ciphertext).OfType<string>().Distinct().Count() > 1;
 
-    public static string[] Conflicts(RecordSet records) =>
-        [.. records.All(Kind).GroupBy(secret => secret.Path).Where(AreDifferent).Select(atPath => atPath.Key)];
+    public static string[] FindConflictingPaths(RecordSet records) =>
+        [.. records.All(Kind).GroupBy(secret => secret.Path).Where(HaveDifferentDataKeys).Select(atPath => atPath.Key)];
 }

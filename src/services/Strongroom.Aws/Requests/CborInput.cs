@@ -63,11 +63,11 @@ internal sealed class CborInput(ReadOnlyMemory<byte> body)
             (CborReaderState.ByteString or CborReaderState.StartIndefiniteLengthByteString, ShapeKind.Blob) => JsonText.Blob(_reader.ReadByteString()),
             (CborReaderState.Boolean, ShapeKind.Boolean) => JsonValue.Create(_reader.ReadBoolean()),
             (CborReaderState.Tag, ShapeKind.Timestamp) => _reader.ReadTag() == CborTag.UnixTimeSeconds && IsNumber(Peek())
-                ? JsonValue.Create(ReadFraction())
+                ? JsonValue.Create(ReadFiniteDouble())
                 : throw Malformed("A timestamp must be a number with the tag 1."),
-            (_, ShapeKind.Integer) when IsNumber(state) => JsonValue.Create(checked((int)ReadWhole())),
-            (_, ShapeKind.Long) when IsNumber(state) => JsonValue.Create(ReadWhole()),
-            (_, ShapeKind.Float or ShapeKind.Double) when IsNumber(state) => JsonValue.Create(ReadFraction()),
+            (_, ShapeKind.Integer) when IsNumber(state) => JsonValue.Create(checked((int)ReadInteger())),
+            (_, ShapeKind.Long) when IsNumber(state) => JsonValue.Create(ReadInteger()),
+            (_, ShapeKind.Float or ShapeKind.Double) when IsNumber(state) => JsonValue.Create(ReadFiniteDouble()),
             _ => throw Malformed($"{state} can not be converted to a {shape.Kind}"),
         };
     }
@@ -148,7 +148,7 @@ internal sealed class CborInput(ReadOnlyMemory<byte> body)
     private CborReaderState Peek() => _reader.CurrentDepth <= RequestLimits.Depth ? _reader.PeekState() : throw Malformed("The request is nested too deeply.");
 
     // As in JSON, 5.0 is also an integer.
-    private long ReadWhole()
+    private long ReadInteger()
     {
         if (IsInteger(Peek()))
         {
@@ -159,7 +159,7 @@ internal sealed class CborInput(ReadOnlyMemory<byte> body)
         return double.IsInteger(number) ? checked((long)number) : throw Malformed("A number is not an integer.");
     }
 
-    private double ReadFraction()
+    private double ReadFiniteDouble()
     {
         var number = IsInteger(Peek()) ? _reader.ReadInt64() : _reader.ReadDouble();
         return double.IsFinite(number) ? number : throw Malformed("A number is not finite.");

@@ -7,7 +7,7 @@ namespace Strongroom.Aws.Requests;
 /// <summary>Checks a request against the API's model: required members, lengths, ranges, patterns and enumerations. The messages are AWS's.</summary>
 internal sealed class InputValidation
 {
-    private static readonly List<string> Nothing = [];
+    private static readonly List<string> NoViolations = [];
     private readonly List<string> _problems = [];
 
     /// <exception cref="AwsException">ValidationException, with a list of all errors.</exception>
@@ -28,7 +28,7 @@ internal sealed class InputValidation
         {
             if (!input.ContainsKey(shape.Required[at]))
             {
-                _problems.Add($"Value null at '{path}{Camel(shape.Required[at])}' failed to satisfy constraint: Member must not be null");
+                _problems.Add($"Value null at '{path}{ToCamelCase(shape.Required[at])}' failed to satisfy constraint: Member must not be null");
             }
         }
 
@@ -39,18 +39,18 @@ internal sealed class InputValidation
 
             // CheckValue would find nothing in a valid simple value. Skipping it saves building its path.
             var isContainer = member.Kind is ShapeKind.Structure or ShapeKind.List or ShapeKind.Map;
-            if (isContainer || Violated(value!, member).Count > 0)
+            if (isContainer || FindViolations(value!, member).Count > 0)
             {
-                CheckValue(value!, member, path + Camel(name));
+                CheckValue(value!, member, path + ToCamelCase(name));
             }
         }
     }
 
     private void CheckValue(JsonNode value, Shape shape, string path)
     {
-        foreach (var constraint in Violated(value, shape))
+        foreach (var constraint in FindViolations(value, shape))
         {
-            Add(value, shape, path, constraint);
+            AddProblem(value, shape, path, constraint);
         }
 
         switch (value, shape.Kind)
@@ -69,48 +69,48 @@ internal sealed class InputValidation
 
             // For lists of simple items, AWS's message contains the whole list and all constraints.
             case (JsonArray items, ShapeKind.List) when items.Any(item => !IsValid(item!, shape.Item!)):
-                Add(value, shape, path, $"Member must satisfy constraint: [{ConstraintsOf(shape.Item!)}]");
+                AddProblem(value, shape, path, $"Member must satisfy constraint: [{ConstraintsOf(shape.Item!)}]");
                 break;
 
             case (JsonObject entries, ShapeKind.Map):
                 if (entries.Any(entry => !IsValid(JsonValue.Create(entry.Key), shape.Key!)))
                 {
-                    Add(value, shape, path, $"Map keys must satisfy constraint: [{ConstraintsOf(shape.Key!)}]");
+                    AddProblem(value, shape, path, $"Map keys must satisfy constraint: [{ConstraintsOf(shape.Key!)}]");
                 }
 
                 if (entries.Any(entry => !IsValid(entry.Value!, shape.Item!)))
                 {
-                    Add(value, shape, path, $"Map value must satisfy constraint: [{ConstraintsOf(shape.Item!)}]");
+                    AddProblem(value, shape, path, $"Map value must satisfy constraint: [{ConstraintsOf(shape.Item!)}]");
                 }
 
                 break;
         }
     }
 
-    private void Add(JsonNode value, Shape shape, string path, string constraint)
+    private void AddProblem(JsonNode value, Shape shape, string path, string constraint)
     {
         var shown = shape.IsSensitive || shape.Kind == ShapeKind.Blob ? "" : $"'{Print(value)}' ";
         _problems.Add($"Value {shown}at '{path}' failed to satisfy constraint: {constraint}");
     }
 
     private static bool IsValid(JsonNode value, Shape shape) =>
-        Violated(value, shape).Count == 0 && (value is not JsonArray items || items.All(item => IsValid(item!, shape.Item!)));
+        FindViolations(value, shape).Count == 0 && (value is not JsonArray items || items.All(item => IsValid(item!, shape.Item!)));
 
-    private static List<string> Violated(JsonNode value, Shape shape)
+    private static List<string> FindViolations(JsonNode value, Shape shape)
     {
         List<string>? violated = null;
         var text = shape.Kind == ShapeKind.String ? value.GetValue<string>() : "";
         if (shape.WholePattern is { } pattern && !pattern.Value.IsMatch(text))
         {
-            (violated ??= []).Add(Pattern(shape));
+            (violated ??= []).Add(PatternText(shape));
         }
 
         if (shape.Values.Count > 0 && !shape.Values.Contains(text))
         {
-            (violated ??= []).Add(Enumeration(shape));
+            (violated ??= []).Add(EnumerationText(shape));
         }
 
-        var size = Size(value, shape);
+        var size = ValueOrLength(value, shape);
         if (size < shape.Min)
         {
             (violated ??= []).Add(MinText(shape));
@@ -121,7 +121,7 @@ internal sealed class InputValidation
             (violated ??= []).Add(MaxText(shape));
         }
 
-        return violated ?? Nothing;
+        return violated ?? NoViolations;
     }
 
     // Returns all constraints of a shape, in AWS's order.
@@ -131,26 +131,27 @@ internal sealed class InputValidation
         [
             shape.Max is null ? null : MaxText(shape),
             shape.Min is null ? null : MinText(shape),
-            shape.Pattern is null ? null : Pattern(shape),
-            shape.Values.Count == 0 ? null : Enumeration(shape),
+            shape.Pattern is null ? null : PatternText(shape),
+            shape.Values.Count == 0 ? null : EnumerationText(shape),
             shape.Kind == ShapeKind.List ? $"Member must satisfy constraint: [{ConstraintsOf(shape.Item!)}]" : null,
         ];
         return string.Join(", ", constraints.OfType<string>());
     }
 
-    private static string Pattern(Shape shape) => $"Member must satisfy regular expression pattern: {shape.Pattern}";
+    private static string PatternText(Shape shape) => $"Member must satisfy regular expression pattern: {shape.Pattern}";
 
-    private static string Enumeration(Shape shape) => $"Member must satisfy enum value set: [{string.Join(", ", shape.Values)}]";
+    private static string EnumerationText(Shape shape) => $"Member must satisfy enum value set: [{string.Join(", ", shape.Values)}]";
 
     private static string MinText(Shape shape) =>
-        string.Create(CultureInfo.InvariantCulture, $"Member must have {Measure(shape)} greater than or equal to {shape.Min}");
+        string.Create(CultureInfo.InvariantCulture, $"Member must have {LimitedQuantity(shape)} greater than or equal to {shape.Min}");
 
     private static string MaxText(Shape shape) =>
-        string.Create(CultureInfo.InvariantCulture, $"Member must have {Measure(shape)} less than or equal to {shape.Max}");
+        string.Create(CultureInfo.InvariantCulture, $"Member must have {LimitedQuantity(shape)} less than or equal to {shape.Max}");
 
-    private static string Measure(Shape shape) => shape.Kind is ShapeKind.Integer or ShapeKind.Long or ShapeKind.Float or ShapeKind.Double ? "value" : "length";
+    private static string LimitedQuantity(Shape shape) =>
+        shape.Kind is ShapeKind.Integer or ShapeKind.Long or ShapeKind.Float or ShapeKind.Double ? "value" : "length";
 
-    private static double? Size(JsonNode value, Shape shape) =>
+    private static double? ValueOrLength(JsonNode value, Shape shape) =>
         shape.Kind switch
         {
             ShapeKind.String => value.GetValue<string>().Length,
@@ -172,5 +173,5 @@ internal sealed class InputValidation
             _ => value.ToString(),
         };
 
-    private static string Camel(string name) => char.ToLowerInvariant(name[0]) + name[1..];
+    private static string ToCamelCase(string name) => char.ToLowerInvariant(name[0]) + name[1..];
 }

@@ -61,14 +61,14 @@ internal ref struct JsonInput(ReadOnlySpan<byte> body)
                 _reader.TryGetBytesFromBase64(out var bytes) ? bytes : throw Malformed("A blob is not valid base64.")
             ),
             (JsonTokenType.True or JsonTokenType.False, ShapeKind.Boolean) => JsonValue.Create(_reader.GetBoolean()),
-            (JsonTokenType.Number, ShapeKind.Integer) => JsonValue.Create((int)ReadWhole(int.MinValue, int.MaxValue)),
-            (JsonTokenType.Number, ShapeKind.Long) => JsonValue.Create(ReadWhole(long.MinValue, long.MaxValue)),
+            (JsonTokenType.Number, ShapeKind.Integer) => JsonValue.Create((int)ReadInteger(int.MinValue, int.MaxValue)),
+            (JsonTokenType.Number, ShapeKind.Long) => JsonValue.Create(ReadInteger(long.MinValue, long.MaxValue)),
             (JsonTokenType.Number, ShapeKind.Float or ShapeKind.Double or ShapeKind.Timestamp) => JsonValue.Create(ReadDouble()),
             (JsonTokenType.StartObject, _) => throw Malformed("Start of structure or map found where not expected."),
             (JsonTokenType.StartArray, _) => throw Malformed("Start of list found where not expected."),
-            (var found, ShapeKind.Structure or ShapeKind.Map) => throw Malformed($"{Name(found)} found where a structure or map is expected."),
-            (var found, ShapeKind.List) => throw Malformed($"{Name(found)} found where a list is expected."),
-            var (found, wanted) => throw Malformed($"{Name(found)} can not be converted to a {wanted}"),
+            (var found, ShapeKind.Structure or ShapeKind.Map) => throw Malformed($"{AwsTokenName(found)} found where a structure or map is expected."),
+            (var found, ShapeKind.List) => throw Malformed($"{AwsTokenName(found)} found where a list is expected."),
+            var (found, wanted) => throw Malformed($"{AwsTokenName(found)} can not be converted to a {wanted}"),
         };
     }
 
@@ -109,7 +109,7 @@ internal ref struct JsonInput(ReadOnlySpan<byte> body)
     }
 
     // 5.0 and 5e0 are also integers.
-    private readonly long ReadWhole(long min, long max)
+    private readonly long ReadInteger(long min, long max)
     {
         if (!_reader.TryGetInt64(out var number))
         {
@@ -122,7 +122,7 @@ internal ref struct JsonInput(ReadOnlySpan<byte> body)
 
     private readonly double ReadDouble() => _reader.TryGetDouble(out var value) && double.IsFinite(value) ? value : throw Malformed("A number is too large.");
 
-    private static string Name(JsonTokenType found) =>
+    private static string AwsTokenName(JsonTokenType found) =>
         found switch
         {
             JsonTokenType.Number => "NUMBER_VALUE",

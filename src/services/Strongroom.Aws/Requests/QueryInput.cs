@@ -40,7 +40,7 @@ internal static class QueryInput
     }
 
     // Parses the value with this name, and removes its parameters from unread. Returns null if it is absent.
-    private static JsonNode? Take(Dictionary<string, string> unread, string name, Shape shape)
+    private static JsonNode? TakeValue(Dictionary<string, string> unread, string name, Shape shape)
     {
         if (shape.Kind == ShapeKind.Structure)
         {
@@ -68,7 +68,7 @@ internal static class QueryInput
 
     private static JsonObject? TakeMembers(Dictionary<string, string> unread, string prefix, Shape shape)
     {
-        var members = shape.Members.Select(member => KeyValuePair.Create(member.Key, Take(unread, prefix + member.Key, member.Value)));
+        var members = shape.Members.Select(member => KeyValuePair.Create(member.Key, TakeValue(unread, prefix + member.Key, member.Value)));
         var presentMembers = Members.Compact(new JsonObject(members));
         return presentMembers.Count > 0 ? presentMembers : null;
     }
@@ -77,7 +77,7 @@ internal static class QueryInput
     private static JsonArray? TakeItems(Dictionary<string, string> unread, string name, Shape shape)
     {
         JsonArray items = [];
-        while (Take(unread, $"{name}.member.{items.Count + 1}", shape) is { } item)
+        while (TakeValue(unread, $"{name}.member.{items.Count + 1}", shape) is { } item)
         {
             items.Add(item);
         }

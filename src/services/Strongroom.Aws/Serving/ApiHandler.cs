@@ -46,7 +46,7 @@ public sealed class ApiHandler : IDisposable
         _log = loggers.CreateLogger("api");
         _cbor = new CborProtocol(apis, _sts, services, authentication, time);
         _ownPath = own;
-        var health = WatchedServer.Check(cancel => FindTroubleAsync(identities, apis, cancel), time);
+        var health = WatchedServer.CacheHealthCheck(cancel => FindTroubleAsync(identities, apis, cancel), time);
         var watched = new WatchedServer(ServedCall.Unknown, calls ?? new(), health, DispatchAsync) { Log = logged };
         _origins = new WebOrigins(origins ?? (() => []), watched.AnswerAsync);
     }
@@ -84,7 +84,7 @@ public sealed class ApiHandler : IDisposable
         var requestId = RequestId.Next();
         call.RequestId = requestId;
         http.Response.Headers["x-amzn-RequestId"] = requestId;
-        var isCbor = CborProtocol.IsMeant(http.Request);
+        var isCbor = CborProtocol.IsCborRequest(http.Request);
         try
         {
             if (_ownPath is not null && http.Request.Path == _ownPath.Path)
@@ -99,7 +99,7 @@ public sealed class ApiHandler : IDisposable
             {
                 await _json.AnswerAsync(http, call, requestId);
             }
-            else if (IamProtocol.IsMeant(http.Request))
+            else if (IamProtocol.IsIamRequest(http.Request))
             {
                 await _iam.AnswerAsync(http, call, requestId);
             }

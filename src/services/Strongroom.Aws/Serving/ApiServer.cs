@@ -53,7 +53,7 @@ public sealed class ApiServer : IAsyncDisposable
         var proxies = new ListedProxies(identities.Records, loggers.CreateLogger("api"));
         try
         {
-            var server = LazyWebServer.Start(endPoint, tls, handler.AnswerAsync, loggers, proxies, calls?.Watch(new("endpoint")));
+            var server = LazyWebServer.Start(endPoint, tls, handler.AnswerAsync, loggers, proxies, calls?.AddListener(new("endpoint")));
             return new ApiServer(server, handler, certificate is null ? "http" : "https");
         }
         catch

@@ -21,7 +21,7 @@ internal sealed class Authentication(IdentityStore identities, AccessKeyUses use
     /// <summary>Checks the access key and scope first, so that no stranger can make the server read a body.</summary>
     /// <exception cref="SignatureException">The request is not signed, or its signature is not valid.</exception>
     /// <exception cref="AwsException">The body is too large, or the current users can't be read.</exception>
-    public async ValueTask<Authenticated> RunAsync(HttpRequest http, string service, bool mayBePresigned)
+    public async ValueTask<Authenticated> AuthenticateAsync(HttpRequest http, string service, bool mayBePresigned)
     {
         await identities.Records.FollowAsync(needsKms: service == "kms", http.HttpContext.RequestAborted);
         if (UnknownCallers?.Admit(http, mayBePresigned, identities.Read(), Sessions) is (var admin, var region))
@@ -37,7 +37,7 @@ internal sealed class Authentication(IdentityStore identities, AccessKeyUses use
         SignatureCheck.CheckScope(request, authorization, service, time.GetUtcNow());
         var body = await ReadBodyAsync(http);
         SignatureCheck.Check(request, authorization, credential.Secret, body);
-        uses.Note(credential.AccessKeyId, service, authorization.Region);
+        uses.RecordUse(credential.AccessKeyId, service, authorization.Region);
         return new Authenticated(credential.Caller, credential.AccessKeyId, credential.IsSession, authorization.Region, body, current);
     }
 
@@ -54,7 +54,7 @@ internal sealed class Authentication(IdentityStore identities, AccessKeyUses use
             throw new SignatureException(SignatureProblem.ExpiredToken, "The security token included in the request is expired");
         }
 
-        if (EndedConsoleSession.Covers(identities.Records.Read(), session))
+        if (EndedConsoleSession.HasEnded(identities.Records.Read(), session))
         {
             throw UnknownKey();
         }

@@ -15,7 +15,7 @@ internal sealed class BodyQuota(long limit)
     private long _taken;
 
     /// <param name="aborted">Also cancels <see cref="Place.Refused"/>.</param>
-    public Place Begin(CancellationToken aborted)
+    public Place Register(CancellationToken aborted)
     {
         var place = new Place(this, aborted);
         lock (_lock)
@@ -27,7 +27,7 @@ internal sealed class BodyQuota(long limit)
     }
 
     // Sets a body's size, then refuses the oldest bodies until the total is within the limit again.
-    private void Take(Place place, long bytes)
+    private void SetSize(Place place, long bytes)
     {
         List<Place>? refused = null;
         lock (_lock)
@@ -69,7 +69,7 @@ internal sealed class BodyQuota(long limit)
 
         public long Bytes { get; set; }
 
-        public void Take(long bytes) => quota.Take(this, bytes);
+        public void SetSize(long bytes) => quota.SetSize(this, bytes);
 
         public void Refuse()
         {

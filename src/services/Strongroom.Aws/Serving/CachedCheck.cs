@@ -8,24 +8,24 @@ namespace Strongroom.Aws.Serving;
 /// <param name="late">the result if there is none in time</param>
 public sealed class CachedCheck<T>(Func<CancellationToken, Task<T>> check, TimeSpan fresh, T late, TimeProvider time)
 {
-    private static readonly TimeSpan Within = TimeSpan.FromSeconds(1.5);
+    private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(1.5);
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
     private readonly Lock _lock = new();
 
     // Both under the lock.
     private Task<T> _newest = Task.FromResult(late);
-    private long? _began;
+    private long? _lastCheckStart;
 
     /// <summary>Returns a recent result, or checks again. Returns the fallback if the check fails or hangs.</summary>
-    public async ValueTask<T> AskAsync()
+    public async ValueTask<T> GetResultAsync()
     {
         Task<T> newest;
         lock (_lock)
         {
-            var isStale = _began is null || time.GetElapsedTime(_began.Value) >= fresh;
+            var isStale = _lastCheckStart is null || time.GetElapsedTime(_lastCheckStart.Value) >= fresh;
             if (_newest.IsCompleted && isStale)
             {
-                _began = time.GetTimestamp();
+                _lastCheckStart = time.GetTimestamp();
                 _newest = Task.Run(CheckAsync);
             }
 
@@ -43,7 +43,7 @@ public sealed class CachedCheck<T>(Func<CancellationToken, Task<T>> check, TimeS
 
     private async Task<T> CheckAsync()
     {
-        using var deadline = new AnswerDeadline(Within, time, CancellationToken.None);
+        using var deadline = new AnswerDeadline(CheckTimeout, time, CancellationToken.None);
         return await check(deadline.Token);
     }
 }

@@ -17,7 +17,7 @@ public sealed class CallCounters
     public long Errors => _errors.Values.Sum(tally => (long)tally.Count);
 
     /// <summary>Adds a listener. If its name is known, returns the earlier one, so that its counters continue.</summary>
-    public ListenerLoad Watch(ListenerLoad listener) => _listeners.GetOrAdd(listener.Name, listener);
+    public ListenerLoad AddListener(ListenerLoad listener) => _listeners.GetOrAdd(listener.Name, listener);
 
     public IEnumerable<Counter> Read()
     {

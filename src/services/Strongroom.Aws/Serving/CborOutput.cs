@@ -10,7 +10,7 @@ namespace Strongroom.Aws.Serving;
 internal static class CborOutput
 {
     /// <param name="shape">Null if the output, which is in the form of awsJson 1.1, has no blobs or times.</param>
-    public static byte[] Bytes(JsonObject output, Shape? shape)
+    public static byte[] Encode(JsonObject output, Shape? shape)
     {
         var writer = new CborWriter(CborConformanceMode.Lax);
         Write(writer, output, shape);

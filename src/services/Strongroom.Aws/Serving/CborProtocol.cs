@@ -20,11 +20,11 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
     private const string MediaType = "application/cbor";
 
     /// <summary>Either header is enough, so that a request that lacks the other gets its error in CBOR.</summary>
-    public static bool IsMeant(HttpRequest request) => request.Headers.ContainsKey(ProtocolHeader) || HasMediaType(request);
+    public static bool IsCborRequest(HttpRequest request) => request.Headers.ContainsKey(ProtocolHeader) || HasMediaType(request);
 
     public async Task AnswerAsync(HttpContext http, ServedCall call, string requestId)
     {
-        var (api, model, operation) = TargetOf(http.Request);
+        var (api, model, operation) = ResolveTarget(http.Request);
         call.Api = model?.SigningName ?? ServedCall.Unknown;
         try
         {
@@ -39,12 +39,12 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
             {
                 var unsignedInput = CborInput.Read(await sts.Unsigned.ReadAsync(http), operation.Input);
                 var session = await sts.RunAsync(http, call, authenticated: null, operation.Name, unsignedInput);
-                await WriteAsync(http, StatusCodes.Status200OK, CborOutput.Bytes(session, operation.Output));
+                await WriteAsync(http, StatusCodes.Status200OK, CborOutput.Encode(session, operation.Output));
                 return;
             }
 
-            var who = await authentication.RunAsync(http.Request, model.SigningName, mayBePresigned: false);
-            call.Identify(who);
+            var who = await authentication.AuthenticateAsync(http.Request, model.SigningName, mayBePresigned: false);
+            call.SetCaller(who);
             using var clearedBody = new ClearedBytes(who.Body);
             var input = CborInput.Read(who.Body, operation.Input);
             var origin = CallOrigin.Of(http, who.Region);
@@ -52,7 +52,7 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
             var output = api is null
                 ? await sts.RunAsync(http, call, who, operation.Name, input)
                 : await CheckedCall.AnswerAsync(api, operation, input, signer, origin, requestId, time.GetUtcNow(), http.RequestAborted, call);
-            using var response = new ClearedBytes(operation.Output is null ? default : CborOutput.Bytes(output, operation.Output));
+            using var response = new ClearedBytes(operation.Output is null ? default : CborOutput.Encode(output, operation.Output));
             Plaintexts.Clear(output);
             await WriteAsync(http, StatusCodes.Status200OK, response.Bytes);
         }
@@ -65,7 +65,7 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
                 SignatureException wrong => (JsonProtocol.CodeOf(wrong.Problem), StatusCodes.Status400BadRequest),
                 _ => (((AwsException)refusal).Code, JsonProtocol.StatusOf(model, ((AwsException)refusal).Code)),
             };
-            call.Refuse(code, refusal);
+            call.RecordRefusal(code, refusal);
             await WriteErrorAsync(http, status, code, refusal.Message);
         }
     }
@@ -107,7 +107,7 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
     }
 
     // Smithy: only the last four segments of the path count, and the service may have its namespace. STS has a model, but no IAwsApi.
-    private (IAwsApi? Api, ServiceModel? Model, ServiceOperation? Operation) TargetOf(HttpRequest request)
+    private (IAwsApi? Api, ServiceModel? Model, ServiceOperation? Operation) ResolveTarget(HttpRequest request)
     {
         if (request.Path.Value?.Split('/') is not [.., "service", var service, "operation", var operation])
         {
@@ -124,7 +124,7 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
     // Writes an error. "__type" is its absolute shape id. The model says whether its text is "Message" or "message".
     private Task WriteErrorAsync(HttpContext http, int status, string code, string message)
     {
-        var (api, model, _) = TargetOf(http.Request);
+        var (api, model, _) = ResolveTarget(http.Request);
         var name = api?.NameOfError(code) ?? code;
         var error = new JsonObject { ["__type"] = $"{model?.Namespace ?? "com.amazon.coral.service"}#{name}" };
         if (message.Length > 0)
@@ -133,6 +133,6 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
             error[isCapitalized ? "Message" : "message"] = message;
         }
 
-        return WriteAsync(http, status, CborOutput.Bytes(error, shape: null));
+        return WriteAsync(http, status, CborOutput.Encode(error, shape: null));
     }
 }

@@ -37,8 +37,8 @@ internal static class CheckedCall
             }
 
             var callToLog = api.LogsItself ? null : served; // Null skips the steps for the log below.
-            callToLog?.Parameters = TrailMembers.Of(input, operation.Input);
-            if (!DelegatedCall.IsReading(operation.Name))
+            callToLog?.Parameters = TrailMembers.ToLoggable(input, operation.Input);
+            if (!DelegatedCall.IsReadOnly(operation.Name))
             {
                 callToLog?.BeginChange();
             }

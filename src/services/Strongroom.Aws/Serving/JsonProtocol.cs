@@ -38,8 +38,8 @@ internal sealed class JsonProtocol(IReadOnlyList<IAwsApi> apis, ServedServices s
             }
 
             call.Operation = operation.Name;
-            var who = await authentication.RunAsync(request, api.Model.SigningName, mayBePresigned: false);
-            call.Identify(who);
+            var who = await authentication.AuthenticateAsync(request, api.Model.SigningName, mayBePresigned: false);
+            call.SetCaller(who);
             using var clearedBody = new ClearedBytes(who.Body);
             if (Stages.ShouldYield)
             {
@@ -55,7 +55,7 @@ internal sealed class JsonProtocol(IReadOnlyList<IAwsApi> apis, ServedServices s
         catch (Exception refusal) when (refusal is SignatureException or AwsException)
         {
             var code = refusal is SignatureException wrong ? CodeOf(wrong.Problem) : ((AwsException)refusal).Code;
-            call.Refuse(code, refusal);
+            call.RecordRefusal(code, refusal);
             await WriteErrorAsync(http, api, code, refusal.Message);
         }
     }

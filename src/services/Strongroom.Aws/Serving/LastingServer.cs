@@ -33,12 +33,12 @@ public static class LastingServer
                     return TimeSpan.Zero;
                 }
 
-                state?.HasNothingToServe();
+                state?.SetIdle();
                 return Interval;
             }
             catch (Exception failed) when (failed is not OperationCanceledException || !cancel.IsCancellationRequested)
             {
-                state?.Fails(failed.Message);
+                state?.SetFailed(failed.Message);
                 var pause = retry.Length;
                 if (retry.IsLongest)
                 {
@@ -78,7 +78,7 @@ public static class LastingServer
     /// <summary>Reports that a server has started, and waits until its settings change.</summary>
     public static async Task WatchAsync(string what, Func<bool> isSame, ILogger log, ServingState? state, CancellationToken stop)
     {
-        state?.Serves(what);
+        state?.SetServing(what);
         log.Serves(what);
         while (isSame())
         {

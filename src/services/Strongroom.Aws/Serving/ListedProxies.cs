@@ -25,7 +25,7 @@ public sealed class ListedProxies(DeploymentRecords records, ILogger log)
         return IPAddress.TryParse(text, out var address) && address.ToString() == text ? new IPNetwork(address, 8 * address.GetAddressBytes().Length) : null;
     }
 
-    public static IPNetwork[] In(RecordSet all) => [.. (Setting.Read(all, Setting.Proxies)?.Split(',') ?? []).Select(Parse).OfType<IPNetwork>()];
+    public static IPNetwork[] ReadNetworks(RecordSet all) => [.. (Setting.Read(all, Setting.Proxies)?.Split(',') ?? []).Select(Parse).OfType<IPNetwork>()];
 
     /// <summary>Returns the address of a connection's client. Reads the header if the peer is listed.</summary>
     /// <returns>Null if the connection must be closed.</returns>
@@ -67,7 +67,7 @@ public sealed class ListedProxies(DeploymentRecords records, ILogger log)
     {
         try
         {
-            return Array.Exists(In(records.Read()), network => network.Contains(peer));
+            return Array.Exists(ReadNetworks(records.Read()), network => network.Contains(peer));
         }
         catch (Exception unreadable) when (unreadable is IdentityException or IOException or UnauthorizedAccessException)
         {

@@ -11,7 +11,7 @@ namespace Strongroom.Aws.Serving;
 internal sealed class QueryAnswer(string service, string version)
 {
     private const string Json = "application/json";
-    private readonly XNamespace _space = $"https://{service}.amazonaws.com/doc/{version}/";
+    private readonly XNamespace _xmlNamespace = $"https://{service}.amazonaws.com/doc/{version}/";
 
     /// <param name="result">Each long is a time, in seconds since 1970. XML omits members that are null.</param>
     public Task WriteAsync(HttpContext http, string action, JsonObject result, string requestId)
@@ -24,7 +24,7 @@ internal sealed class QueryAnswer(string service, string version)
         };
         return WantsJson(http)
             ? WriteAsync(http, StatusCodes.Status200OK, new JsonObject { [name] = members })
-            : WriteAsync(http, StatusCodes.Status200OK, Element(name, members));
+            : WriteAsync(http, StatusCodes.Status200OK, ToXml(name, members));
     }
 
     public Task WriteErrorAsync(HttpContext http, string requestId, int status, string code, string message)
@@ -35,26 +35,29 @@ internal sealed class QueryAnswer(string service, string version)
             {
                 ["Type"] = "Sender",
                 ["Code"] = code,
-                ["Message"] = Printable(message),
+                ["Message"] = ReplaceNonXmlChars(message),
             },
             ["RequestId"] = requestId,
         };
-        return WantsJson(http) ? WriteAsync(http, status, members) : WriteAsync(http, status, Element("ErrorResponse", members));
+        return WantsJson(http) ? WriteAsync(http, status, members) : WriteAsync(http, status, ToXml("ErrorResponse", members));
     }
 
     // Accept must be exactly JSON. Some SDKs that expect XML list JSON among other types by default.
     private static bool WantsJson(HttpContext http) => string.Equals(http.Request.Headers.Accept, Json, StringComparison.OrdinalIgnoreCase);
 
-    private XElement Element(string name, JsonNode value) =>
+    private XElement ToXml(string name, JsonNode value) =>
         value switch
         {
-            JsonObject members => new(_space + name, members.Where(member => member.Value is not null).Select(member => Element(member.Key, member.Value!))),
-            JsonArray items => new(_space + name, items.Select(item => Element("member", item!))),
+            JsonObject members => new(
+                _xmlNamespace + name,
+                members.Where(member => member.Value is not null).Select(member => ToXml(member.Key, member.Value!))
+            ),
+            JsonArray items => new(_xmlNamespace + name, items.Select(item => ToXml("member", item!))),
             JsonValue time when time.TryGetValue(out long seconds) => new(
-                _space + name,
+                _xmlNamespace + name,
                 DateTimeOffset.FromUnixTimeSeconds(seconds).ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture)
             ),
-            _ => new(_space + name, Printable(value.ToString())),
+            _ => new(_xmlNamespace + name, ReplaceNonXmlChars(value.ToString())),
         };
 
     private static Task WriteAsync(HttpContext http, int status, JsonObject answer) => WriteAsync(http, status, Json, JsonText.Bytes(answer));
@@ -69,6 +72,6 @@ internal sealed class QueryAnswer(string service, string version)
     }
 
     // XML 1.0 does not allow control characters, not even escaped, and messages quote the client's input.
-    private static string Printable(string text) =>
+    private static string ReplaceNonXmlChars(string text) =>
         string.Concat(text.EnumerateRunes().Select(letter => !letter.IsBmp || XmlConvert.IsXmlChar((char)letter.Value) ? letter : new Rune('?')));
 }

@@ -50,7 +50,7 @@ public static class RequestBody
     {
         var body = Array.Empty<byte>();
         var length = 0;
-        using var quotaShare = Quota.Begin(request.HttpContext.RequestAborted);
+        using var quotaShare = Quota.Register(request.HttpContext.RequestAborted);
         var isTooLarge = false;
         try
         {
@@ -71,7 +71,7 @@ public static class RequestBody
                 }
 
                 length = newLength;
-                quotaShare.Take(body.Length);
+                quotaShare.SetSize(body.Length);
                 request.BodyReader.AdvanceTo(read.Buffer.End);
                 if (read.IsCompleted)
                 {

@@ -71,13 +71,13 @@ public sealed class ServedCall(string api)
         }
     }
 
-    internal void Identify(Authentication.Authenticated who)
+    internal void SetCaller(Authentication.Authenticated who)
     {
         Caller = who.Caller;
         Origin = Origin with { Region = who.Region };
     }
 
-    internal void Refuse(string code, Exception refusal)
+    internal void RecordRefusal(string code, Exception refusal)
     {
         Error = code;
         Message = refusal switch

@@ -32,7 +32,7 @@ public sealed class ServedCertificate(string certificate, string key, ILogger lo
             {
                 try
                 {
-                    var files = (StateOf(certificate), StateOf(key));
+                    var files = (ReadFileStamp(certificate), ReadFileStamp(key));
                     if (_served is null || _servedFiles != files)
                     {
                         _served = Read();
@@ -45,7 +45,7 @@ public sealed class ServedCertificate(string certificate, string key, ILogger lo
                 catch (Exception unusable)
                     when (unusable is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException or NotSupportedException)
                 {
-                    return KeepOld(unusable);
+                    return KeepOldOrThrow(unusable);
                 }
             }
         }
@@ -72,7 +72,7 @@ public sealed class ServedCertificate(string certificate, string key, ILogger lo
     /// <exception cref="CryptographicException">A server could not use the files.</exception>
     public static void Check(string certificate, string key) => _ = new ServedCertificate(certificate, key, NullLogger.Instance).Current;
 
-    private SslStreamCertificateContext KeepOld(Exception unusable)
+    private SslStreamCertificateContext KeepOldOrThrow(Exception unusable)
     {
         var cause = $"The certificate {certificate} with the key {key} can't be used: {unusable.Message}";
         var old = _served ?? throw new CryptographicException(cause, unusable);
@@ -103,7 +103,7 @@ public sealed class ServedCertificate(string certificate, string key, ILogger lo
     }
 
     // Returns default for a missing file. Follows links, because Kubernetes renews files behind an unchanged link.
-    private static (DateTime Written, long Length) StateOf(string path)
+    private static (DateTime Written, long Length) ReadFileStamp(string path)
     {
         var named = new FileInfo(path);
         var linkTarget = named.Exists ? named.ResolveLinkTarget(returnFinalTarget: true) : null;

@@ -11,9 +11,9 @@ public sealed class ServingState
     /// <summary>Whether the server is running, with its address or the reason for a failure. Null if there is nothing to serve.</summary>
     public (bool IsServing, string Text)? Now => _now is { } now ? (now.IsServing, now.Text) : null;
 
-    internal void Serves(string where) => _now = new Moment(IsServing: true, where);
+    internal void SetServing(string where) => _now = new Moment(IsServing: true, where);
 
-    internal void Fails(string cause) => _now = new Moment(IsServing: false, cause);
+    internal void SetFailed(string cause) => _now = new Moment(IsServing: false, cause);
 
-    internal void HasNothingToServe() => _now = null;
+    internal void SetIdle() => _now = null;
 }

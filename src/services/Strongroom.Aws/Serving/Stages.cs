@@ -6,23 +6,23 @@ namespace Strongroom.Aws.Serving;
 /// </summary>
 public static class Stages
 {
-    private const int MaxAssumed = 16;
+    private const int MaxAssumedQueueLength = 16;
 
     // Counting the waiting work takes a lock for each thread of the pool. So after it has seen a long queue, a thread skips the next counts.
     [ThreadStatic]
-    private static long _assumed;
+    private static long _assumedQueueLength;
 
     /// <summary>Whether other work probably waits for a thread. If not, yielding would only delay the request.</summary>
     public static bool ShouldYield
     {
         get
         {
-            if (--_assumed <= 0)
+            if (--_assumedQueueLength <= 0)
             {
-                _assumed = Math.Min(ThreadPool.PendingWorkItemCount, MaxAssumed);
+                _assumedQueueLength = Math.Min(ThreadPool.PendingWorkItemCount, MaxAssumedQueueLength);
             }
 
-            return _assumed > 0;
+            return _assumedQueueLength > 0;
         }
     }
 }

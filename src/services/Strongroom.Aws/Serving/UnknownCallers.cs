@@ -11,10 +11,10 @@ namespace Strongroom.Aws.Serving;
 public sealed class UnknownCallers(string user, string region)
 {
     // Access keys from before release 0.8.0 have no checksum. If a deleted one became the admin, a test of a policy would pass by mistake.
-    private readonly ConcurrentDictionary<string, bool> _issued = new();
+    private readonly ConcurrentDictionary<string, bool> _seenKeyIds = new();
 
     // Scripts easily leave quotes or blanks around an access key.
-    private static string Unquoted(string id) => string.Concat(id.Where(char.IsAsciiLetterOrDigit));
+    private static string KeepLettersAndDigits(string id) => string.Concat(id.Where(char.IsAsciiLetterOrDigit));
 
     /// <summary>Returns the default user for a caller whose key or token this server never issued. Else null.</summary>
     internal (Credential Credential, string Region)? Admit(HttpRequest http, bool mayBePresigned, KnownIdentities identities, SessionTokens sessions)
@@ -25,12 +25,12 @@ public sealed class UnknownCallers(string user, string region)
         var authorization = isUnsigned ? null : Authorization.Read(SignedRequest.Of(http), mayBePresigned);
         foreach (var existingKey in identities.Record.Users.SelectMany(owner => owner.Keys))
         {
-            _issued.TryAdd(Unquoted(existingKey.Id), true); // If it is deleted later, it must not count as unknown.
+            _seenKeyIds.TryAdd(KeepLettersAndDigits(existingKey.Id), true); // If it is deleted later, it must not count as unknown.
         }
 
-        var id = authorization is null ? null : Unquoted(authorization.AccessKeyId);
+        var id = authorization is null ? null : KeepLettersAndDigits(authorization.AccessKeyId);
         var token = authorization?.Token ?? http.Headers["X-Amz-Security-Token"].FirstOrDefault();
-        var isIssuedKey = id is not null && (UniqueId.IsIssued(id) || _issued.ContainsKey(id));
+        var isIssuedKey = id is not null && (UniqueId.HasValidChecksum(id) || _seenKeyIds.ContainsKey(id));
         if (isIssuedKey || (token is not null && sessions.IsIssued(token)))
         {
             return null;

@@ -11,20 +11,20 @@ public sealed class WatchedServer(string api, CallCounters calls, CachedCheck<Tr
 {
     public const string HealthPath = "/healthz";
 
-    private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(0.5);
+    private static readonly TimeSpan HealthCacheLifetime = TimeSpan.FromSeconds(0.5);
 
     /// <summary>Gets each call before its answer leaves. Null: calls are not logged.</summary>
     public CallLog? Log { get; init; }
 
     /// <summary>Wraps a health check in a cache, because load balancers call it often.</summary>
-    public static CachedCheck<Trouble?> Check(Func<CancellationToken, Task<Trouble?>> find, TimeProvider time) =>
-        new(find, Fresh, new Trouble("the server does not find out in time whether it can do its work"), time);
+    public static CachedCheck<Trouble?> CacheHealthCheck(Func<CancellationToken, Task<Trouble?>> find, TimeProvider time) =>
+        new(find, HealthCacheLifetime, new Trouble("the server does not find out in time whether it can do its work"), time);
 
     public async Task AnswerAsync(HttpContext http)
     {
-        if (IsAboutHealth(http.Request))
+        if (IsHealthCheck(http.Request))
         {
-            await WriteHealthAsync(http, await health.AskAsync());
+            await WriteHealthAsync(http, await health.GetResultAsync());
             return;
         }
 
@@ -75,7 +75,7 @@ public sealed class WatchedServer(string api, CallCounters calls, CachedCheck<Tr
     }
 
     // A signed request is not a health check: an S3 client may be asking for a bucket that has this name.
-    private static bool IsAboutHealth(HttpRequest request) =>
+    private static bool IsHealthCheck(HttpRequest request) =>
         request.Path.Value == HealthPath
         && (HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method))
         && request.Headers.Authorization.Count == 0

@@ -68,11 +68,12 @@ public sealed class WebOrigins(Func<IReadOnlyList<string>> read, RequestDelegate
         }
 
         response.Headers.AccessControlAllowMethods = "GET, POST";
-        response.Headers.AccessControlAllowHeaders = IfAscii(request.Headers.AccessControlRequestHeaders);
+        response.Headers.AccessControlAllowHeaders = EmptyUnlessAscii(request.Headers.AccessControlRequestHeaders);
         response.Headers.AccessControlMaxAge = SecondsToRemember;
         return Task.CompletedTask;
     }
 
     // Empty unless all is printable ASCII. Kestrel accepts other characters in requests, but refuses to send them.
-    private static StringValues IfAscii(StringValues asked) => asked.ToString().AsSpan().ContainsAnyExceptInRange(' ', '~') ? StringValues.Empty : asked;
+    private static StringValues EmptyUnlessAscii(StringValues asked) =>
+        asked.ToString().AsSpan().ContainsAnyExceptInRange(' ', '~') ? StringValues.Empty : asked;
 }

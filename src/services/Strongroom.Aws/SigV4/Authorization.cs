@@ -32,10 +32,10 @@ internal sealed record Authorization(
     private const string TokenName = "X-Amz-Security-Token";
 
     // The header without this last part is the key of the cache.
-    private const string LastPart = ", Signature=";
+    private const string SignatureLabel = ", Signature=";
     private const int SignatureLength = 64;
-    private const int MaxKeptLength = 512;
-    private const int MaxKept = 1000;
+    private const int MaxCachedLength = 512;
+    private const int MaxCacheEntries = 1000;
     private static readonly ConcurrentDictionary<string, Authorization> Cache = new(StringComparer.Ordinal);
 
     /// <exception cref="SignatureException">The request has no signature, or the description of its signature is incomplete.</exception>
@@ -54,12 +54,12 @@ internal sealed record Authorization(
     // A client's headers differ only in the signature at their end, so the part before it is parsed once and cached.
     private static Authorization ReadHeader(string header, IHeaderDictionary headers)
     {
-        var prefixLength = header.Length - SignatureLength - LastPart.Length;
+        var prefixLength = header.Length - SignatureLength - SignatureLabel.Length;
         var isCacheable =
-            prefixLength is > 0 and <= MaxKeptLength
-            && header.AsSpan(prefixLength).StartsWith(LastPart)
-            && !header.AsSpan(prefixLength + LastPart.Length).Contains(','); // No other part follows the signature.
-        if (!isCacheable || TimeOf(headers) is not { } time)
+            prefixLength is > 0 and <= MaxCachedLength
+            && header.AsSpan(prefixLength).StartsWith(SignatureLabel)
+            && !header.AsSpan(prefixLength + SignatureLabel.Length).Contains(','); // No other part follows the signature.
+        if (!isCacheable || ReadSigningTime(headers) is not { } time)
         {
             return ParseHeader(header, headers);
         }
@@ -68,7 +68,7 @@ internal sealed record Authorization(
         if (!Cache.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(prefix, out var cached))
         {
             cached = ParseHeader(header, headers);
-            if (Cache.Count >= MaxKept)
+            if (Cache.Count >= MaxCacheEntries)
             {
                 Cache.Clear();
             }
@@ -104,7 +104,7 @@ internal sealed record Authorization(
 
         string[] required = ["Credential", "Signature", "SignedHeaders"];
         var missing = required.Except(parts.Keys).Select(name => $"Authorization header requires '{name}' parameter.").ToList();
-        var time = TimeOf(headers);
+        var time = ReadSigningTime(headers);
         if (time is null)
         {
             missing.Add("Authorization header requires existence of either a 'X-Amz-Date' or a 'Date' header.");
@@ -158,7 +158,7 @@ internal sealed record Authorization(
             : throw Incomplete($"Credential must have exactly 5 slash-delimited elements, e.g. keyid/date/region/service/term, got '{credential}'.");
 
     // X-Amz-Date is preferred to Date. Date has the format of RFC 9110 if the client's HTTP library wrote it.
-    private static string? TimeOf(IHeaderDictionary headers)
+    private static string? ReadSigningTime(IHeaderDictionary headers)
     {
         if (headers["X-Amz-Date"] is [{ Length: > 0 } time, ..])
         {

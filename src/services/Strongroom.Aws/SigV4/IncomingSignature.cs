@@ -7,7 +7,7 @@ public static class IncomingSignature
 {
     /// <returns>The reason why the signature is not valid, or null if it is valid. It may be logged.</returns>
     /// <param name="secretOf">Returns the secret of an access key, or null if the key is unknown.</param>
-    public static string? Refuse(HttpRequest http, ReadOnlySpan<byte> body, string service, Func<string, string?> secretOf, DateTimeOffset now)
+    public static string? FindRefusalReason(HttpRequest http, ReadOnlySpan<byte> body, string service, Func<string, string?> secretOf, DateTimeOffset now)
     {
         try
         {

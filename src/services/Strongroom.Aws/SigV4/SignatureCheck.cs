@@ -53,7 +53,7 @@ internal static partial class SignatureCheck
             );
         }
 
-        AddUnsigned(problems, request, authorization, mayOmitHeaders);
+        ReportUnsignedHeaders(problems, request, authorization, mayOmitHeaders);
         if (problems.Count > 0)
         {
             throw new SignatureException(SignatureProblem.Mismatch, string.Join(' ', problems));
@@ -159,7 +159,7 @@ internal static partial class SignatureCheck
 
     // Host, the time and all of AWS's own headers must be signed. Otherwise an attacker could change X-Amz-Target of an intercepted request
     // and execute another operation.
-    private static void AddUnsigned(List<string> problems, SignedRequest request, Authorization authorization, bool mayOmitHeaders)
+    private static void ReportUnsignedHeaders(List<string> problems, SignedRequest request, Authorization authorization, bool mayOmitHeaders)
     {
         var signed = authorization.SignedHeaders;
         if (!signed.Contains("host"))
@@ -188,7 +188,7 @@ internal static partial class SignatureCheck
         void Add(string name) => problems.Add($"'{name}' must be a 'SignedHeader' in the AWS Authorization.");
     }
 
-    private static DateTimeOffset TimeOf(Authorization authorization)
+    private static DateTimeOffset ParseSigningTime(Authorization authorization)
     {
         var text = authorization.Time;
         if (_lastTime is { } last && last.Text == text)
@@ -210,14 +210,14 @@ internal static partial class SignatureCheck
 
     private static void CheckTime(Authorization authorization, DateTimeOffset now)
     {
-        var signedAt = TimeOf(authorization);
+        var signedAt = ParseSigningTime(authorization);
         var earliest = now - (authorization.ValidFor is null ? Skew : PresignedFor);
         var latest = now + Skew;
         if (signedAt < earliest)
         {
             throw new SignatureException(
                 SignatureProblem.Mismatch,
-                $"Signature expired: {authorization.Time} is now earlier than {Text(earliest)} ({Text(now)} - {Minutes(now - earliest)} min.)"
+                $"Signature expired: {authorization.Time} is now earlier than {FormatTime(earliest)} ({FormatTime(now)} - {FormatMinutes(now - earliest)} min.)"
             );
         }
 
@@ -225,14 +225,14 @@ internal static partial class SignatureCheck
         {
             throw new SignatureException(
                 SignatureProblem.Mismatch,
-                $"Signature not yet current: {authorization.Time} is still later than {Text(latest)} ({Text(now)} + {Minutes(Skew)} min.)"
+                $"Signature not yet current: {authorization.Time} is still later than {FormatTime(latest)} ({FormatTime(now)} + {FormatMinutes(Skew)} min.)"
             );
         }
     }
 
-    private static string Text(DateTimeOffset time) => time.UtcDateTime.ToString(Authorization.TimeFormat, CultureInfo.InvariantCulture);
+    private static string FormatTime(DateTimeOffset time) => time.UtcDateTime.ToString(Authorization.TimeFormat, CultureInfo.InvariantCulture);
 
-    private static string Minutes(TimeSpan time) => ((int)time.TotalMinutes).ToString(CultureInfo.InvariantCulture);
+    private static string FormatMinutes(TimeSpan time) => ((int)time.TotalMinutes).ToString(CultureInfo.InvariantCulture);
 
     [GeneratedRegex(" {2,}")]
     private static partial Regex Blanks();

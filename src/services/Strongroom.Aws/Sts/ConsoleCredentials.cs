@@ -11,7 +11,7 @@ namespace Strongroom.Aws.Sts;
 public sealed class ConsoleCredentials(IdentityStore identities, TimeProvider time)
 {
     /// <summary>In place of the access key that began a session. With this prefix, servers of earlier releases treat the session in the same way.</summary>
-    internal const string Parent = SessionTokens.KeyPrefix + "CONSOLE";
+    internal const string ParentKeyId = SessionTokens.KeyPrefix + "CONSOLE";
 
     private static readonly TimeSpan MaxLifetime = TimeSpan.FromHours(1);
 
@@ -40,8 +40,8 @@ public sealed class ConsoleCredentials(IdentityStore identities, TimeProvider ti
         }
 
         // The credentials begin with the login. So a denial by aws:TokenIssueTime applies to them whenever it applies to the console's session.
-        var (session, token) = _sessions.Issue(Parent, began, expires - began, role.Id, caller.UserId.Split(':', 2)[1]);
-        return new JsonObject { ["Credentials"] = StsProtocol.Credentials(session, token) };
+        var (session, token) = _sessions.Issue(ParentKeyId, began, expires - began, role.Id, caller.UserId.Split(':', 2)[1]);
+        return new JsonObject { ["Credentials"] = StsProtocol.DescribeCredentials(session, token) };
     }
 
     /// <summary>Ends these credentials, and all others of the same login, on all machines.</summary>

@@ -15,8 +15,8 @@ internal sealed record EndedConsoleSession(string Id, DateTimeOffset Ended)
     public static string IdOf(SessionTokens.Session session) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{session.RoleId} {session.Name} {session.Began:O}")));
 
-    public static bool Covers(RecordSet records, SessionTokens.Session session) =>
-        session.ParentKeyId == ConsoleCredentials.Parent && records.Find(Kind, IdOf(session)) is not null;
+    public static bool HasEnded(RecordSet records, SessionTokens.Session session) =>
+        session.ParentKeyId == ConsoleCredentials.ParentKeyId && records.Find(Kind, IdOf(session)) is not null;
 }
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]

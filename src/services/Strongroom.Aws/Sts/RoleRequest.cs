@@ -41,14 +41,14 @@ internal sealed partial class RoleRequest
         }
 
         var lists = parameters.Where(pair => pair.Key.Split('.')[0] is "PolicyArns" or "Tags" or "TransitiveTagKeys");
-        Lists = QueryInput.Read(lists, ServiceModel.Sts.Operations["AssumeRole"].Input);
+        ListParameters = QueryInput.Read(lists, ServiceModel.Sts.Operations["AssumeRole"].Input);
     }
 
     public string Arn { get; }
 
     public string Name { get; }
 
-    public JsonObject Lists { get; }
+    public JsonObject ListParameters { get; }
 
     public static string Required(Dictionary<string, string> parameters, string name) =>
         parameters.TryGetValue(name, out var value) && value.Length > 0
@@ -63,7 +63,7 @@ internal sealed partial class RoleRequest
     public static int PackedSize(SessionScope scope) =>
         (int)Math.Ceiling(100.0 * JsonSerializer.SerializeToUtf8Bytes(scope, IdentityJson.Default.SessionScope).Length / MaxScopeBytes);
 
-    public Role? FindRole(IdentityRecord record) => Array.Find(record.AllRoles(), role => role.Arn == Partitions.Stored(Arn));
+    public Role? FindRole(IdentityRecord record) => Array.Find(record.AllRoles(), role => role.Arn == Partitions.ToStored(Arn));
 
     /// <summary>Sets the new session's tags: the requested ones, and the transitive tags of its parent.</summary>
     /// <param name="parent">The caller's own session. Its transitive tags can't be replaced.</param>
@@ -80,16 +80,16 @@ internal sealed partial class RoleRequest
             throw Invalid(refusal.Message + hint);
         }
 
-        _transitive = transitive.Select(SpelledAsInTags).Union(inherited).OrNull();
+        _transitive = transitive.Select(SpelledAsInTags).Union(inherited).ToArrayOrNull();
 
         string SpelledAsInTags(string key) =>
             _tags?.Keys.FirstOrDefault(tagKey => tagKey.Equals(key, StringComparison.OrdinalIgnoreCase))
             ?? throw Invalid("Each transitive tag key must be the key of a session tag.");
     }
 
-    public string[] ActionsWith(string action) => _tags is null ? [action] : [action, TagSession];
+    public string[] RequiredActions(string action) => _tags is null ? [action] : [action, TagSession];
 
-    public void AddTo(Dictionary<string, string[]> context, Role? role)
+    public void AddConditionKeys(Dictionary<string, string[]> context, Role? role)
     {
         context["aws:ResourceAccount"] = role is null ? [] : [role.Account];
         context["sts:RoleSessionName"] = [Name];
@@ -99,10 +99,10 @@ internal sealed partial class RoleRequest
 
     /// <summary>Reads the session's policies and tags. Authorise first: the errors show which policies exist.</summary>
     /// <returns>Null if the scope is empty. Servers of earlier releases accept only sessions without one.</returns>
-    public SessionScope? ScopeOf(IdentityRecord record, Role role, Dictionary<string, string[]>? claims)
+    public SessionScope? BuildScope(IdentityRecord record, Role role, Dictionary<string, string[]>? claims)
     {
         var policy = _parameters.GetValueOrDefault("Policy");
-        var arns = Lists["PolicyArns"]?.AsArray() ?? [];
+        var arns = ListParameters["PolicyArns"]?.AsArray() ?? [];
         if (policy?.Length > MaxPolicyLength || arns.Count > MaxPolicyArns)
         {
             throw Invalid($"A session can have a Policy of up to {MaxPolicyLength} characters, and up to {MaxPolicyArns} PolicyArns.");
@@ -112,10 +112,10 @@ internal sealed partial class RoleRequest
         {
             if (policy is not null)
             {
-                Policy.Parse(policy).RequireNew();
+                Policy.Parse(policy).RequireValidAsNew();
             }
 
-            var ids = arns.Select(item => record.FindManagedPolicy(role.Account, (string)item!["arn"]!).Id).OrNull();
+            var ids = arns.Select(item => record.FindManagedPolicy(role.Account, (string)item!["arn"]!).Id).ToArrayOrNull();
             var scope = new SessionScope
             {
                 Policy = policy,
@@ -143,7 +143,7 @@ internal sealed partial class RoleRequest
         }
     }
 
-    public TimeSpan Lifetime(Role role, bool isChained)
+    public TimeSpan ReadLifetime(Role role, bool isChained)
     {
         if (!_parameters.TryGetValue("DurationSeconds", out var asked))
         {

@@ -16,7 +16,7 @@ internal sealed class RoleSessions(SessionTokens sessions, TimeProvider time)
 
     /// <param name="rights">What the caller's own policies allow, with the request's condition keys.</param>
     /// <exception cref="StsException">The caller is not authorised, or the request is not valid.</exception>
-    public JsonObject Begin(Authentication.Authenticated caller, Dictionary<string, string> parameters, CallerRights rights)
+    public JsonObject AssumeRole(Authentication.Authenticated caller, Dictionary<string, string> parameters, CallerRights rights)
     {
         var request = new RoleRequest(parameters);
         if (Array.Find(Unsupported, parameters.ContainsKey) is { } unsupported)
@@ -24,14 +24,14 @@ internal sealed class RoleSessions(SessionTokens sessions, TimeProvider time)
             throw RoleRequest.Invalid($"{unsupported.Split('.')[0]} is not supported by this server.");
         }
 
-        request.SetTags(TagSet.In(request.Lists["Tags"]), request.Lists.Texts("TransitiveTagKeys"), caller.Caller.Scope);
+        request.SetTags(TagSet.ReadFrom(request.ListParameters["Tags"]), request.ListParameters.Texts("TransitiveTagKeys"), caller.Caller.Scope);
         if (parameters.TryGetValue("ExternalId", out var external))
         {
             rights.Context["sts:ExternalId"] = [external];
         }
 
         var role = Authorize(caller, request, rights);
-        if (caller.AccessKeyId == ConsoleCredentials.Parent)
+        if (caller.AccessKeyId == ConsoleCredentials.ParentKeyId)
         {
             throw StsException.Denied("Credentials from the console can't assume a role.");
         }
@@ -45,22 +45,22 @@ internal sealed class RoleSessions(SessionTokens sessions, TimeProvider time)
         }
 
         var now = time.GetUtcNow();
-        var lifetime = request.Lifetime(role, isChained: caller.Caller.RoleArn is not null);
+        var lifetime = request.ReadLifetime(role, isChained: caller.Caller.RoleArn is not null);
         var firstCaller = caller.Caller.TakenOnBy ?? caller.Caller.Arn;
-        var scope = request.ScopeOf(caller.Identities.Record, role, claims: null);
+        var scope = request.BuildScope(caller.Identities.Record, role, claims: null);
         var issued = sessions.Issue(caller.AccessKeyId, now, lifetime, role.Id, request.Name, firstCaller, scope);
-        return Answer(issued, role, Partitions.Of(caller.Region));
+        return ToResponse(issued, role, Partitions.Of(caller.Region));
     }
 
     public static Caller CallerOf(Role role, string session) =>
         new(role.Account, $"arn:aws:sts::{role.Account}:assumed-role/{role.Name}/{session}", $"{role.Id}:{session}") { RoleArn = role.Arn };
 
-    public static JsonObject Answer((SessionTokens.Session Session, string Token) issued, Role role, string partition)
+    public static JsonObject ToResponse((SessionTokens.Session Session, string Token) issued, Role role, string partition)
     {
         var caller = CallerOf(role, issued.Session.Name!);
         var answer = new JsonObject
         {
-            ["Credentials"] = StsProtocol.Credentials(issued.Session, issued.Token),
+            ["Credentials"] = StsProtocol.DescribeCredentials(issued.Session, issued.Token),
             ["AssumedRoleUser"] = new JsonObject { ["AssumedRoleId"] = caller.UserId, ["Arn"] = $"arn:{partition}:{caller.Arn.Split(':', 3)[2]}" },
             ["PackedPolicySize"] = issued.Session.Scope is { } scope ? JsonValue.Create(RoleRequest.PackedSize(scope)) : null,
         };
@@ -70,10 +70,10 @@ internal sealed class RoleSessions(SessionTokens sessions, TimeProvider time)
     private static Role Authorize(Authentication.Authenticated signer, RoleRequest request, CallerRights rights)
     {
         var role = request.FindRole(signer.Identities.Record) ?? throw Denied(Action);
-        request.AddTo(rights.Context, role);
-        foreach (var action in request.ActionsWith(Action))
+        request.AddConditionKeys(rights.Context, role);
+        foreach (var action in request.RequiredActions(Action))
         {
-            var byOwnPolicies = rights.Decide(action, Partitions.Shown(role.Arn, signer.Region));
+            var byOwnPolicies = rights.Decide(action, Partitions.ToShown(role.Arn, signer.Region));
             var byTrust = role.ReadTrust().Decide(signer.Caller, new PolicyRequest(action, request.Arn, rights.Context));
             if (!byTrust.Allows(byOwnPolicies, isSameAccount: role.Account == signer.Caller.AccountId))
             {
@@ -82,7 +82,7 @@ internal sealed class RoleSessions(SessionTokens sessions, TimeProvider time)
 
             if (action == RoleRequest.TagSession && !role.HasCurrentTrust)
             {
-                throw Denied(action, $" because {Role.EarlierTrust}");
+                throw Denied(action, $" because {Role.OutdatedTrustMessage}");
             }
         }
 
@@ -90,7 +90,7 @@ internal sealed class RoleSessions(SessionTokens sessions, TimeProvider time)
 
         StsException Denied(string action, string reason = "") =>
             StsException.Denied(
-                $"User: {Partitions.Shown(signer.Caller.Arn, signer.Region)} is not authorized to perform: {action} on resource: {request.Arn}{reason}"
+                $"User: {Partitions.ToShown(signer.Caller.Arn, signer.Region)} is not authorized to perform: {action} on resource: {request.Arn}{reason}"
             );
     }
 }

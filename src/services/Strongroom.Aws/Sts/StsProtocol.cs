@@ -16,14 +16,14 @@ namespace Strongroom.Aws.Sts;
 internal sealed class StsProtocol(IdentityStore identities, ServedServices services, Authentication authentication, IssuerKeys issuers, TimeProvider time)
 {
     public const string Version = "2011-06-15";
-    private const int MinSession = 900;
-    private const int MaxSession = 129600;
-    private const int DefaultSession = 43200;
+    private const int MinSessionSeconds = 900;
+    private const int MaxSessionSeconds = 129600;
+    private const int DefaultSessionSeconds = 43200;
     private static readonly string[] Actions = ["GetCallerIdentity", "GetSessionToken", "AssumeRole", WebSessions.Operation];
     private static readonly QueryAnswer Answer = new("sts", Version);
 
     // The log must not have tokens, MFA codes, external ids or the parameters of a presigned request.
-    private static readonly string[] Logged = ["RoleArn", "RoleSessionName", "DurationSeconds", "Policy"];
+    private static readonly string[] LoggedParameters = ["RoleArn", "RoleSessionName", "DurationSeconds", "Policy"];
 
     private readonly RoleSessions _roles = new(authentication.Sessions, time);
     private readonly WebSessions _web = new(identities, authentication.Sessions, issuers, time);
@@ -36,12 +36,12 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
         try
         {
             // Clients of other AWS services also arrive here. Their signature names that service.
-            if (!IsQuery(http.Request) || SignedService(http.Request) is not (null or "sts"))
+            if (!IsQuery(http.Request) || FindSignedService(http.Request) is not (null or "sts"))
             {
                 throw RoleRequest.Invalid(services.Refusal, "InvalidAction");
             }
 
-            var (authenticated, parameters) = await ReadAsync(http, call);
+            var (authenticated, parameters) = await ReadRequestAsync(http, call);
             var action = parameters.GetValueOrDefault("Action", "");
             call.Operation = Actions.Contains(action) ? action : ServedCall.Unknown;
             var result = await RunLoggedAsync(http, call, authenticated, parameters);
@@ -55,7 +55,7 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
                 AwsException aws => (aws.Code, JsonProtocol.StatusOf(model: null, aws.Code)),
                 _ => ErrorOf(((SignatureException)refusal).Problem),
             };
-            call.Refuse(code, refusal);
+            call.RecordRefusal(code, refusal);
             await Answer.WriteErrorAsync(http, requestId, status, code, refusal.Message);
         }
     }
@@ -98,7 +98,7 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
     )
     {
         call.Parameters = [];
-        foreach (var name in Logged.Where(parameters.ContainsKey))
+        foreach (var name in LoggedParameters.Where(parameters.ContainsKey))
         {
             call.Parameters[$"{char.ToLowerInvariant(name[0])}{name[1..]}"] = string.Concat(parameters[name].EnumerateRunes().Take(600));
         }
@@ -108,7 +108,7 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
             call.BeginChange();
         }
 
-        var result = IsForWebIdentity(parameters) ? await _web.BeginAsync(http, call, parameters) : Run(http, authenticated!, parameters);
+        var result = IsForWebIdentity(parameters) ? await _web.BeginAsync(http, call, parameters) : RunSignedOperation(http, authenticated!, parameters);
         var session = result["Credentials"] is JsonObject issued ? authentication.Sessions.Open(issued.Text("SessionToken"), issued.Text("AccessKeyId")) : null;
         call.Response = session is null ? null : Describe(session);
         return result;
@@ -122,10 +122,10 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
         return Members.Compact(new() { ["credentials"] = credentials, ["principalTags"] = tags is null ? null : new JsonObject(tags) });
     }
 
-    private JsonObject Run(HttpContext http, Authentication.Authenticated authenticated, Dictionary<string, string> parameters) =>
+    private JsonObject RunSignedOperation(HttpContext http, Authentication.Authenticated authenticated, Dictionary<string, string> parameters) =>
         (parameters.GetValueOrDefault("Action", ""), parameters.GetValueOrDefault("Version")) switch
         {
-            ("GetCallerIdentity", Version) => Identity(authenticated),
+            ("GetCallerIdentity", Version) => GetCallerIdentity(authenticated),
             ("GetSessionToken", Version) => IssueSession(authenticated, parameters),
             ("AssumeRole", Version) => AssumeRole(http, authenticated, parameters),
             var (action, version) => throw RoleRequest.Invalid(
@@ -135,7 +135,7 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
         };
 
     // The credential contains the service: keyid/date/region/service/aws4_request.
-    public static string? SignedService(HttpRequest request) =>
+    public static string? FindSignedService(HttpRequest request) =>
         request.Headers.Authorization.ToString().Split("Credential=") is [_, var credential] && credential.Split('/') is [_, _, _, var service, ..]
             ? service
             : null;
@@ -143,10 +143,10 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
     public static bool IsQuery(HttpRequest request) => request.Path == "/" && (HttpMethods.IsPost(request.Method) || HttpMethods.IsGet(request.Method));
 
     // Every caller may request its own identity. AWS also needs no permission for this.
-    private static JsonObject Identity(Authentication.Authenticated who) =>
+    private static JsonObject GetCallerIdentity(Authentication.Authenticated who) =>
         new()
         {
-            ["Arn"] = Partitions.Shown(who.Caller.Arn, who.Region),
+            ["Arn"] = Partitions.ToShown(who.Caller.Arn, who.Region),
             ["UserId"] = who.Caller.UserId,
             ["Account"] = who.Caller.AccountId,
         };
@@ -163,27 +163,27 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
             throw StsException.Denied("MultiFactorAuthentication failed: this user has no MFA device.");
         }
 
-        var seconds = DefaultSession;
+        var seconds = DefaultSessionSeconds;
         var asked = parameters.GetValueOrDefault("DurationSeconds");
         var isValid = asked is null || int.TryParse(asked, NumberStyles.None, CultureInfo.InvariantCulture, out seconds);
-        if (!isValid || seconds is < MinSession or > MaxSession)
+        if (!isValid || seconds is < MinSessionSeconds or > MaxSessionSeconds)
         {
             throw RoleRequest.Invalid(
-                $"1 validation error detected: Value '{asked}' at 'durationSeconds' failed to satisfy constraint: Member must have value from {MinSession} to {MaxSession}"
+                $"1 validation error detected: Value '{asked}' at 'durationSeconds' failed to satisfy constraint: Member must have value from {MinSessionSeconds} to {MaxSessionSeconds}"
             );
         }
 
         var (session, token) = authentication.Sessions.Issue(authenticated.AccessKeyId, time.GetUtcNow(), TimeSpan.FromSeconds(seconds));
-        return new JsonObject { ["Credentials"] = Credentials(session, token) };
+        return new JsonObject { ["Credentials"] = DescribeCredentials(session, token) };
     }
 
     private JsonObject AssumeRole(HttpContext http, Authentication.Authenticated authenticated, Dictionary<string, string> parameters)
     {
         var rights = new CallerRights(authenticated.Identities, authenticated.Caller, CallOrigin.Of(http, authenticated.Region), time.GetUtcNow(), "sts");
-        return _roles.Begin(authenticated, parameters, rights);
+        return _roles.AssumeRole(authenticated, parameters, rights);
     }
 
-    public static JsonObject Credentials(SessionTokens.Session session, string token) =>
+    public static JsonObject DescribeCredentials(SessionTokens.Session session, string token) =>
         new()
         {
             ["AccessKeyId"] = session.KeyId,
@@ -196,7 +196,7 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
         (parameters.GetValueOrDefault("Action"), parameters.GetValueOrDefault("Version")) is (WebSessions.Operation, Version);
 
     // Returns the caller and the parameters. The caller is null for AssumeRoleWithWebIdentity, which may be unsigned.
-    private async Task<(Authentication.Authenticated?, Dictionary<string, string>)> ReadAsync(HttpContext http, ServedCall call)
+    private async Task<(Authentication.Authenticated?, Dictionary<string, string>)> ReadRequestAsync(HttpContext http, ServedCall call)
     {
         var request = http.Request;
         if (request.Headers.Authorization.Count == 0 && !request.Query.ContainsKey(Authorization.SignatureParameter))
@@ -208,8 +208,8 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
             }
         }
 
-        var authenticated = await authentication.RunAsync(request, "sts", mayBePresigned: true);
-        call.Identify(authenticated);
+        var authenticated = await authentication.AuthenticateAsync(request, "sts", mayBePresigned: true);
+        call.SetCaller(authenticated);
         return (authenticated, QueryInput.Parameters(request, authenticated.Body));
     }
 }

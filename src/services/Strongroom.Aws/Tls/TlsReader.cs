@@ -39,20 +39,20 @@ internal sealed class TlsReader(TlsSession session, PipeReader network, Func<boo
             return ValueTask.FromCanceled<ReadResult>(cancellationToken);
         }
 
-        var hasResult = _hasUnexamined || _hasEnded || Decrypt();
-        return hasResult ? ValueTask.FromResult(Result(isCanceled: false)) : ReadMoreAsync(cancellationToken);
+        var hasResult = _hasUnexamined || _hasEnded || TryDecrypt();
+        return hasResult ? ValueTask.FromResult(CurrentResult(isCanceled: false)) : ReadMoreAsync(cancellationToken);
     }
 
     public override bool TryRead(out ReadResult result)
     {
-        if (_hasUnexamined || _hasEnded || Decrypt())
+        if (_hasUnexamined || _hasEnded || TryDecrypt())
         {
-            result = Result(isCanceled: false);
+            result = CurrentResult(isCanceled: false);
             return true;
         }
 
         var hasResult = network.TryRead(out var read) && TryProcess(read);
-        result = hasResult ? Result(read.IsCanceled) : default;
+        result = hasResult ? CurrentResult(read.IsCanceled) : default;
         return hasResult;
     }
 
@@ -78,7 +78,7 @@ internal sealed class TlsReader(TlsSession session, PipeReader network, Func<boo
 
     public override void Complete(Exception? exception = null) => CryptographicOperations.ZeroMemory(_plain);
 
-    private ReadResult Result(bool isCanceled) => new(Unconsumed, isCanceled, _hasEnded);
+    private ReadResult CurrentResult(bool isCanceled) => new(Unconsumed, isCanceled, _hasEnded);
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<ReadResult> ReadMoreAsync(CancellationToken cancel)
@@ -94,14 +94,14 @@ internal sealed class TlsReader(TlsSession session, PipeReader network, Func<boo
             await Task.Yield();
         }
 
-        return Result(read.IsCanceled);
+        return CurrentResult(read.IsCanceled);
     }
 
     // Decrypts received bytes. True if there is a result: plaintext, the end of the stream, or a cancellation.
     private bool TryProcess(in ReadResult read)
     {
         Receive(session, network, read);
-        if (Decrypt())
+        if (TryDecrypt())
         {
             return true;
         }
@@ -111,7 +111,7 @@ internal sealed class TlsReader(TlsSession session, PipeReader network, Func<boo
     }
 
     // Appends plaintext to the buffer, or notes the end of the stream. Returns false if more TLS records are needed.
-    private bool Decrypt()
+    private bool TryDecrypt()
     {
         if (!session.HasReadAhead)
         {

@@ -17,10 +17,10 @@ internal sealed class TlsWriter(TlsSession session, PipeWriter network, Func<boo
     private bool _hasEnded;
 
     // Whether the output since the last flush did not fit into the buffer.
-    private bool _isLong;
+    private bool _hasOverflowed;
 
     // The deferred flush of a short output. While it runs, no other code may write to the network.
-    private Task<FlushResult> _sending = Task.FromResult<FlushResult>(default);
+    private Task<FlushResult> _deferredFlush = Task.FromResult<FlushResult>(default);
 
     public override Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
 
@@ -28,7 +28,7 @@ internal sealed class TlsWriter(TlsSession session, PipeWriter network, Func<boo
     {
         if (_plain.Length - _length < Math.Max(sizeHint, 1))
         {
-            _isLong = true;
+            _hasOverflowed = true;
             Encrypt();
             _plain = sizeHint > _plain.Length ? GC.AllocateArray<byte>(sizeHint, pinned: true) : _plain;
         }
@@ -46,19 +46,19 @@ internal sealed class TlsWriter(TlsSession session, PipeWriter network, Func<boo
             return new(new FlushResult(isCanceled: false, isCompleted: true));
         }
 
-        if (!_sending.IsCompletedSuccessfully)
+        if (!_deferredFlush.IsCompletedSuccessfully)
         {
             return FlushAfterDeferredAsync(cancellationToken);
         }
 
         session.Send(network);
-        if (_isLong || !shouldYield())
+        if (_hasOverflowed || !shouldYield())
         {
-            _isLong = false;
+            _hasOverflowed = false;
             return network.FlushAsync(cancellationToken);
         }
 
-        _sending = FlushLaterAsync(); // A busy server sends short output as a later stage: see Stages.
+        _deferredFlush = FlushLaterAsync(); // A busy server sends short output as a later stage: see Stages.
         return default;
     }
 
@@ -74,11 +74,11 @@ internal sealed class TlsWriter(TlsSession session, PipeWriter network, Func<boo
     public override async ValueTask CompleteAsync(Exception? exception = null)
     {
         Complete(exception);
-        if (!_sending.IsCompleted)
+        if (!_deferredFlush.IsCompleted)
         {
             // A cancelled flush still passes on its bytes. It only stops waiting for the client.
             network.CancelPendingFlush();
-            await _sending;
+            await _deferredFlush;
         }
     }
 
@@ -90,7 +90,7 @@ internal sealed class TlsWriter(TlsSession session, PipeWriter network, Func<boo
 
     private async ValueTask<FlushResult> FlushAfterDeferredAsync(CancellationToken cancel)
     {
-        var deferred = await _sending.WaitAsync(cancel);
+        var deferred = await _deferredFlush.WaitAsync(cancel);
         if (deferred.IsCanceled)
         {
             network.CancelPendingFlush(); // No caller saw that cancellation, so apply it to this flush.
@@ -110,7 +110,7 @@ internal sealed class TlsWriter(TlsSession session, PipeWriter network, Func<boo
                 session.Write(written[at..Math.Min(written.Length, at + MaxRecord)]);
 
                 // The session's buffer never shrinks, so long output should not gather there.
-                if (_isLong && _sending.IsCompleted)
+                if (_hasOverflowed && _deferredFlush.IsCompleted)
                 {
                     session.Send(network);
                 }

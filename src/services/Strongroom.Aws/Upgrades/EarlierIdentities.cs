@@ -17,6 +17,6 @@ public static class EarlierIdentities
             : throw new IdentityException("The other servers store identities in a newer format. Upgrade this server.");
 
     /// <summary>Returns the last identities that a machine of release 0.1 had in common with the others. Null for all other machines.</summary>
-    public static IdentityRecord? CommonOf(RecordSet records) =>
+    public static IdentityRecord? FindLastSynchronized(RecordSet records) =>
         Setting.Read(records, Setting.CommonIdentities) is { } common ? Read(Encoding.UTF8.GetBytes(common)) : null;
 }

@@ -15,7 +15,7 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
 {
     internal static readonly TimeSpan MinPause = TimeSpan.FromSeconds(5);
     internal static readonly TimeSpan RefreshAfter = TimeSpan.FromMinutes(1);
-    internal static readonly TimeSpan ConfirmAfter = TimeSpan.FromMinutes(10);
+    internal static readonly TimeSpan RewriteAfter = TimeSpan.FromMinutes(10);
     internal static readonly TimeSpan MaxAge = TimeSpan.FromHours(1);
 
     // How far another server's clock may be ahead.
@@ -57,7 +57,7 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
             time,
             cancel =>
             {
-                _ = BeginDue(onlyUsed);
+                _ = StartDueFetches(onlyUsed);
                 return canShare() ? Task.Run(Share, cancel) : Task.CompletedTask;
             },
             // Failures of the records are ignored here, because health checks report them.
@@ -67,8 +67,8 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
         );
 
     /// <summary>Begins the fetches that are due, and forgets deleted providers. The task ends with the last fetch.</summary>
-    internal Task BeginDue(bool onlyUsed = false) =>
-        Task.WhenAll(PruneProviders().Where(provider => !onlyUsed || WasAsked(provider)).Select(provider => FetchIfDue(provider, RefreshAfter).Next));
+    internal Task StartDueFetches(bool onlyUsed = false) =>
+        Task.WhenAll(PruneProviders().Where(provider => !onlyUsed || HasFetchedFrom(provider)).Select(provider => FetchIfDue(provider, RefreshAfter).Next));
 
     /// <summary>Writes fetched keys to the shared records if they are new, or if the stored copy is aging.</summary>
     internal void Share()
@@ -84,7 +84,7 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
         RecordSet Merge(RecordSet records)
         {
             var merged = records.Without(PublishedKeys.Kind, keys => time.GetUtcNow() - keys.At > 2 * MaxAge);
-            foreach (var newer in fetched.Where(keys => Replaces(keys, records.Find(PublishedKeys.Kind, keys.Source))))
+            foreach (var newer in fetched.Where(keys => ShouldReplace(keys, records.Find(PublishedKeys.Kind, keys.Source))))
             {
                 merged = merged.With(PublishedKeys.Kind, newer);
             }
@@ -152,7 +152,7 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
         return providers;
     }
 
-    private bool WasAsked(OidcProvider provider)
+    private bool HasFetchedFrom(OidcProvider provider)
     {
         lock (_entries)
         {
@@ -189,8 +189,8 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
     private bool IsCurrent(PublishedKeys keys) => keys.At > time.GetUtcNow() - MaxAge && keys.At < time.GetUtcNow() + Skew;
 
     // Changed keys are stored at once. Unchanged ones are stored again after a while, so that they don't expire.
-    private bool Replaces(PublishedKeys fetched, PublishedKeys? stored) =>
-        stored is null || !IsCurrent(stored) || fetched.At - stored.At >= ConfirmAfter || (fetched.At > stored.At && !fetched.HasSameKeys(stored));
+    private bool ShouldReplace(PublishedKeys fetched, PublishedKeys? stored) =>
+        stored is null || !IsCurrent(stored) || fetched.At - stored.At >= RewriteAfter || (fetched.At > stored.At && !fetched.HasSameKeys(stored));
 
     // Published is the last answer, also if this attempt got none.
     private sealed record Attempt(PublishedKeys? Published, bool IsAnswered, long Ended, string? Fault);

@@ -27,7 +27,7 @@ internal sealed record PublishedKeys(string Source, string? Keys, DateTimeOffset
     public static JsonWebKey[] Parse(string? keys) => keys is null ? [] : Parsed.GetValue(keys, IssuerFiles.ReadKeys);
 
     /// <summary>Ignores the order, which some issuers change with each answer.</summary>
-    public bool HasSameKeys(PublishedKeys other) => Values(Keys).SetEquals(Values(other.Keys));
+    public bool HasSameKeys(PublishedKeys other) => PublicKeyTexts(Keys).SetEquals(PublicKeyTexts(other.Keys));
 
-    private static HashSet<string> Values(string? keys) => [.. Parse(keys).Select(key => $"{key.Kid} {key.N} {key.E} {key.X} {key.Y}")];
+    private static HashSet<string> PublicKeyTexts(string? keys) => [.. Parse(keys).Select(key => $"{key.Kid} {key.N} {key.E} {key.X} {key.Y}")];
 }

@@ -19,7 +19,7 @@ public sealed class UnsignedRequests(TimeProvider time)
     /// <exception cref="AwsException">The request exceeds a limit.</exception>
     public ValueTask<byte[]> ReadAsync(HttpContext http)
     {
-        if (!Admits(http.Connection.RemoteIpAddress))
+        if (!TryAdmit(http.Connection.RemoteIpAddress))
         {
             throw new AwsException(
                 "Throttling",
@@ -37,7 +37,7 @@ public sealed class UnsignedRequests(TimeProvider time)
     }
 
     /// <summary>A token bucket, stored as the time at which it is full again. False if it is empty.</summary>
-    public bool Admits(IPAddress? address)
+    public bool TryAdmit(IPAddress? address)
     {
         var now = time.GetTimestamp();
         var cost = time.TimestampFrequency / MaxPerSecond;

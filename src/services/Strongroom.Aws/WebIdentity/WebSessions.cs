@@ -31,16 +31,16 @@ internal sealed class WebSessions(IdentityStore identities, SessionTokens sessio
         }
 
         var (record, provider) = await ValidateAsync(token, account, http.RequestAborted);
-        var audience = token.AudiencesOf(provider)[0];
+        var audience = token.RegisteredAudiences(provider)[0];
         call.WebIdentity = new(account, provider.Arn, audience, token.Subject);
         request.SetTags(token.Tags, token.TransitiveKeys, parent: null);
         var role = Authorize(request, request.FindRole(record), token, provider, CallOrigin.Of(http, region: ""));
 
-        var scope = request.ScopeOf(record, role, token.SessionKeys(provider));
-        var lifetime = request.Lifetime(role, isChained: false);
+        var scope = request.BuildScope(record, role, token.SessionConditionKeys(provider));
+        var lifetime = request.ReadLifetime(role, isChained: false);
         call.BeginChange();
         var issued = sessions.Issue(provider.Id, time.GetUtcNow(), lifetime, role.Id, request.Name, $"{provider.Arn}:{token.Subject}", scope);
-        var answer = RoleSessions.Answer(issued, role, partition);
+        var answer = RoleSessions.ToResponse(issued, role, partition);
         answer["SubjectFromWebIdentityToken"] = token.Subject;
         answer["Audience"] = audience;
         answer["Provider"] = provider.Url;
@@ -73,16 +73,16 @@ internal sealed class WebSessions(IdentityStore identities, SessionTokens sessio
     {
         if (role is not { HasCurrentTrust: true })
         {
-            throw Denied(WebTrust.Action, role is null ? "the role does not exist" : Role.EarlierTrust);
+            throw Denied(WebTrust.Action, role is null ? "the role does not exist" : Role.OutdatedTrustMessage);
         }
 
-        var context = ConditionKeys.Of(origin, time.GetUtcNow());
+        var context = ConditionKeys.CreateContext(origin, time.GetUtcNow());
         var trust = role.ReadTrust();
-        request.AddTo(context, role);
-        token.AddTo(context, provider);
-        foreach (var action in request.ActionsWith(WebTrust.Action))
+        request.AddConditionKeys(context, role);
+        token.AddConditionKeys(context, provider);
+        foreach (var action in request.RequiredActions(WebTrust.Action))
         {
-            if (WebTrust.Refuse(trust, provider.Arn, new(action, role.Arn, context)) is { } cause)
+            if (WebTrust.FindRefusalReason(trust, provider.Arn, new(action, role.Arn, context)) is { } cause)
             {
                 throw Denied(action, cause);
             }

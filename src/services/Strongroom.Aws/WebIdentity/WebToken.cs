@@ -36,11 +36,12 @@ internal sealed class WebToken(JsonWebToken token, JsonObject claims)
     /// <summary>The session tags, in AWS's nested or flattened form.</summary>
     public (string Key, string Value)[] Tags =>
         [
-            .. ObjectOf(ObjectOf(_claims[TagsClaim])["principal_tags"]).Select(tag => (tag.Key, TagValue(tag.Value))),
+            .. ObjectOrEmpty(ObjectOrEmpty(_claims[TagsClaim])["principal_tags"]).Select(tag => (tag.Key, TagValue(tag.Value))),
             .. _claims.Where(claim => claim.Key.StartsWith(FlatTag, StringComparison.Ordinal)).Select(tag => (tag.Key[FlatTag.Length..], TagValue(tag.Value))),
         ];
 
-    public string[] TransitiveKeys => [.. Texts(ObjectOf(_claims[TagsClaim])["transitive_tag_keys"]), .. Texts(_claims[$"{TagsClaim}/transitive_tag_keys"])];
+    public string[] TransitiveKeys =>
+        [.. ValuesAsTexts(ObjectOrEmpty(_claims[TagsClaim])["transitive_tag_keys"]), .. ValuesAsTexts(_claims[$"{TagsClaim}/transitive_tag_keys"])];
 
     /// <param name="text">May end with a newline, because SDKs send the token's file unchanged.</param>
     public static WebToken Parse(string text)
@@ -79,7 +80,7 @@ internal sealed class WebToken(JsonWebToken token, JsonObject claims)
             IssuerSigningKeys = keys,
             ValidAlgorithms = Algorithms,
             TryAllIssuerSigningKeys = KeyId.Length == 0,
-            AudienceValidator = (_, _, _) => AudiencesOf(provider) is not [],
+            AudienceValidator = (_, _, _) => RegisteredAudiences(provider) is not [],
             // A null time compares as false. So a token needs the claim exp, but not nbf.
             LifetimeValidator = (begins, ends, _, _) => ends > now.UtcDateTime - Skew && !(begins > now.UtcDateTime + Skew),
         };
@@ -107,28 +108,28 @@ internal sealed class WebToken(JsonWebToken token, JsonObject claims)
     }
 
     /// <summary>Returns the token's audiences that the provider lists. The claim azp can replace aud.</summary>
-    public string[] AudiencesOf(OidcProvider provider)
+    public string[] RegisteredAudiences(OidcProvider provider)
     {
-        var usesAzp = provider.ChecksAzp && Texts(_claims["azp"]) is not [];
-        return [.. Texts(_claims[usesAzp ? "azp" : "aud"]).Intersect(provider.Audiences)];
+        var usesAzp = provider.ChecksAzp && ValuesAsTexts(_claims["azp"]) is not [];
+        return [.. ValuesAsTexts(_claims[usesAzp ? "azp" : "aud"]).Intersect(provider.Audiences)];
     }
 
-    public Dictionary<string, string[]> SessionKeys(OidcProvider provider) =>
+    public Dictionary<string, string[]> SessionConditionKeys(OidcProvider provider) =>
         new()
         {
             ["aws:FederatedProvider"] = [provider.Arn],
             [$"{provider.Name}:sub"] = [Subject],
-            [$"{provider.Name}:aud"] = Texts(_claims["azp"]).OrNull() ?? AudiencesOf(provider),
+            [$"{provider.Name}:aud"] = ValuesAsTexts(_claims["azp"]).ToArrayOrNull() ?? RegisteredAudiences(provider),
         };
 
     /// <summary>Adds the trust policy's condition keys. They ignore case, so SUB must not replace sub.</summary>
-    public void AddTo(Dictionary<string, string[]> context, OidcProvider provider)
+    public void AddConditionKeys(Dictionary<string, string[]> context, OidcProvider provider)
     {
-        context[$"{provider.Name}:oaud"] = Texts(_claims["aud"]);
+        context[$"{provider.Name}:oaud"] = ValuesAsTexts(_claims["aud"]);
         var others = _claims
             .OrderBy(claim => claim.Key.Any(char.IsUpper)) // Lower case comes first, and TryAdd keeps the first.
-            .Select(claim => KeyValuePair.Create($"{provider.Name}:{claim.Key}", Texts(claim.Value)));
-        foreach (var (key, values) in SessionKeys(provider).Concat(others))
+            .Select(claim => KeyValuePair.Create($"{provider.Name}:{claim.Key}", ValuesAsTexts(claim.Value)));
+        foreach (var (key, values) in SessionConditionKeys(provider).Concat(others))
         {
             context.TryAdd(key, values);
         }
@@ -139,15 +140,15 @@ internal sealed class WebToken(JsonWebToken token, JsonObject claims)
             ? text
             : throw Invalid($"The token needs a claim {claim} of 1 to {MaxName} printable characters.");
 
-    private static string[] Texts(JsonNode? claim)
+    private static string[] ValuesAsTexts(JsonNode? claim)
     {
         var values = claim is JsonArray items ? items.AsEnumerable() : [claim];
         return [.. values.OfType<JsonValue>().Select(value => value.ToString())];
     }
 
-    private static JsonObject ObjectOf(JsonNode? claim) =>
+    private static JsonObject ObjectOrEmpty(JsonNode? claim) =>
         claim is null ? [] : claim as JsonObject ?? throw Invalid($"The claim {TagsClaim} and its principal_tags must be objects.");
 
     private static string TagValue(JsonNode? value) =>
-        Texts(value) is [var only] ? only : throw Invalid("Each session tag in the token must have exactly one value.");
+        ValuesAsTexts(value) is [var only] ? only : throw Invalid("Each session tag in the token must have exactly one value.");
 }

@@ -18,25 +18,25 @@ internal sealed class BackupOperations(ApiFile records, IBackupFiles files, Back
             isShared ? backup.Region == call.Region && SharedBackups.IsSharedWith(backup, call, SharedBackups.Describe) : backup.BelongsTo(call);
         var matches = records.Current.Backups.Where(backup =>
             IsVisible(backup)
-            && filters.Admit("backupIds", backup.Backup)
-            && filters.Admit("sourceBackupIds", backup.Origin?.Backup)
-            && filters.Admit("clusterIds", backup.Origin is null ? backup.Content : null)
-            && filters.Admit("states", BackupDocument.State(backup))
-            && filters.Admit("neverExpires", backup.NeverExpires ? "true" : "false")
+            && filters.Matches("backupIds", backup.Backup)
+            && filters.Matches("sourceBackupIds", backup.Origin?.Backup)
+            && filters.Matches("clusterIds", backup.Origin is null ? backup.Content : null)
+            && filters.Matches("states", BackupDocument.State(backup))
+            && filters.Matches("neverExpires", backup.NeverExpires ? "true" : "false")
         );
         var isDescending = !call.Input.Flag("SortAscending");
-        var page = ListPage.Of(matches, backup => ListPage.ByTime(backup.Created, backup.Backup), call, MaxListed, isDescending);
+        var page = ListPage.Of(matches, backup => ListPage.SortKeyByTime(backup.Created, backup.Backup), call, MaxListed, isDescending);
         var backups = Members.Array(page.Items.Select(BackupDocument.Write));
         return Members.Compact(new JsonObject { ["Backups"] = backups, ["NextToken"] = page.NextToken });
     }
 
     public async Task<JsonObject> DeleteAsync(AwsCall call, CancellationToken cancel)
     {
-        var target = Require(records.Current.OwnBackup(call, call.Input.Text("BackupId")), BackupState.Ready);
+        var target = RequireState(records.Current.OwnBackup(call, call.Input.Text("BackupId")), BackupState.Ready);
         records.PermitDeletion(target.Content, $"{target.Backup} of {target.Created:u}: delete it in {DeletionNotices.Period.Days} days");
         var deletion = time.GetUtcNow() + DeletionNotices.Period;
         var answer = Change(call, backup =>
-            Require(backup, BackupState.Ready) with
+            RequireState(backup, BackupState.Ready) with
             {
                 State = BackupState.PendingDeletion,
                 Deletion = deletion,
@@ -61,7 +61,7 @@ internal sealed class BackupOperations(ApiFile records, IBackupFiles files, Back
         var answer = Change(call, backup =>
         {
             var isRetry = backup is { State: BackupState.Ready, IsAnnounced: true };
-            var entry = Require(backup, isRetry ? BackupState.Ready : BackupState.PendingDeletion);
+            var entry = RequireState(backup, isRetry ? BackupState.Ready : BackupState.PendingDeletion);
             return entry with { State = BackupState.Ready, Deletion = null, Restored = time.GetUtcNow() };
         });
         var cause = await UpdateNoticeAsync(call, cancel);
@@ -77,22 +77,22 @@ internal sealed class BackupOperations(ApiFile records, IBackupFiles files, Back
     }
 
     public JsonObject ModifyAttributes(AwsCall call) =>
-        Change(call, backup => Require(backup, BackupState.Ready) with { NeverExpires = call.Input.Flag("NeverExpires") });
+        Change(call, backup => RequireState(backup, BackupState.Ready) with { NeverExpires = call.Input.Flag("NeverExpires") });
 
     /// <summary>Any region can be the destination, because each region is only a directory of the deployment.</summary>
     public JsonObject CopyToRegion(AwsCall call)
     {
         var region = call.Input.Text("DestinationRegion");
         var tags = call.Input["TagList"] is null ? null : TagList.Read(call.Input);
-        TagConditions.Require(call, tags, "backup");
+        TagConditions.RequireTagPermission(call, tags, "backup");
         var now = time.GetUtcNow();
         BackupEntry? copy = null;
         records.Change(record =>
         {
-            var source = Require(record.OwnBackup(call, call.Input.Text("BackupId")), BackupState.Ready);
+            var source = RequireState(record.OwnBackup(call, call.Input.Text("BackupId")), BackupState.Ready);
             copy = source with
             {
-                Backup = "backup-" + ResourceName.Draw(),
+                Backup = "backup-" + ResourceName.Generate(),
                 Region = region,
                 State = BackupState.Creating,
                 Origin = new BackupOrigin(source.Region, source.Backup, now),
@@ -125,7 +125,7 @@ internal sealed class BackupOperations(ApiFile records, IBackupFiles files, Back
         return new JsonObject { ["DestinationBackup"] = destination };
     }
 
-    public static BackupEntry Require(BackupEntry backup, BackupState state)
+    public static BackupEntry RequireState(BackupEntry backup, BackupState state)
     {
         if (backup.State == state && !backup.IsDeleted)
         {

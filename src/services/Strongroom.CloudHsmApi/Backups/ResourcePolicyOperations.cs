@@ -9,33 +9,33 @@ internal sealed class ResourcePolicyOperations(ApiFile records)
     {
         var policy = call.Input.OptionalText("Policy") ?? throw Refusal.Invalid("Policy is required.");
         var ids = PrincipalIdsOf(call, policy);
-        var backup = Change(call, found => BackupOperations.Require(found, BackupState.Ready) with { Policy = policy, PolicyIds = ids });
+        var backup = Change(call, found => BackupOperations.RequireState(found, BackupState.Ready) with { Policy = policy, PolicyIds = ids });
         return new JsonObject { ["ResourceArn"] = backup.Arn, ["Policy"] = policy };
     }
 
-    public JsonObject Get(AwsCall call) => Members.Compact(new JsonObject { ["Policy"] = Show(call, Find(records.Current, call)) });
+    public JsonObject Get(AwsCall call) => Members.Compact(new JsonObject { ["Policy"] = ShowPolicy(call, RequireBackup(records.Current, call)) });
 
     public JsonObject Delete(AwsCall call)
     {
         string? removed = null;
         var backup = Change(call, found =>
         {
-            removed = Show(call, found);
+            removed = ShowPolicy(call, found);
             return found with { Policy = null, PolicyIds = null };
         });
         return Members.Compact(new JsonObject { ["ResourceArn"] = backup.Arn, ["Policy"] = removed });
     }
 
-    private static string? Show(AwsCall call, BackupEntry backup) => backup.Policy is null ? null : call.Rights.Show(backup.Policy, backup.PolicyIds);
+    private static string? ShowPolicy(AwsCall call, BackupEntry backup) => backup.Policy is null ? null : call.Rights.Show(backup.Policy, backup.PolicyIds);
 
     // Checks a new policy, and returns its principals' unique ids. A later user with the same name then gets no access.
     private Dictionary<string, string> PrincipalIdsOf(AwsCall call, string document)
     {
         try
         {
-            var policy = SharedBackups.ReadPolicy(document).RequireNew("cloudhsm");
-            var backup = Find(records.Current, call);
-            if (policy.FindDenialOfOthers(backup.Arn) is { } uselessDenial)
+            var policy = SharedBackups.ReadPolicy(document).RequireValidAsNew("cloudhsm");
+            var backup = RequireBackup(records.Current, call);
+            if (policy.FindMisdirectedDenial(backup.Arn) is { } uselessDenial)
             {
                 throw new PolicyException($"{uselessDenial}.");
             }
@@ -43,7 +43,7 @@ internal sealed class ResourcePolicyOperations(ApiFile records)
             var deletedPrincipals = backup.Policy is null ? [] : call.Rights.FindDeleted(SharedBackups.ReadPolicy(backup.Policy), backup.PolicyIds);
 
             // A backup can be shared with an account before that is created.
-            var allowedAccounts = policy.Principals.Where(PrincipalBinding.IsAccount).Except(policy.Denied);
+            var allowedAccounts = policy.Principals.Where(PrincipalBinding.IsAccount).Except(policy.PrincipalsInDenials);
             return call.Rights.Bind(policy.Principals.Except(allowedAccounts).Except(deletedPrincipals.Select(entry => entry.Id)));
         }
         catch (PolicyException malformed)
@@ -54,17 +54,17 @@ internal sealed class ResourcePolicyOperations(ApiFile records)
 
     private BackupEntry Change(AwsCall call, Func<BackupEntry, BackupEntry> change)
     {
-        var id = Find(records.Current, call).Backup;
-        var changed = records.ChangeSettingsOfBackup(id, record => record.With(change(Find(record, call))));
-        return Find(changed, call);
+        var id = RequireBackup(records.Current, call).Backup;
+        var changed = records.ChangeSettingsOfBackup(id, record => record.With(change(RequireBackup(record, call))));
+        return RequireBackup(changed, call);
     }
 
-    private static BackupEntry Find(ApiRecord record, AwsCall call)
+    private static BackupEntry RequireBackup(ApiRecord record, AwsCall call)
     {
         var arn = call.Input.OptionalText("ResourceArn") ?? throw Refusal.Invalid("ResourceArn is required.");
         if (arn.Contains(":backup/", StringComparison.Ordinal))
         {
-            return record.Backups.FirstOrDefault(backup => backup.Arn == Arns.In(call, arn) && backup.BelongsTo(call))
+            return record.Backups.FirstOrDefault(backup => backup.Arn == Arns.InPartitionOf(call, arn) && backup.BelongsTo(call))
                 ?? throw Refusal.NotFound("Resource", arn);
         }
 

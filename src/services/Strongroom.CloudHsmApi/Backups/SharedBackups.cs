@@ -15,7 +15,7 @@ internal static class SharedBackups
     public static bool IsSharedWith(BackupEntry backup, AwsCall call, string action)
     {
         var isOwn = backup.Account == call.Caller.AccountId;
-        if (isOwn || backup is not { Policy: { } document, State: BackupState.Ready } || FindPolicy(document) is not { } policy)
+        if (isOwn || backup is not { Policy: { } document, State: BackupState.Ready } || TryReadPolicy(document) is not { } policy)
         {
             return false;
         }
@@ -28,7 +28,7 @@ internal static class SharedBackups
 
         call.Rights.Context["aws:ResourceAccount"] = [backup.Account];
         return policy
-            .With(backup.PolicyIds ?? [])
+            .WithPrincipalIds(backup.PolicyIds ?? [])
             .Decide(call.Caller, new PolicyRequest(action, backup.Arn, call.Rights.Context))
             .Allows(call.Rights.Decide(action, backup.Arn), isSameAccount: false);
     }
@@ -37,14 +37,14 @@ internal static class SharedBackups
     /// <exception cref="AwsException">There is no such backup that the caller may restore.</exception>
     public static BackupEntry FindForRestore(ApiRecord record, AwsCall call, string idOrArn)
     {
-        idOrArn = Arns.In(call, idOrArn);
+        idOrArn = Arns.InPartitionOf(call, idOrArn);
         var shared = record.Backups.FirstOrDefault(backup => backup.Arn == idOrArn && backup.Region == call.Region && IsSharedWith(backup, call, Restore));
-        return BackupOperations.Require(shared ?? record.OwnBackup(call, OwnId(call, idOrArn)), BackupState.Ready);
+        return BackupOperations.RequireState(shared ?? record.OwnBackup(call, StripOwnArnPrefix(call, idOrArn)), BackupState.Ready);
     }
 
     // A policy stored by an older version can be invalid, for example with an action that does not name its service. Such a policy shares the
     // backup with nobody.
-    private static ResourcePolicy? FindPolicy(string document)
+    private static ResourcePolicy? TryReadPolicy(string document)
     {
         try
         {
@@ -57,7 +57,7 @@ internal static class SharedBackups
     }
 
     // An ARN of another region or account is returned unchanged, so no backup is found for it.
-    private static string OwnId(AwsCall call, string idOrArn)
+    private static string StripOwnArnPrefix(AwsCall call, string idOrArn)
     {
         var prefix = Arns.Of(call.Region, call.Caller.AccountId, "backup/");
         return idOrArn.StartsWith(prefix, StringComparison.Ordinal) ? idOrArn[prefix.Length..] : idOrArn;

@@ -36,9 +36,9 @@ internal static class ClusterDocument
             ["SubnetMapping"] = new JsonObject(
                 cluster.Subnets.Select(subnet => KeyValuePair.Create<string, JsonNode?>(ZoneName.InRegion(cluster.Region, subnet.Zone), subnet.Subnet))
             ),
-            ["VpcId"] = Vpc(cluster),
+            ["VpcId"] = VpcIdOf(cluster),
             ["NetworkType"] = "IPV4",
-            ["Certificates"] = Certificates(isTooEarlyForCsr ? null : certificates),
+            ["Certificates"] = WriteCertificates(isTooEarlyForCsr ? null : certificates),
             ["TagList"] = TagList.Write(cluster.Tags),
             ["Mode"] = cluster.Mode,
         };
@@ -46,7 +46,7 @@ internal static class ClusterDocument
     }
 
     /// <summary>The id of the cluster's VPC. An account has one VPC in each region.</summary>
-    public static string Vpc(ClusterEntry cluster) => Arns.NetworkId("vpc", $"{cluster.Account} {cluster.Region}");
+    public static string VpcIdOf(ClusterEntry cluster) => Arns.NetworkId("vpc", $"{cluster.Account} {cluster.Region}");
 
     /// <summary>The cluster's state, and the reason if it is DEGRADED.</summary>
     public static (string State, string? Message) State(ClusterEntry cluster, ClusterSnapshot snapshot) =>
@@ -57,7 +57,7 @@ internal static class ClusterDocument
             { Stage: ClusterStage.New } => ("UNINITIALIZED", null),
             { Stage: ClusterStage.Initialized } => ("INITIALIZED", null),
             { Tasks.Length: > 0 } => ("UPDATE_IN_PROGRESS", null),
-            _ when snapshot.Hsms.FirstOrDefault(hsm => !hsm.IsServing) is { } down => ("DEGRADED", $"{down.Hsm}: {Cause(down)}"),
+            _ when snapshot.Hsms.FirstOrDefault(hsm => !hsm.IsServing) is { } down => ("DEGRADED", $"{down.Hsm}: {DescribeOutage(down)}"),
             _ => ("ACTIVE", null),
         };
 
@@ -89,7 +89,7 @@ internal static class ClusterDocument
     private static IEnumerable<HsmTask> TasksWithoutHsm(ClusterEntry cluster, ClusterSnapshot snapshot) =>
         cluster.Tasks.Where(task => snapshot.Hsms.All(hsm => hsm.Hsm != task.Hsm));
 
-    private static string Cause(HsmSnapshot hsm) =>
+    private static string DescribeOutage(HsmSnapshot hsm) =>
         hsm.State switch
         {
             HsmState.Unaccepted => $"An admin of the cluster has to accept the restored users and keys, with the command strongroom store accept. {hsm.Cause}",
@@ -98,7 +98,7 @@ internal static class ClusterDocument
         };
 
     // After the initialization, only the cluster's own certificate is shown.
-    private static JsonObject Certificates(GetCertificatesReply? shown) =>
+    private static JsonObject WriteCertificates(GetCertificatesReply? shown) =>
         shown switch
         {
             { ClusterCertificate: { Length: > 0 } certificate } => new JsonObject { ["ClusterCertificate"] = certificate },
@@ -128,7 +128,7 @@ internal static class ClusterDocument
         }
 
         return cluster.Replaced.Contains(hsm.Hsm)
-            ? $"It has been replaced. An admin must remove it with the command strongroom hsm delete. {Cause(hsm)}"
-            : Cause(hsm);
+            ? $"It has been replaced. An admin must remove it with the command strongroom hsm delete. {DescribeOutage(hsm)}"
+            : DescribeOutage(hsm);
     }
 }

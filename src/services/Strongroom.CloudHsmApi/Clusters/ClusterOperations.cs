@@ -29,7 +29,7 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
         var type = HsmTypes.Check(call.Input.Text("HsmType"));
         var retention = ReadRetentionDays(call.Input) ?? ClusterEntry.DefaultRetentionDays;
         var tags = TagList.Read(call.Input);
-        TagConditions.Require(call, tags, "cluster");
+        TagConditions.RequireTagPermission(call, tags, "cluster");
         ClusterEntry? created = null;
         records.Change(record =>
         {
@@ -65,7 +65,7 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
         var retention = ReadRetentionDays(call.Input);
         var changed = records.ChangeSettings(id, record =>
         {
-            var old = NotDeleting(record.OwnCluster(call, id));
+            var old = RequireNotDeleting(record.OwnCluster(call, id));
             if (type is HsmTypes.Oldest && old.HsmType != type)
             {
                 throw Refusal.Invalid($"A cluster of type {old.HsmType} can't become one of type {type}.");
@@ -74,7 +74,7 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
             var days = retention ?? old.RetentionDays;
             return record.With(old with { HsmType = type ?? old.HsmType, RetentionDays = days });
         });
-        var (cluster, snapshot) = await watch.LookAsync(changed.OwnCluster(call, id), cancel);
+        var (cluster, snapshot) = await watch.RefreshAsync(changed.OwnCluster(call, id), cancel);
         var certificates = await fleet.ReadCertificatesAsync(id, snapshot, cancel);
         return new JsonObject { ["Cluster"] = ClusterDocument.Write(cluster, snapshot, certificates, trouble: null) };
     }
@@ -84,7 +84,7 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
         var id = call.Input.Text("ClusterId");
         var changed = records.Change(record =>
         {
-            var cluster = NotDeleting(record.OwnCluster(call, id));
+            var cluster = RequireNotDeleting(record.OwnCluster(call, id));
             if (cluster.Tasks.Length > 0 || fleet.Read().Hsms.Any(hsm => hsm.Cluster == id))
             {
                 throw Refusal.Invalid($"Cluster {id} has HSMs. Delete them first.");
@@ -96,7 +96,7 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
         return Answer(changed.Find(id)!, "DELETE_IN_PROGRESS");
     }
 
-    public static ClusterEntry NotDeleting(ClusterEntry cluster) =>
+    public static ClusterEntry RequireNotDeleting(ClusterEntry cluster) =>
         cluster.IsDeleting ? throw Refusal.Invalid($"Cluster {cluster.Cluster} is in state DELETE_IN_PROGRESS.") : cluster;
 
     // The answer shows a cluster without HSMs, in a state that the cluster leaves immediately.

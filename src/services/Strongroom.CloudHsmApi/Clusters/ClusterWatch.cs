@@ -11,7 +11,7 @@ internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string acco
     private static readonly string[] DefaultZones = ["a", "b", "c"];
 
     // When the HSMs of each cluster were last asked.
-    private readonly ConcurrentDictionary<string, long> _looked = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, long> _lastRefreshes = new(StringComparer.Ordinal);
 
     /// <summary>Adds new clusters from strongroom.json to the API's records. Marks clusters as deleted if strongroom.json no longer lists them.</summary>
     public void FollowDeployment()
@@ -29,12 +29,12 @@ internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string acco
     }
 
     /// <summary>Whether it is time to check if people have initialized or activated a cluster.</summary>
-    public bool IsDue(ClusterEntry cluster) => !_looked.TryGetValue(cluster.Cluster, out var last) || time.GetElapsedTime(last) >= Interval;
+    public bool IsDue(ClusterEntry cluster) => !_lastRefreshes.TryGetValue(cluster.Cluster, out var last) || time.GetElapsedTime(last) >= Interval;
 
     /// <summary>Asks a cluster's HSMs for their state, and records how far the cluster's setup has come.</summary>
-    public async Task<(ClusterEntry Cluster, ClusterSnapshot Snapshot)> LookAsync(ClusterEntry cluster, CancellationToken cancel)
+    public async Task<(ClusterEntry Cluster, ClusterSnapshot Snapshot)> RefreshAsync(ClusterEntry cluster, CancellationToken cancel)
     {
-        _looked[cluster.Cluster] = time.GetTimestamp();
+        _lastRefreshes[cluster.Cluster] = time.GetTimestamp();
         while (true)
         {
             var before = records.Current.Find(cluster.Cluster) ?? cluster;
@@ -61,7 +61,7 @@ internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string acco
         if (record.Find(cluster.Cluster) is { } recorded && snapshot.Stage > recorded.Stage)
         {
             record = records.Change(current =>
-                current.Find(cluster.Cluster) is { } entry && snapshot.Stage > entry.Stage && IsStillThere(snapshot)
+                current.Find(cluster.Cluster) is { } entry && snapshot.Stage > entry.Stage && AnyHsmStillExists(snapshot)
                     ? current.With(entry with { Stage = snapshot.Stage, ActivationCode = CodeToKeep(entry) })
                     : current
             );
@@ -73,7 +73,7 @@ internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string acco
     }
 
     // The HSMs may have been deleted since they were asked. The users of a new cluster are then deleted too.
-    private bool IsStillThere(ClusterSnapshot snapshot) => fleet.Read().Hsms.Any(hsm => snapshot.Hsms.Any(asked => asked.Hsm == hsm.Hsm));
+    private bool AnyHsmStillExists(ClusterSnapshot snapshot) => fleet.Read().Hsms.Any(hsm => snapshot.Hsms.Any(asked => asked.Hsm == hsm.Hsm));
 
     private ApiRecord SyncWithDeployment(ApiRecord record, DeploymentRecord deployment)
     {
@@ -82,7 +82,7 @@ internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string acco
         );
         foreach (var cluster in newClusters)
         {
-            record = record.With(Adopt(cluster, deployment));
+            record = record.With(CreateAdoptedEntry(cluster, deployment));
         }
 
         var deployed = record.Clusters.Where(entry => entry is { IsDeployed: true, IsDeleting: false, Deleted: null, Tasks: [] });
@@ -94,7 +94,7 @@ internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string acco
         return record;
     }
 
-    private ClusterEntry Adopt(DeployedCluster cluster, DeploymentRecord deployment)
+    private ClusterEntry CreateAdoptedEntry(DeployedCluster cluster, DeploymentRecord deployment)
     {
         var usedZones = deployment.Hsms.Where(hsm => hsm.Cluster == cluster.Cluster).Select(hsm => hsm.Zone);
         var zones = usedZones.Union(DefaultZones).Order(StringComparer.Ordinal);

@@ -14,12 +14,12 @@ internal sealed class DescribeClusters(ApiFile records, IHsmFleet fleet, Cluster
         var candidates = records.Current.Clusters.Where(cluster =>
             cluster.BelongsTo(call)
             && (cluster.Deleted is not { } deleted || now - deleted < ClusterEntry.ListedAfterDeletion)
-            && filters.Admit("clusterIds", cluster.Cluster)
-            && filters.Admit("vpcIds", ClusterDocument.Vpc(cluster))
+            && filters.Matches("clusterIds", cluster.Cluster)
+            && filters.Matches("vpcIds", ClusterDocument.VpcIdOf(cluster))
         );
-        var observed = await Task.WhenAll(candidates.Select(cluster => watch.LookAsync(cluster, cancel)));
-        var matches = observed.Where(entry => filters.Admit("states", ClusterDocument.State(entry.Cluster, entry.Snapshot).State));
-        var page = ListPage.Of(matches, entry => ListPage.ByTime(entry.Cluster.Created, entry.Cluster.Cluster), call, MaxListed);
+        var observed = await Task.WhenAll(candidates.Select(cluster => watch.RefreshAsync(cluster, cancel)));
+        var matches = observed.Where(entry => filters.Matches("states", ClusterDocument.State(entry.Cluster, entry.Snapshot).State));
+        var page = ListPage.Of(matches, entry => ListPage.SortKeyByTime(entry.Cluster.Created, entry.Cluster.Cluster), call, MaxListed);
         var documents = await Task.WhenAll(page.Items.Select(entry => ShowAsync(entry.Cluster, entry.Snapshot, cancel)));
         return Members.Compact(new JsonObject { ["Clusters"] = Members.Array(documents), ["NextToken"] = page.NextToken });
     }
@@ -27,6 +27,6 @@ internal sealed class DescribeClusters(ApiFile records, IHsmFleet fleet, Cluster
     private async Task<JsonObject> ShowAsync(ClusterEntry cluster, ClusterSnapshot snapshot, CancellationToken cancel)
     {
         var certificates = await fleet.ReadCertificatesAsync(cluster.Cluster, snapshot, cancel);
-        return ClusterDocument.Write(cluster, snapshot, certificates, troubles.Of(cluster.Cluster));
+        return ClusterDocument.Write(cluster, snapshot, certificates, troubles.FindLastFailure(cluster.Cluster));
     }
 }

@@ -9,7 +9,7 @@ internal sealed class InitializeCluster(ApiFile records, IHsmFleet fleet, Cluste
     public async Task<JsonObject> AnswerAsync(AwsCall call, CancellationToken cancel)
     {
         var id = call.Input.Text("ClusterId");
-        var (cluster, snapshot) = await watch.LookAsync(ClusterOperations.NotDeleting(records.Current.OwnCluster(call, id)), cancel);
+        var (cluster, snapshot) = await watch.RefreshAsync(ClusterOperations.RequireNotDeleting(records.Current.OwnCluster(call, id)), cancel);
         if (cluster.Stage != ClusterStage.New)
         {
             throw Refusal.Invalid(
@@ -31,7 +31,7 @@ internal sealed class InitializeCluster(ApiFile records, IHsmFleet fleet, Cluste
             throw Refusal.Invalid($"The certificates were refused: {refusal.Cause}");
         }
 
-        await watch.LookAsync(cluster, cancel); // Records the cluster's new stage.
+        await watch.RefreshAsync(cluster, cancel); // Records the cluster's new stage.
         return new JsonObject
         {
             ["State"] = "INITIALIZE_IN_PROGRESS",

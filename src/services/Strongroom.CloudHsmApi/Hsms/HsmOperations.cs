@@ -12,8 +12,8 @@ internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWat
     public async Task<JsonObject> CreateAsync(AwsCall call, CancellationToken cancel)
     {
         var id = call.Input.Text("ClusterId");
-        var (cluster, _) = await watch.LookAsync(ClusterOperations.NotDeleting(records.Current.OwnCluster(call, id)), cancel);
-        var zone = ZoneName.OfHsm(call.Region, call.Input.Text("AvailabilityZone"));
+        var (cluster, _) = await watch.RefreshAsync(ClusterOperations.RequireNotDeleting(records.Current.OwnCluster(call, id)), cancel);
+        var zone = ZoneName.ToHsmZone(call.Region, call.Input.Text("AvailabilityZone"));
         if (cluster.Subnets.All(subnet => subnet.Zone != zone))
         {
             throw Refusal.Invalid($"Cluster {id} has no subnet in Availability Zone {call.Input.Text("AvailabilityZone")}.");
@@ -30,7 +30,7 @@ internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWat
         var task = new HsmTask(HsmId.New().Value, zone!, IsDeletion: false, time.GetUtcNow()) { Address = address };
         var changed = records.Change(record =>
         {
-            var current = ClusterOperations.NotDeleting(record.OwnCluster(call, id));
+            var current = ClusterOperations.RequireNotDeleting(record.OwnCluster(call, id));
             RequireRoomForHsm(record, current);
             return record.With(current with { Tasks = [.. current.Tasks, task] });
         });
@@ -41,8 +41,8 @@ internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWat
     public async Task<JsonObject> DeleteAsync(AwsCall call, CancellationToken cancel)
     {
         var id = call.Input.Text("ClusterId");
-        var (cluster, snapshot) = await watch.LookAsync(ClusterOperations.NotDeleting(records.Current.OwnCluster(call, id)), cancel);
-        var hsm = Find(call.Input, cluster, snapshot);
+        var (cluster, snapshot) = await watch.RefreshAsync(ClusterOperations.RequireNotDeleting(records.Current.OwnCluster(call, id)), cancel);
+        var hsm = RequireNamedHsm(call.Input, cluster, snapshot);
         while (!await TryDeleteAsync(call, id, hsm, snapshot, cancel)) { } // Repeats if another deletion interfered.
 
         BeginWork(id);
@@ -120,7 +120,7 @@ internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWat
         }
     }
 
-    private static HsmSnapshot Find(JsonObject input, ClusterEntry cluster, ClusterSnapshot snapshot)
+    private static HsmSnapshot RequireNamedHsm(JsonObject input, ClusterEntry cluster, ClusterSnapshot snapshot)
     {
         var id = input.OptionalText("HsmId");
         var eni = input.OptionalText("EniId");

@@ -53,7 +53,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
             deadline.CancelAfter(AnswerWithin);
             try
             {
-                await using var control = Control(source.Hsm);
+                await using var control = OpenControlClient(source.Hsm);
                 return _certificates[cluster] = await control.GetCertificatesAsync(deadline.Token);
             }
             // An HSM does not answer this while it writes a backup. The last certificates are returned then.
@@ -83,7 +83,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
             );
         }
 
-        var roots = new CeremonyRoots(Ceremony(hsms));
+        var roots = new CeremonyRoots(FindCeremonyFolder(hsms));
         if (!roots.Exist && Read().Hsms.Length > 0)
         {
             throw new RefusalException(
@@ -149,10 +149,10 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
 
         // Anything that already exists is from an interrupted creation. Nobody has received its activation code, so nobody has used the cluster.
         await RemoveUnderLockAsync(cluster, wanted.Hsm, cancel);
-        var unclaimed = new UnclaimedCluster(cluster.DeployedIn(layout), Prepare(cluster, wanted));
+        var unclaimed = new UnclaimedCluster(cluster.DeployedIn(layout), PrepareNewHsm(cluster, wanted));
         var setup = new ClusterSetup(layout, unclaimed, _provisioner, ProgressReport.Ignored, time);
         await setup.RunAsync(cancel);
-        await using var control = Control(wanted.Hsm);
+        await using var control = OpenControlClient(wanted.Hsm);
         await control.LetHsmsJoinAsync(cancel);
         return setup.Created!.ActivationCode;
     }
@@ -163,10 +163,10 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
         var isAlreadyRestored = LocalHsmsOf(cluster.Cluster) is [var hsm] && await _provisioner.StartAsync(hsm, again: "", cancel) != HsmRunState.Blank;
         if (!isAlreadyRestored)
         {
-            await new LocalBackupFiles(layout).UseAsync(backup, file => RestoreAsync(cluster, wanted, file, cancel), cancel);
+            await new LocalBackupFiles(layout).UseFileAsync(backup, file => RestoreAsync(cluster, wanted, file, cancel), cancel);
         }
 
-        _clusters.KeepTrust(cluster.DeployedIn(layout), (await _clusters.GetCertificatesAsync(cluster.DeployedIn(layout), cancel)).TrustAnchor);
+        _clusters.SaveTrustAnchor(cluster.DeployedIn(layout), (await _clusters.GetCertificatesAsync(cluster.DeployedIn(layout), cancel)).TrustAnchor);
     }
 
     public async Task JoinAsync(ClusterEntry cluster, HsmTask wanted, CancellationToken cancel)
@@ -175,14 +175,14 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
         if (IsInEtcd(cluster) && _pool.Choose(wanted.Hsm, cluster.Cluster, wanted.Zone) is { } host)
         {
             var members = new ClusterStore(layout, cluster.DeployedIn(layout)).EtcdMembers;
-            await _pool.JoinAsync(host, cluster.DeployedIn(layout), wanted.Hsm, members, Ceremony(LocalHsmsOf(cluster.Cluster)), cancel);
+            await _pool.JoinAsync(host, cluster.DeployedIn(layout), wanted.Hsm, members, FindCeremonyFolder(LocalHsmsOf(cluster.Cluster)), cancel);
             return;
         }
 
         var hsm = LocalHsmsOf(cluster.Cluster).FirstOrDefault(other => other.Hsm == wanted.Hsm) ?? await CreateAsync(cluster, wanted, cancel);
         if (await _provisioner.StartAsync(hsm, again: "", cancel) == HsmRunState.Blank)
         {
-            await _provisioner.JoinAsync(cluster.DeployedIn(layout), hsm, Ceremony([hsm]), default, [], cancel);
+            await _provisioner.JoinAsync(cluster.DeployedIn(layout), hsm, FindCeremonyFolder([hsm]), default, [], cancel);
         }
         else
         {
@@ -262,9 +262,9 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
 
     private HsmRecord[] LocalHsmsOf(string cluster) => [.. Read().Hsms.Where(hsm => hsm.Cluster == cluster)];
 
-    private string Ceremony(HsmRecord[] hsms) => hsms.Select(hsm => hsm.Ceremony).FirstOrDefault(folder => folder is not null) ?? layout.Ceremony;
+    private string FindCeremonyFolder(HsmRecord[] hsms) => hsms.Select(hsm => hsm.Ceremony).FirstOrDefault(folder => folder is not null) ?? layout.Ceremony;
 
-    private ControlClient Control(string hsm) => new(layout.ControlSocket(HsmId.Parse(hsm)));
+    private ControlClient OpenControlClient(string hsm) => new(layout.ControlSocket(HsmId.Parse(hsm)));
 
     private async Task<HsmSnapshot> DescribeAsync(HsmRecord hsm, CancellationToken cancel)
     {
@@ -298,7 +298,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
     {
         try
         {
-            await using var control = Control(hsm);
+            await using var control = OpenControlClient(hsm);
             await control.EraseAsync(hsm, cancel);
         }
         catch (Exception gone) when (gone is HsmUnreachableException or HsmRefusedException)
@@ -356,14 +356,14 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
         await RemoveUnderLockAsync(cluster, wanted.Hsm, cancel);
         var hsm = await CreateAsync(cluster, wanted, cancel);
         await _provisioner.StartAsync(hsm, again: "", cancel);
-        await _provisioner.CertifyAsync(hsm, Ceremony([hsm]), passphrase: default, cancel);
+        await _provisioner.CertifyAsync(hsm, FindCeremonyFolder([hsm]), passphrase: default, cancel);
         return hsm;
     }
 
     private Task<HsmRecord> CreateAsync(ClusterEntry cluster, HsmTask wanted, CancellationToken cancel) =>
-        _provisioner.CreateAsync(cluster.DeployedIn(layout), Prepare(cluster, wanted), cancel);
+        _provisioner.CreateAsync(cluster.DeployedIn(layout), PrepareNewHsm(cluster, wanted), cancel);
 
-    private NewHsm Prepare(ClusterEntry cluster, HsmTask wanted)
+    private NewHsm PrepareNewHsm(ClusterEntry cluster, HsmTask wanted)
     {
         var id = HsmId.Parse(wanted.Hsm);
         new HsmStateFolders(layout).DeleteUnfinished(id);
@@ -374,7 +374,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
 
         var address = wanted.Address is null ? null : IPAddress.Parse(wanted.Address);
         var externalKeySource = FindWithExternalKey(cluster);
-        return new NewHsm(externalKeySource?.RootOfTrust ?? RootsOfTrust.InFile, wanted.Zone, Ceremony(LocalHsmsOf(cluster.Cluster)), address)
+        return new NewHsm(externalKeySource?.RootOfTrust ?? RootsOfTrust.InFile, wanted.Zone, FindCeremonyFolder(LocalHsmsOf(cluster.Cluster)), address)
         {
             Id = id,
             Like = externalKeySource is null ? null : layout.Hsm(externalKeySource.Id),

@@ -37,7 +37,7 @@ internal sealed class RemoteFleet(Layout layout, TimeProvider time)
         if (members.All(member => local.Contains(member.Hsm)))
         {
             // The HSMs of this machine may be sealed or stopped. Their files list the others.
-            members = await _clusters.DescribeElsewhereAsync(deployed, cancel);
+            members = await _clusters.DescribeRemoteHsmsAsync(deployed, cancel);
         }
 
         var foreign = members.Where(member => !local.Contains(member.Hsm) && pooled.All(hsm => hsm.Hsm != member.Hsm));

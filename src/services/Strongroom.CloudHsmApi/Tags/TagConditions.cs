@@ -8,7 +8,7 @@ internal static class TagConditions
         JsonObject[] requested = [.. (call.Input["TagList"]?.AsArray() ?? []).OfType<JsonObject>()];
         foreach (var tag in requested)
         {
-            call.Rights.AddNamed($"aws:RequestTag/{tag.Text("Key")}", tag.Text("Value"));
+            call.Rights.AddConditionValue($"aws:RequestTag/{tag.Text("Key")}", tag.Text("Value"));
         }
 
         string[] keys = [.. requested.Select(tag => tag.Text("Key")), .. call.Input.Texts("TagKeyList")];
@@ -22,14 +22,14 @@ internal static class TagConditions
             var resourceTags = record.Find(id)?.Tags ?? Array.Find(record.Backups, backup => backup.Backup == id)?.Tags;
             foreach (var tag in resourceTags ?? [])
             {
-                call.Rights.AddNamed($"aws:ResourceTag/{tag.Key}", tag.Value);
+                call.Rights.AddConditionValue($"aws:ResourceTag/{tag.Key}", tag.Value);
             }
         }
     }
 
     /// <summary>Checks that the caller may tag resources. A request that creates a resource with tags needs this permission too.</summary>
     /// <exception cref="AwsException">The caller does not have the permission (AccessDeniedException).</exception>
-    public static void Require(AwsCall call, ResourceTag[]? tags, string kind)
+    public static void RequireTagPermission(AwsCall call, ResourceTag[]? tags, string kind)
     {
         if (tags is { Length: > 0 })
         {

@@ -10,15 +10,15 @@ namespace Strongroom.CloudHsmApi.Work;
 /// <param name="dead">Replaces HSMs that no longer start; null if people do that.</param>
 internal sealed class ClusterSteps(ApiFile records, IHsmFleet fleet, ClusterWatch watch, BackupSteps backups, DeadHsms? dead, ILogger log)
 {
-    public Func<CancellationToken, Task>? Next(ClusterEntry cluster) =>
+    public Func<CancellationToken, Task>? FindNextStep(ClusterEntry cluster) =>
         cluster switch
         {
             { Deleted: { } at } => CanForget(cluster, at) ? _ => ForgetAsync(cluster) : null,
-            { IsDeleting: true } => cancel => DeleteAsync(cluster, cancel),
+            { IsDeleting: true } => cancel => DeleteClusterAsync(cluster, cancel),
             { Tasks: [var task, ..] } => cancel => RunTaskAsync(cluster, task, cancel),
-            { IsDeployed: true, Stage: not ClusterStage.Active } when watch.IsDue(cluster) => cancel => watch.LookAsync(cluster, cancel),
+            { IsDeployed: true, Stage: not ClusterStage.Active } when watch.IsDue(cluster) => cancel => watch.RefreshAsync(cluster, cancel),
             _ when backups.IsDue(cluster) => cancel => backups.MakeAsync(cluster, cancel),
-            _ => backups.NextExtra(cluster) ?? dead?.Next(cluster),
+            _ => backups.FindExtraBackupStep(cluster) ?? dead?.FindNextStep(cluster),
         };
 
     // The retention policy of a deleted cluster still applies to its backups, so the cluster stays in the record as long as it has backups.
@@ -35,7 +35,7 @@ internal sealed class ClusterSteps(ApiFile records, IHsmFleet fleet, ClusterWatc
     {
         try
         {
-            await (task.IsDeletion ? RemoveAsync(cluster, task, cancel) : MakeAsync(cluster, task, cancel));
+            await (task.IsDeletion ? RemoveHsmAsync(cluster, task, cancel) : CreateHsmAsync(cluster, task, cancel));
         }
         catch when (!cancel.IsCancellationRequested)
         {
@@ -47,7 +47,7 @@ internal sealed class ClusterSteps(ApiFile records, IHsmFleet fleet, ClusterWatc
         }
     }
 
-    private async Task DeleteAsync(ClusterEntry cluster, CancellationToken cancel)
+    private async Task DeleteClusterAsync(ClusterEntry cluster, CancellationToken cancel)
     {
         try
         {
@@ -62,7 +62,7 @@ internal sealed class ClusterSteps(ApiFile records, IHsmFleet fleet, ClusterWatc
         Change(cluster, entry => entry with { IsDeleting = false, IsDeployed = false, Deleted = backups.Now });
     }
 
-    private async Task MakeAsync(ClusterEntry cluster, HsmTask task, CancellationToken cancel)
+    private async Task CreateHsmAsync(ClusterEntry cluster, HsmTask task, CancellationToken cancel)
     {
         var snapshot = await fleet.DescribeAsync(cluster.Cluster, cancel);
         var code = cluster.ActivationCode;
@@ -89,7 +89,7 @@ internal sealed class ClusterSteps(ApiFile records, IHsmFleet fleet, ClusterWatc
         Change(cluster, entry => WithoutTask(task, entry) with { IsDeployed = true, ActivationCode = code });
     }
 
-    private async Task RemoveAsync(ClusterEntry cluster, HsmTask task, CancellationToken cancel)
+    private async Task RemoveHsmAsync(ClusterEntry cluster, HsmTask task, CancellationToken cancel)
     {
         var snapshot = await fleet.DescribeAsync(cluster.Cluster, cancel);
         var leaving = snapshot.Hsms.FirstOrDefault(hsm => hsm.Hsm == task.Hsm);

@@ -15,36 +15,36 @@ internal sealed class DeadHsms(ApiFile records, IHsmFleet fleet, TimeProvider ti
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan ReplaceAfter = TimeSpan.FromMinutes(10);
 
-    private readonly ConcurrentDictionary<string, long> _looked = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, long> _lastChecks = new(StringComparer.Ordinal);
 
     // Since when each HSM has been found dead at every check.
-    private readonly ConcurrentDictionary<string, long> _dead = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, long> _deadSince = new(StringComparer.Ordinal);
 
-    public Func<CancellationToken, Task>? Next(ClusterEntry cluster)
+    public Func<CancellationToken, Task>? FindNextStep(ClusterEntry cluster)
     {
-        var wasJustChecked = _looked.TryGetValue(cluster.Cluster, out var last) && time.GetElapsedTime(last) < Interval;
+        var wasJustChecked = _lastChecks.TryGetValue(cluster.Cluster, out var last) && time.GetElapsedTime(last) < Interval;
         if (cluster is not { IsDeployed: true, Stage: ClusterStage.Active, Tasks: [] } || wasJustChecked)
         {
             return null;
         }
 
         var hasSeveralHsms = fleet.Read().Hsms.Count(hsm => hsm.Cluster == cluster.Cluster) > 1;
-        return hasSeveralHsms ? cancel => LookAsync(cluster, cancel) : null;
+        return hasSeveralHsms ? cancel => ReplaceDeadHsmAsync(cluster, cancel) : null;
     }
 
     // Adds a task that creates a replacement for one HSM that has been dead for ReplaceAfter.
-    private async Task LookAsync(ClusterEntry cluster, CancellationToken cancel)
+    private async Task ReplaceDeadHsmAsync(ClusterEntry cluster, CancellationToken cancel)
     {
-        _looked[cluster.Cluster] = time.GetTimestamp();
+        _lastChecks[cluster.Cluster] = time.GetTimestamp();
         var snapshot = await fleet.DescribeAsync(cluster.Cluster, cancel);
         static bool IsDead(HsmSnapshot hsm) => hsm.State is null or HsmState.Failed; // Null: it does not answer.
         foreach (var hsm in snapshot.Hsms.Where(hsm => !IsDead(hsm)))
         {
-            _dead.TryRemove(hsm.Hsm, out _);
+            _deadSince.TryRemove(hsm.Hsm, out _);
         }
 
         // The first call for an HSM starts its timer.
-        TimeSpan DeadFor(HsmSnapshot hsm) => time.GetElapsedTime(_dead.GetOrAdd(hsm.Hsm, _ => time.GetTimestamp()));
+        TimeSpan DeadFor(HsmSnapshot hsm) => time.GetElapsedTime(_deadSince.GetOrAdd(hsm.Hsm, _ => time.GetTimestamp()));
         var dead = snapshot
             .Hsms.Where(hsm => !hsm.IsForeign && IsDead(hsm) && !cluster.Replaced.Contains(hsm.Hsm))
             .FirstOrDefault(hsm => DeadFor(hsm) >= ReplaceAfter);
@@ -70,7 +70,7 @@ internal sealed class DeadHsms(ApiFile records, IHsmFleet fleet, TimeProvider ti
         }
 
         log.HsmReplaced(dead.Hsm, cluster.Cluster, dead.Cause);
-        _dead.TryRemove(dead.Hsm, out _);
+        _deadSince.TryRemove(dead.Hsm, out _);
     }
 
     private async Task<bool> MayReplaceAsync(ClusterEntry cluster, HsmSnapshot dead, CancellationToken cancel)

@@ -9,18 +9,18 @@ namespace Strongroom.CloudHsmApi.Work;
 /// </summary>
 internal sealed class Troubles(TimeProvider time)
 {
-    private static readonly RetryPause First = new(TimeSpan.FromSeconds(5), TimeSpan.FromMinutes(5));
+    private static readonly RetryPause FirstPause = new(TimeSpan.FromSeconds(5), TimeSpan.FromMinutes(5));
 
-    private readonly ConcurrentDictionary<string, (string Cause, RetryPause Pause, long Since)> _all = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, (string Cause, RetryPause Pause, long Since)> _failures = new(StringComparer.Ordinal);
 
     /// <summary>Null if the last attempt succeeded, or if there was none.</summary>
-    public string? Of(string subject) => _all.TryGetValue(subject, out var trouble) ? trouble.Cause : null;
+    public string? FindLastFailure(string subject) => _failures.TryGetValue(subject, out var trouble) ? trouble.Cause : null;
 
-    public bool MayTry(string subject) => !_all.TryGetValue(subject, out var trouble) || time.GetElapsedTime(trouble.Since) >= trouble.Pause.Length;
+    public bool MayTry(string subject) => !_failures.TryGetValue(subject, out var trouble) || time.GetElapsedTime(trouble.Since) >= trouble.Pause.Length;
 
     public void Add(string subject, string cause) =>
-        _all.AddOrUpdate(subject, _ => (cause, First, time.GetTimestamp()), (_, last) => (cause, last.Pause.Next, time.GetTimestamp()));
+        _failures.AddOrUpdate(subject, _ => (cause, FirstPause, time.GetTimestamp()), (_, last) => (cause, last.Pause.Next, time.GetTimestamp()));
 
     /// <summary>Forgets the failures, after a success or when the owner requests something new.</summary>
-    public void Forget(string subject) => _all.TryRemove(subject, out _);
+    public void Forget(string subject) => _failures.TryRemove(subject, out _);
 }

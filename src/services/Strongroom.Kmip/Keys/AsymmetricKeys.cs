@@ -9,7 +9,7 @@ public static class AsymmetricKeys
     private const int MaxGrowth = 512;
 
     /// <summary>Returns the KMS's name for the pair that one half's attributes describe. Adds the length of an EC key.</summary>
-    public static string SpecOf(AttributeSet attributes)
+    public static string DeriveKeySpec(AttributeSet attributes)
     {
         var domain = attributes[KmipTag.CryptographicDomainParameters];
         if (domain?.Choice<Curve>(KmipTag.RecommendedCurve) is { } curve)
@@ -20,12 +20,12 @@ public static class AsymmetricKeys
                 Curve.P384 => 384,
                 _ => 521,
             };
-            attributes.Fix(Ttlv.Of(KmipTag.CryptographicLength, curveBits));
+            attributes.SetOrRequireSame(Ttlv.Of(KmipTag.CryptographicLength, curveBits));
         }
 
         if (domain?.Count(KmipTag.Qlength) is { } length)
         {
-            attributes.Fix(Ttlv.Of(KmipTag.CryptographicLength, length));
+            attributes.SetOrRequireSame(Ttlv.Of(KmipTag.CryptographicLength, length));
         }
 
         var bits = attributes.Require(KmipTag.CryptographicLength).Number;
@@ -54,9 +54,9 @@ public static class AsymmetricKeys
         using AsymmetricAlgorithm key = IsRsa(attributes) ? RSA.Create() : ECDsa.Create();
         try
         {
-            FormOf(key, attributes.Type, from).Import(material, out _);
+            FindCodec(key, attributes.Type, from).Import(material, out _);
             var output = secrets.NewSecret(material.Length + MaxGrowth);
-            return FormOf(key, attributes.Type, to).Export(output, out var length) ? output.AsMemory(0, length) : throw ObjectContent.Unsupported(to);
+            return FindCodec(key, attributes.Type, to).Export(output, out var length) ? output.AsMemory(0, length) : throw ObjectContent.Unsupported(to);
         }
         catch (Exception unreadable) when (unreadable is CryptographicException or PlatformNotSupportedException)
         {
@@ -64,7 +64,7 @@ public static class AsymmetricKeys
         }
     }
 
-    private static (Importer Import, Exporter Export) FormOf(AsymmetricAlgorithm key, ObjectType type, KeyFormat format) =>
+    private static (Importer Import, Exporter Export) FindCodec(AsymmetricAlgorithm key, ObjectType type, KeyFormat format) =>
         (type, format, key) switch
         {
             (ObjectType.PrivateKey, KeyFormat.Pkcs1, RSA rsa) => (rsa.ImportRSAPrivateKey, rsa.TryExportRSAPrivateKey),

@@ -8,7 +8,7 @@ namespace Strongroom.Kmip.Keys;
 /// <param name="purpose">The operation and the object. Each part is authorised for them.</param>
 internal sealed class CipherInParts(IDisposable cipher, (Operation, string) purpose, byte[] parameters, int tagSize) : IDisposable
 {
-    private const int RoomForEnd = 48;
+    private const int RoomForPaddingAndTag = 48;
 
     private readonly byte[] _correlation = Guid.NewGuid().ToByteArray();
 
@@ -18,12 +18,12 @@ internal sealed class CipherInParts(IDisposable cipher, (Operation, string) purp
         var parts = new CipherInParts(cipher, (request.Operation, request.Id), TtlvCodec.Write(parameters), tagSize);
         request.Peer.Cipher = parts;
         var hasMoreParts = request.Payload.Flag(InitIndicator) && !request.Payload.Flag(FinalIndicator);
-        return parts.Run(request, isLast: !hasMoreParts, iv);
+        return parts.ProcessPart(request, isLast: !hasMoreParts, iv);
     }
 
     public static Ttlv?[] Continue(KmipRequest request) =>
         request.Peer.Cipher is { } parts && parts.IsContinuedBy(request)
-            ? parts.Run(request, request.Payload.Flag(FinalIndicator), iv: null)
+            ? parts.ProcessPart(request, request.Payload.Flag(FinalIndicator), iv: null)
             : throw Refusals.Invalid("This connection has no unfinished operation with this CorrelationValue, object and parameters.");
 
     public void Dispose() => cipher.Dispose();
@@ -39,12 +39,12 @@ internal sealed class CipherInParts(IDisposable cipher, (Operation, string) purp
             && (payload.Find(CryptographicParameters)?.IsSameAs(TtlvCodec.Read(parameters)) ?? true);
     }
 
-    private Ttlv?[] Run(KmipRequest request, bool isLast, Ttlv? iv)
+    private Ttlv?[] ProcessPart(KmipRequest request, bool isLast, Ttlv? iv)
     {
         var isOnlyPart = isLast && request.Payload.All(CorrelationValue) is [];
         var field = isOnlyPart ? request.Payload.Require(Data, ItemType.ByteString) : request.Payload.Find(Data, ItemType.ByteString);
         var data = (field?.Bytes ?? default).Span;
-        var output = request.Batch.NewSecret(data.Length + RoomForEnd);
+        var output = request.Batch.NewSecret(data.Length + RoomForPaddingAndTag);
         var gcm = cipher as AeadSealStream; // Exactly one of gcm and block is set.
         var block = cipher as CipherStream;
         var lastBlockLength = 0;

@@ -43,17 +43,17 @@ public sealed class KeyWrapping
 
     public Ttlv Wrap(Ttlv content, AttributeSet ofKey, Ttlv key, KmipBatch secrets)
     {
-        var value = ObjectContent.IsWrapped(content) ? throw ObjectContent.Wrapped : content.Require(KeyBlock).Require(KeyValue);
+        var value = ObjectContent.IsWrapped(content) ? throw ObjectContent.StoredWrappedError : content.Require(KeyBlock).Require(KeyValue);
         var cipher = CipherOf(ofKey);
-        var plain = _isEncoded ? secrets.Own(TtlvCodec.WriteSecret(value)) : value.Require(KeyMaterial, ItemType.ByteString).Bytes;
+        var plain = _isEncoded ? secrets.ClearAfterResponse(TtlvCodec.WriteSecret(value)) : value.Require(KeyMaterial, ItemType.ByteString).Bytes;
         if (plain.IsEmpty || (cipher == CipherAlgorithm.AesWrap && !HasWholeBlocks(plain, minCount: 2)))
         {
             throw Refusals.Invalid($"This mode can't wrap {plain.Length} bytes. Use the TTLV encoding.");
         }
 
         var output = new byte[plain.Length + (4 * HalfBlock)]; // Room for the padding and the integrity check value.
-        var length = BlockCipher.Encrypt(cipher, BytesOf(ofKey, key), default, padding: false, plain.Span, output);
-        return WithKeyValue(content, Ttlv.Of(KeyValue, output.AsMemory(0, length)), _description.As(KeyWrappingData));
+        var length = BlockCipher.Encrypt(cipher, RequireAesKeyBytes(ofKey, key), default, padding: false, plain.Span, output);
+        return WithKeyValue(content, Ttlv.Of(KeyValue, output.AsMemory(0, length)), _description.WithTag(KeyWrappingData));
     }
 
     public Ttlv Unwrap(Ttlv content, AttributeSet ofKey, Ttlv key, KmipBatch secrets)
@@ -66,7 +66,7 @@ public sealed class KeyWrapping
         var minBlocks = cipher == CipherAlgorithm.AesWrap ? 3 : 2;
         if (
             !HasWholeBlocks(wrapped, minBlocks)
-            || !BlockCipher.TryDecrypt(cipher, BytesOf(ofKey, key), default, padding: false, wrapped.Span, output, out var length)
+            || !BlockCipher.TryDecrypt(cipher, RequireAesKeyBytes(ofKey, key), default, padding: false, wrapped.Span, output, out var length)
         )
         {
             throw KmipCipher.Failure;
@@ -77,7 +77,7 @@ public sealed class KeyWrapping
         var unwrapped = WithKeyValue(content, keyValue, wrapping: null);
 
         // The codec checks that the whole object stays within the limits with which it is read later.
-        return TtlvCodec.Read(secrets.Own(TtlvCodec.WriteSecret(unwrapped)));
+        return TtlvCodec.Read(secrets.ClearAfterResponse(TtlvCodec.WriteSecret(unwrapped)));
     }
 
     private static bool HasWholeBlocks(ReadOnlyMemory<byte> bytes, int minCount) => bytes.Length >= minCount * HalfBlock && bytes.Length % HalfBlock == 0;
@@ -90,7 +90,7 @@ public sealed class KeyWrapping
         return Ttlv.Of(content.Tag, content.Items.Select(field => field.Tag == KeyBlock ? block : field));
     }
 
-    private static ReadOnlySpan<byte> BytesOf(AttributeSet keyAttributes, Ttlv key) =>
+    private static ReadOnlySpan<byte> RequireAesKeyBytes(AttributeSet keyAttributes, Ttlv key) =>
         keyAttributes.Type == ObjectType.SymmetricKey
         && keyAttributes[CryptographicAlgorithm]?.Number == (int)Algorithm.Aes
         && keyAttributes[UsageLimits] is null

@@ -38,7 +38,7 @@ public static class KmipCipher
     public static bool HasSmallExponent(KmipRequest request, AttributeSet attributes, Ttlv content)
     {
         var isRsaKey = AsymmetricKeys.IsRsa(attributes) && attributes.Type is ObjectType.PublicKey or ObjectType.PrivateKey;
-        using var key = isRsaKey ? Open(attributes, content, request.Batch) : null;
+        using var key = isRsaKey ? OpenRsaKey(attributes, content, request.Batch) : null;
         using var exponent = key is { Curve: null, Raw: null } ? key.ReadNumber("e") : null;
         return exponent is not null && new System.Numerics.BigInteger(exponent.Span, isUnsigned: true) < 65537;
     }
@@ -58,7 +58,7 @@ public static class KmipCipher
         var label = parameters.Find(PSource, ItemType.ByteString)?.Bytes ?? default;
         var scheme = RsaEncryption.Oaep(hash, maskHash, label);
         var data = request.Payload.Only(UniqueIdentifier, CryptographicParameters, Data).Require(Data, ItemType.ByteString).Bytes.Span;
-        using var key = Open(attributes, content, request.Batch);
+        using var key = OpenRsaKey(attributes, content, request.Batch);
         if (key is not { SignatureSize: >= 256 and <= 1024 })
         {
             throw Refusals.Of(Reason.CryptographicFailure, "RSA needs a key of 2048 to 8192 bits.");
@@ -70,7 +70,7 @@ public static class KmipCipher
         return isDone ? output.AsMemory(0, length) : throw Failure;
     }
 
-    private static EvpKey? Open(AttributeSet attributes, Ttlv content, KmipBatch secrets)
+    private static EvpKey? OpenRsaKey(AttributeSet attributes, Ttlv content, KmipBatch secrets)
     {
         var (format, material) = ObjectContent.MaterialOf(content);
         if (attributes.Type == ObjectType.PrivateKey)

@@ -9,7 +9,7 @@ public static class ObjectContent
     private const int Password = 1;
 
     /// <summary>Returns the object in a payload. Refuses a payload with an object of another type.</summary>
-    public static Ttlv In(Ttlv payload, ObjectType type) =>
+    public static Ttlv RequireInPayload(Ttlv payload, ObjectType type) =>
         Array.Exists(payload.Items, field => Operations.Contents.Contains(field.Tag) && field.Tag != TagOf(type))
             ? throw Refusals.Invalid($"The object is not a {type}.")
             : payload.Require(TagOf(type), ItemType.Structure);
@@ -56,7 +56,7 @@ public static class ObjectContent
     {
         var hash = Ttlv.Of(DigestValue, System.Security.Cryptography.SHA256.HashData(material.Span));
         attributes.Set(Ttlv.Of(Digest, Ttlv.Of(HashingAlgorithm, Hashing.Sha256), hash, Ttlv.Of(KeyFormatType, format)));
-        return Ttlv.Of(TagOf(attributes.Type), Block(format, material, attributes));
+        return Ttlv.Of(TagOf(attributes.Type), CreateKeyBlock(format, material, attributes));
     }
 
     /// <summary>Returns the content in the format that Get asks for.</summary>
@@ -65,7 +65,7 @@ public static class ObjectContent
         var block = content.Find(KeyBlock);
         if (request.Payload.Choice<WrapType>(KeyWrapType) == WrapType.NotWrapped && IsWrapped(content))
         {
-            throw Wrapped;
+            throw StoredWrappedError;
         }
 
         var asksForStoredFormat = request.Payload.Find(KeyFormatType, ItemType.Enumeration)?.Number == block?.Require(KeyFormatType).Number;
@@ -94,17 +94,17 @@ public static class ObjectContent
             (ObjectType.PublicKey or ObjectType.PrivateKey, _) => AsymmetricKeys.Convert(attributes, format, material.Span, wanted, request.Batch),
             _ => throw Unsupported(wanted),
         };
-        return Ttlv.Of(content.Tag, content.Find(SecretDataType), Block(wanted, converted, attributes));
+        return Ttlv.Of(content.Tag, content.Find(SecretDataType), CreateKeyBlock(wanted, converted, attributes));
     }
 
     public static bool IsWrapped(Ttlv content) => content.Find(KeyBlock)?.Find(KeyWrappingData, ItemType.Structure) is not null;
 
-    internal static AwsException Wrapped =>
+    internal static AwsException StoredWrappedError =>
         Refusals.Of(Reason.FeatureNotSupported, "The object was stored wrapped, so the server can only return it as it came.");
 
     internal static (KeyFormat Format, ReadOnlyMemory<byte> Material) MaterialOf(Ttlv content)
     {
-        var block = IsWrapped(content) ? throw Wrapped : content.Require(KeyBlock, ItemType.Structure);
+        var block = IsWrapped(content) ? throw StoredWrappedError : content.Require(KeyBlock, ItemType.Structure);
         var format = block.Require(KeyFormatType).Choice<KeyFormat>();
         var material = block.Require(KeyValue).Only(KeyMaterial, KmipTag.Attribute, Attributes).Require(KeyMaterial);
         return format == KeyFormat.TransparentSymmetricKey
@@ -124,7 +124,7 @@ public static class ObjectContent
         var block = given.Require(KeyBlock).Only(KeyFormatType, KeyCompressionType, KeyValue, CryptographicAlgorithm, CryptographicLength, KeyWrappingData);
         foreach (var field in block.Items.Where(field => field.Tag is CryptographicAlgorithm or CryptographicLength))
         {
-            attributes.Fix(field);
+            attributes.SetOrRequireSame(field);
         }
 
         // Wrapped keys and the other transparent formats are stored unparsed. The server only has to return them.
@@ -151,7 +151,7 @@ public static class ObjectContent
         return valueHasAttributes ? Ttlv.Of(given.Tag, block) : plain;
     }
 
-    private static Ttlv Block(KeyFormat format, ReadOnlyMemory<byte> material, AttributeSet attributes)
+    private static Ttlv CreateKeyBlock(KeyFormat format, ReadOnlyMemory<byte> material, AttributeSet attributes)
     {
         var isTransparent = format == KeyFormat.TransparentSymmetricKey;
         var value = isTransparent ? Ttlv.Of(KeyMaterial, Ttlv.Of(Key, material)) : Ttlv.Of(KeyMaterial, material);

@@ -21,7 +21,7 @@ public sealed class AttributeSet
         return set;
     }
 
-    public byte[] Write() => TtlvCodec.Write(Ttlv.Of(KmipTag.Attributes, _all.Select(attribute => attribute.Store())));
+    public byte[] Write() => TtlvCodec.Write(Ttlv.Of(KmipTag.Attributes, _all.Select(attribute => attribute.ToStoredForm())));
 
     public IEnumerable<Ttlv> Values(KmipTag tag) => _all.Select(entry => entry.Value).Where(value => value.Tag == tag);
 
@@ -43,10 +43,10 @@ public sealed class AttributeSet
         Add(value);
     }
 
-    public void SetDefault(Ttlv value) => Set(this[value.Tag] ?? value);
+    public void SetIfMissing(Ttlv value) => Set(this[value.Tag] ?? value);
 
     /// <summary>Sets a value that follows from the object's content. Throws if a different one is set.</summary>
-    public void Fix(Ttlv value)
+    public void SetOrRequireSame(Ttlv value)
     {
         if (this[value.Tag] is { } existing && !existing.IsSameAs(value))
         {

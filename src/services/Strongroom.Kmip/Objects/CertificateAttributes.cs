@@ -55,8 +55,8 @@ internal static class CertificateAttributes
     public static void Derive(AttributeSet attributes, Ttlv certificate)
     {
         var value = certificate.Require(CertificateValue, ItemType.ByteString).Bytes;
-        attributes.Fix(certificate.Require(CertificateType, ItemType.Enumeration));
-        attributes.Fix(Ttlv.Of(CertificateLength, value.Length));
+        attributes.SetOrRequireSame(certificate.Require(CertificateType, ItemType.Enumeration));
+        attributes.SetOrRequireSame(Ttlv.Of(CertificateLength, value.Length));
         var parts = ReadNames(value.Span);
         Array.ForEach(parts, part => attributes.Remove(part.Tag));
         Array.ForEach(parts, attributes.Add);

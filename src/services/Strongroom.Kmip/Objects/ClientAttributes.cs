@@ -25,11 +25,11 @@ public static class ClientAttributes
             set.Remove(old => old.Name == attribute.Name && (isSingle || old.Value.IsSameAs(attribute.Value)));
             if (attribute.Rule?.Settable == Settable.Never)
             {
-                throw ReadOnly(attribute);
+                throw ReadOnlyError(attribute);
             }
 
             set.Add(attribute);
-            RequireCount(set);
+            CheckCountLimit(set);
         }
 
         CheckSizeAndNames(set);
@@ -39,7 +39,7 @@ public static class ClientAttributes
     public static KmipAttribute Change(this AttributeSet set, KmipRequest request, DateTimeOffset now)
     {
         var payload = request.Payload;
-        var current = Unwrap(payload.Find(CurrentAttribute, ItemType.Structure));
+        var current = ReadSingleAttribute(payload.Find(CurrentAttribute, ItemType.Structure));
         var isV1 = request.Version < Versions.V2_0;
         KmipTag[] allowedFields = isV1
             ? [UniqueIdentifier, KmipTag.Attribute, AttributeName, AttributeIndex]
@@ -50,13 +50,13 @@ public static class ClientAttributes
             return Delete(set, request, current);
         }
 
-        var given = isV1 ? KmipAttribute.Read(payload.Require(KmipTag.Attribute)) : Unwrap(payload.Require(NewAttribute, ItemType.Structure))!;
+        var given = isV1 ? KmipAttribute.Read(payload.Require(KmipTag.Attribute)) : ReadSingleAttribute(payload.Require(NewAttribute, ItemType.Structure))!;
         var isAdd = request.Operation == Operation.AddAttribute;
         if (!IsSettable(set, given, now))
         {
             throw given.Rule?.Settable == Settable.BeforeDate
                 ? Refusals.Of(Reason.WrongKeyLifecycleState, $"The object's state no longer allows a change of {given.Name}.")
-                : ReadOnly(given);
+                : ReadOnlyError(given);
         }
 
         int? index = isV1 && !isAdd ? given.Index : null;
@@ -73,7 +73,7 @@ public static class ClientAttributes
             [] => throw NotFound(given.Name),
             _ => throw Refusals.Invalid($"The attribute {given.Name} has several values. Name the one to change in CurrentAttribute."),
         };
-        RequireCount(set);
+        CheckCountLimit(set);
         CheckSizeAndNames(set);
         return changed;
     }
@@ -93,7 +93,7 @@ public static class ClientAttributes
             throw NotFound(name);
         }
 
-        return deleted[0].Rule is null or { Settable: Settable.Always } ? deleted[0] : throw ReadOnly(deleted[0]);
+        return deleted[0].Rule is null or { Settable: Settable.Always } ? deleted[0] : throw ReadOnlyError(deleted[0]);
     }
 
     // A null index or current value matches every value of the attribute.
@@ -103,7 +103,7 @@ public static class ClientAttributes
         return [.. named.Where(old => current is null || (current.Name == name && current.Value.IsSameAs(old.Value)))];
     }
 
-    private static KmipAttribute? Unwrap(Ttlv? wrapper) =>
+    private static KmipAttribute? ReadSingleAttribute(Ttlv? wrapper) =>
         wrapper switch
         {
             null => null,
@@ -119,18 +119,18 @@ public static class ClientAttributes
         return given.Rule?.Settable switch
         {
             null or Settable.Always => true, // A custom attribute has no rule.
-            Settable.BeforeDate => set.StateAt(now) <= lastChangeableState && !set.HasCome(tag, now),
+            Settable.BeforeDate => set.StateAt(now) <= lastChangeableState && !set.IsDateReached(tag, now),
             Settable.Stricter => given.Value.Number == stricterValue,
             _ => false,
         };
     }
 
     // The attributes that don't count are few and small, and mostly set by the server.
-    private static bool IsLimited(KmipAttribute attribute) => attribute.Rule is null or { Settable: Settable.Always } or { IsOfCertificate: true };
+    private static bool CountsTowardsLimits(KmipAttribute attribute) => attribute.Rule is null or { Settable: Settable.Always } or { IsOfCertificate: true };
 
-    private static void RequireCount(AttributeSet set)
+    private static void CheckCountLimit(AttributeSet set)
     {
-        if (set.All.Count(IsLimited) > MaxCount)
+        if (set.All.Count(CountsTowardsLimits) > MaxCount)
         {
             throw Refusals.Of(Reason.ServerLimitExceeded, $"An object can have at most {MaxCount} attributes.");
         }
@@ -138,7 +138,7 @@ public static class ClientAttributes
 
     private static void CheckSizeAndNames(AttributeSet set)
     {
-        if (set.All.Where(IsLimited).Sum(attribute => TtlvCodec.SizeOf(attribute.Store())) > MaxSize)
+        if (set.All.Where(CountsTowardsLimits).Sum(attribute => TtlvCodec.SizeOf(attribute.ToStoredForm())) > MaxSize)
         {
             throw Refusals.Of(Reason.ServerLimitExceeded, $"The attributes of an object can have at most {MaxSize} bytes.");
         }
@@ -150,7 +150,7 @@ public static class ClientAttributes
         }
     }
 
-    private static AwsException ReadOnly(KmipAttribute attribute) =>
+    private static AwsException ReadOnlyError(KmipAttribute attribute) =>
         Refusals.Of(Reason.AttributeReadOnly, $"A client can't make this change to the attribute {attribute.Name}.");
 
     private static AwsException NotFound(string name) => Refusals.Of(Reason.AttributeNotFound, $"The object has no such value of the attribute {name}.");

@@ -16,7 +16,7 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
     /// <summary>Null for a custom attribute.</summary>
     internal AttributeRule? Rule => AttributeRule.ByTag.GetValueOrDefault(Value.Tag);
 
-    public bool IsOfServer => Rule?.Settable == Settable.Never;
+    public bool IsSetByServer => Rule?.Settable == Settable.Never;
 
     public bool IsOfCertificate => Rule?.IsOfCertificate == true;
 
@@ -29,7 +29,7 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
         }
 
         item.Only(VendorIdentification, AttributeName, AttributeIndex, AttributeValue);
-        return Of(NameIn(item), item.Require(AttributeValue), item.Count(AttributeIndex) ?? 0);
+        return Of(ReadFullName(item), item.Require(AttributeValue), item.Count(AttributeIndex) ?? 0);
     }
 
     /// <summary>Reads an AttributeName or an AttributeReference.</summary>
@@ -37,17 +37,18 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
         item.Type switch
         {
             ItemType.Enumeration => AttributeRule.ByTag.GetValueOrDefault(unchecked((KmipTag)item.Number))?.Name ?? $"0x{item.Number:X}",
-            ItemType.Structure => NameIn(item.Only(VendorIdentification, AttributeName)),
-            _ => NamePart(item),
+            ItemType.Structure => ReadFullName(item.Only(VendorIdentification, AttributeName)),
+            _ => ReadNamePart(item),
         };
 
     /// <summary>KMIP 1.x lacks Key Format Type, and names with a vendor, which contain a line feed.</summary>
-    public bool IsIn(int version) => Versions.Has(version, Value.Tag) && (version >= Versions.V2_0 || (!Name.Contains('\n') && Value.Tag != KeyFormatType));
+    public bool ExistsInVersion(int version) =>
+        Versions.HasTag(version, Value.Tag) && (version >= Versions.V2_0 || (!Name.Contains('\n') && Value.Tag != KeyFormatType));
 
     public Ttlv Write(int version)
     {
         var omitsFormat = Value.Tag == Digest && version == 10; // KMIP 1.0 has no format in a Digest.
-        var fields = Value.Items.Where(field => Versions.Has(version, field.Tag) && !(omitsFormat && field.Tag == KeyFormatType));
+        var fields = Value.Items.Where(field => Versions.HasTag(version, field.Tag) && !(omitsFormat && field.Tag == KeyFormatType));
         var value = Rule is null || Value.Items is [] ? Value : Ttlv.Of(Value.Tag, fields);
         if (version < Versions.V2_0)
         {
@@ -68,7 +69,7 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
     }
 
     /// <summary>The form in records, which <see cref="Read"/> reads back. A custom attribute has no rule.</summary>
-    internal Ttlv Store() =>
+    internal Ttlv ToStoredForm() =>
         Rule switch
         {
             null => Wrap(VendorAndName(), Index, Value),
@@ -77,7 +78,7 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
         };
 
     private static Ttlv Wrap(Ttlv[] name, int index, Ttlv value) =>
-        Ttlv.Of(KmipTag.Attribute, [.. name, index == 0 ? null : Ttlv.Of(AttributeIndex, index), value.As(AttributeValue)]);
+        Ttlv.Of(KmipTag.Attribute, [.. name, index == 0 ? null : Ttlv.Of(AttributeIndex, index), value.WithTag(AttributeValue)]);
 
     private static KmipAttribute Of(string name, Ttlv value, int index)
     {
@@ -88,7 +89,7 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
 
         if (AttributeRule.ByName.TryGetValue(name, out var rule))
         {
-            value = value.As(rule.Tag).Expect(rule.Type);
+            value = value.WithTag(rule.Tag).Expect(rule.Type);
             return new(name, rule.Type == ItemType.Structure ? rule.CheckFields(value) : value, index);
         }
 
@@ -96,7 +97,7 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
         var bareName = name.Split('\n') is [OwnVendor, var ownName] ? ownName : "";
         if (AttributeRule.ByName.TryGetValue(bareName, out rule) && rule.IsOfCertificate && rule.Type == value.Type)
         {
-            return new(bareName, value.As(rule.Tag), index);
+            return new(bareName, value.WithTag(rule.Tag), index);
         }
 
         var isCustom = name.StartsWith("x-", StringComparison.Ordinal) || name.Contains('\n');
@@ -105,10 +106,10 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
             : throw Refusals.Invalid($"The attribute {name} is not supported. The names of custom attributes begin with x-.");
     }
 
-    private static string NameIn(Ttlv item)
+    private static string ReadFullName(Ttlv item)
     {
-        var vendor = item.Find(VendorIdentification) is { } field ? NamePart(field) : null;
-        var name = NamePart(item.Require(AttributeName));
+        var vendor = item.Find(VendorIdentification) is { } field ? ReadNamePart(field) : null;
+        var name = ReadNamePart(item.Require(AttributeName));
         return vendor switch
         {
             null => name,
@@ -117,7 +118,7 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
         };
     }
 
-    private static string NamePart(Ttlv item) =>
+    private static string ReadNamePart(Ttlv item) =>
         item.Expect(ItemType.TextString).Text is { Length: <= MaxNameLength } text && !text.Contains('\n')
             ? text
             : throw Refusals.Invalid($"The name of an attribute is one line of at most {MaxNameLength} characters.");

@@ -12,13 +12,13 @@ public static class Lifecycle
         set[State]!.Choice<ObjectState>() switch
         {
             var stored when set[DestroyDate] is not null => stored == ObjectState.Compromised ? ObjectState.DestroyedCompromised : ObjectState.Destroyed,
-            ObjectState.PreActive when !set.HasCome(ActivationDate, now) => ObjectState.PreActive,
-            ObjectState.PreActive or ObjectState.Active => set.HasCome(DeactivationDate, now) ? ObjectState.Deactivated : ObjectState.Active,
+            ObjectState.PreActive when !set.IsDateReached(ActivationDate, now) => ObjectState.PreActive,
+            ObjectState.PreActive or ObjectState.Active => set.IsDateReached(DeactivationDate, now) ? ObjectState.Deactivated : ObjectState.Active,
             var stored => stored,
         };
 
     /// <param name="isGenerated">False if a client has registered the object.</param>
-    public static void Begin(this AttributeSet set, string id, bool isGenerated, DateTimeOffset now)
+    public static void AddInitialAttributes(this AttributeSet set, string id, bool isGenerated, DateTimeOffset now)
     {
         // The Digest attribute already contains the format. So KeyFormatType is only checked, and then removed.
         var wanted = set[KeyFormatType]?.Number;
@@ -34,7 +34,7 @@ public static class Lifecycle
         set.Set(Ttlv.Of(State, ObjectState.PreActive));
         set.Set(Ttlv.Of(InitialDate, now));
         set.Set(Ttlv.Of(LastChangeDate, now));
-        set.SetDefault(Ttlv.Of(Fresh, flag: true));
+        set.SetIfMissing(Ttlv.Of(Fresh, flag: true));
         set.Set(Ttlv.Of(AlwaysSensitive, isGenerated && set.IsTrue(Sensitive)));
         set.Set(Ttlv.Of(NeverExtractable, isGenerated && set.IsFalse(Extractable)));
         set.ResetUsageLimits();
@@ -46,7 +46,7 @@ public static class Lifecycle
     }
 
     /// <summary>Gives an imported object the state and history that it had on its former server.</summary>
-    public static void Continue(this AttributeSet set, IEnumerable<KmipAttribute> given)
+    public static void AdoptImportedState(this AttributeSet set, IEnumerable<KmipAttribute> given)
     {
         foreach (var value in given.Select(attribute => attribute.Value))
         {
@@ -56,7 +56,7 @@ public static class Lifecycle
                 case State when value.Choice<ObjectState>() >= ObjectState.Destroyed:
                     throw Refusals.Invalid("A destroyed object can't be imported.");
                 case UniqueIdentifier:
-                    set.Fix(value);
+                    set.SetOrRequireSame(value);
                     break;
                 case State or InitialDate or CompromiseDate or CompromiseOccurrenceDate or RevocationReason:
                 case UsageLimits when value.All(UsageLimitsCount) is not []:
@@ -86,14 +86,14 @@ public static class Lifecycle
         if (reason.Require(RevocationReasonCode).Choice<Revocation>() is Revocation.KeyCompromise or Revocation.CaCompromise)
         {
             set.Set(Ttlv.Of(State, ObjectState.Compromised));
-            set.SetDefault(Ttlv.Of(CompromiseDate, now));
-            set.SetDefault(set[InitialDate]!.As(CompromiseOccurrenceDate)); // A given date replaces it below.
+            set.SetIfMissing(Ttlv.Of(CompromiseDate, now));
+            set.SetIfMissing(set[InitialDate]!.WithTag(CompromiseOccurrenceDate)); // A given date replaces it below.
         }
         else
         {
             set.RequireState(now, "be deactivated", ObjectState.PreActive, ObjectState.Active, ObjectState.Deactivated);
             set.Set(Ttlv.Of(State, ObjectState.Deactivated));
-            set.Set(set.HasCome(DeactivationDate, now) ? set[DeactivationDate]! : Ttlv.Of(DeactivationDate, now));
+            set.Set(set.IsDateReached(DeactivationDate, now) ? set[DeactivationDate]! : Ttlv.Of(DeactivationDate, now));
         }
 
         set.Set(reason);
@@ -116,17 +116,17 @@ public static class Lifecycle
         {
             set.Remove(attribute => attribute.Value.Tag is DeactivationDate or RevocationReason);
             set.Set(Ttlv.Of(State, ObjectState.Active));
-            set.Set(set.HasCome(ActivationDate, now) ? set[ActivationDate]! : Ttlv.Of(ActivationDate, now));
+            set.Set(set.IsDateReached(ActivationDate, now) ? set[ActivationDate]! : Ttlv.Of(ActivationDate, now));
         }
     }
 
     /// <summary>Returns the attributes that a key passes on to its replacement (KMIP 1.4, section 4.4).</summary>
     /// <param name="offset">Seconds until the replacement becomes active. Its other dates move equally. Null keeps all dates.</param>
-    public static AttributeSet Inherit(this AttributeSet old, long? offset, DateTimeOffset now)
+    public static AttributeSet CopyForReplacement(this AttributeSet old, long? offset, DateTimeOffset now)
     {
         var copy = AttributeSet.Read(old.Write());
         var isRevoked = old[RevocationReason] is not null;
-        copy.Remove(attribute => attribute.IsOfServer || attribute.Value.Tag is Link or Fresh);
+        copy.Remove(attribute => attribute.IsSetByServer || attribute.Value.Tag is Link or Fresh);
         copy.Remove(attribute => attribute.Value.Tag == DeactivationDate && isRevoked);
         if (offset is { } seconds)
         {
@@ -143,7 +143,7 @@ public static class Lifecycle
         return copy;
     }
 
-    internal static bool HasCome(this AttributeSet set, KmipTag date, DateTimeOffset now) => set[date]?.Number <= now.ToUnixTimeSeconds();
+    internal static bool IsDateReached(this AttributeSet set, KmipTag date, DateTimeOffset now) => set[date]?.Number <= now.ToUnixTimeSeconds();
 
     internal static void RequireState(this AttributeSet set, DateTimeOffset now, string operation, params ObjectState[] allowed)
     {

@@ -9,7 +9,7 @@ public sealed class LocateFilter
     private const int Online = 1;
     private const int Destroyed = 4;
 
-    private readonly ILookup<string, Ttlv> _wanted;
+    private readonly ILookup<string, Ttlv> _conditions;
     private readonly int _storageMask;
 
     public LocateFilter(Ttlv request)
@@ -20,11 +20,11 @@ public sealed class LocateFilter
         var inAttributes = request.Find(Attributes, ItemType.Structure)?.Items ?? [];
         Ttlv[] onlyFresh = request.Choice<GroupMember>(ObjectGroupMember) is null ? [] : [Ttlv.Of(Fresh, flag: true)];
         Ttlv[] conditions = [.. direct, .. inTemplate, .. inAttributes, .. onlyFresh];
-        _wanted = conditions.Select(KmipAttribute.Read).ToLookup(entry => entry.Name, entry => entry.Value);
+        _conditions = conditions.Select(KmipAttribute.Read).ToLookup(entry => entry.Name, entry => entry.Value);
         var mask = request.Count(StorageStatusMask) ?? 0;
         _storageMask = mask > 0 ? mask : Online;
         var hasUnknownStorage = _storageMask >= 2 * Destroyed; // Destroyed is the mask's highest bit.
-        if (conditions.Length > MaxConditions || hasUnknownStorage || _wanted.Contains("Usage Limits"))
+        if (conditions.Length > MaxConditions || hasUnknownStorage || _conditions.Contains("Usage Limits"))
         {
             throw Refusals.Of(
                 Reason.FeatureNotSupported,
@@ -32,8 +32,8 @@ public sealed class LocateFilter
             );
         }
 
-        Name = _wanted["Name"].FirstOrDefault()?.Find(NameValue, ItemType.TextString)?.Text;
-        Id = _wanted["Unique Identifier"].FirstOrDefault()?.Text;
+        Name = _conditions["Name"].FirstOrDefault()?.Find(NameValue, ItemType.TextString)?.Text;
+        Id = _conditions["Unique Identifier"].FirstOrDefault()?.Text;
     }
 
     private enum GroupMember
@@ -47,10 +47,10 @@ public sealed class LocateFilter
     public string? Id { get; }
 
     /// <summary>Texts that every match has, for the index.</summary>
-    public IEnumerable<string> Texts => _wanted.SelectMany(values => values).SelectMany(TextsIn);
+    public IEnumerable<string> Texts => _conditions.SelectMany(values => values).SelectMany(TextsIn);
 
     /// <summary>The conditions, for the log. It gets only the values that identify an object, because clients can put secrets into others.</summary>
-    public string Summary => Refusals.Shorten(string.Join(", ", _wanted.Select(Describe)));
+    public string Summary => Refusals.Shorten(string.Join(", ", _conditions.Select(Describe)));
 
     /// <summary>Returns the texts in attributes, except for names and identifiers, which have their own indexes.</summary>
     public static IEnumerable<string> TextsIn(Ttlv item)
@@ -64,7 +64,7 @@ public sealed class LocateFilter
     }
 
     public bool Matches(byte[] attributes, bool isDestroyed, DateTimeOffset now) =>
-        (_storageMask & (isDestroyed ? Destroyed : Online)) != 0 && (_wanted.Count == 0 || HasWanted(new ShownAttributes(attributes, now)));
+        (_storageMask & (isDestroyed ? Destroyed : Online)) != 0 && (_conditions.Count == 0 || MeetsAllConditions(new ShownAttributes(attributes, now)));
 
     private string Describe(IGrouping<string, Ttlv> condition) =>
         condition.Key switch
@@ -74,8 +74,8 @@ public sealed class LocateFilter
             _ => condition.Key,
         };
 
-    private bool HasWanted(ShownAttributes shown) =>
-        _wanted.All(condition => Matches([.. shown.Named(condition.Key).Select(entry => entry.Value)], [.. condition]));
+    private bool MeetsAllConditions(ShownAttributes shown) =>
+        _conditions.All(condition => Matches([.. shown.Named(condition.Key).Select(entry => entry.Value)], [.. condition]));
 
     private static bool Matches(Ttlv[] values, Ttlv[] wanted)
     {

@@ -11,11 +11,11 @@ public sealed class ShownAttributes
     public ShownAttributes(byte[] stored, DateTimeOffset now)
     {
         _set = AttributeSet.Read(stored);
-        _usesNewerAttributes = _set.All.Any(entry => entry.Rule?.Settable == Settable.Always && !entry.IsIn(11));
+        _usesNewerAttributes = _set.All.Any(entry => entry.Rule?.Settable == Settable.Always && !entry.ExistsInVersion(11));
         _set.Set(Ttlv.Of(State, _set.StateAt(now)));
         _set.Set(Ttlv.Of(LeaseTime, ItemType.Interval, Usage.LeaseSeconds));
-        _set.SetDefault(Ttlv.Of(Sensitive, flag: false));
-        _set.SetDefault(Ttlv.Of(Extractable, flag: true));
+        _set.SetIfMissing(Ttlv.Of(Sensitive, flag: false));
+        _set.SetIfMissing(Ttlv.Of(Extractable, flag: true));
         _set.Set(Ttlv.Of(ProtectionStorageMask, Operations.InSoftware));
         _set.Set(Ttlv.Of(ShortUniqueIdentifier, System.Security.Cryptography.SHA256.HashData(_set[UniqueIdentifier]!.Bytes.Span).AsMemory(0, 16)));
         if (_set[Digest]?.Find(KeyFormatType) is { } format)
@@ -31,13 +31,13 @@ public sealed class ShownAttributes
         string[] names = [.. request.Items.Where(item => item.Tag != UniqueIdentifier).Select(KmipAttribute.ReadName).Distinct()];
         var sentUnasked = _set.All.Where(attribute => IsSentUnasked(attribute, version));
         var chosen = names is [] ? sentUnasked.OrderBy(attribute => attribute.Rule?.Rank) : names.SelectMany(Named);
-        var written = chosen.Where(attribute => attribute.IsIn(version)).Select(attribute => attribute.Write(version));
+        var written = chosen.Where(attribute => attribute.ExistsInVersion(version)).Select(attribute => attribute.Write(version));
         return version < Versions.V2_0 ? written : [Ttlv.Of(Attributes, written)];
     }
 
     public IEnumerable<Ttlv> List(int version) =>
         _set
-            .All.Where(attribute => attribute.IsIn(version))
+            .All.Where(attribute => attribute.ExistsInVersion(version))
             .DistinctBy(attribute => attribute.Name)
             .OrderBy(attribute => attribute.Rule?.Rank)
             .ThenBy(attribute => attribute.Name, StringComparer.Ordinal)

@@ -12,7 +12,7 @@ public static class Usage
     internal const int LeaseSeconds = 3600;
 
     // Sign, Encrypt, Wrap Key, MAC Generate, Certificate Sign and CRL Sign.
-    private const int Protecting = 0x1 | Encrypt | WrapKey | 0x80 | 0x1000 | 0x2000;
+    private const int ProtectingUses = 0x1 | Encrypt | WrapKey | 0x80 | 0x1000 | 0x2000;
 
     private enum Unit
     {
@@ -51,10 +51,10 @@ public static class Usage
             throw Refusals.Of(Reason.IncompatibleCryptographicUsageMask, "The object's Cryptographic Usage Mask does not allow this use.");
         }
 
-        var protects = (mask & Protecting) != 0;
+        var protects = (mask & ProtectingUses) != 0;
         set.RequireState(now, "be used for this", protects ? [ObjectState.Active] : [ObjectState.Active, ObjectState.Deactivated, ObjectState.Compromised]);
-        var isTooEarly = (mask & ~Protecting) != 0 && set[ProcessStartDate]?.Number > now.ToUnixTimeSeconds();
-        if (isTooEarly || (protects && set.HasCome(ProtectStopDate, now)))
+        var isTooEarly = (mask & ~ProtectingUses) != 0 && set[ProcessStartDate]?.Number > now.ToUnixTimeSeconds();
+        if (isTooEarly || (protects && set.IsDateReached(ProtectStopDate, now)))
         {
             throw Refusals.Of(Reason.WrongKeyLifecycleState, "The object's Protect Stop Date has passed, or its Process Start Date has not come.");
         }
@@ -78,7 +78,7 @@ public static class Usage
     }
 
     /// <summary>Counts an Encrypt against the Usage Limits, which the object must have.</summary>
-    public static void Consume(this AttributeSet set, Ttlv request)
+    public static void ConsumeUsageLimit(this AttributeSet set, Ttlv request)
     {
         var limits = set[UsageLimits]!;
         var usedObjects = request.All(CorrelationValue) is [] ? 1 : 0; // Later parts of a stream don't count.

@@ -15,7 +15,7 @@ internal sealed record AccessPage((Caller Caller, bool IsAnySession)[] Callers, 
         var searchText = call.Input.OptionalText("Text") ?? "";
         var clients = ofClients.ToLookup(permission => permission.Principal);
         var matches = callers
-            .GroupBy(entry => Partitions.Shown(entry.Caller.PrincipalArn, call.Region))
+            .GroupBy(entry => Partitions.ToShown(entry.Caller.PrincipalArn, call.Region))
             .Where(principal => principal.Key.Split(':', 6)[^1].Contains(searchText, StringComparison.OrdinalIgnoreCase))
             .Where(principal => clients.Contains(principal.Key) || principal.Any(entry => permissions.HasAny(entry.Caller, entry.IsAnySession)))
             .OrderBy(principal => principal.Key, StringComparer.Ordinal)

@@ -12,5 +12,5 @@ internal sealed record DeletedPrincipal(string Written, string Id)
             .Rights.FindDeleted(ResourcePolicy.Parse(key.Policy, ResourcePolicy.MaxKeyPolicyLength), key.PrincipalIds)
             .Select(deleted => new DeletedPrincipal(deleted.Written, deleted.Id));
 
-    public JsonObject Show(string region) => Members.Compact(new() { ["UniqueId"] = Id, ["Arn"] = Written == Id ? null : Partitions.Shown(Written, region) });
+    public JsonObject Show(string region) => Members.Compact(new() { ["UniqueId"] = Id, ["Arn"] = Written == Id ? null : Partitions.ToShown(Written, region) });
 }

@@ -20,7 +20,7 @@ internal sealed class GrantSummary
         var groups = from grant in grants.ById.Values from operation in grant.Operations group grant by (grant.Grantee, grant.GranteeId, Operation: operation);
         foreach (var (index, sameUse) in groups.Index())
         {
-            string?[] constraints = [.. sameUse.Select(Describe).Distinct().Order(StringComparer.Ordinal)];
+            string?[] constraints = [.. sameUse.Select(DescribeConstraint).Distinct().Order(StringComparer.Ordinal)];
             var isConstrained = constraints[0] is not null; // Null is sorted first.
             var summary = sameUse.First() with
             {
@@ -48,7 +48,7 @@ internal sealed class GrantSummary
     public (string Words, string Hash) ConstraintsOf(GrantRecord grant) => _constraints.GetValueOrDefault(grant.Id, ("", ""));
 
     // Completes the sentence "if the encryption context…". Null if the grant accepts every context.
-    private static string? Describe(GrantRecord grant)
+    private static string? DescribeConstraint(GrantRecord grant)
     {
         if (grant.ContextEquals is { Count: 0 })
         {

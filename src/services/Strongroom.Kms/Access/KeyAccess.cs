@@ -40,7 +40,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
 
         if (rule.Usage is not null && rule.Usage != key.Record.Usage)
         {
-            throw KmsErrors.Usage(key.Arn, key.Record.Usage, operation);
+            throw KmsErrors.WrongUsage(key.Arn, key.Record.Usage, operation);
         }
 
         return key;
@@ -63,7 +63,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     public KnownKey RequireKmipGrant(AwsCall call, string name)
     {
         var (key, alias) = Resolve(call, OperationRule.Of("CreateGrant") with { TakesAlias = true, OtherAccounts = false }, name);
-        call.IsAbout(key.Arn);
+        call.AddResource(key.Arn);
         SetConditions(call, "CreateGrant", key.Record, context: null, alias);
         call.Rights.Context["kms:GrantOperations"] = ["Decrypt", "GenerateDataKey", "GenerateDataKeyPair"];
         var (byCaller, byKey) = Decide(call, "kms:CreateGrant", key);
@@ -92,7 +92,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
 
         if (key.Record.Spec != KeyKinds.Symmetric)
         {
-            throw KmsErrors.Algorithm(KeyKinds.Symmetric, key.Record.Spec);
+            throw KmsErrors.WrongAlgorithm(KeyKinds.Symmetric, key.Record.Spec);
         }
 
         return key;
@@ -102,8 +102,8 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     public KnownKey RequireForKmip(AwsCall call, string id, EncryptionContext context)
     {
         var key = state.Key(new KeyName(call.Region, id)) ?? throw KmsErrors.NoKey(id);
-        call.IsAbout(key.Arn);
-        if (HasConditions(call, key))
+        call.AddResource(key.Arn);
+        if (NeedsConditionValues(call, key))
         {
             SetConditions(call, call.Operation, key.Record, context, alias: null);
         }
@@ -127,9 +127,9 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     /// <exception cref="AwsException">AccessDeniedException: the caller has no permission.</exception>
     public void Authorise(AwsCall call, string operation, KnownKey key, EncryptionContext? context, string? alias = null)
     {
-        call.IsAbout(key.Arn);
+        call.AddResource(key.Arn);
         GrantTokens.Check(call);
-        if (RefusalOf(call, operation, key, context, alias) is { } reason)
+        if (EvaluateAccess(call, operation, key, context, alias) is { } reason)
         {
             throw call.Rights.Denied(OperationRule.Of(operation).Action, key.Arn, reason);
         }
@@ -140,9 +140,9 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     /// <summary>Whether <see cref="Authorise"/> would succeed. For lists, which are not logged as a call about each of their keys.</summary>
     public bool Allows(AwsCall call, string operation, KnownKey key)
     {
-        if (HasConditions(call, key))
+        if (NeedsConditionValues(call, key))
         {
-            return RefusalOf(call, operation, key, context: null, alias: null) is null;
+            return EvaluateAccess(call, operation, key, context: null, alias: null) is null;
         }
 
         var decisions = Decide(call, OperationRule.Of(operation).Action, key);
@@ -167,7 +167,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
         var key = view.Key;
         var rule = OperationRule.Of(operation);
         var request = PolicyRequest.WithoutValues(rule.Action, key.Arn);
-        if (HasConditions(call, key))
+        if (NeedsConditionValues(call, key))
         {
             SetConditions(call, operation, key.Record, context, alias, view.Aliases);
             request = new PolicyRequest(request.Action, key.Arn, call.Rights.Context);
@@ -178,18 +178,18 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
             // The worst case is an empty context, which meets no grant's constraint. A null context skips that check.
             var assumesEmptyContext = outlook.IsWorst && rule.Usage == KeyKinds.EncryptDecrypt;
             var assumed = context ?? (assumesEmptyContext ? EncryptionContext.None : null);
-            var decisions = (call.Rights.Forecast(request, outlook), key.Policy.For(outlook).Decide(call.Caller, request));
+            var decisions = (call.Rights.Forecast(request, outlook), key.Policy.RewriteForForecast(outlook).Decide(call.Caller, request));
             return FindRefusal(call, operation, key, assumed, decisions, grants);
         };
     }
 
     /// <summary>Drops the operations that are certainly refused. All together cost about one forecast.</summary>
-    public OperationRule[] FindPossible(AwsCall call, OperationRule[] rules, KeyView view, Known known)
+    public OperationRule[] FindPossibleOperations(AwsCall call, OperationRule[] rules, KeyView view, Known known)
     {
         var key = view.Key;
         var outlook = new Outlook(known & ~Known.Alias) { IsForAllActions = true };
         var anyAction = PolicyRequest.WithoutValues(action: "", key.Arn);
-        if (HasConditions(call, key))
+        if (NeedsConditionValues(call, key))
         {
             SetConditions(call, "DescribeKey", key.Record, context: null, alias: null, view.Aliases);
             anyAction = new PolicyRequest(Action: "", key.Arn, call.Rights.Context);
@@ -197,7 +197,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
         }
 
         var decideOwn = call.Rights.PrepareForecasts(outlook);
-        var policy = key.Policy.For(outlook);
+        var policy = key.Policy.RewriteForForecast(outlook);
         return Array.FindAll(rules, rule =>
         {
             var request = anyAction with { Action = rule.Action };
@@ -208,7 +208,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     /// <summary>Returns a quick test that is false if the user certainly can't use a key for cryptography.</summary>
     public Predicate<KeyView> PrepareUseTest(AwsCall user, Known known)
     {
-        var call = user with { Rights = user.Rights.Of(user.Caller) };
+        var call = user with { Rights = user.Rights.ForCaller(user.Caller) };
         var outlook = new Outlook(known & ~Known.Alias) { IsForAllActions = true };
         var decideByCaller = call.Rights.PrepareForecasts(outlook with { IgnoresActions = true });
         return view =>
@@ -220,7 +220,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
                 return true;
             }
 
-            var policy = view.Key.Policy.For(outlook);
+            var policy = view.Key.Policy.RewriteForForecast(outlook);
             return Array.Exists(OperationRule.For(view.Key.Record), rule =>
                 rule.Usage is not null && IsAllowed(call, view.Key, Decision.NotAllowed, policy.Decide(call.Caller, anyAction with { Action = rule.Action }))
             );
@@ -230,31 +230,31 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     /// <summary>Whether a denial certainly keeps a KMIP client from an operation. See <see cref="RequireForKmip"/>.</summary>
     /// <param name="context">That of one object. Null stands for any object of any scope.</param>
     public bool IsDeniedToKmip(AwsCall call, string operation, KeyView view, EncryptionContext? context) =>
-        ForecastKmip(call, operation, view, context) is null;
+        FindOpenKmipDenials(call, operation, view, context) is null;
 
     /// <summary>Returns the denials that depend on the call, such as on its address. Returns null if a denial is certain.</summary>
-    public IEnumerable<string>? ForecastKmip(AwsCall call, string operation, KeyView view, EncryptionContext? context)
+    public IEnumerable<string>? FindOpenKmipDenials(AwsCall call, string operation, KeyView view, EncryptionContext? context)
     {
-        var outlook = new Outlook(KeyPermissions.Facts | Known.Session | (context is null ? Known.None : Known.EncryptionContext), $"kms:{operation}");
+        var outlook = new Outlook(KeyPermissions.KnownKeyFacts | Known.Session | (context is null ? Known.None : Known.EncryptionContext), $"kms:{operation}");
         SetConditions(call, operation, view.Key.Record, context, alias: null, view.Aliases);
         var request = new PolicyRequest(OperationRule.Of(operation).Action, view.Key.Arn, call.Rights.Context);
         var byCaller = call.Rights.Forecast(request.Action, request.Resource, outlook);
-        if (byCaller == Decision.Denied || view.Key.Policy.For(outlook).Decide(call.Caller, request).IsDenied)
+        if (byCaller == Decision.Denied || view.Key.Policy.RewriteForForecast(outlook).Decide(call.Caller, request).IsDenied)
         {
             return null;
         }
 
-        var ofCaller = call.Rights.DescribeOpen(outlook, request);
-        var ofKey = view.Key.Policy.DescribeOpen(call.Caller, outlook, request);
+        var ofCaller = call.Rights.DescribeUndecided(outlook, request);
+        var ofKey = view.Key.Policy.DescribeUndecided(call.Caller, outlook, request);
         return [.. ofCaller.Concat(ofKey).Where(KeyPermissions.IsDenial)];
     }
 
     // Sets the condition values and evaluates policies and grants. Returns why access is denied, or null.
-    private string? RefusalOf(AwsCall call, string operation, KnownKey key, EncryptionContext? context, string? alias)
+    private string? EvaluateAccess(AwsCall call, string operation, KnownKey key, EncryptionContext? context, string? alias)
     {
         // Operations without a key usage always get the values, because they may check further policies.
         var rule = OperationRule.Of(operation);
-        if (rule.Usage is null || HasConditions(call, key))
+        if (rule.Usage is null || NeedsConditionValues(call, key))
         {
             SetConditions(call, operation, key.Record, context, alias);
         }
@@ -326,13 +326,13 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
 
         if (operation is "DisableKey" or "ScheduleKeyDeletion")
         {
-            var timeUnused = time.GetUtcNow() - (uses.Of(state, key.Name)?.Time ?? key.Created);
+            var timeUnused = time.GetUtcNow() - (uses.FindLastUse(state, key.Name)?.Time ?? key.Created);
             call.Rights.Context["kms:TrailingDaysWithoutKeyUsage"] = [Math.Max(0, timeUnused.Days).ToString(CultureInfo.InvariantCulture)];
         }
     }
 
     // Whether a policy reads condition keys. If none does, their values need not be set.
-    private static bool HasConditions(AwsCall call, KnownKey key) => call.Rights.NeedsValues || key.Policy.NeedsValues;
+    private static bool NeedsConditionValues(AwsCall call, KnownKey key) => call.Rights.NeedsValues || key.Policy.NeedsValues;
 
     private static bool IsAllowed(AwsCall call, KnownKey key, Decision byCaller, ResourceDecision byKey) =>
         byKey.Allows(byCaller, key.Record.Account == call.Caller.AccountId);

@@ -61,13 +61,13 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
         return new(
             new KnownKey(key with { Tags = tags }),
             change.OptionalText("AddedAlias") is { } alias ? aliases.Add(alias) : aliases,
-            change["Grant"] is JsonObject grant ? grants.With(GrantOf(call, key, grant)) : grants
+            change["Grant"] is JsonObject grant ? grants.With(CreateProposedGrant(call, key, grant)) : grants
         );
     }
 
-    private static GrantRecord GrantOf(AwsCall call, KeyRecord key, JsonObject input)
+    private static GrantRecord CreateProposedGrant(AwsCall call, KeyRecord key, JsonObject input)
     {
-        var grantee = Partitions.Stored(input.Text("GranteePrincipal"));
+        var grantee = Partitions.ToStored(input.Text("GranteePrincipal"));
         var (equal, subset) = GrantConstraint.Read(input);
         return new(key.Region, key.Id, "proposed", grantee, input.Texts("Operations"), key.Account, default)
         {
@@ -115,7 +115,7 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
     }
 
     // Warns of ways to use the key that the list of permissions does not show.
-    private static IEnumerable<string> NotesOn(KeyRecord key, KeyPermission[] permissions)
+    private static IEnumerable<string> ListWarnings(KeyRecord key, KeyPermission[] permissions)
     {
         if (key.IsMultiRegion)
         {
@@ -129,12 +129,12 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
     }
 
     // Lists the operations that a role is permitted, but one of its named sessions is not.
-    private static IEnumerable<KeyPermission> FindExcepted(KeyPermission[] permissions, IEnumerable<Caller> sessions, string region)
+    private static IEnumerable<KeyPermission> FindDeniedToSessions(KeyPermission[] permissions, IEnumerable<Caller> sessions, string region)
     {
         var operationsOf = permissions.ToLookup(entry => entry.Principal, entry => entry.Operation);
         return from session in sessions
-            let name = Partitions.Shown(session.Arn, region)
-            from operation in operationsOf[Partitions.Shown(session.RoleArn!, region)].Except(operationsOf[name])
+            let name = Partitions.ToShown(session.Arn, region)
+            from operation in operationsOf[Partitions.ToShown(session.RoleArn!, region)].Except(operationsOf[name])
             select new KeyPermission(name, Excepted, operation, Conditions: "", Basis: "");
     }
 
@@ -143,20 +143,20 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
         var proposed = new KeyPermissions(call, access, next);
         var hasChange = !ReferenceEquals(current, next);
         var existing = hasChange ? new(call, access, current) : proposed;
-        var callers = call.Rights.CallersOf(current.Key.Record.Account, proposed.Named.Concat(existing.Named)).ToArray();
+        var callers = call.Rights.CallersOf(current.Key.Record.Account, proposed.NamedPrincipals.Concat(existing.NamedPrincipals)).ToArray();
         var page = call.Input.ContainsKey("Limit") ? AccessPage.Of(call, proposed, callers, OfClients(proposed)) : null;
         var sessions = (page?.Callers ?? callers).Where(entry => entry is { IsAnySession: false, Caller.RoleArn: not null }).Select(entry => entry.Caller);
-        var ownAccount = page is null ? OfOwnAccount(proposed) : [.. proposed.OfCallers(page.Callers, cancel), .. page.OfClients];
-        var otherAccounts = proposed.OfOtherAccounts().ToArray();
+        var ownAccount = page is null ? OfOwnAccount(proposed) : [.. proposed.ListForCallers(page.Callers, cancel), .. page.OfClients];
+        var otherAccounts = proposed.ListForOtherAccounts().ToArray();
         var report = new JsonObject
         {
             ["KeyArn"] = current.Key.Arn,
             ["KeyState"] = state.StateOf(current.Key.Record).ToString(),
-            ["Access"] = Show(WithoutSessionsLikeRoles(ownAccount).Concat(FindExcepted(ownAccount, sessions, call.Region))),
+            ["Access"] = Show(WithoutSessionsLikeRoles(ownAccount).Concat(FindDeniedToSessions(ownAccount, sessions, call.Region))),
             ["OtherAccounts"] = Show(otherAccounts),
             ["DeletedPrincipals"] = Members.Array(DeletedPrincipal.AllIn(call, next.Key.Record).Select(entry => entry.Show(call.Region))),
             ["IsPublic"] = next.Key.Policy.IsPublic,
-            ["Notes"] = Members.TextArray(NotesOn(current.Key.Record, ownAccount)),
+            ["Notes"] = Members.TextArray(ListWarnings(current.Key.Record, ownAccount)),
             ["MissingPermissions"] = Members.TextArray(lacking),
         };
         if (page is not null)
@@ -166,7 +166,7 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
 
         if (hasChange)
         {
-            KeyPermission[] before = [.. OfOwnAccount(existing), .. existing.OfOtherAccounts()];
+            KeyPermission[] before = [.. OfOwnAccount(existing), .. existing.ListForOtherAccounts()];
             KeyPermission[] after = [.. ownAccount, .. otherAccounts];
             report["Gains"] = Show(OnlyInFirst(after, before));
             report["Losses"] = Show(OnlyInFirst(before, after));
@@ -178,8 +178,8 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
 
         return report;
 
-        KeyPermission[] OfOwnAccount(KeyPermissions permissions) => [.. permissions.OfCallers(callers, cancel), .. OfClients(permissions)];
+        KeyPermission[] OfOwnAccount(KeyPermissions permissions) => [.. permissions.ListForCallers(callers, cancel), .. OfClients(permissions)];
 
-        KeyPermission[] OfClients(KeyPermissions permissions) => lacking.Contains("kms:ListKmipClients") ? [] : [.. permissions.OfKmipClients(state.Kmip)];
+        KeyPermission[] OfClients(KeyPermissions permissions) => lacking.Contains("kms:ListKmipClients") ? [] : [.. permissions.ListForKmipClients(state.Kmip)];
     }
 }

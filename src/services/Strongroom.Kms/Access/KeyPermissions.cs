@@ -9,57 +9,57 @@ internal sealed class KeyPermissions(AwsCall asking, KeyAccess access, KeyView v
 {
     private const string ByPolicies = "Policies";
     private const string ByGrant = "A grant";
-    public const Known Facts = Known.Arn | Known.Resource | Known.Alias;
+    public const Known KnownKeyFacts = Known.Arn | Known.Resource | Known.Alias;
     private readonly GrantSummary _grants = GrantSummary.Of(view.Grants);
     private readonly OperationRule[] _rules = OperationRule.For(view.Key.Record);
     private readonly KeyView _view = view with { Grants = GrantSummary.Of(view.Grants).Grants };
 
     /// <summary>The principals that the key's policy and grants name.</summary>
-    public IEnumerable<string> Named => Written.Principals.Concat(_view.Grants.ByGrantee.Keys);
+    public IEnumerable<string> NamedPrincipals => StoredPolicy.Principals.Concat(_view.Grants.ByGrantee.Keys);
 
     private KeyRecord Key => _view.Key.Record;
 
     // With the principals' ARNs in place of their ids.
-    private ResourcePolicy Written => ResourcePolicy.Parse(Key.Policy, ResourcePolicy.MaxKeyPolicyLength);
+    private ResourcePolicy StoredPolicy => ResourcePolicy.Parse(Key.Policy, ResourcePolicy.MaxKeyPolicyLength);
 
-    public List<KeyPermission> OfCallers(IEnumerable<(Caller Caller, bool IsAnySession)> callers, CancellationToken cancel)
+    public List<KeyPermission> ListForCallers(IEnumerable<(Caller Caller, bool IsAnySession)> callers, CancellationToken cancel)
     {
         List<KeyPermission> permissions = [];
         foreach (var (caller, isAnySession) in callers)
         {
             cancel.ThrowIfCancellationRequested();
-            var name = Shown(isAnySession ? caller.RoleArn! : caller.Arn);
-            var role = isAnySession || caller.RoleArn is null ? null : Shown(caller.RoleArn);
-            var unnamed = FindAll(caller, _rules, KnownOf(isAnySession));
+            var name = ArnInPartition(isAnySession ? caller.RoleArn! : caller.Arn);
+            var role = isAnySession || caller.RoleArn is null ? null : ArnInPartition(caller.RoleArn);
+            var unnamed = FindAll(caller, _rules, KnownRequestParts(isAnySession));
             permissions.AddRange(unnamed.Select(permission => permission with { Principal = name, Role = role }));
         }
 
         return permissions;
     }
 
-    /// <summary>Whether <see cref="OfCallers"/> would find a permission for this caller.</summary>
+    /// <summary>Whether <see cref="ListForCallers"/> would find a permission for this caller.</summary>
     public bool HasAny(Caller caller, bool isAnySession)
     {
-        var known = KnownOf(isAnySession);
-        return Array.Exists(access.FindPossible(CallOf(caller), _rules, _view, known), rule =>
+        var known = KnownRequestParts(isAnySession);
+        return Array.Exists(access.FindPossibleOperations(SimulateCall(caller), _rules, _view, known), rule =>
         {
-            var call = CallOf(caller);
+            var call = SimulateCall(caller);
             var outlook = new Outlook(known, rule.Action);
             bool IsPossible(string? alias) => access.Forecast(call, rule.Operation, _view, alias, outlook) is null;
-            return NamesFor(call, rule).Any(IsPossible) && LimitOf(call, rule, ByPolicies) is not null;
+            return KeyNamesToTry(call, rule).Any(IsPossible) && DescribeExtraLimit(call, rule, ByPolicies) is not null;
         });
     }
 
-    public IEnumerable<KeyPermission> OfUse(Caller caller, bool isAnySession) =>
-        FindAll(caller, Array.FindAll(_rules, rule => rule.Usage is not null), KnownOf(isAnySession));
+    public IEnumerable<KeyPermission> FindCryptoPermissions(Caller caller, bool isAnySession) =>
+        FindAll(caller, Array.FindAll(_rules, rule => rule.Usage is not null), KnownRequestParts(isAnySession));
 
-    public bool Administers(Caller caller, bool isAnySession) => Find(caller, OperationRule.Of("PutKeyPolicy"), KnownOf(isAnySession)) is not null;
+    public bool Administers(Caller caller, bool isAnySession) => Find(caller, OperationRule.Of("PutKeyPolicy"), KnownRequestParts(isAnySession)) is not null;
 
     /// <summary>Lists the most that callers of other accounts could get. Their own policies decide the rest, and are not shown.</summary>
-    public IEnumerable<KeyPermission> OfOtherAccounts()
+    public IEnumerable<KeyPermission> ListForOtherAccounts()
     {
         var deleted = DeletedPrincipal.AllIn(asking, Key).Select(entry => entry.Written).ToHashSet();
-        var written = Written;
+        var written = StoredPolicy;
         var actions = OperationRule.For(Key).Where(rule => rule.OtherAccounts).Select(rule => rule.Action);
         var byPolicy =
             from access in written.FindOutsiders(Key.Account, actions, _view.Key.Arn)
@@ -72,14 +72,14 @@ internal sealed class KeyPermissions(AwsCall asking, KeyAccess access, KeyView v
             where grant.GranteeId is null || grant.GranteeId == asking.Rights.IdOf(grant.Grantee)
             let constraints = _grants.ConstraintsOf(grant)
             let denials = written.DenialsForOutsiders(Key.Account, $"kms:{grant.Operations[0]}", _view.Key.Arn)
-            select Permission(Shown(grant.Grantee), ByGrant, grant.Operations[0], constraints.Words, constraints.Hash, denials);
+            select Permission(ArnInPartition(grant.Grantee), ByGrant, grant.Operations[0], constraints.Words, constraints.Hash, denials);
         return byPolicy.Concat(byGrants).Distinct();
 
         // The basis includes the deleted principals that a denial names. If a new principal gets such a name, saving
         // the policy makes the denial apply to it.
         KeyPermission Permission(string principal, string through, string operation, string words, string basis, string denials)
         {
-            var facts = string.Join(", ", FactsFor(basis + denials));
+            var facts = string.Join(", ", DescribeAliasesAndTags(basis + denials));
             var deniedDeleted = string.Join(',', deleted.Where(name => denials.Contains(name, StringComparison.Ordinal)).Order(StringComparer.Ordinal));
             var conditions = facts is "" ? words : $"{words} (the key has {facts})".TrimStart();
             return new(principal, through, operation, conditions, basis + denials + facts + deniedDeleted);
@@ -87,7 +87,7 @@ internal sealed class KeyPermissions(AwsCall asking, KeyAccess access, KeyView v
     }
 
     // The key's aliases and tags that the conditions can read.
-    private IEnumerable<string> FactsFor(string conditions)
+    private IEnumerable<string> DescribeAliasesAndTags(string conditions)
     {
         if (conditions.Contains("Alias", StringComparison.OrdinalIgnoreCase))
         {
@@ -104,18 +104,18 @@ internal sealed class KeyPermissions(AwsCall asking, KeyAccess access, KeyView v
     }
 
     /// <summary>KMIP clients create objects under their own key, and decrypt their scope's objects.</summary>
-    public IEnumerable<KeyPermission> OfKmipClients(Kmip.KmipIndex kmip)
+    public IEnumerable<KeyPermission> ListForKmipClients(Kmip.KmipIndex kmip)
     {
         var clients = kmip.Clients.Where(client => (client.Account, client.Region) == (Key.Account, Key.Region) && client.HasUser(asking)).ToArray();
         var scopes = clients is [] ? [] : kmip.Objects.Where(stored => stored.Key == Key.Id).Select(stored => stored.Scope).ToHashSet();
         return from client in clients
             from operation in OperationsOf(client)
-            let call = CallOf(new(client.Account, client.UserArn, client.UserId))
-            let outlook = new Outlook(Facts | Known.Session, $"kms:{operation}")
+            let call = SimulateCall(new(client.Account, client.UserArn, client.UserId))
+            let outlook = new Outlook(KnownKeyFacts | Known.Session, $"kms:{operation}")
             where !access.IsDeniedToKmip(call, operation, _view, context: null)
-            let denials = OpenConditions(call, outlook).SelectMany(source => source).Where(IsDenial)
+            let denials = DescribeUndecided(call, outlook).SelectMany(source => source).Where(IsDenial)
             let words = string.Join("; ", denials.Prepend($"only for the KMIP objects of the scope {client.Scope}, as the user's policies allow"))
-            select new KeyPermission(Shown(client.UserArn), $"The KMIP client {client.Name}", operation, words, client.Name + words);
+            select new KeyPermission(ArnInPartition(client.UserArn), $"The KMIP client {client.Name}", operation, words, client.Name + words);
 
         string[] OperationsOf(Kmip.KmipClient client)
         {
@@ -130,11 +130,11 @@ internal sealed class KeyPermissions(AwsCall asking, KeyAccess access, KeyView v
 
     public static bool IsDenial(string words) => words.StartsWith("not ", StringComparison.Ordinal);
 
-    private static Known KnownOf(bool isAnySession) => isAnySession ? Facts : Facts | Known.Session;
+    private static Known KnownRequestParts(bool isAnySession) => isAnySession ? KnownKeyFacts : KnownKeyFacts | Known.Session;
 
     private IEnumerable<KeyPermission> FindAll(Caller caller, OperationRule[] rules, Known known)
     {
-        var possible = access.FindPossible(CallOf(caller), rules, _view, known);
+        var possible = access.FindPossibleOperations(SimulateCall(caller), rules, _view, known);
         return possible.Select(rule => Find(caller, rule, known)).OfType<KeyPermission>();
     }
 
@@ -142,13 +142,13 @@ internal sealed class KeyPermissions(AwsCall asking, KeyAccess access, KeyView v
     private KeyPermission? Find(Caller caller, OperationRule rule, Known known)
     {
         // Each operation needs a call of its own, because it leaves values of condition keys there.
-        var call = CallOf(caller);
-        var names = NamesFor(call, rule);
+        var call = SimulateCall(caller);
+        var names = KeyNamesToTry(call, rule);
         var allowed = names
             .Select(name => (Name: name ?? "its id", Permission: FindForName(call, rule, name, known)))
             .Where(naming => naming.Permission is not null)
             .ToArray();
-        if (allowed is [] || LimitOf(call, rule, allowed[0].Permission!.Through) is not { } limit)
+        if (allowed is [] || DescribeExtraLimit(call, rule, allowed[0].Permission!.Through) is not { } limit)
         {
             return null;
         }
@@ -188,19 +188,19 @@ internal sealed class KeyPermissions(AwsCall asking, KeyAccess access, KeyView v
         var needsCondition = !Allows(_view.Grants, worst with { IgnoresOpenDenials = true });
         string[] grantees = [call.Caller.Arn, call.Caller.PrincipalArn, $"arn:aws:iam::{Key.Account}:root"];
         var constraints = grantees
-            .SelectMany(_view.Grants.Of)
+            .SelectMany(_view.Grants.ForGrantee)
             .Where(grant => needsCondition && rule.Usage is not null && grant.Operations[0] == rule.Operation && GrantRules.IsFor(grant, call.Caller))
             .Select(_grants.ConstraintsOf)
             .Distinct()
             .ToArray();
-        var openConditions = Array.ConvertAll(OpenConditions(call, best), source => Array.FindAll(source, words => needsCondition || IsDenial(words)));
+        var openConditions = Array.ConvertAll(DescribeUndecided(call, best), source => Array.FindAll(source, words => needsCondition || IsDenial(words)));
 
         // The decisions are not shown. They only go into the basis, by which two permissions are compared.
         var request = new PolicyRequest(rule.Action, _view.Key.Arn, call.Rights.Context);
         Outlook[] outlooks = needsCondition ? [best, worst with { IgnoresOpenDenials = true }] : [];
         var decisions =
             from outlook in outlooks
-            select $"{call.Rights.Forecast(request.Action, request.Resource, outlook)} {_view.Key.Policy.For(outlook).Decide(call.Caller, request)}";
+            select $"{call.Rights.Forecast(request.Action, request.Resource, outlook)} {_view.Key.Policy.RewriteForForecast(outlook).Decide(call.Caller, request)}";
         var shown = openConditions
             .SelectMany(source => source)
             .Concat(constraints.Select(grant => grant.Words))
@@ -214,11 +214,11 @@ internal sealed class KeyPermissions(AwsCall asking, KeyAccess access, KeyView v
     }
 
     // The names to try: null for the key's id, and its aliases if conditions could tell them apart.
-    private string?[] NamesFor(AwsCall call, OperationRule rule) =>
+    private string?[] KeyNamesToTry(AwsCall call, OperationRule rule) =>
         rule.TakesAlias && (call.Rights.NeedsValues || _view.Key.Policy.NeedsValues) ? [null, .. _view.Aliases] : [null];
 
     // Describes an operation's extra check besides the key's policy. Empty: none applies. Null: it always fails.
-    private string? LimitOf(AwsCall call, OperationRule rule, string through)
+    private string? DescribeExtraLimit(AwsCall call, OperationRule rule, string through)
     {
         if (rule.Operation == "CreateGrant" && through == ByGrant)
         {
@@ -234,21 +234,21 @@ internal sealed class KeyPermissions(AwsCall asking, KeyAccess access, KeyView v
 
         bool AllowsAliases(bool isWorst) =>
             asking
-                .Rights.Of(call.Caller)
+                .Rights.ForCaller(call.Caller)
                 .Forecast(rule.Action, AliasRecord.ArnOf(Key.Region, Key.Account, "alias/any"), new Outlook(Known.None, rule.Action, isWorst))
             == Decision.Allowed;
     }
 
     // Returns two lists: for the caller's policies, and for the key's. A forecast must have set the condition values.
-    private string[][] OpenConditions(AwsCall call, Outlook outlook)
+    private string[][] DescribeUndecided(AwsCall call, Outlook outlook)
     {
         var request = new PolicyRequest(outlook.Action!, _view.Key.Arn, call.Rights.Context);
-        var ofCaller = call.Rights.DescribeOpen(outlook, request).Distinct().Order(StringComparer.Ordinal).ToArray();
-        var ofKey = _view.Key.Policy.DescribeOpen(call.Caller, outlook, request).Distinct();
+        var ofCaller = call.Rights.DescribeUndecided(outlook, request).Distinct().Order(StringComparer.Ordinal).ToArray();
+        var ofKey = _view.Key.Policy.DescribeUndecided(call.Caller, outlook, request).Distinct();
         return [ofCaller, [.. ofKey.Order(StringComparer.Ordinal)]];
     }
 
-    private AwsCall CallOf(Caller caller) => new(Operation: "", [], caller, asking.Region, RequestId: "") { Rights = asking.Rights.Of(caller) };
+    private AwsCall SimulateCall(Caller caller) => new(Operation: "", [], caller, asking.Region, RequestId: "") { Rights = asking.Rights.ForCaller(caller) };
 
-    private string Shown(string arn) => Partitions.Shown(arn, asking.Region);
+    private string ArnInPartition(string arn) => Partitions.ToShown(arn, asking.Region);
 }

@@ -15,19 +15,19 @@ internal static class KeyPolicies
     {
         if (call.Input.OptionalText("Policy") is not { } document)
         {
-            return key with { Policy = DefaultKeyPolicy.Of(key.Account, key.Region), PrincipalIds = [] };
+            return key with { Policy = DefaultKeyPolicy.Create(key.Account, key.Region), PrincipalIds = [] };
         }
 
         var policy = Read(document);
-        if (policy.FindDenialOfOthers(key.Arn, key.IsMultiRegion) is { } uselessDenial)
+        if (policy.FindMisdirectedDenial(key.Arn, key.IsMultiRegion) is { } uselessDenial)
         {
-            throw KmsErrors.Policy($"The policy's {uselessDenial}.");
+            throw KmsErrors.MalformedPolicy($"The policy's {uselessDenial}.");
         }
 
-        var ids = Bind(call, key, policy);
+        var ids = FindPrincipalIds(call, key, policy);
         if (!call.Input.Flag("BypassPolicyLockoutSafetyCheck") && !CanChange(call, key, policy))
         {
-            throw KmsErrors.Policy("The new key policy will not allow you to update the key policy in the future.");
+            throw KmsErrors.MalformedPolicy("The new key policy will not allow you to update the key policy in the future.");
         }
 
         return key with
@@ -39,7 +39,7 @@ internal static class KeyPolicies
 
     /// <summary>Describes the first statements that can never apply. A policy of many keys is named once.</summary>
     public static string[] FindIdleStatements(KmsState state) =>
-        [.. DescribeFindings(state, key => key.Policy.FindIdleStatements()), .. FindDenialsOfOthers(state).Take(100)];
+        [.. DescribeFindings(state, key => key.Policy.FindIneffective()), .. FindMisdirectedDenials(state).Take(100)];
 
     /// <summary>Describes the first policies that would be refused as new ones, or that an earlier release read differently.</summary>
     public static string[] FindOutdated(KmsState state) =>
@@ -62,10 +62,10 @@ internal static class KeyPolicies
     }
 
     // Finds Deny statements that miss their own key. The same policy can cover one key and miss its replica.
-    private static IEnumerable<string> FindDenialsOfOthers(KmsState state) =>
+    private static IEnumerable<string> FindMisdirectedDenials(KmsState state) =>
         from key in state.Keys
         where key.Record.Policy.Contains("Deny", StringComparison.Ordinal)
-        let found = key.Policy.FindDenialOfOthers(key.Arn)
+        let found = key.Policy.FindMisdirectedDenial(key.Arn)
         where found is not null
         select $"the policy of {key.Arn}: {found}";
 
@@ -79,21 +79,21 @@ internal static class KeyPolicies
     {
         if (ResourcePolicy.LengthOf(document) > ResourcePolicy.MaxKeyPolicyLength)
         {
-            throw KmsErrors.Limit($"The key policy has more than {ResourcePolicy.MaxKeyPolicyLength} characters, white space not counted.");
+            throw KmsErrors.LimitExceeded($"The key policy has more than {ResourcePolicy.MaxKeyPolicyLength} characters, white space not counted.");
         }
 
         try
         {
-            return ResourcePolicy.Parse(document, ResourcePolicy.MaxKeyPolicyLength).RequireNew("kms");
+            return ResourcePolicy.Parse(document, ResourcePolicy.MaxKeyPolicyLength).RequireValidAsNew("kms");
         }
         catch (PolicyException malformed)
         {
-            throw KmsErrors.Policy(malformed.Message);
+            throw KmsErrors.MalformedPolicy(malformed.Message);
         }
     }
 
     // Returns the unique ids of the policy's principals. A changed policy may keep the ids of deleted ones.
-    private static Dictionary<string, string> Bind(AwsCall call, KeyRecord key, ResourcePolicy policy)
+    private static Dictionary<string, string> FindPrincipalIds(AwsCall call, KeyRecord key, ResourcePolicy policy)
     {
         var deleted = call.Operation is "PutKeyPolicy" or "ReplaceKeyPolicy" or "DescribeKeyAccess" ? DeletedPrincipal.AllIn(call, key) : [];
         try
@@ -103,7 +103,7 @@ internal static class KeyPolicies
         catch (PolicyException unknown)
         {
             // Programs search for AWS's sentence.
-            throw KmsErrors.Policy($"Policy contains a statement with one or more invalid principals. {unknown.Message}");
+            throw KmsErrors.MalformedPolicy($"Policy contains a statement with one or more invalid principals. {unknown.Message}");
         }
     }
 }

@@ -66,7 +66,7 @@ internal sealed record KmsKeyReference(string Account, string? Id, string? Alias
     }
 
     /// <summary>Whether this text can be the id of a seeded key, which only test deployments have.</summary>
-    public static bool IsName(string? text) =>
+    public static bool IsSeededKeyName(string? text) =>
         text is { Length: > 0 and <= 256 }
         && !text.Any(char.IsControl)
         && !text.StartsWith(AliasPrefix, StringComparison.Ordinal)

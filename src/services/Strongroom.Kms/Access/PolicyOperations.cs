@@ -34,7 +34,7 @@ internal sealed class PolicyOperations(RecordStore records, KeyAccess access, Ke
     public async Task<JsonObject> ReplaceAsync(AwsCall call, CancellationToken cancel)
     {
         var key = access.RequireWithoutPolicy(call).Record;
-        call.IsAbout(key.Arn);
+        call.AddResource(key.Arn);
         RequestConditions.AddRequest(call, call.Operation);
         RequestConditions.AddKey(call, key);
         call.Rights.Require("kms:ReplaceKeyPolicy", key.Arn);
@@ -60,7 +60,7 @@ internal sealed class PolicyOperations(RecordStore records, KeyAccess access, Ke
         {
             if (StatementOf(newest, wanted, isShort) != statement)
             {
-                throw KmsErrors.State(key.Arn, "changed by somebody else: its policy is not the one that the admins wanted to replace");
+                throw KmsErrors.KeyInState(key.Arn, "changed by somebody else: its policy is not the one that the admins wanted to replace");
             }
 
             return WithPolicyOf(wanted, newest);
@@ -83,7 +83,7 @@ internal sealed class PolicyOperations(RecordStore records, KeyAccess access, Ke
     public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
     {
         access.Require(call);
-        return Task.FromResult(Paging.Of(call, "PolicyNames", 100, [KeyPolicies.Name], name => name, name => name));
+        return Task.FromResult(Paging.CreatePage(call, "PolicyNames", 100, [KeyPolicies.Name], name => name, name => name));
     }
 
     private static void CheckName(AwsCall call)

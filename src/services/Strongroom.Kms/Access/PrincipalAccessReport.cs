@@ -38,7 +38,7 @@ internal sealed class PrincipalAccessReport(KmsState state, KeyAccess access)
         var seesAliases = call.Rights.Decide("kms:ListAliases", "*") == Decision.Allowed;
         var hasClients = state.Kmip.Clients.Any(client => client.UserId == caller.UserId);
         var seesClients = call.Rights.Decide("kms:ListKmipClients", "*") == Decision.Allowed;
-        var all = state.IndexOf(call.Region, account).Keys.Copy().Select(state.Now).ToArray();
+        var all = state.IndexOf(call.Region, account).Keys.Copy().Select(state.WithoutExpired).ToArray();
         var visible = Array.FindAll(all, key => access.AllowsReport(call, key));
 
         // Only MaxChecked keys are checked, so those that name the principal come first.
@@ -75,11 +75,11 @@ internal sealed class PrincipalAccessReport(KmsState state, KeyAccess access)
         KeyPermission[] FindPermissions(KeyView view, bool isNamed)
         {
             var permissions = new KeyPermissions(call, access, view);
-            var callers = isNamed ? call.Rights.CallersOf(account, permissions.Named).Where(IsPrincipal) : [principal];
-            var ofClients = hasClients && seesClients ? permissions.OfKmipClients(state.Kmip) : [];
+            var callers = isNamed ? call.Rights.CallersOf(account, permissions.NamedPrincipals).Where(IsPrincipal) : [principal];
+            var ofClients = hasClients && seesClients ? permissions.ListForKmipClients(state.Kmip) : [];
             return KeyAccessReport.WithoutSessionsLikeRoles([
-                .. permissions.OfCallers(callers, cancel),
-                .. ofClients.Where(entry => entry.Principal == Partitions.Shown(caller.Arn, call.Region)),
+                .. permissions.ListForCallers(callers, cancel),
+                .. ofClients.Where(entry => entry.Principal == Partitions.ToShown(caller.Arn, call.Region)),
             ]);
         }
     }

@@ -7,13 +7,13 @@ namespace Strongroom.Kms.Access;
 /// <summary>Sets the values of KMS's condition keys for policies.</summary>
 internal static class RequestConditions
 {
-    private const string TagOfKey = "aws:ResourceTag/";
-    private const string EntryOfContext = "kms:EncryptionContext:";
+    private const string ResourceTagPrefix = "aws:ResourceTag/";
+    private const string ContextEntryPrefix = "kms:EncryptionContext:";
     private static readonly string[] False = ["false"];
-    private static readonly string[] Principals = ["kms:GranteePrincipal", "kms:RetiringPrincipal"];
+    private static readonly string[] PrincipalConditions = ["kms:GranteePrincipal", "kms:RetiringPrincipal"];
 
     // Members of requests, and the condition keys that get their values.
-    private static readonly FrozenDictionary<string, string> Members = new Dictionary<string, string>
+    private static readonly FrozenDictionary<string, string> ConditionOfMember = new Dictionary<string, string>
     {
         ["EncryptionAlgorithm"] = "kms:EncryptionAlgorithm",
         ["SigningAlgorithm"] = "kms:SigningAlgorithm",
@@ -54,7 +54,7 @@ internal static class RequestConditions
     }.ToFrozenDictionary(StringComparer.Ordinal);
 
     // Condition keys whose values belong to one KMS key and its data.
-    private static readonly string[] OfOneKey =
+    private static readonly string[] PerKeyConditions =
     [
         "kms:RequestAlias",
         "kms:ResourceAliases",
@@ -72,14 +72,14 @@ internal static class RequestConditions
             return;
         }
 
-        foreach (var name in OfOneKey)
+        foreach (var name in PerKeyConditions)
         {
             context.Remove(name);
         }
 
         foreach (var name in context.Keys)
         {
-            if (name.StartsWith(TagOfKey, StringComparison.Ordinal) || name.StartsWith(EntryOfContext, StringComparison.Ordinal))
+            if (name.StartsWith(ResourceTagPrefix, StringComparison.Ordinal) || name.StartsWith(ContextEntryPrefix, StringComparison.Ordinal))
             {
                 context.Remove(name);
             }
@@ -93,19 +93,19 @@ internal static class RequestConditions
         var context = call.Rights.Context;
         foreach (var (member, value) in call.Input)
         {
-            if (Members.TryGetValue(member, out var key))
+            if (ConditionOfMember.TryGetValue(member, out var key))
             {
                 context[key] = value is JsonArray items ? [.. items.Select(item => TextOf(item!))] : [TextOf(value!)];
             }
         }
 
         // Rewrites ARNs to the region's partition, so that a caller can't avoid a condition by naming another one.
-        var principalKeys = operation == "CreateGrant" ? Principals : [];
+        var principalKeys = operation == "CreateGrant" ? PrincipalConditions : [];
         foreach (var key in principalKeys)
         {
             if (context.GetValueOrDefault(key) is [var arn])
             {
-                context[key] = [Partitions.Shown(Partitions.Stored(arn), call.Region)];
+                context[key] = [Partitions.ToShown(Partitions.ToStored(arn), call.Region)];
             }
         }
 
@@ -128,7 +128,7 @@ internal static class RequestConditions
 
         if (call.Input["Constraints"] is JsonObject constraints)
         {
-            context["kms:GrantConstraintType"] = [.. GrantConstraint.Of(constraints).Select(constraint => constraint.Key)];
+            context["kms:GrantConstraintType"] = [.. GrantConstraint.ListEffective(constraints).Select(constraint => constraint.Key)];
             var entries = constraints.Select(pair => pair.Value).OfType<JsonObject>().SelectMany(pairs => pairs);
             AddContext(call, [.. entries.Select(entry => KeyValuePair.Create(entry.Key, TextOf(entry.Value!)))]);
         }
@@ -138,7 +138,7 @@ internal static class RequestConditions
             context["aws:TagKeys"] = [.. tags.Select(tag => tag!.AsObject().Text("TagKey"))];
             foreach (var tag in tags.Select(tag => tag!.AsObject()))
             {
-                call.Rights.AddNamed($"aws:RequestTag/{tag.Text("TagKey")}", tag.Text("TagValue"));
+                call.Rights.AddConditionValue($"aws:RequestTag/{tag.Text("TagKey")}", tag.Text("TagValue"));
             }
         }
     }
@@ -166,7 +166,7 @@ internal static class RequestConditions
 
         foreach (var tag in key.Tags)
         {
-            call.Rights.AddNamed(TagOfKey + tag.Key, tag.Value);
+            call.Rights.AddConditionValue(ResourceTagPrefix + tag.Key, tag.Value);
         }
     }
 
@@ -181,7 +181,7 @@ internal static class RequestConditions
         call.Rights.Context["kms:EncryptionContextKeys"] = [.. entries.Select(entry => entry.Key)];
         foreach (var (name, value) in entries)
         {
-            call.Rights.AddNamed(EntryOfContext + name, value);
+            call.Rights.AddConditionValue(ContextEntryPrefix + name, value);
         }
     }
 

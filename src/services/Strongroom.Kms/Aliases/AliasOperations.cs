@@ -81,7 +81,7 @@ internal sealed class AliasOperations(RecordStore records, KmsState state, KeyAc
         if (call.Input.ContainsKey("KeyId"))
         {
             var names = state.AliasesOf(access.RequireWithoutPolicy(call).Record.Name).Order(StringComparer.Ordinal);
-            return Task.FromResult(Paging.Of(call, "Aliases", 50, names, name => name, name => Show(region, account, name)!, most: 100));
+            return Task.FromResult(Paging.CreatePage(call, "Aliases", 50, names, name => name, name => DescribeAlias(region, account, name)!, most: 100));
         }
 
         // Returns the next names in order. The aliases of AWS services are listed even while they have no key.
@@ -93,11 +93,11 @@ internal sealed class AliasOperations(RecordStore records, KmsState state, KeyAc
             return [.. stored.Union(later).Order(StringComparer.Ordinal).Take(most)];
         }
 
-        return Task.FromResult(Paging.Of(call, "Aliases", 50, Next, name => Show(region, account, name), most: 100));
+        return Task.FromResult(Paging.CreatePage(call, "Aliases", 50, Next, name => DescribeAlias(region, account, name), most: 100));
     }
 
     // Returns null for an unknown alias. An AWS service's alias is described even before its key exists.
-    private JsonObject? Show(string region, string account, string name)
+    private JsonObject? DescribeAlias(string region, string account, string name)
     {
         if (state.Alias(region, account, name) is { } alias)
         {
@@ -127,7 +127,7 @@ internal sealed class AliasOperations(RecordStore records, KmsState state, KeyAc
             var aliases = set.State.AliasesOf(key.Name);
             if (aliases.Count >= MaxPerKey && !aliases.Contains(alias.Name))
             {
-                throw KmsErrors.Limit($"A key has at most {MaxPerKey} aliases.");
+                throw KmsErrors.LimitExceeded($"A key has at most {MaxPerKey} aliases.");
             }
 
             set.Put(alias);

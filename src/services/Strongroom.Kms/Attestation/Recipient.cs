@@ -13,5 +13,5 @@ internal sealed class Recipient(Func<PublicKey> prove)
     public PublicKey Key => _key ??= prove();
 
     /// <exception cref="AwsException">The document is refused, or this server has no root certificate to verify it.</exception>
-    public void Prove() => _ = Key;
+    public void VerifyAttestation() => _ = Key;
 }

@@ -15,7 +15,7 @@ internal sealed class Recipients(string? authorities, TimeProvider time)
     /// Returns the program for which the answer is encrypted, if the request names one. Policies can compare the measurements in the
     /// program's document. The document itself is verified only after the caller has got permission for the request.
     /// </summary>
-    public Recipient? Of(AwsCall call)
+    public Recipient? FindRecipient(AwsCall call)
     {
         if (call.Input["Recipient"] is not JsonObject recipient)
         {
@@ -39,11 +39,11 @@ internal sealed class Recipients(string? authorities, TimeProvider time)
     }
 
     /// <summary>Encrypts the plaintext as CMS EnvelopedData, with RSAES-OAEP-SHA-256 and AES-256-CBC.</summary>
-    public static void Seal(JsonObject answer, PublicKey recipient)
+    public static void EncryptAnswer(JsonObject answer, PublicKey recipient)
     {
         var plaintextMember = Plaintexts.Names.FirstOrDefault(answer.ContainsKey) ?? throw new InvalidOperationException("The answer has nothing to encrypt.");
         var secret = answer.Blob(plaintextMember)!;
-        using var certificate = CertificateOf(recipient);
+        using var certificate = WrapInCertificate(recipient);
         var envelope = new EnvelopedCms(new ContentInfo(secret), new AlgorithmIdentifier(new Oid(Aes256Cbc)));
         envelope.Encrypt(new CmsRecipient(SubjectIdentifierType.SubjectKeyIdentifier, certificate, RSAEncryptionPadding.OaepSHA256));
         CryptographicOperations.ZeroMemory(secret);
@@ -73,7 +73,7 @@ internal sealed class Recipients(string? authorities, TimeProvider time)
     }
 
     // The library accepts recipients only as certificates. The message contains nothing of this certificate except for the key's identifier.
-    private static X509Certificate2 CertificateOf(PublicKey key)
+    private static X509Certificate2 WrapInCertificate(PublicKey key)
     {
         var name = new X500DistinguishedName("CN=recipient");
         var request = new CertificateRequest(name, key, HashAlgorithmName.SHA256);

@@ -6,7 +6,7 @@ namespace Strongroom.Kms.BackgroundWork;
 internal sealed class KeyReset(RecordStore records, LastUses uses)
 {
     /// <returns>False if the KMS has custom key stores or KMIP clients. Then nothing is deleted.</returns>
-    public async Task<bool> TryAsync(CancellationToken cancel)
+    public async Task<bool> TryDeleteAllAsync(CancellationToken cancel)
     {
         var state = records.State;
         if (state.Stores.Any() || state.Kmip.Clients.Count > 0)
@@ -14,7 +14,7 @@ internal sealed class KeyReset(RecordStore records, LastUses uses)
             return false;
         }
 
-        uses.Forget();
+        uses.DiscardUnwritten();
         KeyName[] keys = [.. state.Keys.Select(key => key.Record.Name)];
         string[] paths =
         [

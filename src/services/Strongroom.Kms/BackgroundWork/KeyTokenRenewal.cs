@@ -56,13 +56,13 @@ internal sealed class KeyTokenRenewal(
 
         // Refuse material of older epochs from now on. Then read all material that was written until now.
         records.OldestEpoch = newestEpoch;
-        await records.LookAsync();
-        var oldestEpoch = await ReportAsync(newestEpoch, cancel);
+        await records.ReadNewestAsync();
+        var oldestEpoch = await ReportOldestEpochAsync(newestEpoch, cancel);
         var isRetryDue = (oldestEpoch < newestEpoch || _refused.Length > 0) && time.GetElapsedTime(_lastAttempt.When) >= RetryAfter;
         if (isAsked || newestEpoch != _lastAttempt.Epoch || isRetryDue)
         {
             var refused = new List<Refused>();
-            foreach (var keys in Batches(KeysWithTokens()))
+            foreach (var keys in SplitIntoBatches(KeysWithTokens()))
             {
                 await RenewAsync(keys, refused, cancel);
             }
@@ -71,7 +71,7 @@ internal sealed class KeyTokenRenewal(
             _refused = [.. refused];
             if (oldestEpoch < newestEpoch)
             {
-                await ReportAsync(newestEpoch, cancel);
+                await ReportOldestEpochAsync(newestEpoch, cancel);
             }
 
             check.Answer(UnusableKeys(), isAsked);
@@ -79,15 +79,15 @@ internal sealed class KeyTokenRenewal(
     }
 
     // Tells the HSMs the oldest epoch that a record needs, and returns it.
-    private async Task<ulong> ReportAsync(ulong newest, CancellationToken cancel)
+    private async Task<ulong> ReportOldestEpochAsync(ulong newest, CancellationToken cancel)
     {
-        var keys = KeysWithTokens().Where(key => !KeyDeletion.IsOver(key, passed));
+        var keys = KeysWithTokens().Where(key => !KeyDeletion.IsWaitOver(key, passed));
         var materials = keys.SelectMany(key => key.Materials).Where(material => material.IsThere);
         var oldestOfKeys = materials.Select(material => Sealer.EpochOf(material.Token)).Append(newest).Min();
         var oldest = Math.Min(oldestOfKeys, rotation.OldestNeeded);
 
         // A key that was set aside may be restored, and its epoch is unknown. Without a new report, the HSMs keep what the last one needed.
-        if (!setAside.HasKey(() => state.Deployment.Records))
+        if (!setAside.HasKeyRecord(() => state.Deployment.Records))
         {
             await fleet.KeepFromAsync(oldest, cancel);
         }
@@ -111,7 +111,7 @@ internal sealed class KeyTokenRenewal(
     // A key in a customer's cluster has no token. Its label is stored instead.
     private static bool HasTokens(KeyRecord key) => key.Origin != KeyRecord.InCluster && Array.Exists(key.Materials, material => material.IsThere);
 
-    private static IEnumerable<List<KeyRecord>> Batches(IEnumerable<KeyRecord> keys)
+    private static IEnumerable<List<KeyRecord>> SplitIntoBatches(IEnumerable<KeyRecord> keys)
     {
         var batch = new List<KeyRecord>();
         var bytes = 0;
@@ -158,7 +158,7 @@ internal sealed class KeyTokenRenewal(
                 {
                     renewed[(key.Name, material.Id)] = token.Token.ToArray();
                 }
-                else if (state.Key(key.Name)?.Record is { } current && !KeyDeletion.IsOver(current, passed))
+                else if (state.Key(key.Name)?.Record is { } current && !KeyDeletion.IsWaitOver(current, passed))
                 {
                     refused.Add(new Refused(key, material.Token, token.Cause));
                     log.NotRenewed(key.Arn, token.Cause);

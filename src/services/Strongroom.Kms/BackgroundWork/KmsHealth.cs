@@ -16,7 +16,7 @@ internal sealed class KmsHealth(RecordStore records, KmsState state, KeyFleet fl
     {
         try
         {
-            await records.LookAsync().WaitAsync(cancel);
+            await records.ReadNewestAsync().WaitAsync(cancel);
         }
         catch (AwsException unreadable)
         {
@@ -45,7 +45,7 @@ internal sealed class KmsHealth(RecordStore records, KmsState state, KeyFleet fl
         {
             try
             {
-                var connected = await connections.OfAsync(store.Place, store.Id, cancel);
+                var connected = await connections.GetOrOpenAsync(store.Place, store.Id, cancel);
                 await connected.CheckHealthAsync(cancel);
                 return connected is ClusterKeyStore cluster ? await FindLostKeyAsync(store, cluster, cancel) : null;
             }
@@ -68,7 +68,7 @@ internal sealed class KmsHealth(RecordStore records, KmsState state, KeyFleet fl
     // The cluster's admins can delete a key without asking the KMS. A database would notice that only at its next start.
     private async Task<string?> FindLostKeyAsync(KeyStoreRecord store, ClusterKeyStore cluster, CancellationToken cancel)
     {
-        foreach (var key in Databases.NeededKeys.In(state).Where(key => key.Store == store.Id))
+        foreach (var key in Databases.NeededKeys.ListKnown(state).Where(key => key.Store == store.Id))
         {
             if (!await cluster.HasKeyAsync(key, cancel))
             {
@@ -84,7 +84,7 @@ internal sealed class KmsHealth(RecordStore records, KmsState state, KeyFleet fl
     {
         try
         {
-            trail.Promise(EventBytes).Dispose();
+            trail.Reserve(EventBytes).Dispose();
             return Directory.Exists(trail.Folder) ? null : $"the folder {trail.Folder} is gone";
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)

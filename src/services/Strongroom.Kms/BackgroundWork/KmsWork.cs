@@ -32,8 +32,8 @@ internal sealed class KmsWork(
 {
     private const int GrantsPerCommit = 100;
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan LookForRequest = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan RetryRequest = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RequestPollInterval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan RequestRetryPause = TimeSpan.FromSeconds(5);
 
     // A server that shares its records needs an HSM to write them, and the HSMs may have stopped first.
     private static readonly TimeSpan MaxLastWrite = TimeSpan.FromSeconds(3);
@@ -41,7 +41,7 @@ internal sealed class KmsWork(
     private readonly Lock _starting = new();
     private Task _newestRun = Task.CompletedTask;
 
-    public int Keys => state.KeyCount;
+    public int KeyCount => state.KeyCount;
 
     /// <inheritdoc cref="KeyTokenRenewal.Trouble"/>
     public string? Trouble => renewal.Trouble;
@@ -50,10 +50,11 @@ internal sealed class KmsWork(
     {
         await Background.RepeatAsync(Interval, time, DoDueAsync, stop);
         using var deadline = new CancellationTokenSource(records.IsShared ? MaxLastWrite : Timeout.InfiniteTimeSpan);
-        await TryAsync("last uses", () => uses.WriteAsync(records, deadline.Token));
+        await RunOrLogFailureAsync("last uses", () => uses.WriteAsync(records, deadline.Token));
     }
 
-    public Task AnswerRequestsAsync(CancellationToken stop) => Background.RepeatAfterPauseAsync(LookForRequest, TimeProvider.System, AnswerRequestAsync, stop);
+    public Task AnswerRequestsAsync(CancellationToken stop) =>
+        Background.RepeatAfterPauseAsync(RequestPollInterval, TimeProvider.System, AnswerRequestAsync, stop);
 
     /// <summary>Runs after all earlier calls have ended. Two runs at once would compress the same file of the trail.</summary>
     public Task DoDueAsync(CancellationToken cancel)
@@ -70,7 +71,7 @@ internal sealed class KmsWork(
         if (check.IsAsked)
         {
             await DoDueAsync(cancel);
-            var pause = check.IsAsked ? RetryRequest : TimeSpan.Zero; // A request that is still open is retried later.
+            var pause = check.IsAsked ? RequestRetryPause : TimeSpan.Zero; // A request that is still open is retried later.
             await Background.PauseAsync(pause, TimeProvider.System, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -80,32 +81,32 @@ internal sealed class KmsWork(
         await earlier.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         passed.Look(); // Updates the record of how much time has really passed.
         var isAsked = check.IsAsked;
-        await TryAsync("deletions that the HSMs know of", () => deletions.CompareAsync(isAsked, cancel));
+        await RunOrLogFailureAsync("deletions that the HSMs know of", () => deletions.CompareAsync(isAsked, cancel));
         var now = time.GetUtcNow();
         foreach (var key in state.Keys.Select(known => known.Record))
         {
             if (key.DeletionWait is not null)
             {
-                await TryAsync(key.Arn, () => AdvanceDeletionAsync(key, cancel));
+                await RunOrLogFailureAsync(key.Arn, () => AdvanceDeletionAsync(key, cancel));
             }
             else if (key.Materials.FirstOrDefault(IsExpired) is { } expired)
             {
-                await TryAsync(key.Arn, () => events.RunAsync("DeleteExpiredKeyMaterial", key, () => ExpireAsync(key, expired, cancel)));
+                await RunOrLogFailureAsync(key.Arn, () => events.RunAsync("DeleteExpiredKeyMaterial", key, () => ExpireAsync(key, expired, cancel)));
             }
             else if (key.NextRotation <= now && KeyStates.Of(key) == KeyState.Enabled && (key.IsPrimary || !key.IsMultiRegion))
             {
-                await TryAsync(key.Arn, () => rotating.RotateAsync(key, Guid.NewGuid().ToString(), isOnDemand: false, cancel));
+                await RunOrLogFailureAsync(key.Arn, () => rotating.RotateAsync(key, Guid.NewGuid().ToString(), isOnDemand: false, cancel));
             }
         }
 
         foreach (var due in state.Kmip.Objects.Where(stored => !cancel.IsCancellationRequested && IsDeletionDue(stored, now)))
         {
             Task<JsonObject?> DeleteDueAsync() => records.ChangeAsync(set => DeleteObject(set, due), cancel);
-            await TryAsync(due.Arn, () => events.RunAsync("DeleteKmipObject", due, DeleteDueAsync));
+            await RunOrLogFailureAsync(due.Arn, () => events.RunAsync("DeleteKmipObject", due, DeleteDueAsync));
         }
 
-        await TryAsync("new domain key of the HSMs", () => renewal.RunAsync(isAsked, cancel));
-        await TryAsync("last uses", () => uses.WriteAsync(records, cancel));
+        await RunOrLogFailureAsync("new domain key of the HSMs", () => renewal.RunAsync(isAsked, cancel));
+        await RunOrLogFailureAsync("last uses", () => uses.WriteAsync(records, cancel));
     }
 
     private bool IsDeletionDue(KmipObject stored, DateTimeOffset now) =>
@@ -135,7 +136,7 @@ internal sealed class KmsWork(
         KeyRecord Expire(KeyRecord old)
         {
             hasExpired = old.Materials.Any(other => other.Id == expired.Id && other.ValidTo == expired.ValidTo);
-            return hasExpired ? old.Without(expired.Id) : old;
+            return hasExpired ? old.WithoutMaterial(expired.Id) : old;
         }
     }
 
@@ -143,7 +144,7 @@ internal sealed class KmsWork(
     // and deletes the key once its waiting period is over.
     private async Task AdvanceDeletionAsync(KeyRecord key, CancellationToken cancel)
     {
-        if (NeededKeys.IsEndingTooEarly(state, key) && !KeyDeletion.IsOver(key, passed))
+        if (NeededKeys.IsEndingTooEarly(state, key) && !KeyDeletion.IsWaitOver(key, passed))
         {
             await events.RunAsync("CancelKeyDeletion", key, async () =>
             {
@@ -153,8 +154,8 @@ internal sealed class KmsWork(
             return;
         }
 
-        await deletions.TellAsync(key, cancel);
-        if (!KeyDeletion.IsOver(key, passed))
+        await deletions.InformHsmsAsync(key, cancel);
+        if (!KeyDeletion.IsWaitOver(key, passed))
         {
             return;
         }
@@ -162,8 +163,8 @@ internal sealed class KmsWork(
         if (key.Store is not null && state.IsAvailable(key))
         {
             await records.RequirePermission(cancel);
-            var keyStore = await connections.OfAsync(key, cancel);
-            await keyStore.EndKeyAsync(key, cancel);
+            var keyStore = await connections.GetOrOpenAsync(key, cancel);
+            await keyStore.DeleteKeyAsync(key, cancel);
         }
         else if (key.IsUnmade && state.Store(key.StorePlace) is not null)
         {
@@ -225,7 +226,7 @@ internal sealed class KmsWork(
         return key with { ReplicaRegions = remainingRegions, Deletion = beginsWait ? now.AddDays(key.DeletionWait!.Value) : key.Deletion };
     }
 
-    private async Task TryAsync(string subject, Func<Task> work)
+    private async Task RunOrLogFailureAsync(string subject, Func<Task> work)
     {
         try
         {

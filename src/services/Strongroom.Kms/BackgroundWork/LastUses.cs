@@ -11,9 +11,9 @@ internal sealed class LastUses(TimeProvider time)
 
     public void Add(AwsCall call, KnownKey key) => _unwritten[key.Record.Name] = new(call.Operation, time.GetUtcNow(), call.RequestId, Event: call.RequestId);
 
-    public LastUse? Of(KmsState state, KeyName key) => _unwritten.GetValueOrDefault(key) ?? state.LastUseOf(key);
+    public LastUse? FindLastUse(KmsState state, KeyName key) => _unwritten.GetValueOrDefault(key) ?? state.LastUseOf(key);
 
-    public void Forget() => _unwritten.Clear();
+    public void DiscardUnwritten() => _unwritten.Clear();
 
     public async Task WriteAsync(RecordStore store, CancellationToken cancel)
     {

@@ -96,7 +96,7 @@ internal sealed class MetadataKeyRotation(KmsSetup setup, KeyFleet fleet, Metada
         var instructions = await fleet.FollowRotationAsync(records.Epoch, cancel);
         if (records.Epoch < instructions.Reached)
         {
-            await records.LookAsync();
+            await records.ReadNewestAsync();
         }
 
         // If they are still older, a withdrawn server may have written them. Re-encrypting would make them valid.

@@ -17,16 +17,16 @@ internal sealed class AgreementOperations(KeyAccess access, KeyFleet fleet, Last
     public async Task<JsonObject> DeriveAsync(AwsCall call, CancellationToken cancel)
     {
         var key = access.Require(call);
-        var algorithm = UseRequest.AlgorithmOf(call, key, "KeyAgreementAlgorithm");
-        var point = PointOf(call.Input.Blob("PublicKey")!, key.Record.Spec);
-        var secret = await fleet.UseAsync(UseRequest.Current(call, key), Wire.Use.Derive, algorithm, isDigest: false, point, cancel);
+        var algorithm = UseRequest.RequireAlgorithm(call, key, "KeyAgreementAlgorithm");
+        var point = ReadPeerPoint(call.Input.Blob("PublicKey")!, key.Record.Spec);
+        var secret = await fleet.UseAsync(UseRequest.CurrentMaterial(call, key), Wire.Use.Derive, algorithm, isDigest: false, point, cancel);
         using var clearedOnExit = new ClearedBytes(secret);
-        UseRequest.EndDryRun(call);
+        UseRequest.ThrowIfDryRun(call);
         uses.Add(call, key);
         return new JsonObject
         {
             ["KeyId"] = key.Arn,
-            ["SharedSecret"] = Plaintexts.Move(secret),
+            ["SharedSecret"] = Plaintexts.MoveToJson(secret),
             ["KeyAgreementAlgorithm"] = algorithm,
             ["KeyOrigin"] = key.Record.Origin,
         };
@@ -35,14 +35,14 @@ internal sealed class AgreementOperations(KeyAccess access, KeyFleet fleet, Last
     public async Task<JsonObject> EncapsulateAsync(AwsCall call, CancellationToken cancel)
     {
         var key = access.Require(call);
-        var algorithm = UseRequest.AlgorithmOf(call, key, "EncapsulationAlgorithm");
-        UseRequest.EndDryRun(call);
-        var output = await fleet.UseAsync(UseRequest.Current(call, key), Wire.Use.Encapsulate, algorithm, isDigest: false, Array.Empty<byte>(), cancel);
+        var algorithm = UseRequest.RequireAlgorithm(call, key, "EncapsulationAlgorithm");
+        UseRequest.ThrowIfDryRun(call);
+        var output = await fleet.UseAsync(UseRequest.CurrentMaterial(call, key), Wire.Use.Encapsulate, algorithm, isDigest: false, Array.Empty<byte>(), cancel);
         uses.Add(call, key);
         return new JsonObject
         {
             ["KeyId"] = key.Arn,
-            ["SharedSecret"] = Plaintexts.Move(output[^SecretSize..]),
+            ["SharedSecret"] = Plaintexts.MoveToJson(output[^SecretSize..]),
             ["SharedSecretCiphertextBlob"] = Convert.ToBase64String(output.Span[..^SecretSize]),
             ["EncapsulationAlgorithm"] = algorithm,
         };
@@ -51,23 +51,23 @@ internal sealed class AgreementOperations(KeyAccess access, KeyFleet fleet, Last
     public async Task<JsonObject> DecapsulateAsync(AwsCall call, CancellationToken cancel)
     {
         var key = access.Require(call);
-        var algorithm = UseRequest.AlgorithmOf(call, key, "EncapsulationAlgorithm");
-        var current = UseRequest.Current(call, key);
+        var algorithm = UseRequest.RequireAlgorithm(call, key, "EncapsulationAlgorithm");
+        var current = UseRequest.CurrentMaterial(call, key);
         var ciphertext = call.Input.Blob("SharedSecretCiphertextBlob");
         var secret = await fleet.UseAsync(current, Wire.Use.Decapsulate, algorithm, isDigest: false, ciphertext, cancel);
         using var clearedOnExit = new ClearedBytes(secret);
-        UseRequest.EndDryRun(call);
+        UseRequest.ThrowIfDryRun(call);
         uses.Add(call, key);
         return new JsonObject
         {
             ["KeyId"] = key.Arn,
-            ["SharedSecret"] = Plaintexts.Move(secret),
+            ["SharedSecret"] = Plaintexts.MoveToJson(secret),
             ["EncapsulationAlgorithm"] = algorithm,
         };
     }
 
     // The other party's key must be on the same curve. The HSM checks that the point is on the curve.
-    private static byte[] PointOf(byte[] publicKey, string spec)
+    private static byte[] ReadPeerPoint(byte[] publicKey, string spec)
     {
         try
         {

@@ -7,40 +7,40 @@ namespace Strongroom.Kms.CryptoOperations;
 internal sealed record CiphertextName(string Key, string Material)
 {
     /// <summary>The length of this beginning in bytes.</summary>
-    public const int Size = MaterialAt + MaterialSize;
+    public const int Size = MaterialOffset + MaterialSize;
 
     /// <summary>The formats: encrypted by the KMS's HSMs, a customer's cluster, or the HSMs and then a proxy.</summary>
     public const byte InHsms = 1;
     public const byte InCluster = 2;
     public const byte BehindProxy = 3;
 
-    private const int IdAt = 2;
-    private const int MaterialAt = 18;
+    private const int IdOffset = 2;
+    private const int MaterialOffset = 18;
     private const int MaterialSize = 32;
-    private const int IvAndTag = 28;
-    private const int Salt = 32;
-    private const string MultiRegion = "mrk-";
+    private const int IvAndTagSize = 28;
+    private const int SaltSize = 32;
+    private const string MultiRegionPrefix = "mrk-";
 
     /// <returns>Null if the data is not a ciphertext of this KMS.</returns>
     public static CiphertextName? Read(ReadOnlySpan<byte> ciphertext)
     {
-        var minLength = Size + IvAndTag + (ciphertext is [InHsms, ..] ? Salt : 0);
+        var minLength = Size + IvAndTagSize + (ciphertext is [InHsms, ..] ? SaltSize : 0);
         if (ciphertext.Length < minLength || ciphertext is not [InHsms or InCluster or BehindProxy, 0 or 1, ..])
         {
             return null;
         }
 
         var isMultiRegion = ciphertext[1] == 1;
-        var keyGuid = new Guid(ciphertext.Slice(IdAt, MaterialAt - IdAt), bigEndian: true);
-        var key = isMultiRegion ? $"{MultiRegion}{keyGuid:N}" : keyGuid.ToString("D");
-        return new CiphertextName(key, Convert.ToHexStringLower(ciphertext.Slice(MaterialAt, MaterialSize)));
+        var keyGuid = new Guid(ciphertext.Slice(IdOffset, MaterialOffset - IdOffset), bigEndian: true);
+        var key = isMultiRegion ? $"{MultiRegionPrefix}{keyGuid:N}" : keyGuid.ToString("D");
+        return new CiphertextName(key, Convert.ToHexStringLower(ciphertext.Slice(MaterialOffset, MaterialSize)));
     }
 
     /// <summary>Returns the beginning of a ciphertext that the KMS assembles itself.</summary>
     public static byte[] Write(byte format, string key, string material)
     {
-        var isMultiRegion = key.StartsWith(MultiRegion, StringComparison.Ordinal);
-        var id = Guid.Parse(isMultiRegion ? key[MultiRegion.Length..] : key).ToByteArray(bigEndian: true);
+        var isMultiRegion = key.StartsWith(MultiRegionPrefix, StringComparison.Ordinal);
+        var id = Guid.Parse(isMultiRegion ? key[MultiRegionPrefix.Length..] : key).ToByteArray(bigEndian: true);
         return [format, isMultiRegion ? (byte)1 : (byte)0, .. id, .. Convert.FromHexString(material)];
     }
 }

@@ -21,16 +21,16 @@ internal sealed class DataKeyOperations(
         call.Proof?.Invoke(); // Verifies the recipient's attestation document, if there is one.
         var length = call.Input.Number("NumberOfBytes") ?? throw KmsErrors.Invalid("NumberOfBytes is required.");
         var generation = call.Input.OptionalText("CustomKeyStoreId") is { } id
-            ? DrawInAsync(KeyStoreOperations.Find(state, call, id), length, cancel)
-            : fleet.DrawRandomAsync(length, cancel);
-        return new JsonObject { ["Plaintext"] = Plaintexts.Move(await generation) };
+            ? GenerateInStoreAsync(KeyStoreOperations.RequireInAccount(state, call, id), length, cancel)
+            : fleet.GenerateRandomAsync(length, cancel);
+        return new JsonObject { ["Plaintext"] = Plaintexts.MoveToJson(await generation) };
     }
 
-    private async Task<ReadOnlyMemory<byte>> DrawInAsync(KeyStoreRecord store, int length, CancellationToken cancel)
+    private async Task<ReadOnlyMemory<byte>> GenerateInStoreAsync(KeyStoreRecord store, int length, CancellationToken cancel)
     {
         KeyStoreOperations.RequireConnected(store);
-        var keyStore = await connections.OfAsync(store.Place, store.Id, cancel);
-        return await keyStore.DrawAsync(length, cancel);
+        var keyStore = await connections.GetOrOpenAsync(store.Place, store.Id, cancel);
+        return await keyStore.GenerateRandomAsync(length, cancel);
     }
 
     public async Task<JsonObject> GenerateAsync(AwsCall call, CancellationToken cancel)
@@ -44,13 +44,13 @@ internal sealed class DataKeyOperations(
             (null, { } bytes) => bytes,
             _ => throw KmsErrors.Invalid("Please specify either number of bytes or key spec."),
         };
-        UseRequest.EndDryRun(call);
-        var (ciphertext, plaintext) = await symmetric.DrawAsync(UseRequest.Current(call, key), context.Canonical, length, reveal, cancel);
+        UseRequest.ThrowIfDryRun(call);
+        var (ciphertext, plaintext) = await symmetric.GenerateDataKeyAsync(UseRequest.CurrentMaterial(call, key), context.Canonical, length, reveal, cancel);
         uses.Add(call, key);
         var answer = new JsonObject
         {
             ["CiphertextBlob"] = Convert.ToBase64String(ciphertext.Span),
-            ["Plaintext"] = reveal ? Plaintexts.Move(plaintext) : null,
+            ["Plaintext"] = reveal ? Plaintexts.MoveToJson(plaintext) : null,
             ["KeyId"] = key.Arn,
             ["KeyMaterialId"] = key.Record.ShownId(key.Record.Current),
         };
@@ -64,7 +64,7 @@ internal sealed class DataKeyOperations(
         var spec = call.Input.Text("KeyPairSpec");
         if (key.Record.Store is not null)
         {
-            throw KmsErrors.Origin(key.Arn, key.Record.Origin);
+            throw KmsErrors.WrongOrigin(key.Arn, key.Record.Origin);
         }
 
         if (spec == "SM2")
@@ -72,13 +72,13 @@ internal sealed class DataKeyOperations(
             throw KmsErrors.Unsupported("KeyPairSpec SM2 is not supported in this region.");
         }
 
-        UseRequest.EndDryRun(call);
-        var pair = await fleet.DrawPairAsync(UseRequest.Current(call, key), context.Canonical, spec, reveal, cancel);
+        UseRequest.ThrowIfDryRun(call);
+        var pair = await fleet.GenerateDataKeyPairAsync(UseRequest.CurrentMaterial(call, key), context.Canonical, spec, reveal, cancel);
         uses.Add(call, key);
         var answer = new JsonObject
         {
             ["PrivateKeyCiphertextBlob"] = Convert.ToBase64String(pair.Ciphertext.Span),
-            ["PrivateKeyPlaintext"] = reveal ? Plaintexts.Move(pair.Plaintext) : null,
+            ["PrivateKeyPlaintext"] = reveal ? Plaintexts.MoveToJson(pair.Plaintext) : null,
             ["PublicKey"] = Convert.ToBase64String(pair.PublicKey.Span),
             ["KeyId"] = key.Arn,
             ["KeyPairSpec"] = spec,
@@ -91,6 +91,6 @@ internal sealed class DataKeyOperations(
     {
         var context = EncryptionContext.Read(call.Input);
         var key = access.Require(call, context);
-        return key.Record.Spec == KeyKinds.Symmetric ? (key, context) : throw KmsErrors.Algorithm(KeyKinds.Symmetric, key.Record.Spec);
+        return key.Record.Spec == KeyKinds.Symmetric ? (key, context) : throw KmsErrors.WrongAlgorithm(KeyKinds.Symmetric, key.Record.Spec);
     }
 }

@@ -8,14 +8,14 @@ namespace Strongroom.Kms.CryptoOperations;
 /// <param name="Algorithm">The algorithm with which the data was encrypted. Empty if the caller only checks its permissions. Then nothing is decrypted.</param>
 internal sealed record Decryption(KnownKey Key, Material? Material, string Algorithm, EncryptionContext Context, byte[] Ciphertext)
 {
-    private const string Unknown =
+    private const string UnknownKeyMessage =
         "The ciphertext refers to a customer master key that does not exist, does not exist in this region, or you are not allowed to access.";
 
     /// <summary>The materials to try if <see cref="Material"/> does not decrypt the ciphertext.</summary>
-    private Material[] Others { get; init; } = [];
+    private Material[] OtherMaterials { get; init; } = [];
 
     /// <summary>Decrypts with each possible material until one fits. Returns that material too.</summary>
-    public async Task<(ReadOnlyMemory<byte> Result, Material? Material)> RunAsync(Func<Decryption, Task<ReadOnlyMemory<byte>>> decrypt)
+    public async Task<(ReadOnlyMemory<byte> Result, Material? Material)> TryEachMaterialAsync(Func<Decryption, Task<ReadOnlyMemory<byte>>> decrypt)
     {
         var attempt = this;
         while (true)
@@ -24,18 +24,18 @@ internal sealed record Decryption(KnownKey Key, Material? Material, string Algor
             {
                 return (await decrypt(attempt), attempt.Material);
             }
-            catch (AwsException refused) when (attempt.Others.Length > 0 && refused.Code == KmsErrors.InvalidCiphertext.Code)
+            catch (AwsException refused) when (attempt.OtherMaterials.Length > 0 && refused.Code == KmsErrors.InvalidCiphertext.Code)
             {
-                attempt = attempt with { Material = attempt.Others[0], Others = attempt.Others[1..] };
+                attempt = attempt with { Material = attempt.OtherMaterials[0], OtherMaterials = attempt.OtherMaterials[1..] };
             }
         }
     }
 
-    public KeyFleet.Sealed Sealed(AwsCall call) => new(call, Key.Record, Material ?? Key.Record.Current!);
+    public KeyFleet.Sealed ToSealedKey(AwsCall call) => new(call, Key.Record, Material ?? Key.Record.Current!);
 
     /// <summary>Returns the key with which a request decrypts, for conditions that compare keys; null if the key can't be found.</summary>
     /// <param name="prefix">The beginning of the members' names: empty or Source.</param>
-    public static KnownKey? KeyOf(KeyAccess access, KmsState state, AwsCall call, string prefix)
+    public static KnownKey? FindKey(KeyAccess access, KmsState state, AwsCall call, string prefix)
     {
         if (call.Input.OptionalText($"{prefix}KeyId") is { } keyId)
         {
@@ -49,13 +49,13 @@ internal sealed record Decryption(KnownKey Key, Material? Material, string Algor
     /// <summary>Finds the key and checks that the caller can decrypt with it.</summary>
     /// <param name="operation">Decrypt or ReEncryptFrom.</param>
     /// <param name="prefix">The beginning of the members' names: empty or Source.</param>
-    public static Decryption Begin(KeyAccess access, KmsState state, AwsCall call, string operation, string prefix)
+    public static Decryption Authorise(KeyAccess access, KmsState state, AwsCall call, string operation, string prefix)
     {
         var context = EncryptionContext.Read(call.Input, $"{prefix}EncryptionContext");
         var keyId = call.Input.OptionalText($"{prefix}KeyId");
         if (call.Input.Flag("DryRun") && call.Input.Texts("DryRunModifiers").Contains("IGNORE_CIPHERTEXT"))
         {
-            keyId ??= KeyOf(access, state, call, prefix)?.Arn ?? throw KmsErrors.Invalid($"{prefix}KeyId is required if the ciphertext is ignored.");
+            keyId ??= FindKey(access, state, call, prefix)?.Arn ?? throw KmsErrors.Invalid($"{prefix}KeyId is required if the ciphertext is ignored.");
             return new Decryption(access.Require(call, operation, keyId, context), Material: null, Algorithm: "", context, []);
         }
 
@@ -72,7 +72,7 @@ internal sealed record Decryption(KnownKey Key, Material? Material, string Algor
                 throw KmsErrors.Invalid("EncryptionContext is not supported with asymmetric algorithms.");
             }
 
-            algorithm = UseRequest.AlgorithmOf(call, asymmetric, $"{prefix}EncryptionAlgorithm");
+            algorithm = UseRequest.RequireAlgorithm(call, asymmetric, $"{prefix}EncryptionAlgorithm");
             return new Decryption(asymmetric, Material: null, algorithm, context, ciphertext);
         }
 
@@ -82,9 +82,9 @@ internal sealed record Decryption(KnownKey Key, Material? Material, string Algor
             throw KmsErrors.InvalidCiphertext;
         }
 
-        keyId ??= state.Key(new KeyName(call.Region, header!.Key))?.Arn ?? throw new AwsException("AccessDeniedException", Unknown);
+        keyId ??= state.Key(new KeyName(call.Region, header!.Key))?.Arn ?? throw new AwsException("AccessDeniedException", UnknownKeyMessage);
         var key = access.Require(call, operation, keyId, context, header?.Key);
-        _ = UseRequest.AlgorithmOf(call, key, $"{prefix}EncryptionAlgorithm"); // Refuses an asymmetric key.
+        _ = UseRequest.RequireAlgorithm(call, key, $"{prefix}EncryptionAlgorithm"); // Refuses an asymmetric key.
         if (Array.Find(key.Record.Materials, material => material.Id == header?.Material) is { } namedMaterial)
         {
             return new Decryption(key, namedMaterial, algorithm, context, ciphertext);
@@ -94,7 +94,7 @@ internal sealed record Decryption(KnownKey Key, Material? Material, string Algor
         var mayBeFromOtherDeployment = header is not null && key.Record.Store is null && (key.Record.Origin == KeyRecord.Imported || access.IsForTests);
         var candidates = mayBeFromOtherDeployment ? Array.FindAll(key.Record.Materials, material => material is { IsThere: true, IsPending: false }) : [];
         return candidates is [var first, .. var others]
-            ? new Decryption(key, first, algorithm, context, ciphertext) { Others = others }
+            ? new Decryption(key, first, algorithm, context, ciphertext) { OtherMaterials = others }
             : throw KmsErrors.InvalidCiphertext;
     }
 }

@@ -13,10 +13,10 @@ internal sealed class EncryptionOperations(KmsState state, KeyAccess access, Key
     {
         var context = EncryptionContext.Read(call.Input);
         var key = access.Require(call, context);
-        var algorithm = UseRequest.AlgorithmOf(call, key, "EncryptionAlgorithm");
+        var algorithm = UseRequest.RequireAlgorithm(call, key, "EncryptionAlgorithm");
         var plaintext = call.Input.Blob("Plaintext")!;
         CheckLength(key, algorithm, plaintext.Length, context);
-        UseRequest.EndDryRun(call);
+        UseRequest.ThrowIfDryRun(call);
         var ciphertext = await EncryptAsync(call, key, algorithm, context, plaintext, cancel);
         uses.Add(call, key);
         return new JsonObject
@@ -29,16 +29,16 @@ internal sealed class EncryptionOperations(KmsState state, KeyAccess access, Key
 
     public async Task<JsonObject> DecryptAsync(AwsCall call, CancellationToken cancel)
     {
-        var source = Decryption.Begin(access, state, call, call.Operation, prefix: "");
+        var source = Decryption.Authorise(access, state, call, call.Operation, prefix: "");
         EndIfOnlyPermissionCheck(source);
-        var (plaintext, material) = await source.RunAsync(attempt => DecryptAsync(call, attempt, cancel));
+        var (plaintext, material) = await source.TryEachMaterialAsync(attempt => DecryptAsync(call, attempt, cancel));
         using var clearedOnExit = new ClearedBytes(plaintext);
-        UseRequest.EndDryRun(call);
+        UseRequest.ThrowIfDryRun(call);
         uses.Add(call, source.Key);
         var answer = new JsonObject
         {
             ["KeyId"] = source.Key.Arn,
-            ["Plaintext"] = Plaintexts.Move(plaintext),
+            ["Plaintext"] = Plaintexts.MoveToJson(plaintext),
             ["EncryptionAlgorithm"] = source.Algorithm,
             ["KeyMaterialId"] = source.Key.Record.ShownId(material),
         };
@@ -47,16 +47,16 @@ internal sealed class EncryptionOperations(KmsState state, KeyAccess access, Key
 
     public async Task<JsonObject> ReEncryptAsync(AwsCall call, CancellationToken cancel)
     {
-        var sourceKey = Decryption.KeyOf(access, state, call, "Source");
+        var sourceKey = Decryption.FindKey(access, state, call, "Source");
         var isSameKey = sourceKey is not null && sourceKey.Arn == access.Find(call, call.Input.Text("DestinationKeyId"))?.Arn;
         call.Rights.Context["kms:ReEncryptOnSameKey"] = [isSameKey ? "true" : "false"];
-        var source = Decryption.Begin(access, state, call, "ReEncryptFrom", "Source");
+        var source = Decryption.Authorise(access, state, call, "ReEncryptFrom", "Source");
         var context = EncryptionContext.Read(call.Input, "DestinationEncryptionContext");
         var key = access.Require(call, "ReEncryptTo", call.Input.Text("DestinationKeyId"), context);
-        var algorithm = UseRequest.AlgorithmOf(call, key, "DestinationEncryptionAlgorithm");
+        var algorithm = UseRequest.RequireAlgorithm(call, key, "DestinationEncryptionAlgorithm");
         EndIfOnlyPermissionCheck(source);
-        var (ciphertext, material) = await source.RunAsync(attempt => ReEncryptAsync(call, attempt, key, algorithm, context, cancel));
-        UseRequest.EndDryRun(call);
+        var (ciphertext, material) = await source.TryEachMaterialAsync(attempt => ReEncryptAsync(call, attempt, key, algorithm, context, cancel));
+        UseRequest.ThrowIfDryRun(call);
         uses.Add(call, source.Key);
         uses.Add(call, key);
         var answer = new JsonObject
@@ -91,8 +91,15 @@ internal sealed class EncryptionOperations(KmsState state, KeyAccess access, Key
     {
         if (source.Algorithm == KeyKinds.Symmetric && algorithm == KeyKinds.Symmetric)
         {
-            var destination = UseRequest.Current(call, key);
-            return await symmetric.ReEncryptAsync(source.Sealed(call), source.Context.Canonical, source.Ciphertext, destination, context.Canonical, cancel);
+            var destination = UseRequest.CurrentMaterial(call, key);
+            return await symmetric.ReEncryptAsync(
+                source.ToSealedKey(call),
+                source.Context.Canonical,
+                source.Ciphertext,
+                destination,
+                context.Canonical,
+                cancel
+            );
         }
 
         using var plaintext = new ClearedBytes(await DecryptAsync(call, source, cancel));
@@ -111,19 +118,19 @@ internal sealed class EncryptionOperations(KmsState state, KeyAccess access, Key
     {
         if (algorithm != KeyKinds.Symmetric)
         {
-            return fleet.UseAsync(UseRequest.Current(call, key), Wire.Use.Encrypt, algorithm, isDigest: false, plaintext, cancel);
+            return fleet.UseAsync(UseRequest.CurrentMaterial(call, key), Wire.Use.Encrypt, algorithm, isDigest: false, plaintext, cancel);
         }
 
         // `symmetric` handles both cases, but calling the fleet directly saves a task in the most frequent one.
         return key.Record.Store is null
-            ? fleet.EncryptAsync(UseRequest.Current(call, key), context.Canonical, plaintext, cancel)
-            : symmetric.EncryptAsync(UseRequest.Current(call, key), context.Canonical, plaintext, cancel);
+            ? fleet.EncryptAsync(UseRequest.CurrentMaterial(call, key), context.Canonical, plaintext, cancel)
+            : symmetric.EncryptAsync(UseRequest.CurrentMaterial(call, key), context.Canonical, plaintext, cancel);
     }
 
     private Task<ReadOnlyMemory<byte>> DecryptAsync(AwsCall call, Decryption source, CancellationToken cancel) =>
         source.Algorithm == KeyKinds.Symmetric
-            ? symmetric.DecryptAsync(source.Sealed(call), source.Context.Canonical, source.Ciphertext, cancel)
-            : fleet.UseAsync(source.Sealed(call), Wire.Use.Decrypt, source.Algorithm, isDigest: false, source.Ciphertext, cancel);
+            ? symmetric.DecryptAsync(source.ToSealedKey(call), source.Context.Canonical, source.Ciphertext, cancel)
+            : fleet.UseAsync(source.ToSealedKey(call), Wire.Use.Decrypt, source.Algorithm, isDigest: false, source.Ciphertext, cancel);
 
     // RFC 8017, 7.1.1: The maximum length for OAEP is the length of the modulus, minus twice the length of the hash, minus 2 bytes.
     private static void CheckLength(KnownKey key, string algorithm, int length, EncryptionContext context)

@@ -12,7 +12,9 @@ internal static class PssSalt
         using var rsa = RSA.Create();
         rsa.ImportSubjectPublicKeyInfo(publicKey, out _);
         var key = rsa.ExportParameters(includePrivateParameters: false);
-        var unpadded = BigInteger.ModPow(Number(signature), Number(key.Exponent), Number(key.Modulus)).ToByteArray(isUnsigned: true, isBigEndian: true);
+        var unpadded = BigInteger
+            .ModPow(ToInteger(signature), ToInteger(key.Exponent), ToInteger(key.Modulus))
+            .ToByteArray(isUnsigned: true, isBigEndian: true);
         byte[] encodedMessage = [.. new byte[key.Modulus!.Length - unpadded.Length], .. unpadded];
         var hash = new HashAlgorithmName("SHA" + algorithm[^3..]);
         var hashSize = CryptographicOperations.HashData(hash, ReadOnlySpan<byte>.Empty).Length;
@@ -24,5 +26,5 @@ internal static class PssSalt
         return isPssEncoding && block.AsSpan().TrimStart((byte)0) is [1, .. var salt] && salt.Length != hashSize;
     }
 
-    private static BigInteger Number(ReadOnlySpan<byte> bytes) => new(bytes, isUnsigned: true, isBigEndian: true);
+    private static BigInteger ToInteger(ReadOnlySpan<byte> bytes) => new(bytes, isUnsigned: true, isBigEndian: true);
 }

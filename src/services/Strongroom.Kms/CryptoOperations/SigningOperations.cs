@@ -10,8 +10,8 @@ internal sealed class SigningOperations(KeyAccess access, KeyFleet fleet, LastUs
     public async Task<JsonObject> SignAsync(AwsCall call, CancellationToken cancel)
     {
         var (key, algorithm, isDigest, message) = ReadSigningInput(call);
-        UseRequest.EndDryRun(call);
-        var signature = await fleet.UseAsync(UseRequest.Current(call, key), Wire.Use.Sign, algorithm, isDigest, message, cancel);
+        UseRequest.ThrowIfDryRun(call);
+        var signature = await fleet.UseAsync(UseRequest.CurrentMaterial(call, key), Wire.Use.Sign, algorithm, isDigest, message, cancel);
         uses.Add(call, key);
         return new JsonObject
         {
@@ -31,12 +31,12 @@ internal sealed class SigningOperations(KeyAccess access, KeyFleet fleet, LastUs
         }
 
         var scheme = allowsAnySalt ? algorithm + KeyFleet.AnySalt : algorithm;
-        if (!await fleet.VerifyAsync(UseRequest.Current(call, key), scheme, isDigest, message, call.Input.Blob("Signature"), cancel))
+        if (!await fleet.VerifyAsync(UseRequest.CurrentMaterial(call, key), scheme, isDigest, message, call.Input.Blob("Signature"), cancel))
         {
             throw new AwsException("KMSInvalidSignatureException", message: "");
         }
 
-        UseRequest.EndDryRun(call);
+        UseRequest.ThrowIfDryRun(call);
         uses.Add(call, key);
         return new JsonObject
         {
@@ -49,9 +49,9 @@ internal sealed class SigningOperations(KeyAccess access, KeyFleet fleet, LastUs
     public async Task<JsonObject> GenerateMacAsync(AwsCall call, CancellationToken cancel)
     {
         var key = access.Require(call);
-        var algorithm = UseRequest.AlgorithmOf(call, key, "MacAlgorithm");
-        UseRequest.EndDryRun(call);
-        var mac = await fleet.UseAsync(UseRequest.Current(call, key), Wire.Use.Sign, algorithm, isDigest: false, call.Input.Blob("Message"), cancel);
+        var algorithm = UseRequest.RequireAlgorithm(call, key, "MacAlgorithm");
+        UseRequest.ThrowIfDryRun(call);
+        var mac = await fleet.UseAsync(UseRequest.CurrentMaterial(call, key), Wire.Use.Sign, algorithm, isDigest: false, call.Input.Blob("Message"), cancel);
         uses.Add(call, key);
         return new JsonObject
         {
@@ -64,13 +64,22 @@ internal sealed class SigningOperations(KeyAccess access, KeyFleet fleet, LastUs
     public async Task<JsonObject> VerifyMacAsync(AwsCall call, CancellationToken cancel)
     {
         var key = access.Require(call);
-        var algorithm = UseRequest.AlgorithmOf(call, key, "MacAlgorithm");
-        if (!await fleet.VerifyAsync(UseRequest.Current(call, key), algorithm, isDigest: false, call.Input.Blob("Message"), call.Input.Blob("Mac"), cancel))
+        var algorithm = UseRequest.RequireAlgorithm(call, key, "MacAlgorithm");
+        if (
+            !await fleet.VerifyAsync(
+                UseRequest.CurrentMaterial(call, key),
+                algorithm,
+                isDigest: false,
+                call.Input.Blob("Message"),
+                call.Input.Blob("Mac"),
+                cancel
+            )
+        )
         {
             throw new AwsException("KMSInvalidMacException", message: "");
         }
 
-        UseRequest.EndDryRun(call);
+        UseRequest.ThrowIfDryRun(call);
         uses.Add(call, key);
         return new JsonObject
         {
@@ -83,7 +92,7 @@ internal sealed class SigningOperations(KeyAccess access, KeyFleet fleet, LastUs
     private (KnownKey Key, string Algorithm, bool IsDigest, byte[] Message) ReadSigningInput(AwsCall call)
     {
         var key = access.Require(call);
-        var algorithm = UseRequest.AlgorithmOf(call, key, "SigningAlgorithm");
+        var algorithm = UseRequest.RequireAlgorithm(call, key, "SigningAlgorithm");
         var type = call.Input.OptionalText("MessageType") ?? "RAW";
         var message = call.Input.Blob("Message")!;
         var isTypeAllowed = (algorithm, type) switch

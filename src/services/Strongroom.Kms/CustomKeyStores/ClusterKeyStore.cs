@@ -34,7 +34,7 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
     /// <summary>Returns the material of a new key. It contains the label and id by which the key will be found in the cluster.</summary>
     public static Material NewMaterial(KeyRecord key) => new(RandomNumberGenerator.GetHexString(64, lowercase: true), Encoding.UTF8.GetBytes(key.Arn), []);
 
-    public async Task<Material> BeginKeyAsync(string request, string caller, KeyRecord key, CancellationToken cancel)
+    public async Task<Material> PrepareKeyAsync(string request, string caller, KeyRecord key, CancellationToken cancel)
     {
         var material = key.Current!;
         WireAttribute[] template =
@@ -54,7 +54,7 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
             Flag(Cka.Verify, false),
             Flag(Cka.Derive, false),
         ];
-        await AskAsync(key.Arn, hsms.AskAsync(session => session.GenerateKeyAsync(new WireMechanism(Ckm.AesKeyGen, 0), template, cancel), cancel));
+        await TranslateErrorsAsync(key.Arn, hsms.AskAsync(session => session.GenerateKeyAsync(new WireMechanism(Ckm.AesKeyGen, 0), template, cancel), cancel));
         return material;
     }
 
@@ -68,16 +68,17 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
     public Task<ReadOnlyMemory<byte>> DecryptAsync(KeyFleet.Sealed key, byte[] context, ReadOnlyMemory<byte> ciphertext, CancellationToken cancel) =>
         UseAsync(key, Wire.Use.Decrypt, [.. ciphertext[..CiphertextName.Size].Span, .. context], ciphertext[CiphertextName.Size..], cancel);
 
-    public Task<ReadOnlyMemory<byte>> DrawAsync(int length, CancellationToken cancel) => AskAsync("The key store", hsms.GenerateRandomAsync(length, cancel));
+    public Task<ReadOnlyMemory<byte>> GenerateRandomAsync(int length, CancellationToken cancel) =>
+        TranslateErrorsAsync("The key store", hsms.GenerateRandomAsync(length, cancel));
 
     public async Task<bool> HasKeyAsync(KeyRecord key, CancellationToken cancel) =>
-        await AskAsync(key.Arn, hsms.FindOwnAsync(LabelOf(key.Current!), cancel)) is not [];
+        await TranslateErrorsAsync(key.Arn, hsms.FindOwnAsync(LabelOf(key.Current!), cancel)) is not [];
 
-    public async Task EndKeyAsync(KeyRecord key, CancellationToken cancel)
+    public async Task DeleteKeyAsync(KeyRecord key, CancellationToken cancel)
     {
-        foreach (var handle in await AskAsync(key.Arn, hsms.FindOwnAsync(LabelOf(key.Current!), cancel)))
+        foreach (var handle in await TranslateErrorsAsync(key.Arn, hsms.FindOwnAsync(LabelOf(key.Current!), cancel)))
         {
-            await AskAsync(key.Arn, hsms.AskAsync(session => DestroyAsync(session, handle, cancel), cancel));
+            await TranslateErrorsAsync(key.Arn, hsms.AskAsync(session => DestroyAsync(session, handle, cancel), cancel));
         }
     }
 
@@ -86,7 +87,7 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
     {
         try
         {
-            await AskAsync("The key store", hsms.GetSettingsAsync(cancel));
+            await TranslateErrorsAsync("The key store", hsms.GetSettingsAsync(cancel));
         }
         catch (AwsException refused)
         {
@@ -117,7 +118,7 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
         var label = LabelOf(key.Material);
         var arn = key.Key.Arn;
         var mechanism = new WireMechanism(Ckm.CloudhsmAesGcm, GcmShape, Aad: associatedData, Bits: TagBits);
-        var reply = await AskAsync(arn, hsms.PerformAsync(request, use, mechanism, label, data, cancel));
+        var reply = await TranslateErrorsAsync(arn, hsms.PerformAsync(request, use, mechanism, label, data, cancel));
         return reply?.Data
             ?? throw KmsErrors.InvalidState(
                 $"{arn} has no key in its CloudHSM cluster: the key with the label {label} was deleted there, or does not belong to {User}."
@@ -125,7 +126,7 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
     }
 
     // Awaits a call to the cluster, and turns its failures into AWS's errors. `subject` begins their messages.
-    private async Task<T> AskAsync<T>(string subject, Task<T> answer)
+    private async Task<T> TranslateErrorsAsync<T>(string subject, Task<T> answer)
     {
         try
         {

@@ -11,17 +11,17 @@ internal interface IKeyStore : IAsyncDisposable
     /// <summary>Creates or checks the key that a new KMS key uses in the store.</summary>
     /// <param name="caller">The ARN of the calling user or role, for the store's own log.</param>
     /// <param name="key">The new KMS key. For a cluster, it already has the material that it will use. For a proxy, it has none yet.</param>
-    Task<Material> BeginKeyAsync(string request, string caller, KeyRecord key, CancellationToken cancel);
+    Task<Material> PrepareKeyAsync(string request, string caller, KeyRecord key, CancellationToken cancel);
 
     /// <summary>Encrypts data and returns the complete ciphertext for clients.</summary>
     Task<ReadOnlyMemory<byte>> EncryptAsync(KeyFleet.Sealed key, byte[] context, ReadOnlyMemory<byte> data, CancellationToken cancel);
 
     Task<ReadOnlyMemory<byte>> DecryptAsync(KeyFleet.Sealed key, byte[] context, ReadOnlyMemory<byte> ciphertext, CancellationToken cancel);
 
-    Task<ReadOnlyMemory<byte>> DrawAsync(int length, CancellationToken cancel);
+    Task<ReadOnlyMemory<byte>> GenerateRandomAsync(int length, CancellationToken cancel);
 
     /// <summary>Deletes everything that the KMS has created in the store for a key. Called when the KMS key is deleted.</summary>
-    Task EndKeyAsync(KeyRecord key, CancellationToken cancel);
+    Task DeleteKeyAsync(KeyRecord key, CancellationToken cancel);
 
     /// <summary>Checks whether the store's keys can be used. If not, the exception contains the cause for the log. It is not one of AWS's errors.</summary>
     Task CheckHealthAsync(CancellationToken cancel);

@@ -31,16 +31,16 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
     public ICustomerClusters Clusters => clusters;
 
     /// <exception cref="AwsException">The store is not connected, or can't be reached.</exception>
-    public Task<IKeyStore> OfAsync(KeyRecord key, CancellationToken cancel) => OfAsync(key.StorePlace, key.Arn, cancel);
+    public Task<IKeyStore> GetOrOpenAsync(KeyRecord key, CancellationToken cancel) => GetOrOpenAsync(key.StorePlace, key.Arn, cancel);
 
     /// <param name="subject">The object that can't be used without the store, for the error message.</param>
-    public async Task<IKeyStore> OfAsync(KeyName store, string subject, CancellationToken cancel)
+    public async Task<IKeyStore> GetOrOpenAsync(KeyName store, string subject, CancellationToken cancel)
     {
         while (true)
         {
             if (records.State.Store(store) is not { State: KeyStoreRecord.Connected } record)
             {
-                throw KmsErrors.State(subject, "unavailable");
+                throw KmsErrors.KeyInState(subject, "unavailable");
             }
 
             var connection = _connections.GetOrAdd(store, _ => new Connection(record, new Lazy<Task<IKeyStore>>(() => OpenAsync(record))));
@@ -67,19 +67,19 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
     }
 
     /// <exception cref="AwsException">The store is not ready for new keys.</exception>
-    public async Task<IKeyStore> OfNewKeyAsync(KeyRecord key, CancellationToken cancel)
+    public async Task<IKeyStore> OpenForNewKeyAsync(KeyRecord key, CancellationToken cancel)
     {
         var place = key.StorePlace;
         if (records.State.Store(place)?.Cluster is { } cluster)
         {
-            RequireZones(cluster.Id, await FindAsync(cluster.Id, cancel));
+            RequireZones(cluster.Id, await FindClusterAsync(cluster.Id, cancel));
         }
 
-        return await OfAsync(place, place.Id, cancel);
+        return await GetOrOpenAsync(place, place.Id, cancel);
     }
 
     /// <summary>The settings need not be stored yet. The caller disposes the client.</summary>
-    public XksProxy Proxy(ProxySettings settings, string region) => new(settings, region, network);
+    public XksProxy CreateProxyClient(ProxySettings settings, string region) => new(settings, region, network);
 
     /// <summary>Closes the connections to stores that are no longer connected, even if another server has disconnected them.</summary>
     public void CloseDisconnected()
@@ -128,7 +128,7 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
         }
     }
 
-    private async Task<CustomerCluster?> FindAsync(string cluster, CancellationToken cancel)
+    private async Task<CustomerCluster?> FindClusterAsync(string cluster, CancellationToken cancel)
     {
         try
         {
@@ -145,7 +145,7 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
     {
         if (record.Proxy is { } proxy)
         {
-            return new ProxyKeyStore(Proxy(proxy, record.Region), fleet);
+            return new ProxyKeyStore(CreateProxyClient(proxy, record.Region), fleet);
         }
 
         var settings = record.Cluster!;
@@ -154,17 +154,17 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
             throw ClusterKeyStore.LoginRefused("the cluster has refused its password");
         }
 
-        var cluster = await FindAsync(settings.Id, _ending.Token)
+        var cluster = await FindClusterAsync(settings.Id, _ending.Token)
             ?? throw KmsErrors.InvalidState(
                 $"{record.Id} can't be used: CloudHSM cluster {settings.Id} is not found. Restore it from a backup, disconnect the key store, give it the id of the new cluster, and connect it again."
             );
         return cluster.Hsms is { } hsms
-            ? new ClusterKeyStore(KmsUserLogin.Keep(hsms, settings.Password), IsOutdatedAsync, NoteRefusalAsync)
+            ? new ClusterKeyStore(KmsUserLogin.CreateStandingLogin(hsms, settings.Password), IsOutdatedAsync, NoteRefusalAsync)
             : throw KmsErrors.Unavailable($"no HSM of {settings.Id} serves");
 
         async Task<bool> IsOutdatedAsync()
         {
-            await records.LookAsync();
+            await records.ReadNewestAsync();
             return records.State.Store(record.Place)?.Cluster is not { } current || (current with { IsRefused = null }) != settings;
         }
 

@@ -18,18 +18,18 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
 
     // AWS KMS asks proxies every few minutes too. The request also keeps a connection open for the next one. In a cluster, the check
     // shows whether kmsuser has got another password.
-    private static readonly TimeSpan HealthEvery = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan HealthCheckInterval = TimeSpan.FromMinutes(2);
 
     private readonly ConcurrentDictionary<KeyName, bool> _asked = new();
 
     // Failed attempts whose result could not be written yet.
-    private readonly ConcurrentDictionary<KeyName, (ClusterStoreSettings? Settings, Exception Failure)> _unwritten = new();
+    private readonly ConcurrentDictionary<KeyName, (ClusterStoreSettings? Settings, Exception Failure)> _unwrittenFailures = new();
     private readonly SemaphoreSlim _wake = new(0);
 
     /// <summary>Connects a store. Its record must already say that it is being connected.</summary>
-    public void Connect(KeyName store)
+    public void RequestConnection(KeyName store)
     {
-        _unwritten.TryRemove(store, out _);
+        _unwrittenFailures.TryRemove(store, out _);
         _asked[store] = true;
         _wake.Release();
     }
@@ -44,7 +44,7 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
         void BeginDueWork()
         {
             stores.CloseDisconnected();
-            BeginForEachStore(
+            StartDueRuns(
                 connecting,
                 KeyStoreRecord.Connecting,
                 takeRequest: store => _asked.TryRemove(store.Place, out _),
@@ -52,7 +52,7 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
                 interval: records.IsShared ? TakeOverAfter : RetryAfter,
                 (store, isAsked) => ConnectAsync(store, isOwnRequest: isAsked || !records.IsShared, stop)
             );
-            BeginForEachStore(checking, KeyStoreRecord.Connected, _ => false, TimeSpan.Zero, HealthEvery, (store, _) => CheckAsync(store, stop));
+            StartDueRuns(checking, KeyStoreRecord.Connected, _ => false, TimeSpan.Zero, HealthCheckInterval, (store, _) => CheckAsync(store, stop));
         }
     }
 
@@ -60,7 +60,7 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
 
     // Runs `work` for each store in this state, one run per store at a time. A requested run starts at once.
     // Others start after firstDelay, and repeat after the interval.
-    private void BeginForEachStore(
+    private void StartDueRuns(
         Dictionary<KeyName, (Task Work, long DueAt)> runs,
         string state,
         Func<KeyStoreRecord, bool> takeRequest,
@@ -107,15 +107,15 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
             await records.RequirePermission(cancel);
 
             // If the last failure could not be stored, it is stored now, so that a wrong password is not tried again.
-            var hasFailedBefore = _unwritten.TryGetValue(store.Place, out var earlier) && earlier.Settings == store.Cluster;
+            var hasFailedBefore = _unwrittenFailures.TryGetValue(store.Place, out var earlier) && earlier.Settings == store.Cluster;
             var failure = hasFailedBefore ? earlier.Failure : await TryConnectAsync(store, cancel);
             if (failure is not null)
             {
-                _unwritten[store.Place] = (store.Cluster, failure);
+                _unwrittenFailures[store.Place] = (store.Cluster, failure);
                 log.StoreFailed(store.Id, failure.Message);
                 var code = (failure as KeyStoreFailure)?.Code ?? KeyStoreFailure.Internal;
                 await ChangeAsync(store, old => old with { State = KeyStoreRecord.Failed, Error = code }, cancel);
-                _unwritten.TryRemove(store.Place, out _);
+                _unwrittenFailures.TryRemove(store.Place, out _);
             }
         }
         catch (OperationCanceledException)
@@ -139,7 +139,7 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
                 : null;
             if (store.Proxy is { } proxy)
             {
-                await ReachAsync(proxy, store.Region, cancel);
+                await CheckProxyAsync(proxy, store.Region, cancel);
             }
 
             await ChangeAsync(store, old => old with { State = KeyStoreRecord.Connected, Cluster = cluster }, cancel);
@@ -151,16 +151,16 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
         }
     }
 
-    private async Task ReachAsync(ProxySettings settings, string region, CancellationToken cancel)
+    private async Task CheckProxyAsync(ProxySettings settings, string region, CancellationToken cancel)
     {
-        using var proxy = stores.Proxy(settings, region);
+        using var proxy = stores.CreateProxyClient(settings, region);
         try
         {
             await proxy.CheckHealthAsync(Guid.NewGuid().ToString(), "ConnectCustomKeyStore", cancel);
         }
         catch (ProxyRefusal refusal)
         {
-            throw new KeyStoreFailure(refusal.Row.Connection, refusal.Message);
+            throw new KeyStoreFailure(refusal.ForClients.Connection, refusal.Message);
         }
     }
 
@@ -168,7 +168,7 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
     {
         try
         {
-            var connected = await stores.OfAsync(store.Place, store.Id, cancel);
+            var connected = await stores.GetOrOpenAsync(store.Place, store.Id, cancel);
             await connected.CheckHealthAsync(cancel);
         }
         catch (Exception failure) when (failure is not (AwsException or OperationCanceledException))
@@ -192,7 +192,7 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
             var hasSameCluster = current.Cluster?.Id == original.Cluster?.Id && current.Cluster?.Password == original.Cluster?.Password;
             if (current.State != KeyStoreRecord.Connecting || current.Proxy != original.Proxy || !hasSameCluster)
             {
-                throw KeyStoreOperations.State(current, "is connected by somebody else, or no more");
+                throw KeyStoreOperations.InvalidState(current, "is connected by somebody else, or no more");
             }
 
             set.Put(change(current));

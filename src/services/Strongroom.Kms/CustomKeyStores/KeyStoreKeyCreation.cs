@@ -4,11 +4,11 @@ namespace Strongroom.Kms.CustomKeyStores;
 internal sealed class KeyStoreKeyCreation(RecordStore records, KmsState kmsState, KeyChange changes, KeyStoreConnections connections, TimeProvider time)
 {
     /// <summary>The maximum time to create a key. No client waits longer. An unfinished key is deleted afterwards.</summary>
-    public static readonly TimeSpan MadeWithin = TimeSpan.FromHours(1);
+    public static readonly TimeSpan MaxCreationTime = TimeSpan.FromHours(1);
 
     /// <summary>Returns the key as it will be stored. If the request names a store, the key belongs to it.</summary>
     /// <exception cref="AwsException">The store can't have such a key, or is not ready.</exception>
-    public KeyRecord Check(AwsCall call, KeyRecord key)
+    public KeyRecord CheckAndAssignStore(AwsCall call, KeyRecord key)
     {
         var storeId = call.Input.OptionalText("CustomKeyStoreId");
         var externalKey = call.Input.OptionalText("XksKeyId");
@@ -22,7 +22,7 @@ internal sealed class KeyStoreKeyCreation(RecordStore records, KmsState kmsState
         }
 
         var requiredId = storeId ?? throw KmsErrors.Invalid($"CustomKeyStoreId is required for keys of origin {key.Origin}.");
-        var store = KeyStoreOperations.Find(kmsState, call, requiredId);
+        var store = KeyStoreOperations.RequireInAccount(kmsState, call, requiredId);
         if (store.Type != key.Origin)
         {
             throw KmsErrors.Invalid($"Custom key store {store.Id} has keys of origin {store.Type}, not {key.Origin}.");
@@ -45,16 +45,16 @@ internal sealed class KeyStoreKeyCreation(RecordStore records, KmsState kmsState
         return key;
     }
 
-    /// <summary>Creates a key that <see cref="Check"/> has accepted.</summary>
+    /// <summary>Creates a key that <see cref="CheckAndAssignStore"/> has accepted.</summary>
     public async Task<KeyRecord> MakeAsync(AwsCall call, KeyRecord key, CancellationToken cancel)
     {
-        var store = await connections.OfNewKeyAsync(key, cancel);
+        var store = await connections.OpenForNewKeyAsync(key, cancel);
         if (key.Origin == KeyRecord.InCluster)
         {
             return await MakeInClusterAsync(call, store, key, cancel);
         }
 
-        var material = await store.BeginKeyAsync(call.RequestId, call.Caller.PrincipalArn, key, cancel);
+        var material = await store.PrepareKeyAsync(call.RequestId, call.Caller.PrincipalArn, key, cancel);
         return await AddAsync(key with { Materials = [material] }, cancel);
     }
 
@@ -62,10 +62,18 @@ internal sealed class KeyStoreKeyCreation(RecordStore records, KmsState kmsState
     // So after an interruption, the background work deletes both, and no unknown key stays in the cluster.
     private async Task<KeyRecord> MakeInClusterAsync(AwsCall call, IKeyStore store, KeyRecord key, CancellationToken cancel)
     {
-        key = await AddAsync(key with { Materials = [ClusterKeyStore.NewMaterial(key)], DeletionWait = 0, Deletion = time.GetUtcNow() + MadeWithin }, cancel);
+        key = await AddAsync(
+            key with
+            {
+                Materials = [ClusterKeyStore.NewMaterial(key)],
+                DeletionWait = 0,
+                Deletion = time.GetUtcNow() + MaxCreationTime,
+            },
+            cancel
+        );
         try
         {
-            await store.BeginKeyAsync(call.RequestId, call.Caller.PrincipalArn, key, cancel);
+            await store.PrepareKeyAsync(call.RequestId, call.Caller.PrincipalArn, key, cancel);
         }
         catch (AwsException refusal) when (refusal.Code != KmsErrors.UnavailableCode)
         {

@@ -32,7 +32,7 @@ internal sealed class KeyStoreOperations(
             throw NotFound(wanted);
         }
 
-        return Task.FromResult(Paging.Of(call, "CustomKeyStores", 1000, stores, store => store.Id, Document));
+        return Task.FromResult(Paging.CreatePage(call, "CustomKeyStores", 1000, stores, store => store.Id, DescribeStore));
     }
 
     public async Task<JsonObject> ConnectAsync(AwsCall call, CancellationToken cancel)
@@ -42,7 +42,7 @@ internal sealed class KeyStoreOperations(
         // A store that is connected or being connected remains so.
         if (await ChangeAsync(store, BeginConnecting, cancel))
         {
-            connector.Connect(store.Place);
+            connector.RequestConnection(store.Place);
         }
 
         return [];
@@ -51,7 +51,7 @@ internal sealed class KeyStoreOperations(
             old.State switch
             {
                 KeyStoreRecord.Disconnected => old with { State = KeyStoreRecord.Connecting, Error = null },
-                KeyStoreRecord.Failed => throw State(old, "must be disconnected before it can be connected"),
+                KeyStoreRecord.Failed => throw InvalidState(old, "must be disconnected before it can be connected"),
                 _ => old,
             };
     }
@@ -64,7 +64,7 @@ internal sealed class KeyStoreOperations(
 
         static KeyStoreRecord Disconnect(KeyStoreRecord old) =>
             old.State == KeyStoreRecord.Disconnected
-                ? throw State(old, "is disconnected already")
+                ? throw InvalidState(old, "is disconnected already")
                 : old with
                 {
                     State = KeyStoreRecord.Disconnected,
@@ -83,12 +83,12 @@ internal sealed class KeyStoreOperations(
             var old = set.Store(store.Place) ?? throw NotFound(store.Id);
             if (old.State is not (KeyStoreRecord.Disconnected or KeyStoreRecord.Failed))
             {
-                throw State(old, "must be disconnected before it can be deleted");
+                throw InvalidState(old, "must be disconnected before it can be deleted");
             }
 
             // Keys whose waiting period is over are ignored. They may be waiting for a connection that there will never be.
             var keys = set.State.Keys.Select(key => key.Record);
-            if (keys.Any(key => key.Store == old.Id && key.Region == old.Region && !KeyDeletion.IsOver(key, passed)))
+            if (keys.Any(key => key.Store == old.Id && key.Region == old.Region && !KeyDeletion.IsWaitOver(key, passed)))
             {
                 throw new AwsException(
                     "CustomKeyStoreHasCMKsException",
@@ -104,24 +104,24 @@ internal sealed class KeyStoreOperations(
     public static KeyStoreRecord Require(KmsState state, AwsCall call)
     {
         call.Rights.Require($"kms:{call.Operation}", "*");
-        return Find(state, call, call.Input.Text("CustomKeyStoreId"));
+        return RequireInAccount(state, call, call.Input.Text("CustomKeyStoreId"));
     }
 
     /// <exception cref="AwsException">The caller's account has no such store.</exception>
-    public static KeyStoreRecord Find(KmsState state, AwsCall call, string id) =>
+    public static KeyStoreRecord RequireInAccount(KmsState state, AwsCall call, string id) =>
         state.Store(new KeyName(call.Region, id)) is { } store && store.Account == call.Caller.AccountId ? store : throw NotFound(id);
 
     public static void RequireConnected(KeyStoreRecord store)
     {
         if (store.State != KeyStoreRecord.Connected)
         {
-            throw State(store, "must be connected");
+            throw InvalidState(store, "must be connected");
         }
     }
 
     public static AwsException NotFound(string store) => new("CustomKeyStoreNotFoundException", $"Custom key store {store} is not found.");
 
-    public static AwsException State(KeyStoreRecord store, string reason) =>
+    public static AwsException InvalidState(KeyStoreRecord store, string reason) =>
         new("CustomKeyStoreInvalidStateException", $"Custom key store {store.Id} {reason}: it is {store.State}.");
 
     // Returns false if there was nothing to change.
@@ -143,7 +143,7 @@ internal sealed class KeyStoreOperations(
         }
     }
 
-    private static JsonObject Document(KeyStoreRecord store) =>
+    private static JsonObject DescribeStore(KeyStoreRecord store) =>
         Members.Compact(
             new JsonObject
             {
@@ -155,11 +155,11 @@ internal sealed class KeyStoreOperations(
                 ["ConnectionErrorCode"] = store.Error,
                 ["CreationDate"] = Members.Seconds(store.Created),
                 ["CustomKeyStoreType"] = store.Type,
-                ["XksProxyConfiguration"] = store.Proxy is null ? null : Members.Compact(ProxyDocument(store.Proxy)),
+                ["XksProxyConfiguration"] = store.Proxy is null ? null : Members.Compact(DescribeProxy(store.Proxy)),
             }
         );
 
-    private static JsonObject ProxyDocument(ProxySettings proxy) =>
+    private static JsonObject DescribeProxy(ProxySettings proxy) =>
         new()
         {
             ["Connectivity"] = proxy.Connectivity,

@@ -27,7 +27,7 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
         }
         else
         {
-            store = store with { Proxy = await CheckedAsync(call, ReadProxy(call, old: null), KeyStoreRecord.Disconnected, cancel) };
+            store = store with { Proxy = await CheckProxyAsync(call, ReadProxy(call, old: null), KeyStoreRecord.Disconnected, cancel) };
         }
 
         var storedId = await records.ChangeUnderLockAsync(LockName, Add, cancel);
@@ -45,7 +45,7 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
             CheckUnique(set.State, store);
             if (set.State.Stores.Count(other => IsInSameAccountAndRegion(other, store)) >= MaxStores)
             {
-                throw KmsErrors.Limit($"An account has at most {MaxStores} custom key stores in a region.");
+                throw KmsErrors.LimitExceeded($"An account has at most {MaxStores} custom key stores in a region.");
             }
 
             set.Put(store);
@@ -60,11 +60,11 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
         var changed = store with { Name = call.Input.OptionalText("NewCustomKeyStoreName") ?? store.Name };
         var changesCluster = ClusterInputs.Any(call.Input.ContainsKey);
         var needsDisconnection = changesCluster;
-        RequireState(store, needsDisconnection);
+        RequireChangeable(store, needsDisconnection);
         if (store.Cluster is { } cluster && changesCluster)
         {
             var id = call.Input.OptionalText("CloudHsmClusterId") ?? cluster.Id;
-            var lineage = (await FindAsync(id, cancel)).Lineage;
+            var lineage = (await RequireActiveClusterAsync(id, cancel)).Lineage;
             if (id != cluster.Id && lineage != cluster.Lineage)
             {
                 throw new AwsException(
@@ -84,8 +84,8 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
                 || newProxy.Connectivity != proxy.Connectivity
                 || newProxy.VpcService != proxy.VpcService
                 || newProxy.VpcOwner != proxy.VpcOwner;
-            RequireState(store, needsDisconnection);
-            changed = changed with { Proxy = await CheckedAsync(call, newProxy, store.State, cancel) };
+            RequireChangeable(store, needsDisconnection);
+            changed = changed with { Proxy = await CheckProxyAsync(call, newProxy, store.State, cancel) };
         }
 
         await records.ChangeUnderLockAsync(LockName, Put, cancel);
@@ -94,7 +94,7 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
         void Put(ChangeSet set)
         {
             var newest = set.Store(store.Place) ?? throw KeyStoreOperations.NotFound(store.Id);
-            RequireState(newest, needsDisconnection);
+            RequireChangeable(newest, needsDisconnection);
 
             // Changes that a connection or another update has written meanwhile are kept.
             var merged = newest with
@@ -123,12 +123,12 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
     }
 
     // As in AWS, a connected store can get another name, proxy path and proxy credential. A store that has failed or is being connected can't change.
-    private static void RequireState(KeyStoreRecord store, bool needsDisconnection)
+    private static void RequireChangeable(KeyStoreRecord store, bool needsDisconnection)
     {
         var canStayConnected = store.State == KeyStoreRecord.Connected && !needsDisconnection;
         if (store.State != KeyStoreRecord.Disconnected && !canStayConnected)
         {
-            throw KeyStoreOperations.State(store, "must be disconnected before this can be changed");
+            throw KeyStoreOperations.InvalidState(store, "must be disconnected before this can be changed");
         }
     }
 
@@ -136,7 +136,7 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
     {
         var id = input.Text("CloudHsmClusterId");
         var trustAnchor = input.Text("TrustAnchorCertificate");
-        var cluster = await FindAsync(id, cancel);
+        var cluster = await RequireActiveClusterAsync(id, cancel);
         if (WithoutSpaces(cluster.TrustAnchor) != WithoutSpaces(trustAnchor))
         {
             throw new AwsException(
@@ -148,7 +148,7 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
         return new ClusterStoreSettings(id, cluster.Lineage, trustAnchor, input.Text("KeyStorePassword"));
     }
 
-    private async Task<CustomerCluster> FindAsync(string id, CancellationToken cancel)
+    private async Task<CustomerCluster> RequireActiveClusterAsync(string id, CancellationToken cancel)
     {
         var cluster = await connections.Clusters.FindAsync(id, cancel)
             ?? throw new AwsException("CloudHsmClusterNotFoundException", $"CloudHSM cluster {id} is not found.");
@@ -192,14 +192,14 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
 
     // Checks the proxy's health and returns the same settings. As in AWS, a proxy behind a VPC endpoint service
     // is not contacted before ConnectCustomKeyStore.
-    private async Task<ProxySettings> CheckedAsync(AwsCall call, ProxySettings settings, string state, CancellationToken cancel)
+    private async Task<ProxySettings> CheckProxyAsync(AwsCall call, ProxySettings settings, string state, CancellationToken cancel)
     {
         if (settings.VpcService is not null && state != KeyStoreRecord.Connected)
         {
             return settings;
         }
 
-        using var proxy = connections.Proxy(settings, call.Region);
+        using var proxy = connections.CreateProxyClient(settings, call.Region);
         try
         {
             await proxy.CheckHealthAsync(call.RequestId, call.Operation, cancel);
@@ -207,7 +207,7 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
         }
         catch (ProxyRefusal refusal)
         {
-            throw new AwsException(refusal.Row.Setup, refusal.Row.Text);
+            throw new AwsException(refusal.ForClients.Setup, refusal.ForClients.Text);
         }
     }
 

@@ -15,8 +15,8 @@ internal static class KmsUserLogin
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
 
     /// <summary>Returns a login that lasts as long as the store is connected.</summary>
-    public static StandingLogin Keep(HsmClientOptions hsms, string password) =>
-        new(Client(hsms), ClusterKeyStore.User, Encoding.UTF8.GetBytes(password)) { UsesOwnKeysOnly = true };
+    public static StandingLogin CreateStandingLogin(HsmClientOptions hsms, string password) =>
+        new(CreateClient(hsms), ClusterKeyStore.User, Encoding.UTF8.GetBytes(password)) { UsesOwnKeysOnly = true };
 
     /// <summary>Gives kmsuser a new password, or completes an interrupted change. Returns the new settings.</summary>
     /// <param name="storeSettings">Durably stores the new password before kmsuser gets it.</param>
@@ -36,13 +36,13 @@ internal static class KmsUserLogin
 
         try
         {
-            await using var client = Client(hsms);
+            await using var client = CreateClient(hsms);
             var nextPassword = settings.NextPassword; // Set by an interrupted change, which may have reached the HSMs.
-            if (nextPassword is null || !await LogInAsync(client, nextPassword, cancel))
+            if (nextPassword is null || !await TryLogInAsync(client, nextPassword, cancel))
             {
-                if (!await LogInAsync(client, settings.Password, cancel))
+                if (!await TryLogInAsync(client, settings.Password, cancel))
                 {
-                    throw await ExplainAsync(client, settings.Id, cancel);
+                    throw await ExplainRefusedLoginAsync(client, settings.Id, cancel);
                 }
 
                 if (nextPassword is null)
@@ -75,7 +75,7 @@ internal static class KmsUserLogin
     public static string CertificateRefused(HsmUnreachableException refusal) =>
         $"{refusal.Message}. Name such a certificate in kms.json as cluster_client_certificate, and its key as cluster_client_key.";
 
-    internal static HsmClientOptions Options(HsmClientOptions hsms) =>
+    internal static HsmClientOptions AdaptOptions(HsmClientOptions hsms) =>
         hsms with
         {
             Application = Application,
@@ -84,11 +84,11 @@ internal static class KmsUserLogin
             AnswerWithin = LimitToMaxWait(hsms.AnswerWithin),
         };
 
-    private static HsmClient Client(HsmClientOptions hsms) => new(Options(hsms));
+    private static HsmClient CreateClient(HsmClientOptions hsms) => new(AdaptOptions(hsms));
 
     private static TimeSpan LimitToMaxWait(TimeSpan time) => time < MaxWait ? time : MaxWait;
 
-    private static async Task<bool> LogInAsync(HsmClient client, string password, CancellationToken cancel)
+    private static async Task<bool> TryLogInAsync(HsmClient client, string password, CancellationToken cancel)
     {
         try
         {
@@ -101,7 +101,7 @@ internal static class KmsUserLogin
         }
     }
 
-    private static async Task<KeyStoreFailure> ExplainAsync(HsmClient client, string cluster, CancellationToken cancel)
+    private static async Task<KeyStoreFailure> ExplainRefusedLoginAsync(HsmClient client, string cluster, CancellationToken cancel)
     {
         var users = await client.ListUsersAsync(cancel);
         // WireUser is a struct, so a missing user has the name null.

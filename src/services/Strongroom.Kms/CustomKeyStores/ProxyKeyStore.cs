@@ -15,7 +15,7 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
     private const int TagSize = 16;
 
     // An IV has 12 or 16 bytes, and the metadata have at most 20 bytes. So one byte is enough for each length.
-    private const int MaxPart = 20;
+    private const int MaxMetadataSize = 20;
 
     // This is also the lifetime of a connection. Afterwards the certificates are read again for the next connection, because they may have been renewed.
     private static readonly TimeSpan Lifetime = TimeSpan.FromHours(1);
@@ -24,12 +24,12 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
 
     public bool IsLost => _isRefused || Stopwatch.GetElapsedTime(_opened) > Lifetime;
 
-    public async Task<Material> BeginKeyAsync(string request, string caller, KeyRecord key, CancellationToken cancel)
+    public async Task<Material> PrepareKeyAsync(string request, string caller, KeyRecord key, CancellationToken cancel)
     {
         JsonObject metadata;
         try
         {
-            var body = new JsonObject { ["requestMetadata"] = Metadata(request, caller, "CreateKey", key: null) };
+            var body = new JsonObject { ["requestMetadata"] = RequestMetadata(request, caller, "CreateKey", key: null) };
             metadata = await proxy.AskAsync(key.ExternalKey!, "metadata", body, cancel);
             if (metadata["keySpec"] is null || metadata["keyUsage"] is not JsonArray || metadata["keyStatus"] is null)
             {
@@ -38,7 +38,7 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
         }
         catch (ProxyRefusal refusal)
         {
-            throw new AwsException(refusal.Row.Creation, refusal.Row.Text);
+            throw new AwsException(refusal.ForClients.Creation, refusal.ForClients.Text);
         }
 
         string[] usages = [.. metadata["keyUsage"]!.AsArray().Select(usage => usage?.ToString() ?? "")];
@@ -51,7 +51,7 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
             );
         }
 
-        return await fleet.MakeAsync(request, key.Id, key.Spec, key.Usage, cancel);
+        return await fleet.GenerateMaterialAsync(request, key.Id, key.Spec, key.Usage, cancel);
     }
 
     public async Task<ReadOnlyMemory<byte>> EncryptAsync(KeyFleet.Sealed key, byte[] context, ReadOnlyMemory<byte> data, CancellationToken cancel)
@@ -64,10 +64,11 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
         var tag = ReadBase64(key, answer, "authenticationTag");
         var metadata = answer["ciphertextMetadata"] is not null ? ReadBase64(key, answer, "ciphertextMetadata") : [];
         var integrity = SHA256.HashData([.. context, .. metadata, .. iv, .. ciphertext, .. tag]);
-        var hasRightLengths = iv.Length is 12 or 16 && ciphertext.Length == innerCiphertext.Length && tag.Length == TagSize && metadata.Length <= MaxPart;
+        var hasRightLengths =
+            iv.Length is 12 or 16 && ciphertext.Length == innerCiphertext.Length && tag.Length == TagSize && metadata.Length <= MaxMetadataSize;
         if (!hasRightLengths || !CryptographicOperations.FixedTimeEquals(integrity, ReadBase64(key, answer, "ciphertextDataIntegrityValue")))
         {
-            throw Refusal(key, new ProxyRefusal(ProxyRefusal.Malformed, "a part of the ciphertext has a wrong length, or its integrity value is wrong"));
+            throw ToAwsError(key, new ProxyRefusal(ProxyRefusal.Malformed, "a part of the ciphertext has a wrong length, or its integrity value is wrong"));
         }
 
         var header = CiphertextName.Write(CiphertextName.BehindProxy, key.Key.Id, key.Material.Id);
@@ -77,7 +78,7 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
     public async Task<ReadOnlyMemory<byte>> DecryptAsync(KeyFleet.Sealed key, byte[] context, ReadOnlyMemory<byte> ciphertext, CancellationToken cancel)
     {
         var rest = ciphertext[CiphertextName.Size..];
-        if (TakeWithLength(ref rest) is not { } iv || TakeWithLength(ref rest) is not { } metadata || TakeBytes(ref rest, TagSize) is not { } tag)
+        if (TakeLengthPrefixed(ref rest) is not { } iv || TakeLengthPrefixed(ref rest) is not { } metadata || TakeBytes(ref rest, TagSize) is not { } tag)
         {
             throw KmsErrors.InvalidCiphertext;
         }
@@ -96,14 +97,14 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
         var innerCiphertext = ReadBase64(key, await AskAsync(key, "decrypt", context, request, cancel), "plaintext");
         return innerCiphertext.Length == rest.Length
             ? await fleet.DecryptAsync(key, context, innerCiphertext, cancel)
-            : throw Refusal(key, new ProxyRefusal(ProxyRefusal.Malformed, "the plaintext does not have the length of the ciphertext"));
+            : throw ToAwsError(key, new ProxyRefusal(ProxyRefusal.Malformed, "the plaintext does not have the length of the ciphertext"));
     }
 
-    public Task<ReadOnlyMemory<byte>> DrawAsync(int length, CancellationToken cancel) =>
+    public Task<ReadOnlyMemory<byte>> GenerateRandomAsync(int length, CancellationToken cancel) =>
         throw KmsErrors.Unsupported("An external key store can't generate random bytes.");
 
     /// <summary>Does nothing, because the external key belongs to its owner.</summary>
-    public Task EndKeyAsync(KeyRecord key, CancellationToken cancel) => Task.CompletedTask;
+    public Task DeleteKeyAsync(KeyRecord key, CancellationToken cancel) => Task.CompletedTask;
 
     /// <exception cref="ProxyRefusal">The proxy is not healthy.</exception>
     public async Task CheckHealthAsync(CancellationToken cancel)
@@ -127,7 +128,7 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
 
     private async Task<JsonObject> AskAsync(KeyFleet.Sealed key, string operation, byte[] context, JsonObject request, CancellationToken cancel)
     {
-        request["requestMetadata"] = Metadata(key.Call.RequestId, key.Call.Caller.PrincipalArn, key.Call.Operation, key.Key.Arn);
+        request["requestMetadata"] = RequestMetadata(key.Call.RequestId, key.Call.Caller.PrincipalArn, key.Call.Operation, key.Key.Arn);
         request["encryptionAlgorithm"] = "AES_GCM";
         if (context.Length > 0)
         {
@@ -140,11 +141,11 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
         }
         catch (ProxyRefusal refusal)
         {
-            throw Refusal(key, refusal);
+            throw ToAwsError(key, refusal);
         }
     }
 
-    private static JsonObject Metadata(string request, string caller, string operation, string? key) =>
+    private static JsonObject RequestMetadata(string request, string caller, string operation, string? key) =>
         Members.Compact(
             new JsonObject
             {
@@ -163,15 +164,15 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
         }
         catch (FormatException)
         {
-            throw Refusal(key, new ProxyRefusal(ProxyRefusal.Malformed, $"{member} is missing or not base64"));
+            throw ToAwsError(key, new ProxyRefusal(ProxyRefusal.Malformed, $"{member} is missing or not base64"));
         }
     }
 
-    private static AwsException Refusal(KeyFleet.Sealed key, ProxyRefusal refusal) =>
-        KmsErrors.InvalidState($"{key.Key.Arn} can't be used: {refusal.Row.Text}");
+    private static AwsException ToAwsError(KeyFleet.Sealed key, ProxyRefusal refusal) =>
+        KmsErrors.InvalidState($"{key.Key.Arn} can't be used: {refusal.ForClients.Text}");
 
     // Removes a length byte and that many bytes from the front of `rest`. Returns null if too few bytes are left.
-    private static ReadOnlyMemory<byte>? TakeWithLength(ref ReadOnlyMemory<byte> rest) =>
+    private static ReadOnlyMemory<byte>? TakeLengthPrefixed(ref ReadOnlyMemory<byte> rest) =>
         TakeBytes(ref rest, 1) is { } length ? TakeBytes(ref rest, length.Span[0]) : null;
 
     // Returns null if fewer bytes are left.

@@ -93,7 +93,7 @@ internal sealed class ProxyRefusal(string name, string message) : Exception(mess
     /// <param name="Text">The text for clients: the cause, and what to do.</param>
     internal sealed record Meaning(string Setup, string Creation, string Connection, string Text);
 
-    public Meaning Row { get; } = Meanings.GetValueOrDefault(name, Unclear);
+    public Meaning ForClients { get; } = Meanings.GetValueOrDefault(name, Unclear);
 
     private static Meaning NoAnswer(string connection, string text) => new(NotReachable, StoreState, connection, text);
 

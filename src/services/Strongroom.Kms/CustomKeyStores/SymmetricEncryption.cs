@@ -9,15 +9,15 @@ internal sealed class SymmetricEncryption(KeyFleet fleet, KeyStoreConnections st
     public async Task<ReadOnlyMemory<byte>> EncryptAsync(KeyFleet.Sealed key, byte[] context, ReadOnlyMemory<byte> data, CancellationToken cancel) =>
         key.Key.Store is null
             ? await fleet.EncryptAsync(key, context, data, cancel)
-            : await (await stores.OfAsync(key.Key, cancel)).EncryptAsync(key, context, data, cancel);
+            : await (await stores.GetOrOpenAsync(key.Key, cancel)).EncryptAsync(key, context, data, cancel);
 
     public async Task<ReadOnlyMemory<byte>> DecryptAsync(KeyFleet.Sealed key, byte[] context, ReadOnlyMemory<byte> ciphertext, CancellationToken cancel) =>
         key.Key.Store is null
             ? await fleet.DecryptAsync(key, context, ciphertext, cancel)
-            : await (await stores.OfAsync(key.Key, cancel)).DecryptAsync(key, context, ciphertext, cancel);
+            : await (await stores.GetOrOpenAsync(key.Key, cancel)).DecryptAsync(key, context, ciphertext, cancel);
 
     /// <summary>Generates a data key and encrypts it. The plaintext is returned only if `reveal` is true.</summary>
-    public async Task<(ReadOnlyMemory<byte> Ciphertext, ReadOnlyMemory<byte> Plaintext)> DrawAsync(
+    public async Task<(ReadOnlyMemory<byte> Ciphertext, ReadOnlyMemory<byte> Plaintext)> GenerateDataKeyAsync(
         KeyFleet.Sealed key,
         byte[] context,
         int length,
@@ -27,11 +27,11 @@ internal sealed class SymmetricEncryption(KeyFleet fleet, KeyStoreConnections st
     {
         if (key.Key.Store is null)
         {
-            return await fleet.DrawAsync(key, context, length, reveal, cancel);
+            return await fleet.GenerateDataKeyAsync(key, context, length, reveal, cancel);
         }
 
-        var store = await stores.OfAsync(key.Key, cancel);
-        var dataKey = await (key.Key.Origin == KeyRecord.InCluster ? store.DrawAsync(length, cancel) : fleet.DrawRandomAsync(length, cancel));
+        var store = await stores.GetOrOpenAsync(key.Key, cancel);
+        var dataKey = await (key.Key.Origin == KeyRecord.InCluster ? store.GenerateRandomAsync(length, cancel) : fleet.GenerateRandomAsync(length, cancel));
         using var clearedOnExit = new ClearedBytes(dataKey);
         return (await store.EncryptAsync(key, context, dataKey, cancel), reveal ? dataKey.ToArray() : default);
     }

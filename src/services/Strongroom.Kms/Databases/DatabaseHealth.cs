@@ -15,20 +15,20 @@ internal sealed class DatabaseHealth(KmsState state, KeyAccess access, MissingOb
     public Trouble? FindTroubleOfClients(UserCalls? users)
     {
         var scopes = state.Kmip.Clients.GroupBy(client => client.Place);
-        var cause = missing.Cause ?? scopes.SelectMany(scope => CausesIn(scope, users)).FirstOrDefault();
+        var cause = missing.Cause ?? scopes.SelectMany(scope => FindScopeFaults(scope, users)).FirstOrDefault();
         return cause is null ? null : new Trouble("a KMIP client can't use its objects", cause);
     }
 
     /// <inheritdoc cref="FindTroubleOfClients"/>
     public Trouble? FindTroubleOfSecrets(UserCalls? users)
     {
-        var cause = SecretKeyUse.In(state.Deployment.Records).Select(use => CauseOf(use, users)).OfType<string>().FirstOrDefault();
+        var cause = SecretKeyUse.ListActive(state.Deployment.Records).Select(use => FindSecretFault(use, users)).OfType<string>().FirstOrDefault();
         return cause is null ? null : new Trouble("a program can't read its secret", cause);
     }
 
     // Simulates a local Decrypt call, so that policies can be evaluated for the caller.
     private static AwsCall BeginDecrypt(UserCalls users, Caller caller, string region) =>
-        users.Begin(caller, "Decrypt", [], new CallOrigin("127.0.0.1", IsSecure: true, region));
+        users.CreateCall(caller, "Decrypt", [], new CallOrigin("127.0.0.1", IsSecure: true, region));
 
     // Returns the words that complete "the key is", or null if the key can be used and has the material with this id.
     private string? FindKeyFault(KnownKey? key, string? materialId = null)
@@ -51,7 +51,7 @@ internal sealed class DatabaseHealth(KmsState state, KeyAccess access, MissingOb
     }
 
     // Returns why no program can read the secret, or null if there is no such cause.
-    private string? CauseOf(SecretKeyUse use, UserCalls? users)
+    private string? FindSecretFault(SecretKeyUse use, UserCalls? users)
     {
         KnownKey[] keys = [.. use.Keys.Select(state.Key).OfType<KnownKey>()];
         var faults = keys is [] ? [FindKeyFault(key: null)] : keys.Select(key => FindKeyFault(key, use.Material));
@@ -79,7 +79,7 @@ internal sealed class DatabaseHealth(KmsState state, KeyAccess access, MissingOb
     private bool MayRead(string userId, VaultSecret secret, KnownKey key, UserCalls users)
     {
         var context = EncryptionContext.Of(secret.ToEncryptionContext());
-        var outlook = new Outlook(KeyPermissions.Facts | Known.Session | Known.EncryptionContext, "kms:Decrypt");
+        var outlook = new Outlook(KeyPermissions.KnownKeyFacts | Known.Session | Known.EncryptionContext, "kms:Decrypt");
         if (users.FindCaller(userId) is not { } caller)
         {
             return false;
@@ -89,7 +89,7 @@ internal sealed class DatabaseHealth(KmsState state, KeyAccess access, MissingOb
         return access.Forecast(call, "Decrypt", KeyView.Of(state, key), alias: null, outlook, context) is null;
     }
 
-    private IEnumerable<string> CausesIn(IGrouping<KmipScope, KmipClient> clients, UserCalls? users)
+    private IEnumerable<string> FindScopeFaults(IGrouping<KmipScope, KmipClient> clients, UserCalls? users)
     {
         string[] keysOfObjects = [.. state.Kmip.CountsIn(clients.Key).Keys.Where(kind => !kind.IsDestroyed).Select(kind => kind.Key)];
         foreach (var id in keysOfObjects.Union(clients.Select(client => client.Key)))
@@ -110,7 +110,7 @@ internal sealed class DatabaseHealth(KmsState state, KeyAccess access, MissingOb
     private bool MayRead(KmipClient client, KnownKey key, UserCalls users)
     {
         var call = BeginDecrypt(users, new Caller(client.Account, client.UserArn, client.UserId), client.Region);
-        return client.HasUser(call) && state.Kmip.In(client.Place).Where(NeedsKey).Take(MaxTriedObjects).Any(IsReadable);
+        return client.HasUser(call) && state.Kmip.ObjectsIn(client.Place).Where(NeedsKey).Take(MaxTriedObjects).Any(IsReadable);
 
         bool NeedsKey(KmipObject stored) => stored.Deletion is null && stored.Key == key.Record.Id;
 

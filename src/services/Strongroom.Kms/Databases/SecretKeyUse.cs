@@ -24,7 +24,7 @@ public sealed record SecretKeyUse(VaultSecret Secret, string KeyId, string Mater
     }
 
     /// <summary>Returns the secrets that have a data key and are not retired, each with its KMS key.</summary>
-    internal static IEnumerable<SecretKeyUse> In(RecordSet records)
+    internal static IEnumerable<SecretKeyUse> ListActive(RecordSet records)
     {
         var vaultSettings = records.All(ServiceSettings.Kind).Where(entry => entry.Service == ServiceSettings.Vault);
         string[] regions = [.. vaultSettings.Select(entry => entry.Region!).Distinct()];

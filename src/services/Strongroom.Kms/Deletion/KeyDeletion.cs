@@ -31,9 +31,9 @@ internal sealed class KeyDeletion(KmsState kmsState, KeyAccess access, KeyChange
 
         // The record is changed first. If this server stops now, the background work informs the HSMs later.
         key = await changes.ChangeAsync(key.Name, KeyNeed.NotEnding, Schedule, cancel);
-        if (IsLast(key, kmsState))
+        if (IsLastRegion(key, kmsState))
         {
-            await fleet.SetEndAsync(call.RequestId, key.Id, days, key.Decisions, cancel);
+            await fleet.SetDeletionAsync(call.RequestId, key.Id, days, key.Decisions, cancel);
         }
 
         var answer = new JsonObject
@@ -60,11 +60,11 @@ internal sealed class KeyDeletion(KmsState kmsState, KeyAccess access, KeyChange
         var key = access.Require(call).Record;
         if (key.DeletionWait is null || key.IsUnmade)
         {
-            throw KmsErrors.State(key.Arn, "not pending deletion");
+            throw KmsErrors.KeyInState(key.Arn, "not pending deletion");
         }
 
         // The background work deletes the key within a minute, and may have begun already.
-        if (IsOver(key, passedTime))
+        if (IsWaitOver(key, passedTime))
         {
             throw KmsErrors.NoKey(key.Arn);
         }
@@ -76,9 +76,9 @@ internal sealed class KeyDeletion(KmsState kmsState, KeyAccess access, KeyChange
     /// <summary>Cancels a deletion, first in the HSMs. As in AWS, the key is disabled afterwards.</summary>
     public static async Task CancelAsync(KeyRecord key, string request, KmsState state, KeyChange changes, KeyFleet fleet, CancellationToken cancel)
     {
-        if (IsLast(key, state))
+        if (IsLastRegion(key, state))
         {
-            await fleet.SetEndAsync(request, key.Id, days: 0, version: key.Decisions + 1, cancel);
+            await fleet.SetDeletionAsync(request, key.Id, days: 0, version: key.Decisions + 1, cancel);
         }
 
         await changes.ChangeAsync(key.Name, KeyNeed.None, Cancel, cancel);
@@ -88,11 +88,12 @@ internal sealed class KeyDeletion(KmsState kmsState, KeyAccess access, KeyChange
     }
 
     /// <summary>Whether a key's waiting period is over. Then its deletion can no longer be cancelled.</summary>
-    public static bool IsOver(KeyRecord key, PassedTime passed) =>
-        key is { Deletion: { } end, DeletionWait: { } days } && passed.IsOver(end, key.IsUnmade ? KeyStoreKeyCreation.MadeWithin : TimeSpan.FromDays(days));
+    public static bool IsWaitOver(KeyRecord key, PassedTime passed) =>
+        key is { Deletion: { } end, DeletionWait: { } days }
+        && passed.IsOver(end, key.IsUnmade ? KeyStoreKeyCreation.MaxCreationTime : TimeSpan.FromDays(days));
 
     /// <summary>Whether this record is the last one of a key in the KMS's own HSMs. A multi-Region key has one record for each region.</summary>
-    public static bool IsLast(KeyRecord key, KmsState state) =>
+    public static bool IsLastRegion(KeyRecord key, KmsState state) =>
         key.Origin != KeyRecord.InCluster
         && (!key.IsMultiRegion || KeyChange.RegionsOf(key).All(region => region == key.Region || state.Key(key.Name with { Region = region }) is null));
 }

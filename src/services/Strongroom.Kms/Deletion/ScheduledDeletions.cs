@@ -13,15 +13,15 @@ internal sealed class ScheduledDeletions(KmsState state, KeyChange changes, KeyF
 
     // For each key, the last decision about its deletion that the HSMs have confirmed to this process.
     private readonly Dictionary<KeyName, int> _confirmed = [];
-    private long? _compared;
+    private long? _lastComparison;
 
     /// <summary>Informs the HSMs that a key will be deleted, unless they have already confirmed it.</summary>
-    public async Task TellAsync(KeyRecord key, CancellationToken cancel)
+    public async Task InformHsmsAsync(KeyRecord key, CancellationToken cancel)
     {
         var isConfirmed = _confirmed.TryGetValue(key.Name, out var decision) && decision == key.Decisions;
         if (IsEnding(key) && !isConfirmed)
         {
-            await fleet.SetEndAsync(Guid.NewGuid().ToString(), key.Id, key.DeletionWait!.Value, key.Decisions, cancel);
+            await fleet.SetDeletionAsync(Guid.NewGuid().ToString(), key.Id, key.DeletionWait!.Value, key.Decisions, cancel);
             _confirmed[key.Name] = key.Decisions;
         }
     }
@@ -32,8 +32,8 @@ internal sealed class ScheduledDeletions(KmsState state, KeyChange changes, KeyF
     /// <param name="isAsked">Whether to compare now, even if the hour is not over.</param>
     public async Task CompareAsync(bool isAsked, CancellationToken cancel)
     {
-        var isDue = isAsked || _compared is not { } last || time.GetElapsedTime(last) >= CompareEvery;
-        if (!isDue || await fleet.ListEndsAsync(cancel) is not { } endsInHsms)
+        var isDue = isAsked || _lastComparison is not { } last || time.GetElapsedTime(last) >= CompareEvery;
+        if (!isDue || await fleet.ListDeletionsAsync(cancel) is not { } endsInHsms)
         {
             return;
         }
@@ -41,7 +41,7 @@ internal sealed class ScheduledDeletions(KmsState state, KeyChange changes, KeyF
         foreach (var key in state.Keys.Select(entry => entry.Record).Where(key => key.Store is null))
         {
             var isEndingInHsms = endsInHsms.TryGetValue(key.Id, out var end) && end.IsEnding;
-            if (IsEnding(key) == isEndingInHsms || KeyDeletion.IsOver(key, passed))
+            if (IsEnding(key) == isEndingInHsms || KeyDeletion.IsWaitOver(key, passed))
             {
                 continue;
             }
@@ -54,7 +54,7 @@ internal sealed class ScheduledDeletions(KmsState state, KeyChange changes, KeyF
                 if (IsEnding(renumbered) == IsEnding(key)) // Otherwise, somebody has just made a newer decision.
                 {
                     var wait = IsEnding(renumbered) ? renumbered.DeletionWait!.Value : 0; // 0 cancels the deletion.
-                    await fleet.SetEndAsync(Guid.NewGuid().ToString(), key.Id, wait, renumbered.Decisions, cancel);
+                    await fleet.SetDeletionAsync(Guid.NewGuid().ToString(), key.Id, wait, renumbered.Decisions, cancel);
                 }
             }
             catch (AwsException ended) when (ended.Code == "KMSInvalidStateException")
@@ -63,9 +63,9 @@ internal sealed class ScheduledDeletions(KmsState state, KeyChange changes, KeyF
             }
         }
 
-        _compared = time.GetTimestamp();
+        _lastComparison = time.GetTimestamp();
     }
 
     // Whether the HSMs must count down to this key's deletion. They do so only for a key's last region.
-    private bool IsEnding(KeyRecord key) => key is { DeletionWait: not null, IsUnmade: false } && KeyDeletion.IsLast(key, state);
+    private bool IsEnding(KeyRecord key) => key is { DeletionWait: not null, IsUnmade: false } && KeyDeletion.IsLastRegion(key, state);
 }

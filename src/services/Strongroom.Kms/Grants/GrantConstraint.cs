@@ -9,7 +9,7 @@ internal static class GrantConstraint
     private const int MaxValueLength = 384;
 
     /// <summary>Omits the empty second constraint of old Java SDKs, because no request could satisfy both.</summary>
-    public static IEnumerable<KeyValuePair<string, JsonNode?>> Of(JsonObject constraints)
+    public static IEnumerable<KeyValuePair<string, JsonNode?>> ListEffective(JsonObject constraints)
     {
         var unused = (constraints[Equal], constraints[Subset]) switch
         {
@@ -34,16 +34,16 @@ internal static class GrantConstraint
             throw KmsErrors.Invalid("The constraint SourceArn is not supported, because it requires a service principal.");
         }
 
-        return Of(constraints).ToArray() switch
+        return ListEffective(constraints).ToArray() switch
         {
             [] => (null, null),
-            [(Equal, var pairs)] => (Pairs(pairs!), null),
-            [(_, var pairs)] => (null, Pairs(pairs!)),
+            [(Equal, var pairs)] => (ReadPairs(pairs!), null),
+            [(_, var pairs)] => (null, ReadPairs(pairs!)),
             _ => throw KmsErrors.Invalid("More than one constraint supplied"),
         };
     }
 
-    private static Dictionary<string, string> Pairs(JsonNode constraint)
+    private static Dictionary<string, string> ReadPairs(JsonNode constraint)
     {
         var pairs = constraint.AsObject().ToDictionary(pair => pair.Key, pair => pair.Value!.GetValue<string>(), StringComparer.Ordinal);
         if (pairs.Count > MaxPairs)

@@ -10,13 +10,13 @@ internal sealed class GrantDetailsList(KmsState state, KeyAccess access, GrantOp
     public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
     {
         var key = access.Require(call, "ListGrants", call.Input.Text("KeyId")).Record;
-        var text = Partitions.Stored(call.Input.OptionalText("Text") ?? "");
+        var text = Partitions.ToStored(call.Input.OptionalText("Text") ?? "");
         var matches = state.GrantsOf(key.Name).ById.Values.Where(grant => Matches(grant, text)).ToArray();
         var page = matches
             .OrderByDescending(grant => grant.Created)
             .Skip(call.Input.Number("Offset") ?? 0)
             .Take(call.Input.Number("Limit") ?? DefaultLimit)
-            .Select(grant => grants.Show(call, grant));
+            .Select(grant => grants.Describe(call, grant));
         return Task.FromResult(new JsonObject { ["Grants"] = Members.Array(page), ["Count"] = matches.Length });
     }
 

@@ -8,15 +8,15 @@ namespace Strongroom.Kms.Grants;
 internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAccess access, TimeProvider time)
 {
     private const int MaxPerKey = 50_000;
-    private static readonly string[] ForAnyKey = ["CreateGrant", "RetireGrant", "DescribeKey"];
+    private static readonly string[] OperationsForAnyKey = ["CreateGrant", "RetireGrant", "DescribeKey"];
 
     public async Task<JsonObject> CreateAsync(AwsCall call, CancellationToken cancel)
     {
         var knownKey = access.Require(call);
         var key = knownKey.Record;
-        var newGrant = Read(call, key);
+        var newGrant = ReadNewGrant(call, key);
         GrantRules.CheckDelegation(state.GrantsOf(key.Name), knownKey, call, newGrant);
-        UseRequest.EndDryRun(call);
+        UseRequest.ThrowIfDryRun(call);
         var lockName = newGrant.Name is null ? newGrant.Path : key.Name.Path; // A named grant must not be added twice.
         var grant = await records.ChangeUnderLockAsync(lockName, Add, cancel);
         return new JsonObject { ["GrantToken"] = GrantTokens.Of(grant), ["GrantId"] = grant.Id };
@@ -27,14 +27,14 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
             var grants = set.State.GrantsOf(key.Name);
 
             // If a request with a name is repeated, it returns the same grant.
-            if (newGrant.Name is not null && grants.Like(newGrant).Find(old => old.Name == newGrant.Name && IsSame(old, newGrant)) is { } existing)
+            if (newGrant.Name is not null && grants.WithSameSubject(newGrant).Find(old => old.Name == newGrant.Name && IsSame(old, newGrant)) is { } existing)
             {
                 return existing;
             }
 
             if (grants.ById.Count >= MaxPerKey)
             {
-                throw KmsErrors.Limit($"A key has at most {MaxPerKey} grants.");
+                throw KmsErrors.LimitExceeded($"A key has at most {MaxPerKey} grants.");
             }
 
             set.Put(newGrant);
@@ -50,7 +50,7 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
         var grantee = PrincipalIn(call.Input, "GranteePrincipal");
         var isForService = call.Input.ContainsKey("GranteeServicePrincipal"); // No grant here has such a grantee.
         var matches = isForService ? [] : Filter(grants, id, grantee);
-        return Task.FromResult(Paging.Of(call, "Grants", 50, matches, grant => grant.Id, grant => Show(call, grant), most: 100));
+        return Task.FromResult(Paging.CreatePage(call, "Grants", 50, matches, grant => grant.Id, grant => Describe(call, grant), most: 100));
     }
 
     private static IEnumerable<GrantRecord> Filter(KeyGrants grants, string? id, string? grantee)
@@ -61,7 +61,7 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
             return isMatch ? [named!] : [];
         }
 
-        return grantee is null ? grants.ById.Values : grants.Of(grantee).OrderBy(grant => grant.Id, StringComparer.Ordinal);
+        return grantee is null ? grants.ById.Values : grants.ForGrantee(grantee).OrderBy(grant => grant.Id, StringComparer.Ordinal);
     }
 
     public Task<JsonObject> ListRetirableAsync(AwsCall call, CancellationToken cancel)
@@ -74,12 +74,12 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
         }
 
         var retirable = state.RetirableBy(call.Region, principal);
-        return Task.FromResult(Paging.Of(call, "Grants", 50, retirable.Next, ShowByName, most: 100));
+        return Task.FromResult(Paging.CreatePage(call, "Grants", 50, retirable.Next, ShowByName, most: 100));
 
         // A name has the form KEY/GRANT.
         JsonObject? ShowByName(string name) =>
             name.Split('/') is [var key, var id] && state.GrantsOf(new KeyName(call.Region, key)).ById.TryGetValue(id, out var grant)
-                ? Show(call, grant)
+                ? Describe(call, grant)
                 : null;
     }
 
@@ -93,7 +93,7 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
             _ => throw KmsErrors.Invalid("Either GrantToken, or KeyId and GrantId, must be given."),
         };
         var arn = state.Key(grant.KeyName)?.Arn ?? grant.Key;
-        call.IsAbout(arn);
+        call.AddResource(arn);
         var isRetirer = grant.Retirer is { } retirer && call.Caller.Is(retirer) && (grant.RetirerId is null || call.Caller.Is(grant.RetirerId));
         var isGrantee = call.Caller.Is(grant.Grantee) && GrantRules.IsFor(grant, call.Caller);
         var isAllowedByGrant = isRetirer || (isGrantee && grant.Operations.Contains("RetireGrant"));
@@ -134,7 +134,7 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
     // Deletes a grant, unless the call is a dry run.
     private async Task<JsonObject> DeleteAsync(AwsCall call, GrantRecord grant, CancellationToken cancel)
     {
-        UseRequest.EndDryRun(call);
+        UseRequest.ThrowIfDryRun(call);
         await records.ChangeAsync(Delete, cancel);
         return [];
 
@@ -147,7 +147,7 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
         return state.GrantsOf(keyName).ById.GetValueOrDefault(id) ?? throw NoGrant(id);
     }
 
-    private GrantRecord Read(AwsCall call, KeyRecord key)
+    private GrantRecord ReadNewGrant(AwsCall call, KeyRecord key)
     {
         var input = call.Input;
         if (input.ContainsKey("GranteeServicePrincipal") || input.ContainsKey("RetiringServicePrincipal"))
@@ -161,7 +161,7 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
         var retirerId = retirer is null ? null : UniqueIdOf(call, retirer);
 
         var operations = input.Texts("Operations").Distinct().ToArray();
-        if (operations.FirstOrDefault(operation => !ForAnyKey.Contains(operation) && !FitsKey(operation, key)) is { } wrong)
+        if (operations.FirstOrDefault(operation => !OperationsForAnyKey.Contains(operation) && !FitsKey(operation, key)) is { } wrong)
         {
             throw KmsErrors.Invalid($"Grant operation {wrong} is not supported for a key of spec {key.Spec} and usage {key.Usage}.");
         }
@@ -216,17 +216,17 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
     }
 
     // Grants store their principals with the partition aws.
-    private static string? PrincipalIn(JsonObject input, string member) => input.OptionalText(member) is { } arn ? Partitions.Stored(arn) : null;
+    private static string? PrincipalIn(JsonObject input, string member) => input.OptionalText(member) is { } arn ? Partitions.ToStored(arn) : null;
 
     private static bool IsSame(GrantRecord grant, GrantRecord other) =>
         (grant.GranteeId, grant.Retirer, grant.RetirerId) == (other.GranteeId, other.Retirer, other.RetirerId)
         && grant.Operations.ToHashSet().SetEquals(other.Operations)
-        && GrantRules.IsSame(grant.ContextEquals, other.ContextEquals)
-        && GrantRules.IsSame(grant.ContextSubset, other.ContextSubset);
+        && GrantRules.IsSameContext(grant.ContextEquals, other.ContextEquals)
+        && GrantRules.IsSameContext(grant.ContextSubset, other.ContextSubset);
 
     private static AwsException NoGrant(string id) => KmsErrors.NotFound($"Grant ID {id} not found");
 
-    public JsonObject Show(AwsCall call, GrantRecord grant) =>
+    public JsonObject Describe(AwsCall call, GrantRecord grant) =>
         Members.Compact(
             new JsonObject
             {
@@ -236,15 +236,15 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
                 ["CreationDate"] = Members.Seconds(grant.Created),
                 ["GranteePrincipal"] = call.Rights.ShowPrincipal(grant.Grantee, grant.GranteeId, grant.Region),
                 ["RetiringPrincipal"] = grant.Retirer is null ? null : call.Rights.ShowPrincipal(grant.Retirer, grant.RetirerId, grant.Region),
-                ["IssuingAccount"] = Partitions.Shown($"arn:aws:iam::{grant.Issuer}:root", grant.Region),
+                ["IssuingAccount"] = Partitions.ToShown($"arn:aws:iam::{grant.Issuer}:root", grant.Region),
                 ["Operations"] = Members.TextArray(grant.Operations),
                 ["Constraints"] = grant.RequiredContext is null ? null : ConstraintsOf(grant),
             }
         );
 
     private static JsonObject ConstraintsOf(GrantRecord grant) =>
-        Members.Compact(new() { [GrantConstraint.Equal] = Document(grant.ContextEquals), [GrantConstraint.Subset] = Document(grant.ContextSubset) });
+        Members.Compact(new() { [GrantConstraint.Equal] = ToJsonObject(grant.ContextEquals), [GrantConstraint.Subset] = ToJsonObject(grant.ContextSubset) });
 
-    private static JsonObject? Document(Dictionary<string, string>? entries) =>
+    private static JsonObject? ToJsonObject(Dictionary<string, string>? entries) =>
         entries is null ? null : new JsonObject(entries.Select(entry => KeyValuePair.Create(entry.Key, (JsonNode?)entry.Value)));
 }

@@ -16,11 +16,11 @@ internal static class GrantRules
             return false;
         }
 
-        var toCaller = ArnsOf(call.Caller).SelectMany(arn => Of(grants, arn, context));
+        var toCaller = ArnsOf(call.Caller).SelectMany(arn => FindCandidates(grants, arn, context));
         return toCaller.Any(grant => IsFor(grant, call.Caller) && Covers(grant, operation, context))
             || (ownDecision == Decision.Allowed && ToAccount().Any(grant => Covers(grant, operation, context)));
 
-        IEnumerable<GrantRecord> ToAccount() => Of(grants, $"arn:aws:iam::{call.Caller.AccountId}:root", context);
+        IEnumerable<GrantRecord> ToAccount() => FindCandidates(grants, $"arn:aws:iam::{call.Caller.AccountId}:root", context);
     }
 
     /// <summary>
@@ -31,7 +31,7 @@ internal static class GrantRules
     public static void CheckDelegation(KeyGrants grants, KnownKey key, AwsCall call, GrantRecord newGrant)
     {
         var account = $"arn:aws:iam::{call.Caller.AccountId}:root";
-        var callersGrants = ArnsOf(call.Caller).Append(account).SelectMany(grants.Of);
+        var callersGrants = ArnsOf(call.Caller).Append(account).SelectMany(grants.ForGrantee);
         if (!KeyAccess.IsAllowedWithoutGrant(call, "CreateGrant", key) && !callersGrants.Any(PermitsNewGrant))
         {
             throw call.Rights.Denied(
@@ -50,11 +50,11 @@ internal static class GrantRules
             && KeepsConstraintsOf(grant);
 
         bool KeepsConstraintsOf(GrantRecord grant) =>
-            (grant.ContextEquals is null || IsSame(grant.ContextEquals, newGrant.ContextEquals))
+            (grant.ContextEquals is null || IsSameContext(grant.ContextEquals, newGrant.ContextEquals))
             && (grant.ContextSubset is null || (newGrant.RequiredContext is { } entries && Includes(entries, grant.ContextSubset)));
     }
 
-    public static bool IsSame(Dictionary<string, string>? first, Dictionary<string, string>? second) =>
+    public static bool IsSameContext(Dictionary<string, string>? first, Dictionary<string, string>? second) =>
         first is null || second is null ? first == second : first.Count == second.Count && Includes(first, second) && Includes(second, first);
 
     /// <summary>Whether the grant is for this caller, and not for an earlier user with the same name.</summary>
@@ -72,13 +72,13 @@ internal static class GrantRules
         grant.Operations.Contains(operation) && (context is null || MeetsConstraints(grant, context.Entries));
 
     private static bool MeetsConstraints(GrantRecord grant, Dictionary<string, string> context) =>
-        (grant.ContextEquals is null || IsSame(context, grant.ContextEquals)) && (grant.ContextSubset is null || Includes(context, grant.ContextSubset));
+        (grant.ContextEquals is null || IsSameContext(context, grant.ContextEquals)) && (grant.ContextSubset is null || Includes(context, grant.ContextSubset));
 
     // A grant can be for a role, or for one session of a role.
     private static string[] ArnsOf(Caller caller) => caller.RoleArn is { } role ? [role, caller.Arn] : [caller.Arn];
 
-    private static IEnumerable<GrantRecord> Of(KeyGrants grants, string grantee, EncryptionContext? context) =>
-        context is null ? grants.Of(grantee) : grants.Of(grantee, context.Entries);
+    private static IEnumerable<GrantRecord> FindCandidates(KeyGrants grants, string grantee, EncryptionContext? context) =>
+        context is null ? grants.ForGrantee(grantee) : grants.ForGrantee(grantee, context.Entries);
 
     // As in AWS, the names in a constraint are not case-sensitive, but the values are.
     private static bool Includes(Dictionary<string, string> entries, Dictionary<string, string> wanted) =>

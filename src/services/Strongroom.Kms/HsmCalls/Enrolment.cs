@@ -27,7 +27,7 @@ internal sealed class Enrolment(KeyFleet fleet, bool isShared)
         deadline.CancelAfter(isShared ? Timeout.InfiniteTimeSpan : MaxWaitAlone);
         try
         {
-            await AskAsync(deadline.Token);
+            await CheckWithHsmsAsync(deadline.Token);
         }
         catch (Exception unanswered) when (!isShared && !cancel.IsCancellationRequested && unanswered is AwsException or OperationCanceledException)
         {
@@ -42,9 +42,9 @@ internal sealed class Enrolment(KeyFleet fleet, bool isShared)
 
     /// <summary>Repeats the check until stopped. If no HSM answers, the next round asks again.</summary>
     public Task RunAsync(CancellationToken stop) =>
-        Background.RepeatAsync(Interval, TimeProvider.System, AskAsync, failed => failed is AwsException, _ => { }, stop);
+        Background.RepeatAsync(Interval, TimeProvider.System, CheckWithHsmsAsync, failed => failed is AwsException, _ => { }, stop);
 
-    private async Task AskAsync(CancellationToken cancel)
+    private async Task CheckWithHsmsAsync(CancellationToken cancel)
     {
         if (!Withdrawn.IsCompleted && !await fleet.IsEnrolledAsync(cancel))
         {

@@ -8,7 +8,7 @@ internal sealed partial class KeyFleet
     /// <summary>Schedules or cancels a deletion. A scheduled key is refused at once, and later for good.</summary>
     /// <param name="days">The waiting period in days; 0 if the key will not be deleted.</param>
     /// <param name="version"><see cref="KeyRecord.Decisions"/>. The HSMs ignore a number that has not grown.</param>
-    public async Task SetEndAsync(string request, string key, int days, int version, CancellationToken cancel)
+    public async Task SetDeletionAsync(string request, string key, int days, int version, CancellationToken cancel)
     {
         var message = new SetKeyEndRequest(request, key, (ulong)days, (ulong)version);
         if (await AskIfSupportedAsync<SetKeyEndRequest, SetKeyEndReply>(message, cancel) is null)
@@ -23,7 +23,7 @@ internal sealed partial class KeyFleet
     }
 
     /// <summary>Whether the deletion of a key with this id was ever scheduled, as far as the HSMs remember.</summary>
-    public async Task<bool> KnowsEndAsync(string key, CancellationToken cancel)
+    public async Task<bool> KnowsDeletionAsync(string key, CancellationToken cancel)
     {
         // A page begins after the given text. The id without its last character sorts just before the id.
         var page = await AskAsync<ListKeyEndsRequest, ListKeyEndsReply>(new(key[..^1]), cancel);
@@ -31,7 +31,7 @@ internal sealed partial class KeyFleet
     }
 
     /// <summary>Returns what the HSMs know about the deletion of keys, by key id. Null if the HSMs are of a release that can't report this.</summary>
-    public async Task<Dictionary<string, WireKeyEnd>?> ListEndsAsync(CancellationToken cancel)
+    public async Task<Dictionary<string, WireKeyEnd>?> ListDeletionsAsync(CancellationToken cancel)
     {
         var ends = new Dictionary<string, WireKeyEnd>();
         var after = "";

@@ -19,9 +19,9 @@ internal sealed partial class KeyFleet
         }
         catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.ArgumentsBad or Ckr.ActionProhibited or Ckr.PinExpired or Ckr.WrappedKeyInvalid)
         {
-            throw KmsErrors.Invalid(Sentence(refusal.Cause));
+            throw KmsErrors.Invalid(ToSentence(refusal.Cause));
         }
-        catch (Exception failed) when (ErrorOf(failed) is { } error)
+        catch (Exception failed) when (ToAwsError(failed) is { } error)
         {
             throw error;
         }
@@ -36,7 +36,7 @@ internal sealed partial class KeyFleet
         {
             return await Hsms.CallAsync<TRequest, TReply>(request, cancel);
         }
-        catch (Exception failed) when (ErrorOf(failed) is { } error)
+        catch (Exception failed) when (ToAwsError(failed) is { } error)
         {
             throw error;
         }
@@ -55,19 +55,19 @@ internal sealed partial class KeyFleet
         {
             return null;
         }
-        catch (Exception failed) when (ErrorOf(failed) is { } error)
+        catch (Exception failed) when (ToAwsError(failed) is { } error)
         {
             throw error;
         }
     }
 
-    private AwsException? ErrorOf(Exception failed) =>
+    private AwsException? ToAwsError(Exception failed) =>
         failed switch
         {
             HsmRefusedException { Rv: Ckr.EncryptedDataInvalid or Ckr.EncryptedDataLenRange } => KmsErrors.InvalidCiphertext,
-            HsmRefusedException { Rv: Ckr.KeyHandleInvalid } refusal => KmsErrors.InvalidState(Sentence(refusal.Cause)),
+            HsmRefusedException { Rv: Ckr.KeyHandleInvalid } refusal => KmsErrors.InvalidState(ToSentence(refusal.Cause)),
             HsmRefusedException { Rv: Ckr.KeyTypeInconsistent or Ckr.MechanismInvalid or Ckr.DataInvalid } refusal => KmsErrors.Unsupported(
-                Sentence(refusal.Cause)
+                ToSentence(refusal.Cause)
             ),
             HsmRefusedException refusal => KmsErrors.Internal(refusal.Cause),
             HsmUnreachableException unreachable => OnUnreachable(unreachable),
@@ -115,7 +115,7 @@ internal sealed partial class KeyFleet
         {
             if (await hasLostHsms())
             {
-                _unknown.TrySetResult();
+                _hsmsChanged.TrySetResult();
             }
         }
         catch (Exception)
@@ -130,9 +130,9 @@ internal sealed partial class KeyFleet
 
     private AwsException OnNotTrusted(HsmNotTrustedException untrusted)
     {
-        _unknown.TrySetResult(); // The KMS starts again, because the cluster may have a new TLS key.
+        _hsmsChanged.TrySetResult(); // The KMS starts again, because the cluster may have a new TLS key.
         return KmsErrors.Unavailable(untrusted.Message);
     }
 
-    private static string Sentence(string cause) => string.Create(CultureInfo.InvariantCulture, $"{char.ToUpperInvariant(cause[0])}{cause[1..]}.");
+    private static string ToSentence(string cause) => string.Create(CultureInfo.InvariantCulture, $"{char.ToUpperInvariant(cause[0])}{cause[1..]}.");
 }

@@ -17,14 +17,14 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
     /// <summary>Follows the name of a PSS algorithm, to verify signatures with a salt of any length.</summary>
     public const string AnySalt = "_ANY_SALT";
 
-    private readonly KeyPairQueue _pairs = new(TimeProvider.System);
-    private readonly TaskCompletionSource _unknown = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly KeyPairQueue _keyPairQueue = new(TimeProvider.System);
+    private readonly TaskCompletionSource _hsmsChanged = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // 1 while this object checks whether the cluster has other HSMs.
     private int _searching;
 
     /// <summary>Completes when the HSMs are not trusted (as after a new TLS key), or a restore replaced all.</summary>
-    public Task Unknown => _unknown.Task;
+    public Task HsmsChanged => _hsmsChanged.Task;
 
     public FleetClient Hsms { get; } = new(hsms);
 
@@ -77,7 +77,7 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
             // HSMs of a release without epochs can't be asked, so the server counts as enrolled.
             return refusal.Rv == Ckr.FunctionNotSupported;
         }
-        catch (Exception failed) when (ErrorOf(failed) is { } error)
+        catch (Exception failed) when (ToAwsError(failed) is { } error)
         {
             throw error;
         }
@@ -113,15 +113,15 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
         {
             await Hsms.SwitchAsync(next, cancel);
         }
-        catch (Exception failed) when (ErrorOf(failed) is { } error)
+        catch (Exception failed) when (ToAwsError(failed) is { } error)
         {
             throw error;
         }
     }
 
-    public async Task<Material> MakeAsync(string request, string key, string spec, string usage, CancellationToken cancel)
+    public async Task<Material> GenerateMaterialAsync(string request, string key, string spec, string usage, CancellationToken cancel)
     {
-        var made = await _pairs.RunAsync(spec, () => AskAsync<MakeKeyTokenRequest, MakeKeyTokenReply>(new(request, key, spec, usage), cancel), cancel);
+        var made = await _keyPairQueue.RunAsync(spec, () => AskAsync<MakeKeyTokenRequest, MakeKeyTokenReply>(new(request, key, spec, usage), cancel), cancel);
         return new Material(Convert.ToHexStringLower(made.MaterialId.Span), made.Token.ToArray(), made.PublicKey.ToArray());
     }
 
@@ -134,14 +134,14 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
             SealDataRequest request = new(key.Call.RequestId, key.Key.Id, token, context, data, Draw: 0, Reveal: false);
             return (await Hsms.CallAsync<SealDataRequest, SealDataReply>(request, cancel)).Ciphertext;
         }
-        catch (Exception failed) when (ErrorOf(failed) is { } error)
+        catch (Exception failed) when (ToAwsError(failed) is { } error)
         {
             throw error;
         }
     }
 
     /// <summary>Generates a data key and encrypts it. The plaintext is returned only if `reveal` is true.</summary>
-    public async Task<(ReadOnlyMemory<byte> Ciphertext, ReadOnlyMemory<byte> Plaintext)> DrawAsync(
+    public async Task<(ReadOnlyMemory<byte> Ciphertext, ReadOnlyMemory<byte> Plaintext)> GenerateDataKeyAsync(
         Sealed key,
         byte[] context,
         int length,
@@ -155,8 +155,8 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
     }
 
     /// <summary>Generates a data key pair and encrypts its private key.</summary>
-    public Task<SealKeyPairReply> DrawPairAsync(Sealed key, byte[] context, string spec, bool reveal, CancellationToken cancel) =>
-        _pairs.RunAsync(
+    public Task<SealKeyPairReply> GenerateDataKeyPairAsync(Sealed key, byte[] context, string spec, bool reveal, CancellationToken cancel) =>
+        _keyPairQueue.RunAsync(
             spec,
             () => AskAsync<SealKeyPairRequest, SealKeyPairReply>(new(key.Call.RequestId, key.Key.Id, key.Material.Token, context, spec, reveal), cancel),
             cancel
@@ -237,14 +237,14 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
         {
             return false;
         }
-        catch (Exception failed) when (ErrorOf(failed) is { } error)
+        catch (Exception failed) when (ToAwsError(failed) is { } error)
         {
             throw error;
         }
     }
 
     public Task<BeginKeyImportReply> BeginImportAsync(string request, string key, string wrappingSpec, CancellationToken cancel) =>
-        _pairs.RunAsync(wrappingSpec, () => AskAsync<BeginKeyImportRequest, BeginKeyImportReply>(new(request, key, wrappingSpec), cancel), cancel);
+        _keyPairQueue.RunAsync(wrappingSpec, () => AskAsync<BeginKeyImportRequest, BeginKeyImportReply>(new(request, key, wrappingSpec), cancel), cancel);
 
     public async Task<Material> FinishImportAsync(
         string request,
@@ -269,9 +269,9 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
                 Ckr.PinExpired => "ExpiredImportTokenException",
                 _ => KmsErrors.InvalidCiphertext.Code,
             };
-            throw new AwsException(code, Sentence(refusal.Cause));
+            throw new AwsException(code, ToSentence(refusal.Cause));
         }
-        catch (Exception failed) when (ErrorOf(failed) is { } error)
+        catch (Exception failed) when (ToAwsError(failed) is { } error)
         {
             throw error;
         }
@@ -302,7 +302,7 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
     public Task<ReceiveKeyTokensReply> ReceiveAsync(string request, ReadOnlyMemory<byte> parcel, CancellationToken cancel) =>
         ExchangeAsync<ReceiveKeyTokensRequest, ReceiveKeyTokensReply>(new(request, parcel), cancel);
 
-    public async Task<ReadOnlyMemory<byte>> DrawRandomAsync(int length, CancellationToken cancel) =>
+    public async Task<ReadOnlyMemory<byte>> GenerateRandomAsync(int length, CancellationToken cancel) =>
         (await AskAsync<GenerateRandomRequest, GenerateRandomReply>(new((ulong)length), cancel)).Data;
 
     public ValueTask DisposeAsync() => Hsms.DisposeAsync();

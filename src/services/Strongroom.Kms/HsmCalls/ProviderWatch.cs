@@ -16,7 +16,7 @@ internal sealed class ProviderWatch(bool hasProvider, Func<CancellationToken, Ta
     /// <exception cref="KmsObstacleException">This server must not serve.</exception>
     public async Task RequireAsync(CancellationToken cancel)
     {
-        await AskAsync(cancel);
+        await CheckSettingAsync(cancel);
         if (Missing.IsCompleted)
         {
             throw new KmsObstacleException(
@@ -28,9 +28,9 @@ internal sealed class ProviderWatch(bool hasProvider, Func<CancellationToken, Ta
 
     /// <summary>Repeats the check until stopped. If no HSM answers, the next round asks again.</summary>
     public Task RunAsync(CancellationToken stop) =>
-        Background.RepeatAsync(Interval, TimeProvider.System, AskAsync, failed => failed is AwsException, _ => { }, stop);
+        Background.RepeatAsync(Interval, TimeProvider.System, CheckSettingAsync, failed => failed is AwsException, _ => { }, stop);
 
-    private async Task AskAsync(CancellationToken cancel)
+    private async Task CheckSettingAsync(CancellationToken cancel)
     {
         if (!hasProvider && await isRequired(cancel))
         {

@@ -15,7 +15,7 @@ internal sealed class ImportOperations(KeyAccess access, KeyChange changes, KeyF
         var key = RequireImportedKey(call);
         var algorithm = call.Input.Text("WrappingAlgorithm");
         var spec = call.Input.Text("WrappingKeySpec");
-        if (!ImportToken.Takes(algorithm) || spec == "SM2")
+        if (!ImportToken.Supports(algorithm) || spec == "SM2")
         {
             throw KmsErrors.Unsupported($"Wrapping algorithm {algorithm} with wrapping key spec {spec} is not supported.");
         }
@@ -72,7 +72,7 @@ internal sealed class ImportOperations(KeyAccess access, KeyChange changes, KeyF
             throw KmsErrors.NotFound($"Key material {id} of key {key.Arn} does not exist.");
         }
 
-        await changes.ChangeAsync(key.Name, KeyNeed.None, old => old.Without(id), cancel);
+        await changes.ChangeAsync(key.Name, KeyNeed.None, old => old.WithoutMaterial(id), cancel);
         return Members.Compact(new JsonObject { ["KeyId"] = key.Arn, ["KeyMaterialId"] = id });
     }
 
@@ -142,7 +142,7 @@ internal sealed class ImportOperations(KeyAccess access, KeyChange changes, KeyF
     private KeyRecord RequireImportedKey(AwsCall call)
     {
         var key = access.Require(call).Record;
-        return key.Origin == KeyRecord.Imported ? key : throw KmsErrors.Origin(key.Arn, key.Origin);
+        return key.Origin == KeyRecord.Imported ? key : throw KmsErrors.WrongOrigin(key.Arn, key.Origin);
     }
 
     private static AwsException WrongMaterial() =>

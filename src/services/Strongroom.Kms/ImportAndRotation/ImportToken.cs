@@ -13,5 +13,5 @@ internal static class ImportToken
             ? (Algorithms[token[0]], token.AsMemory(1))
             : throw new AwsException("InvalidImportTokenException", message: "");
 
-    public static bool Takes(string algorithm) => Array.IndexOf(Algorithms, algorithm) > 0;
+    public static bool Supports(string algorithm) => Array.IndexOf(Algorithms, algorithm) > 0;
 }

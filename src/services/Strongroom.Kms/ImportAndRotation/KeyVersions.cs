@@ -24,7 +24,7 @@ public sealed class KeyVersions : IKeyVersions
         return index >= 0 ? index + 1 : null;
     }
 
-    internal void Follow(KmsState state) => _state = state;
+    internal void UseState(KmsState state) => _state = state;
 
     private KeyRecord? Find(string region, string keyId) => _state?.Key(new KeyName(region, keyId))?.Record;
 }

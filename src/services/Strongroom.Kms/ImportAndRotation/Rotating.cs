@@ -11,7 +11,7 @@ internal sealed class Rotating(KeyChange changes, KeyFleet fleet, OwnEvents even
     {
         try
         {
-            await events.RunAsync("RotateKey", key, () => ReplaceAsync(key, request, isOnDemand, cancel));
+            await events.RunAsync("RotateKey", key, () => ReplaceMaterialAsync(key, request, isOnDemand, cancel));
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
@@ -20,10 +20,10 @@ internal sealed class Rotating(KeyChange changes, KeyFleet fleet, OwnEvents even
     }
 
     // Returns the details for the log, or null if the key has not changed.
-    private async Task<JsonObject?> ReplaceAsync(KeyRecord key, string request, bool isOnDemand, CancellationToken cancel)
+    private async Task<JsonObject?> ReplaceMaterialAsync(KeyRecord key, string request, bool isOnDemand, CancellationToken cancel)
     {
         JsonObject? details = null;
-        var generated = key.Origin == KeyRecord.FromKms ? await fleet.MakeAsync(request, key.Id, key.Spec, key.Usage, cancel) : null;
+        var generated = key.Origin == KeyRecord.FromKms ? await fleet.GenerateMaterialAsync(request, key.Id, key.Spec, key.Usage, cancel) : null;
         var now = time.GetUtcNow();
         await changes.ChangeAsync(key.Name, KeyNeed.Usable, Rotate, cancel);
         return details;

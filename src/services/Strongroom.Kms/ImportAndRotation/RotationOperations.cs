@@ -27,7 +27,7 @@ internal sealed class RotationOperations(KmsState state, KeyAccess access, KeyCh
         var key = access.Require(call).Record;
         if (key.Store is not null)
         {
-            throw KmsErrors.Origin(key.Arn, key.Origin);
+            throw KmsErrors.WrongOrigin(key.Arn, key.Origin);
         }
 
         var answer = new JsonObject
@@ -45,7 +45,7 @@ internal sealed class RotationOperations(KmsState state, KeyAccess access, KeyCh
         var key = RequireRotatable(call, allowsImported: true);
         if (key.Materials.Count(material => material.IsOnDemand) >= MaxOnDemand)
         {
-            throw KmsErrors.Limit(
+            throw KmsErrors.LimitExceeded(
                 $"The on-demand rotations limit has been reached for the given keyId. No more on-demand rotations can be performed for this key: {key.Arn}"
             );
         }
@@ -70,7 +70,7 @@ internal sealed class RotationOperations(KmsState state, KeyAccess access, KeyCh
         var key = RequireRotatable(call, allowsImported: true);
         var includesAll = call.Input.OptionalText("IncludeKeyMaterial") == "ALL_KEY_MATERIAL";
         var shown = key.Materials.Index().Where(item => includesAll || item.Item.Rotated is not null);
-        return Task.FromResult(Paging.Of(call, "Rotations", 100, shown, item => $"{item.Index:D4}", item => Show(key, item.Item)));
+        return Task.FromResult(Paging.CreatePage(call, "Rotations", 100, shown, item => $"{item.Index:D4}", item => DescribeMaterial(key, item.Item)));
     }
 
     // A multi-Region key can rotate only when each of its regions has the new material.
@@ -89,7 +89,7 @@ internal sealed class RotationOperations(KmsState state, KeyAccess access, KeyCh
         return [];
     }
 
-    private JsonObject Show(KeyRecord key, Material material)
+    private JsonObject DescribeMaterial(KeyRecord key, Material material)
     {
         var isImported = key.Origin == KeyRecord.Imported;
         var importState = material.IsThere ? "IMPORTED" : "PENDING_IMPORT";
@@ -131,13 +131,13 @@ internal sealed class RotationOperations(KmsState state, KeyAccess access, KeyCh
         var hasAllowedOrigin = key.Origin == KeyRecord.FromKms || (allowsImported && key.Origin == KeyRecord.Imported);
         if (!hasAllowedOrigin)
         {
-            throw KmsErrors.Origin(key.Arn, key.Origin);
+            throw KmsErrors.WrongOrigin(key.Arn, key.Origin);
         }
 
         var changesKey = call.Operation != "ListKeyRotations";
         if (changesKey && key.Service is not null)
         {
-            throw KmsErrors.Managed(key.Arn);
+            throw KmsErrors.ManagedByService(key.Arn);
         }
 
         if (changesKey && key is { IsMultiRegion: true, IsPrimary: false })

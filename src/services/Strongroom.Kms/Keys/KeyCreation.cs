@@ -16,16 +16,16 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
 
     public async Task<JsonObject> CreateAsync(AwsCall call, CancellationToken cancel)
     {
-        var key = Read(call);
+        var key = ReadNewKey(call);
         var chosenId = call.Input.OptionalText("NewKeyId");
         NewKeyAccess.Require(call, key, chosenId is null ? [] : ["kms:CreateKeyWithId"]);
         chosenId ??= isDevelopment ? LocalStackTags.IdOf(key) : null;
         key = chosenId is null ? key : await WithIdAsync(key, chosenId, cancel);
 
         // This comes after the permission checks, so that callers who can't create keys learn nothing about the key stores.
-        key = inStores.Check(call, key);
+        key = inStores.CheckAndAssignStore(call, key);
         key = KeyPolicies.Apply(call, key);
-        key = await MakeAsync(call, key, isChosenId: chosenId is not null, cancel);
+        key = await GenerateAndStoreAsync(call, key, isChosenId: chosenId is not null, cancel);
         return new JsonObject { ["KeyMetadata"] = KeyDocument.Of(key, state) };
     }
 
@@ -34,7 +34,7 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
     {
         var alias = ManagedKeys.AliasOf(service);
         var now = time.GetUtcNow();
-        var key = New(call, KeyKinds.Symmetric, KeyKinds.EncryptDecrypt) with
+        var key = NewRecord(call, KeyKinds.Symmetric, KeyKinds.EncryptDecrypt) with
         {
             Service = service,
             Policy = ManagedKeys.PolicyOf(service, call.Caller.AccountId, call.Region),
@@ -42,7 +42,7 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
             RotationDays = 365,
             NextRotation = now.AddDays(365),
         };
-        key = key with { Materials = [await fleet.MakeAsync(call.RequestId, key.Id, key.Spec, key.Usage, cancel)] };
+        key = key with { Materials = [await fleet.GenerateMaterialAsync(call.RequestId, key.Id, key.Spec, key.Usage, cancel)] };
         await records.ChangeAsync(PutUnlessAliasExists, cancel);
 
         // Another request may have been faster. One commit has both: nobody could delete such a key without its alias.
@@ -60,11 +60,11 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
     {
         if (state.KeysOf(key.Region, key.Account).Count >= MaxKeys)
         {
-            throw KmsErrors.Limit($"An account has at most {MaxKeys} keys in a region.");
+            throw KmsErrors.LimitExceeded($"An account has at most {MaxKeys} keys in a region.");
         }
     }
 
-    public static AwsException Taken(string id) => KmsErrors.AlreadyExists($"The key id {id} is in use in this deployment.");
+    public static AwsException IdInUse(string id) => KmsErrors.AlreadyExists($"The key id {id} is in use in this deployment.");
 
     // Returns the key with a chosen id, which must be unused in all accounts and regions. The HSMs know keys only by
     // their id, so deleting a second key with the same id would also end the first one.
@@ -82,11 +82,11 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
 
         if (state.AnyKey(id) is not null)
         {
-            throw Taken(id);
+            throw IdInUse(id);
         }
 
         // Migrations recognize a deleted copy by this message.
-        if (await fleet.KnowsEndAsync(id, cancel))
+        if (await fleet.KnowsDeletionAsync(id, cancel))
         {
             throw KmsErrors.AlreadyExists($"The key id {id} belonged to a deleted key.");
         }
@@ -97,7 +97,7 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
         };
     }
 
-    private async Task<KeyRecord> MakeAsync(AwsCall call, KeyRecord key, bool isChosenId, CancellationToken cancel)
+    private async Task<KeyRecord> GenerateAndStoreAsync(AwsCall call, KeyRecord key, bool isChosenId, CancellationToken cancel)
     {
         RequireRoomFor(key);
         if (isDevelopment && LocalStackTags.MaterialOf(key) is { } material)
@@ -110,7 +110,7 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
         }
         else if (key.Origin == KeyRecord.FromKms)
         {
-            key = key with { Materials = [await fleet.MakeAsync(call.RequestId, key.Id, key.Spec, key.Usage, cancel)] };
+            key = key with { Materials = [await fleet.GenerateMaterialAsync(call.RequestId, key.Id, key.Spec, key.Usage, cancel)] };
         }
 
         if (key.Store is not null)
@@ -124,7 +124,7 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
         {
             if (isChosenId && set.State.AnyKey(key.Id) is not null)
             {
-                throw Taken(key.Id);
+                throw IdInUse(key.Id);
             }
 
             set.Put(key);
@@ -132,7 +132,7 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
         }
     }
 
-    private KeyRecord Read(AwsCall call)
+    private KeyRecord ReadNewKey(AwsCall call)
     {
         var input = call.Input;
         if (input.ContainsKey("KeySpec") && input.ContainsKey("CustomerMasterKeySpec"))
@@ -157,7 +157,7 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
             throw KmsErrors.Invalid($"KeyUsage {usage} is not compatible with KeySpec {spec}");
         }
 
-        return New(call, spec, usage, input.Flag("MultiRegion")) with
+        return NewRecord(call, spec, usage, input.Flag("MultiRegion")) with
         {
             Origin = input.OptionalText("Origin") ?? KeyRecord.FromKms,
             Description = input.OptionalText("Description") ?? "",
@@ -165,7 +165,7 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
         };
     }
 
-    private KeyRecord New(AwsCall call, string spec, string usage, bool isMultiRegion = false) =>
+    private KeyRecord NewRecord(AwsCall call, string spec, string usage, bool isMultiRegion = false) =>
         new()
         {
             Account = call.Caller.AccountId,
@@ -174,7 +174,7 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
             Created = time.GetUtcNow(),
             Spec = spec,
             Usage = usage,
-            Policy = Aws.Policies.DefaultKeyPolicy.Of(call.Caller.AccountId, call.Region),
+            Policy = Aws.Policies.DefaultKeyPolicy.Create(call.Caller.AccountId, call.Region),
             PrimaryRegion = isMultiRegion ? call.Region : null,
         };
 }

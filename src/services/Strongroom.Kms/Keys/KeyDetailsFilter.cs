@@ -12,7 +12,7 @@ internal sealed class KeyDetailsFilter(KmsState kmsState, string text, string? k
 
     private readonly SearchValues<string> _text = SearchValues.Create([text], StringComparison.OrdinalIgnoreCase);
 
-    public bool IsIn(string value) => text.Length == 0 || value.AsSpan().ContainsAny(_text);
+    public bool IsTextIn(string value) => text.Length == 0 || value.AsSpan().ContainsAny(_text);
 
     /// <summary>Whether the text is a tag's whole name or value, NAME=VALUE, or NAME=. Tags are case-sensitive.</summary>
     public bool IsInTags(KeyRecord key)
@@ -31,7 +31,7 @@ internal sealed class KeyDetailsFilter(KmsState kmsState, string text, string? k
     public bool HasState(KeyRecord key) => keyState is null || kmsState.StateOf(key).ToString() == keyState;
 
     /// <summary>Returns an account's matching keys in any order. Null without a filter, or if too many match.</summary>
-    public KnownKey[]? FewMatches(string region, string account)
+    public KnownKey[]? FindFewMatches(string region, string account)
     {
         if (text.Length == 0 && keyState is null)
         {
@@ -39,8 +39,15 @@ internal sealed class KeyDetailsFilter(KmsState kmsState, string text, string? k
         }
 
         var index = kmsState.IndexOf(region, account);
-        var byAlias = index.Aliases.Copy().Where(alias => IsIn(alias.Name)).Select(alias => kmsState.Key(new KeyName(region, alias.Key))).OfType<KnownKey>();
-        var byRecord = index.Keys.Copy().Where(key => IsIn(key.Record.Id) || IsIn(key.Record.Description) || IsInTags(key.Record)).Select(kmsState.Now);
+        var byAlias = index
+            .Aliases.Copy()
+            .Where(alias => IsTextIn(alias.Name))
+            .Select(alias => kmsState.Key(new KeyName(region, alias.Key)))
+            .OfType<KnownKey>();
+        var byRecord = index
+            .Keys.Copy()
+            .Where(key => IsTextIn(key.Record.Id) || IsTextIn(key.Record.Description) || IsInTags(key.Record))
+            .Select(kmsState.WithoutExpired);
         var matches = (text.Length == 0 ? byRecord : byRecord.Concat(byAlias))
             .Where(key => HasState(key.Record))
             .DistinctBy(key => key.Record.Id)

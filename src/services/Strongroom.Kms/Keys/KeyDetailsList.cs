@@ -12,7 +12,7 @@ namespace Strongroom.Kms.Keys;
 internal sealed class KeyDetailsList(KmsState state, KeyAccess access, LastUses uses)
 {
     private const int DefaultLimit = 50;
-    private const int Batch = 1000;
+    private const int BatchSize = 1000;
     private const string AliasPrefix = "alias/";
     private const string IdPrefix = "key/";
 
@@ -36,16 +36,16 @@ internal sealed class KeyDetailsList(KmsState state, KeyAccess access, LastUses 
         }
 
         var filter = new KeyDetailsFilter(state, call.Input.OptionalText("Text") ?? "", call.Input.OptionalText("KeyState"));
-        var fewMatches = filter.FewMatches(call.Region, call.Caller.AccountId);
+        var fewMatches = filter.FindFewMatches(call.Region, call.Caller.AccountId);
         if (column is not null)
         {
-            var all = fewMatches ?? state.IndexOf(call.Region, call.Caller.AccountId).Keys.Copy().Select(state.Now);
+            var all = fewMatches ?? state.IndexOf(call.Region, call.Caller.AccountId).Keys.Copy().Select(state.WithoutExpired);
             var matches = all.Where(key => visible.Matches(filter, key)).ToArray();
             var page = visible.Sort(matches, column, call.Input.Flag("Descending")).Skip(call.Input.Number("Offset") ?? 0).Take(limit);
             return Task.FromResult(new JsonObject { ["Keys"] = Members.Array(page.Select(visible.Show)), ["Count"] = matches.Length });
         }
 
-        var keys = fewMatches is null ? InOrder(call, MarkerOf(call), visible.SeesAliases, cancel) : Sort(fewMatches, MarkerOf(call), visible);
+        var keys = fewMatches is null ? InOrder(call, ReadMarker(call), visible.SeesAliases, cancel) : SortAfterMarker(fewMatches, ReadMarker(call), visible);
         var entries = keys.Where(entry => visible.Matches(filter, entry.Key)).Take(limit + 1).ToArray();
         var answer = new JsonObject
         {
@@ -56,7 +56,7 @@ internal sealed class KeyDetailsList(KmsState state, KeyAccess access, LastUses 
         return Task.FromResult(Members.Compact(answer));
     }
 
-    private static string MarkerOf(AwsCall call)
+    private static string ReadMarker(AwsCall call)
     {
         var marker = call.Input.OptionalText("NextToken") ?? AliasPrefix;
         return marker.StartsWith(IdPrefix, StringComparison.Ordinal) || marker.StartsWith(AliasPrefix, StringComparison.Ordinal)
@@ -64,9 +64,9 @@ internal sealed class KeyDetailsList(KmsState state, KeyAccess access, LastUses 
             : throw new AwsException("InvalidMarkerException", "NextToken is not from ListKeyDetails.");
     }
 
-    private static IEnumerable<string> After(OrderedNames names, string after, CancellationToken cancel)
+    private static IEnumerable<string> EnumerateAfter(OrderedNames names, string after, CancellationToken cancel)
     {
-        for (var batch = names.Next(after, Batch); batch.Length > 0; batch = names.Next(batch[^1], Batch))
+        for (var batch = names.Next(after, BatchSize); batch.Length > 0; batch = names.Next(batch[^1], BatchSize))
         {
             cancel.ThrowIfCancellationRequested();
             foreach (var name in batch)
@@ -77,7 +77,7 @@ internal sealed class KeyDetailsList(KmsState state, KeyAccess access, LastUses 
     }
 
     // Returns the keys after a marker, in the same order as InOrder, because "alias/" sorts before "key/".
-    private static IEnumerable<(string Marker, KnownKey Key)> Sort(KnownKey[] keys, string after, VisibleKeyDetails visible) =>
+    private static IEnumerable<(string Marker, KnownKey Key)> SortAfterMarker(KnownKey[] keys, string after, VisibleKeyDetails visible) =>
         keys.Select(key => (Marker: visible.NameOf(key), Key: key))
             .Where(entry => string.CompareOrdinal(entry.Marker, after) > 0)
             .OrderBy(entry => entry.Marker, StringComparer.Ordinal);
@@ -88,7 +88,7 @@ internal sealed class KeyDetailsList(KmsState state, KeyAccess access, LastUses 
         var region = call.Region;
         var account = call.Caller.AccountId;
         var isAfterAliases = marker.StartsWith(IdPrefix, StringComparison.Ordinal);
-        var aliasNames = seesAliases && !isAfterAliases ? After(state.AliasesOf(region, account), marker, cancel) : [];
+        var aliasNames = seesAliases && !isAfterAliases ? EnumerateAfter(state.AliasesOf(region, account), marker, cancel) : [];
         foreach (var name in aliasNames)
         {
             var key = state.Alias(region, account, name) is { } alias ? state.Key(new(region, alias.Key)) : null;
@@ -99,7 +99,7 @@ internal sealed class KeyDetailsList(KmsState state, KeyAccess access, LastUses 
         }
 
         var lastId = isAfterAliases ? marker[IdPrefix.Length..] : "";
-        foreach (var id in After(state.KeysOf(region, account), lastId, cancel))
+        foreach (var id in EnumerateAfter(state.KeysOf(region, account), lastId, cancel))
         {
             if (state.Key(new KeyName(region, id)) is { } key && (!seesAliases || state.AliasesOf(key.Record.Name).IsEmpty))
             {

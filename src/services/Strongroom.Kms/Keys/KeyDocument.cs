@@ -22,9 +22,9 @@ internal static class KeyDocument
             ["KeyManager"] = key.Service is null ? "CUSTOMER" : "AWS",
             ["CustomerMasterKeySpec"] = key.Spec,
             ["KeySpec"] = key.Spec,
-            [KeyKinds.ListName(key.Usage)] = Members.TextArray(KeyKinds.AlgorithmsOf(key.Spec, key.Usage)),
+            [KeyKinds.AlgorithmListName(key.Usage)] = Members.TextArray(KeyKinds.AlgorithmsOf(key.Spec, key.Usage)),
             ["MultiRegion"] = key.IsMultiRegion,
-            ["MultiRegionConfiguration"] = key.IsMultiRegion ? Regions(key) : null,
+            ["MultiRegionConfiguration"] = key.IsMultiRegion ? DescribeRegions(key) : null,
             ["CurrentKeyMaterialId"] = key.Spec == KeyKinds.Symmetric ? key.ShownId(key.Current) : null,
             ["CustomKeyStoreId"] = key.Store,
             ["CloudHsmClusterId"] = key.Store is null ? null : state.Store(key.StorePlace)?.Cluster?.Id,
@@ -40,13 +40,13 @@ internal static class KeyDocument
         return Members.Compact(document);
     }
 
-    private static JsonObject Regions(KeyRecord key) =>
+    private static JsonObject DescribeRegions(KeyRecord key) =>
         new()
         {
             ["MultiRegionKeyType"] = key.IsPrimary ? "PRIMARY" : "REPLICA",
-            ["PrimaryKey"] = Region(key, key.PrimaryRegion!),
-            ["ReplicaKeys"] = Members.Array(key.ReplicaRegions.Select(region => Region(key, region))),
+            ["PrimaryKey"] = DescribeRegion(key, key.PrimaryRegion!),
+            ["ReplicaKeys"] = Members.Array(key.ReplicaRegions.Select(region => DescribeRegion(key, region))),
         };
 
-    private static JsonObject Region(KeyRecord key, string region) => new() { ["Arn"] = key.ArnIn(region), ["Region"] = region };
+    private static JsonObject DescribeRegion(KeyRecord key, string region) => new() { ["Arn"] = key.ArnIn(region), ["Region"] = region };
 }

@@ -16,7 +16,7 @@ internal static class KeyKinds
     public static string[] AlgorithmsOf(string spec, string usage) => KmsKeySpec.Find(spec)?.AlgorithmsFor(usage) ?? [];
 
     /// <summary>Returns the name of the member in a key's metadata that lists the algorithms of a usage.</summary>
-    public static string ListName(string usage) =>
+    public static string AlgorithmListName(string usage) =>
         usage switch
         {
             SignVerify => "SigningAlgorithms",

@@ -27,7 +27,7 @@ internal sealed class KeyReading(KmsState state, KeyAccess access, LastUses uses
 
         // There is no Resource Access Manager, so no other account shares keys through it.
         var wantsOwn = !call.Input.ContainsKey("ResourceOwners") || call.Input.Texts("ResourceOwners").Contains("SELF");
-        return Task.FromResult(Paging.Of(call, "Keys", 100, Next, Show));
+        return Task.FromResult(Paging.CreatePage(call, "Keys", 100, Next, Show));
 
         string[] Next(string after, int count) => wantsOwn ? state.KeysOf(region, account).Next(after, count) : [];
 
@@ -49,7 +49,7 @@ internal sealed class KeyReading(KmsState state, KeyAccess access, LastUses uses
             ["CustomerMasterKeySpec"] = key.Spec,
             ["KeySpec"] = key.Spec,
             ["KeyUsage"] = key.Usage,
-            [KeyKinds.ListName(key.Usage)] = Members.TextArray(KeyKinds.AlgorithmsOf(key.Spec, key.Usage)),
+            [KeyKinds.AlgorithmListName(key.Usage)] = Members.TextArray(KeyKinds.AlgorithmsOf(key.Spec, key.Usage)),
         };
         return Task.FromResult(answer);
     }
@@ -57,7 +57,7 @@ internal sealed class KeyReading(KmsState state, KeyAccess access, LastUses uses
     public Task<JsonObject> GetLastUsageAsync(AwsCall call, CancellationToken cancel)
     {
         var key = access.Require(call).Record;
-        var last = uses.Of(state, key.Name);
+        var last = uses.FindLastUse(state, key.Name);
         var answer = new JsonObject
         {
             ["KeyId"] = key.Id,

@@ -36,7 +36,7 @@ internal sealed class KeySeeding(
             select new AliasRecord(key.Account, region, name, key.Id, key.Created, key.Created),
         ];
         Authorise(call, key, regions, aliases);
-        key = key with { Materials = await SealAsync(call, seed, key, cancel) };
+        key = key with { Materials = await ImportMaterialsAsync(call, seed, key, cancel) };
         var isNew = State.Key(key.Name) is null;
         if (isNew)
         {
@@ -47,7 +47,7 @@ internal sealed class KeySeeding(
         var regionsToUpdate = isNew ? [] : regions;
         foreach (var region in regionsToUpdate)
         {
-            WithSeed(call, State.Written(new KeyName(region, key.Id))!, key); // Throws if the update is not allowed.
+            WithSeed(call, State.StoredKey(new KeyName(region, key.Id))!, key); // Throws if the update is not allowed.
         }
 
         // CheckOnly ends before the policy's principals are checked, because their roles may not exist yet.
@@ -58,7 +58,7 @@ internal sealed class KeySeeding(
 
         if (isNew && key is { Materials: [], Origin: KeyRecord.FromKms })
         {
-            key = key with { Materials = [await fleet.MakeAsync(call.RequestId, key.Id, key.Spec, key.Usage, cancel)] };
+            key = key with { Materials = [await fleet.GenerateMaterialAsync(call.RequestId, key.Id, key.Spec, key.Usage, cancel)] };
         }
 
         var copies = Array.ConvertAll(regions, region => KeyPolicies.Apply(call, key with { Region = region }));
@@ -76,7 +76,7 @@ internal sealed class KeySeeding(
             {
                 if (set.State.AnyKey(key.Id) is not null)
                 {
-                    throw KeyCreation.Taken(key.Id);
+                    throw KeyCreation.IdInUse(key.Id);
                 }
 
                 set.Put(key);
@@ -130,7 +130,7 @@ internal sealed class KeySeeding(
     {
         foreach (var region in regions)
         {
-            call.IsAbout(key.ArnIn(region));
+            call.AddResource(key.ArnIn(region));
             NewKeyAccess.Require(call, key with { Region = region }, "kms:SeedKey", "kms:CreateKeyWithId");
         }
 
@@ -170,7 +170,7 @@ internal sealed class KeySeeding(
         }
 
         // The seed's materials must be the key's first ones, in the same order. Rotations add materials at the end.
-        var old = State.Written(key.Name) ?? throw KmsErrors.Invalid($"The KMS has this id without a replica in {key.Region}.");
+        var old = State.StoredKey(key.Name) ?? throw KmsErrors.Invalid($"The KMS has this id without a replica in {key.Region}.");
         var oldIds = old.Materials.Take(key.Materials.Length).Select(material => material.Id);
         var hasSameMaterials = key.Materials.Select(material => material.Id).SequenceEqual(oldIds);
         if ((old.Account, old.Spec, old.Usage) != (key.Account, key.Spec, key.Usage) || !hasSameMaterials)
@@ -179,10 +179,10 @@ internal sealed class KeySeeding(
         }
     }
 
-    private async Task<Material[]> SealAsync(AwsCall call, SeedKey seed, KeyRecord key, CancellationToken cancel)
+    private async Task<Material[]> ImportMaterialsAsync(AwsCall call, SeedKey seed, KeyRecord key, CancellationToken cancel)
     {
         List<Material> materials = [];
-        foreach (var given in seed.Read())
+        foreach (var given in seed.ReadMaterials())
         {
             var material = await fleet.SeedAsync(call.RequestId, key, given, cancel);
             materials.RemoveAll(earlier => earlier.Id == material.Id); // A repeated material keeps its last place.

@@ -75,7 +75,7 @@ internal static class KeyStates
         };
         if (refusedState is not null)
         {
-            throw KmsErrors.State(key.Arn, refusedState);
+            throw KmsErrors.KeyInState(key.Arn, refusedState);
         }
 
         if (need == KeyNeed.Usable && state == KeyState.Disabled)

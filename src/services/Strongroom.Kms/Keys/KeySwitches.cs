@@ -7,7 +7,7 @@ internal sealed class KeySwitches(KeyChange changes)
 
     public Task<JsonObject> DisableAsync(AwsCall call, CancellationToken cancel) => changes.ChangeAsync(call, key => key with { IsDisabled = true }, cancel);
 
-    public Task<JsonObject> DescribeAsync(AwsCall call, CancellationToken cancel)
+    public Task<JsonObject> UpdateDescriptionAsync(AwsCall call, CancellationToken cancel)
     {
         var description = call.Input.Text("Description");
         return changes.ChangeAsync(call, key => key with { Description = description }, cancel);

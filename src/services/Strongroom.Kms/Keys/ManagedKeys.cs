@@ -37,7 +37,7 @@ internal static class ManagedKeys
     {
         if (key.Service is not null)
         {
-            throw KmsErrors.Managed(key.Arn);
+            throw KmsErrors.ManagedByService(key.Arn);
         }
     }
 

@@ -8,7 +8,7 @@ namespace Strongroom.Kms.Keys;
 /// <summary>Filters, sorts and shows keys for ListKeyDetails, revealing no more than AWS's operations would.</summary>
 internal sealed class VisibleKeyDetails(AwsCall call, KmsState state, KeyAccess access, LastUses uses)
 {
-    private static readonly ILookup<string?, string> UsesByUsage = (
+    private static readonly ILookup<string?, string> OperationsByUsage = (
         (string[])["Encrypt", "GenerateDataKey", "Decrypt", "Sign", "Verify", "GenerateMac", "VerifyMac", "DeriveSharedSecret", "Encapsulate", "Decapsulate"]
     ).ToLookup(operation => OperationRule.Of(operation).Usage);
 
@@ -19,10 +19,10 @@ internal sealed class VisibleKeyDetails(AwsCall call, KmsState state, KeyAccess 
     public bool Matches(KeyDetailsFilter filter, KnownKey key)
     {
         var filtersByState = call.Input.ContainsKey("KeyState");
-        var passesStateFilter = !filtersByState || (filter.HasState(key.Record) && May("DescribeKey", key));
+        var passesStateFilter = !filtersByState || (filter.HasState(key.Record) && CallerMay("DescribeKey", key));
         return passesStateFilter && HasText(filter, key) && (!OnlyUsable || IsUsable());
 
-        bool IsUsable() => state.StateOf(key.Record) == KeyState.Enabled && UsesOf(key).Any();
+        bool IsUsable() => state.StateOf(key.Record) == KeyState.Enabled && PermittedOperations(key).Any();
     }
 
     /// <summary>Returns the first alias, or else key/ID. So keys with an alias are sorted first.</summary>
@@ -33,10 +33,10 @@ internal sealed class VisibleKeyDetails(AwsCall call, KmsState state, KeyAccess 
     {
         return column switch
         {
-            "State" => SortBy(key => May("DescribeKey", key) ? state.StateOf(key.Record).ToString() : null, StringComparer.Ordinal),
-            "Type" => SortBy(key => May("DescribeKey", key) ? key.Record.Usage + key.Record.Spec : null, StringComparer.Ordinal),
-            "LastUsed" => SortBy(key => uses.Of(state, key.Record.Name) is { } use && May("GetKeyLastUsage", key) ? use.Time : default),
-            "Rotation" => SortBy(key => key.Record.RotationDays is { } days && May("GetKeyRotationStatus", key) ? days : 0),
+            "State" => SortBy(key => CallerMay("DescribeKey", key) ? state.StateOf(key.Record).ToString() : null, StringComparer.Ordinal),
+            "Type" => SortBy(key => CallerMay("DescribeKey", key) ? key.Record.Usage + key.Record.Spec : null, StringComparer.Ordinal),
+            "LastUsed" => SortBy(key => uses.FindLastUse(state, key.Record.Name) is { } use && CallerMay("GetKeyLastUsage", key) ? use.Time : default),
+            "Rotation" => SortBy(key => key.Record.RotationDays is { } days && CallerMay("GetKeyRotationStatus", key) ? days : 0),
             _ => SortBy(NameOf, StringComparer.OrdinalIgnoreCase),
         };
 
@@ -50,33 +50,35 @@ internal sealed class VisibleKeyDetails(AwsCall call, KmsState state, KeyAccess 
             {
                 ["KeyId"] = key.Record.Id,
                 ["Aliases"] = SeesAliases ? Members.TextArray(state.AliasesOf(key.Record.Name)) : null,
-                ["KeyMetadata"] = May("DescribeKey", key) ? KeyDocument.Of(key.Record, state) : null,
-                ["Tags"] = May("ListResourceTags", key) ? Members.Array(key.Record.Tags.Select(TagRules.Show)) : null,
-                ["RotationDays"] = May("GetKeyRotationStatus", key) ? key.Record.RotationDays ?? 0 : null,
+                ["KeyMetadata"] = CallerMay("DescribeKey", key) ? KeyDocument.Of(key.Record, state) : null,
+                ["Tags"] = CallerMay("ListResourceTags", key) ? Members.Array(key.Record.Tags.Select(TagRules.ToJson)) : null,
+                ["RotationDays"] = CallerMay("GetKeyRotationStatus", key) ? key.Record.RotationDays ?? 0 : null,
                 ["LastRotationDate"] =
-                    key.Record.Materials.Max(material => material.Rotated) is { } rotated && May("ListKeyRotations", key) ? Members.Seconds(rotated) : null,
-                ["KeyLastUsage"] = May("GetKeyLastUsage", key) ? ShowLastUse(key) : null,
+                    key.Record.Materials.Max(material => material.Rotated) is { } rotated && CallerMay("ListKeyRotations", key)
+                        ? Members.Seconds(rotated)
+                        : null,
+                ["KeyLastUsage"] = CallerMay("GetKeyLastUsage", key) ? ShowLastUse(key) : null,
 
                 // The spec needs no DescribeKey here, because the caller would learn it by using the key.
-                ["Operations"] = OnlyUsable ? Members.TextArray(UsesOf(key)) : null,
+                ["Operations"] = OnlyUsable ? Members.TextArray(PermittedOperations(key)) : null,
                 ["KeySpec"] = OnlyUsable ? key.Record.Spec : null,
             }
         );
 
     private JsonObject ShowLastUse(KnownKey key) =>
-        Members.Compact(new JsonObject { ["Timestamp"] = uses.Of(state, key.Record.Name) is { } use ? Members.Seconds(use.Time) : null });
+        Members.Compact(new JsonObject { ["Timestamp"] = uses.FindLastUse(state, key.Record.Name) is { } use ? Members.Seconds(use.Time) : null });
 
     private bool HasText(KeyDetailsFilter filter, KnownKey key) =>
-        filter.IsIn(key.Record.Id)
-        || (SeesAliases && state.AliasesOf(key.Record.Name) is { Count: > 0 } aliases && aliases.Any(filter.IsIn))
-        || (filter.IsIn(key.Record.Description) && May("DescribeKey", key))
-        || (filter.IsInTags(key.Record) && May("ListResourceTags", key));
+        filter.IsTextIn(key.Record.Id)
+        || (SeesAliases && state.AliasesOf(key.Record.Name) is { Count: > 0 } aliases && aliases.Any(filter.IsTextIn))
+        || (filter.IsTextIn(key.Record.Description) && CallerMay("DescribeKey", key))
+        || (filter.IsInTags(key.Record) && CallerMay("ListResourceTags", key));
 
     // Returns the operations that the caller may use. Its address is ignored, because its programs may run elsewhere.
-    private IEnumerable<string> UsesOf(KnownKey key) =>
-        UsesByUsage[key.Record.Usage]
+    private IEnumerable<string> PermittedOperations(KnownKey key) =>
+        OperationsByUsage[key.Record.Usage]
             .Where(operation => operation != "GenerateDataKey" || key.Record.Spec == KeyKinds.Symmetric)
             .Where(operation => access.Forecast(call, operation, key, Known.All & ~Known.Origin) is null);
 
-    private bool May(string operation, KnownKey key) => access.Allows(call, operation, key);
+    private bool CallerMay(string operation, KnownKey key) => access.Allows(call, operation, key);
 }

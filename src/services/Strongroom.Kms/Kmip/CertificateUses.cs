@@ -12,7 +12,7 @@ internal sealed class CertificateUses(RecordStore records)
     private readonly ConcurrentDictionary<string, DateTimeOffset> _attempts = new();
 
     /// <summary>Stores the time of this use, at most once an hour for each certificate.</summary>
-    public async Task NoteAsync(KmipCall call)
+    public async Task RecordUseAsync(KmipCall call)
     {
         var fingerprint = call.Request.Peer.Fingerprint;
         bool IsRecent(DateTimeOffset? time) => (call.Now - time)?.Duration() < WriteInterval;

@@ -20,13 +20,13 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
         var foundUser = call.Rights.FindUser(account, userName);
         var scope = KmipScope.Of(call, call.Input.OptionalText("Scope") ?? foundUser?.Name ?? userName);
         KmipAccess.RequireOperator(call, scope);
-        await records.LookAsync();
+        await records.ReadNewestAsync();
         var keyName = ChooseKey(call, scope);
         var key = access.RequireForKmipScope(call, scope, keyName).Record;
         var user = foundUser ?? throw KmsErrors.NotFound($"The account {account} has no user {userName}.");
-        RequireCredential(call, user.Arn);
+        RequireCredentialRight(call, user.Arn);
         var newClient = new KmipClient(account, call.Region, call.Input.Text("ClientName"), user.Id, user.Arn, scope.Name, key.Id, []);
-        RequireKeyOf(scope, key.Id);
+        RequireScopeUsesKey(scope, key.Id);
         var certificate = ReadCertificate(call);
 
         // A repeated call changes nothing, so it needs no approval.
@@ -44,7 +44,7 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
             // Check again, because the key and the scope may have changed meanwhile.
             set.RequireKey(key, KeyNeed.NotEnding);
             access.RequireForKmipScope(call, scope, keyName);
-            RequireKeyOf(scope, key.Id);
+            RequireScopeUsesKey(scope, key.Id);
             if (set.KmipClient(newClient.Path) is { } old)
             {
                 return IsRepeat(old)
@@ -54,7 +54,7 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
 
             if (set.State.Kmip.Clients.Count(other => other.Account == account) >= MaxClientsOfAccount)
             {
-                throw KmsErrors.Limit($"An account can have at most {MaxClientsOfAccount} KMIP clients.");
+                throw KmsErrors.LimitExceeded($"An account can have at most {MaxClientsOfAccount} KMIP clients.");
             }
 
             if (!call.Input.ContainsKey("Scope") && IsOfEarlierUser(newClient, user.Created))
@@ -72,10 +72,10 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
 
     public async Task<JsonObject> RenewAsync(AwsCall call, CancellationToken cancel)
     {
-        await records.LookAsync();
-        var existing = Find(call, records.State.Kmip.Client);
+        await records.ReadNewestAsync();
+        var existing = RequireClient(call, records.State.Kmip.Client);
         var certificate = ReadCertificate(call);
-        RequireCredential(call, existing.UserArn);
+        RequireCredentialRight(call, existing.UserArn);
         if (existing.HasUser(call) && existing.Certificate(certificate.Fingerprint) is not null)
         {
             return Show(call, existing);
@@ -88,8 +88,8 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
         // The client may have changed since the checks above.
         KmipClient Renew(ChangeSet set)
         {
-            var old = Find(call, set.KmipClient);
-            RequireCredential(call, old.UserArn);
+            var old = RequireClient(call, set.KmipClient);
+            RequireCredentialRight(call, old.UserArn);
             if ((old.UserId, old.Scope) != (existing.UserId, existing.Scope))
             {
                 throw KmsErrors.NotFound($"The KMIP client {old.Name} was replaced during its renewal. Check its user and scope, and try again.");
@@ -111,7 +111,7 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
             }
 
             var expired = Array.Find(old.Certificates, stored => stored.NotAfter < time.GetUtcNow())
-                ?? throw KmsErrors.Limit($"A KMIP client can have at most {MaxCertificates} certificates. Revoke an old one by its fingerprint.");
+                ?? throw KmsErrors.LimitExceeded($"A KMIP client can have at most {MaxCertificates} certificates. Revoke an old one by its fingerprint.");
             return AddCertificate(set, old with { Certificates = [.. old.Certificates.Except([expired])] }, certificate);
         }
     }
@@ -123,7 +123,7 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
 
         JsonObject Revoke(ChangeSet set)
         {
-            var old = Find(call, set.KmipClient);
+            var old = RequireClient(call, set.KmipClient);
             var remaining = fingerprint is null ? [] : Array.FindAll(old.Certificates, other => other.Fingerprint != fingerprint);
             if (remaining is [])
             {
@@ -147,11 +147,11 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
         var clients = records
             .State.Kmip.Clients.Where(client => (client.Account, client.Region) == (call.Caller.AccountId, call.Region))
             .OrderBy(client => client.Name, StringComparer.Ordinal);
-        return Task.FromResult(Paging.Of(call, "Clients", 100, clients, client => client.Name, client => Show(call, client)));
+        return Task.FromResult(Paging.CreatePage(call, "Clients", 100, clients, client => client.Name, client => Show(call, client)));
     }
 
     /// <summary>Returns the request's client, if the caller has the operation's permission for its scope.</summary>
-    public static KmipClient Find(AwsCall call, Func<string, KmipClient?> byPath)
+    public static KmipClient RequireClient(AwsCall call, Func<string, KmipClient?> byPath)
     {
         var client = byPath(KmipClient.PathOf(call.Caller.AccountId, call.Region, call.Input.Text("ClientName")));
         KmipAccess.RequireOperator(call, client?.Place);
@@ -160,7 +160,7 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
 
     // A certificate is a credential of the user, so the caller must be allowed to create that user's access keys.
     // Otherwise, a caller with only kms:* could read all objects.
-    private static void RequireCredential(AwsCall call, string user) => call.Rights.ForOtherResource().Require("iam:CreateAccessKey", user);
+    private static void RequireCredentialRight(AwsCall call, string user) => call.Rights.ForOtherResource().Require("iam:CreateAccessKey", user);
 
     private static KmipClient AddCertificate(ChangeSet set, KmipClient client, KmipCertificate certificate)
     {
@@ -202,7 +202,7 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
         return prefersOtherKey ? preferred! : requested;
     }
 
-    private void RequireKeyOf(KmipScope scope, string key)
+    private void RequireScopeUsesKey(KmipScope scope, string key)
     {
         var keys = records.State.Kmip.KeysOf(scope);
         if (keys.Length > 0 && !keys.Contains(key))
@@ -236,7 +236,7 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
 
     // Whether all objects of the scope are older than the user, who has no client there yet.
     private bool IsOfEarlierUser(KmipClient wanted, DateTimeOffset userCreated) =>
-        records.State.Kmip.After(wanted.Account, wanted.Region, wanted.Scope + "/").FirstOrDefault() is { } newest
+        records.State.Kmip.ObjectsAfter(wanted.Account, wanted.Region, wanted.Scope + "/").FirstOrDefault() is { } newest
         && newest.Scope == wanted.Place
         && newest.Created < userCreated
         && !records.State.Kmip.Clients.Any(other => (other.Place, other.UserId) == (wanted.Place, wanted.UserId));

@@ -9,7 +9,7 @@ namespace Strongroom.Kms.Kmip;
 internal static class KmipAccess
 {
     /// <summary>Returns why a certificate is refused, or else null.</summary>
-    public static string? Refuse(KmipClient? client, string fingerprint, DateTimeOffset now)
+    public static string? FindRefusal(KmipClient? client, string fingerprint, DateTimeOffset now)
     {
         if (client?.Certificate(fingerprint) is not { } certificate)
         {
@@ -21,7 +21,7 @@ internal static class KmipAccess
 
     public static KmipCall Authorise(AwsCall call, KmipRequest request, KmipClient? client, KmipIndex index, MissingObjects missing, DateTimeOffset now)
     {
-        var cause = Refuse(client, request.Peer.Fingerprint, now);
+        var cause = FindRefusal(client, request.Peer.Fingerprint, now);
         cause ??= client!.HasUser(call) ? null : $"the user {client.UserName} was deleted";
         if (cause is not null)
         {
@@ -56,10 +56,10 @@ internal static class KmipAccess
         var stored = index.Object(client.Place, id);
         if (stored is null)
         {
-            missing.RequireNot(client.Place, id);
+            missing.RequireNotMissing(client.Place, id);
         }
 
-        authorised = authorised with { Target = Require(authorised, request.Operation, id, stored) };
+        authorised = authorised with { Target = RequireObject(authorised, request.Operation, id, stored) };
         // Even a wrapped sensitive key needs its own permission, because the client may know the wrapping key.
         var isWrapped = request.Payload.All(KmipTag.KeyWrappingSpecification) is not [];
         if (isWrapped && authorised.ReadAttributes()[KmipTag.Sensitive]?.Number == 1)
@@ -77,12 +77,12 @@ internal static class KmipAccess
         call.Rights.ForOtherResource().Require($"kms:{operation ?? call.Operation}", scope?.Arn ?? "*");
 
     /// <summary>Returns an object, if the caller may use it for an operation.</summary>
-    public static KmipObject Require(KmipCall call, Operation operation, string id, KmipObject? stored)
+    public static KmipObject RequireObject(KmipCall call, Operation operation, string id, KmipObject? stored)
     {
         stored = stored?.Scope == call.Client.Place ? stored : null; // Other scopes' objects count as missing.
         if (stored is not null)
         {
-            call.Call.IsAbout(stored.Arn);
+            call.Call.AddResource(stored.Arn);
         }
 
         call.Call.Rights.Require($"kmip:{operation}", call.Client.Place.ArnOf(id));
@@ -103,7 +103,7 @@ internal static class KmipAccess
     }
 
     /// <summary>Repeats the authorisation inside a transaction. Returns the request's newest object, if any.</summary>
-    public static KmipObject? Confirm(KmipCall call, ChangeSet set)
+    public static KmipObject? Reauthorise(KmipCall call, ChangeSet set)
     {
         var client = set.KmipClient(call.Client.Path);
         // The client's certificates and KMS key may have changed. Any other change makes it another client.
@@ -113,6 +113,6 @@ internal static class KmipAccess
             throw Refusals.Of(Reason.AuthenticationNotSuccessful, "The client was revoked.");
         }
 
-        return call.Target is { } target ? Require(call, call.Request.Operation, target.Identifier, set.KmipObject(target.Id)) : null;
+        return call.Target is { } target ? RequireObject(call, call.Request.Operation, target.Identifier, set.KmipObject(target.Id)) : null;
     }
 }

@@ -9,7 +9,7 @@ internal sealed class KmipApi(RecordStore records, KmipOperations operations, Mi
 
     private readonly CertificateUses _uses = new(records);
 
-    public string? Refuse(string fingerprint) => KmipAccess.Refuse(records.State.Kmip.ClientWith(fingerprint), fingerprint, time.GetUtcNow());
+    public string? FindRefusal(string fingerprint) => KmipAccess.FindRefusal(records.State.Kmip.ClientWith(fingerprint), fingerprint, time.GetUtcNow());
 
     public async Task<Ttlv> AnswerAsync(KmsApi kms, KmipRequest request, UserCalls users, CancellationToken cancel)
     {
@@ -26,7 +26,7 @@ internal sealed class KmipApi(RecordStore records, KmipOperations operations, Mi
             ["protocolVersion"] = Versions.Show(request.Version),
         };
         var origin = new CallOrigin(peer.Address, IsSecure: true, client?.Region ?? "");
-        var call = users.Begin(caller, Operations.EventName(request.Operation), input, origin);
+        var call = users.CreateCall(caller, Operations.EventName(request.Operation), input, origin);
         Ttlv? payload = null; // RunAsync sets this, because the KMS passes on only JSON answers.
         await kms.AnswerAsync(call, (_, _) => RunAsync(), cancel);
         return payload!;
@@ -34,7 +34,7 @@ internal sealed class KmipApi(RecordStore records, KmipOperations operations, Mi
         async Task<JsonObject> RunAsync()
         {
             // If Locate missed a key that another server has just stored, the client would create a second one.
-            await (records.IsShared ? records.LookAsync() : Task.CompletedTask);
+            await (records.IsShared ? records.ReadNewestAsync() : Task.CompletedTask);
 
             // The certificate may have been revoked, or given to another client, since the call began.
             var current = index.ClientWith(peer.Fingerprint);
@@ -43,7 +43,7 @@ internal sealed class KmipApi(RecordStore records, KmipOperations operations, Mi
             {
                 var authorised = KmipAccess.Authorise(call, request, sameClient, index, missing, time.GetUtcNow());
                 var response = await operations.RunAsync(authorised, cancel);
-                await _uses.NoteAsync(authorised);
+                await _uses.RecordUseAsync(authorised);
                 return response;
             });
             return [];

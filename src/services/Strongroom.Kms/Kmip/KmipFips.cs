@@ -13,7 +13,7 @@ internal sealed class KmipFips(ClusterFips cluster)
     {
         var algorithm = attributes[KmipTag.CryptographicAlgorithm]?.Choice<Algorithm>();
         return algorithm is Algorithm.Des3 or Algorithm.ChaCha20 or Algorithm.ChaCha20Poly1305
-            ? RefuseAsync($"In FIPS mode, the server does not generate {algorithm} keys.", cancel)
+            ? RefuseIfStrictAsync($"In FIPS mode, the server does not generate {algorithm} keys.", cancel)
             : Task.CompletedTask;
     }
 
@@ -21,7 +21,7 @@ internal sealed class KmipFips(ClusterFips cluster)
     {
         if (!cluster.IsOtherMode && KmipCipher.HasSmallExponent(request, attributes, content))
         {
-            return RefuseAsync("In FIPS mode, the exponent of an RSA key must be at least 65537.", cancel);
+            return RefuseIfStrictAsync("In FIPS mode, the exponent of an RSA key must be at least 65537.", cancel);
         }
 
         if (request.Operation != Operation.Encrypt || request.Payload.All(KmipTag.IvCounterNonce) is [])
@@ -32,11 +32,11 @@ internal sealed class KmipFips(ClusterFips cluster)
         // The request brings its own IV, which FIPS mode forbids for GCM (SP 800-38D, 8.2.2).
         var parameters = request.Payload.Find(KmipTag.CryptographicParameters, ItemType.Structure) ?? attributes[KmipTag.CryptographicParameters];
         return parameters?.Choice<BlockMode>(KmipTag.BlockCipherMode) == BlockMode.Gcm
-            ? RefuseAsync("In FIPS mode, the server generates the IV of GCM. Leave out IvCounterNonce.", cancel)
+            ? RefuseIfStrictAsync("In FIPS mode, the server generates the IV of GCM. Leave out IvCounterNonce.", cancel)
             : Task.CompletedTask;
     }
 
-    private async Task RefuseAsync(string why, CancellationToken cancel)
+    private async Task RefuseIfStrictAsync(string why, CancellationToken cancel)
     {
         if (await cluster.IsStrictAsync(cancel))
         {

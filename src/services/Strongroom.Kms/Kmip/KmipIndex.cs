@@ -6,7 +6,7 @@ namespace Strongroom.Kms.Kmip;
 /// <summary>KMIP's clients and objects in memory. Only the thread that applies commits changes this object. All threads read it.</summary>
 internal sealed class KmipIndex
 {
-    private const int Page = 256;
+    private const int PageSize = 256;
     private const int MaxTexts = 64;
 
     // PyKMIP gives these names to all objects that have none.
@@ -63,21 +63,21 @@ internal sealed class KmipIndex
         [.. ClientsOf(scope).Select(client => client.Key).Union(CountsIn(scope).Keys.Select(kind => kind.Key).Order(StringComparer.Ordinal))];
 
     /// <summary>Returns a superset of the scope's objects that have all these texts, the newest first.</summary>
-    public IEnumerable<KmipObject> Candidates(KmipScope scope, IEnumerable<string> texts)
+    public IEnumerable<KmipObject> FindCandidates(KmipScope scope, IEnumerable<string> texts)
     {
         lock (Applying)
         {
             return _texts.Find(scope, texts.Take(MaxTexts)) is { } ids
                 ? Array.ConvertAll(ids, id => _objects[id]).Where(stored => stored.Scope == scope).OrderBy(stored => stored.Position, StringComparer.Ordinal)
-                : In(scope);
+                : ObjectsIn(scope);
         }
     }
 
-    public IEnumerable<KmipObject> In(KmipScope scope, string? after = null) =>
-        After(scope.Account, scope.Region, after ?? scope.Name + "/").TakeWhile(stored => stored.Scope == scope);
+    public IEnumerable<KmipObject> ObjectsIn(KmipScope scope, string? after = null) =>
+        ObjectsAfter(scope.Account, scope.Region, after ?? scope.Name + "/").TakeWhile(stored => stored.Scope == scope);
 
     /// <summary>Returns the objects with a name, including destroyed ones.</summary>
-    public KmipObject[] Named(KmipScope scope, string name)
+    public KmipObject[] FindByName(KmipScope scope, string name)
     {
         lock (Applying)
         {
@@ -86,14 +86,14 @@ internal sealed class KmipIndex
     }
 
     /// <summary>Returns the other objects that have this name, so that this object can't get it.</summary>
-    public IEnumerable<KmipObject> RivalsOf(KmipObject stored, string name) =>
-        Named(stored.Scope, name).Where(other => other.Deletion is null && other.Id != stored.Id && !stored.IsOtherHalfOf(other));
+    public IEnumerable<KmipObject> OtherOwnersOfName(KmipObject stored, string name) =>
+        FindByName(stored.Scope, name).Where(other => other.Deletion is null && other.Id != stored.Id && !stored.IsOtherHalfOf(other));
 
     /// <summary>Returns those names of an object to be restored that other objects have taken meanwhile.</summary>
     /// <param name="mayLose">If false, a taken name throws, because clients would get another key for it.</param>
     public string[] TakenNames(KmipObject old, bool mayLose)
     {
-        var taken = Array.FindAll(old.Names, name => RivalsOf(old, name).Any());
+        var taken = Array.FindAll(old.Names, name => OtherOwnersOfName(old, name).Any());
         if (mayLose || taken is [])
         {
             return taken;
@@ -101,17 +101,17 @@ internal sealed class KmipIndex
 
         var printable = string.Concat(taken[0].Where(letter => !char.IsControl(letter)));
         throw KmsErrors.AlreadyExists(
-            $"Nothing was restored: {old.Id} had the name {printable}, which {RivalsOf(old, taken[0]).First().Id} has now. "
+            $"Nothing was restored: {old.Id} had the name {printable}, which {OtherOwnersOfName(old, taken[0]).First().Id} has now. "
                 + "Give that object another name with `strongroom kmip object rename`, or restore with --without-taken-names."
         );
     }
 
     /// <summary>Returns the objects that follow a <see cref="KmipObject.Position"/>.</summary>
-    public IEnumerable<KmipObject> After(string account, string region, string position)
+    public IEnumerable<KmipObject> ObjectsAfter(string account, string region, string position)
     {
-        while (_positions.GetValueOrDefault((account, region))?.Next(position, Page) is [.., var last] page)
+        while (_positions.GetValueOrDefault((account, region))?.Next(position, PageSize) is [.., var last] page)
         {
-            foreach (var stored in page.Select(At).OfType<KmipObject>())
+            foreach (var stored in page.Select(ObjectAt).OfType<KmipObject>())
             {
                 yield return stored;
             }
@@ -120,10 +120,10 @@ internal sealed class KmipIndex
         }
     }
 
-    public KmipObject? At(string position) => Object(position[(position.LastIndexOf('/') + 1)..]);
+    public KmipObject? ObjectAt(string position) => Object(position[(position.LastIndexOf('/') + 1)..]);
 
     /// <summary>Names a client or object that needs a KMS key. Null if there is none.</summary>
-    public string? NeedOf(KeyName key)
+    public string? FindDependent(KeyName key)
     {
         if (Clients.FirstOrDefault(other => new KeyName(other.Region, other.Key) == key) is { } client)
         {
@@ -165,7 +165,7 @@ internal sealed class KmipIndex
         var old = Object(added.Id);
         if (old is not null)
         {
-            Forget(old);
+            RemoveFromLookups(old);
         }
 
         _objects[added.Id] = added;
@@ -183,7 +183,7 @@ internal sealed class KmipIndex
         if (_objects.TryRemove(id, out var old))
         {
             _positions[(old.Scope.Account, old.Scope.Region)].Remove(old.Position);
-            Forget(old);
+            RemoveFromLookups(old);
         }
     }
 
@@ -195,7 +195,7 @@ internal sealed class KmipIndex
         _counts[stored.Scope] = count > 0 ? counts.SetItem(kind, count) : counts.Remove(kind);
     }
 
-    private void Forget(KmipObject old)
+    private void RemoveFromLookups(KmipObject old)
     {
         ChangeCount(old, -1);
         _texts.Remove(old);

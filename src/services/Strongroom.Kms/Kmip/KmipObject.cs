@@ -50,7 +50,7 @@ internal sealed record KmipObject(KmipScope Scope, string Id, DateTimeOffset Cre
             && (Created == other.Created || links.Any(link => link?.Text == other.Identifier));
     }
 
-    public KmipObject Without(string[] names)
+    public KmipObject WithoutNames(string[] names)
     {
         var attributes = AttributeSet.Read(Attributes);
         attributes.RemoveNames(names);
@@ -58,7 +58,7 @@ internal sealed record KmipObject(KmipScope Scope, string Id, DateTimeOffset Cre
     }
 
     /// <summary>Returns the object with these attributes. A new DestroyDate begins its waiting period.</summary>
-    public KmipObject With(AttributeSet attributes, DateTimeOffset now)
+    public KmipObject WithAttributes(AttributeSet attributes, DateTimeOffset now)
     {
         var needsNewerFormat =
             KmipScope.IsSubstitute(Id)

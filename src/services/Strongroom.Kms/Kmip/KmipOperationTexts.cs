@@ -21,6 +21,6 @@ internal static class KmipOperationTexts
         using var certificate = X509CertificateLoader.LoadCertificate(encoded);
         var end = certificate.NotAfter.ToUniversalTime().ToString("u", CultureInfo.InvariantCulture);
         return $"the KMIP client {client.Name} for {client.UserArn}, with the scope {client.Scope} in {client.Region}, the KMS key {client.Key}, "
-            + $"and the certificate {RightsText.OfCertificate(certificate)}, valid until {end}";
+            + $"and the certificate {RightsText.DescribeCertificate(certificate)}, valid until {end}";
     }
 }

@@ -34,7 +34,7 @@ internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryptio
             Operation.Activate => await ChangeAsync(call, attributes => attributes.Activate(now), cancel),
             Operation.Revoke => await ChangeAsync(call, attributes => attributes.Revoke(call.Payload, now), cancel),
             Operation.Destroy => await ChangeAsync(call, attributes => attributes.Destroy(now), cancel),
-            Operation.Encrypt or Operation.Decrypt => await UseAsync(call, cancel),
+            Operation.Encrypt or Operation.Decrypt => await EncryptOrDecryptAsync(call, cancel),
             _ => throw new UnreachableException(),
         };
         return Respond(call, fields);
@@ -59,7 +59,7 @@ internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryptio
         var scope = call.Client.Place;
         call.Call.Input["filter"] = filter.Summary;
         var directMatches = FindNamed(scope, filter);
-        var ids = (directMatches ?? index.Candidates(scope, filter.Texts))
+        var ids = (directMatches ?? index.FindCandidates(scope, filter.Texts))
             .Where(stored => call.Request.Batch.CountSearched(cancel) && filter.Matches(stored.Attributes, stored.Deletion is not null, call.Now))
             .Skip(call.Payload.Count(KmipTag.OffsetItems) ?? 0)
             .Take(call.Payload.Count(KmipTag.MaximumItems) ?? int.MaxValue)
@@ -68,7 +68,7 @@ internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryptio
             .ToArray();
         if (directMatches is null || ids is [])
         {
-            missing.RequireNone(scope); // An object that is set aside as damaged might match.
+            missing.RequireNoneMissing(scope); // An object that is set aside as damaged might match.
         }
 
         call.Call.Input["matches"] = $"{ids.Length}";
@@ -83,7 +83,7 @@ internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryptio
             return index.Object(scope, id) is { } found ? [found] : [];
         }
 
-        return filter.Name is { } name && KmipIndex.IsUnique(name) ? index.Named(scope, name) : null;
+        return filter.Name is { } name && KmipIndex.IsUnique(name) ? index.FindByName(scope, name) : null;
     }
 
     private async Task<Ttlv[]> GetAsync(KmipCall call, CancellationToken cancel)
@@ -114,7 +114,7 @@ internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryptio
         return response.Items;
     }
 
-    private async Task<Ttlv?[]> UseAsync(KmipCall call, CancellationToken cancel)
+    private async Task<Ttlv?[]> EncryptOrDecryptAsync(KmipCall call, CancellationToken cancel)
     {
         var attributes = call.ReadAttributes();
         var encrypts = call.Request.Operation == Operation.Encrypt;
@@ -124,7 +124,7 @@ internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryptio
         var response = Respond(call, [call.Id, .. KmipCipher.Run(call.Request, attributes, content)]);
         if (encrypts && attributes[KmipTag.UsageLimits] is not null)
         {
-            await writes.ChangeAsync(call, newest => newest.Consume(call.Payload), cancel);
+            await writes.ChangeAsync(call, newest => newest.ConsumeUsageLimit(call.Payload), cancel);
         }
 
         return response.Items;

@@ -15,9 +15,9 @@ internal sealed class MissingObjects(KmsState state, SetAsideRecords setAside, S
     public string? Cause => Ids.Select(Describe).FirstOrDefault();
 
     public IEnumerable<string> Ids =>
-        setAside.Read(() => state.Deployment.Records).Where(Covers).Select(path => path[Folder.Length..]).Where(id => state.Kmip.Object(id) is null);
+        setAside.Read(() => state.Deployment.Records).Where(IsObjectPath).Select(path => path[Folder.Length..]).Where(id => state.Kmip.Object(id) is null);
 
-    public static bool Covers(string path) => path.StartsWith(Folder, StringComparison.Ordinal);
+    public static bool IsObjectPath(string path) => path.StartsWith(Folder, StringComparison.Ordinal);
 
     /// <summary>Says which object of a scope is missing, and what to do. Null if none is.</summary>
     public string? CauseIn(KmipScope scope) => IdsIn(scope).Select(Describe).FirstOrDefault();
@@ -35,9 +35,9 @@ internal sealed class MissingObjects(KmsState state, SetAsideRecords setAside, S
             .FirstOrDefault();
     }
 
-    public void RequireNone(KmipScope scope) => RefuseIfMissing(IdsIn(scope).FirstOrDefault());
+    public void RequireNoneMissing(KmipScope scope) => RefuseIfMissing(IdsIn(scope).FirstOrDefault());
 
-    public void RequireNot(KmipScope scope, string identifier) =>
+    public void RequireNotMissing(KmipScope scope, string identifier) =>
         RefuseIfMissing(IdsIn(scope).FirstOrDefault(id => id == identifier || id == scope.SubstituteFor(identifier)));
 
     // An object whose scope is unknown is included for every scope.

@@ -18,11 +18,13 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
     {
         var id = NewId();
         var type = call.Payload.Require(KmipTag.ObjectType).Choice<ObjectType>();
-        var attributes = Merge(new AttributeSet(), type, await ReadAsync(call, TemplateAttribute, Attributes, cancel));
+        var attributes = Merge(new AttributeSet(), type, await ReadAttributeListsAsync(call, TemplateAttribute, Attributes, cancel));
         var isGenerated = call.Request.Operation == Operation.Create;
-        var content = isGenerated ? await GenerateAsync(call, id, attributes, cancel) : ObjectContent.Read(ObjectContent.In(call.Payload, type), attributes);
-        attributes.Begin(id, isGenerated, call.Now);
-        var created = (await encryption.SealAsync(call, id, content, cancel)).With(attributes, call.Now);
+        var content = isGenerated
+            ? await GenerateAsync(call, id, attributes, cancel)
+            : ObjectContent.Read(ObjectContent.RequireInPayload(call.Payload, type), attributes);
+        attributes.AddInitialAttributes(id, isGenerated, call.Now);
+        var created = (await encryption.SealAsync(call, id, content, cancel)).WithAttributes(attributes, call.Now);
         await writes.WriteAsync(call, _ => [created], cancel);
         return [isGenerated ? Ttlv.Of(KmipTag.ObjectType, type) : null, Ttlv.Of(UniqueIdentifier, id)];
     }
@@ -37,13 +39,13 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
         }
 
         var nested = payload.Find(Attributes, ItemType.Structure)?.Items ?? [];
-        var given = ReadAll([.. payload.All(KmipTag.ObjectType), .. payload.All(KmipTag.Attribute), .. nested]);
+        var given = ReadAttributes([.. payload.All(KmipTag.ObjectType), .. payload.All(KmipTag.Attribute), .. nested]);
         var attributes = new AttributeSet();
-        attributes.Include(given.Where(attribute => !attribute.IsOfServer));
+        attributes.Include(given.Where(attribute => !attribute.IsSetByServer));
         var isFree = index.Object(identifier) is null && !missing.Ids.Contains(identifier);
         var id = isFree && FitsIntoPath(identifier) ? identifier : call.Client.Place.SubstituteFor(identifier);
-        var content = ObjectContent.In(payload, attributes.Require(KmipTag.ObjectType).Choice<ObjectType>());
-        call.Call.IsAbout(call.Client.Place.ArnOf(id));
+        var content = ObjectContent.RequireInPayload(payload, attributes.Require(KmipTag.ObjectType).Choice<ObjectType>());
+        call.Call.AddResource(call.Client.Place.ArnOf(id));
         if (payload.Choice<WrapType>(KeyWrapType) != WrapType.AsRegistered && ObjectContent.IsWrapped(content))
         {
             payload.Require(KeyWrapType); // The request must say that the key is to be unwrapped.
@@ -53,9 +55,9 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
         }
 
         content = ObjectContent.Read(content, attributes);
-        attributes.Begin(identifier, isGenerated: false, call.Now);
-        attributes.Continue(given); // Keeps the state and dates from the former server.
-        var created = (await encryption.SealAsync(call, id, content, cancel)).With(attributes, call.Now);
+        attributes.AddInitialAttributes(identifier, isGenerated: false, call.Now);
+        attributes.AdoptImportedState(given); // Keeps the state and dates from the former server.
+        var created = (await encryption.SealAsync(call, id, content, cancel)).WithAttributes(attributes, call.Now);
         await writes.WriteAsync(call, _ => [created], cancel);
         return [Ttlv.Of(UniqueIdentifier, identifier)];
     }
@@ -64,13 +66,13 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
     {
         var privateId = NewId();
         var publicId = NewId();
-        var sharedLists = await ReadAsync(call, CommonTemplateAttribute, CommonAttributes, cancel);
-        var privateLists = await ReadAsync(call, PrivateKeyTemplateAttribute, PrivateKeyAttributes, cancel);
+        var sharedLists = await ReadAttributeListsAsync(call, CommonTemplateAttribute, CommonAttributes, cancel);
+        var privateLists = await ReadAttributeListsAsync(call, PrivateKeyTemplateAttribute, PrivateKeyAttributes, cancel);
         var privateAttributes = Merge(new AttributeSet(), ObjectType.PrivateKey, [.. sharedLists, .. privateLists]);
-        var publicLists = await ReadAsync(call, PublicKeyTemplateAttribute, PublicKeyAttributes, cancel);
+        var publicLists = await ReadAttributeListsAsync(call, PublicKeyTemplateAttribute, PublicKeyAttributes, cancel);
         var publicAttributes = Merge(new AttributeSet(), ObjectType.PublicKey, [.. sharedLists, .. publicLists]);
-        var spec = AsymmetricKeys.SpecOf(privateAttributes);
-        if (spec != AsymmetricKeys.SpecOf(publicAttributes))
+        var spec = AsymmetricKeys.DeriveKeySpec(privateAttributes);
+        if (spec != AsymmetricKeys.DeriveKeySpec(publicAttributes))
         {
             throw Refusals.Invalid("Both keys of a pair must have the same algorithm and length.");
         }
@@ -84,15 +86,18 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
 
         async Task<KmipObject> SealAsync(string id, AttributeSet attributes, ReadOnlyMemory<byte> key)
         {
-            attributes.Begin(id, isGenerated: true, call.Now);
-            return (await encryption.SealAsync(call, id, AsymmetricKeys.ContentOf(key, attributes, call.Request.Batch), cancel)).With(attributes, call.Now);
+            attributes.AddInitialAttributes(id, isGenerated: true, call.Now);
+            return (await encryption.SealAsync(call, id, AsymmetricKeys.ContentOf(key, attributes, call.Request.Batch), cancel)).WithAttributes(
+                attributes,
+                call.Now
+            );
         }
     }
 
     public async Task<Ttlv?[]> ReKeyAsync(KmipCall call, CancellationToken cancel)
     {
         var id = NewId();
-        var given = await ReadAsync(call, TemplateAttribute, Attributes, cancel);
+        var given = await ReadAttributeListsAsync(call, TemplateAttribute, Attributes, cancel);
         var planned = Inherit(call.ReadAttributes());
         var created = await encryption.SealAsync(call, id, await GenerateAsync(call, id, planned, cancel), cancel);
         await writes.WriteAsync(call, old => Rotate(old!), cancel);
@@ -104,8 +109,8 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
             var attributes = Inherit(AttributeSet.Read(old.Attributes));
             attributes.Set(planned[Digest]!);
             attributes.LinkTo(LinkType.Replaced, old.Identifier);
-            attributes.Begin(id, isGenerated: true, call.Now);
-            return [created.With(attributes, call.Now), ObjectWrites.Change(old, MarkReplaced, call.Now)];
+            attributes.AddInitialAttributes(id, isGenerated: true, call.Now);
+            return [created.WithAttributes(attributes, call.Now), ObjectWrites.Change(old, MarkReplaced, call.Now)];
         }
 
         AttributeSet Inherit(AttributeSet old)
@@ -115,7 +120,7 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
                 throw Refusals.Of(Reason.IllegalOperation, $"The key was already replaced by {replacement.Find(LinkedObjectIdentifier)?.Text}.");
             }
 
-            return Merge(old.Inherit(call.Payload.Find(Offset, ItemType.Interval)?.Number, call.Now), old.Type, given);
+            return Merge(old.CopyForReplacement(call.Payload.Find(Offset, ItemType.Interval)?.Number, call.Now), old.Type, given);
         }
 
         void MarkReplaced(AttributeSet old)
@@ -132,12 +137,12 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
 
     private static string NewId() => Guid.NewGuid().ToString();
 
-    private static KmipAttribute[] ReadAll(Ttlv[] items) => Array.ConvertAll(items, KmipAttribute.Read);
+    private static KmipAttribute[] ReadAttributes(Ttlv[] items) => Array.ConvertAll(items, KmipAttribute.Read);
 
     private static AttributeSet Merge(AttributeSet attributes, ObjectType type, List<KmipAttribute[]> lists)
     {
         lists.ForEach(attributes.Include);
-        attributes.Fix(Ttlv.Of(KmipTag.ObjectType, type));
+        attributes.SetOrRequireSame(Ttlv.Of(KmipTag.ObjectType, type));
         return attributes;
     }
 
@@ -150,7 +155,7 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
 
     // Returns the attributes of each named template, and then the request's own. Later lists take precedence.
     // Only KMIP 1.x has templates: there, a Name selects one.
-    private async Task<List<KmipAttribute[]>> ReadAsync(KmipCall call, KmipTag version1Tag, KmipTag version2Tag, CancellationToken cancel)
+    private async Task<List<KmipAttribute[]>> ReadAttributeListsAsync(KmipCall call, KmipTag version1Tag, KmipTag version2Tag, CancellationToken cancel)
     {
         List<KmipAttribute[]> lists = [];
         var ofVersion1 = call.Payload.Find(version1Tag, ItemType.Structure)?.Only(Name, KmipTag.Attribute);
@@ -162,17 +167,17 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
             }
 
             var name = named.Require(NameValue, ItemType.TextString).Text;
-            var match = Array.Find(index.Named(call.Client.Place, name), stored =>
+            var match = Array.Find(index.FindByName(call.Client.Place, name), stored =>
                 stored.Deletion is null && AttributeSet.Read(stored.Attributes).Type == ObjectType.Template
             );
-            var allowed = KmipAccess.Require(call, Operation.Get, match?.Identifier ?? Refusals.Shorten(name), match);
+            var allowed = KmipAccess.RequireObject(call, Operation.Get, match?.Identifier ?? Refusals.Shorten(name), match);
             var template = await encryption.OpenAsync(call, allowed, cancel);
             lists.Add([.. template.Items.Select(KmipAttribute.Read).Where(attribute => attribute.Value.Tag != Name)]);
         }
 
         var attributesOfVersion1 = ofVersion1?.All(KmipTag.Attribute) ?? [];
         var attributesOfVersion2 = call.Payload.Find(version2Tag, ItemType.Structure)?.Items ?? [];
-        lists.Add(ReadAll([.. attributesOfVersion1, .. attributesOfVersion2]));
+        lists.Add(ReadAttributes([.. attributesOfVersion1, .. attributesOfVersion2]));
         return lists;
     }
 }

@@ -21,8 +21,8 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
     public async Task<ReadOnlyMemory<byte>> GenerateAsync(KmipCall call, string id, int length, CancellationToken cancel)
     {
         var (key, context) = RequireKey(call.Call, call.Client.Place, "GenerateDataKey", call.Client.Key, id);
-        var (_, plaintext) = await symmetric.DrawAsync(key, context, length, reveal: true, cancel);
-        return call.Request.Batch.Own(plaintext); // The batch wipes it.
+        var (_, plaintext) = await symmetric.GenerateDataKeyAsync(key, context, length, reveal: true, cancel);
+        return call.Request.Batch.ClearAfterResponse(plaintext); // The batch wipes it.
     }
 
     /// <returns>PKCS#8 and SubjectPublicKeyInfo.</returns>
@@ -37,12 +37,12 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
         if (key.Key.Store is not null)
         {
             // Only the KMS's own HSMs generate pairs, and only under one of their keys. This key is used once and never stored.
-            var temporary = await fleet.MakeAsync(key.Call.RequestId, id, KeyKinds.Symmetric, KeyKinds.EncryptDecrypt, cancel);
+            var temporary = await fleet.GenerateMaterialAsync(key.Call.RequestId, id, KeyKinds.Symmetric, KeyKinds.EncryptDecrypt, cancel);
             key = new KeyFleet.Sealed(key.Call, key.Key with { Id = id }, temporary);
         }
 
-        var pair = await fleet.DrawPairAsync(key, context, spec, reveal: true, cancel);
-        return (call.Request.Batch.Own(pair.Plaintext), pair.PublicKey);
+        var pair = await fleet.GenerateDataKeyPairAsync(key, context, spec, reveal: true, cancel);
+        return (call.Request.Batch.ClearAfterResponse(pair.Plaintext), pair.PublicKey);
     }
 
     /// <summary>Returns the record of a new object, without attributes.</summary>
@@ -56,7 +56,7 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
     {
         var wraps = call.Request.Operation == Operation.Get;
         call.Call.Input["wrappingKey"] = id;
-        var key = KmipAccess.Require(call, wraps ? Operation.Encrypt : Operation.Decrypt, id, index.Object(call.Client.Place, id));
+        var key = KmipAccess.RequireObject(call, wraps ? Operation.Encrypt : Operation.Decrypt, id, index.Object(call.Client.Place, id));
         var attributes = AttributeSet.Read(key.Attributes);
         attributes.RequireUse(wraps ? Usage.WrapKey : Usage.UnwrapKey, call.Now);
         return (attributes, await OpenAsync(call, key, cancel));
@@ -84,7 +84,7 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
     }
 
     /// <summary>Checks that a KMS key works, by encrypting and decrypting an object that is never stored.</summary>
-    public async Task TryKeyAsync(AwsCall call, KmipScope scope, string key, string id, CancellationToken cancel)
+    public async Task CheckKeyAsync(AwsCall call, KmipScope scope, string key, string id, CancellationToken cancel)
     {
         using var secrets = new KmipBatch();
         var content = Ttlv.Of(KmipTag.OpaqueObject, Ttlv.Of(KmipTag.UniqueIdentifier, id));
@@ -96,9 +96,9 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
     private async Task<KmipObject> SealAsync(AwsCall call, KmipObject stored, Ttlv content, KmipBatch secrets, CancellationToken cancel)
     {
         var (key, context) = RequireKey(call, stored.Scope, "GenerateDataKey", stored.Key, stored.Id);
-        var (encrypted, dataKey) = await symmetric.DrawAsync(key, context, Aead.KeySize, reveal: true, cancel);
+        var (encrypted, dataKey) = await symmetric.GenerateDataKeyAsync(key, context, Aead.KeySize, reveal: true, cancel);
         var output = new byte[TtlvCodec.SizeOf(content) + Aead.TagSize];
-        Aead.Seal(secrets.Own(dataKey).Span, Nonce, context, secrets.Own(TtlvCodec.WriteSecret(content)).Span, output);
+        Aead.Seal(secrets.ClearAfterResponse(dataKey).Span, Nonce, context, secrets.ClearAfterResponse(TtlvCodec.WriteSecret(content)).Span, output);
 
         // A wrapped key gets the newer format, because earlier releases would return it as if it were plain.
         return stored with
@@ -115,7 +115,7 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
         var materialId = CiphertextName.Read(stored.DataKey)?.Material;
         var material = Array.Find(key.Key.Materials, other => other.Id == materialId)
             ?? throw KmsErrors.Internal($"{key.Key.Arn} lacks the key material {materialId}");
-        var dataKey = secrets.Own(await symmetric.DecryptAsync(key with { Material = material }, context, stored.DataKey, cancel));
+        var dataKey = secrets.ClearAfterResponse(await symmetric.DecryptAsync(key with { Material = material }, context, stored.DataKey, cancel));
         var content = secrets.NewSecret(stored.Content.Length - Aead.TagSize);
         return Aead.TryOpen(dataKey.Span, Nonce, context, stored.Content, content)
             ? TtlvCodec.Read(content)
@@ -128,6 +128,6 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
         var kmsCall = call with { Operation = operation, Rights = call.Rights.ForOtherResource() };
         var key = access.RequireForKmip(kmsCall, keyId, context);
         uses.Add(kmsCall, key);
-        return (UseRequest.Current(kmsCall, key), context.Canonical);
+        return (UseRequest.CurrentMaterial(kmsCall, key), context.Canonical);
     }
 }

@@ -10,7 +10,7 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
     /// <summary>Creates a named AES-256 key, unless it exists. For clients like Ceph, which only fetch keys.</summary>
     public async Task<JsonObject> CreateKeyAsync(AwsCall call, CancellationToken cancel)
     {
-        var client = ClientManagement.Find(call, index.Client);
+        var client = ClientManagement.RequireClient(call, index.Client);
         var name = call.Input.Text("Name");
         var now = time.GetUtcNow();
         if (!KmipIndex.IsUnique(name))
@@ -26,7 +26,7 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
             Ttlv.Of(KmipTag.CryptographicLength, 256),
         ];
         var usage = Ttlv.Of(KmipTag.CryptographicUsageMask, Usage.Encrypt | Usage.Decrypt | Usage.WrapKey | Usage.UnwrapKey);
-        var attributes = Ttlv.Of(KmipTag.Attributes, [.. aes256, usage, Ttlv.Of(KmipTag.ActivationDate, now), NameOf(name)]);
+        var attributes = Ttlv.Of(KmipTag.Attributes, [.. aes256, usage, Ttlv.Of(KmipTag.ActivationDate, now), NameAttribute(name)]);
         using var batch = new KmipBatch();
         using var peer = new KmipPeer(client.Certificates[^1].Fingerprint, Address: "");
         var request = new KmipRequest(Operation.Create, Versions.All[0], Ttlv.Of(KmipTag.RequestPayload, aes256[0], attributes), peer, batch, int.MaxValue);
@@ -42,7 +42,7 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
             }
         }
 
-        var key = Array.Find(index.Named(client.Place, name), stored => stored.Deletion is null);
+        var key = Array.Find(index.FindByName(client.Place, name), stored => stored.Deletion is null);
         return key is not null && IsActiveAes256(AttributeSet.Read(key.Attributes))
             ? Show(key)
             : throw KmsErrors.AlreadyExists($"The scope {client.Scope} has an object with this name that is not an active AES-256 key.");
@@ -56,18 +56,18 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
         var scope = call.Input.OptionalText("Scope");
         var onlyDestroyed = call.Input.Flag("OnlyDestroyed");
         KmipAccess.RequireOperator(call, scope is null ? null : KmipScope.Of(call, scope));
-        return Task.FromResult(Paging.Of(call, "Objects", 100, NextPositions, ShowAt));
+        return Task.FromResult(Paging.CreatePage(call, "Objects", 100, NextPositions, ShowAt));
 
         string[] NextPositions(string after, int count)
         {
             var start = after.Length == 0 && scope is not null ? scope + "/" : after;
-            var following = index.After(call.Caller.AccountId, call.Region, start);
+            var following = index.ObjectsAfter(call.Caller.AccountId, call.Region, start);
             var inScope = following.TakeWhile(stored => scope is null || stored.Scope.Name == scope);
             var listed = inScope.Where(stored => !onlyDestroyed || stored.Deletion is not null);
             return [.. listed.Take(count).Select(stored => stored.Position)];
         }
 
-        JsonObject? ShowAt(string position) => index.At(position) is { } stored ? Show(stored) : null;
+        JsonObject? ShowAt(string position) => index.ObjectAt(position) is { } stored ? Show(stored) : null;
     }
 
     public async Task<JsonObject> RenameAsync(AwsCall call, CancellationToken cancel)
@@ -83,7 +83,7 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
             }
 
             attributes.RemoveNames([.. attributes.Names.Except(names)]);
-            attributes.Include([.. names.Except(attributes.Names).Select(NameOf).Select(KmipAttribute.Read)]);
+            attributes.Include([.. names.Except(attributes.Names).Select(NameAttribute).Select(KmipAttribute.Read)]);
         }
     }
 
@@ -109,7 +109,7 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
                 throw KmsErrors.InvalidState($"The KMIP client {user.Name} may need the object. If no data needs it, add --force.");
             }
 
-            attributes.SetDefault(Ttlv.Of(KmipTag.DestroyDate, time.GetUtcNow()));
+            attributes.SetIfMissing(Ttlv.Of(KmipTag.DestroyDate, time.GetUtcNow()));
         }
     }
 
@@ -119,7 +119,7 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
         string? approvalText = null;
         if (allowsGet)
         {
-            var target = Find(call, index.Object);
+            var target = RequireObject(call, index.Object);
             KmipAccess.RequireOperator(call, target.Scope, "UnlockKmipObject");
             approvalText = KmipOperationTexts.AllowGet(target.Arn, call.Input.Flag("Activate"), call.Input.Flag("KeepNames"));
         }
@@ -151,12 +151,13 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
         }
     }
 
-    private static Ttlv NameOf(string name) => Ttlv.Of(KmipTag.Name, Ttlv.Of(KmipTag.NameValue, name), Ttlv.Of(KmipTag.NameType, ItemType.Enumeration, 1));
+    private static Ttlv NameAttribute(string name) =>
+        Ttlv.Of(KmipTag.Name, Ttlv.Of(KmipTag.NameValue, name), Ttlv.Of(KmipTag.NameType, ItemType.Enumeration, 1));
 
     // Refuses a name that only destroyed objects have, because data may still need one of them.
     private void RequireNoDestroyedOwner(KmipScope scope, string name)
     {
-        if (index.Named(scope, name) is [var newest, ..] namesakes && Array.TrueForAll(namesakes, stored => stored.Deletion is not null))
+        if (index.FindByName(scope, name) is [var newest, ..] namesakes && Array.TrueForAll(namesakes, stored => stored.Deletion is not null))
         {
             throw KmsErrors.AlreadyExists(
                 $"The destroyed object {newest.Id} had this name, and data may still need it. Restore it, or choose another name. To free the name, rename that object."
@@ -165,7 +166,7 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
     }
 
     // Returns the request's object, if the caller has the operation's permission for its scope.
-    private KmipObject Find(AwsCall call, Func<string, KmipObject?> byId)
+    private KmipObject RequireObject(AwsCall call, Func<string, KmipObject?> byId)
     {
         var id = call.Input.Text("ObjectId");
         var scopeName = call.Input.OptionalText("Scope");
@@ -194,12 +195,12 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
     // Changes the attributes of the request's object, and turns KMIP's refusals into errors of the KMS API.
     private async Task<KmipObject> ChangeAsync(AwsCall call, Action<KmipObject, AttributeSet> change, CancellationToken cancel)
     {
-        var target = Find(call, index.Object);
-        call.IsAbout(target.Arn);
+        var target = RequireObject(call, index.Object);
+        call.AddResource(target.Arn);
         KmipObject Change(KmipObject old) => ObjectWrites.Change(old, attributes => change(old, attributes), time.GetUtcNow());
         try
         {
-            return (await writes.WriteAsync(target.Scope, set => [Change(Find(call, set.KmipObject))], cancel))[0];
+            return (await writes.WriteAsync(target.Scope, set => [Change(RequireObject(call, set.KmipObject))], cancel))[0];
         }
         catch (AwsException refusal) when (Enum.TryParse<Reason>(refusal.Code, out var reason))
         {

@@ -17,7 +17,7 @@ internal sealed class ObjectWrites(RecordStore records, MissingObjects missing, 
     {
         KmipObject[] Write(ChangeSet set)
         {
-            var objects = write(KmipAccess.Confirm(call, set));
+            var objects = write(KmipAccess.Reauthorise(call, set));
             foreach (var created in objects.Where(stored => stored.Id != call.Target?.Id))
             {
                 RequireNew(set, created, set.KmipClient(call.Client.Path)!.Key);
@@ -28,7 +28,7 @@ internal sealed class ObjectWrites(RecordStore records, MissingObjects missing, 
 
         foreach (var written in await WriteAsync(call.Client.Place, Write, cancel))
         {
-            call.Call.IsAbout(written.Arn);
+            call.Call.AddResource(written.Arn);
         }
     }
 
@@ -55,12 +55,12 @@ internal sealed class ObjectWrites(RecordStore records, MissingObjects missing, 
         var attributes = AttributeSet.Read(old.Attributes);
         change(attributes);
         attributes.Set(Ttlv.Of(KmipTag.LastChangeDate, now));
-        return old.With(attributes, now);
+        return old.WithAttributes(attributes, now);
     }
 
     private void RequireNew(ChangeSet set, KmipObject created, string keyOfScope)
     {
-        missing.RequireNot(created.Scope, created.Identifier);
+        missing.RequireNotMissing(created.Scope, created.Identifier);
         if (set.KmipObject(created.Id) is { } other && other.Scope != created.Scope)
         {
             throw Refusals.Of(Reason.GeneralFailure, "Another import of this identifier ran at the same time. Repeat the request.");
@@ -105,13 +105,13 @@ internal sealed class ObjectWrites(RecordStore records, MissingObjects missing, 
         var newNames = changed.Deletion is null ? changed.Names.Except(earlierNames).Where(KmipIndex.IsUnique) : [];
         foreach (var name in newNames)
         {
-            var owner = index.RivalsOf(changed, name).FirstOrDefault(other => Array.TrueForAll(written, sibling => sibling.Id != other.Id));
+            var owner = index.OtherOwnersOfName(changed, name).FirstOrDefault(other => Array.TrueForAll(written, sibling => sibling.Id != other.Id));
             if (owner is not null)
             {
                 throw Refusals.Of(Reason.NonUniqueNameAttribute, $"The object {owner.Id} already has the name {name}.");
             }
 
-            missing.RequireNone(changed.Scope); // An object that is set aside as damaged might have the name.
+            missing.RequireNoneMissing(changed.Scope); // An object that is set aside as damaged might have the name.
         }
     }
 }

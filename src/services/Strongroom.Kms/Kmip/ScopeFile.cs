@@ -14,11 +14,11 @@ namespace Strongroom.Kms.Kmip;
 internal sealed class ScopeFile(string folder, KmipIndex index)
 {
     // The pause between two writes grows by one round for this many objects, which limits the load on the disk.
-    private const int ObjectsOfRound = 2000;
+    private const int ObjectsPerRound = 2000;
     private static readonly TimeSpan Round = TimeSpan.FromSeconds(1);
 
     private readonly string _path = Path.Combine(folder, "kmip-scopes");
-    private readonly ConcurrentDictionary<string, KmipScope?> _found = new();
+    private readonly ConcurrentDictionary<string, KmipScope?> _cachedScopes = new();
 
     // Only the loop uses these.
     private long _writtenAdditions;
@@ -26,7 +26,7 @@ internal sealed class ScopeFile(string folder, KmipIndex index)
     private bool _hasFailed;
 
     /// <summary>Returns null if the file does not list the object, or can't be read.</summary>
-    public KmipScope? ScopeOf(string id) => _found.GetOrAdd(id, Find);
+    public KmipScope? ScopeOf(string id) => _cachedScopes.GetOrAdd(id, ReadScopeFromFile);
 
     /// <summary>Writes the file after objects were added, and a last time at the stop.</summary>
     /// <param name="missing">Returns the objects that are set aside. They stay in the file.</param>
@@ -49,7 +49,7 @@ internal sealed class ScopeFile(string folder, KmipIndex index)
             var additions = index.Additions;
             var stored = index.Objects.Select(entry => (entry.Id, Scope: (KmipScope?)entry.Scope));
             var objects = stored.Concat(missing().Select(id => (Id: id, Scope: ScopeOf(id)))).ToArray();
-            _roundsToSkip = objects.Length / ObjectsOfRound;
+            _roundsToSkip = objects.Length / ObjectsPerRound;
             var lines =
                 from entry in objects
                 where entry.Scope is not null
@@ -57,7 +57,7 @@ internal sealed class ScopeFile(string folder, KmipIndex index)
                 select string.Join('\t', [ids.Key.Account, ids.Key.Region, ids.Key.Name, .. ids]);
             var text = string.Join('\n', lines);
             DurableFile.Replace(_path, Encoding.UTF8.GetBytes($"{HashOf(text)}\n{text}"), UnixFileMode.UserRead | UnixFileMode.UserWrite);
-            _found.Clear();
+            _cachedScopes.Clear();
             _writtenAdditions = additions;
             _hasFailed = false;
         }
@@ -72,7 +72,7 @@ internal sealed class ScopeFile(string folder, KmipIndex index)
         }
     }
 
-    private KmipScope? Find(string id)
+    private KmipScope? ReadScopeFromFile(string id)
     {
         try
         {

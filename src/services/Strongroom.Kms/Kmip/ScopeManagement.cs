@@ -16,9 +16,9 @@ internal sealed class ScopeManagement(
 )
 {
     // Five of the largest objects fit into a transaction.
-    private const int ObjectsOfCommit = 5;
-    private const int ObjectsOfCall = 50;
-    private const int ClientsOfCommit = 100;
+    private const int ObjectsPerCommit = 5;
+    private const int ObjectsPerCall = 50;
+    private const int ClientsPerCommit = 100;
 
     private KmipIndex Index => records.State.Kmip;
 
@@ -26,7 +26,7 @@ internal sealed class ScopeManagement(
     {
         KmipAccess.RequireOperator(call, scope: null);
         var scopes = Index.Scopes.Where(scope => scope == KmipScope.Of(call, scope.Name)).OrderBy(scope => scope.Name, StringComparer.Ordinal);
-        return Task.FromResult(Paging.Of(call, "Scopes", 100, scopes, scope => scope.Name, Show));
+        return Task.FromResult(Paging.CreatePage(call, "Scopes", 100, scopes, scope => scope.Name, Show));
     }
 
     /// <summary>Moves the clients, so that new objects get the new key, and then some objects. The caller repeats this while the answer has After.</summary>
@@ -34,18 +34,18 @@ internal sealed class ScopeManagement(
     {
         var scope = KmipScope.Of(call, call.Input.Text("Scope"));
         KmipAccess.RequireOperator(call, scope);
-        await records.LookAsync();
+        await records.ReadNewestAsync();
         var key = RequireNewKey(call, scope);
         var after = ReadMarker(call.Input.OptionalText("After"), scope, key);
         var isFirstCall = after is null;
         if (isFirstCall && Index.KeysOf(scope).Any(other => other != key.Id))
         {
             (string Id, string? Key) futureObject = (Guid.NewGuid().ToString(), null);
-            var objects = Index.In(scope).Select(stored => (stored.Id, (string?)stored.Key));
-            RequireAccess(call, scope, key, "Decrypt", objects.Append(futureObject));
-            RequireAccess(call, scope, key, "GenerateDataKey", [futureObject]);
-            RequireAccess(call, scope, key, "GenerateDataKeyPair", [futureObject]);
-            await encryption.TryKeyAsync(call, scope, key.Id, futureObject.Id, cancel);
+            var objects = Index.ObjectsIn(scope).Select(stored => (stored.Id, (string?)stored.Key));
+            RequireNoLostAccess(call, scope, key, "Decrypt", objects.Append(futureObject));
+            RequireNoLostAccess(call, scope, key, "GenerateDataKey", [futureObject]);
+            RequireNoLostAccess(call, scope, key, "GenerateDataKeyPair", [futureObject]);
+            await encryption.CheckKeyAsync(call, scope, key.Id, futureObject.Id, cancel);
 
             // The move may need approval, because the old key's policy no longer restricts the clients afterwards.
             await rights.RequireAsync(KmipOperationTexts.MoveScope(scope.Name, key.Arn), cancel);
@@ -55,9 +55,9 @@ internal sealed class ScopeManagement(
             }
         }
 
-        KmipObject[] page = [.. Index.In(scope, after).Where(stored => stored.Key != key.Id).Take(ObjectsOfCall)];
-        RequireAccess(call, scope, key, "Decrypt", page.Select(stored => (stored.Id, (string?)stored.Key)));
-        foreach (var batch in page.Chunk(ObjectsOfCommit))
+        KmipObject[] page = [.. Index.ObjectsIn(scope, after).Where(stored => stored.Key != key.Id).Take(ObjectsPerCall)];
+        RequireNoLostAccess(call, scope, key, "Decrypt", page.Select(stored => (stored.Id, (string?)stored.Key)));
+        foreach (var batch in page.Chunk(ObjectsPerCommit))
         {
             List<KmipObject> moved = [];
             foreach (var stored in batch)
@@ -71,7 +71,7 @@ internal sealed class ScopeManagement(
         var answer = Show(scope);
         if (Index.KeysOf(scope).Any(other => other != key.Id))
         {
-            answer["After"] = page is [.., var last] ? MarkerOf(last.Position, scope, key) : throw Changed(scope);
+            answer["After"] = page is [.., var last] ? MarkerOf(last.Position, scope, key) : throw ChangedMeanwhile(scope);
         }
 
         return answer;
@@ -80,14 +80,14 @@ internal sealed class ScopeManagement(
         {
             if (RequireNewKey(call, scope).Id != key.Id || ClientsToMove(scope, key).Any())
             {
-                throw Changed(scope);
+                throw ChangedMeanwhile(scope);
             }
 
             return WithNewestAttributes(set, moved);
         }
     }
 
-    private static AwsException Changed(KmipScope scope) =>
+    private static AwsException ChangedMeanwhile(KmipScope scope) =>
         KmsErrors.Invalid($"Another command has changed the keys of the scope {scope.Name} meanwhile. Repeat the move.");
 
     private static KmipObject[] WithNewestAttributes(ChangeSet set, List<KmipObject> moved) =>
@@ -117,7 +117,7 @@ internal sealed class ScopeManagement(
         }
 
         var isAuthentic = CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(marker), Encoding.UTF8.GetBytes(MarkerOf(position, scope, key)));
-        return isAuthentic && Index.At(position)?.Key == key.Id ? position : null;
+        return isAuthentic && Index.ObjectAt(position)?.Key == key.Id ? position : null;
     }
 
     private KeyRecord RequireNewKey(AwsCall call, KmipScope scope)
@@ -136,12 +136,12 @@ internal sealed class ScopeManagement(
     }
 
     // Refuses the move if the new key denies a client what it may do now. A null Key stands for a future object.
-    private void RequireAccess(AwsCall call, KmipScope scope, KeyRecord key, string operation, IEnumerable<(string Id, string? Key)> objects)
+    private void RequireNoLostAccess(AwsCall call, KmipScope scope, KeyRecord key, string operation, IEnumerable<(string Id, string? Key)> objects)
     {
         foreach (var client in Index.ClientsOf(scope))
         {
             var user = new Caller(client.Account, client.UserArn, client.UserId);
-            var asClient = call with { Operation = operation, Input = [], Caller = user, Rights = call.Rights.Of(user) };
+            var asClient = call with { Operation = operation, Input = [], Caller = user, Rights = call.Rights.ForCaller(user) };
 
             // Only a condition can treat two objects under the same key differently.
             var hasConditions =
@@ -169,7 +169,7 @@ internal sealed class ScopeManagement(
             // Returns the denials that depend on conditions, or null if the operation is always denied.
             IEnumerable<string>? Forecast(string id, string keyId) =>
                 records.State.Key(new KeyName(scope.Region, keyId)) is { } storedKey
-                    ? access.ForecastKmip(asClient, operation, KeyView.Of(records.State, storedKey), ObjectEncryption.ContextOf(scope, id))
+                    ? access.FindOpenKmipDenials(asClient, operation, KeyView.Of(records.State, storedKey), ObjectEncryption.ContextOf(scope, id))
                     : [];
         }
     }
@@ -181,15 +181,15 @@ internal sealed class ScopeManagement(
     {
         if (set.Key(key.Name)?.Id != RequireNewKey(call, scope).Id)
         {
-            throw Changed(scope);
+            throw ChangedMeanwhile(scope);
         }
 
-        foreach (var client in ClientsToMove(scope, key).Take(ClientsOfCommit).Where(client => set.Has(client.Path)))
+        foreach (var client in ClientsToMove(scope, key).Take(ClientsPerCommit).Where(client => set.Has(client.Path)))
         {
             set.Put(client with { Key = key.Id });
         }
 
-        return set.Changes.Count == ClientsOfCommit;
+        return set.Changes.Count == ClientsPerCommit;
     }
 
     private JsonObject Show(KmipScope scope) =>

@@ -88,7 +88,7 @@ internal sealed class CopyReconciler(
             return null;
         }
 
-        if (withdrawals.Repeat(stored.Records) is [_, ..] deletions)
+        if (withdrawals.PlanRepeatedDeletions(stored.Records) is [_, ..] deletions)
         {
             await BringForwardAsync(stored, deletions, cancel);
             return null;
@@ -96,7 +96,7 @@ internal sealed class CopyReconciler(
 
         if (Array.Find(local.Queue, change => stored.Records.Find(Receipt.QueuedChanges, change.Id) is null) is { } queued)
         {
-            await DeploymentWriter.WithLimitAsync(limit => ApplyAsync(stored, queued, limit), cancel);
+            await DeploymentWriter.WithTimeLimitAsync(limit => ApplyAsync(stored, queued, limit), cancel);
             return null;
         }
 
@@ -108,21 +108,21 @@ internal sealed class CopyReconciler(
         }
 
         var copied = records.Update(latest => latest.Version == local.Version ? CopyOf(stored, latest, home) : latest);
-        return copied.Queue is [] && IsEqual(copied, stored) ? copied : null;
+        return copied.Queue is [] && IsUpToDate(copied, stored) ? copied : null;
     }
 
     // Whether both sets have an import in common, or the first has none yet. If not, the machine has had another KMS.
     private static bool IsSameDeployment(RecordSet first, RecordSet second) =>
         !first.All(Receipt.Imports).Any() || first.All(Receipt.Imports).Any(receipt => second.Find(Receipt.Imports, receipt.Id) == receipt);
 
-    private static bool IsEqual(LocalRecords local, StoredDeployment stored) =>
+    private static bool IsUpToDate(LocalRecords local, StoredDeployment stored) =>
         local.Revision == stored.Head!.Revision && local.Committed.WritesTo(stored.Records) is [];
 
     // Returns the copy with the store's records. Unchanged parts are reused, so that a start needs no disk write.
     private static LocalRecords CopyOf(StoredDeployment stored, LocalRecords local, RecordHome home) =>
         local with
         {
-            Committed = IsEqual(local, stored) ? local.Committed : stored.Records,
+            Committed = IsUpToDate(local, stored) ? local.Committed : stored.Records,
             Revision = stored.Head!.Revision,
             Home = home,
             IsWithdrawn = false,
@@ -154,7 +154,7 @@ internal sealed class CopyReconciler(
     // Commits a queued change, or only its receipt if it is refused. False if another commit came first.
     private async Task<bool> ApplyAsync(StoredDeployment stored, QueuedChange change, CancellationToken cancel)
     {
-        var isAccepted = change.Fits(stored.Records) && !await rights.LacksApprovalAsync(stored.Records, change, cancel);
+        var isAccepted = change.HasSameBasis(stored.Records) && !await rights.LacksApprovalAsync(stored.Records, change, cancel);
         var paths = string.Join(", ", change.Writes.Select(write => write.Path));
         var receipt = Receipt.Write(Receipt.QueuedChanges, change.Id, time.GetUtcNow());
         var operation = isAccepted ? RightsGain.Describe(stored.Records, change.Writes) : null;

@@ -13,7 +13,7 @@ internal sealed class DeploymentWriter(RecordStore store)
     // A server with shared records needs an HSM to write them. Without this limit, one waiting write would hold up all calls.
     private static readonly TimeSpan WriteWithin = TimeSpan.FromSeconds(10);
 
-    public static async Task<bool> WithLimitAsync(Func<CancellationToken, Task<bool>> write, CancellationToken cancel)
+    public static async Task<bool> WithTimeLimitAsync(Func<CancellationToken, Task<bool>> write, CancellationToken cancel)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         limit.CancelAfter(WriteWithin);
@@ -29,7 +29,7 @@ internal sealed class DeploymentWriter(RecordStore store)
 
     /// <summary>Like <see cref="WriteAsync"/>, for a change of complete records. It has a time limit.</summary>
     public Task<bool> CommitAsync(StoredDeployment basis, RecordWrite[] writes, CancellationToken cancel) =>
-        WithLimitAsync(limit => WriteAsync(basis, writes, DeploymentStage.Complete, copied: 0, limit), cancel);
+        WithTimeLimitAsync(limit => WriteAsync(basis, writes, DeploymentStage.Complete, copied: 0, limit), cancel);
 
     /// <summary>Commits writes in their order, and completes the head. Writes that exceed a transaction take several commits.</summary>
     /// <param name="basis">The records from which the writes were computed.</param>
@@ -40,14 +40,14 @@ internal sealed class DeploymentWriter(RecordStore store)
     public async Task<bool> WriteAsync(StoredDeployment basis, RecordWrite[] writes, DeploymentStage interimStage, long copied, CancellationToken cancel)
     {
         var expected = basis.Head;
-        var portions = Portions(writes);
+        var portions = SplitIntoPortions(writes);
         foreach (var portion in portions)
         {
             var getsLastHead = portion == portions[^1] || HasOnlyNotes(expected, writes, interimStage);
             var head = getsLastHead ? LastHead(expected, writes, interimStage, copied) : DeploymentHead.New(expected?.Revision ?? 0, interimStage);
             try
             {
-                if (!await store.ChangeAsync(set => Put(set, basis, expected, head, portion), cancel))
+                if (!await store.ChangeAsync(set => TryPut(set, basis, expected, head, portion), cancel))
                 {
                     return false;
                 }
@@ -86,7 +86,7 @@ internal sealed class DeploymentWriter(RecordStore store)
         && writes.All(write => ObservedRecords.Contains(write.Path));
 
     // Returns false if another commit came first.
-    private static bool Put(ChangeSet set, StoredDeployment basis, DeploymentHead? expected, DeploymentHead head, List<RecordWrite> writes)
+    private static bool TryPut(ChangeSet set, StoredDeployment basis, DeploymentHead? expected, DeploymentHead head, List<RecordWrite> writes)
     {
         var current = set.Deployment();
         if (current.Head != expected || (expected is null && current.Identities != basis.Identities))
@@ -103,7 +103,7 @@ internal sealed class DeploymentWriter(RecordStore store)
         return true;
     }
 
-    private static List<List<RecordWrite>> Portions(RecordWrite[] writes)
+    private static List<List<RecordWrite>> SplitIntoPortions(RecordWrite[] writes)
     {
         List<List<RecordWrite>> portions = [new()];
         var bytes = 0;
@@ -112,7 +112,7 @@ internal sealed class DeploymentWriter(RecordStore store)
             var size = write.Content?.Length ?? 0;
             if (size > MaxBytes)
             {
-                throw KmsErrors.Limit($"The record {write.Path} would have {size} bytes, but at most {MaxBytes} can be stored.");
+                throw KmsErrors.LimitExceeded($"The record {write.Path} would have {size} bytes, but at most {MaxBytes} can be stored.");
             }
 
             if (portions[^1].Count == MaxWrites || bytes + size > MaxBytes)

@@ -5,7 +5,7 @@ namespace Strongroom.Kms.Machines;
 /// <summary>Knows which KMS servers share the records with this one, and which releases they run.</summary>
 internal sealed class EnrolledServers(RecordStore store, DeploymentRecords records, IMachine? machine)
 {
-    // Written by one LookAsync at a time, read by all threads.
+    // Written by one RefreshAsync at a time, read by all threads.
     private volatile RecordHome _home = store.IsShared ? RecordHome.SharedKms : RecordHome.OwnKms;
     private volatile string[] _servers = [];
 
@@ -29,7 +29,7 @@ internal sealed class EnrolledServers(RecordStore store, DeploymentRecords recor
     public void RequireReadable(RecordSet before, RecordWrite[] writes) => ServerVersion.RequireReadable(before, writes, Others);
 
     /// <summary>Reads the list of enrolled servers again, and decides whether this server shares the records.</summary>
-    public async Task LookAsync(CancellationToken cancel)
+    public async Task RefreshAsync(CancellationToken cancel)
     {
         if (machine is null || !store.IsShared)
         {

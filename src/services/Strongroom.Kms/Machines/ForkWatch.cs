@@ -34,7 +34,7 @@ internal sealed class ForkWatch(RecordStore records, IMachine? machine, bool was
 
         try
         {
-            await records.LookAsync(); // The missing commits may only be unread.
+            await records.ReadNewestAsync(); // The missing commits may only be unread.
         }
         catch (AwsException)
         {

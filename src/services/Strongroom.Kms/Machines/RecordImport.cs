@@ -32,21 +32,22 @@ internal static class RecordImport
         var storedKey = stored.Find(SessionKey.Kind, SessionKey.Current);
         var machineKey = ofMachine.Find(SessionKey.Kind, SessionKey.Current);
         var storeHasEndedSessions = storedKey is { EndedOthers: true };
-        if (machineKey is { EndedOthers: true } && !storeHasEndedSessions && EarlierIdentities.CommonOf(ofMachine) is not null)
+        if (machineKey is { EndedOthers: true } && !storeHasEndedSessions && EarlierIdentities.FindLastSynchronized(ofMachine) is not null)
         {
             // An admin has ended all sessions while the import waited.
             return joined.WithOnly(SessionKey.Kind, [machineKey]);
         }
 
         joined = joined.With(SessionKey.Kind, storedKey ?? SessionKey.New());
-        var keepsMachineKey = machineKey is not null && !storeHasEndedSessions && (storedKey is null || EarlierIdentities.CommonOf(ofMachine) is not null);
+        var keepsMachineKey =
+            machineKey is not null && !storeHasEndedSessions && (storedKey is null || EarlierIdentities.FindLastSynchronized(ofMachine) is not null);
         return keepsMachineKey ? joined.With(SessionKey.Kind, new SessionKey(machine, machineKey!.Key) { Expires = now + SessionKey.LongestSession }) : joined;
     }
 
     /// <summary>Returns the store's records with the machine's own changes of the identities and of the CA.</summary>
     public static RecordSet JoinShared(RecordSet stored, RecordSet own, bool isUnused)
     {
-        var mergeBase = EarlierIdentities.CommonOf(own); // Null if the machine has shared no identities.
+        var mergeBase = EarlierIdentities.FindLastSynchronized(own); // Null if the machine has shared no identities.
         var identities = (own.Identities(), stored.Identities()) switch
         {
             ({ } ours, { } theirs) => mergeBase is null && isUnused ? theirs : IdentityMerge.Join(mergeBase, ours, theirs),

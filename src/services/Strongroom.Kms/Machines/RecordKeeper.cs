@@ -29,7 +29,7 @@ internal sealed class RecordKeeper(KmsAvailability kms, DeploymentRecords record
             var isCommitted = await sync.CommitAsync(version, writes, cancel);
             return new(isCommitted ? CommitOutcome.Committed : CommitOutcome.Outdated);
         }
-        catch (AwsException refusal) when (refusal.Code == RightsApproval.Refused)
+        catch (AwsException refusal) when (refusal.Code == RightsApproval.RefusalCode)
         {
             return new(CommitOutcome.Failed, refusal.Message) { IsRefused = true };
         }
@@ -86,7 +86,7 @@ internal sealed class RecordKeeper(KmsAvailability kms, DeploymentRecords record
     }
 
     /// <summary>Records that the HSMs refuse this server. Its copy authenticates nobody from now on, also after a restart.</summary>
-    public void Withdraw()
+    public void MarkWithdrawn()
     {
         _isWithdrawn = true;
         try
@@ -99,7 +99,7 @@ internal sealed class RecordKeeper(KmsAvailability kms, DeploymentRecords record
         }
     }
 
-    public void Enrol() => _isWithdrawn = false;
+    public void ClearWithdrawal() => _isWithdrawn = false;
 
     // A command may follow `strongroom up` at once, and the KMS must first read all its records.
     private async Task<RecordSync> AwaitStartAsync(CancellationToken cancel)

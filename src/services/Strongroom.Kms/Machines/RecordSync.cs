@@ -20,7 +20,7 @@ internal sealed class RecordSync(
 #pragma warning restore CA1001
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan MachinesEvery = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ServerRefreshInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan PrepareEvery = TimeSpan.FromSeconds(2);
 
     private readonly DeploymentWriter _writer = new(store);
@@ -52,7 +52,7 @@ internal sealed class RecordSync(
     {
         store.RequireUpgradedServers = servers.RequireUpgraded;
         store.NeedsShortStatements = () => servers.AnyIsBefore(new Version(0, 10, 0));
-        await servers.LookAsync(cancel);
+        await servers.RefreshAsync(cancel);
         await RunStepAsync(PrepareUnlessImportedAsync, cancel);
         await RunStepAsync(SyncAsync, cancel);
     }
@@ -63,7 +63,7 @@ internal sealed class RecordSync(
             ("updating this machine's copy of the users", stop =>
                 Background.RepeatAsync(store.IsShared ? Interval : 2 * Interval, TimeProvider.System, cancel => RunStepAsync(SyncAsync, cancel), stop)
             ),
-            ("looking for other machines", stop => Background.RepeatAfterPauseAsync(MachinesEvery, TimeProvider.System, servers.LookAsync, stop)),
+            ("looking for other machines", stop => Background.RepeatAfterPauseAsync(ServerRefreshInterval, TimeProvider.System, servers.RefreshAsync, stop)),
             ("following the setting approve-rights", stop =>
                 Background.RepeatAsync(PrepareEvery, TimeProvider.System, cancel => RunStepAsync(rights.FollowSettingAsync, cancel), stop)
             ),
@@ -73,7 +73,7 @@ internal sealed class RecordSync(
     /// <summary>Ensures that the copy has every change that is older than a second.</summary>
     public async ValueTask FollowAsync(CancellationToken cancel)
     {
-        await store.FollowAsync();
+        await store.EnsureFreshAsync();
         if (!IsSynced)
         {
             await SyncAsync(cancel);
@@ -84,7 +84,7 @@ internal sealed class RecordSync(
     /// <returns>False if the writes were computed from outdated records.</returns>
     public async Task<bool> CommitAsync(long version, RecordWrite[] writes, CancellationToken cancel)
     {
-        await store.LookAsync();
+        await store.ReadNewestAsync();
         await _lock.WaitAsync(cancel);
         using var releasedOnExit = new EnteredSemaphore(_lock);
         var (stored, local, _) = await UpdateAsync(cancel);
@@ -171,7 +171,7 @@ internal sealed class RecordSync(
     }
 
     private Task<bool> SendToEarlierAsync(StoredDeployment stored, LocalRecords local, RecordWrite[] writes, CancellationToken cancel) =>
-        DeploymentWriter.WithLimitAsync(limit => earlier.SendAsync(stored, local, writes, limit), cancel);
+        DeploymentWriter.WithTimeLimitAsync(limit => earlier.SendAsync(stored, local, writes, limit), cancel);
 
     // Runs a background step, and logs each new failure once. It need not throw: calls get the same failure themselves.
     private async Task RunStepAsync(Func<CancellationToken, Task> step, CancellationToken cancel)

@@ -12,10 +12,10 @@ namespace Strongroom.Kms.Machines;
 /// <summary>The one place that asks the HSMs for the admins' approval of a new credential or right, under the cluster's setting approve-rights.</summary>
 internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
 {
-    public const string Refused = "AccessDeniedException";
+    public const string RefusalCode = "AccessDeniedException";
 
     // HSMs before release 0.10 refuse a longer operation, even if the setting is off.
-    private const int MaxReleasedLength = 4000;
+    private const int MaxLengthOfOldHsms = 4000;
 
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(4);
 
@@ -35,7 +35,7 @@ internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
         }
 
         var length = Encoding.UTF8.GetByteCount(operation);
-        if (length > MaxReleasedLength && !(await IsRequiredAsync(cancel) ?? RightsGain.NeedsApproval(store.State.Deployment.Records)))
+        if (length > MaxLengthOfOldHsms && !(await IsRequiredAsync(cancel) ?? RightsGain.NeedsApproval(store.State.Deployment.Records)))
         {
             return null; // The setting is off, but older HSMs would still refuse such a long operation.
         }
@@ -43,7 +43,7 @@ internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
         if (length > OperationTexts.MaxLength)
         {
             throw new AwsException(
-                Refused,
+                RefusalCode,
                 "Admins must approve new credentials and rights, and this change is too long to show to them. Give fewer policies at a time."
             );
         }
@@ -52,7 +52,7 @@ internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
         if (refusal is not null)
         {
             throw new AwsException(
-                Refused,
+                RefusalCode,
                 $"Admins must approve new credentials and rights: {refusal}. Each admin runs `strongroom approve --key NAME.key`. Then repeat this."
             );
         }
@@ -67,7 +67,7 @@ internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
     }
 
     /// <summary>Keeps the approval of an operation that was certainly not committed.</summary>
-    public void GiveBack(UnusedApprovals.Approval? approval)
+    public void KeepUnused(UnusedApprovals.Approval? approval)
     {
         if (approval is not null)
         {
@@ -86,7 +86,7 @@ internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
         }
         catch (AwsException refusal) when (refusal.Code is not (KmsErrors.UnavailableCode or "KMSInternalException"))
         {
-            GiveBack(approval);
+            KeepUnused(approval);
             throw;
         }
     }
@@ -104,7 +104,7 @@ internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
         catch (HsmRefusedException full) when (operation is not "" && full.Rv == Ckr.DeviceMemory)
         {
             // Approving would not help: the audit log, the store or the list of requests is full.
-            throw new AwsException(Refused, $"The HSMs can't check the approval of new credentials and rights: {full.Cause}.");
+            throw new AwsException(RefusalCode, $"The HSMs can't check the approval of new credentials and rights: {full.Cause}.");
         }
         catch (HsmRefusedException refusal) when (operation is not "" && refusal.Rv is Ckr.FunctionRejected or Ckr.ArgumentsBad)
         {

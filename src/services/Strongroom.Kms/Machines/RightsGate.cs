@@ -25,7 +25,7 @@ internal sealed class RightsGate(RecordStore store, RightsApproval rights, OwnEv
         }
         finally
         {
-            rights.GiveBack(mayBeStored ? null : approval);
+            rights.KeepUnused(mayBeStored ? null : approval);
         }
     }
 

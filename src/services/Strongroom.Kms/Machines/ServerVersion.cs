@@ -51,7 +51,7 @@ public sealed record ServerVersion(string Server, string Version)
         if (older.Length > 0)
         {
             throw new AwsException(
-                RightsApproval.Refused,
+                RightsApproval.RefusalCode,
                 $"Nothing was changed: these KMS servers have not run version {needed} or later yet: {string.Join(", ", older)}. "
                     + "Upgrade and start each of them, or withdraw a lost one with `strongroom kms server delete`."
             );

@@ -52,7 +52,7 @@ internal sealed class Withdrawals(RecordStore store, string folder)
     /// <summary>The holders with undone policy changes at the last recording. Any thread may read it.</summary>
     public string[] UndonePolicies => _undonePolicies;
 
-    private (string Right, HeadId Head)[] Deleted =>
+    private (string Right, HeadId Head)[] RecordedDeletions =>
         _deleted ??= [
             .. from line in File.Exists(_file) ? File.ReadAllLines(_file) : []
             let words = line.Split(' ')
@@ -62,9 +62,9 @@ internal sealed class Withdrawals(RecordStore store, string folder)
         ];
 
     // The rights whose deletion is not in the store's history.
-    private HashSet<string> Undone => _undone ??= [.. Deleted.Where(deletion => store.Excludes(deletion.Head)).Select(deletion => deletion.Right)];
+    private HashSet<string> Undone => _undone ??= [.. RecordedDeletions.Where(deletion => store.Excludes(deletion.Head)).Select(deletion => deletion.Right)];
 
-    /// <summary>Records the rights that a change of the records has revoked. The writes of <see cref="Repeat"/> must be committed by then.</summary>
+    /// <summary>Records the rights that a change of the records has revoked. The writes of <see cref="PlanRepeatedDeletions"/> must be committed by then.</summary>
     public void RecordRevokedRights(RecordSet before, RecordSet after)
     {
         var changed = Array.FindAll(before.WritesTo(after), HasRights);
@@ -87,8 +87,8 @@ internal sealed class Withdrawals(RecordStore store, string folder)
 
         var revoked = rightsBefore.Except(rightsAfter).Concat(Undone.Except(reported)).ToHashSet();
         var outdated = rightsAfter.Concat(revoked).Except(reported).ToHashSet();
-        var revokedEarlier = Array.FindAll(Deleted, deletion => !outdated.Contains(deletion.Right));
-        if (revoked.Count == 0 && revokedEarlier.Length == Deleted.Length)
+        var revokedEarlier = Array.FindAll(RecordedDeletions, deletion => !outdated.Contains(deletion.Right));
+        if (revoked.Count == 0 && revokedEarlier.Length == RecordedDeletions.Length)
         {
             return;
         }
@@ -107,7 +107,7 @@ internal sealed class Withdrawals(RecordStore store, string folder)
     }
 
     /// <summary>Returns the writes that delete revoked rights again, after the store has gone back.</summary>
-    public RecordWrite[] Repeat(RecordSet records)
+    public RecordWrite[] PlanRepeatedDeletions(RecordSet records)
     {
         if (Undone.Count == 0)
         {
@@ -123,8 +123,8 @@ internal sealed class Withdrawals(RecordStore store, string folder)
         foreach (var stored in RecordSet.Empty.WritesTo(records).Where(HasRights))
         {
             var record = Parse(stored.Content!);
-            var revoked = UndoneAmong(PartsOf(stored.Path, record));
-            var disabledKeys = UndoneAmong(EnabledKeysOf(stored.Path, record));
+            var revoked = SelectUndone(DeletableRightsOf(stored.Path, record));
+            var disabledKeys = SelectUndone(EnabledKeysOf(stored.Path, record));
             if (revoked.Contains(record))
             {
                 writes.Add(new(stored.Path, Content: null)); // Deletes the whole record.
@@ -173,7 +173,7 @@ internal sealed class Withdrawals(RecordStore store, string folder)
         return [.. undone];
     }
 
-    private List<JsonNode> UndoneAmong(IEnumerable<(string Right, JsonNode Node)> parts) =>
+    private List<JsonNode> SelectUndone(IEnumerable<(string Right, JsonNode Node)> parts) =>
         [.. parts.Where(part => Undone.Contains(part.Right)).Select(part => part.Node)];
 
     private static void Remove(string path, JsonObject record, JsonNode entry)
@@ -202,7 +202,7 @@ internal sealed class Withdrawals(RecordStore store, string folder)
         }
 
         var record = Parse(content);
-        var parts = PartsOf(path, record).Concat(EnabledKeysOf(path, record));
+        var parts = DeletableRightsOf(path, record).Concat(EnabledKeysOf(path, record));
         return parts.Select(part => part.Right).Concat(PolicyTextsOf(path, record));
     }
 
@@ -214,7 +214,7 @@ internal sealed class Withdrawals(RecordStore store, string folder)
     private static string OwnerOf(string path, JsonObject record) => $"{path}\n{record["Id"] ?? record["Salt"]}";
 
     // Returns the rights that a deletion revokes: the record itself and each list entry.
-    private static IEnumerable<(string Right, JsonNode Node)> PartsOf(string path, JsonObject record)
+    private static IEnumerable<(string Right, JsonNode Node)> DeletableRightsOf(string path, JsonObject record)
     {
         // Only its attachments give rights. Deleting the policy would break a user who has got it since the acceptance.
         if (FolderOf(path) == ManagedPolicies)

@@ -44,7 +44,7 @@ public sealed class SetAsideRecords(string folder, DeploymentRecords? records)
     public void Forget(string[] paths)
     {
         using var held = Lock();
-        Write([.. Pending.Except(paths)]);
+        WritePending([.. Pending.Except(paths)]);
         if (IsShared)
         {
             records!.Change(all => all.Without(Kind, entry => paths.Contains(entry.Path)));
@@ -54,19 +54,19 @@ public sealed class SetAsideRecords(string folder, DeploymentRecords? records)
     /// <param name="stored">Reads the store. Called after the file is read, so a moving entry is not missed.</param>
     internal IEnumerable<string> Read(Func<RecordSet> stored) => Pending.Concat(PathsIn(stored()));
 
-    internal bool HasKey(Func<RecordSet> stored) => Read(stored).Any(path => path.StartsWith("keys/", StringComparison.Ordinal));
+    internal bool HasKeyRecord(Func<RecordSet> stored) => Read(stored).Any(path => path.StartsWith("keys/", StringComparison.Ordinal));
 
     internal void Add(IReadOnlyList<string> paths)
     {
         if (paths.Count > 0)
         {
             using var held = Lock();
-            Write([.. Pending.Union(paths)]);
+            WritePending([.. Pending.Union(paths)]);
         }
     }
 
     /// <summary>Commits the entries of the file. Blocks.</summary>
-    internal void Share()
+    internal void CommitPending()
     {
         if (File.Exists(PendingFile) && IsShared)
         {
@@ -74,7 +74,7 @@ public sealed class SetAsideRecords(string folder, DeploymentRecords? records)
             var pending = Pending;
             RecordSet AddEntry(RecordSet all, string path) => all.With(Kind, new Entry(path));
             records!.Change(all => pending.Aggregate(all, AddEntry));
-            Write([]);
+            WritePending([]);
         }
     }
 
@@ -82,7 +82,7 @@ public sealed class SetAsideRecords(string folder, DeploymentRecords? records)
 
     private IDisposable Lock() => FileLock.Take(Path.Combine(folder, "set-aside.lock"));
 
-    private void Write(string[] paths)
+    private void WritePending(string[] paths)
     {
         if (paths is not [])
         {

@@ -15,14 +15,14 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
 
     public async Task<UserReport> AnswerAsync(UserRequest request, UserCalls users, CancellationToken cancel)
     {
-        await records.LookAsync();
+        await records.ReadNewestAsync();
         var clients = ClientsOf(request.UserId); // The report lists the clients from before the revocation.
         while (request.RevokesClients && ClientsOf(request.UserId) is [_, ..] remaining)
         {
             await records.ChangeUnderLockAsync(ClientManagement.LockName, set => Revoke(set, remaining.Take(ClientsAtOnce), request.UserId), cancel);
         }
 
-        var viewer = ViewerIn(request.Viewer?.Origin.Region, request, users);
+        var viewer = BeginViewerCall(request.Viewer?.Origin.Region, request, users);
         clients = IsAllowed(viewer, "kms:ListKmipClients") ? clients : [];
         if (!request.ListsKeys || users.FindCaller(request.UserId) is not { } caller)
         {
@@ -33,8 +33,8 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
     }
 
     // Returns an empty call with the console user's rights. Null if the deployment's owner asks, who sees everything.
-    private static AwsCall? ViewerIn(string? region, UserRequest request, UserCalls users) =>
-        request.Viewer is { } viewer ? users.Begin(viewer.Caller, operation: "", [], viewer.Origin with { Region = region! }) : null;
+    private static AwsCall? BeginViewerCall(string? region, UserRequest request, UserCalls users) =>
+        request.Viewer is { } viewer ? users.CreateCall(viewer.Caller, operation: "", [], viewer.Origin with { Region = region! }) : null;
 
     private static bool IsAllowed(AwsCall? viewer, string action) => viewer is null || viewer.Rights.ForOtherResource().Decide(action, "*") == Decision.Allowed;
 
@@ -57,11 +57,11 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
         var hiddenCount = 0;
         foreach (var region in state.Keys.GroupBy(key => key.Record.Region))
         {
-            var call = users.Begin(caller, operation: "", [], new CallOrigin(Address: "", IsSecure: true, region.Key));
-            var viewer = ViewerIn(region.Key, request, users);
+            var call = users.CreateCall(caller, operation: "", [], new CallOrigin(Address: "", IsSecure: true, region.Key));
+            var viewer = BeginViewerCall(region.Key, request, users);
             var seesAliases = IsAllowed(viewer, "kms:ListAliases");
-            var mayUse = access.PrepareUseTest(call, KeyPermissions.Facts | Known.Session);
-            foreach (var view in region.Select(key => KeyView.Of(state, state.Now(key))))
+            var mayUse = access.PrepareUseTest(call, KeyPermissions.KnownKeyFacts | Known.Session);
+            foreach (var view in region.Select(key => KeyView.Of(state, state.WithoutExpired(key))))
             {
                 cancel.ThrowIfCancellationRequested();
                 var isUsedByKmipClients = keysOfClients.Contains(view.Key.Record.Id);
@@ -71,15 +71,19 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
                 }
 
                 var permissions = new KeyPermissions(call, access, view);
-                var clientPermissions = isUsedByKmipClients ? permissions.OfKmipClients(state.Kmip) : [];
-                var userArn = Partitions.Shown(caller.Arn, region.Key);
-                KeyPermission[] granted = [.. permissions.OfUse(caller, isAnySession: false), .. clientPermissions.Where(entry => entry.Principal == userArn)];
+                var clientPermissions = isUsedByKmipClients ? permissions.ListForKmipClients(state.Kmip) : [];
+                var userArn = Partitions.ToShown(caller.Arn, region.Key);
+                KeyPermission[] granted =
+                [
+                    .. permissions.FindCryptoPermissions(caller, isAnySession: false),
+                    .. clientPermissions.Where(entry => entry.Principal == userArn),
+                ];
                 if (granted is [])
                 {
                     continue;
                 }
 
-                if (viewer is not null && !Sees(viewer, view.Key))
+                if (viewer is not null && !MaySeeKey(viewer, view.Key))
                 {
                     hiddenCount++;
                     continue;
@@ -95,7 +99,7 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
         return new UserReport(clients, [.. sorted]) { HiddenKeys = hiddenCount };
     }
 
-    private bool Sees(AwsCall viewer, KnownKey key) =>
+    private bool MaySeeKey(AwsCall viewer, KnownKey key) =>
         key.Record.Account == viewer.Caller.AccountId && IsAllowed(viewer, "kms:ListKeys") && access.AllowsReport(viewer, key);
 
     private UsableKey Show(KeyView view, KeyPermission[] permissions) =>
@@ -111,11 +115,13 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
     // Whether another KMIP client, account or principal can use the key. The key's administrators don't count.
     private bool HasOtherUsers(AwsCall call, KeyView view, KeyPermissions permissions)
     {
-        var userArn = Partitions.Shown(call.Caller.Arn, call.Region);
-        return permissions.OfKmipClients(records.State.Kmip).Any(entry => entry.Principal != userArn)
-            || permissions.OfOtherAccounts().Any(entry => entry.Principal != userArn && OperationRule.Of(entry.Operation).Usage is not null)
-            || call.Rights.CallersOf(view.Key.Record.Account, permissions.Named)
+        var userArn = Partitions.ToShown(call.Caller.Arn, call.Region);
+        return permissions.ListForKmipClients(records.State.Kmip).Any(entry => entry.Principal != userArn)
+            || permissions.ListForOtherAccounts().Any(entry => entry.Principal != userArn && OperationRule.Of(entry.Operation).Usage is not null)
+            || call.Rights.CallersOf(view.Key.Record.Account, permissions.NamedPrincipals)
                 .Where(other => other.Caller.PrincipalId != call.Caller.PrincipalId)
-                .Any(other => permissions.OfUse(other.Caller, other.IsAnySession).Any() && !permissions.Administers(other.Caller, other.IsAnySession));
+                .Any(other =>
+                    permissions.FindCryptoPermissions(other.Caller, other.IsAnySession).Any() && !permissions.Administers(other.Caller, other.IsAnySession)
+                );
     }
 }

@@ -22,7 +22,7 @@ internal sealed class PartnerOperations(RecordStore records, KmsState state, Key
 
         if (key.Origin != KeyRecord.FromKms)
         {
-            throw KmsErrors.Origin(key.Arn, key.Origin);
+            throw KmsErrors.WrongOrigin(key.Arn, key.Origin);
         }
 
         // The parcel contains the key's record without the values that belong only to this region.
@@ -42,7 +42,7 @@ internal sealed class PartnerOperations(RecordStore records, KmsState state, Key
 
     public async Task<JsonObject> ReceiveAsync(AwsCall call, CancellationToken cancel)
     {
-        var key = Read(call, await fleet.ReceiveAsync(call.RequestId, call.Input.Blob("Parcel")!, cancel));
+        var key = ReadReceivedKey(call, await fleet.ReceiveAsync(call.RequestId, call.Input.Blob("Parcel")!, cancel));
         if (key.IsPrimary)
         {
             throw KmsErrors.Unsupported($"{key.Arn} has its primary in this region, {call.Region}: receive it in another one (AWS_REGION).");
@@ -76,7 +76,7 @@ internal sealed class PartnerOperations(RecordStore records, KmsState state, Key
     }
 
     // Only certain members are copied from the other KMS's record. It must not decide that a key here belongs to a service, expires or will be deleted.
-    private KeyRecord Read(AwsCall call, ReceiveKeyTokensReply received)
+    private KeyRecord ReadReceivedKey(AwsCall call, ReceiveKeyTokensReply received)
     {
         var sent = ReadDetails(received.Details);
         RequireRecipient(call, received.Key, sent.Recipient);

@@ -35,7 +35,7 @@ internal sealed class RegionOperations(RecordStore records, KmsState state, KeyA
         var answer = new JsonObject { ["ReplicaKeyMetadata"] = KeyDocument.Of(replica, state), ["ReplicaPolicy"] = KeyPolicies.Show(call, replica) };
         if (replica.Tags.Length > 0)
         {
-            answer["ReplicaTags"] = Members.Array(replica.Tags.Select(TagRules.Show));
+            answer["ReplicaTags"] = Members.Array(replica.Tags.Select(TagRules.ToJson));
         }
 
         return answer;

@@ -17,7 +17,7 @@ internal sealed class ChangeSet(KmsState state, ISealedView view, ulong oldestEp
     public KmsState State => state;
 
     /// <summary>Returns the stored key, or null. It keeps expired material, so a wrong clock can't delete it.</summary>
-    public KeyRecord? Key(KeyName name) => Has(name.Path) ? state.Written(name) : null;
+    public KeyRecord? Key(KeyName name) => Has(name.Path) ? state.StoredKey(name) : null;
 
     /// <summary>Returns the newest version of a key, if it still exists and has the needed state.</summary>
     public KeyRecord RequireKey(KeyRecord key, KeyNeed need)
@@ -69,7 +69,7 @@ internal sealed class ChangeSet(KmsState state, ISealedView view, ulong oldestEp
         bool IsNewButOfOldEpoch(Material material) =>
             material.IsThere
             && Sealer.EpochOf(material.Token) < oldestEpoch
-            && state.Written(key.Name)?.Materials.Any(old => old.Token.AsSpan().SequenceEqual(material.Token)) != true;
+            && state.StoredKey(key.Name)?.Materials.Any(old => old.Token.AsSpan().SequenceEqual(material.Token)) != true;
     }
 
     public void Put(AliasRecord alias) => Put(alias.Path, JsonSerializer.SerializeToUtf8Bytes(alias, RecordJson.Default.AliasRecord));

@@ -17,11 +17,11 @@ public sealed class DamagedRecords(string folder)
     private const int MaxShortNamesLength = 700;
     private const int MaxNamesBytes = OperationTexts.MaxLength - 200;
 
-    private readonly string _found = Path.Combine(folder, "records", "damaged");
-    private readonly string _approval = Path.Combine(folder, "records", "damaged.approval");
+    private readonly string _foundFile = Path.Combine(folder, "records", "damaged");
+    private readonly string _approvalFile = Path.Combine(folder, "records", "damaged.approval");
 
     /// <summary>The damaged records that the KMS has found, in the format of <see cref="Acceptance.Damaged"/>; null if there are none.</summary>
-    public string? Found => ReadIfPresent(_found);
+    public string? Found => ReadIfPresent(_foundFile);
 
     /// <summary>Returns the statement that admins approve, in one line.</summary>
     /// <param name="what">The beginning of the statement.</param>
@@ -46,35 +46,35 @@ public sealed class DamagedRecords(string folder)
         select path[DeploymentHead.Prefix.Length..];
 
     /// <summary>Stores the admins' approval. The KMS reads it the next time that it tries to start.</summary>
-    public void Approve(ReadOnlySpan<byte> approval) => DurableFile.Replace(_approval, approval.ToArray(), OwnerOnly);
+    public void Approve(ReadOnlySpan<byte> approval) => DurableFile.Replace(_approvalFile, approval.ToArray(), OwnerOnly);
 
     /// <summary>Stores the names of the damaged records for the operator.</summary>
-    internal void Note(string damaged) => DurableFile.Replace(_found, Encoding.UTF8.GetBytes(damaged), OwnerOnly);
+    internal void SaveFound(string damaged) => DurableFile.Replace(_foundFile, Encoding.UTF8.GetBytes(damaged), OwnerOnly);
 
     /// <summary>Returns the damage that admins have approved; null if there is none.</summary>
-    internal Acceptance? Accepted(ClusterKeys keys)
+    internal Acceptance? ReadAccepted(ClusterKeys keys)
     {
-        if (!File.Exists(_approval) || Found is not { } damaged)
+        if (!File.Exists(_approvalFile) || Found is not { } damaged)
         {
             return null;
         }
 
         // The short statement of release 0.9.0 is safe too: the KMS made the list, so nobody can hide a record in it.
-        var approval = File.ReadAllBytes(_approval);
+        var approval = File.ReadAllBytes(_approvalFile);
         var isApproved =
-            RepairApproval.IsRight(keys, StatementOf(damaged), approval) || RepairApproval.IsRight(keys, StatementOf(damaged, isShort: true), approval);
+            RepairApproval.IsValid(keys, StatementOf(damaged), approval) || RepairApproval.IsValid(keys, StatementOf(damaged, isShort: true), approval);
         return isApproved ? Acceptance.OfDamage(damaged) : null;
     }
 
     /// <summary>Lists records as set aside before they are removed from the store.</summary>
-    internal void Begin(IReadOnlyList<string> paths) => new SetAsideRecords(folder, records: null).Add(paths);
+    internal void BeginRepair(IReadOnlyList<string> paths) => new SetAsideRecords(folder, records: null).Add(paths);
 
     /// <summary>Ends a repair: the damaged records were removed from the store, or no record is damaged.</summary>
-    internal void End(IReadOnlyList<string> removed)
+    internal void EndRepair(IReadOnlyList<string> removed)
     {
         new SetAsideRecords(folder, records: null).Add(removed);
-        File.Delete(_approval);
-        File.Delete(_found);
+        File.Delete(_approvalFile);
+        File.Delete(_foundFile);
     }
 
     internal static string? ReadIfPresent(string file)

@@ -35,19 +35,19 @@ internal sealed record KeyGrants(
         ById.TryGetValue(id, out var removed)
             ? new KeyGrants(
                 ById.Remove(id),
-                ByGrantee.SetItem(removed.Grantee, Of(removed.Grantee).Remove(removed)),
-                ByContext.SetItem(Subject.Of(removed), Like(removed).Remove(removed))
+                ByGrantee.SetItem(removed.Grantee, ForGrantee(removed.Grantee).Remove(removed)),
+                ByContext.SetItem(Subject.Of(removed), WithSameSubject(removed).Remove(removed))
             )
             : this;
 
-    public ImmutableList<GrantRecord> Of(string grantee) => ByGrantee.GetValueOrDefault(grantee, []);
+    public ImmutableList<GrantRecord> ForGrantee(string grantee) => ByGrantee.GetValueOrDefault(grantee, []);
 
     /// <summary>Returns the grants that may allow a grantee something with data of this encryption context. The caller must check whether they do.</summary>
-    public IEnumerable<GrantRecord> Of(string grantee, IEnumerable<KeyValuePair<string, string>> context) =>
+    public IEnumerable<GrantRecord> ForGrantee(string grantee, IEnumerable<KeyValuePair<string, string>> context) =>
         context.Select(entry => new Subject(grantee, entry)).Prepend(new Subject(grantee)).SelectMany(subject => ByContext.GetValueOrDefault(subject, []));
 
     /// <summary>Returns the grants for the same grantee that require the same first entry of the encryption context, or that require none either.</summary>
-    public ImmutableList<GrantRecord> Like(GrantRecord grant) => ByContext.GetValueOrDefault(Subject.Of(grant), []);
+    public ImmutableList<GrantRecord> WithSameSubject(GrantRecord grant) => ByContext.GetValueOrDefault(Subject.Of(grant), []);
 
     /// <summary>A grantee, and one entry of the encryption context that a grant requires. The names of entries are not case-sensitive.</summary>
     internal readonly record struct Subject(string Grantee, string? Name = null, string? Value = null)

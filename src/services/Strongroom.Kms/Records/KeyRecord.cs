@@ -116,7 +116,7 @@ internal sealed record KeyRecord
     public string? ShownId(Material? material) => Store is null ? material?.Id : null;
 
     /// <summary>Returns the key without one of its materials. The id of the material remains, so only the same material can be imported again.</summary>
-    public KeyRecord Without(string? material)
+    public KeyRecord WithoutMaterial(string? material)
     {
         var isReplica = IsMultiRegion && !IsPrimary;
         // Pending material has never encrypted, so its id is dropped too. But a replica keeps its primary's list.

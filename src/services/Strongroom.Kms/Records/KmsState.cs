@@ -35,15 +35,15 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
     public int KeyCount => _keys.Count;
 
     /// <summary>Returns a key as it is now, without imported material that has expired.</summary>
-    public KnownKey? Key(KeyName name) => _keys.GetValueOrDefault(name)?.Now(time);
+    public KnownKey? Key(KeyName name) => _keys.GetValueOrDefault(name)?.WithoutExpired(time);
 
-    public KnownKey Now(KnownKey key) => key.Now(time);
+    public KnownKey WithoutExpired(KnownKey key) => key.WithoutExpired(time);
 
     /// <summary>Returns a key as it is stored, including imported material that has expired.</summary>
-    public KeyRecord? Written(KeyName name) => _keys.GetValueOrDefault(name)?.Record;
+    public KeyRecord? StoredKey(KeyName name) => _keys.GetValueOrDefault(name)?.Record;
 
     /// <summary>Returns a key with this id, of any account and region.</summary>
-    public KeyRecord? AnyKey(string id) => _regions.Keys.Select(region => Written(new KeyName(region, id))).FirstOrDefault(key => key is not null);
+    public KeyRecord? AnyKey(string id) => _regions.Keys.Select(region => StoredKey(new KeyName(region, id))).FirstOrDefault(key => key is not null);
 
     /// <param name="name">An id, an alias, or the ARN of either.</param>
     public bool HasKeyInAnyAccount(string name)

@@ -7,7 +7,7 @@ namespace Strongroom.Kms.Records;
 internal sealed class KnownKey(KeyRecord record)
 {
     // Most keys have the same policy, as the same string object (see RepeatedText). So it is parsed only once.
-    private static readonly ConditionalWeakTable<string, ResourcePolicy> Policies = [];
+    private static readonly ConditionalWeakTable<string, ResourcePolicy> ParsedPolicies = [];
 
     private readonly DateTimeOffset? _firstExpiry = record.Materials is [var only] ? only.ValidTo : record.Materials.Min(material => material.ValidTo);
 
@@ -19,7 +19,7 @@ internal sealed class KnownKey(KeyRecord record)
     public ResourcePolicy Policy => field ??= ReadPolicy();
 
     /// <summary>Returns the key without expired imported material, which stays in the record up to a minute.</summary>
-    public KnownKey Now(TimeProvider time)
+    public KnownKey WithoutExpired(TimeProvider time)
     {
         if (_firstExpiry is not { } first)
         {
@@ -33,13 +33,13 @@ internal sealed class KnownKey(KeyRecord record)
         }
 
         var expired = record.Materials.Where(material => material.ValidTo <= now);
-        return new KnownKey(expired.Aggregate(record, (key, material) => key.Without(material.Id)));
+        return new KnownKey(expired.Aggregate(record, (key, material) => key.WithoutMaterial(material.Id)));
     }
 
     private ResourcePolicy ReadPolicy()
     {
-        var parsed = Policies.GetValue(record.Policy, static policy => ResourcePolicy.Parse(policy, ResourcePolicy.MaxKeyPolicyLength));
-        return record.PrincipalIds is { } ids ? parsed.With(ids) : parsed;
+        var parsed = ParsedPolicies.GetValue(record.Policy, static policy => ResourcePolicy.Parse(policy, ResourcePolicy.MaxKeyPolicyLength));
+        return record.PrincipalIds is { } ids ? parsed.WithPrincipalIds(ids) : parsed;
     }
 
     /// <summary>The sequence of the commit that wrote the record.</summary>

@@ -20,12 +20,12 @@ internal sealed class LastChange
         foreach (var change in changes)
         {
             // The deployment's head changes with each of its records, even if a record only notes a use.
-            var isHeadOfObserved = change.Path == DeploymentHead.Path && changes.Any(IsObserved);
-            var isOnlyUse = change.Prepared is LastUse || IsObserved(change) || isHeadOfObserved;
+            var isHeadOfObserved = change.Path == DeploymentHead.Path && changes.Any(IsOnlyObservation);
+            var isOnlyUse = change.Prepared is LastUse || IsOnlyObservation(change) || isHeadOfObserved;
             _clients.Remove(change.Path, out var clientBefore);
             if (change.Prepared is KmipClient client)
             {
-                _clients[change.Path] = WithoutUses(client);
+                _clients[change.Path] = SerializeWithoutUses(client);
                 isOnlyUse = clientBefore == _clients[change.Path];
             }
 
@@ -36,10 +36,10 @@ internal sealed class LastChange
         }
     }
 
-    private static bool IsObserved(RecordChange change) =>
+    private static bool IsOnlyObservation(RecordChange change) =>
         change.Path.StartsWith(DeploymentHead.Prefix, StringComparison.Ordinal) && ObservedRecords.Contains(change.Path[DeploymentHead.Prefix.Length..]);
 
-    private static string WithoutUses(KmipClient client)
+    private static string SerializeWithoutUses(KmipClient client)
     {
         var certificates = Array.ConvertAll(client.Certificates, certificate => certificate with { LastUsed = null });
         return JsonSerializer.Serialize(client with { Certificates = certificates }, RecordJson.Default.KmipClient);

@@ -13,19 +13,19 @@ public sealed class OlderRecords(string folder)
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    private readonly string _found = Path.Combine(folder, "records", "older");
-    private readonly string _approval = Path.Combine(folder, "records", "older.approval");
-    private readonly string _wentBack = Path.Combine(folder, "went-back");
-    private readonly string _undecided = Path.Combine(folder, "undecided");
+    private readonly string _foundFile = Path.Combine(folder, "records", "older");
+    private readonly string _approvalFile = Path.Combine(folder, "records", "older.approval");
+    private readonly string _wentBackFile = Path.Combine(folder, "went-back");
+    private readonly string _undecidedFile = Path.Combine(folder, "undecided");
 
     /// <summary>
     /// Whether admins have chosen a side of a fork in the cluster's store, but not yet in these records. A server with newer records would then stop the
     /// KMS as soon as it starts.
     /// </summary>
-    public bool IsUndecided => File.Exists(_undecided);
+    public bool IsUndecided => File.Exists(_undecidedFile);
 
     /// <summary>Whether the records may be an older copy although their anchor agrees with them.</summary>
-    public bool WentBack => File.Exists(_wentBack);
+    public bool WentBack => File.Exists(_wentBackFile);
 
     /// <summary>The decision that the KMS needs; null if it has not asked for one.</summary>
     public Acceptance? Found
@@ -34,7 +34,7 @@ public sealed class OlderRecords(string folder)
         {
             try
             {
-                return Acceptance.Parse(File.ReadAllBytes(_found));
+                return Acceptance.Parse(File.ReadAllBytes(_foundFile));
             }
             catch (Exception none) when (none is FileNotFoundException or DirectoryNotFoundException or FormatException)
             {
@@ -69,14 +69,14 @@ public sealed class OlderRecords(string folder)
     }
 
     /// <summary>Stores the admins' approval. The KMS reads it the next time that it tries to start.</summary>
-    public void Approve(ReadOnlySpan<byte> approval) => DurableFile.Replace(_approval, approval, OwnerOnly);
+    public void Approve(ReadOnlySpan<byte> approval) => DurableFile.Replace(_approvalFile, approval, OwnerOnly);
 
     /// <summary>Removes the description. If the records still need a decision, the KMS writes it again the next time that it tries to start.</summary>
     public void Forget()
     {
-        if (File.Exists(_found))
+        if (File.Exists(_foundFile))
         {
-            File.Delete(_found);
+            File.Delete(_foundFile);
         }
     }
 
@@ -84,32 +84,32 @@ public sealed class OlderRecords(string folder)
     /// Records that the cluster goes back to an older state. The KMS's records and their anchor may have gone back with it, as in a restore.
     /// So the KMS restarts the waiting periods of scheduled deletions when it next opens its records.
     /// </summary>
-    public void NoteGoingBack() => DurableFile.Replace(_wentBack, [], OwnerOnly);
+    public void NoteGoingBack() => DurableFile.Replace(_wentBackFile, [], OwnerOnly);
 
     /// <summary>Undoes <see cref="NoteGoingBack"/> after the HSM has refused the admins.</summary>
-    public void NoteStaying() => File.Delete(_wentBack);
+    public void NoteStaying() => File.Delete(_wentBackFile);
 
     /// <summary>Makes the KMS ask for an acceptance, even if no witness of newer records is known yet.</summary>
-    public void RequireDecision() => DurableFile.Replace(_undecided, [], OwnerOnly);
+    public void RequireDecision() => DurableFile.Replace(_undecidedFile, [], OwnerOnly);
 
     /// <summary>Undoes <see cref="RequireDecision"/>.</summary>
-    public void RequireNoDecision() => File.Delete(_undecided);
+    public void RequireNoDecision() => File.Delete(_undecidedFile);
 
-    internal void Note(Acceptance asked) => DurableFile.Replace(_found, asked.Encode(), OwnerOnly);
+    internal void SaveFound(Acceptance asked) => DurableFile.Replace(_foundFile, asked.Encode(), OwnerOnly);
 
     /// <summary>Returns the decision that admins have approved; null if there is none.</summary>
-    internal Acceptance? Accepted(ClusterKeys keys)
+    internal Acceptance? ReadAccepted(ClusterKeys keys)
     {
-        var asked = File.Exists(_approval) ? Found : null;
-        var isApproved = asked is not null && RepairApproval.IsRight(keys, StatementOf(asked), File.ReadAllBytes(_approval));
+        var asked = File.Exists(_approvalFile) ? Found : null;
+        var isApproved = asked is not null && RepairApproval.IsValid(keys, StatementOf(asked), File.ReadAllBytes(_approvalFile));
         return isApproved ? asked : null;
     }
 
     /// <summary>Ends an acceptance: it was carried out, or the records need none.</summary>
-    internal void End()
+    internal void EndAcceptance()
     {
-        File.Delete(_wentBack);
-        File.Delete(_approval);
-        File.Delete(_found);
+        File.Delete(_wentBackFile);
+        File.Delete(_approvalFile);
+        File.Delete(_foundFile);
     }
 }

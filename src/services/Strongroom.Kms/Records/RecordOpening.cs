@@ -32,7 +32,7 @@ internal sealed class RecordOpening(
     private readonly ForkFiles _fork = new(folder);
 
     // If this file exists and the records do not, the records were lost. KmsSource in the HSM checks for the same file name.
-    private readonly string _hadRecords = Path.Combine(Path.GetDirectoryName(folder)!, "had-records.json");
+    private readonly string _hadRecordsFile = Path.Combine(Path.GetDirectoryName(folder)!, "had-records.json");
 
     /// <summary>The heads of other servers and of backups, which the records must contain.</summary>
     public WitnessedHead[] Witnessed { get; init; } = [];
@@ -42,8 +42,8 @@ internal sealed class RecordOpening(
     {
         var state = new KmsState(time);
         await (shared is null ? CreateOwnAsync(cancel) : CreateSharedAsync(shared, cancel));
-        var accepted = _older.Accepted(keys);
-        var opened = await VerifyAsync(state, accepted, cancel);
+        var accepted = _older.ReadAccepted(keys);
+        var opened = await OpenVerifiedAsync(state, accepted, cancel);
         try
         {
             var isUndecided = _older.IsUndecided;
@@ -54,12 +54,12 @@ internal sealed class RecordOpening(
                 // Keep a request that is not approved yet, because an admin with a second factor may be signing it.
                 var unapproved = accepted is null ? _older.Found : null;
                 var request = unapproved ?? new Acceptance(position, hash, position, hash);
-                _older.Note(request);
+                _older.SaveFound(request);
                 throw new StoreException($"{OlderRecords.Describe(request)}. Repeat: strongroom store accept");
             }
 
             // List damaged KMIP objects before they are removed, so that their names are not free after a crash.
-            _damaged.Begin([.. opened.Damaged.Where(MissingObjects.Covers)]);
+            _damaged.BeginRepair([.. opened.Damaged.Where(MissingObjects.IsObjectPath)]);
 
             // Other servers may have continued undecided records since the approval.
             if (accepted is not null && (isUndecided || IsStillToApply(accepted, opened)))
@@ -78,14 +78,14 @@ internal sealed class RecordOpening(
                 await AssumeSecretsReadAsync(opened, state, cancel);
             }
 
-            _damaged.End([.. opened.Damaged.Where(path => !DeploymentHead.Covers(path))]);
-            _fork.NoteOpened(opened);
+            _damaged.EndRepair([.. opened.Damaged.Where(path => !DeploymentHead.Covers(path))]);
+            _fork.RecordOpened(opened);
             if (isUndecided)
             {
                 _older.RequireNoDecision();
             }
 
-            _older.End();
+            _older.EndAcceptance();
             WriteHadRecordsFile();
             return new RecordStore(keys, opened, state, isShared: shared is not null);
         }
@@ -129,10 +129,10 @@ internal sealed class RecordOpening(
 
     private void RequireNoEarlierRecords(string place)
     {
-        if (File.Exists(_hadRecords))
+        if (File.Exists(_hadRecordsFile))
         {
             throw new StoreException(
-                $"its records are missing from {place}. Put them back, or restore a backup. To begin without keys, delete {folder}{(anchorCopy is null ? "" : $", {anchorCopy}")} and {_hadRecords}"
+                $"its records are missing from {place}. Put them back, or restore a backup. To begin without keys, delete {folder}{(anchorCopy is null ? "" : $", {anchorCopy}")} and {_hadRecordsFile}"
             );
         }
     }
@@ -141,9 +141,9 @@ internal sealed class RecordOpening(
     {
         try
         {
-            if (!File.Exists(_hadRecords))
+            if (!File.Exists(_hadRecordsFile))
             {
-                Files.DurableFile.Replace(_hadRecords, "{}"u8, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+                Files.DurableFile.Replace(_hadRecordsFile, "{}"u8, UnixFileMode.UserRead | UnixFileMode.UserWrite);
             }
         }
         catch (IOException)
@@ -193,16 +193,16 @@ internal sealed class RecordOpening(
     private async Task RestartWaitingPeriodsAsync(SealedStore store, KmsState state, CancellationToken cancel)
     {
         KeyName[] toDelete = [.. state.Keys.Where(key => key.Record.Deletion is not null).Select(key => key.Record.Name)];
-        await Task.WhenAll(toDelete.Select(key => CommitAsync(store, state, set => WaitAgain(set, key), cancel)));
+        await Task.WhenAll(toDelete.Select(key => CommitAsync(store, state, set => RestartWaitingPeriod(set, key), cancel)));
         var destroyed = state.Kmip.Objects.Where(stored => stored.Deletion is not null).ToArray();
         foreach (var batch in destroyed.Chunk(StoreLimits.Operations))
         {
-            await Task.WhenAll(batch.Select(item => CommitAsync(store, state, set => WaitAgain(set, item.Id), cancel)));
+            await Task.WhenAll(batch.Select(item => CommitAsync(store, state, set => RestartWaitingPeriod(set, item.Id), cancel)));
         }
     }
 
     // Lost records may have cancelled the deletion. The HSMs restart their own period only if Decisions grows.
-    private void WaitAgain(ChangeSet set, KeyName name)
+    private void RestartWaitingPeriod(ChangeSet set, KeyName name)
     {
         if (set.Key(name) is { Deletion: not null, DeletionWait: { } days, IsUnmade: false } key)
         {
@@ -210,7 +210,7 @@ internal sealed class RecordOpening(
         }
     }
 
-    private void WaitAgain(ChangeSet set, string id)
+    private void RestartWaitingPeriod(ChangeSet set, string id)
     {
         if (set.KmipObject(id) is { Deletion: not null } destroyed)
         {
@@ -219,17 +219,17 @@ internal sealed class RecordOpening(
     }
 
     // The anchor is opened first, so that its failure leaves no open database for the garbage collector to close.
-    private async Task<SealedStore> VerifyAsync(KmsState state, Acceptance? older, CancellationToken cancel)
+    private async Task<SealedStore> OpenVerifiedAsync(KmsState state, Acceptance? older, CancellationToken cancel)
     {
-        var damage = _damaged.Accepted(keys);
+        var damage = _damaged.ReadAccepted(keys);
         var anchor = OpenAnchor(older);
         IStore store;
         try
         {
             // The highest sequence marks the temporary anchor that replaces an unusable one. It must not be copied.
-            if (anchorCopy is not null && anchor.Position.Sequence != ulong.MaxValue && OpenCopy(anchorCopy) is { } copy)
+            if (anchorCopy is not null && anchor.Position.Sequence != ulong.MaxValue && OpenOrCreateAnchorCopy(anchorCopy) is { } copy)
             {
-                anchor.KeepCopy(copy);
+                anchor.MirrorTo(copy);
             }
 
             // This server may have missed a rotation. Refuse the earlier key, with which a withdrawn server
@@ -257,19 +257,19 @@ internal sealed class RecordOpening(
         }
         catch (DamagedRecordsException failure)
         {
-            _damaged.Note(failure.Acceptable!.Damaged);
+            _damaged.SaveFound(failure.Acceptable!.Damaged);
             throw;
         }
         catch (RollbackException rollback) when (rollback.Acceptable is { } asked)
         {
-            _fork.NoteMissing(rollback.Missing);
-            _older.Note(asked);
-            throw new StoreException(Explain(rollback.Missing, asked), rollback);
+            _fork.SaveMissing(rollback.Missing);
+            _older.SaveFound(asked);
+            throw new StoreException(ExplainRollback(rollback.Missing, asked), rollback);
         }
     }
 
     // Explains a rollback. It advises `store accept` only if no machine or backup may have the newer records.
-    private string Explain(IReadOnlyList<WitnessedHead> missing, Acceptance asked)
+    private string ExplainRollback(IReadOnlyList<WitnessedHead> missing, Acceptance asked)
     {
         const string SeeStatus = "For the next step, run: strongroom status";
         if (!missing[0].IsOwn)
@@ -277,7 +277,7 @@ internal sealed class RecordOpening(
             return $"its records lack the commit at sequence {asked.Anchor.Sequence}, which {missing[0].Witness} has. {SeeStatus}";
         }
 
-        var mayBeElsewhere = missing.Count > 1 || (shared is not null && missing[0].Head.IsOfCommit);
+        var mayBeElsewhere = missing.Count > 1 || (shared is not null && missing[0].Head.IsRealCommit);
         return $"{OlderRecords.Describe(asked)}. {(mayBeElsewhere ? SeeStatus : "Put the newest records back, or run: strongroom store accept")}";
     }
 
@@ -318,7 +318,7 @@ internal sealed class RecordOpening(
         return Anchor.Open(path, anchorKey, keys.Cluster, Server);
     }
 
-    private Anchor? OpenCopy(string path)
+    private Anchor? OpenOrCreateAnchorCopy(string path)
     {
         try
         {

@@ -21,19 +21,19 @@ internal ref struct RecordReader
 
     /// <exception cref="JsonException">The content is not such a record.</exception>
     /// <exception cref="InvalidOperationException">A field has the wrong type.</exception>
-    public static KeyRecord ReadKey(ReadOnlySpan<byte> content) => new RecordReader(content).Key();
+    public static KeyRecord ReadKey(ReadOnlySpan<byte> content) => new RecordReader(content).ParseKey();
 
     /// <inheritdoc cref="ReadKey"/>
-    public static AliasRecord ReadAlias(ReadOnlySpan<byte> content) => new RecordReader(content).Alias();
+    public static AliasRecord ReadAlias(ReadOnlySpan<byte> content) => new RecordReader(content).ParseAlias();
 
     /// <inheritdoc cref="ReadKey"/>
-    public static GrantRecord ReadGrant(ReadOnlySpan<byte> content) => new RecordReader(content).Grant();
+    public static GrantRecord ReadGrant(ReadOnlySpan<byte> content) => new RecordReader(content).ParseGrant();
 
     private static T Required<T>(T? value, string name)
         where T : class => value ?? throw new JsonException($"The field {name} is missing.");
 
     // csharpier-ignore
-    private KeyRecord Key()
+    private KeyRecord ParseKey()
     {
         string? account = null, region = null, id = null, spec = null, usage = null, policy = null, origin = null;
         string? store = null, externalKey = null, service = null, description = null;
@@ -51,32 +51,32 @@ internal ref struct RecordReader
             switch (buffer[..length])
             {
                 case "format": format = _json.GetInt32(); break;
-                case "account": account = SharedText(); break;
-                case "region": region = SharedText(); break;
+                case "account": account = ReadSharedText(); break;
+                case "region": region = ReadSharedText(); break;
                 case "id": id = _json.GetString(); break;
                 case "created": created = _json.GetDateTimeOffset(); break;
-                case "spec": spec = SharedText(); break;
-                case "usage": usage = SharedText(); break;
-                case "origin": origin = SharedText(); break;
-                case "store": store = SharedText(); break;
+                case "spec": spec = ReadSharedText(); break;
+                case "usage": usage = ReadSharedText(); break;
+                case "origin": origin = ReadSharedText(); break;
+                case "store": store = ReadSharedText(); break;
                 case "external_key": externalKey = _json.GetString(); break;
-                case "service": service = SharedText(); break;
-                case "description": description = SharedText(); break;
-                case "policy": policy = SharedText(); break;
-                case "principal_ids": principalIds = TextsByName(); break;
+                case "service": service = ReadSharedText(); break;
+                case "description": description = ReadSharedText(); break;
+                case "policy": policy = ReadSharedText(); break;
+                case "principal_ids": principalIds = ReadTextsByName(); break;
                 case "is_disabled": isDisabled = _json.GetBoolean(); break;
                 case "is_seeded": isSeeded = _json.GetBoolean(); break;
                 case "deletion": deletion = _json.GetDateTimeOffset(); break;
                 case "deletion_wait": deletionWait = _json.GetInt32(); break;
                 case "decisions": decisions = _json.GetInt32(); break;
-                case "tags": while (NextElement()) { tags = [.. tags, Tag()]; } break;
-                case "materials": while (NextElement()) { materials = [.. materials, Material()]; } break;
+                case "tags": while (NextElement()) { tags = [.. tags, ParseTag()]; } break;
+                case "materials": while (NextElement()) { materials = [.. materials, ParseMaterial()]; } break;
                 case "rotation_days": rotationDays = _json.GetInt32(); break;
                 case "next_rotation": nextRotation = _json.GetDateTimeOffset(); break;
-                case "primary_region": primaryRegion = SharedText(); break;
-                case "primary_account": primaryAccount = SharedText(); break;
+                case "primary_region": primaryRegion = ReadSharedText(); break;
+                case "primary_account": primaryAccount = ReadSharedText(); break;
                 case "recipient": recipient = _json.GetString(); break;
-                case "replica_regions": replicaRegions = Texts(); break;
+                case "replica_regions": replicaRegions = ReadTexts(); break;
                 default: _json.Skip(); break;
             }
         }
@@ -114,7 +114,7 @@ internal ref struct RecordReader
     }
 
     // csharpier-ignore
-    private Material Material()
+    private Material ParseMaterial()
     {
         string? id = null, description = null;
         byte[] token = [], publicKey = [];
@@ -147,15 +147,15 @@ internal ref struct RecordReader
     }
 
     // csharpier-ignore
-    private Tag Tag()
+    private Tag ParseTag()
     {
         string? key = null, value = null;
         for (Span<char> buffer = stackalloc char[MaxNameLength]; NextField(buffer, out var length);)
         {
             switch (buffer[..length])
             {
-                case "key": key = SharedText(); break;
-                case "value": value = SharedText(); break;
+                case "key": key = ReadSharedText(); break;
+                case "value": value = ReadSharedText(); break;
                 default: _json.Skip(); break;
             }
         }
@@ -164,7 +164,7 @@ internal ref struct RecordReader
     }
 
     // csharpier-ignore
-    private AliasRecord Alias()
+    private AliasRecord ParseAlias()
     {
         string? account = null, region = null, name = null, key = null;
         DateTimeOffset created = default, updated = default;
@@ -174,8 +174,8 @@ internal ref struct RecordReader
             switch (buffer[..length])
             {
                 case "format": format = _json.GetInt32(); break;
-                case "account": account = SharedText(); break;
-                case "region": region = SharedText(); break;
+                case "account": account = ReadSharedText(); break;
+                case "region": region = ReadSharedText(); break;
                 case "name": name = _json.GetString(); break;
                 case "key": key = _json.GetString(); break;
                 case "created": created = _json.GetDateTimeOffset(); break;
@@ -190,7 +190,7 @@ internal ref struct RecordReader
     }
 
     // csharpier-ignore
-    private GrantRecord Grant()
+    private GrantRecord ParseGrant()
     {
         string? region = null, key = null, id = null, grantee = null, issuer = null;
         string? granteeId = null, retirer = null, retirerId = null, name = null;
@@ -203,19 +203,19 @@ internal ref struct RecordReader
             switch (buffer[..length])
             {
                 case "format": format = _json.GetInt32(); break;
-                case "region": region = SharedText(); break;
-                case "key": key = SharedText(); break;
+                case "region": region = ReadSharedText(); break;
+                case "key": key = ReadSharedText(); break;
                 case "id": id = _json.GetString(); break;
-                case "grantee": grantee = SharedText(); break;
-                case "operations": operations = Texts(); break;
-                case "issuer": issuer = SharedText(); break;
+                case "grantee": grantee = ReadSharedText(); break;
+                case "operations": operations = ReadTexts(); break;
+                case "issuer": issuer = ReadSharedText(); break;
                 case "created": created = _json.GetDateTimeOffset(); break;
-                case "grantee_id": granteeId = SharedText(); break;
-                case "retirer": retirer = SharedText(); break;
-                case "retirer_id": retirerId = SharedText(); break;
+                case "grantee_id": granteeId = ReadSharedText(); break;
+                case "retirer": retirer = ReadSharedText(); break;
+                case "retirer_id": retirerId = ReadSharedText(); break;
                 case "name": name = _json.GetString(); break;
-                case "context_equals": contextEquals = TextsByName(); break;
-                case "context_subset": contextSubset = TextsByName(); break;
+                case "context_equals": contextEquals = ReadTextsByName(); break;
+                case "context_subset": contextSubset = ReadTextsByName(); break;
                 default: _json.Skip(); break;
             }
         }
@@ -235,23 +235,23 @@ internal ref struct RecordReader
         };
     }
 
-    private string[] Texts()
+    private string[] ReadTexts()
     {
         string[] texts = [];
         while (NextElement())
         {
-            texts = [.. texts, SharedText()];
+            texts = [.. texts, ReadSharedText()];
         }
 
         return texts;
     }
 
-    private Dictionary<string, string> TextsByName()
+    private Dictionary<string, string> ReadTextsByName()
     {
         var texts = new Dictionary<string, string>();
         while (_json.Read() && _json.TokenType == JsonTokenType.PropertyName)
         {
-            var name = SharedText();
+            var name = ReadSharedText();
             _json.Read();
             texts[name] = _json.GetString()!;
         }
@@ -259,7 +259,7 @@ internal ref struct RecordReader
         return texts;
     }
 
-    private string SharedText() => RepeatedText.Read(ref _json)!;
+    private string ReadSharedText() => RepeatedText.Read(ref _json)!;
 
     private bool NextElement() => _json.Read() && _json.TokenType != JsonTokenType.EndArray;
 

@@ -73,7 +73,7 @@ internal sealed class RecordStore(ClusterKeys keys, SealedStore store, KmsState 
         var hasMoreBatches = await store.Resealer.ResealBatchAsync(cancel);
 
         // Another server may have re-encrypted the last records.
-        await store.LookAsync();
+        await store.CatchUpAsync();
         var remaining = store.Resealer.CountBefore(epoch);
         return hasMoreBatches || remaining == 0
             ? remaining
@@ -89,14 +89,14 @@ internal sealed class RecordStore(ClusterKeys keys, SealedStore store, KmsState 
     /// <summary>Throws unless admins of the cluster have approved a repair; see <see cref="RepairApproval"/>.</summary>
     public void RequireApproval(string statement, ReadOnlySpan<byte> approval)
     {
-        if (!RepairApproval.IsRight(keys, statement, approval))
+        if (!RepairApproval.IsValid(keys, statement, approval))
         {
             throw new AwsException("AccessDeniedException", $"The cluster's admins have not approved this: {statement}.");
         }
     }
 
     /// <summary>Returns a proof that an approved operation has begun. All servers compute the same one.</summary>
-    public byte[] ProofOfStart(string operation) => RepairApproval.Make(keys, $"continue: {operation}");
+    public byte[] ProofOfStart(string operation) => RepairApproval.Compute(keys, $"continue: {operation}");
 
     /// <summary>Opens a sealed record from another copy of these records.</summary>
     /// <exception cref="StoreException">The content is not such a record, or was changed.</exception>
@@ -104,7 +104,7 @@ internal sealed class RecordStore(ClusterKeys keys, SealedStore store, KmsState 
 
     /// <summary>Ensures that the state is new enough to answer calls.</summary>
     /// <exception cref="AwsException">The records can't be read now.</exception>
-    public async ValueTask FollowAsync()
+    public async ValueTask EnsureFreshAsync()
     {
         try
         {
@@ -121,7 +121,7 @@ internal sealed class RecordStore(ClusterKeys keys, SealedStore store, KmsState 
 
     /// <summary>Applies everything that any server has written before this call.</summary>
     /// <exception cref="AwsException">The records can't be read now.</exception>
-    public async Task LookAsync()
+    public async Task ReadNewestAsync()
     {
         try
         {

@@ -34,7 +34,7 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
         var records = new List<object>();
         foreach (var (path, content) in sealedRecords)
         {
-            records.Add(await PrepareAsync(call, Read(path, content), cancel));
+            records.Add(await PrepareAsync(call, OpenRecord(path, content), cancel));
         }
 
         var objects = records.OfType<KmipObject>().ToArray();
@@ -50,7 +50,7 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
         }
     }
 
-    private object Read(string path, byte[] content)
+    private object OpenRecord(string path, byte[] content)
     {
         try
         {
@@ -73,7 +73,7 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
     private async Task<KmipObject> PrepareObjectAsync(AwsCall call, KmipObject stored, CancellationToken cancel)
     {
         // If another scope has imported the id while the object was missing, the object gets a substitute.
-        await kmsStore.LookAsync();
+        await kmsStore.ReadNewestAsync();
         if (kmsStore.State.Kmip.Object(stored.Id) is { } other && other.Scope != stored.Scope)
         {
             kmsStore.RequireUpgradedServers();
@@ -123,7 +123,7 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
                 ?? throw new AwsException("KMSInvalidStateException", $"{stored.Id} needs the KMS key {stored.Key}, which no longer exists.");
             KeyStates.Require(keyRecord, KeyNeed.NotEnding);
             lostNames = stored.Deletion is null ? changes.State.Kmip.TakenNames(stored, mayLoseNames) : [];
-            changes.Put(stored.Without(lostNames));
+            changes.Put(stored.WithoutNames(lostNames));
         }
         else if ((existing.Scope, existing.Created) != (stored.Scope, stored.Created))
         {
@@ -156,7 +156,7 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
     // Restores the records that are not KMIP objects. Both lists have the same order.
     private static void PutOtherRecords(ChangeSet changes, (string Path, byte[] Sealed)[] sealedRecords, List<object> records)
     {
-        var otherPaths = sealedRecords.Select(record => record.Path).Where(path => !MissingObjects.Covers(path));
+        var otherPaths = sealedRecords.Select(record => record.Path).Where(path => !MissingObjects.IsObjectPath(path));
         if (otherPaths.FirstOrDefault(changes.Has) is { } existingPath)
         {
             throw new AwsException("AlreadyExistsException", $"The record {existingPath} exists. Only missing records are restored.");

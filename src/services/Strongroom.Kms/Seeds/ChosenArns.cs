@@ -4,7 +4,10 @@ namespace Strongroom.Kms.Seeds;
 internal static class ChosenArns
 {
     /// <summary>In development mode, wraps an operation so that its answer repeats the request's key ARN.</summary>
-    public static Func<AwsCall, CancellationToken, Task<JsonObject>> Keep(Func<AwsCall, CancellationToken, Task<JsonObject>> operation, bool isDevelopment)
+    public static Func<AwsCall, CancellationToken, Task<JsonObject>> WithRequestedArn(
+        Func<AwsCall, CancellationToken, Task<JsonObject>> operation,
+        bool isDevelopment
+    )
     {
         return isDevelopment ? AnswerAsync : operation;
 

@@ -18,14 +18,14 @@ internal static class LocalStackTags
             return null;
         }
 
-        if (!KmsKeyReference.IsName(name))
+        if (!KmsKeyReference.IsSeededKeyName(name))
         {
-            throw KmsErrors.Tag($"The tag {Id} {KmsKeyReference.NameRule}.");
+            throw KmsErrors.InvalidTag($"The tag {Id} {KmsKeyReference.NameRule}.");
         }
 
         if (KmsKeyReference.IsId(name, isMultiRegion: true) != key.IsMultiRegion)
         {
-            throw KmsErrors.Tag($"The tag {Id} must be mrk- and 32 hexadecimal digits for a multi-Region key, and only for such a key.");
+            throw KmsErrors.InvalidTag($"The tag {Id} must be mrk- and 32 hexadecimal digits for a multi-Region key, and only for such a key.");
         }
 
         return KmsKeyReference.IdOfName(name);
@@ -40,7 +40,7 @@ internal static class LocalStackTags
 
         if (key.Store is not null)
         {
-            throw KmsErrors.Tag($"A key in a custom key store can't have the tag {Material}.");
+            throw KmsErrors.InvalidTag($"A key in a custom key store can't have the tag {Material}.");
         }
 
         var spec = KmsKeySpec.Find(key.Spec)!;
@@ -60,7 +60,7 @@ internal static class LocalStackTags
         catch (FormatException)
         {
             var expected = spec.SecretLength is { } length ? $"1 to {length} bytes" : $"a private key of spec {spec.Name} in DER";
-            throw KmsErrors.Tag($"The tag {Material} must be {expected}, encoded as Base64.");
+            throw KmsErrors.InvalidTag($"The tag {Material} must be {expected}, encoded as Base64.");
         }
     }
 

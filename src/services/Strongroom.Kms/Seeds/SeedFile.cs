@@ -35,7 +35,7 @@ public sealed record SeedFile(SeedKey[] Keys)
                 }
 
                 _ = key.Principals(); // Throws if the policy is not valid.
-                foreach (var material in key.Read()) // Throws if a material is not valid.
+                foreach (var material in key.ReadMaterials()) // Throws if a material is not valid.
                 {
                     CryptographicOperations.ZeroMemory(material);
                 }

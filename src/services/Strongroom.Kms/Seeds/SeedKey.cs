@@ -83,7 +83,7 @@ public sealed partial record SeedKey(
 
     /// <exception cref="PolicyException">The policy is not valid.</exception>
     public IEnumerable<string> Principals() =>
-        Policy is null ? [] : ResourcePolicy.Parse(Policy.ToString(), ResourcePolicy.MaxKeyPolicyLength).RequireNew("kms").Principals;
+        Policy is null ? [] : ResourcePolicy.Parse(Policy.ToString(), ResourcePolicy.MaxKeyPolicyLength).RequireValidAsNew("kms").Principals;
 
     /// <summary>Returns the key's record, without material.</summary>
     internal KeyRecord ToRecord(string account, string region, DateTimeOffset now) =>
@@ -99,19 +99,19 @@ public sealed partial record SeedKey(
             Usage = Usage ?? KmsKeySpec.Find(Spec)!.Usages.First(),
             Origin = OriginOrDefault(),
             Description = Description ?? "",
-            Policy = DefaultKeyPolicy.Of(account, region),
+            Policy = DefaultKeyPolicy.Create(account, region),
             PrimaryRegion = KmsKeyReference.IsId(Id, isMultiRegion: true) ? region : null,
             RotationDays = RotationDays,
             NextRotation = RotationDays is { } days ? now.AddDays(days) : null,
         };
 
     /// <summary>Returns the given materials, oldest first. The caller must wipe them.</summary>
-    internal IEnumerable<byte[]> Read() =>
+    internal IEnumerable<byte[]> ReadMaterials() =>
         HasMaterial ? (OlderMaterials ?? []).Append(Material).Select(material => SeedMaterial.Read(KmsKeySpec.Find(Spec)!, material, PrivateKey)) : [];
 
     internal string? FindFault()
     {
-        if (!KmsKeyReference.IsName(Id))
+        if (!KmsKeyReference.IsSeededKeyName(Id))
         {
             return $"\"id\" {KmsKeyReference.NameRule}";
         }

@@ -30,7 +30,7 @@ public static class SeedMaterial
             {
                 var rsaOrEc = spec.Curve is null ? Ckk.Rsa : Ckk.Ec;
                 using var key = FileKey.FromText(privateKey, spec.IsEd25519 ? Ckk.EcEdwards : rsaOrEc);
-                return Fits(spec, key) ? [.. key.PrivateKey] : throw new CryptographicException("it has another size or curve");
+                return HasSizeAndCurveOf(spec, key) ? [.. key.PrivateKey] : throw new CryptographicException("it has another size or curve");
             }
 
             using var file = new PemFile(privateKey);
@@ -56,7 +56,7 @@ public static class SeedMaterial
             : throw new FormatException($"its material must be {2 * length} hexadecimal digits");
     }
 
-    private static bool Fits(KmsKeySpec spec, FileKey key)
+    private static bool HasSizeAndCurveOf(KmsKeySpec spec, FileKey key)
     {
         var publicKey = PublicKey.CreateFromSubjectPublicKeyInfo(key.PublicKey, out _);
         using var rsa = publicKey.GetRSAPublicKey();

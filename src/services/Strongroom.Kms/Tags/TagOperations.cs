@@ -19,6 +19,6 @@ internal sealed class TagOperations(KeyAccess access, KeyChange changes)
     public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
     {
         var tags = access.Require(call).Record.Tags.OrderBy(tag => tag.Key, StringComparer.Ordinal);
-        return Task.FromResult(Paging.Of(call, "Tags", TagRules.MaxTags, tags, tag => tag.Key, TagRules.Show, TagRules.MaxTags));
+        return Task.FromResult(Paging.CreatePage(call, "Tags", TagRules.MaxTags, tags, tag => tag.Key, TagRules.ToJson, TagRules.MaxTags));
     }
 }

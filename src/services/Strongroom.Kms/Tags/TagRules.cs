@@ -11,12 +11,12 @@ internal static class TagRules
         Tag[] tags = [.. entries.Select(entry => new Tag(entry.Text("TagKey"), entry.Text("TagValue")))];
         if (tags.Any(tag => tag.Key.StartsWith("aws:", StringComparison.OrdinalIgnoreCase)))
         {
-            throw KmsErrors.Tag("Tags beginning with aws: are reserved");
+            throw KmsErrors.InvalidTag("Tags beginning with aws: are reserved");
         }
 
         if (tags.DistinctBy(tag => tag.Key).Count() < tags.Length)
         {
-            throw KmsErrors.Tag("Duplicate tag keys");
+            throw KmsErrors.InvalidTag("Duplicate tag keys");
         }
 
         return RequireWithinLimit(tags);
@@ -25,12 +25,12 @@ internal static class TagRules
     /// <summary>Adds new tags to a key's tags. A new tag replaces an old tag with the same name.</summary>
     public static Tag[] Merge(Tag[] old, Tag[] added) => RequireWithinLimit([.. old.Where(tag => added.All(other => other.Key != tag.Key)), .. added]);
 
-    public static JsonObject Show(Tag tag) => new() { ["TagKey"] = tag.Key, ["TagValue"] = tag.Value };
+    public static JsonObject ToJson(Tag tag) => new() { ["TagKey"] = tag.Key, ["TagValue"] = tag.Value };
 
     private static Tag[] RequireWithinLimit(Tag[] tags)
     {
         // `migrate kms` adds these two to a key's own tags.
         var count = tags.Count(tag => tag.Key is not ("migrated-from" or "migration-awaits-material"));
-        return count <= MaxTags ? tags : throw KmsErrors.Tag("Too many tags");
+        return count <= MaxTags ? tags : throw KmsErrors.InvalidTag("Too many tags");
     }
 }

@@ -12,7 +12,7 @@ internal sealed class KeyPairQueue(TimeProvider time)
     public static readonly int MaxRunning = Math.Clamp(Environment.ProcessorCount, 4, MaxLength / 2);
     public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
 
-    private readonly SemaphoreSlim _places = new(MaxRunning);
+    private readonly SemaphoreSlim _slots = new(MaxRunning);
     private int _length;
 
     /// <exception cref="AwsException">ThrottlingException. Clients retry by themselves.</exception>
@@ -31,7 +31,7 @@ internal sealed class KeyPairQueue(TimeProvider time)
         finally
         {
             Interlocked.Decrement(ref _length);
-            _places.Release();
+            _slots.Release();
         }
     }
 
@@ -49,7 +49,7 @@ internal sealed class KeyPairQueue(TimeProvider time)
         using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancel);
         try
         {
-            await _places.WaitAsync(either.Token);
+            await _slots.WaitAsync(either.Token);
         }
         catch (OperationCanceledException)
         {

@@ -9,14 +9,14 @@ internal static class NamedKeys
     private static readonly string[] Parameters = ["KeyId", "SourceKeyId", "DestinationKeyId", "TargetKeyId"];
 
     /// <summary>Adds the keys to the call's resources. The caller's account can read the event, so this adds no key of another account.</summary>
-    public static void Note(AwsCall call, KmsState state)
+    public static void AddToResources(AwsCall call, KmsState state)
     {
         var ids = Parameters.Select(name => FindId(call, name, state)).Append(CiphertextName.Read(call.Input.Blob("CiphertextBlob"))?.Key);
         foreach (var id in ids.OfType<string>())
         {
             if (state.Key(new KeyName(call.Region, id)) is { } key && key.Record.Account == call.Caller.AccountId)
             {
-                call.IsAbout(key.Arn);
+                call.AddResource(key.Arn);
             }
         }
     }

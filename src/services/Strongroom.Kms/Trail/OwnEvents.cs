@@ -27,9 +27,9 @@ internal sealed class OwnEvents(TrailLog log, TimeProvider time)
     /// <param name="store">Returns whether it has stored them. If it returns false, nothing is logged.</param>
     public async Task<bool> GiveRightsAsync(string rights, Func<Task<bool>> store)
     {
-        var trailEvent = CallLog.EventOf("Strongroom", "AwsServiceEvent", "GiveRights", new() { ["rights"] = rights }, time.GetUtcNow());
+        var trailEvent = CallLog.CreateInternalEvent("Strongroom", "AwsServiceEvent", "GiveRights", new() { ["rights"] = rights }, time.GetUtcNow());
         trailEvent["eventSource"] = "iam.amazonaws.com";
-        using var reservation = Promise(JsonText.Bytes(trailEvent).Length + MaxEventLength);
+        using var reservation = ReserveOrRefuse(JsonText.Bytes(trailEvent).Length + MaxEventLength);
         bool? isStored = null; // Stays null if storing throws. Then the outcome is unknown.
         try
         {
@@ -50,21 +50,21 @@ internal sealed class OwnEvents(TrailLog log, TimeProvider time)
         }
     }
 
-    private TrailPlace Promise(int length)
+    private TrailPlace ReserveOrRefuse(int length)
     {
         try
         {
-            return log.Promise(length);
+            return log.Reserve(length);
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
-            throw new AwsException(RightsApproval.Refused, $"New credentials and rights are refused while the trail can't be written: {failed.Message}");
+            throw new AwsException(RightsApproval.RefusalCode, $"New credentials and rights are refused while the trail can't be written: {failed.Message}");
         }
     }
 
     private async Task RunAsync(string name, (string Account, string Region, string Arn, string IdName, string Id) subject, Func<Task<JsonObject?>> change)
     {
-        using var reservation = log.Promise(MaxEventLength);
+        using var reservation = log.Reserve(MaxEventLength);
         if (await change() is not { } details)
         {
             return;
@@ -74,7 +74,7 @@ internal sealed class OwnEvents(TrailLog log, TimeProvider time)
         var resource = new JsonObject
         {
             ["accountId"] = subject.Account,
-            ["type"] = TrailEvent.TypeOf(subject.Arn),
+            ["type"] = TrailEvent.ResourceTypeOf(subject.Arn),
             ["ARN"] = subject.Arn,
         };
         var trailEvent = new JsonObject

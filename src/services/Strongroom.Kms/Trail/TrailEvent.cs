@@ -12,7 +12,7 @@ internal static class TrailEvent
     // CloudTrail's limit.
     private const int MaxUserAgentLength = 1024;
 
-    private static readonly string[] ReadOnly =
+    private static readonly string[] ReadOnlyPrefixes =
     [
         "Describe",
         "Get",
@@ -38,12 +38,12 @@ internal static class TrailEvent
 
     // The member userIdentity of this thread's last event. Most calls come from the same caller as the call before.
     [ThreadStatic]
-    private static (Caller Caller, string Region, byte[] Json) _last;
+    private static (Caller Caller, string Region, byte[] Json) _lastIdentity;
 
     /// <summary>Whether an operation changes neither keys nor anything else that the KMS stores.</summary>
     public static bool IsReadOnly(string operation) => Operations[operation].IsReadOnly;
 
-    public static string TypeOf(string arn) => arn.Contains(":kmip:", StringComparison.Ordinal) ? "Strongroom::KMIP::Object" : "AWS::KMS::Key";
+    public static string ResourceTypeOf(string arn) => arn.Contains(":kmip:", StringComparison.Ordinal) ? "Strongroom::KMIP::Object" : "AWS::KMS::Key";
 
     /// <returns>A JSON object in one line. It is valid until this thread writes the next event.</returns>
     public static ReadOnlyMemory<byte> Write(AwsCall call, DateTimeOffset time, JsonObject? answer, AwsException? refusal)
@@ -51,17 +51,17 @@ internal static class TrailEvent
         var operation = Operations[call.Operation];
 
         // The caller's JSON is reused while the caller and the region stay the same.
-        if (!ReferenceEquals(_last.Caller, call.Caller) || _last.Region != call.Region)
+        if (!ReferenceEquals(_lastIdentity.Caller, call.Caller) || _lastIdentity.Region != call.Region)
         {
             LoggedCaller.Write(EventWriter.Begin(), call.Caller, call.Region);
-            _last = (call.Caller, call.Region, EventWriter.End().ToArray());
+            _lastIdentity = (call.Caller, call.Region, EventWriter.End().ToArray());
         }
 
         var json = EventWriter.Begin();
         json.WriteStartObject();
         json.WriteString("eventVersion"u8, CallLog.Version);
         json.WritePropertyName("userIdentity"u8);
-        json.WriteRawValue(_last.Json, skipInputValidation: true);
+        json.WriteRawValue(_lastIdentity.Json, skipInputValidation: true);
         EventWriter.WriteTime(json, time);
         json.WriteString("eventSource"u8, "kms.amazonaws.com"u8);
         json.WriteString("eventName"u8, call.Operation);
@@ -102,7 +102,7 @@ internal static class TrailEvent
 
     private static Operation Describe(ServiceOperation model)
     {
-        var isReadOnly = Array.Exists(ReadOnly, prefix => model.Name.StartsWith(prefix, StringComparison.Ordinal));
+        var isReadOnly = Array.Exists(ReadOnlyPrefixes, prefix => model.Name.StartsWith(prefix, StringComparison.Ordinal));
         var algorithms =
             from member in model.Input.Members.Keys
             where member.EndsWith("EncryptionAlgorithm", StringComparison.Ordinal)
@@ -165,7 +165,7 @@ internal static class TrailEvent
             var upToAccount = keyArns[at].AsSpan(0, Math.Max(0, keyArns[at].LastIndexOf(':')));
             json.WriteStartObject();
             json.WriteString("accountId"u8, upToAccount[(upToAccount.LastIndexOf(':') + 1)..]);
-            json.WriteString("type"u8, TypeOf(keyArns[at]));
+            json.WriteString("type"u8, ResourceTypeOf(keyArns[at]));
             json.WriteString("ARN"u8, keyArns[at]);
             json.WriteEndObject();
         }

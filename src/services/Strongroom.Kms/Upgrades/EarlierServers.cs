@@ -97,7 +97,7 @@ internal sealed class EarlierServers(RecordStore store, DeploymentRecords record
             var next = shared with { Content = EarlierIdentities.Write(changed.Identities()!), Authority = Setting.Read(changed, Setting.EndpointAuthority) };
             if (next.Content.Length <= MaxIdentityBytes)
             {
-                if (!await store.ChangeAsync(changes => Put(changes, shared, next), cancel))
+                if (!await store.ChangeAsync(changes => PutIfUnchanged(changes, shared, next), cancel))
                 {
                     return false;
                 }
@@ -106,7 +106,7 @@ internal sealed class EarlierServers(RecordStore store, DeploymentRecords record
             }
             else if (!changed.SharesIdentities(local.Committed))
             {
-                throw KmsErrors.Limit("Release 0.1 can't share this many users and policies. Upgrade all KMS servers first.");
+                throw KmsErrors.LimitExceeded("Release 0.1 can't share this many users and policies. Upgrade all KMS servers first.");
             }
         }
 
@@ -120,7 +120,7 @@ internal sealed class EarlierServers(RecordStore store, DeploymentRecords record
         return stored.WritesTo(RecordImport.JoinShared(stored, own, isUnused: false)) is not [];
     }
 
-    private static bool Put(ChangeSet changes, IdentitiesRecord expected, IdentitiesRecord next)
+    private static bool PutIfUnchanged(ChangeSet changes, IdentitiesRecord expected, IdentitiesRecord next)
     {
         if (changes.Deployment() is not { Head: null } current || current.Identities != expected)
         {

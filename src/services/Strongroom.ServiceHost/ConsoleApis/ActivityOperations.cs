@@ -13,13 +13,13 @@ internal sealed class ActivityOperations(Layout layout, ConsoleFiles files, Time
 
     private readonly TrailVerification _verification = new(Path.Combine(files.Folder, "verification.json"));
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan FetchTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>Callers see the calls of their own account, and other accounts' calls about its keys. The first account also sees those without an account.</summary>
     public async Task<JsonObject> LookUpAsync(AwsCall call, CancellationToken cancel)
     {
         var limit = Math.Min(int.Parse(call.Input.Text("Limit"), CultureInfo.InvariantCulture), MaxEvents);
-        var logs = await DeploymentLogs.FetchAsync(layout, Patience, cancel);
+        var logs = await DeploymentLogs.FetchAsync(layout, FetchTimeout, cancel);
         var keyIds = TextOrEmpty("KeyIds").Split(' ', StringSplitOptions.RemoveEmptyEntries);
         var key = new KeySelection(TextOrEmpty("Key")) { KeysOfAlias = keyIds, Account = call.Caller.AccountId }.WithHistory(logs.Read);
         var search = new ActivitySearch(call.Caller.AccountId, call.Rights.FirstAccount ?? "")
@@ -34,7 +34,7 @@ internal sealed class ActivityOperations(Layout layout, ConsoleFiles files, Time
             Since = TimeOf("From") ?? DateTimeOffset.MinValue,
             Until = TimeOf("Until") ?? DateTimeOffset.MaxValue,
         };
-        var events = logs.ReadNewest(search.ToSearch(), search.Takes, limit, cancel);
+        var events = logs.ReadNewest(search.ToSearch(), search.Matches, limit, cancel);
         var gaps = logs.GapsIn(search.Since, search.Until).Union(key.GapsInHistory(logs)).ToArray();
         return new JsonObject
         {
@@ -51,5 +51,5 @@ internal sealed class ActivityOperations(Layout layout, ConsoleFiles files, Time
     }
 
     public async Task<JsonObject> VerifyAsync(CancellationToken cancel) =>
-        _verification.Run(await DeploymentLogs.FetchAsync(layout, Patience, cancel), time.GetUtcNow());
+        _verification.Run(await DeploymentLogs.FetchAsync(layout, FetchTimeout, cancel), time.GetUtcNow());
 }

@@ -31,7 +31,7 @@ internal sealed class ApplicationOperations(Layout layout, ControlPlaneClient co
     public async Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
     {
         var (cluster, all) = await FindAllAsync(cancel);
-        return new() { ["Cluster"] = cluster, ["Applications"] = Members.Array(all.Select(Write)) };
+        return new() { ["Cluster"] = cluster, ["Applications"] = Members.Array(all.Select(ToJson)) };
     }
 
     public async Task<JsonObject> DescribeAsync(AwsCall call, CancellationToken cancel)
@@ -47,7 +47,7 @@ internal sealed class ApplicationOperations(Layout layout, ControlPlaneClient co
         var name = call.Input.Text("Name");
         var (cluster, all) = await FindAllAsync(cancel);
         var application = ApplicationList.Find(all, name) ?? throw new AwsException("NotFoundException", $"There is no application {name}.");
-        var answer = Write(application);
+        var answer = ToJson(application);
         answer["Cluster"] = cluster;
         answer["Revoked"] = RevocationMark.Read(identities.Records.Read(), application.Name)?.PasswordEnded?.ToUnixTimeSeconds();
         if (application.IamUser is { } user)
@@ -55,16 +55,16 @@ internal sealed class ApplicationOperations(Layout layout, ControlPlaneClient co
             var origin = ForwardedCall.Of(call).Origin;
             var request = new UserRequest(user.Id) { ListsKeys = withKeys, Viewer = new(call.Caller, origin) };
             var report = await AskKmsAsync(request, cancel);
-            var credentials = _description.OfIamUser(user, identities.Records.Read()).Concat(AppDescription.OfClients(report.Clients));
-            answer["Credentials"] = Members.Array(credentials.Select(Write));
-            answer["Keys"] = Members.Array(report.Keys.Select(Write));
+            var credentials = _description.ListIamCredentials(user, identities.Records.Read()).Concat(AppDescription.ListKmipCredentials(report.Clients));
+            answer["Credentials"] = Members.Array(credentials.Select(ToJson));
+            answer["Keys"] = Members.Array(report.Keys.Select(ToJson));
             answer["HiddenKeys"] = report.HiddenKeys;
         }
 
         return answer;
     }
 
-    private static JsonObject Write(Application application) =>
+    private static JsonObject ToJson(Application application) =>
         new()
         {
             ["Name"] = application.Name,
@@ -73,7 +73,7 @@ internal sealed class ApplicationOperations(Layout layout, ControlPlaneClient co
             ["AccessKeys"] = application.IamUser?.Keys.Length,
         };
 
-    private static JsonObject Write(Credential credential) =>
+    private static JsonObject ToJson(Credential credential) =>
         new()
         {
             ["Kind"] = credential.Kind,
@@ -83,7 +83,7 @@ internal sealed class ApplicationOperations(Layout layout, ControlPlaneClient co
             ["Ends"] = credential.Ends?.ToUnixTimeSeconds(),
         };
 
-    private static JsonObject Write(UsableKey key) =>
+    private static JsonObject ToJson(UsableKey key) =>
         new()
         {
             ["Arn"] = key.Arn,
@@ -114,7 +114,7 @@ internal sealed class ApplicationOperations(Layout layout, ControlPlaneClient co
         {
             var options = await ClusterAccess.AskAsync(control, cluster, cancel);
             await using var client = new HsmClient(options with { Connections = 1, ReachWithin = ReachWithin });
-            return (cluster, ApplicationList.Of(await client.ListUsersAsync(cancel), identities.Records.Read()));
+            return (cluster, ApplicationList.FromUsers(await client.ListUsersAsync(cancel), identities.Records.Read()));
         }
         catch (Exception away) when (away is RefusalException or HsmUnreachableException or HsmRefusedException or HsmNotTrustedException)
         {

@@ -49,7 +49,7 @@ internal sealed class ConsoleCalls(
             var answer = await DelegatedCalls.RunAsync(call, api, who, time.GetUtcNow(), CancellationToken.None);
             if (call.Kind == DelegatedKind.Act && answer.Output is not null)
             {
-                consoleEvent.Add(await runInConsole());
+                consoleEvent.AddOutcome(await runInConsole());
             }
 
             consoleEvent.Finish(answer, time.GetUtcNow());
@@ -77,7 +77,7 @@ internal sealed class ConsoleCalls(
         var identities = endpoint.Identities;
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
 
-        var ownApis = new Lazy<IAwsApi[]>(() => OwnApis(identities));
+        var ownApis = new Lazy<IAwsApi[]>(() => CreateConsoleApis(identities));
         var sampling = _load.RunAsync(ending.Token);
         try
         {
@@ -91,7 +91,7 @@ internal sealed class ConsoleCalls(
         }
     }
 
-    private IAwsApi[] OwnApis(IdentityStore identities)
+    private IAwsApi[] CreateConsoleApis(IdentityStore identities)
     {
         var iam = new IamOperations(identities, time);
         var applications = new ApplicationOperations(layout, control, identities);
@@ -100,12 +100,12 @@ internal sealed class ConsoleCalls(
         return
         [
             iam.CreateApi()
-                .With("GetLoginProfile", "UserName", iam.ResourceOf, call => new JsonObject { ["HasPassword"] = passwords.Has(iam.FindUser(call).Id) })
-                .With("CreateLoginProfile", "UserName", iam.ResourceOf, call => new JsonObject
+                .AddOperation("GetLoginProfile", "UserName", iam.ResourceOf, call => new JsonObject { ["HasPassword"] = passwords.Has(iam.FindUser(call).Id) })
+                .AddOperation("CreateLoginProfile", "UserName", iam.ResourceOf, call => new JsonObject
                 {
                     ["Address"] = addresses.Create(_files.Read()!, iam.FindUser(call).Id).AbsoluteUri,
                 })
-                .With("DeleteLoginProfile", "UserName", iam.ResourceOf, call =>
+                .AddOperation("DeleteLoginProfile", "UserName", iam.ResourceOf, call =>
                 {
                     var id = iam.FindUser(call).Id;
                     addresses.Revoke(id);
@@ -114,24 +114,24 @@ internal sealed class ConsoleCalls(
                 }),
             // These operations only write an event.
             new ConsoleApi("signin")
-                .With("ConsoleLogin", "Method", resource: null, _ => [])
-                .With("ConsoleLogout", members: "", resource: null, _ => []),
-            new ConsoleApi("cloudtrail").With(
+                .AddOperation("ConsoleLogin", "Method", resource: null, _ => [])
+                .AddOperation("ConsoleLogout", members: "", resource: null, _ => []),
+            new ConsoleApi("cloudtrail").AddOperation(
                 "LookupEvents",
                 "Limit User? Key? KeyIds? Action? Request? Show? From? Until?",
                 _ => "*",
                 (call, cancel) => control.AskAsync(ControlRequests.LookUpEvents, ForwardedCall.Of(call), cancel)
             ),
             new ConsoleApi("strongroom")
-                .With("DescribeDeployment", members: "", _ => "*", DescribeDeploymentAsync)
-                .With("ListApplications", members: "", ApplicationOperations.ResourceOf, applications.ListAsync)
-                .With("DescribeApplication", "Name WithKeys?", ApplicationOperations.ResourceOf, applications.DescribeAsync)
-                .With("ListRegions", members: "", resource: null, ListRegions)
-                .With("VerifyTrail", members: "", _ => "*", (_, cancel) => control.AskAsync(ControlRequests.VerifyTrail, cancel))
-                .With("CreateSessionCredentials", "NotAfter", _ => "*", new ConsoleCredentials(identities, time).Issue)
+                .AddOperation("DescribeDeployment", members: "", _ => "*", DescribeDeploymentAsync)
+                .AddOperation("ListApplications", members: "", ApplicationOperations.ResourceOf, applications.ListAsync)
+                .AddOperation("DescribeApplication", "Name WithKeys?", ApplicationOperations.ResourceOf, applications.DescribeAsync)
+                .AddOperation("ListRegions", members: "", resource: null, ListRegions)
+                .AddOperation("VerifyTrail", members: "", _ => "*", (_, cancel) => control.AskAsync(ControlRequests.VerifyTrail, cancel))
+                .AddOperation("CreateSessionCredentials", "NotAfter", _ => "*", new ConsoleCredentials(identities, time).Issue)
                 // Sessions are in the console's memory, so only these permissions are checked here.
-                .With("ListSessions", members: "", _ => "*", _ => [])
-                .With("EndSession", members: "", _ => "*", _ => []),
+                .AddOperation("ListSessions", members: "", _ => "*", _ => [])
+                .AddOperation("EndSession", members: "", _ => "*", _ => []),
         ];
     }
 
@@ -146,7 +146,7 @@ internal sealed class ConsoleCalls(
     private async Task<JsonObject> DescribeDeploymentAsync(AwsCall call, CancellationToken cancel)
     {
         var report = await control.AskAsync(ControlRequests.DescribeDeployment, cancel);
-        report["Load"] = _load.Write();
+        report["Load"] = _load.ToJson();
         return report;
     }
 
@@ -179,7 +179,7 @@ internal sealed class ConsoleCalls(
             }
 
             var isCall = call.Kind == DelegatedKind.Call;
-            var needsNoEvent = isCall && (call.Api == "kms" || DelegatedCall.IsReading(call.Operation));
+            var needsNoEvent = isCall && (call.Api == "kms" || DelegatedCall.IsReadOnly(call.Operation));
             if (needsNoEvent || call.Kind is DelegatedKind.Check or DelegatedKind.Forecast)
             {
                 // A KMS call continues when the browser leaves, because the KMS would not log a cancelled call.

@@ -29,9 +29,9 @@ internal sealed class ConsoleEvent(DelegatedCall call, Caller? caller)
                 },
             ["eventSource"] = $"{call.Api}.amazonaws.com",
             ["eventName"] = call.Operation,
-            ["awsRegion"] = Cut(call.Region, MaxText),
+            ["awsRegion"] = Truncate(call.Region, MaxText),
             ["sourceIPAddress"] = call.Address,
-            ["userAgent"] = Cut(call.UserAgent ?? "", MaxMessage),
+            ["userAgent"] = Truncate(call.UserAgent ?? "", MaxMessage),
             ["requestParameters"] = ParametersOf(call.Input, call.Kind == DelegatedKind.Act ? MaxText : MaxAccepted),
             ["readOnly"] = false,
             ["eventType"] = "AwsConsoleAction",
@@ -39,7 +39,7 @@ internal sealed class ConsoleEvent(DelegatedCall call, Caller? caller)
         };
 
     /// <param name="outcome">Null if the console has not reported it.</param>
-    public void Add(OperationOutcome? outcome)
+    public void AddOutcome(OperationOutcome? outcome)
     {
         outcome ??= new OperationOutcome(call.Operation, [], OperationOutcome.Unknown, "The console did not report the outcome.");
         Json["eventName"] = outcome.Operation;
@@ -47,7 +47,7 @@ internal sealed class ConsoleEvent(DelegatedCall call, Caller? caller)
         if (outcome.Code is not null)
         {
             Json["errorCode"] = outcome.Code;
-            Json["errorMessage"] = Cut(outcome.Message, MaxText);
+            Json["errorMessage"] = Truncate(outcome.Message, MaxText);
         }
     }
 
@@ -66,20 +66,20 @@ internal sealed class ConsoleEvent(DelegatedCall call, Caller? caller)
         if (answer.Output is null)
         {
             Json["errorCode"] = answer.Code;
-            Json["errorMessage"] = Cut(answer.Message, MaxMessage);
+            Json["errorMessage"] = Truncate(answer.Message, MaxMessage);
             Json["requestParameters"] = ParametersOf(call.Input, MaxText);
         }
     }
 
     private static JsonObject ParametersOf(IEnumerable<KeyValuePair<string, JsonNode?>> members, int max) =>
-        new(members.Select(member => KeyValuePair.Create(char.ToLowerInvariant(member.Key[0]) + member.Key[1..], Cut(member.Value, max))));
+        new(members.Select(member => KeyValuePair.Create(char.ToLowerInvariant(member.Key[0]) + member.Key[1..], Truncate(member.Value, max))));
 
     // Copies a value, and shortens each text to `max` characters. A surrogate pair is never split.
-    private static JsonNode? Cut(JsonNode? value, int max) =>
+    private static JsonNode? Truncate(JsonNode? value, int max) =>
         value switch
         {
-            JsonObject members => new JsonObject(members.Select(member => KeyValuePair.Create(member.Key, Cut(member.Value, max)))),
-            JsonArray items => new JsonArray([.. items.Select(item => Cut(item, max))]),
+            JsonObject members => new JsonObject(members.Select(member => KeyValuePair.Create(member.Key, Truncate(member.Value, max)))),
+            JsonArray items => new JsonArray([.. items.Select(item => Truncate(item, max))]),
             JsonValue leaf when leaf.TryGetValue(out string? text) && text.Length > max => text[..(char.IsLowSurrogate(text[max]) ? max - 1 : max)] + "…",
             _ => value?.DeepClone(),
         };

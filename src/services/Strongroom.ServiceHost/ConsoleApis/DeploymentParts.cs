@@ -12,21 +12,21 @@ internal static class DeploymentParts
 {
     public static IEnumerable<JsonObject> Of(DeploymentStatus status) =>
         [
-            .. Servers(status),
+            .. DescribeServers(status),
             .. status.Hsms.Select(hsm =>
                 Part("hsm", hsm.Hsm, hsm is { State: HsmRunState.Active, IsServing: false } ? "Degraded" : hsm.State.ToString(), hsm.Address, hsm.Cluster)
             ),
             .. status.Elsewhere.Select(hsm => Part("hsm", hsm.Hsm, hsm.Cause.Length == 0 ? "Active" : "Down", $"{hsm.Address}, on another machine")),
-            .. status.Hsms.GroupBy(hsm => hsm.Cluster).Select(Store),
+            .. status.Hsms.GroupBy(hsm => hsm.Cluster).Select(DescribeStore),
             .. status.Etcd.Select(member => Part("member", member.Name, member.State.ToString(), member.Address)),
             .. (status.Machines?.Machines ?? []).Select(machine =>
                 Part("member", machine.Name, machine.Trouble is null ? "Healthy" : "Down", $"{machine.Address}, {machine.Trouble ?? machine.Store}")
             ),
-            .. status.Backups.Select(backups => Backups(status.Directory, backups)),
+            .. status.Backups.Select(backups => DescribeBackups(status.Directory, backups)),
         ];
 
     // Describes a cluster's backups by their worst finding, with the texts of `strongroom status`.
-    private static JsonObject Backups(string directory, BackupStatus backups)
+    private static JsonObject DescribeBackups(string directory, BackupStatus backups)
     {
         var worst = new FindingList(BackupFindings.Of(directory, [backups])).AtLeast(Severity.Note).FirstOrDefault();
         var state = worst switch
@@ -42,7 +42,7 @@ internal static class DeploymentParts
         return Members.Compact(part);
     }
 
-    private static IEnumerable<JsonObject> Servers(DeploymentStatus status)
+    private static IEnumerable<JsonObject> DescribeServers(DeploymentStatus status)
     {
         if (status.Endpoint is { } endpoint)
         {
@@ -55,7 +55,7 @@ internal static class DeploymentParts
         }
 
         // List the enrolled servers only if some are on other machines. The HSMs don't know whether these serve.
-        var enrolled = LaggingKmsServers.Enrolled(status).ToArray();
+        var enrolled = LaggingKmsServers.ListEnrolled(status).ToArray();
         var localServers = status.Kms is null ? 0 : 1;
         foreach (var server in enrolled.Length > localServers ? enrolled : [])
         {
@@ -71,7 +71,7 @@ internal static class DeploymentParts
     }
 
     // Derives the store's state from its HSMs, because an HSM serves only while it can read its store.
-    private static JsonObject Store(IGrouping<string, HsmStatus> hsms)
+    private static JsonObject DescribeStore(IGrouping<string, HsmStatus> hsms)
     {
         var members = hsms.SelectMany(hsm => hsm.Report.Module.StoreMembers).GroupBy(member => member.Address).ToArray();
         var answering = members.Count(member => member.Any(report => report.IsUp));

@@ -19,13 +19,13 @@ internal sealed class DeploymentReport(Layout layout, HealthWatch health)
         {
             ["Findings"] = DeploymentHealth.ToConsole(facts.Diagnose()),
             ["Parts"] = Members.Array(DeploymentParts.Of(status)),
-            ["Hsms"] = Members.Array(status.Hsms.Select(Write)),
+            ["Hsms"] = Members.Array(status.Hsms.Select(ToJson)),
             ["Kms"] = status.Kms is { } kms ? new JsonObject { ["IsServing"] = kms.IsServing, ["Text"] = kms.Text } : null,
-            ["Usage"] = Usage(now),
+            ["Usage"] = DescribeMonthlyUsage(now),
         };
     }
 
-    private static JsonObject Write(HsmStatus hsm) =>
+    private static JsonObject ToJson(HsmStatus hsm) =>
         new()
         {
             ["Hsm"] = hsm.Hsm,
@@ -34,7 +34,7 @@ internal sealed class DeploymentReport(Layout layout, HealthWatch health)
             ["Operations"] = hsm.Operations,
         };
 
-    private JsonArray Usage(DateTimeOffset now)
+    private JsonArray DescribeMonthlyUsage(DateTimeOffset now)
     {
         var prices = File.Exists(PriceList.FileOf(layout)) ? PriceList.Read(PriceList.FileOf(layout)) : null;
         return Members.Array(

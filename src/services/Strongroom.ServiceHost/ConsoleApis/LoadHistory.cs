@@ -22,7 +22,7 @@ internal sealed class LoadHistory(ControlPlaneClient control, CallCounters calls
     }
 
     /// <summary>Returns one item for each minute that has ended.</summary>
-    public JsonArray Write()
+    public JsonArray ToJson()
     {
         var samples = _samples;
         return Members.Array(samples.Zip(samples.Skip(1), (before, after) => new JsonObject
@@ -31,7 +31,7 @@ internal sealed class LoadHistory(ControlPlaneClient control, CallCounters calls
                     ["Calls"] = after.Latencies.Sum() - before.Latencies.Sum(),
                     ["Refusals"] = after.Refusals - before.Refusals,
                     ["Milliseconds"] = 1000 * P95([.. after.Latencies.Zip(before.Latencies, (now, earlier) => now - earlier)], Buckets.OfCalls.Seconds),
-                    ["Operations"] = after.Hsms.Sum(hsm => NewOperations(before, hsm.Key, hsm.Value)),
+                    ["Operations"] = after.Hsms.Sum(hsm => CountOperationsSince(before, hsm.Key, hsm.Value)),
                 }));
     }
 
@@ -68,7 +68,7 @@ internal sealed class LoadHistory(ControlPlaneClient control, CallCounters calls
     }
 
     // An HSM's counter restarts with the HSM. Without a valid earlier sample, count it only in its first two minutes.
-    private static double NewOperations(Sample before, string hsm, (ulong Count, ulong Uptime) now)
+    private static double CountOperationsSince(Sample before, string hsm, (ulong Count, ulong Uptime) now)
     {
         if (before.Hsms.TryGetValue(hsm, out var earlier) && earlier.Count <= now.Count)
         {

@@ -25,7 +25,7 @@ internal sealed class ClusterApi(Layout layout, ILogger log, TimeProvider time) 
     // Guards the two fields below it. The loop closes a service only when no call uses it.
     private readonly Lock _lock = new();
     private (CloudHsmService Service, Owner? Owner)? _open;
-    private int _calls;
+    private int _runningCalls;
 
     // Why the last attempt has failed. Each attempt stores a new object.
     private volatile Exception? _failure;
@@ -54,7 +54,7 @@ internal sealed class ClusterApi(Layout layout, ILogger log, TimeProvider time) 
         {
             try
             {
-                await WorkAsync(ReadOwner(), stop);
+                await ServeForOwnerAsync(ReadOwner(), stop);
             }
             catch (OperationCanceledException) when (stop.IsCancellationRequested)
             {
@@ -79,7 +79,7 @@ internal sealed class ClusterApi(Layout layout, ILogger log, TimeProvider time) 
     private Owner? ReadOwner() => _files.Read() is { } endpoint ? new(_files.Identities.Read().Record.Accounts[0], endpoint.Region) : null;
 
     // Runs the API until its owner changes, then waits for running calls. The owner is null without an endpoint.
-    private async Task WorkAsync(Owner? owner, CancellationToken stop)
+    private async Task ServeForOwnerAsync(Owner? owner, CancellationToken stop)
     {
         using var service = owner is null
             ? CloudHsmService.OpenUnserved(layout, time, log)
@@ -88,7 +88,7 @@ internal sealed class ClusterApi(Layout layout, ILogger log, TimeProvider time) 
         var working = service.RunAsync(leaving.Token);
         try
         {
-            Publish((service, owner));
+            SetOpenService((service, owner));
             while (!EndpointService.HasChanged(() => owner is null ? _files.Exist : ReadOwner() != owner))
             {
                 await _reloaded.WaitAsync(Interval, stop);
@@ -96,18 +96,18 @@ internal sealed class ClusterApi(Layout layout, ILogger log, TimeProvider time) 
         }
         finally
         {
-            Publish(open: null);
+            SetOpenService(open: null);
             await leaving.CancelAsync();
             await working;
             var poll = new PollTimer(TimeSpan.MaxValue);
-            while (Volatile.Read(ref _calls) > 0)
+            while (Volatile.Read(ref _runningCalls) > 0)
             {
                 await poll.PauseAsync(CancellationToken.None);
             }
         }
     }
 
-    private void Publish((CloudHsmService, Owner?)? open)
+    private void SetOpenService((CloudHsmService, Owner?)? open)
     {
         lock (_lock)
         {
@@ -146,7 +146,7 @@ internal sealed class ClusterApi(Layout layout, ILogger log, TimeProvider time) 
             service = _open is { Owner: not null } open
                 ? open.Service
                 : throw new AwsException(AwsException.Unavailable, "The CloudHSM API is starting. Try again.");
-            _calls++;
+            _runningCalls++;
         }
 
         try
@@ -157,7 +157,7 @@ internal sealed class ClusterApi(Layout layout, ILogger log, TimeProvider time) 
         {
             lock (_lock)
             {
-                _calls--;
+                _runningCalls--;
             }
         }
     }

@@ -13,7 +13,7 @@ internal sealed class ConsoleLimit(TimeProvider time)
     public IEnumerable<LimitUse> Read() => _newest is { } report && time.GetElapsedTime(report.At) < ValidFor ? [report.Use] : [];
 
     // The name goes into the metrics, so it is not taken from the request.
-    public void Note(LimitUse use) => _newest = new(use with { Name = "console-connections" }, time.GetTimestamp());
+    public void Update(LimitUse use) => _newest = new(use with { Name = "console-connections" }, time.GetTimestamp());
 
     private sealed record Report(LimitUse Use, long At);
 }

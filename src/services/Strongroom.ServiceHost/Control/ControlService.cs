@@ -85,7 +85,7 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
                 ("the CloudHSM API", _api.RunAsync),
                 ("sharing files", cancel => Background.RepeatAfterPauseAsync(Interval, TimeProvider.System, step => Task.Run(ShareFiles, step), cancel)),
                 ("taking back files", cancel =>
-                    Background.RepeatAfterPauseAsync(60 * Interval, TimeProvider.System, step => Task.Run(() => Shared?.EndLoans(), step), cancel)
+                    Background.RepeatAfterPauseAsync(60 * Interval, TimeProvider.System, step => Task.Run(() => Shared?.DeleteUnusedCopies(), step), cancel)
                 ),
                 ("following the records", new RecordFollower(layout, time, _log).RunAsync),
                 ("sharing settings", new SettingFollower(layout, askServers, _log).RunAsync),
@@ -105,7 +105,7 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
         }
         finally
         {
-            _trail.End();
+            _trail.MarkEnded();
             await ended.CancelAsync();
             await Task.WhenAll(working, answering, gating);
         }
@@ -136,14 +136,14 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
         answers.Add(ControlRequests.DescribeState, _ =>
             new(
                 [.. _health.ListOutages().Select(outage => outage.Kind.Code)],
-                [.. _health.OfPeers.Select(ReportedFinding.Of), .. _trail.Failures],
+                [.. _health.PeerFindings.Select(ReportedFinding.Of), .. _trail.Failures],
                 _loops.Trouble,
                 [.. _console.Read(), .. machines.Limits]
             )
         );
         answers.Add(ControlRequests.NoteConsoleLimit, use =>
         {
-            _console.Note(use);
+            _console.Update(use);
             return true;
         });
         answers.Add(ControlRequests.DescribeMachine, _ => new(_trail.Machine, DeploymentFile.Read(layout).Hsms.FirstOrDefault()?.Address));
@@ -159,7 +159,7 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
             var speed = _health.Speed.ReadMetricsAsync(cancel);
             return [.. DeploymentHealth.ToMetrics(await _health.ReadRecentAsync(cancel), _trail.Machine), .. await speed];
         });
-        answers.Add(ControlRequests.ReadBackupMetrics, _ => [.. MetricsServer.Backups(BackupCheck.Run(layout, time.GetUtcNow()))]);
+        answers.Add(ControlRequests.ReadBackupMetrics, _ => [.. MetricsServer.ToBackupMetrics(BackupCheck.Run(layout, time.GetUtcNow()))]);
         answers.Add(ControlRequests.ReadCertificateMetrics, (_, cancel) => MetricsServer.ReadCertificatesAsync(new(layout, console.Certificates), cancel));
         answers.Add(ControlRequests.ListBackupRegions, _ =>
             Directory.Exists(layout.Regions) ? [.. Directory.GetDirectories(layout.Regions).Select(folder => Path.GetFileName(folder))] : []
@@ -170,7 +170,7 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
 
     private void ShareFiles()
     {
-        Shared?.Follow();
+        Shared?.ShareNewFolders();
         new LentFiles(layout).Refresh();
     }
 }

@@ -29,7 +29,7 @@ internal sealed class RecordFollower(Layout layout, TimeProvider time, ILogger l
         {
             if (!ReferenceEquals(_records.Local, _followed))
             {
-                _followed = Follow();
+                _followed = UpdateFilesAndVersion();
             }
         }
         catch (Exception failed) when (failed is IdentityException or RefusalException or IOException or UnauthorizedAccessException or CryptographicException)
@@ -39,7 +39,7 @@ internal sealed class RecordFollower(Layout layout, TimeProvider time, ILogger l
         }
     }
 
-    private LocalRecords Follow()
+    private LocalRecords UpdateFilesAndVersion()
     {
         var local = _records.Local;
         if (local.Version == 0 && local.Committed.Folders.Any())
@@ -47,7 +47,7 @@ internal sealed class RecordFollower(Layout layout, TimeProvider time, ILogger l
             local = _records.Update(unchanged => unchanged); // Converts the files of an earlier release.
         }
 
-        new EndpointSetup(layout, time).Follow();
+        new EndpointSetup(layout, time).SyncWithRecords();
         var kms = new KmsFiles(layout).Read();
         _earlier.RetireIfImported(local, hasKms: kms is not null);
         if (kms is not null && local is { Revision: > 0, Home: RecordHome.SharedKms, IsWithdrawn: false })

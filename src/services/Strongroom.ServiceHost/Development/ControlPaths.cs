@@ -18,7 +18,8 @@ internal sealed class ControlPaths(DevelopmentRun run, Func<Task> reset)
 
     private const string Paths = "GET health, POST state/reset, POST clock?days=N, POST users/NAME, GET hsm/ca.crt, GET hsm/config.json?ca=FILE";
 
-    public static bool IsMeant(HttpRequest request) => request.Path.Value?.Split('/') is [_, "_strongroom" or "_localstack" or "_floci" or "moto-api", ..];
+    public static bool IsControlPath(HttpRequest request) =>
+        request.Path.Value?.Split('/') is [_, "_strongroom" or "_localstack" or "_floci" or "moto-api", ..];
 
     public async Task AnswerAsync(HttpContext http)
     {
@@ -39,7 +40,7 @@ internal sealed class ControlPaths(DevelopmentRun run, Func<Task> reset)
         {
             // Any web page can send a form to localhost.
             _ when request.Headers.Origin.Count > 0 => RefuseAsync(http, StatusCodes.Status403Forbidden, "Web pages may not use these paths."),
-            ("GET" or "HEAD", ["health"]) => HealthAsync(http),
+            ("GET" or "HEAD", ["health"]) => WriteHealthAsync(http),
             ("GET" or "HEAD", ["init", "ready"]) => WriteInitAsync(http, completed: true),
             ("GET" or "HEAD", ["init"]) => WriteInitAsync(http, JsonNode.Parse(InitStages)),
             ("POST", ["state", "reset"] or ["reset"]) => reset(),
@@ -67,20 +68,20 @@ internal sealed class ControlPaths(DevelopmentRun run, Func<Task> reset)
 
     private static Task WriteAsync(HttpContext http, JsonObject answer, int status = StatusCodes.Status200OK, bool isSpaced = false)
     {
-        var body = isSpaced ? Encoding.UTF8.GetBytes(Spaced(answer)) : JsonText.Bytes(answer);
+        var body = isSpaced ? Encoding.UTF8.GetBytes(ToSpacedJson(answer)) : JsonText.Bytes(answer);
         http.Response.StatusCode = status;
         return http.Response.WriteBodyAsync("application/json", body, http.RequestAborted).AsTask();
     }
 
     // Scripts search LocalStack's answers as text, so the spaces must be those of Python's json.dumps.
-    private static string Spaced(JsonNode node) =>
+    private static string ToSpacedJson(JsonNode node) =>
         node is JsonObject members
-            ? "{" + string.Join(", ", members.Select(member => $"\"{member.Key}\": {Spaced(member.Value!)}")) + "}"
+            ? "{" + string.Join(", ", members.Select(member => $"\"{member.Key}\": {ToSpacedJson(member.Value!)}")) + "}"
             : node.ToJsonString();
 
-    private async Task HealthAsync(HttpContext http)
+    private async Task WriteHealthAsync(HttpContext http)
     {
-        var trouble = await WatchedServer.Check(run.Kms.FindTroubleAsync, TimeProvider.System).AskAsync();
+        var trouble = await WatchedServer.CacheHealthCheck(run.Kms.FindTroubleAsync, TimeProvider.System).GetResultAsync();
         var state = trouble is null ? "running" : "error";
         var health = new JsonObject
         {
@@ -140,18 +141,18 @@ internal sealed class ControlPaths(DevelopmentRun run, Func<Task> reset)
                     record = record.WithUser(account, name, now);
                 }
 
-                if (record.Find(account, name) is { Keys: [] } keyless)
+                if (record.FindUser(account, name) is { Keys: [] } keyless)
                 {
-                    record = record.WithKey(keyless, UniqueId.AccessKey(now));
+                    record = record.WithKey(keyless, UniqueId.NewAccessKey(now));
                 }
 
                 // Remove the user, which also takes it out of its groups. Then add it again without policies.
-                var old = record.Find(account, name);
+                var old = record.FindUser(account, name);
                 record = record.WithoutUser(old);
                 record = record with { Users = [.. record.Users, old with { Policies = [], Attached = null }] };
-                return policy.Length == 0 ? record : record.WithPolicy(record.Find(account, name), new UserPolicy("test", policy));
+                return policy.Length == 0 ? record : record.WithPolicy(record.FindUser(account, name), new UserPolicy("test", policy));
             })
-            .Find(account, name);
+            .FindUser(account, name);
 
         var answer = new JsonObject
         {

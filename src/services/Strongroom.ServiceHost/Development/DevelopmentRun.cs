@@ -23,7 +23,7 @@ namespace Strongroom.ServiceHost.Development;
 /// <summary>The supervisor and the servers of development mode, for the life of one cluster.</summary>
 internal sealed class DevelopmentRun : IAsyncDisposable
 {
-    private static readonly TimeSpan ServesWithin = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
 
     // The boot clock must stay within the range of dates.
     private static readonly TimeSpan MaxSkipped = TimeSpan.FromDays(365_000);
@@ -72,7 +72,7 @@ internal sealed class DevelopmentRun : IAsyncDisposable
         var cluster = await new DevelopmentSetup(Layout, endpoint, TimeProvider.System).RunAsync(cancel);
 
         _servers = Task.Run(RunServersAsync, CancellationToken.None);
-        for (var poll = new PollTimer(ServesWithin); _handler is null || !Kms.Status.IsServing; await poll.PauseAsync(cancel))
+        for (var poll = new PollTimer(StartTimeout); _handler is null || !Kms.Status.IsServing; await poll.PauseAsync(cancel))
         {
             if (poll.IsOver || _servers.IsCompleted)
             {
@@ -104,7 +104,7 @@ internal sealed class DevelopmentRun : IAsyncDisposable
     }
 
     /// <summary>Called by the endpoint each time that it starts.</summary>
-    public ApiHandler Serve(Func<UnknownCallers, ApiHandler> create) => _handler = create(UnknownCallers);
+    public ApiHandler CreateHandler(Func<UnknownCallers, ApiHandler> create) => _handler = create(UnknownCallers);
 
     public Task AnswerAsync(HttpContext http)
     {

@@ -109,7 +109,7 @@ public sealed class DevelopmentServer(DevelopmentFolder folder, Seed? seed)
         var current = _period;
         var run = await current.Started.Task.WaitAsync(http.RequestAborted);
         http.Response.Headers["x-strongroom-mode"] = "development";
-        await (ControlPaths.IsMeant(http.Request) ? new ControlPaths(run, ResetAsync).AnswerAsync(http) : run.AnswerAsync(http));
+        await (ControlPaths.IsControlPath(http.Request) ? new ControlPaths(run, ResetAsync).AnswerAsync(http) : run.AnswerAsync(http));
 
         // Requests that arrive together share one reset.
         async Task ResetAsync()

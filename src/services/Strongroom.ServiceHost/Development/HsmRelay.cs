@@ -20,7 +20,7 @@ internal static class HsmRelay
     }
 
     /// <summary>Returns when one side has closed the connection.</summary>
-    public static async Task PassAsync(Layout layout, ConnectionContext connection)
+    public static async Task RelayAsync(Layout layout, ConnectionContext connection)
     {
         var input = connection.Transport.Input;
         var output = connection.Transport.Output;

@@ -15,7 +15,7 @@ namespace Strongroom.ServiceHost.Development;
 internal sealed class QuickReset(Layout layout, DeployedCluster cluster, KmsServer kms, string pin) : IAsyncDisposable
 {
     private readonly DeploymentRecords _records = new EndpointFiles(layout).Records;
-    private readonly IdentityRecord _first = new EndpointFiles(layout).Identities.Read().Record;
+    private readonly IdentityRecord _initialIdentities = new EndpointFiles(layout).Identities.Read().Record;
     private HsmClient? _hsm;
 
     /// <returns>False if the deployment has changes that this class can't undo. Then it must be created again.</returns>
@@ -51,10 +51,10 @@ internal sealed class QuickReset(Layout layout, DeployedCluster cluster, KmsServ
     {
         var version = _records.Local.Version;
         var current = _records.Read();
-        var writes = current.WritesTo(current.WithIdentities(_first));
+        var writes = current.WritesTo(current.WithIdentities(_initialIdentities));
         if (writes is not [] && (await _records.Keeper!.CommitAsync(version, writes, cancel)).Outcome != CommitOutcome.Committed)
         {
-            _records.Change(all => all.WithIdentities(_first));
+            _records.Change(all => all.WithIdentities(_initialIdentities));
         }
     }
 }

@@ -40,7 +40,7 @@ internal sealed class SharedPort(Layout layout, Func<Task> started, ILogger log)
             await started();
             if (hello.AsSpan().IndexOf(HsmProtocol) >= 0)
             {
-                await HsmRelay.PassAsync(layout, connection);
+                await HsmRelay.RelayAsync(layout, connection);
                 return;
             }
 

@@ -28,7 +28,7 @@ internal sealed class ServersMachine(ControlPlaneClient control, string server) 
 
     public RecordSet KeepSecrets(RecordSet stored, RecordSet copy)
     {
-        if (stored.Shares(VaultSecret.Kind, copy))
+        if (stored.HasSameRecords(VaultSecret.Kind, copy))
         {
             return stored;
         }

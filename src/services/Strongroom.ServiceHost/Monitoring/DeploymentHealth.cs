@@ -22,7 +22,7 @@ public static class DeploymentHealth
     public static Counter[] ToMetrics(FindingList findings, string own) =>
         [
             .. from finding in findings.AtLeast(Severity.Note)
-            let machine = finding.Kind.IsShared ? "" : MetricsServer.Label(finding.Machine ?? own)
+            let machine = finding.Kind.IsShared ? "" : MetricsServer.ToLabelValue(finding.Machine ?? own)
             group finding by $"code=\"{finding.Kind.Code}\",severity=\"{finding.Kind.SeverityName}\",of=\"{machine}\",alert=\"{finding.Kind.Alert}\"" into byLabels
             select new Counter($"{Metric}{{{byLabels.Key}}}", (ulong)byLabels.Count(), IsGauge: true),
         ];

@@ -41,7 +41,7 @@ internal sealed class MetricsServer(
     );
 
     // Only Prometheus and load balancers connect here.
-    private readonly ListenerLoad _load = calls.Watch(new("metrics", 4096));
+    private readonly ListenerLoad _load = calls.AddListener(new("metrics", 4096));
 
     /// <summary>Serves until it is cancelled. Its own failures do not end it.</summary>
     public Task RunAsync(CancellationToken stop) => LastingServer.RunAsync("metrics of the servers", ServeAsync, loggers.CreateLogger("metrics"), stop);
@@ -72,12 +72,12 @@ internal sealed class MetricsServer(
         }
         else if (path == "/metrics")
         {
-            var text = Encoding.UTF8.GetBytes(await ReadAsync());
+            var text = Encoding.UTF8.GetBytes(await RenderMetricsAsync());
             await http.Response.WriteBodyAsync("text/plain; version=0.0.4; charset=utf-8", text, http.RequestAborted);
         }
         else if (path.StartsWith(HealthPrefix, StringComparison.Ordinal) && health.Checks.TryGetValue(path[HealthPrefix.Length..], out var check))
         {
-            await WatchedServer.WriteHealthAsync(http, await check.AskAsync());
+            await WatchedServer.WriteHealthAsync(http, await check.GetResultAsync());
         }
         else
         {
@@ -105,14 +105,14 @@ internal sealed class MetricsServer(
             .. from cert in await table.ReadAsync([], cancel)
             let isKmipClient = cert.Kind == CertificateKind.KmipClient || cert.Kind == CertificateKind.OldKmipClient
             let owner = isKmipClient ? "kmip" : cert.Of // KMIP clients are often named after users.
-            group cert.Expires?.ToUnixTimeSeconds() ?? 0 by (cert.Kind.Name, Of: Label(owner)) into expiries
+            group cert.Expires?.ToUnixTimeSeconds() ?? 0 by (cert.Kind.Name, Of: ToLabelValue(owner)) into expiries
             let labels = $"certificate=\"{expiries.Key.Name}\",of=\"{expiries.Key.Of}\""
             select new Counter($"{CertificateMetric}{{{labels}}}", (ulong)Math.Max(0, expiries.Min()), IsGauge: true),
         ];
 
-    internal static string Label(string text) => text.Replace('"', '_').Replace('\\', '_').Replace('\n', '_');
+    internal static string ToLabelValue(string text) => text.Replace('"', '_').Replace('\\', '_').Replace('\n', '_');
 
-    internal static IEnumerable<Counter> Backups(BackupStatus[] clusters) =>
+    internal static IEnumerable<Counter> ToBackupMetrics(BackupStatus[] clusters) =>
         [
             .. clusters.Select(item => new Counter($"strongroom_backup_failing{{cluster=\"{item.Cluster}\"}}", item.IsFailing ? 1UL : 0UL, IsGauge: true)),
             .. clusters.Select(status => new Counter(
@@ -122,11 +122,11 @@ internal sealed class MetricsServer(
             )),
         ];
 
-    private async Task<string> ReadAsync()
+    private async Task<string> RenderMetricsAsync()
     {
         var findings = control.AskAsync(ControlRequests.ReadFindingMetrics, CancellationToken.None);
-        var servers = await Task.WhenAll(health.Checks.Select(async check => (Name: check.Key, Trouble: await check.Value.AskAsync())));
-        var failingStores = await health.FailingStores.AskAsync();
+        var servers = await Task.WhenAll(health.Checks.Select(async check => (Name: check.Key, Trouble: await check.Value.GetResultAsync())));
+        var failingStores = await health.FailingStores.GetResultAsync();
         Counter[] stores = failingStores is { } failing ? [new("strongroom_key_stores_failing", (ulong)failing, IsGauge: true)] : [];
         return MetricsText.Render(
             [
@@ -137,7 +137,7 @@ internal sealed class MetricsServer(
                     .Select(server => new Counter($"strongroom_server_up{{server=\"{server.Name}\"}}", server.Trouble is null ? 1UL : 0UL, IsGauge: true)),
                 .. stores,
                 .. await control.AskAsync(ControlRequests.ReadBackupMetrics, CancellationToken.None),
-                .. await _certificates.AskAsync(),
+                .. await _certificates.GetResultAsync(),
                 .. await findings,
                 .. calls.Read(),
                 .. calls.Listeners.SelectMany(listener => listener.Read()),

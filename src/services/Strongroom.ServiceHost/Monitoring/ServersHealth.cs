@@ -25,7 +25,7 @@ internal sealed class ServersHealth(
 )
 {
     // Commands wait 3.5 seconds for a report.
-    private static readonly TimeSpan Within = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ReportTimeout = TimeSpan.FromSeconds(2);
 
     // Checking an external key store sends it a request over the network, which its owner sees in a log. So this is done rarely.
     private static readonly TimeSpan StoresEvery = TimeSpan.FromMinutes(1);
@@ -34,10 +34,10 @@ internal sealed class ServersHealth(
     public FrozenDictionary<string, CachedCheck<Trouble?>> Checks { get; } =
         new Dictionary<string, CachedCheck<Trouble?>>
         {
-            ["kms"] = Check(Calls.Aws, async cancel => await kms.FindTroubleAsync(cancel) ?? TroubleOf(endpoint.Report), findOutage, time),
-            ["xks"] = Check(Calls.Xks, xks.FindTroubleAsync, findOutage, time),
-            ["vault"] = Check(Calls.Vault, vault.FindTroubleAsync, findOutage, time),
-            ["kmip"] = Check(Calls.Kmip, kmip.FindTroubleAsync, findOutage, time),
+            ["kms"] = CreateCheck(Calls.Aws, async cancel => await kms.FindTroubleAsync(cancel) ?? TroubleOf(endpoint.Report), findOutage, time),
+            ["xks"] = CreateCheck(Calls.Xks, xks.FindTroubleAsync, findOutage, time),
+            ["vault"] = CreateCheck(Calls.Vault, vault.FindTroubleAsync, findOutage, time),
+            ["kmip"] = CreateCheck(Calls.Kmip, kmip.FindTroubleAsync, findOutage, time),
         }.ToFrozenDictionary();
 
     /// <summary>The number of custom key stores that can't be used. Null if it is not known now.</summary>
@@ -46,7 +46,7 @@ internal sealed class ServersHealth(
     /// <summary>Returns the state of the deployment's servers, and the custom key stores that can't be used.</summary>
     public async Task<IEnumerable<ChildReport>> ReportAsync(CancellationToken cancel)
     {
-        using var deadline = new AnswerDeadline(Within, cancel);
+        using var deadline = new AnswerDeadline(ReportTimeout, cancel);
         var ofKms = kms.FindTroubleAsync(deadline.Token);
         var ofXks = xks.FindTroubleAsync(deadline.Token);
         var ofVault = vault.FindTroubleAsync(deadline.Token);
@@ -65,25 +65,25 @@ internal sealed class ServersHealth(
             .. Report("Vault's clients", vault.State.Now, await ofVault, () => vault.FindTroubleOfSecrets() ?? kms.FindTroubleOfSecrets(vault.Users)),
             .. Report(ChildReport.KmipName, kmip.State.Now, await ofKmip, () => kms.FindTroubleOfClients(kmip.Users))
                 .Select(report => report with { Address = kmip.Listens?.ToString() }),
-            .. Failing("import", FindingKind.BackgroundWorkFailing, kms.TroubleOfImport),
-            .. Failing("background work", FindingKind.BackgroundWorkFailing, controlState.Trouble ?? kms.TroubleOfLoops),
-            .. (await ofStores).SelectMany(failure => Failing($"custom key store {failure.Store}", FindingKind.KeyStoreFailing, failure.Cause)),
+            .. ReportIfFailing("import", FindingKind.BackgroundWorkFailing, kms.TroubleOfImport),
+            .. ReportIfFailing("background work", FindingKind.BackgroundWorkFailing, controlState.Trouble ?? kms.TroubleOfLoops),
+            .. (await ofStores).SelectMany(failure => ReportIfFailing($"custom key store {failure.Store}", FindingKind.KeyStoreFailing, failure.Cause)),
         ];
     }
 
     public static ChildReport Report(string name, (bool IsServing, string Text) state) =>
         new(name, state.IsServing ? ChildState.Running : ChildState.Waiting, Pid: 0, Starts: 1, state.Text);
 
-    private static CachedCheck<Trouble?> Check(
+    private static CachedCheck<Trouble?> CreateCheck(
         Calls calls,
         Func<CancellationToken, Task<Trouble?>> find,
         Func<Calls, Trouble?> findOutage,
         TimeProvider time
-    ) => WatchedServer.Check(async cancel => await find(cancel) ?? findOutage(calls), time);
+    ) => WatchedServer.CacheHealthCheck(async cancel => await find(cancel) ?? findOutage(calls), time);
 
     private static Trouble? TroubleOf(ChildReport? endpoint) => endpoint is { State: ChildState.Running } ? null : new(FindingKind.EndpointFailing.Clause);
 
-    private static ChildReport[] Failing(string name, FindingKind kind, string? cause) =>
+    private static ChildReport[] ReportIfFailing(string name, FindingKind kind, string? cause) =>
         cause is null ? [] : [Report(name, (false, cause)) with { Code = kind.Code }];
 
     // Reports an optional server: nothing if it has no state, else its first problem, else that it serves.
@@ -104,7 +104,7 @@ internal sealed class ServersHealth(
             return [Report(name, (false, trouble.Text))];
         }
 
-        return findTroubleOfKeys() is { } keyTrouble ? Failing(name, FindingKind.DatabaseKeyUnusable, keyTrouble.Text) : [Report(name, status)];
+        return findTroubleOfKeys() is { } keyTrouble ? ReportIfFailing(name, FindingKind.DatabaseKeyUnusable, keyTrouble.Text) : [Report(name, status)];
     }
 
     private ChildReport ReportKms(Trouble? trouble)

@@ -10,7 +10,7 @@ internal static class ActivityPage
     private const string Section = "Activity";
 
     // The operation of an export's row that describes a gap.
-    private const string Missing = "MissingEvents";
+    private const string GapOperation = "MissingEvents";
     private const int PageSize = 50;
     private const int RecentChanges = 6;
     private const int MaxNewerPages = 100;
@@ -37,7 +37,7 @@ internal static class ActivityPage
 
     public static async Task<Reply> ShowAsync(Visit visit)
     {
-        var timeline = await OpenAsync(visit);
+        var timeline = await OpenTimelineAsync(visit);
         var (events, hasMore) = await timeline.ReadAsync(PageSize, withAuditLogs: true);
         var filter = Form.Filter(
             "activity",
@@ -65,7 +65,7 @@ internal static class ActivityPage
                     )
                 ),
                 Join(timeline.Gaps.Select(gap => Refusal(gap, "warn"))),
-                await EventTable.OfAsync(visit, events),
+                await EventTable.ShowAsync(visit, events),
                 PagerOf(visit, events.Length, hasMore ? events[^1].Time : null),
                 When(timeline.HasOtherMachines, Hint("The last minute of calls to other machines may be missing.")),
                 Hint(
@@ -75,7 +75,7 @@ internal static class ActivityPage
             Export("CSV", format: null),
             Export("JSON", "json")
         );
-        return new Page(Section, Section, Join(Verification(timeline.Verification), list))
+        return new Page(Section, Section, Join(ShowVerification(timeline.Verification), list))
         {
             Actions = [Form.Button("Verify the trail", "activity/verify")],
             Commands = ["strongroom trail list", "strongroom trail verify", "cloudhsm-cli audit list --last", "cloudhsm-cli audit verify"],
@@ -97,14 +97,14 @@ internal static class ActivityPage
     }
 
     /// <summary>The newest uses and changes of a KMS key.</summary>
-    public static Task<Html> OfKeyAsync(Visit visit, string key) => NewestAsync(visit, "Uses and changes", key, "uses", PageSize);
+    public static Task<Html> ShowForKeyAsync(Visit visit, string key) => ShowNewestAsync(visit, "Uses and changes", key, "uses", PageSize);
 
     // The search text ":key/" matches the ARN of every KMS key.
-    public static Task<Html> RecentChangesAsync(Visit visit) => NewestAsync(visit, "Recent changes of keys", ":key/", "changes", RecentChanges);
+    public static Task<Html> RecentChangesAsync(Visit visit) => ShowNewestAsync(visit, "Recent changes of keys", ":key/", "changes", RecentChanges);
 
     public static async Task<Reply> ExportAsync(Visit visit)
     {
-        var timeline = await OpenAsync(visit);
+        var timeline = await OpenTimelineAsync(visit);
         var isJson = visit["format"] == "json";
         HashSet<string> reportedGaps = [];
         var (firstPage, hasMore) = await ReadPageAsync(isFirst: true);
@@ -147,9 +147,9 @@ internal static class ActivityPage
             return (Csv.Rows(newGaps.Select(RowOfGap).Concat(events.Select(RowOf))), hasOlder);
         }
 
-        static JsonNode JsonOfGap(string gap) => new JsonObject { ["eventName"] = Missing, ["errorMessage"] = gap };
+        static JsonNode JsonOfGap(string gap) => new JsonObject { ["eventName"] = GapOperation, ["errorMessage"] = gap };
 
-        static string[] RowOfGap(string gap) => ["", "", "", Missing, "", gap, "", "", "", ""];
+        static string[] RowOfGap(string gap) => ["", "", "", GapOperation, "", gap, "", "", "", ""];
 
         static string[] RowOf(TimelineEvent entry) =>
             [
@@ -172,19 +172,19 @@ internal static class ActivityPage
         return new Done("activity");
     }
 
-    private static async Task<Html> NewestAsync(Visit visit, string title, string key, string show, int count)
+    private static async Task<Html> ShowNewestAsync(Visit visit, string title, string key, string show, int count)
     {
         var timeline = new Timeline(visit, key, show) { RecentChanges = show == "changes" ? count : null };
         var (events, _) = await timeline.ReadAsync(count, withAuditLogs: false);
         var gaps = Join(timeline.Gaps.Select(gap => Refusal(gap, "quiet")));
         var hasOnlyGaps = events is [] && timeline.Gaps is not [];
-        var table = hasOnlyGaps ? null : await EventTable.OfAsync(visit, events);
+        var table = hasOnlyGaps ? null : await EventTable.ShowAsync(visit, events);
         var search = LinkButton(To("activity", ("key", key), ("show", show)), "Search all activity");
         return Card(title, Join(gaps, table), search);
     }
 
     // The log names keys by their ids, and the table shows them by their aliases. So the text is looked up as an alias, in each region.
-    private static async Task<Timeline> OpenAsync(Visit visit)
+    private static async Task<Timeline> OpenTimelineAsync(Visit visit)
     {
         var text = visit["key"];
         var keys = new List<string>();
@@ -253,7 +253,7 @@ internal static class ActivityPage
             LinkButton(Address(visit, "activity", ("before", before), ("newer", string.Join(',', pages))), text);
     }
 
-    private static Html Verification(JsonNode? last)
+    private static Html ShowVerification(JsonNode? last)
     {
         var time = Time(last.Moment("Time"));
         var count = Count(last.Number("Events"));

@@ -6,7 +6,7 @@ namespace Strongroom.WebConsole.Activity;
 internal static class CallGaps
 {
     /// <summary>Returns the texts of the gaps that can hide an accepted change after a time.</summary>
-    public static IEnumerable<string> OfChanges(JsonNode? found, DateTimeOffset since) =>
+    public static IEnumerable<string> ListHidingChanges(JsonNode? found, DateTimeOffset since) =>
         from gap in found.Items("Uncovered")
         let until = gap.Text("until")
         where gap.Text("cause") != "uses-deleted" && (until.Length == 0 || DateTimeOffset.Parse(until, CultureInfo.InvariantCulture) >= since)

@@ -8,15 +8,15 @@ internal static class EventTable
 
     private static readonly string[] Headings = ["Time", "User", "Operation", "Target", "Address", "Result"];
 
-    public static async Task<Html> OfAsync(Visit visit, TimelineEvent[] events)
+    public static async Task<Html> ShowAsync(Visit visit, TimelineEvent[] events)
     {
-        var aliases = await AliasesAsync(visit, events);
+        var aliases = await FindAliasesAsync(visit, events);
         Dictionary<TimelineEvent, Html> differences = [];
-        foreach (var change in events.Where(PolicyDifference.IsChange))
+        foreach (var change in events.Where(PolicyDifference.IsPolicyChange))
         {
             differences[change] =
                 differences.Count < MaxCompared
-                    ? await PolicyDifference.OfAsync(visit, change)
+                    ? await PolicyDifference.ShowAsync(visit, change)
                     : H($"<p>{Link(To("activity", ("request", change.Request)), "Show the changed lines")}</p>");
         }
 
@@ -31,7 +31,7 @@ internal static class EventTable
     private static string? RegionOfKey(string target) => target.Split(':') is ["arn", _, "kms", var region, _, ['k', 'e', 'y', '/', ..]] ? region : null;
 
     // Maps key ARNs to aliases. The KMS logs each ListAliases, so one call for a whole region is tried first.
-    private static async Task<Dictionary<string, string>> AliasesAsync(Visit visit, TimelineEvent[] events)
+    private static async Task<Dictionary<string, string>> FindAliasesAsync(Visit visit, TimelineEvent[] events)
     {
         Dictionary<string, string> aliases = [];
         var accountPart = $":{visit.Session.Person.Account}:";

@@ -7,12 +7,12 @@ internal static class PolicyDifference
 {
     private const string MaxEarlierEvents = "200";
 
-    public static bool IsChange(TimelineEvent entry) =>
+    public static bool IsPolicyChange(TimelineEvent entry) =>
         entry is { IsOfCluster: false, Error: "" }
         && (entry.Action == "PutKeyPolicy" || (entry.Action == "ReplaceKeyPolicy" && entry.Logged["responseElements"].Flag("isReplaced")));
 
-    /// <param name="change">An event for which <see cref="IsChange"/> is true.</param>
-    public static async Task<Html> OfAsync(Visit visit, TimelineEvent change)
+    /// <param name="change">An event for which <see cref="IsPolicyChange"/> is true.</param>
+    public static async Task<Html> ShowAsync(Visit visit, TimelineEvent change)
     {
         var policy = PolicyOf(change);
         var search = new JsonObject
@@ -25,7 +25,7 @@ internal static class PolicyDifference
         };
         var found = await visit.TryAsync("cloudtrail", "LookupEvents", search);
         var previous = found.Items("Events").Select(TimelineEvent.OfCall).Where(entry => KeyOf(entry) == change.Target).MaxBy(entry => entry.Time);
-        if (previous is null || (previous.Action == "ReplaceKeyPolicy" && !IsChange(previous)))
+        if (previous is null || (previous.Action == "ReplaceKeyPolicy" && !IsPolicyChange(previous)))
         {
             return Join(Hint("The previous policy was not found in the trail. This is the new policy:"), Code(policy));
         }
@@ -33,7 +33,7 @@ internal static class PolicyDifference
         var author = previous.Caller.NameFor(visit.Session.Person.Account);
         var warning = Notice("warn", "A part of the log can't be read, so another change may have come in between.");
         return Join(
-            When(CallGaps.OfChanges(found, previous.Time).Any(), warning),
+            When(CallGaps.ListHidingChanges(found, previous.Time).Any(), warning),
             Hint($"Compared with the policy that {author} set with {previous.Action} on {Time(previous.Time, "seconds")}:"),
             TextDiff.Of(PolicyOf(previous), policy)
         );
@@ -53,7 +53,7 @@ internal static class PolicyDifference
     // Returns the policy that an event has set, or else the default policy. Indented, so that layout doesn't differ.
     private static string PolicyOf(TimelineEvent entry)
     {
-        var defaultPolicy = KeyOf(entry)?.Split(':') is ["arn", _, _, var region, var account, _] ? DefaultKeyPolicy.Of(account, region) : "";
+        var defaultPolicy = KeyOf(entry)?.Split(':') is ["arn", _, _, var region, var account, _] ? DefaultKeyPolicy.Create(account, region) : "";
         return (entry.Logged["requestParameters"].Text("policy").OrNull() ?? defaultPolicy).IndentedPolicy();
     }
 }

@@ -14,7 +14,7 @@ namespace Strongroom.WebConsole.Activity;
 internal sealed class Timeline(Visit visit, string key, string show)
 {
     // Logs are only nearly in the order of time, and a page must not end between events of the same millisecond. So more events are read than shown.
-    private const int Extra = 200;
+    private const int MinExtraEvents = 200;
 
     private const int MaxHours = 100_000;
 
@@ -38,9 +38,9 @@ internal sealed class Timeline(Visit visit, string key, string show)
         AuditOperation.UseKeyToken,
     ];
 
-    private readonly DateTimeOffset? _from = Moment(visit["from"])
+    private readonly DateTimeOffset? _from = ParseTime(visit["from"])
         ?? (visit.IsSet("hours") ? visit.Site.Time.GetUtcNow().AddHours(-Math.Min(visit.Number("hours"), MaxHours)) : null);
-    private DateTimeOffset? _until = Moment(visit["before"]) ?? Moment(visit["until"], isEnd: true);
+    private DateTimeOffset? _until = ParseTime(visit["before"]) ?? ParseTime(visit["until"], isEnd: true);
 
     // Taken once, so that a logout during an export makes it fail instead of leaving events out.
     private readonly KeyValuePair<string, ClusterLogin>[] _clusters =
@@ -73,11 +73,11 @@ internal sealed class Timeline(Visit visit, string key, string show)
     public async Task<(TimelineEvent[] Events, bool HasMore)> ReadAsync(int count, bool withAuditLogs)
     {
         List<TimelineEvent> events = [];
-        var wanted = count + Math.Max(Extra, count / 2);
-        await TryAsync(log: "", async () => events.AddRange(await CallsAsync(wanted)));
+        var wanted = count + Math.Max(MinExtraEvents, count / 2);
+        await ReadOrAddGapAsync(log: "", async () => events.AddRange(await ReadCallsAsync(wanted)));
         foreach (var (cluster, login) in withAuditLogs ? _clusters : [])
         {
-            await TryAsync(cluster, async () => events.AddRange(await AuditAsync(login.Client, cluster, wanted)));
+            await ReadOrAddGapAsync(cluster, async () => events.AddRange(await ReadAuditLogAsync(login.Client, cluster, wanted)));
         }
 
         var ordered = events.OrderByDescending(entry => entry.Time).ToArray();
@@ -88,7 +88,7 @@ internal sealed class Timeline(Visit visit, string key, string show)
         return (page, page.Length < ordered.Length);
     }
 
-    private static DateTimeOffset? Moment(string text, bool isEnd = false)
+    private static DateTimeOffset? ParseTime(string text, bool isEnd = false)
     {
         if (text.Length == 0)
         {
@@ -100,7 +100,7 @@ internal sealed class Timeline(Visit visit, string key, string show)
     }
 
     // `log` is a cluster's id, or "" for the logs of calls.
-    private async Task TryAsync(string log, Func<Task> read)
+    private async Task ReadOrAddGapAsync(string log, Func<Task> read)
     {
         try
         {
@@ -114,7 +114,7 @@ internal sealed class Timeline(Visit visit, string key, string show)
         }
     }
 
-    private async Task<IEnumerable<TimelineEvent>> CallsAsync(int count)
+    private async Task<IEnumerable<TimelineEvent>> ReadCallsAsync(int count)
     {
         var search = new JsonObject
         {
@@ -136,14 +136,14 @@ internal sealed class Timeline(Visit visit, string key, string show)
         if (RecentChanges is { } shown)
         {
             var oldestShown = events.Length < shown ? DateTimeOffset.MinValue : events[^shown].Time;
-            gaps = CallGaps.OfChanges(found, oldestShown);
+            gaps = CallGaps.ListHidingChanges(found, oldestShown);
         }
 
         Gaps.AddRange(gaps.Select(gap => new RefusedException(gap)));
         return events;
     }
 
-    private async Task<IEnumerable<TimelineEvent>> AuditAsync(HsmClient admin, string cluster, int count)
+    private async Task<IEnumerable<TimelineEvent>> ReadAuditLogAsync(HsmClient admin, string cluster, int count)
     {
         var handle = ClusterKeysTab.HandleOf(key);
         var action = visit["operation"];

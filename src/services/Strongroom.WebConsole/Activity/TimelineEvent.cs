@@ -10,7 +10,7 @@ namespace Strongroom.WebConsole.Activity;
 /// <param name="Logged">The whole event as its log has it.</param>
 internal sealed record TimelineEvent(DateTimeOffset Time, string Source, string User, string Action, string Target, string Error, JsonNode Logged)
 {
-    private static readonly string[] Targets =
+    private static readonly string[] TargetParameters =
     [
         "keyId",
         "objectId",
@@ -70,7 +70,7 @@ internal sealed record TimelineEvent(DateTimeOffset Time, string Source, string 
     private static string FindTarget(JsonNode call)
     {
         var resources = call.Items("resources").Select(resource => resource.Text("ARN"));
-        var parameters = Targets.Select(name => call["requestParameters"].Text(name));
+        var parameters = TargetParameters.Select(name => call["requestParameters"].Text(name));
         return resources.Concat(parameters).FirstOrDefault(target => target.Length > 0, "");
     }
 }

@@ -19,7 +19,7 @@ internal static class ApprovalsTab
             return Notice("quiet", "Auditors don't approve changes. The page Activity shows who has approved each change.");
         }
 
-        var ofOwnRole = visit.Site.Waiting.Of(cluster.Id).Where(entry => entry.Login.Role == login.Role);
+        var ofOwnRole = visit.Site.Waiting.ListFor(cluster.Id).Where(entry => entry.Login.Role == login.Role);
         var ofConsole = ofOwnRole.Select(entry => Show(cluster, login, entry));
         Html[] waiting = [.. ofConsole, .. await ClusterRequests.ShowAsync(visit, cluster, login)];
         var tokens = await login.Client.ListQuorumTokensAsync(visit.Cancel);
@@ -61,7 +61,7 @@ internal static class ApprovalsTab
 
     public static async Task<Reply> DownloadAsync(Visit visit)
     {
-        if (ClusterRequests.IsMeant(visit))
+        if (ClusterRequests.IsNamedByUrl(visit))
         {
             return await ClusterRequests.DownloadAsync(visit);
         }
@@ -81,13 +81,13 @@ internal static class ApprovalsTab
 
     public static async Task<Reply> ApproveAsync(Visit visit)
     {
-        if (ClusterRequests.IsMeant(visit))
+        if (ClusterRequests.IsNamedByUrl(visit))
         {
             return await ClusterRequests.ApproveAsync(visit);
         }
 
         var (login, entry) = await FindAsync(visit);
-        var file = ClusterLoginForm.TokenOf(visit);
+        var file = ClusterLoginForm.ParseUploadedToken(visit);
         if (!QuorumTokenFile.Bytes(file, "approval_data", "The file").AsSpan().SequenceEqual(entry.ApprovalData))
         {
             throw new RefusedException("This token file belongs to another change. Download the file of this change, and sign it.");
@@ -111,7 +111,7 @@ internal static class ApprovalsTab
             return new Done(next, $"The HSM refused the approvals: {refusal.Cause}. All approvers must upload their files again.", "bad");
         }
 
-        if (!visit.Site.Waiting.Take(entry))
+        if (!visit.Site.Waiting.TryRemove(entry))
         {
             throw NoLongerWaits();
         }
@@ -124,26 +124,26 @@ internal static class ApprovalsTab
         catch (HsmRefusedException refusal)
         {
             // The HSM keeps the approved token for another attempt, which the console does not make.
-            var failure = $"The change was approved, but the HSM refused to {entry.Change.Text}: {refusal.Cause}.{await EndTokenAsync(visit, entry)}";
-            entry.Session.Tell(Notice("bad", failure));
+            var failure = $"The change was approved, but the HSM refused to {entry.Change.Text}: {refusal.Cause}.{await DeleteTokenAsync(visit, entry)}";
+            entry.Session.SetMessage(Notice("bad", failure));
             return new Done(next, failure, "bad");
         }
 
         visit.EventDetails["State"] = "done";
-        entry.Session.Tell(Notice("good", $"Approved and done: {entry.Change.Text}."));
+        entry.Session.SetMessage(Notice("good", $"Approved and done: {entry.Change.Text}."));
         return new Done(next, $"Approved and done: {entry.Change.Text}.");
     }
 
     public static async Task<Reply> WithdrawAsync(Visit visit)
     {
         var (login, entry) = await FindAsync(visit);
-        if (login != entry.Login || !visit.Site.Waiting.Take(entry))
+        if (login != entry.Login || !visit.Site.Waiting.TryRemove(entry))
         {
             throw new RefusedException("Only the requester can withdraw a change, and only before it is approved.");
         }
 
         CryptographicOperations.ZeroMemory(entry.Change.Secret);
-        return new Done(ShownCluster.AddressOf(entry.Cluster, "approvals"), "The change was withdrawn." + await EndTokenAsync(visit, entry));
+        return new Done(ShownCluster.AddressOf(entry.Cluster, "approvals"), "The change was withdrawn." + await DeleteTokenAsync(visit, entry));
     }
 
     /// <summary>Returns only the logged-in user's signature, so that nobody can replace another approver's.</summary>
@@ -158,14 +158,14 @@ internal static class ApprovalsTab
     /// <summary>The steps of an approver: download the token file, sign it, and upload it.</summary>
     public static Html SigningForm(ShownCluster cluster, ClusterLogin login, string item, string file) =>
         Join(
-            Actions(LinkButton(cluster.Change("token", operation: "", item), $"Download {file}")),
+            Actions(LinkButton(cluster.FormAddress("token", operation: "", item), $"Download {file}")),
             Code($"strongroom approve {file} --as {ShellWord.Quote(login.User)} --key KEY_FILE"),
-            Form.Of(cluster.Change("approve", operation: "", item), Form.Submit("Approve"), Field.File("Signed token file", "token"))
+            Form.Of(cluster.FormAddress("approve", operation: "", item), Form.Submit("Approve"), Field.File("Signed token file", "token"))
         );
 
     // Deletes an admin's quorum token, which would block the next request for its service. Crypto users can't delete
     // tokens, but can have any number. Returns a sentence for each other change that ends with it, or "".
-    private static async Task<string> EndTokenAsync(Visit visit, WaitingChanges.Entry ended)
+    private static async Task<string> DeleteTokenAsync(Visit visit, WaitingChanges.Entry ended)
     {
         if (ended.Login.Role != Role.Admin)
         {
@@ -180,16 +180,16 @@ internal static class ApprovalsTab
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
         {
-            return await EndAllTokensAsync(visit, ended);
+            return await DeleteAllTokensAsync(visit, ended);
         }
     }
 
     // An HSM before release 0.11 can only delete all tokens of an admin, so that admin's other changes end too.
-    private static async Task<string> EndAllTokensAsync(Visit visit, WaitingChanges.Entry ended)
+    private static async Task<string> DeleteAllTokensAsync(Visit visit, WaitingChanges.Entry ended)
     {
-        var ofAdmins = visit.Site.Waiting.Of(ended.Cluster).Where(other => other.Login.Role == Role.Admin);
+        var ofAdmins = visit.Site.Waiting.ListFor(ended.Cluster).Where(other => other.Login.Role == Role.Admin);
         var ofRequester = ofAdmins.Where(other => other.Login.User == ended.Login.User).ToArray();
-        var others = Array.FindAll(ofRequester, visit.Site.Waiting.Take);
+        var others = Array.FindAll(ofRequester, visit.Site.Waiting.TryRemove);
         Array.ForEach(others, other => CryptographicOperations.ZeroMemory(other.Change.Secret));
         foreach (var login in others.Prepend(ended).Select(entry => entry.Login).Distinct())
         {
@@ -208,14 +208,14 @@ internal static class ApprovalsTab
     private static async Task<(ClusterLogin Login, WaitingChanges.Entry Entry)> FindAsync(Visit visit)
     {
         var (cluster, login) = await ClusterLogin.RequireAsync(visit);
-        var entry = Array.Find(visit.Site.Waiting.Of(cluster.Id), entry => entry.Id == visit["item"] && entry.Login.Role == login.Role)
+        var entry = Array.Find(visit.Site.Waiting.ListFor(cluster.Id), entry => entry.Id == visit["item"] && entry.Login.Role == login.Role)
             ?? throw NoLongerWaits();
         visit.EventDetails["Change"] = entry.Change.Text;
         visit.EventDetails["Requester"] = entry.Session.Person.Name;
 
         // The change runs with the requester's rights, which may have been withdrawn since the last sweep.
         await Withdrawals.CheckAsync(visit.Site, entry.Session, calls: null, visit.Cancel);
-        var stillWaits = visit.Site.Waiting.Of(cluster.Id).Contains(entry);
+        var stillWaits = visit.Site.Waiting.ListFor(cluster.Id).Contains(entry);
         return stillWaits ? (login, entry) : throw NoLongerWaits();
     }
 
@@ -234,6 +234,6 @@ internal static class ApprovalsTab
                 Hint("To approve, download the token file, sign it on your machine, and upload it. The command shows what your signature allows."),
                 SigningForm(cluster, login, entry.Id, "approval.token")
             ),
-            When(login == entry.Login, Form.Button("Withdraw", cluster.Change("withdraw", operation: "", entry.Id)))
+            When(login == entry.Login, Form.Button("Withdraw", cluster.FormAddress("withdraw", operation: "", entry.Id)))
         );
 }

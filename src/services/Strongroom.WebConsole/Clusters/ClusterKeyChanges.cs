@@ -9,7 +9,7 @@ namespace Strongroom.WebConsole.Clusters;
 internal static class ClusterKeyChanges
 {
     // Parameters are the attributes of a secret key, or of a pair's public key.
-    private static readonly (string Name, string Purpose, ulong Mechanism, WireAttribute[] Parameters)[] Table =
+    private static readonly (string Name, string Purpose, ulong Mechanism, WireAttribute[] Parameters)[] KeyTypes =
     [
         ("AES-256", "encrypt and decrypt", Ckm.AesKeyGen, [Number(Cka.ValueLen, 32)]),
         ("P-256", "sign", Ckm.EcKeyPairGen, [new(Cka.EcParams, Convert.FromHexString("06082A8648CE3D030107"))]),
@@ -19,7 +19,7 @@ internal static class ClusterKeyChanges
         ("RSA-4096", "sign", Ckm.RsaPkcsKeyPairGen, Rsa(4096)),
     ];
 
-    public static IEnumerable<(string Value, string Text)> Kinds => Table.Select(kind => (kind.Name, $"{kind.Name}: {kind.Purpose}"));
+    public static IEnumerable<(string Value, string Text)> Kinds => KeyTypes.Select(kind => (kind.Name, $"{kind.Name}: {kind.Purpose}"));
 
     public static async Task<Reply> RunAsync(Visit visit)
     {
@@ -64,7 +64,7 @@ internal static class ClusterKeyChanges
 
     private static Task CreateAsync(Visit visit, HsmSession session)
     {
-        var (name, _, generator, parameters) = Array.Find(Table, kind => kind.Name == visit["kind"]);
+        var (name, _, generator, parameters) = Array.Find(KeyTypes, kind => kind.Name == visit["kind"]);
         if (name is null)
         {
             throw new RefusedException("Choose a type.");

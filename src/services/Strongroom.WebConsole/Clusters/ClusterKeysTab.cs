@@ -82,7 +82,7 @@ internal static class ClusterKeysTab
         var create = Form.Dialog(
             "Create key",
             "Create a key in the cluster",
-            cluster.Change("key", "create"),
+            cluster.FormAddress("key", "create"),
             Field.Text("Label", "label"),
             Field.Choice("Type", "kind", ClusterKeyChanges.Kinds),
             Field.Check("Extractable: the key can be wrapped and exported", "extractable")
@@ -106,11 +106,11 @@ internal static class ClusterKeysTab
         var isOwner = login.Role == Role.CryptoUser && info.Owner == login.User;
         var quorum = info.ManageQuorum > 1 || info.UseQuorum > 1 ? $"approvals: {info.ManageQuorum} to manage, {info.UseQuorum} to use" : "";
         var newUser = Field.Text("Crypto user", "user", hint: "This user can use the key, but not manage it.");
-        var share = Form.Dialog("Share", $"Share {name}", cluster.Change("key", "share", reference), newUser);
+        var share = Form.Dialog("Share", $"Share {name}", cluster.FormAddress("key", "share", reference), newUser);
         var sharedUser = Field.Choice("Crypto user", "user", shared);
-        var unshare = Form.Dialog("Stop sharing", $"Stop sharing {name}", cluster.Change("key", "unshare", reference), sharedUser);
+        var unshare = Form.Dialog("Stop sharing", $"Stop sharing {name}", cluster.FormAddress("key", "unshare", reference), sharedUser);
         var warning = Hint("This can't be undone. Only backups of the cluster will still have the key.");
-        var delete = Form.Danger("Delete", $"Delete {name}?", cluster.Change("key", "delete", reference), warning, Field.Confirmation("delete"));
+        var delete = Form.Danger("Delete", $"Delete {name}?", cluster.FormAddress("key", "delete", reference), warning, Field.Confirmation("delete"));
         return
         [
             H($"<div>{label}</div>{Id(reference)}"),

@@ -40,12 +40,12 @@ internal static class ClusterListPage
             Badge(cluster.State),
             cluster.Hsms.Length == 0
                 ? Quiet("None")
-                : Actions([.. cluster.Hsms.OrderBy(hsm => hsm.Text("AvailabilityZone"), StringComparer.Ordinal).Select(Zone)]),
+                : Actions([.. cluster.Hsms.OrderBy(hsm => hsm.Text("AvailabilityZone"), StringComparer.Ordinal).Select(ZoneBadge)]),
             cluster.Details.Text("Mode"),
             Time(cluster.Details.Moment("CreateTimestamp")),
         ];
 
-    private static Html Zone(JsonNode hsm) =>
+    private static Html ZoneBadge(JsonNode hsm) =>
         hsm.Text("State") == "ACTIVE"
             ? Badge(hsm.Text("AvailabilityZone"), "quiet")
             : Badge($"{hsm.Text("AvailabilityZone")}: {Words(hsm.Text("State"))}", "warn");

@@ -40,7 +40,7 @@ internal sealed class ClusterLogin(HsmClient client, string user, Role role) : I
     }
 
     /// <summary>Returns the session's complete login to a cluster, or null.</summary>
-    public static ClusterLogin? Of(Visit visit, string cluster)
+    public static ClusterLogin? Find(Visit visit, string cluster)
     {
         visit.RequireClusterAccess();
         return visit.Session.Clusters.GetValueOrDefault(cluster) is { Challenge: null } login ? login : null;
@@ -50,7 +50,7 @@ internal sealed class ClusterLogin(HsmClient client, string user, Role role) : I
     public static async Task<(ShownCluster Cluster, ClusterLogin Login)> RequireAsync(Visit visit)
     {
         var cluster = await ShownCluster.ReadAsync(visit);
-        var login = Of(visit, cluster.Id) ?? throw new RefusedException($"You are not logged in to {cluster.Id}. Log in to it in a new tab, then try again.");
+        var login = Find(visit, cluster.Id) ?? throw new RefusedException($"You are not logged in to {cluster.Id}. Log in to it in a new tab, then try again.");
         visit.EventDetails[nameof(User)] = login.User;
         return (cluster, login);
     }

@@ -12,7 +12,7 @@ namespace Strongroom.WebConsole.Clusters;
 internal static class ClusterLoginForm
 {
     /// <summary>Shows a tab that needs a login, or the form for that login.</summary>
-    public static async Task<Html> AroundAsync(Visit visit, ShownCluster cluster, Func<Visit, ShownCluster, ClusterLogin, Task<Html>> tab)
+    public static async Task<Html> ShowTabOrLoginAsync(Visit visit, ShownCluster cluster, Func<Visit, ShownCluster, ClusterLogin, Task<Html>> tab)
     {
         if (visit.Session.Clusters.GetValueOrDefault(cluster.Id) is not { } login)
         {
@@ -67,7 +67,7 @@ internal static class ClusterLoginForm
         var isKept = false;
         try
         {
-            await IdentifyAsync(visit, login);
+            await ResolveUserAndRoleAsync(visit, login);
             if (visit.IsSet("second-factor"))
             {
                 // The HSM checks the password only together with the signature.
@@ -79,7 +79,7 @@ internal static class ClusterLoginForm
                 await WithPasswordAsync(visit, password => login.Client.LoginAsync(login.UserType, login.User, password, visit.Cancel));
             }
 
-            await visit.Session.LeaveAsync(cluster.Id);
+            await visit.Session.LogOutOfClusterAsync(cluster.Id);
             isKept = visit.Session.Clusters.TryAdd(cluster.Id, login);
             return new Done(cluster.Address(visit["tab"]));
         }
@@ -93,13 +93,15 @@ internal static class ClusterLoginForm
     }
 
     public static Task<Reply> DownloadChallengeAsync(Visit visit) =>
-        Task.FromResult<Reply>(new Download("login.token", "application/json", QuorumTokenFile.Format(QuorumTokenFile.Unsigned(BegunLogin(visit).Challenge))));
+        Task.FromResult<Reply>(
+            new Download("login.token", "application/json", QuorumTokenFile.Format(QuorumTokenFile.Unsigned(RequirePendingLogin(visit).Challenge)))
+        );
 
     public static async Task<Reply> FinishAsync(Visit visit)
     {
-        var login = BegunLogin(visit);
-        await IdentifyAsync(visit, login);
-        var signature = QuorumTokenFile.Bytes(QuorumTokenFile.Only(TokenOf(visit), "The file"), "signed", "The file");
+        var login = RequirePendingLogin(visit);
+        await ResolveUserAndRoleAsync(visit, login);
+        var signature = QuorumTokenFile.Bytes(QuorumTokenFile.Only(ParseUploadedToken(visit), "The file"), "signed", "The file");
         await WithPasswordAsync(visit, password =>
             login.Client.LoginWithMfaAsync(login.UserType, login.User, password, login.Challenge, signature, visit.Cancel)
         );
@@ -109,11 +111,11 @@ internal static class ClusterLoginForm
 
     public static async Task<Reply> LogOutAsync(Visit visit)
     {
-        await visit.Session.LeaveAsync(visit.Id);
+        await visit.Session.LogOutOfClusterAsync(visit.Id);
         return new Done(ShownCluster.AddressOf(visit.Id, visit["tab"]));
     }
 
-    public static JsonObject TokenOf(Visit visit)
+    public static JsonObject ParseUploadedToken(Visit visit)
     {
         try
         {
@@ -125,7 +127,7 @@ internal static class ClusterLoginForm
         }
     }
 
-    private static async Task IdentifyAsync(Visit visit, ClusterLogin login)
+    private static async Task ResolveUserAndRoleAsync(Visit visit, ClusterLogin login)
     {
         // People sometimes type a password into the field for the name, or USER:PASSWORD. So the event gets only the name of a user who exists.
         var name = login.User.Split(':')[0];
@@ -142,7 +144,7 @@ internal static class ClusterLoginForm
         }
     }
 
-    private static ClusterLogin BegunLogin(Visit visit) =>
+    private static ClusterLogin RequirePendingLogin(Visit visit) =>
         visit.Session.Clusters.GetValueOrDefault(visit.Id) is { Challenge: not null } login
             ? login
             : throw new RefusedException("No login waits for a second factor.");

@@ -18,7 +18,7 @@ internal static class ClusterPage
             "users" => ("Users", await WithLoginAsync(ClusterUsersTab.ShowAsync), "cloudhsm-cli user list"),
             "keys" => ("Keys", await WithLoginAsync(ClusterKeysTab.ShowAsync), "cloudhsm-cli key list --verbose"),
             "approvals" => ("Approvals", await WithLoginAsync(ApprovalsTab.ShowAsync), "cloudhsm-cli quorum token-sign list"),
-            _ => ("HSMs", await HsmsAsync(visit, cluster), $"aws cloudhsmv2 describe-clusters --filters clusterIds={cluster.Id}"),
+            _ => ("HSMs", await ShowHsmsTabAsync(visit, cluster), $"aws cloudhsmv2 describe-clusters --filters clusterIds={cluster.Id}"),
         };
         var menu = Tabs(
             tab,
@@ -37,31 +37,37 @@ internal static class ClusterPage
             Commands = [command],
         };
 
-        Task<Html> WithLoginAsync(Func<Visit, ShownCluster, ClusterLogin, Task<Html>> show) => ClusterLoginForm.AroundAsync(visit, cluster, show);
+        Task<Html> WithLoginAsync(Func<Visit, ShownCluster, ClusterLogin, Task<Html>> show) => ClusterLoginForm.ShowTabOrLoginAsync(visit, cluster, show);
     }
 
     /// <summary>The dialog that adds an HSM. It proposes the zone with the fewest HSMs.</summary>
-    public static Html AddHsm(ShownCluster cluster, string buttonText)
+    public static Html AddHsmDialog(ShownCluster cluster, string buttonText)
     {
         var zonesOfHsms = cluster.Hsms.Select(hsm => hsm.Text("AvailabilityZone")).ToArray();
         string[] zones = [.. (cluster.Details["SubnetMapping"] as JsonObject ?? []).Select(subnet => subnet.Key)];
         var emptiest = zones.MinBy(zone => zonesOfHsms.Count(taken => taken == zone)) ?? "";
-        return Form.Dialog(buttonText, "Add an HSM", cluster.Change("change", "CreateHsm"), Field.Choice("Availability zone", "zone", zones, emptiest));
+        return Form.Dialog(buttonText, "Add an HSM", cluster.FormAddress("change", "CreateHsm"), Field.Choice("Availability zone", "zone", zones, emptiest));
     }
 
-    private static async Task<Html> HsmsAsync(Visit visit, ShownCluster cluster)
+    private static async Task<Html> ShowHsmsTabAsync(Visit visit, ShownCluster cluster)
     {
         var details = cluster.Details;
         var loads = (await visit.TryAsync("strongroom", "DescribeDeployment", [])).Items("Hsms");
         var days = details["BackupRetentionPolicy"].Text("Value");
-        var versions = await Task.WhenAll(cluster.Hsms.Select(hsm => VersionAsync(visit, cluster, hsm)));
+        var versions = await Task.WhenAll(cluster.Hsms.Select(hsm => ShowVersionAsync(visit, cluster, hsm)));
         JsonNode? LoadOf(JsonNode hsm) => Array.Find(loads, load => load.Text("Hsm") == hsm.Text("HsmId"));
         var rows = cluster.Hsms.Zip(versions, (hsm, version) => Row(cluster, hsm, version, LoadOf(hsm)));
         string[] headings = ["HSM", "State", "Zone", "Address", "Version", "Load", "Action"];
         var hsms = Table(headings, rows, "The cluster has no HSM.");
         var retention = Field.Text("Days to keep backups", "days", days, "7 to 379");
         var warning = Hint("After this, its users and keys exist only in its backups.");
-        var delete = Form.Danger("Delete cluster", $"Delete {cluster.Id}?", cluster.Change("change", "DeleteCluster"), warning, Field.Confirmation(cluster.Id));
+        var delete = Form.Danger(
+            "Delete cluster",
+            $"Delete {cluster.Id}?",
+            cluster.FormAddress("change", "DeleteCluster"),
+            warning,
+            Field.Confirmation(cluster.Id)
+        );
         var settings = Card(
             "Configuration",
             Facts(
@@ -70,16 +76,16 @@ internal static class ClusterPage
                 ("Created", Time(details.Moment("CreateTimestamp"))),
                 ("Backups", Link("backups", $"Kept for {days} days"))
             ),
-            Form.Dialog("Rename", "Name the cluster", cluster.Change("change", "TagResource"), Field.Text("Name", "name", cluster.Name)),
-            Form.Dialog("Change retention", "Change how long backups are kept", cluster.Change("change", "ModifyCluster"), retention),
+            Form.Dialog("Rename", "Name the cluster", cluster.FormAddress("change", "TagResource"), Field.Text("Name", "name", cluster.Name)),
+            Form.Dialog("Change retention", "Change how long backups are kept", cluster.FormAddress("change", "ModifyCluster"), retention),
             When(cluster.Hsms.Length == 0 && cluster.State != "DELETED", delete)
         );
-        var add = When(!cluster.IsNew && cluster.State != "DELETED", AddHsm(cluster, "Add HSM"));
-        return Join(Card("HSMs", hsms, add), Columns(settings, Certificate(cluster)));
+        var add = When(!cluster.IsNew && cluster.State != "DELETED", AddHsmDialog(cluster, "Add HSM"));
+        return Join(Card("HSMs", hsms, add), Columns(settings, CertificateCard(cluster)));
     }
 
     // Only the HSM knows its version and its FIPS module. The result is null if it does not answer quickly.
-    private static async Task<Html?> VersionAsync(Visit visit, ShownCluster cluster, JsonNode hsm)
+    private static async Task<Html?> ShowVersionAsync(Visit visit, ShownCluster cluster, JsonNode hsm)
     {
         if (cluster.IsNew || hsm.Text("State") != "ACTIVE" || !IPAddress.TryParse(IpAddressOf(hsm), out var address))
         {
@@ -121,7 +127,7 @@ internal static class ClusterPage
             Form.Danger(
                 "Remove",
                 $"Remove {id}?",
-                cluster.Change("change", "DeleteHsm", id),
+                cluster.FormAddress("change", "DeleteHsm", id),
                 Hint(effect),
                 Hint("Activity may no longer show this HSM's events. Its audit log stays on its machine, in DIR/audit-of-lost-hsms. To export it first, run:"),
                 Code("cloudhsm-cli audit export --path audit-logs")
@@ -129,7 +135,7 @@ internal static class ClusterPage
         ];
     }
 
-    private static Html? Certificate(ShownCluster cluster)
+    private static Html? CertificateCard(ShownCluster cluster)
     {
         if (cluster.Details["Certificates"].Text("ClusterCertificate") is not { Length: > 0 } pem)
         {

@@ -10,7 +10,7 @@ internal static class ClusterRequests
     private const string Prefix = "request-";
 
     /// <summary>Whether the URL names a request stored in the cluster, not a change waiting in the console.</summary>
-    public static bool IsMeant(Visit visit) => visit["item"].StartsWith(Prefix, StringComparison.Ordinal);
+    public static bool IsNamedByUrl(Visit visit) => visit["item"].StartsWith(Prefix, StringComparison.Ordinal);
 
     public static async Task<Html[]> ShowAsync(Visit visit, ShownCluster cluster, ClusterLogin login) =>
         [.. (await ListAsync(visit, login)).Select(request => Show(cluster, login, request))];
@@ -24,7 +24,7 @@ internal static class ClusterRequests
     public static async Task<Reply> ApproveAsync(Visit visit)
     {
         var (cluster, login, request) = await FindAsync(visit);
-        var file = ClusterLoginForm.TokenOf(visit);
+        var file = ClusterLoginForm.ParseUploadedToken(visit);
         if (RequestFile.Find(file, "The file") != RequestFile.Of(cluster.Id, request))
         {
             throw new RefusedException("This token file belongs to another request. Download the file of this request, and sign it.");
@@ -32,7 +32,7 @@ internal static class ClusterRequests
 
         var approval = new ApproveRequestRequest(request.Id, login.User, ApprovalsTab.SignatureOf(file, login), Answer: "");
         var reply = await login.Client.CallAsync<ApproveRequestRequest, ApproveRequestReply>(approval, visit.Cancel);
-        var wait = PendingRequests.WaitOf(reply.Request); // null if the request no longer waits
+        var wait = PendingRequests.DescribeWait(reply.Request); // null if the request no longer waits
         visit.EventDetails["State"] = wait is null ? "approved" : "waiting";
         return new Done(cluster.Address("approvals"), wait is null ? $"Request {request.Number} is approved." : $"Your approval was added. The {wait}.");
     }
@@ -45,7 +45,7 @@ internal static class ClusterRequests
         }
 
         var reply = await login.Client.CallAsync<ListRequestsRequest, ListRequestsReply>(new(), visit.Cancel);
-        return Array.FindAll(reply.Requests, request => PendingRequests.WaitOf(request) is not null);
+        return Array.FindAll(reply.Requests, request => PendingRequests.DescribeWait(request) is not null);
     }
 
     private static async Task<(ShownCluster Cluster, ClusterLogin Login, WirePendingRequest Request)> FindAsync(Visit visit)
@@ -65,7 +65,7 @@ internal static class ClusterRequests
         Card(
             $"Request {request.Number}",
             Join(
-                Table(["It permits"], request.Acts.Split('\n').Select(operation => new Html?[] { ApprovalText.OfOperation(operation) }), empty: ""),
+                Table(["It permits"], request.Acts.Split('\n').Select(operation => new Html?[] { ApprovalText.DescribeOperation(operation) }), empty: ""),
                 Facts(
                     ("Code", OperationTexts.Code(request.Acts)),
                     ("Approvals", Below($"{(long)request.Missing} missing", request.Approvers)),

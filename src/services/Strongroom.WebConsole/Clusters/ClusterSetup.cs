@@ -22,9 +22,9 @@ internal static class ClusterSetup
     {
         var (step, body) = cluster switch
         {
-            { State: "INITIALIZED" } => (2, Activation(cluster)),
-            _ when cluster.Details["Certificates"]?["ClusterCsr"] is not null => (1, Signing(cluster)),
-            { Hsms: [] } => (0, FirstHsm(cluster)),
+            { State: "INITIALIZED" } => (2, ShowActivationStep(cluster)),
+            _ when cluster.Details["Certificates"]?["ClusterCsr"] is not null => (1, ShowSigningStep(cluster)),
+            { Hsms: [] } => (0, ShowFirstHsmStep(cluster)),
             { Watch: "" } => (0, Hint("The HSM does not serve. Its state is shown below.")),
             _ => (0, Hint("The HSM is starting. This page continues by itself.")),
         };
@@ -53,13 +53,13 @@ internal static class ClusterSetup
         return new Done(cluster.Address(), "The cluster is active. Log in as admin under Users, and create a second admin.");
     }
 
-    private static Html FirstHsm(ShownCluster cluster) =>
+    private static Html ShowFirstHsmStep(ShownCluster cluster) =>
         Join(
             Hint("The first HSM generates the cluster's key and a certificate signing request (CSR)."),
-            Actions(ClusterPage.AddHsm(cluster, "Create the first HSM"))
+            Actions(ClusterPage.AddHsmDialog(cluster, "Create the first HSM"))
         );
 
-    private static Html Signing(ShownCluster cluster) =>
+    private static Html ShowSigningStep(ShownCluster cluster) =>
         Join(
             Hint(
                 "Download the CSR and sign it with your CA. Keep the CA's private key away from this server. The other three certificates prove which HSM made the CSR."
@@ -70,14 +70,14 @@ internal static class ClusterSetup
                 $"<details><summary>If you have no CA yet</summary>{Code("openssl req -x509 -newkey rsa:3072 -days 3652 -subj '/CN=Example Ltd HSM CA' -keyout customerCA.key -out customerCA.crt")}</details>"
             ),
             Form.Of(
-                cluster.Change("change", "InitializeCluster"),
+                cluster.FormAddress("change", "InitializeCluster"),
                 Form.Submit("Upload and initialize"),
                 Field.File("Signed cluster certificate", "certificate"),
                 Field.File("Certificate of your CA", "anchor")
             )
         );
 
-    private static Html Activation(ShownCluster cluster) =>
+    private static Html ShowActivationStep(ShownCluster cluster) =>
         Form.Of(
             To("cluster/activate", cluster.Id),
             Form.Submit("Activate"),

@@ -32,7 +32,7 @@ internal static class ClusterUsersTab
         var createUser = Form.Dialog(
             "Create user",
             "Create a user of the cluster",
-            cluster.Change("user", "create"),
+            cluster.FormAddress("user", "create"),
             Field.Text("Name", "user"),
             Field.Choice("Role", "role", RoleName.Creatable, "crypto-user"),
             Field.NewPassword()
@@ -43,7 +43,7 @@ internal static class ClusterUsersTab
         var changeQuorum = Form.Dialog(
             "Change quorum",
             "Change how many admins must approve",
-            cluster.Change("user", "quorum"),
+            cluster.FormAddress("user", "quorum"),
             Field.Choice("For", "service", Services),
             Field.Number("Approvals", "value", 2, 1, 8, "Raise the number for changes of the quorum first. `strongroom admin create` adds approvers.")
         );
@@ -58,11 +58,11 @@ internal static class ClusterUsersTab
 
         // Named approvals have no token for this. So run the change at once (1), and the HSM's refusal names a request.
         var neededForQuorum = settings.Contains(new("named-approvals", "on")) ? 1 : quorum.Quorum;
-        var change = visit["do"] == "quorum" ? OfQuorum(visit, login, neededForQuorum) : OfUser(visit, login, quorum.User);
+        var change = visit["do"] == "quorum" ? CreateQuorumChange(visit, login, neededForQuorum) : CreateUserChange(visit, login, quorum.User);
         return await ApprovalsTab.RunOrRequestAsync(visit, cluster, login, change, cluster.Address("users"));
     }
 
-    private static ClusterChange OfQuorum(Visit visit, ClusterLogin login, ulong needed)
+    private static ClusterChange CreateQuorumChange(Visit visit, ClusterLogin login, ulong needed)
     {
         var value = (ulong)visit.Number("value");
         var service = Array.Find(Services, row => row.Value == visit["service"]);
@@ -75,11 +75,11 @@ internal static class ClusterUsersTab
             () => login.Client.SetQuorumValueAsync(quorumService, value)
         )
         {
-            Check = () => RequestChecks.OfQuorumAsync(visit, login.Client, quorumService, value),
+            Check = () => RequestChecks.CheckQuorumChangeAsync(visit, login.Client, quorumService, value),
         };
     }
 
-    private static ClusterChange OfUser(Visit visit, ClusterLogin login, ulong needed)
+    private static ClusterChange CreateUserChange(Visit visit, ClusterLogin login, ulong needed)
     {
         var client = login.Client;
         var name = visit["user"].ToLowerInvariant();
@@ -114,7 +114,7 @@ internal static class ClusterUsersTab
 
             return new(text, needed, () => client.GenerateQuorumTokenAsync(operation, target, role), run)
             {
-                Check = () => RequestChecks.OfUserAsync(visit, client, name, role, heir),
+                Check = () => RequestChecks.CheckUserChangeAsync(visit, client, name, role, heir),
                 Secret = password,
             };
         }
@@ -127,9 +127,16 @@ internal static class ClusterUsersTab
         var mayManage = login.Role == Role.Admin && (role is Role.Admin or Role.CryptoUser);
         var isSelf = user.Name == login.User && role == login.Role;
         var password = Field.NewPassword("This also unlocks the user.");
-        var setPassword = Form.Dialog("Set password", $"Set a new password for {user.Name}", cluster.Change("user", "password"), userFields, password);
+        var setPassword = Form.Dialog("Set password", $"Set a new password for {user.Name}", cluster.FormAddress("user", "password"), userFields, password);
         var heir = When(role == Role.CryptoUser, Field.Optional("New owner of its keys", "heir", hint: "Needed if the user owns keys."));
-        var delete = Form.Danger("Delete", $"Delete the user {user.Name}?", cluster.Change("user", "delete"), userFields, heir, Field.Confirmation(user.Name));
+        var delete = Form.Danger(
+            "Delete",
+            $"Delete the user {user.Name}?",
+            cluster.FormAddress("user", "delete"),
+            userFields,
+            heir,
+            Field.Confirmation(user.Name)
+        );
         return
         [
             user.Name,

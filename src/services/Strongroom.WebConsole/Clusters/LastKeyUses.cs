@@ -15,7 +15,7 @@ internal static class LastKeyUses
     public static async Task<Html[]> ShowAsync(Visit visit, HsmClient cluster, ulong[] keys)
     {
         var hsms = (await cluster.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), visit.Cancel)).Hsms;
-        var answers = await Task.WhenAll(hsms.Select(hsm => AskAsync(cluster, hsm, keys, visit.Cancel)));
+        var answers = await Task.WhenAll(hsms.Select(hsm => TryReadKeyTimesAsync(cluster, hsm, keys, visit.Cancel)));
         var now = visit.Site.Time.GetUtcNow();
         var warning = answers.Contains(null) ? "An HSM did not answer" : "";
         var never = Quiet("Not since the HSMs started");
@@ -24,7 +24,7 @@ internal static class LastKeyUses
         return [.. lastUses.Select(lastUse => Below(lastUse, warning))];
     }
 
-    private static async Task<GetKeyTimesReply[]?> AskAsync(HsmClient cluster, WireHsmPlace hsm, ulong[] keys, CancellationToken cancel)
+    private static async Task<GetKeyTimesReply[]?> TryReadKeyTimesAsync(HsmClient cluster, WireHsmPlace hsm, ulong[] keys, CancellationToken cancel)
     {
         try
         {

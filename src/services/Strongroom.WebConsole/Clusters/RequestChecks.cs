@@ -10,7 +10,7 @@ namespace Strongroom.WebConsole.Clusters;
 /// <summary>Finds mistakes in a change before people are asked to approve it. The HSM checks a change only after its approval, and has the last word.</summary>
 internal static class RequestChecks
 {
-    public static async Task OfUserAsync(Visit visit, HsmClient client, string name, Role role, string heir)
+    public static async Task CheckUserChangeAsync(Visit visit, HsmClient client, string name, Role role, string heir)
     {
         if (visit["do"] != "delete" && !IsValidPassword(visit.NewPassword()))
         {
@@ -34,7 +34,7 @@ internal static class RequestChecks
         return PasswordRule.IsValid(encoded.Bytes.Span);
     }
 
-    public static async Task OfQuorumAsync(Visit visit, HsmClient client, QuorumService service, ulong value)
+    public static async Task CheckQuorumChangeAsync(Visit visit, HsmClient client, QuorumService service, ulong value)
     {
         var approvers = (await client.ListUsersAsync(visit.Cancel)).Count(user => (Role)user.Role == Role.Admin && user.Approves);
         var max = Math.Max(1, approvers);

@@ -42,5 +42,5 @@ internal sealed record ShownCluster(JsonNode Details)
 
     public string Address(string tab = "") => AddressOf(Id, tab);
 
-    public string Change(string path, string operation, string? item = null) => To("cluster/" + path, ("id", Id), ("do", operation), ("item", item));
+    public string FormAddress(string path, string operation, string? item = null) => To("cluster/" + path, ("id", Id), ("do", operation), ("item", item));
 }

@@ -10,18 +10,18 @@ internal sealed class WaitingChanges(TimeProvider time)
 {
     private readonly ConcurrentDictionary<string, Entry> _all = new();
 
-    public Entry[] Of(string cluster) => [.. _all.Values.Where(entry => entry.Cluster == cluster && IsAlive(entry)).OrderBy(entry => entry.Expires)];
+    public Entry[] ListFor(string cluster) => [.. _all.Values.Where(entry => entry.Cluster == cluster && IsAlive(entry)).OrderBy(entry => entry.Expires)];
 
     public void Add(Entry entry) => _all[entry.Id] = entry;
 
     /// <summary>Removes a change. Returns false if another request has already removed it.</summary>
-    public bool Take(Entry entry) => _all.TryRemove(entry.Id, out _);
+    public bool TryRemove(Entry entry) => _all.TryRemove(entry.Id, out _);
 
     public void ForgetExpired()
     {
         foreach (var entry in _all.Values)
         {
-            if (!IsAlive(entry) && Take(entry))
+            if (!IsAlive(entry) && TryRemove(entry))
             {
                 CryptographicOperations.ZeroMemory(entry.Change.Secret);
             }

@@ -4,13 +4,13 @@ namespace Strongroom.WebConsole.Keys;
 internal static class AccessPreview
 {
     /// <summary>Asks the person to confirm a change of access. Null if it can be saved without a question.</summary>
-    public static async Task<Reply?> AskAsync(Visit visit, string operation, JsonObject input)
+    public static async Task<Reply?> AskToConfirmAsync(Visit visit, string operation, JsonObject input)
     {
         var change = ChangeOf(operation, input.DeepClone().AsObject());
         var report = change is null ? null : await DescribeAsync(visit, change);
         if (report is null)
         {
-            return KeyUsers.AskAboutOutsiders(visit, ShownKey.NamedBy(visit).Change(operation), "Nothing is saved yet.");
+            return KeyUsers.AskAboutOutsiders(visit, ShownKey.NamedBy(visit).FormAddress(operation), "Nothing is saved yet.");
         }
 
         // A policy that locks its author out needs no question, because the KMS will refuse it.
@@ -21,13 +21,15 @@ internal static class AccessPreview
         }
 
         var question = Notice("warn", "Nothing is saved yet. This change affects who can use the key.");
-        return new Fragment(Join(question, KeyAccessTable.Warnings(report), KeyAccessTable.OfChange(visit, report), Confirmation(visit, operation, report)));
+        return new Fragment(
+            Join(question, KeyAccessTable.Warnings(report), KeyAccessTable.ShowChange(visit, report), ConfirmationForm(visit, operation, report))
+        );
     }
 
     /// <summary>A form that sends the present form's values again, and saves them if their effect is still the same.</summary>
-    public static Html Confirmation(Visit visit, string operation, JsonObject report)
+    public static Html ConfirmationForm(Visit visit, string operation, JsonObject report)
     {
-        var address = ShownKey.NamedBy(visit).Change(operation, visit.Http.Request.Query["item"].ToString().OrNull());
+        var address = ShownKey.NamedBy(visit).FormAddress(operation, visit.Http.Request.Query["item"].ToString().OrNull());
         return Form.Confirm(visit, address, EffectHash(report));
     }
 

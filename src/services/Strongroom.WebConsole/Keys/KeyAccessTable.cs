@@ -7,7 +7,7 @@ internal static class KeyAccessTable
     private const int PageSize = 10;
     private static readonly string[] Important = ["Decrypt", "Encrypt", "Sign", "PutKeyPolicy", "ScheduleKeyDeletion"];
 
-    public static async Task<Html> OfAsync(Visit visit, ShownKey key)
+    public static async Task<Html> ShowAsync(Visit visit, ShownKey key)
     {
         var page = ListPage.Of(visit, PageSize);
         var text = visit["text"];
@@ -25,7 +25,7 @@ internal static class KeyAccessTable
         );
     }
 
-    public static Html OfChange(Visit visit, JsonObject report)
+    public static Html ShowChange(Visit visit, JsonObject report)
     {
         var gains = report.Items("Gains").ToLookup(entry => NameOf(visit, entry));
         var losses = report.Items("Losses").ToLookup(entry => NameOf(visit, entry));
@@ -41,9 +41,9 @@ internal static class KeyAccessTable
         var others = report.Items("OtherAccounts");
         return Join(
             When(report.Flag("IsPublic"), Notice("bad", "This policy gives access to every account.")),
-            Join(report.Items("DeletedPrincipals").Select(Deleted)),
+            Join(report.Items("DeletedPrincipals").Select(DeletedPrincipalNotice)),
             When(missing is [_, ..], Hint($"Grants or KMIP clients can give more access. To see them, you need {string.Join(" and ", missing)}.")),
-            When(others is [_, ..], Notice("warn", $"<p>Other accounts can get access:</p>{others.Select(OtherAccount)}"))
+            When(others is [_, ..], Notice("warn", $"<p>Other accounts can get access:</p>{others.Select(OtherAccountLine)}"))
         );
     }
 
@@ -62,7 +62,7 @@ internal static class KeyAccessTable
 
     private static Html NotesOf(JsonObject report) => Join(report.Texts("Notes").Select(note => Hint(note)));
 
-    private static Html Deleted(JsonNode principal)
+    private static Html DeletedPrincipalNotice(JsonNode principal)
     {
         var id = principal.Text("UniqueId");
         var name = principal.Text("Arn").ShortName();
@@ -70,7 +70,7 @@ internal static class KeyAccessTable
         return Notice("quiet", $"In the policy, {id} is {(name is "" ? $"a deleted {kind}" : $"the deleted {kind} {name}")}. It matches no caller.");
     }
 
-    private static Html OtherAccount(JsonNode other)
+    private static Html OtherAccountLine(JsonNode other)
     {
         var principal = other.Text("Principal") == "*" ? "Each caller that the policy admits" : other.Text("Principal");
         var actions = string.Join(", ", other.Texts("Actions").OrderByDescending(Important.Contains));

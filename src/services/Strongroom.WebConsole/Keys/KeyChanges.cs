@@ -17,19 +17,19 @@ internal static class KeyChanges
             "RotateKeyOnDemand" => ([], "The key was rotated.", ""),
             "EnableKeyRotation" => (new() { ["RotationPeriodInDays"] = visit.Number("days") }, "Automatic rotation is on.", ""),
             "DisableKeyRotation" => ([], "Automatic rotation is off.", ""),
-            "CreateAlias" => (new() { ["AliasName"] = Alias(visit), ["TargetKeyId"] = visit.Id }, "The alias was added.", ""),
+            "CreateAlias" => (new() { ["AliasName"] = ReadAliasField(visit), ["TargetKeyId"] = visit.Id }, "The alias was added.", ""),
             "DeleteAlias" => (new() { ["AliasName"] = item }, "The alias was deleted.", ""),
-            "TagResource" => (new() { ["Tags"] = Tags(visit) }, "The tags were saved.", ""),
+            "TagResource" => (new() { ["Tags"] = ReadTagsField(visit) }, "The tags were saved.", ""),
             "UntagResource" => (new() { ["TagKeys"] = new[] { item }.ToJson() }, "The tag was removed.", ""),
             "PutKeyPolicy" => (new() { ["PolicyName"] = "default", ["Policy"] = await KeyPolicyTab.NewPolicyAsync(visit) }, "The policy was saved.", "policy"),
-            "CreateGrant" => (Grant(visit), "The grant was created.", "grants"),
+            "CreateGrant" => (ReadGrantFields(visit), "The grant was created.", "grants"),
             "RevokeGrant" => (new() { ["GrantId"] = item }, "The grant was revoked.", "grants"),
             _ => throw new RefusedException($"The console can't call '{operation}'."),
         };
         if (operation == "ScheduleKeyDeletion")
         {
             var key = ShownKey.NamedBy(visit);
-            visit.RequireConfirmation(key.TitleOf(await key.AliasesAsync(visit)));
+            visit.RequireConfirmation(key.TitleOf(await key.ListAliasesAsync(visit)));
         }
 
         if (operation == "DeleteAlias")
@@ -37,7 +37,7 @@ internal static class KeyChanges
             await RequireAliasOfKeyAsync(visit, item);
         }
 
-        if (await AccessPreview.AskAsync(visit, operation, change.Input) is { } question)
+        if (await AccessPreview.AskToConfirmAsync(visit, operation, change.Input) is { } question)
         {
             return question;
         }
@@ -47,9 +47,10 @@ internal static class KeyChanges
         return new Done(To("key", ("id", visit.Id), ("tab", change.Tab)), change.Message);
     }
 
-    public static string Alias(Visit visit) => visit["alias"].StartsWith("alias/", StringComparison.Ordinal) ? visit["alias"] : "alias/" + visit["alias"];
+    public static string ReadAliasField(Visit visit) =>
+        visit["alias"].StartsWith("alias/", StringComparison.Ordinal) ? visit["alias"] : "alias/" + visit["alias"];
 
-    public static JsonArray Tags(Visit visit) =>
+    public static JsonArray ReadTagsField(Visit visit) =>
         new([.. visit.Pairs("tags").Select(tag => new JsonObject { ["TagKey"] = tag.Name, ["TagValue"] = tag.Value })]);
 
     // DeleteAlias names no key, and somebody may have moved the alias since the page was shown.
@@ -62,7 +63,7 @@ internal static class KeyChanges
         }
     }
 
-    private static JsonObject Grant(Visit visit) =>
+    private static JsonObject ReadGrantFields(Visit visit) =>
         new()
         {
             ["GranteePrincipal"] = (visit["principal"], visit["grantee"]) switch

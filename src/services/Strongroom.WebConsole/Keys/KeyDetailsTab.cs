@@ -22,15 +22,15 @@ internal static class KeyDetailsTab
             ("ARN", Id(details.Text("Arn")))
         );
         var description = Field.Optional("Description", "description", details.Text("Description"));
-        var editDescription = Form.Dialog("Change description", "Change the description", key.Change("UpdateKeyDescription"), description);
+        var editDescription = Form.Dialog("Change description", "Change the description", key.FormAddress("UpdateKeyDescription"), description);
         var aliasCard = Card(
             "Aliases",
             Table(["Alias", "Action"], aliases.Select(alias => AliasRow(key, alias)), "No aliases are visible to you."),
-            Form.Dialog("Add alias", "Add an alias", key.Change("CreateAlias"), Field.Text("Alias", "alias"))
+            Form.Dialog("Add alias", "Add an alias", key.FormAddress("CreateAlias"), Field.Text("Alias", "alias"))
         );
         var newTags = Field.Area("Tags", "tags", hint: "One name=value in each line.");
-        var addTags = Form.Dialog("Add tags", "Add or change tags", key.Change("TagResource"), newTags);
-        var tags = await CardAsync("Tags", () => TagsAsync(visit, key), addTags);
+        var addTags = Form.Dialog("Add tags", "Add or change tags", key.FormAddress("TagResource"), newTags);
+        var tags = await CardAsync("Tags", () => ShowTagsAsync(visit, key), addTags);
         var download = Form.Download("Download public key", To("key/public", key.Name));
         var isSymmetric = details.Text("KeySpec") == KmsKeyKind.Symmetric;
         var canRotate = isSymmetric && (details.Text("Origin") is "AWS_KMS" or "EXTERNAL");
@@ -38,7 +38,7 @@ internal static class KeyDetailsTab
         return Join(
             Card("Configuration", facts, When(KmsKeyKind.HasPublicKey(details.Text("KeySpec")), download), editDescription),
             Columns(aliasCard, tags),
-            showsRotation ? await CardAsync("Rotation", () => RotationAsync(visit, key)) : null
+            showsRotation ? await CardAsync("Rotation", () => ShowRotationAsync(visit, key)) : null
         );
     }
 
@@ -54,10 +54,10 @@ internal static class KeyDetailsTab
     private static Html?[] AliasRow(ShownKey key, string alias)
     {
         var warning = Hint("Programs that use this alias will no longer find the key.");
-        return [Id(alias), Form.Danger("Delete alias", $"Delete {alias}?", key.Change("DeleteAlias", alias), warning)];
+        return [Id(alias), Form.Danger("Delete alias", $"Delete {alias}?", key.FormAddress("DeleteAlias", alias), warning)];
     }
 
-    private static async Task<Html> TagsAsync(Visit visit, ShownKey key)
+    private static async Task<Html> ShowTagsAsync(Visit visit, ShownKey key)
     {
         if (!await key.MayAsync(visit, "ListResourceTags"))
         {
@@ -65,12 +65,12 @@ internal static class KeyDetailsTab
         }
 
         var rows = (await key.ListAsync(visit, "ListResourceTags", "Tags")).Select(tag =>
-            new Html[] { tag.Text("TagKey"), tag.Text("TagValue"), Form.Button("Remove tag", key.Change("UntagResource", tag.Text("TagKey"))) }
+            new Html[] { tag.Text("TagKey"), tag.Text("TagValue"), Form.Button("Remove tag", key.FormAddress("UntagResource", tag.Text("TagKey"))) }
         );
         return Table(["Name", "Value", "Action"], rows, "The key has no tags.");
     }
 
-    private static async Task<Html> RotationAsync(Visit visit, ShownKey key)
+    private static async Task<Html> ShowRotationAsync(Visit visit, ShownKey key)
     {
         var status = await visit.KmsAsync("GetKeyRotationStatus", new() { ["KeyId"] = key.Name });
         var isOn = status.Flag("KeyRotationEnabled");
@@ -85,9 +85,9 @@ internal static class KeyDetailsTab
                 ("Last rotation", rotations is [.., var last] ? Below(Time(last.Moment("RotationDate")), $"{rotations.Length} in total") : null)
             ),
             Actions(
-                Form.Dialog("Rotate now", "Rotate the key now?", key.Change("RotateKeyOnDemand"), effect),
-                Form.Dialog("Set automatic rotation", "Rotate automatically", key.Change("EnableKeyRotation"), period),
-                When(isOn, Form.Button("Turn automatic rotation off", key.Change("DisableKeyRotation")))
+                Form.Dialog("Rotate now", "Rotate the key now?", key.FormAddress("RotateKeyOnDemand"), effect),
+                Form.Dialog("Set automatic rotation", "Rotate automatically", key.FormAddress("EnableKeyRotation"), period),
+                When(isOn, Form.Button("Turn automatic rotation off", key.FormAddress("DisableKeyRotation")))
             )
         );
     }

@@ -14,7 +14,7 @@ internal static class KeyGrantsTab
             Field.Optional("Name", "name"),
             When(key.Details.Text("KeySpec") == KmsKeyKind.Symmetric, context)
         );
-        var create = Form.Dialog("Create grant", "Create a grant", key.Change("CreateGrant"), fields);
+        var create = Form.Dialog("Create grant", "Create a grant", key.FormAddress("CreateGrant"), fields);
         return await CardAsync("Grants", () => ListAsync(visit, key), create);
     }
 
@@ -40,7 +40,7 @@ internal static class KeyGrantsTab
     private static Html GranteeFields(PeopleChoice people) =>
         people.IsEmpty
             ? Field.Text("Grantee", "grantee", hint: "The ARN of a user or role.")
-            : Join(people.One("Grantee", "principal"), Field.Optional("Or the ARN of another grantee", "grantee"));
+            : Join(people.SingleChoiceField("Grantee", "principal"), Field.Optional("Or the ARN of another grantee", "grantee"));
 
     private static Html ContextOf(JsonNode? constraints)
     {
@@ -84,7 +84,7 @@ internal static class KeyGrantsTab
             Form.Danger(
                 "Revoke",
                 $"Revoke the grant for {grant.Text("GranteePrincipal").ShortName()}?",
-                key.Change("RevokeGrant", grant.Text("GrantId")),
+                key.FormAddress("RevokeGrant", grant.Text("GrantId")),
                 Facts(("ARN", Id(grant.Text("GranteePrincipal"))), ("Grant id", Id(grant.Text("GrantId"))))
             ),
         ];

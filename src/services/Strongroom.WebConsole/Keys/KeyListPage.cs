@@ -41,8 +41,8 @@ internal static class KeyListPage
             count = (int)found.Number("Count");
             var empty = count > 0 ? "This page has no keys." : WhyNoKeys(visit, mayList);
             list = Join(
-                KeyTable.Of(found.Items("Keys"), visit.Site.Time.GetUtcNow(), sort, order => Address(visit, "keys", order), empty),
-                await UseKeyPage.MissingAliasesAsync(visit),
+                KeyTable.Show(found.Items("Keys"), visit.Site.Time.GetUtcNow(), sort, order => Address(visit, "keys", order), empty),
+                await UseKeyPage.AliasPermissionHintAsync(visit),
                 page.Links(count, "key", number => Address(visit, "keys", sort, number))
             );
         }

@@ -8,12 +8,12 @@ internal static class KeyPolicyTab
         string? policy = null;
         var editor = await CardAsync("Key policy", async () =>
         {
-            policy = await ReadAsync(visit, key.Name);
+            policy = await ReadPolicyAsync(visit, key.Name);
             return Form.Of(
-                key.Change("PutKeyPolicy"),
+                key.FormAddress("PutKeyPolicy"),
                 Join(Form.Submit("Preview changes", style: "", To("key/preview", key.Name)), Form.Submit("Save policy")),
                 Field.Hidden("shown", Logins.Secrets.Hash(policy)),
-                Field.Editor("Policy in JSON", "policy", InLines(policy), rows: Math.Clamp(InLines(policy).AsSpan().Count('\n') + 2, 12, 30))
+                Field.Editor("Policy in JSON", "policy", IndentIfOneLine(policy), rows: Math.Clamp(IndentIfOneLine(policy).AsSpan().Count('\n') + 2, 12, 30))
             );
         });
         if (policy is null)
@@ -24,13 +24,13 @@ internal static class KeyPolicyTab
         var addUsers = Form.Dialog(
             "Add key users",
             "Add users to the key's policy",
-            key.Change("PutKeyPolicy"),
+            key.FormAddress("PutKeyPolicy"),
             Field.Hidden("shown", Logins.Secrets.Hash(policy)),
             Field.Hidden("adds-users", "yes"),
             KeyUsers.Fields(await PeopleChoice.ReadAsync(visit))
         );
         var access = await key.MayAsync(visit, "DescribeKeyAccess")
-            ? await CardAsync("Who has access now", () => KeyAccessTable.OfAsync(visit, key), addUsers)
+            ? await CardAsync("Who has access now", () => KeyAccessTable.ShowAsync(visit, key), addUsers)
             : Card("Key users", Hint("To see who has access now, you need the permission iam:SimulatePrincipalPolicy."), addUsers);
         return Join(access, editor);
     }
@@ -38,7 +38,7 @@ internal static class KeyPolicyTab
     /// <summary>Returns the policy that a form of this tab asks for. Refuses to overwrite a change that somebody made meanwhile.</summary>
     public static async Task<string> NewPolicyAsync(Visit visit)
     {
-        var current = await ReadAsync(visit, visit.Id);
+        var current = await ReadPolicyAsync(visit, visit.Id);
         if (Logins.Secrets.Hash(current) != visit["shown"])
         {
             throw new RefusedException("Somebody has changed the policy since you opened it. Copy your text, then load the page again.");
@@ -50,13 +50,13 @@ internal static class KeyPolicyTab
         }
 
         var key = (await ShownKey.ReadAsync(visit)).Details;
-        return KeyUsers.Add(current, KeyUsers.Chosen(visit), KeyUsers.ActionsFor(key.Text("KeySpec"), key.Text("KeyUsage")));
+        return KeyUsers.Add(current, KeyUsers.ReadChosenAndTyped(visit), KeyUsers.ActionsFor(key.Text("KeySpec"), key.Text("KeyUsage")));
     }
 
     public static async Task<Reply> PreviewAsync(Visit visit)
     {
         var key = await ShownKey.ReadAsync(visit);
-        var current = await ReadAsync(visit, key.Name);
+        var current = await ReadPolicyAsync(visit, key.Name);
         var change = new JsonObject { ["Policy"] = visit.Exact("policy").OrNull() ?? "{}" };
         var report = await visit.KmsAsync("DescribeKeyAccess", new() { ["KeyId"] = key.Name, ["Change"] = change });
         var locksOut = report.Flag("LocksOut");
@@ -65,15 +65,15 @@ internal static class KeyPolicyTab
                 When(locksOut, Notice("bad", "With this policy, you could not change the policy again. The KMS will refuse it.")),
                 KeyAccessTable.Warnings(report),
                 When(!locksOut && report.Items("OtherAccounts") is [], Notice("good", "The policy is valid, and admits no other account.")),
-                TextDiff.Of(InLines(current), visit.Exact("policy")),
-                KeyAccessTable.OfChange(visit, report),
-                When(!locksOut, AccessPreview.Confirmation(visit, "PutKeyPolicy", report))
+                TextDiff.Of(IndentIfOneLine(current), visit.Exact("policy")),
+                KeyAccessTable.ShowChange(visit, report),
+                When(!locksOut, AccessPreview.ConfirmationForm(visit, "PutKeyPolicy", report))
             )
         );
     }
 
-    private static async Task<string> ReadAsync(Visit visit, string key) =>
+    private static async Task<string> ReadPolicyAsync(Visit visit, string key) =>
         (await visit.KmsAsync("GetKeyPolicy", new() { ["KeyId"] = key, ["PolicyName"] = "default" })).Text("Policy");
 
-    private static string InLines(string policy) => policy.Trim().Contains('\n', StringComparison.Ordinal) ? policy : policy.IndentedPolicy();
+    private static string IndentIfOneLine(string policy) => policy.Trim().Contains('\n', StringComparison.Ordinal) ? policy : policy.IndentedPolicy();
 }

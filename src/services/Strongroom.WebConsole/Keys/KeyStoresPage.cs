@@ -9,7 +9,7 @@ internal static class KeyStoresPage
     private const string NewPassword =
         "Let an admin of the cluster set a new password for kmsuser. Then disconnect the store, enter the password under Change, and connect it.";
 
-    private static readonly Dictionary<string, string> Cures = new()
+    private static readonly Dictionary<string, string> Remedies = new()
     {
         ["INVALID_CREDENTIALS"] = "The user kmsuser has another password, or a second factor. " + NewPassword,
         ["USER_LOCKED_OUT"] = "The user kmsuser is locked. " + NewPassword,
@@ -27,8 +27,8 @@ internal static class KeyStoresPage
             "The KMS does not trust the proxy's certificate. Check its name, and check proxy_authorities in DIR/kms/kms.json.",
     };
 
-    private static string CureOf(JsonNode store) =>
-        Cures.GetValueOrDefault(
+    private static string RemedyOf(JsonNode store) =>
+        Remedies.GetValueOrDefault(
             store.Text("ConnectionErrorCode"),
             "Disconnect the store and connect it again. To see the cause, run: strongroom logs --hsm servers"
         );
@@ -47,7 +47,7 @@ internal static class KeyStoresPage
         var createInCluster = Form.Dialog(
             "Create in a cluster",
             "Create a key store in a cluster",
-            Change("create-cluster"),
+            FormAddress("create-cluster"),
             Field.Text("Name", "name"),
             Field.Choice("Cluster", "cluster", unusedClusters),
             Field.File("Certificate of your CA", "anchor", "The file customerCA.crt, with which the cluster was initialized."),
@@ -56,7 +56,7 @@ internal static class KeyStoresPage
         var createExternal = Form.Dialog(
             "Create external store",
             "Create an external key store",
-            Change("create-external"),
+            FormAddress("create-external"),
             Field.Text("Name", "name"),
             ProxyFields(proxy: null)
         );
@@ -69,7 +69,7 @@ internal static class KeyStoresPage
         };
     }
 
-    private static string Change(string operation, string? id = null) => To("stores/change", ("do", operation), ("id", id));
+    private static string FormAddress(string operation, string? id = null) => To("stores/change", ("do", operation), ("id", id));
 
     private static Html ProxyFields(JsonNode? proxy) =>
         Join(
@@ -94,14 +94,14 @@ internal static class KeyStoresPage
             ("Created", Time(store.Moment("CreationDate")))
         );
         var warning = Hint("No key of this store can be used until you connect it again.");
-        var disconnect = Form.Danger("Disconnect", $"Disconnect {name}?", Change("disconnect", id), warning);
+        var disconnect = Form.Danger("Disconnect", $"Disconnect {name}?", FormAddress("disconnect", id), warning);
         var settings = proxy is null ? Field.Password("Password of kmsuser", "password") : ProxyFields(proxy);
         return Card(
             name,
-            Join(When(state == "FAILED", Notice("bad", Below(CureOf(store), store.Text("ConnectionErrorCode")))), facts),
-            isOff ? Form.Button("Connect", Change("connect", id)) : disconnect,
-            When(isOff || proxy is not null, Form.Dialog("Change", $"Change {name}", Change("update", id), settings)),
-            When(isOff, Form.Danger("Delete", $"Delete {name}?", Change("delete", id), Hint("Only a store without keys can be deleted.")))
+            Join(When(state == "FAILED", Notice("bad", Below(RemedyOf(store), store.Text("ConnectionErrorCode")))), facts),
+            isOff ? Form.Button("Connect", FormAddress("connect", id)) : disconnect,
+            When(isOff || proxy is not null, Form.Dialog("Change", $"Change {name}", FormAddress("update", id), settings)),
+            When(isOff, Form.Danger("Delete", $"Delete {name}?", FormAddress("delete", id), Hint("Only a store without keys can be deleted.")))
         );
     }
 }

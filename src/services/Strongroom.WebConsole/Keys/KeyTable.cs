@@ -6,7 +6,7 @@ internal static class KeyTable
     private const int MaxTags = 4;
 
     /// <param name="sort">A value of SortBy. A minus before it reverses the order.</param>
-    public static Html Of(JsonNode[] keys, DateTimeOffset now, string sort, Func<string, string> addressOf, string empty)
+    public static Html Show(JsonNode[] keys, DateTimeOffset now, string sort, Func<string, string> addressOf, string empty)
     {
         (string Heading, string? Sort, string Member, Func<JsonNode, Html?> Cell)[] all =
         [

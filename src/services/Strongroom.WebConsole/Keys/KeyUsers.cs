@@ -33,21 +33,21 @@ internal static class KeyUsers
 
     public static Html Fields(PeopleChoice people) =>
         Join(
-            people.Many("Key users", "user", "They use the key for its purpose."),
+            people.MultipleChoiceField("Key users", "user", "They use the key for its purpose."),
             Field.Area("More key users", "more", rows: 2, hint: "One ARN or account number in each line.")
         );
 
     /// <summary>Returns the principals that were typed into the <see cref="Fields"/>.</summary>
-    public static string[] Typed(Visit visit) => visit["more"].Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+    public static string[] ReadTyped(Visit visit) => visit["more"].Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 
-    public static string[] Chosen(Visit visit) => [.. visit.All("user").Union(Typed(visit))];
+    public static string[] ReadChosenAndTyped(Visit visit) => [.. visit.All("user").Union(ReadTyped(visit))];
 
     /// <summary>Asks the person to confirm typed principals of other accounts. Null if none needs confirming.</summary>
     public static Fragment? AskAboutOutsiders(Visit visit, string address, string state)
     {
         var account = visit.Session.Person.Account;
         static string? AccountOf(string arn) => arn.Split(':').ElementAtOrDefault(4);
-        var outsiders = Typed(visit).Where(name => name != account && AccountOf(name) != account).ToArray();
+        var outsiders = ReadTyped(visit).Where(name => name != account && AccountOf(name) != account).ToArray();
         var confirmation = string.Join(' ', outsiders);
         if (outsiders is [] || visit[Form.Seen] == confirmation)
         {

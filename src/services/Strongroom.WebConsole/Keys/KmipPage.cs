@@ -19,7 +19,7 @@ internal static class KmipPage
             "There are no KMIP clients yet. To add one, run: strongroom kmip client create --user USER"
         );
         var hint = Hint("Databases and storage systems store their keys here through KMIP. Unlike KMS keys, these keys leave the HSMs: clients fetch them.");
-        return Show("Clients", Join(hint, table, Links(visit, page)), "strongroom kmip client list", "strongroom kmip client renew NAME");
+        return Show("Clients", Join(hint, table, PageLinks(visit, page)), "strongroom kmip client list", "strongroom kmip client renew NAME");
     }
 
     public static async Task<Reply> ShowObjectsAsync(Visit visit)
@@ -38,7 +38,7 @@ internal static class KmipPage
             Field.Choice("Show", "show", [("", "All objects"), ("destroyed", "Only destroyed objects")], visit["show"])
         );
         var table = Table(["Object", "Scope", "Type", "State", "Created", "Action"], page.Items("Objects").Select(ObjectRow), "No objects match.");
-        return Show("Objects", Join(filter, table, Links(visit, page)), "strongroom kmip object list", "strongroom kmip object restore ID");
+        return Show("Objects", Join(filter, table, PageLinks(visit, page)), "strongroom kmip object list", "strongroom kmip object restore ID");
     }
 
     public static async Task<Reply> RevokeAsync(Visit visit)
@@ -62,18 +62,18 @@ internal static class KmipPage
         if (restored.Flag("WasCompromised") && visit.IsSet("activate"))
         {
             const string Warning = "The object was compromised, and is active again. Let its clients rotate their key.";
-            return new Done(ObjectsOf(restored), Warning + locked, "warn");
+            return new Done(AddressOfScope(restored), Warning + locked, "warn");
         }
 
-        return new Done(ObjectsOf(restored), "The object was restored." + locked);
+        return new Done(AddressOfScope(restored), "The object was restored." + locked);
     }
 
     private static Page Show(string tab, Html body, params string[] commands) =>
         new(Section, Section, Join(Tabs(tab, ("Clients", "kmip"), ("Objects", "kmip/objects")), Card(tab, body))) { Commands = commands };
 
-    private static string ObjectsOf(JsonNode member) => To("kmip/objects", ("scope", member.Text("Scope")));
+    private static string AddressOfScope(JsonNode member) => To("kmip/objects", ("scope", member.Text("Scope")));
 
-    private static Html? Links(Visit visit, JsonNode page)
+    private static Html? PageLinks(Visit visit, JsonNode page)
     {
         var firstPage = visit.IsSet("after") ? After(marker: null) : null;
         var nextPage = page["NextMarker"] is null ? null : After(page.Text("NextMarker"));
@@ -92,12 +92,12 @@ internal static class KmipPage
                 ? "This is the client's only certificate, so the client is deleted and can't fetch its keys. Its objects are kept."
                 : "The client's other certificates continue to work.";
         var revoke = To("kmip/revoke", ("id", name), ("item", fingerprint));
-        var expiresSoon = end - now < DatedCertificate.Notice;
+        var expiresSoon = end - now < DatedCertificate.WarningPeriod;
         return
         [
             name,
             Below(client.Text("UserName"), client.Flag("UserExists") ? "" : "Deleted, so the client is refused"),
-            Link(ObjectsOf(client), client.Text("Scope")),
+            Link(AddressOfScope(client), client.Text("Scope")),
             ShortId(fingerprint),
             Join(Time(end), " ", end < now ? Badge("Expired", "bad") : When(expiresSoon, Badge("Expires soon", "warn"))),
             Form.Danger("Revoke", $"Revoke this certificate of {name}?", revoke, Hint(effect), Field.Confirmation(name)),

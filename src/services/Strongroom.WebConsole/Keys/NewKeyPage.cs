@@ -46,7 +46,7 @@ internal static class NewKeyPage
         var access = Join(
             Field.Check("Let the account's IAM policies give access to this key", "account", isChecked: true),
             Hint("If you turn this off, only the people below have access, and you are a key administrator."),
-            people.Many("Key administrators", "administrator", "They manage the key. They can also change its policy."),
+            people.MultipleChoiceField("Key administrators", "administrator", "They manage the key. They can also change its policy."),
             KeyUsers.Fields(people)
         );
         var buttons = Join(Form.Submit("Create key"), Form.Submit("Show the policy", style: "", "keys/new/policy"));
@@ -62,7 +62,7 @@ internal static class NewKeyPage
     public static async Task<Reply> CreateAsync(Visit visit)
     {
         var (spec, usage) = KindOf(visit);
-        var alias = new JsonObject { ["AliasName"] = KeyChanges.Alias(visit) };
+        var alias = new JsonObject { ["AliasName"] = KeyChanges.ReadAliasField(visit) };
 
         // Check the alias first, so that no key is created for an alias that is certain to be refused.
         var mayCreateWithAlias = visit.IsSet("alias") && await visit.MayAsync("kms:CreateKey");
@@ -84,7 +84,7 @@ internal static class NewKeyPage
             ["KeyUsage"] = usage,
             ["Policy"] = PolicyOf(visit),
             ["MultiRegion"] = visit.IsSet("multi-region"),
-            ["Tags"] = visit.IsSet("tags") ? KeyChanges.Tags(visit) : null,
+            ["Tags"] = visit.IsSet("tags") ? KeyChanges.ReadTagsField(visit) : null,
             ["CustomKeyStoreId"] = visit["store"].OrNull(),
             ["XksKeyId"] = visit["external"].OrNull(),
             ["Origin"] = OriginOf(visit),
@@ -94,7 +94,7 @@ internal static class NewKeyPage
         {
             if (visit.IsSet("alias"))
             {
-                await visit.KmsAsync("CreateAlias", new() { ["AliasName"] = KeyChanges.Alias(visit), ["TargetKeyId"] = id });
+                await visit.KmsAsync("CreateAlias", new() { ["AliasName"] = KeyChanges.ReadAliasField(visit), ["TargetKeyId"] = id });
             }
 
             const string Reminder = " An alias or a tag can give more people access. Its tab Policy lists them.";
@@ -130,7 +130,7 @@ internal static class NewKeyPage
         [
             ("Enable IAM User Permissions", root, ["kms:*"]),
             ("Allow access for Key Administrators", [.. visit.All("administrator").Union(author)], Administration),
-            (KeyUsers.Sid, KeyUsers.Chosen(visit), KeyUsers.ActionsFor(spec, usage)),
+            (KeyUsers.Sid, KeyUsers.ReadChosenAndTyped(visit), KeyUsers.ActionsFor(spec, usage)),
         ];
         var nonEmpty = statements.Where(row => row.Principals.Length > 0).Select(row => KeyUsers.Statement(row.Sid, row.Principals, row.Actions));
         return new JsonObject { ["Version"] = "2012-10-17", ["Statement"] = new JsonArray([.. nonEmpty]) }.Indented();

@@ -19,15 +19,15 @@ internal sealed class PeopleChoice((string Arn, string Name)[] all)
     }
 
     public static async Task<Reply> FindAsync(Visit visit) =>
-        new Fragment((await ReadAsync(visit)).Matches(visit["field"], visit["type"] == "radio" ? "radio" : "checkbox", visit["text"]));
+        new Fragment((await ReadAsync(visit)).ShowMatches(visit["field"], visit["type"] == "radio" ? "radio" : "checkbox", visit["text"]));
 
     /// <param name="name">The field of the form that gets the chosen ARN.</param>
-    public Html? One(string legend, string name) => Group(legend, name, "radio", hint: "");
+    public Html? SingleChoiceField(string legend, string name) => ChoiceField(legend, name, "radio", hint: "");
 
     /// <param name="name">The field of the form that gets the chosen ARNs.</param>
-    public Html? Many(string legend, string name, string hint) => Group(legend, name, "checkbox", hint);
+    public Html? MultipleChoiceField(string legend, string name, string hint) => ChoiceField(legend, name, "checkbox", hint);
 
-    private Html? Group(string legend, string name, string type, string hint)
+    private Html? ChoiceField(string legend, string name, string type, string hint)
     {
         var address = To("keys/people", ("field", name), ("type", type));
         var search = H(
@@ -37,13 +37,13 @@ internal sealed class PeopleChoice((string Arn, string Name)[] all)
             !IsEmpty,
             $"""
             <fieldset class="people"><legend>{legend}</legend>{When(hint.Length > 0, Hint(hint))}{When(all.Length > MaxShown, search)}
-            <div class="checks" aria-live="polite">{Matches(name, type, "")}</div></fieldset>
+            <div class="checks" aria-live="polite">{ShowMatches(name, type, "")}</div></fieldset>
             """
         );
     }
 
     // An exact match comes first. Otherwise longer names that contain it could always push it out of the list.
-    private Html Matches(string name, string type, string text)
+    private Html ShowMatches(string name, string type, string text)
     {
         var found = all.Where(user => user.Name.Contains(text, StringComparison.OrdinalIgnoreCase) || user.Arn == text)
             .OrderByDescending(person => person.Arn.EndsWith($"/{text}", StringComparison.OrdinalIgnoreCase))

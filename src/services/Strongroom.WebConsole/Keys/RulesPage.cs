@@ -26,20 +26,20 @@ internal static class RulesPage
 
     public static async Task<Reply> ShowAsync(Visit visit)
     {
-        var rules = Read(visit);
+        var rules = ReadRules(visit);
         List<Html> cards = [];
-        if (rules.OfAccount(visit.Session.Person.Account) is { } rule)
+        if (rules.FindAccountRule(visit.Session.Person.Account) is { } rule)
         {
-            cards.Add(await CardAsync("KMS keys in " + visit.Region, async () => Join(Describe(rule), await KmsKeysAsync(visit, rules))));
+            cards.Add(await CardAsync("KMS keys in " + visit.Region, async () => Join(Describe(rule), await ShowKmsFindingsAsync(visit, rules))));
         }
 
         var clusters = rules.Clusters.Count > 0 ? (await visit.TryAsync("cloudhsm", "DescribeClusters", [])).Items("Clusters") : [];
         var serving = clusters.Where(item => item.Text("State") is "ACTIVE" or "DEGRADED");
         foreach (var cluster in serving.Select(item => item.Text("ClusterId")))
         {
-            if (rules.OfCluster(cluster) is { } ofCluster)
+            if (rules.FindClusterRule(cluster) is { } ofCluster)
             {
-                cards.Add(await CardAsync("Keys in " + cluster, async () => Join(Describe(ofCluster), await ClusterKeysAsync(visit, rules, cluster))));
+                cards.Add(await CardAsync("Keys in " + cluster, async () => Join(Describe(ofCluster), await ShowClusterFindingsAsync(visit, rules, cluster))));
             }
         }
 
@@ -55,8 +55,8 @@ internal static class RulesPage
     {
         try
         {
-            var rules = Read(visit);
-            if (rules.OfAccount(visit.Session.Person.Account) is null)
+            var rules = ReadRules(visit);
+            if (rules.FindAccountRule(visit.Session.Person.Account) is null)
             {
                 return null;
             }
@@ -79,7 +79,7 @@ internal static class RulesPage
         }
     }
 
-    private static KeyRuleFile Read(Visit visit)
+    private static KeyRuleFile ReadRules(Visit visit)
     {
         try
         {
@@ -111,7 +111,7 @@ internal static class RulesPage
                     Name = key.Texts("Aliases").FirstOrDefault()?.ShortName() ?? key.Text("KeyId"),
                 },
             ];
-            findings.AddRange(RuleCheck.OfAccounts(rules, facts, visit.Site.Time.GetUtcNow()));
+            findings.AddRange(RuleCheck.CheckAccounts(rules, facts, visit.Site.Time.GetUtcNow()));
             marker = page.Text("NextToken");
             listed += keys.Length;
             hidden += keys.Length - facts.Length;
@@ -119,7 +119,7 @@ internal static class RulesPage
         return (findings, marker, listed, hidden);
     }
 
-    private static async Task<Html> KmsKeysAsync(Visit visit, KeyRuleFile rules)
+    private static async Task<Html> ShowKmsFindingsAsync(Visit visit, KeyRuleFile rules)
     {
         var (findings, marker, listed, hidden) = await CheckKmsKeysAsync(visit, rules, MaxKmsKeys);
         return Join(
@@ -129,9 +129,9 @@ internal static class RulesPage
         );
     }
 
-    private static async Task<Html> ClusterKeysAsync(Visit visit, KeyRuleFile rules, string cluster)
+    private static async Task<Html> ShowClusterFindingsAsync(Visit visit, KeyRuleFile rules, string cluster)
     {
-        if (ClusterLogin.Of(visit, cluster) is not { IsOfficer: true, Client: var admin })
+        if (ClusterLogin.Find(visit, cluster) is not { IsOfficer: true, Client: var admin })
         {
             return Hint($"To check its keys, {Link(To("cluster", ("id", cluster), ("tab", "keys")), "log in to this cluster")} as an admin or an auditor.");
         }
@@ -147,7 +147,7 @@ internal static class RulesPage
             }
 
             var quorum = await admin.CallAsync<GetQuorumSettingsRequest, GetQuorumSettingsReply>(new(), visit.Cancel);
-            var findings = RuleCheck.OfCluster(rules, cluster, quorum, keys, visit.Site.Time.GetUtcNow());
+            var findings = RuleCheck.CheckCluster(rules, cluster, quorum, keys, visit.Site.Time.GetUtcNow());
             var truncationNotice = Notice("warn", $"These are the first of {Count(findings.Count)} findings. strongroom evidence create lists all.");
             var table = TableOf(findings.Take(MaxFindings), keys.Count, key => H($"<div>{key.Name}</div>{Id(key.Id)}"));
             return Join(When(findings.Count > MaxFindings, truncationNotice), table);

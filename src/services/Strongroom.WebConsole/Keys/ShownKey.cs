@@ -7,7 +7,7 @@ internal sealed record ShownKey(string Name, JsonNode Details)
     public string State => Details.Text("KeyState");
 
     /// <summary>Identifies the key in dialogs, with its region: replicas share the id and often the alias.</summary>
-    public Html Identity(Html? lastUse) =>
+    public Html IdentifyingFacts(Html? lastUse) =>
         Facts(
             ("Last used", lastUse ?? "Unknown. You need kms:GetKeyLastUsage."),
             ("Region", Details.Text("Arn").Split(':')[3]),
@@ -23,14 +23,14 @@ internal sealed record ShownKey(string Name, JsonNode Details)
     /// <summary>The key's name on its page. People type it to confirm a deletion.</summary>
     public string TitleOf(string[] aliases) => aliases.FirstOrDefault()?.ShortName() ?? Name.ShortName();
 
-    public async Task<string[]> AliasesAsync(Visit visit)
+    public async Task<string[]> ListAliasesAsync(Visit visit)
     {
         var found = await visit.TryAsync("kms", "ListAliases", new() { ["KeyId"] = Name, ["Limit"] = 100 });
         return [.. found.Items("Aliases").Select(alias => alias.Text("AliasName"))];
     }
 
     /// <summary>Shows the key's last use. Null if the person may not read it.</summary>
-    public async Task<Html?> LastUseAsync(Visit visit)
+    public async Task<Html?> ShowLastUseAsync(Visit visit)
     {
         if (await visit.TryAsync("kms", "GetKeyLastUsage", new() { ["KeyId"] = Name }) is not { } usage)
         {
@@ -57,7 +57,7 @@ internal sealed record ShownKey(string Name, JsonNode Details)
     public string AddressOf(string tab, string text, string page) => To("key", ("id", Name), ("tab", tab), ("text", text), ("page", page));
 
     /// <summary>Returns the address of a form that calls an operation from <see cref="KeyChanges"/>.</summary>
-    public string Change(string operation, string? item = null) => To("key/change", ("id", Name), ("do", operation), ("item", item));
+    public string FormAddress(string operation, string? item = null) => To("key/change", ("id", Name), ("do", operation), ("item", item));
 
     /// <summary>Returns false only if the person certainly lacks the permission for this key. This does not authorise anything.</summary>
     public async Task<bool> MayAsync(Visit visit, string operation) =>

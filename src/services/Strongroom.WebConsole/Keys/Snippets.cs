@@ -10,13 +10,13 @@ internal sealed class Snippets(string url, string region, SampleCall call)
 
     public static IReadOnlyList<string> Languages { get; } = ["AWS CLI", "Python", "Java", ".NET"];
 
-    public string In(string language) =>
+    public string WriteIn(string language) =>
         language switch
         {
-            "Python" => Python(),
-            "Java" => Java(),
-            ".NET" => DotNet(),
-            _ => Cli(),
+            "Python" => WritePython(),
+            "Java" => WriteJava(),
+            ".NET" => WriteDotNet(),
+            _ => WriteCli(),
         };
 
     private static string Camel(string name) => JsonNamingPolicy.CamelCase.ConvertName(name);
@@ -27,7 +27,7 @@ internal sealed class Snippets(string url, string region, SampleCall call)
     private IEnumerable<(string Name, string Value)> Arguments(Func<string?, string> blob) =>
         call.Texts.Select(text => (text.Name, $"\"{text.Value}\"")).Concat(call.Blobs.Select(binary => (binary.Name, blob(binary.File))));
 
-    private string Cli()
+    private string WriteCli()
     {
         var options = string.Join(' ', Arguments(file => $"fileb://{file ?? "/dev/stdin"}").Select(arg => $"--{Kebab(arg.Name)} {arg.Value}"));
         var input = call.Blobs.Any(blob => blob.File is null) ? "printf hello | " : "";
@@ -38,7 +38,7 @@ internal sealed class Snippets(string url, string region, SampleCall call)
             """;
     }
 
-    private string Python()
+    private string WritePython()
     {
         var values = Arguments(file => file is null ? "b\"hello\"" : $"open(\"{file}\", \"rb\").read()");
         var arguments = string.Join(", ", values.Select(arg => $"{arg.Name}={arg.Value}"));
@@ -53,7 +53,7 @@ internal sealed class Snippets(string url, string region, SampleCall call)
             """;
     }
 
-    private string Java()
+    private string WriteJava()
     {
         var arguments = Arguments(file =>
             file is null ? "SdkBytes.fromUtf8String(\"hello\")" : $"SdkBytes.fromInputStream(new java.io.FileInputStream(\"{file}\"))"
@@ -83,7 +83,7 @@ internal sealed class Snippets(string url, string region, SampleCall call)
             """;
     }
 
-    private string DotNet()
+    private string WriteDotNet()
     {
         var arguments = Arguments(file => file is null ? "new MemoryStream(\"hello\"u8.ToArray())" : $"new MemoryStream(File.ReadAllBytes(\"{file}\"))");
         var members = string.Join(", ", arguments.Select(arg => $"{arg.Name} = {arg.Value}"));

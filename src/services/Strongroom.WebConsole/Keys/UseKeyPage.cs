@@ -13,7 +13,7 @@ internal static class UseKeyPage
     private const string Section = "Use a key";
     private const int PageSize = 10;
 
-    public static async Task<Reply> ShowAsync(Visit visit) => new Page(Section, Section, await CardsAsync(visit));
+    public static async Task<Reply> ShowAsync(Visit visit) => new Page(Section, Section, await ShowCardsAsync(visit));
 
     public static async Task<Reply> DownloadAuthorityAsync(Visit visit)
     {
@@ -21,7 +21,7 @@ internal static class UseKeyPage
         return new Download(Snippets.AuthorityFile, "application/x-pem-file", Encoding.UTF8.GetBytes(pem));
     }
 
-    public static async Task<Html> CardsAsync(Visit visit)
+    public static async Task<Html> ShowCardsAsync(Visit visit)
     {
         var url = new EndpointFiles(visit.Site.Layout).Read()?.Url ?? "";
         var page = ListPage.Of(visit, PageSize);
@@ -43,7 +43,7 @@ internal static class UseKeyPage
             return Join(
                 When(count > PageSize || visit.IsSet("text"), Form.Filter("use", Field.Optional("Alias or id", "text", visit["text"]))),
                 Table(["Key", "You can", "Code"], keys.Select(Row), visit.IsSet("text") ? "The search found none of your keys." : NoKeys),
-                await MissingAliasesAsync(visit),
+                await AliasPermissionHintAsync(visit),
                 When(count > PageSize, page.Links(count, "key", number => To("use", ("text", visit["text"]), ("page", number))))
             );
         });
@@ -68,7 +68,7 @@ internal static class UseKeyPage
     }
 
     /// <summary>A hint that the person may not list aliases. Null if they may.</summary>
-    public static async Task<Html?> MissingAliasesAsync(Visit visit) =>
+    public static async Task<Html?> AliasPermissionHintAsync(Visit visit) =>
         When(!await visit.MayAsync("kms:ListAliases"), Hint("To see aliases and to search for them, you need the permission kms:ListAliases."));
 
     private static string NameOf(JsonNode key) => key.Texts("Aliases").FirstOrDefault() ?? key.Text("KeyId");
@@ -82,7 +82,7 @@ internal static class UseKeyPage
         var language = Snippets.Languages.Contains(visit["language"]) ? visit["language"] : Snippets.Languages[0];
         var body = Join(
             Tabs(language, [.. Snippets.Languages.Select(name => (name, Address(visit, key, name)))]),
-            Code(new Snippets(url, visit.Region, call).In(language)),
+            Code(new Snippets(url, visit.Region, call).WriteIn(language)),
             Hint($"Run it in the folder that has {Snippets.AuthorityFile}. A policy can demand more, such as an encryption context.")
         );
         return $"""<div id="code">{Card($"{call.Operation} with {NameOf(key)}", body)}</div>""";

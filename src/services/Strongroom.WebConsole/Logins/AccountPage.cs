@@ -33,7 +33,7 @@ internal static class AccountPage
         }
 
         PasswordLogins.RequireStrong(password);
-        if (NeedsCurrent(visit) && !await ProvesCurrentAsync(visit, session.Person.Id))
+        if (NeedsCurrentPassword(visit) && !await VerifyCurrentLoginAsync(visit, session.Person.Id))
         {
             throw LoginPages.Refuse(visit, BrowserSession.ByPassword, LoginPages.WrongLogin, session.Person.Arn);
         }
@@ -55,15 +55,15 @@ internal static class AccountPage
     }
 
     // After a login by one-time address, the current password is not needed: that is how a forgotten one is reset.
-    private static bool NeedsCurrent(Visit visit) => visit.Session.Method != BrowserSession.ByAddress;
+    private static bool NeedsCurrentPassword(Visit visit) => visit.Session.Method != BrowserSession.ByAddress;
 
-    private static async Task<bool> ProvesCurrentAsync(Visit visit, string userId) =>
-        visit.Site.Attempts.TryCount(userId, address: "") && await LoginPages.IsRightAsync(visit, userId, visit.Exact("current"), visit["current-code"]);
+    private static async Task<bool> VerifyCurrentLoginAsync(Visit visit, string userId) =>
+        visit.Site.Attempts.TryCount(userId, address: "") && await LoginPages.CheckPasswordAsync(visit, userId, visit.Exact("current"), visit["current-code"]);
 
     private static Html LoginForm(Visit visit)
     {
         var person = visit.Session.Person;
-        var key = Totp.TextOf(visit.Session.NewTotpKey);
+        var key = Totp.ToBase32(visit.Session.NewTotpKey);
         var hasLogin = visit.Site.Passwords.Has(person.Id);
         var address = $"otpauth://totp/Strongroom:{Uri.EscapeDataString(person.Name)}?secret={key}&issuer=Strongroom";
         var app = Join(
@@ -78,7 +78,10 @@ internal static class AccountPage
             Form.Submit("Save login"),
             Hint(hasLogin ? "This form replaces your password." : "Set both to log in without a one-time address."),
             H($"""<input autocomplete="username" value="{person.Account}/{person.Name}" hidden>"""),
-            When(NeedsCurrent(visit), Join(Field.Password("Current password", "current"), Field.OneTimeCode("Code from your current key", "current-code"))),
+            When(
+                NeedsCurrentPassword(visit),
+                Join(Field.Password("Current password", "current"), Field.OneTimeCode("Code from your current key", "current-code"))
+            ),
             Field.NewPassword($"At least {PasswordLogins.MinPasswordLength} characters."),
             hasLogin ? H($"<details><summary>Also replace the key in your authenticator app</summary>{app}</details>") : app
         );

@@ -10,7 +10,7 @@ internal static class AddressLogin
 
     public static Task<Reply> ShowAsync(Visit visit)
     {
-        var person = PersonOf(visit, Addresses(visit).Find(visit["code"])) ?? throw Unusable(visit);
+        var person = PersonOf(visit, Addresses(visit).Find(visit["code"])) ?? throw RefuseUsedOrExpired(visit);
         if (IsScript(visit))
         {
             Cookies.Session.Write(visit, CookieOf(Secrets.New(), visit["code"]));
@@ -22,9 +22,9 @@ internal static class AddressLogin
 
     public static async Task<Reply> UseAsync(Visit visit)
     {
-        var userId = Addresses(visit).Use(visit["code"]);
-        var person = PersonOf(visit, userId) ?? throw Unusable(visit);
-        await LoginPages.BeginAsync(visit, person, BrowserSession.ByAddress);
+        var userId = Addresses(visit).Redeem(visit["code"]);
+        var person = PersonOf(visit, userId) ?? throw RefuseUsedOrExpired(visit);
+        await LoginPages.BeginSessionAsync(visit, person, BrowserSession.ByAddress);
         return new Done("./");
     }
 
@@ -41,10 +41,10 @@ internal static class AddressLogin
         }
 
         var isAuthentic = Secrets.Hash(cookie) == Secrets.Hash(CookieOf(random, code));
-        var person = isAuthentic ? PersonOf(visit, Addresses(visit).Use(code)) : null;
+        var person = isAuthentic ? PersonOf(visit, Addresses(visit).Redeem(code)) : null;
         if (person is not null)
         {
-            visit.Session = await LoginPages.BeginAsync(visit, person, BrowserSession.ByAddress, cookie: cookie);
+            visit.Session = await LoginPages.BeginSessionAsync(visit, person, BrowserSession.ByAddress, cookie: cookie);
         }
     }
 
@@ -59,6 +59,6 @@ internal static class AddressLogin
     private static Person? PersonOf(Visit visit, string? id) =>
         Array.Find(visit.Site.Identities.Read().Record.Users, user => user.Id == id) is { } found ? Person.Of(found) : null;
 
-    private static RefusedException Unusable(Visit visit) =>
+    private static RefusedException RefuseUsedOrExpired(Visit visit) =>
         LoginPages.Refuse(visit, BrowserSession.ByAddress, "This address was already used, or has expired. To get a new one, run: strongroom console login");
 }

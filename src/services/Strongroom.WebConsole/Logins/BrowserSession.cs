@@ -49,11 +49,11 @@ internal sealed class BrowserSession(Person person, string method, DateTimeOffse
 
     public void ChangeRegion(string region) => _chosenRegion = region;
 
-    public void Tell(Html message) => _message = message;
+    public void SetMessage(Html message) => _message = message;
 
     public Html? TakeMessage() => Interlocked.Exchange(ref _message, null);
 
-    public async Task LeaveAsync(string cluster)
+    public async Task LogOutOfClusterAsync(string cluster)
     {
         if (Clusters.TryRemove(cluster, out var login))
         {

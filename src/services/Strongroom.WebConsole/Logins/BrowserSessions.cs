@@ -50,7 +50,7 @@ internal sealed class BrowserSessions(TimeSpan idle, TimeProvider time)
     private async Task RemoveAsync(Func<Entry, bool> shouldEnd)
     {
         var removed = _all.Where(pair => shouldEnd(pair.Value) && _all.TryRemove(pair)).Select(pair => pair.Value.Session).ToArray();
-        await Task.WhenAll(removed.SelectMany(session => session.Clusters.Keys.Select(session.LeaveAsync)));
+        await Task.WhenAll(removed.SelectMany(session => session.Clusters.Keys.Select(session.LogOutOfClusterAsync)));
     }
 
     private sealed record Entry(BrowserSession Session, long Began)

@@ -27,7 +27,7 @@ internal static class Claims
         };
 
     /// <summary>Adds the claims from UserInfo that the ID token lacks (OpenID Connect Core 5.3.2).</summary>
-    public static void Add(JsonObject claims, JsonObject userInfo)
+    public static void MergeUserInfo(JsonObject claims, JsonObject userInfo)
     {
         if (userInfo.Text("sub") != claims.Text("sub"))
         {
@@ -47,13 +47,13 @@ internal static class Claims
         }
     }
 
-    public static string? VerifiedAddress(JsonObject claims) => claims.Flag("email_verified") ? claims.Text("email").OrNull() : null;
+    public static string? VerifiedEmailOf(JsonObject claims) => claims.Flag("email_verified") ? claims.Text("email").OrNull() : null;
 
     /// <summary>The name in the trail. People can often choose their claims, so by default only a verified e-mail address replaces the subject.</summary>
     /// <param name="claim">The claim that the operator trusts for this. Null for the default.</param>
     public static string NameOf(JsonObject claims, string? claim = null)
     {
-        var name = claim is null ? VerifiedAddress(claims) ?? claims.Text("sub") : RequireName(claims, claim);
+        var name = claim is null ? VerifiedEmailOf(claims) ?? claims.Text("sub") : RequireName(claims, claim);
         var plain = string.Concat(
             name.Select(letter => char.IsAsciiLetterOrDigit(letter) || "_+=,.@-".Contains(letter, StringComparison.Ordinal) ? letter : '-')
         );

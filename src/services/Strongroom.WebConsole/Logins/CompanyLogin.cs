@@ -17,10 +17,10 @@ internal static class CompanyLogin
         var next = visit["next"].Length <= MaxNext ? visit["next"] : "";
         var request = new OpenIdConnectMessage
         {
-            IssuerAddress = Provider.Protected((await provider.DiscoverAsync(visit.Cancel)).AuthorizationEndpoint).AbsoluteUri,
+            IssuerAddress = Provider.RequireHttps((await provider.DiscoverAsync(visit.Cancel)).AuthorizationEndpoint).AbsoluteUri,
             ResponseType = OpenIdConnectResponseType.Code,
             ClientId = settings.ClientId,
-            RedirectUri = Callback(visit),
+            RedirectUri = CallbackUrlOf(visit),
             Scope = settings.Scopes,
             State = Derive(secret, "state"),
             Nonce = Derive(secret, "nonce"),
@@ -63,10 +63,15 @@ internal static class CompanyLogin
         }
 
         var name = await RequireNameAsync(visit, claims, settings);
-        var session = await LoginPages.BeginAsync(visit, Person.Of(firstRole, name), BrowserSession.ByProvider, TimeSpan.FromSeconds(firstRole.LongestSession));
+        var session = await LoginPages.BeginSessionAsync(
+            visit,
+            Person.Of(firstRole, name),
+            BrowserSession.ByProvider,
+            TimeSpan.FromSeconds(firstRole.LongestSession)
+        );
         session.Roles = [.. grantedRoles.Select(role => (Person.Of(role, name), session.Began.AddSeconds(role.LongestSession)))];
         Cookies.LoggedOut.Delete(visit);
-        return new Done(LoginPages.Inside(visit, next));
+        return new Done(LoginPages.UrlAfterLogin(visit, next));
     }
 
     /// <summary>Replaces the session by one with another of the person's roles. Its time counts from the login at the provider.</summary>
@@ -80,7 +85,7 @@ internal static class CompanyLogin
             throw new RefusedException("Your login does not give you this role, or no longer does. Log in again.");
         }
 
-        var session = await LoginPages.BeginAsync(visit, person, BrowserSession.ByProvider, end - now);
+        var session = await LoginPages.BeginSessionAsync(visit, person, BrowserSession.ByProvider, end - now);
         session.Roles = roles;
         return new Done("./");
     }
@@ -123,10 +128,10 @@ internal static class CompanyLogin
         {
             GrantType = OpenIdConnectGrantTypes.AuthorizationCode,
             Code = visit["code"],
-            RedirectUri = Callback(visit),
+            RedirectUri = CallbackUrlOf(visit),
             Parameters = { ["code_verifier"] = Derive(secret, "verifier") },
         };
-        var tokens = await provider.RedeemAsync(discovery, grant, visit.Cancel);
+        var tokens = await provider.RedeemCodeAsync(discovery, grant, visit.Cancel);
         var (claims, fault) = await IdToken.ReadAsync(tokens.Id, discovery, settings, Derive(secret, "nonce"), visit.Site.Time.GetUtcNow());
         if (fault is not null)
         {
@@ -136,12 +141,12 @@ internal static class CompanyLogin
         // A provider may send the claims of the scopes only from UserInfo (OpenID Connect Core 5.4).
         string[] required = [settings.GroupsClaim, settings.NameClaim ?? "sub"];
         var lacksRequired = required.Any(claim => Claims.Find(claims, claim) is null);
-        var lacksEmail = settings.NameClaim is null && Claims.VerifiedAddress(claims) is null && settings.Scopes.Split(' ').Contains("email");
+        var lacksEmail = settings.NameClaim is null && Claims.VerifiedEmailOf(claims) is null && settings.Scopes.Split(' ').Contains("email");
         if (discovery.UserInfoEndpoint is { Length: > 0 } address && (lacksRequired || lacksEmail))
         {
             try
             {
-                Claims.Add(claims, await provider.GetAsync(address, tokens.Access, visit.Cancel));
+                Claims.MergeUserInfo(claims, await provider.GetAsync(address, tokens.Access, visit.Cancel));
             }
             catch (RefusedException) when (!lacksRequired)
             {
@@ -154,7 +159,7 @@ internal static class CompanyLogin
 
     private static string Derive(string secret, string purpose) => Secrets.Hash($"{purpose} {secret}");
 
-    private static string Callback(Visit visit) => new Uri(visit.Site.Settings.PublicAddress, "login/callback").AbsoluteUri;
+    private static string CallbackUrlOf(Visit visit) => new Uri(visit.Site.Settings.PublicAddress, "login/callback").AbsoluteUri;
 
     private static ProviderSettings SettingsOf(Visit visit) =>
         visit.Site.Settings.Provider ?? throw new RefusedException("This console has no identity provider. To add one, run: strongroom console oidc enable");

@@ -16,7 +16,7 @@ internal sealed class IssuedCredentials(ConsoleCredentials credentials)
     public bool Has(BrowserSession session) => _newest.ContainsKey(session);
 
     /// <summary>Ends the credentials of all sessions that have ended. If the records can't be changed, the next call tries again.</summary>
-    public void Follow(BrowserSessions sessions, DateTimeOffset now)
+    public void EndOrphaned(BrowserSessions sessions, DateTimeOffset now)
     {
         try
         {

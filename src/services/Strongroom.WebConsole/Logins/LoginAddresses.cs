@@ -31,7 +31,7 @@ public sealed class LoginAddresses(Layout layout, TimeProvider time)
     internal string? Find(string code) => Find(_records.ReadNewest(), code)?.UserId;
 
     /// <summary>Like <see cref="Find(string)"/>, but uses the code up.</summary>
-    internal string? Use(string code)
+    internal string? Redeem(string code)
     {
         Address? found = null;
         _records.Change(all =>

@@ -28,7 +28,7 @@ internal static class LoginPages
         // Another login would end this session's cluster logins and waiting changes.
         if (visit.IsLoggedIn)
         {
-            return Task.FromResult<Reply>(new Done(Inside(visit, visit["next"])));
+            return Task.FromResult<Reply>(new Done(UrlAfterLogin(visit, visit["next"])));
         }
 
         var next = ("next", visit["next"]);
@@ -47,7 +47,7 @@ internal static class LoginPages
         return Task.FromResult<Reply>(new Page(Section: "", "Log in", body));
     }
 
-    public static async Task<Reply> WithPasswordAsync(Visit visit)
+    public static async Task<Reply> LogInWithPasswordAsync(Visit visit)
     {
         var record = visit.Site.Identities.Read().Record;
         var parts = visit["user"].Split('/', 2);
@@ -60,7 +60,7 @@ internal static class LoginPages
             throw Refuse(visit, BrowserSession.ByPassword, WrongLogin, person?.Arn);
         }
 
-        if (!await IsRightAsync(visit, user?.Id, visit.Exact("password"), visit["code"]))
+        if (!await CheckPasswordAsync(visit, user?.Id, visit.Exact("password"), visit["code"]))
         {
             // Log only known names: others could be passwords. Don't wait, or the delay would show which names exist.
             if (person is not null)
@@ -72,8 +72,8 @@ internal static class LoginPages
         }
 
         visit.Site.Attempts.Forget($"{account}/{name}", visit.Client);
-        await BeginAsync(visit, person!, BrowserSession.ByPassword);
-        return new Done(Inside(visit, visit["next"]));
+        await BeginSessionAsync(visit, person!, BrowserSession.ByPassword);
+        return new Done(UrlAfterLogin(visit, visit["next"]));
     }
 
     private static void LogRefusalLater(Visit visit, Person person)
@@ -101,7 +101,7 @@ internal static class LoginPages
         await logging.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         // End the session's temporary credentials, and tell the person if that failed.
-        visit.Site.Credentials.Follow(visit.Site.Sessions, visit.Site.Time.GetUtcNow());
+        visit.Site.Credentials.EndOrphaned(visit.Site.Sessions, visit.Site.Time.GetUtcNow());
         if (endedSession is not null && visit.Site.Credentials.Has(endedSession))
         {
             throw new RefusedException(
@@ -112,7 +112,7 @@ internal static class LoginPages
         return new Done("login");
     }
 
-    public static async Task<bool> IsRightAsync(Visit visit, string? userId, string password, string code)
+    public static async Task<bool> CheckPasswordAsync(Visit visit, string? userId, string password, string code)
     {
         if (!await Queue.WaitAsync(millisecondsTimeout: 0))
         {
@@ -126,7 +126,7 @@ internal static class LoginPages
     }
 
     /// <summary>Begins a session, which replaces the browser's previous one. A login that can't be written to the trail fails.</summary>
-    public static async Task<BrowserSession> BeginAsync(Visit visit, Person person, string method, TimeSpan? life = null, string? cookie = null)
+    public static async Task<BrowserSession> BeginSessionAsync(Visit visit, Person person, string method, TimeSpan? life = null, string? cookie = null)
     {
         var session = NewSession(visit, person, method, life ?? DefaultLifetime);
         await visit.CallsOf(session).CallAsync("signin:ConsoleLogin", new() { ["Method"] = method }, session.Region, visit.Cancel);
@@ -142,7 +142,7 @@ internal static class LoginPages
     }
 
     /// <summary>Returns the URL to open after a login: next if it is inside the console, else the overview.</summary>
-    public static string Inside(Visit visit, string next)
+    public static string UrlAfterLogin(Visit visit, string next)
     {
         var console = visit.Site.Settings.PublicAddress;
         return Uri.TryCreate(console, next, out var wanted) && wanted.AbsoluteUri.StartsWith(console.AbsoluteUri, StringComparison.Ordinal)

@@ -25,9 +25,9 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
     private const int Iterations = 210_000;
 
     // Longer than a commit usually takes.
-    private static readonly TimeSpan RefusalTakes = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan MinRefusalDuration = TimeSpan.FromMilliseconds(250);
 
-    private static readonly Login Nobody = new(UserId: "", new byte[16], Iterations, new byte[32], new byte[20], 0, 0, default);
+    private static readonly Login UnknownUserLogin = new(UserId: "", new byte[16], Iterations, new byte[32], new byte[20], 0, 0, default);
 
     private static readonly RecordKind<Login> Logins = new(EarlierReleases.ConsoleLogins, ConsoleJson.Default.Login, login =>
         $"{login.UserId}/{login.Machine}"
@@ -51,7 +51,7 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
     internal void Set(string userId, string password, byte[]? totpKey, string code)
     {
         RequireStrong(password);
-        var step = totpKey is null ? (long?)null : Totp.Check(totpKey, code, time.GetUtcNow());
+        var step = totpKey is null ? (long?)null : Totp.FindStep(totpKey, code, time.GetUtcNow());
         var salt = RandomNumberGenerator.GetBytes(16);
         var hash = Hash(TypedText.Normalize(System.Text.Encoding.UTF8.GetBytes(password)), salt, Iterations);
         _records.Change(all =>
@@ -96,7 +96,7 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
     /// </summary>
     /// <param name="userId">Null for an unknown name. The password is hashed anyway, so that the time does not show which names exist.</param>
     internal bool Check(string? userId, string password, string code) =>
-        Find(_records.ReadNewest(), userId).DefaultIfEmpty(Nobody).Any(stored => Check(stored, password, code));
+        Find(_records.ReadNewest(), userId).DefaultIfEmpty(UnknownUserLogin).Any(stored => Check(stored, password, code));
 
     // Only a partly right attempt causes a write. To hide that, all refusals take equally long and look the same.
     private bool Check(Login stored, string password, string code)
@@ -106,7 +106,7 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
         var began = Stopwatch.GetTimestamp();
         try
         {
-            if (CountAttempt(stored, hash, code))
+            if (CheckAndRecordAttempt(stored, hash, code))
             {
                 return true;
             }
@@ -116,12 +116,12 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
             // Right and wrong attempts are both refused.
         }
 
-        Thread.Sleep(TimeSpan.FromTicks(Math.Max(0, (RefusalTakes - Stopwatch.GetElapsedTime(began)).Ticks)));
+        Thread.Sleep(TimeSpan.FromTicks(Math.Max(0, (MinRefusalDuration - Stopwatch.GetElapsedTime(began)).Ticks)));
         return false;
     }
 
     // Returns whether both factors are right. Uses & and |, so that the time does not show which one is wrong.
-    private bool CountAttempt(Login stored, byte[] hash, string code)
+    private bool CheckAndRecordAttempt(Login stored, byte[] hash, string code)
     {
         var now = time.GetUtcNow();
         var pause = TimeSpan.FromMinutes(PauseMinutes);
@@ -136,7 +136,7 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
                 return all;
             }
 
-            var step = Totp.Check(login.TotpKey, code, now); // 0 if the code is wrong
+            var step = Totp.FindStep(login.TotpKey, code, now); // 0 if the code is wrong
             var isPasswordRight = CryptographicOperations.FixedTimeEquals(hash, login.Hash);
             isRight = isPasswordRight & (step > login.LastStep);
             if (isRight)

@@ -10,7 +10,7 @@ namespace Strongroom.WebConsole.Logins;
 /// <summary>Sends requests to an OpenID Connect provider.</summary>
 internal sealed class Provider(ProviderSettings settings) : IDocumentRetriever, IDisposable
 {
-    private readonly HttpClient _http = new(HandlerOf(settings)) { Timeout = TimeSpan.FromSeconds(30), MaxResponseContentBufferSize = 1 << 20 };
+    private readonly HttpClient _http = new(CreateHandler(settings)) { Timeout = TimeSpan.FromSeconds(30), MaxResponseContentBufferSize = 1 << 20 };
 
     /// <summary>Returns null if the text is not a JSON object.</summary>
     public static JsonObject? Parse(string json)
@@ -41,7 +41,7 @@ internal sealed class Provider(ProviderSettings settings) : IDocumentRetriever, 
         }
     }
 
-    public static Uri Protected(string? endpoint) =>
+    public static Uri RequireHttps(string? endpoint) =>
         Uri.TryCreate(endpoint, UriKind.Absolute, out var address) && ConsoleSettings.IsProtected(address)
             ? address
             : throw new RefusedException($"The identity provider's endpoint '{endpoint}' is not an https URL.");
@@ -50,14 +50,14 @@ internal sealed class Provider(ProviderSettings settings) : IDocumentRetriever, 
 
     public async Task<JsonObject> GetAsync(string address, string? accessToken, CancellationToken cancel)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, Protected(address));
+        using var request = new HttpRequestMessage(HttpMethod.Get, RequireHttps(address));
         request.Headers.Authorization = accessToken is null ? null : new AuthenticationHeaderValue("Bearer", accessToken);
         return await SendAsync(request, cancel);
     }
 
-    public async Task<(string Id, string Access)> RedeemAsync(OpenIdConnectConfiguration discovered, OpenIdConnectMessage grant, CancellationToken cancel)
+    public async Task<(string Id, string Access)> RedeemCodeAsync(OpenIdConnectConfiguration discovered, OpenIdConnectMessage grant, CancellationToken cancel)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Post, Protected(discovered.TokenEndpoint));
+        using var request = new HttpRequestMessage(HttpMethod.Post, RequireHttps(discovered.TokenEndpoint));
         var methods = discovered.TokenEndpointAuthMethodsSupported;
         var prefersBasic = methods.Contains("client_secret_basic") || !methods.Contains("client_secret_post");
         if (settings.ClientSecret is { } secret && prefersBasic)
@@ -79,7 +79,7 @@ internal sealed class Provider(ProviderSettings settings) : IDocumentRetriever, 
 
     public void Dispose() => _http.Dispose();
 
-    private static SocketsHttpHandler HandlerOf(ProviderSettings settings)
+    private static SocketsHttpHandler CreateHandler(ProviderSettings settings)
     {
         var handler = new Outgoing().CreateHandler();
         handler.UseProxy = !new Uri(settings.Issuer).IsLoopback;

@@ -13,7 +13,7 @@ internal static class Totp
     public static byte[] NewKey() => RandomNumberGenerator.GetBytes(20);
 
     /// <summary>Returns a key from <see cref="NewKey"/> in base32 (RFC 4648).</summary>
-    public static string TextOf(byte[] key)
+    public static string ToBase32(byte[] key)
     {
         var bits = Enumerable.Range(0, key.Length * 8).Select(bit => (key[bit / 8] >> (7 - (bit % 8))) & 1);
         var digits = bits.Chunk(5).Select(fiveBits => fiveBits.Aggregate((value, bit) => (value * 2) + bit));
@@ -34,7 +34,7 @@ internal static class Totp
     }
 
     /// <summary>Returns a code's time step, or 0 if it is wrong. It may be one step off (RFC 6238 5.2).</summary>
-    public static long Check(byte[] key, string code, DateTimeOffset now)
+    public static long FindStep(byte[] key, string code, DateTimeOffset now)
     {
         var typed = Encoding.UTF8.GetBytes(code.Replace(" ", "", StringComparison.Ordinal));
         var steps = new[] { -1, 0, 1 }.Select(shift => StepOf(now) + shift);

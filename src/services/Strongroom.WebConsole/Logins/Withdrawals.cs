@@ -29,7 +29,7 @@ internal static class Withdrawals
             }
             catch (RefusedException refusal) when (refusal.IsDenial)
             {
-                await session.LeaveAsync(cluster);
+                await session.LogOutOfClusterAsync(cluster);
             }
         }
 

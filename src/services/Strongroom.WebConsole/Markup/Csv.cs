@@ -11,10 +11,10 @@ internal static partial class Csv
 
     /// <summary>Returns rows that continue a file.</summary>
     public static byte[] Rows(IEnumerable<string[]> rows) =>
-        Encoding.UTF8.GetBytes(string.Concat(rows.Select(row => string.Join(',', row.Select(Cell)) + "\r\n")));
+        Encoding.UTF8.GetBytes(string.Concat(rows.Select(row => string.Join(',', row.Select(QuoteCell)) + "\r\n")));
 
     // An apostrophe disables a formula (OWASP, "CSV Injection"). Some spreadsheets skip spaces before its sign.
-    private static string Cell(string text)
+    private static string QuoteCell(string text)
     {
         var isFormula = text is ['\t' or '\r' or '\n', ..] || text.TrimStart() is ['=' or '+' or '-' or '@' or '＝' or '＋' or '－' or '＠', ..];
         var escaped = LaterFormula().Replace(text, "'").Replace("\"", "\"\"", StringComparison.Ordinal);

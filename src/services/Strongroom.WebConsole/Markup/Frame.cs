@@ -21,12 +21,12 @@ internal static class Frame
     {
         if (!visit.IsLoggedIn || page.Section.Length == 0)
         {
-            return Around(Outside(page), page, visit);
+            return RenderDocument(RenderBodyWithoutMenu(page), page, visit);
         }
 
         var section = Array.Find(Sections, row => row.Name == page.Section);
         var regions = await RegionMenu.OfAsync(visit, section.Address);
-        return Around(Inside(page, visit, regions, await MenuAsync(page, visit)), page, visit);
+        return RenderDocument(RenderBodyWithMenu(page, visit, regions, await MenuAsync(page, visit)), page, visit);
     }
 
     public static bool IsSection(string address) => Array.Exists(Sections, section => section.Address == address);
@@ -41,7 +41,7 @@ internal static class Frame
             })
         );
 
-    private static Html Around(Html body, Page page, Visit visit) =>
+    private static Html RenderDocument(Html body, Page page, Visit visit) =>
         $"""
             <!doctype html>
             <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
@@ -53,12 +53,12 @@ internal static class Frame
 
     private static Html Brand => $"""<span class="brand"><img src="{Assets.AddressOf("icon.svg")}" alt="" width="26" height="26">Strongroom</span>""";
 
-    private static Html Outside(Page page) =>
+    private static Html RenderBodyWithoutMenu(Page page) =>
         $"""<body class="outside"><main>{Brand}<div class="card"><h1>{page.Title}</h1>{page.Body}</div>{NoScript}</main></body>""";
 
     private static Html NoScript => $"<noscript>{Notice("warn", "The console's forms need JavaScript.")}</noscript>";
 
-    private static Html Inside(Page page, Visit visit, Html regions, Html?[] menu) =>
+    private static Html RenderBodyWithMenu(Page page, Visit visit, Html regions, Html?[] menu) =>
         $"""
             <body class="inside" data-idle="{visit.Site.Settings.IdleMinutes * 60}"><a class="skip" href="{visit.Address}#main">Skip to the content</a>
             <header class="side">{Brand}{regions}

@@ -9,12 +9,12 @@ internal static partial class RegionLinks
     /// <param name="region">A valid name of a region. Such a name needs no escaping.</param>
     public static string Add(Html page, string region) =>
         OwnAddress()
-            .Replace(page.ToString(), found => $"{found.Groups[1]}=\"{With(found.Groups[2].Value, region, "&amp;")}\"")
+            .Replace(page.ToString(), found => $"{found.Groups[1]}=\"{AppendRegion(found.Groups[2].Value, region, "&amp;")}\"")
             // Browsers replace the query of a filter's address by its fields.
             .Replace("role=\"search\">", $"role=\"search\">{Field.Hidden("region", region)}", StringComparison.Ordinal);
 
     /// <summary>Returns an address with a region, unless it already names one.</summary>
-    public static string With(string address, string region, string separator = "&")
+    public static string AppendRegion(string address, string region, string separator = "&")
     {
         var delimiter = address.Contains('?', StringComparison.Ordinal) ? separator : "?";
         return NamesRegion().IsMatch(address) ? address : $"{address}{delimiter}region={region}";

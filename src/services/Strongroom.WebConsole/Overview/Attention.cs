@@ -8,7 +8,7 @@ internal static class Attention
     public static async Task<Html?> OfAsync(Visit visit, OverviewData data)
     {
         var ruleSummary = data.Keys is null ? null : await RulesPage.SummarizeAsync(visit);
-        var problems = Find(visit, data, ruleSummary).DistinctBy(item => item.Text).OrderByDescending(item => item.IsFault);
+        var problems = FindProblems(visit, data, ruleSummary).DistinctBy(item => item.Text).OrderByDescending(item => item.IsFault);
         Html[] items =
         [
             .. problems.Select(item => H($"""<li class="{(item.IsFault ? "bad" : "warn")}"><span>{item.Text}</span>{Link(item.Address, item.Link)}</li>""")),
@@ -20,7 +20,7 @@ internal static class Attention
         return Join(outage, items.Length > 0 ? list : allClear);
     }
 
-    private static IEnumerable<(bool IsFault, string Text, string Link, string Address)> Find(Visit visit, OverviewData data, string? violations)
+    private static IEnumerable<(bool IsFault, string Text, string Link, string Address)> FindProblems(Visit visit, OverviewData data, string? violations)
     {
         // Findings about a cluster that is being set up are skipped: it is normal that its HSM does not serve yet.
         var clusters = data.Clusters ?? [];
@@ -38,7 +38,7 @@ internal static class Attention
                 yield return (false, $"The set-up of {cluster.Name} is not finished.", "Continue", cluster.Address());
             }
 
-            if (visit.Site.Waiting.Of(cluster.Id).Length > 0)
+            if (visit.Site.Waiting.ListFor(cluster.Id).Length > 0)
             {
                 yield return (false, $"A change in {cluster.Name} waits for approval.", "See the change", cluster.Address("approvals"));
             }

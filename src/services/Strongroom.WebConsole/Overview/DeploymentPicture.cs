@@ -13,10 +13,10 @@ internal static class DeploymentPicture
         foreach (var region in await RegionMenu.ListAsync(visit))
         {
             var keys = region == visit.Region ? data.Keys : await OverviewData.CountKeysAsync(visit, region);
-            regions.Add(Region(region, data, keys));
+            regions.Add(RenderRegion(region, data, keys));
         }
 
-        Html[] boxes = [.. clusters.Select(cluster => Cluster(cluster, data)), .. unlistedIds.Select(id => OtherCluster(id, data))];
+        Html[] boxes = [.. clusters.Select(cluster => RenderCluster(cluster, data)), .. unlistedIds.Select(id => RenderUnlistedCluster(id, data))];
         var noClusters = Link("clusters", "There are no clusters yet for your account in this region.");
         Html?[] tiers =
         [
@@ -35,10 +35,10 @@ internal static class DeploymentPicture
 
     private static Html Box(Html heading, Html content) => $"""<div class="box"><div class="actions">{heading}</div>{content}</div>""";
 
-    private static Html Store(string cluster, OverviewData data) =>
+    private static Html RenderStores(string cluster, OverviewData data) =>
         Join(data.PartsOf("store").Where(store => store.Text("Cluster") == cluster).Select(store => Node(store, store.Text("Detail"))));
 
-    private static Html Cluster(ShownCluster cluster, OverviewData data)
+    private static Html RenderCluster(ShownCluster cluster, OverviewData data)
     {
         var zones = cluster
             .Hsms.GroupBy(hsm => hsm.Text("AvailabilityZone"))
@@ -46,7 +46,7 @@ internal static class DeploymentPicture
             .Select(zone => H($"""<div class="zone">{Quiet("Zone " + zone.Key)}{zone.Select(Hsm)}</div>"""));
         return Box(
             Join(Link(cluster.Address(), cluster.Name), Badge(cluster.State)),
-            cluster.Hsms.Length == 0 ? Quiet("No HSM") : H($"""<div class="zones">{zones}</div>{When(!cluster.IsNew, Store(cluster.Id, data))}""")
+            cluster.Hsms.Length == 0 ? Quiet("No HSM") : H($"""<div class="zones">{zones}</div>{When(!cluster.IsNew, RenderStores(cluster.Id, data))}""")
         );
 
         // The API reports a failed HSM only after a while. So for an active HSM, the deployment's report is preferred.
@@ -59,10 +59,10 @@ internal static class DeploymentPicture
     }
 
     // The API does not show the person this cluster, for example because it belongs to another account or region.
-    private static Html OtherCluster(string id, OverviewData data) =>
-        Box(id, $"""<div class="zones">{data.PartsOf("hsm").Where(hsm => hsm.Text("Cluster") == id).Select(hsm => Node(hsm))}</div>{Store(id, data)}""");
+    private static Html RenderUnlistedCluster(string id, OverviewData data) =>
+        Box(id, $"""<div class="zones">{data.PartsOf("hsm").Where(hsm => hsm.Text("Cluster") == id).Select(hsm => Node(hsm))}</div>{RenderStores(id, data)}""");
 
-    private static Html Region(string region, OverviewData data, int? keys)
+    private static Html RenderRegion(string region, OverviewData data, int? keys)
     {
         var backups = data.PartsOf("backups").Where(part => part.Text("Name") == region).ToArray();
         var states = backups.Select(part => part.Text("State")).Distinct();

@@ -6,7 +6,7 @@ internal static class HealthPage
     public static async Task<Reply> ShowAsync(Visit visit)
     {
         var report = await visit.CallAsync("strongroom", "DescribeDeployment", []);
-        var problems = report.Items("Findings").OrderByDescending(finding => finding.Flag("IsFault")).Select(Problem);
+        var problems = report.Items("Findings").OrderByDescending(finding => finding.Flag("IsFault")).Select(RenderFinding);
         var rows = report
             .Items("Parts")
             .Select(part => new[] { NameOf(part), Badge(part.Text("State")), Id(part.Text("Cluster")), Below(part.Text("Detail"), part.Text("Note")) });
@@ -20,7 +20,7 @@ internal static class HealthPage
 
     private static string NameOf(JsonNode part) => (part.Text("Kind") == "backups" ? "Backups in " : "") + part.Text("Name");
 
-    private static Html Problem(JsonNode finding)
+    private static Html RenderFinding(JsonNode finding)
     {
         var description = H($"<p><code>{finding.Text("Code")}</code> {finding.Text("Text")}</p>");
         var remedy = Join(Hint("On the deployment's machine:"), Code(finding.Text("Remedy")));

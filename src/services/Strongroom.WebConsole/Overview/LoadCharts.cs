@@ -5,7 +5,7 @@ internal static class LoadCharts
 {
     private const int Bars = 60;
     private const int Height = 100;
-    private const int Step = 10;
+    private const int BarWidth = 10;
 
     private static readonly (string Title, string Member)[] Charts =
     [
@@ -20,7 +20,7 @@ internal static class LoadCharts
         $"""<div class="charts">{Charts.Select(chart => Draw(chart.Title, chart.Member, [.. minutes.TakeLast(Bars)], now))}</div>""";
 
     /// <summary>Rounds up to 2, 4, 6, 8 or 10 times a power of ten, so that half of the axis is whole too.</summary>
-    private static double TopOf(double highest)
+    private static double RoundUpAxisMaximum(double highest)
     {
         var unit = Math.Pow(10, Math.Floor(Math.Log10(Math.Max(highest, 1))));
         return ((double[])[2, 4, 6, 8, 10]).Select(factor => factor * unit).First(top => top >= highest);
@@ -29,7 +29,7 @@ internal static class LoadCharts
     private static Html Draw(string title, string member, JsonNode[] minutes, DateTimeOffset now)
     {
         var values = Array.ConvertAll(minutes, minute => Math.Round(minute.Number(member), 1));
-        var top = TopOf(values.DefaultIfEmpty().Max());
+        var top = RoundUpAxisMaximum(values.DefaultIfEmpty().Max());
         var end = minutes.LastOrDefault().Moment("Time") ?? now;
         var summary = values is [.., var last] ? $"last {Count(last)}, highest {Count(values.Max())}" : "no whole minute yet";
         int[] minutesAgo = [60, 40, 20, 0];
@@ -38,16 +38,16 @@ internal static class LoadCharts
         return $"""
             <figure class="chart {member}"><figcaption><strong>{title}</strong>{Quiet(summary)}</figcaption>
             <div class="scale">{Quiet(Count(top))}{Quiet(Count(top / 2))}{Quiet("0")}</div>
-            <svg viewBox="0 0 {Bars * Step} {Height}" preserveAspectRatio="none" role="img" aria-label="{title} in the last hour: {summary}">
-            <path d="M0 0H{Bars * Step}M0 {Height / 2}H{Bars * Step}"/>{values.Select(Bar)}</svg>
+            <svg viewBox="0 0 {Bars * BarWidth} {Height}" preserveAspectRatio="none" role="img" aria-label="{title} in the last hour: {summary}">
+            <path d="M0 0H{Bars * BarWidth}M0 {Height / 2}H{Bars * BarWidth}"/>{values.Select(Bar)}</svg>
             <div class="axis">{times}</div></figure>
             """;
 
         Html? Bar(double value, int index)
         {
-            var left = ((Bars - values.Length + index) * Step) + 1;
+            var left = ((Bars - values.Length + index) * BarWidth) + 1;
             var height = Math.Max(1, (int)Math.Round(Height * value / top));
-            return When(value > 0, $"""<rect x="{left}" y="{Height - height}" width="{Step - 2}" height="{height}"><title>{Count(value)}</title></rect>""");
+            return When(value > 0, $"""<rect x="{left}" y="{Height - height}" width="{BarWidth - 2}" height="{height}"><title>{Count(value)}</title></rect>""");
         }
     }
 }

@@ -17,7 +17,7 @@ internal static class OverviewPage
             await Attention.OfAsync(visit, data),
             tasks,
             When(hasPicture || tasks is not null, Tiles(data)),
-            data is { Report: null, Outage: null } ? await WorkAsync(visit, hasTasks: tasks is not null) : null,
+            data is { Report: null, Outage: null } ? await KeysOrChangesAsync(visit, hasTasks: tasks is not null) : null,
             hasPicture ? Card("Deployment", await DeploymentPicture.OfAsync(visit, data)) : null,
             data.Report is { } report ? Measurements(report, visit.Site.Time.GetUtcNow()) : null
         );
@@ -25,11 +25,11 @@ internal static class OverviewPage
     }
 
     // Shown instead of the deployment's report: recent changes to a person with tasks, usable keys to all others.
-    private static async Task<Html?> WorkAsync(Visit visit, bool hasTasks)
+    private static async Task<Html?> KeysOrChangesAsync(Visit visit, bool hasTasks)
     {
         if (!hasTasks)
         {
-            return await UseKeyPage.CardsAsync(visit);
+            return await UseKeyPage.ShowCardsAsync(visit);
         }
 
         return await visit.MayAsync("cloudtrail:LookupEvents") ? await ActivityPage.RecentChangesAsync(visit) : null;

@@ -73,7 +73,7 @@ internal static class ApplicationPage
         var hidden = (int?)described["HiddenKeys"] ?? 0;
         var empty = hidden > 0 ? "You may not see any of its keys." : "The application can use no KMS key.";
         return Join(
-            Paged(visit, keys, ["Key", "State", "Through", "Permissions"], Row, empty),
+            RenderPagedKeys(visit, keys, ["Key", "State", "Through", "Permissions"], Row, empty),
             When(hidden > 0, Hint($"Hidden keys: {Count(hidden)}. You need kms:GetKeyPolicy and kms:ListGrants for each key, and it must be in your account.")),
             Hint("The list lacks the keys of the roles that the application can assume.")
         );
@@ -95,13 +95,19 @@ internal static class ApplicationPage
             return LoginHint(application, "To see these keys");
         }
 
-        return Paged(visit, keys ?? [], ["Key", "Label", "Owner", "Other users"], Row, "The application can use no secret or private key in the HSMs.");
+        return RenderPagedKeys(
+            visit,
+            keys ?? [],
+            ["Key", "Label", "Owner", "Other users"],
+            Row,
+            "The application can use no secret or private key in the HSMs."
+        );
 
         static Html?[] Row(WireUserKey key) =>
             [Id(ClusterKeysTab.ReferenceOf(key.Key)), Encoding.UTF8.GetString(key.Label.Span), key.Owner, Count(key.OtherUsers)];
     }
 
-    private static Html Paged<T>(Visit visit, T[] keys, string[] headings, Func<T, Html?[]> row, string empty)
+    private static Html RenderPagedKeys<T>(Visit visit, T[] keys, string[] headings, Func<T, Html?[]> row, string empty)
     {
         var page = ListPage.Of(visit, PageSize);
         return Join(
@@ -119,7 +125,7 @@ internal static class ApplicationPage
     // Returns null if the application has no crypto user, or the person has no login that may ask.
     private static async Task<(Credential[] Credentials, WireUserKey[] Keys)?> AskHsmAsync(Visit visit, JsonObject application)
     {
-        if (application["CryptoUser"] is null || ClusterLogin.Of(visit, application.Text("Cluster")) is not { IsOfficer: true, Client: var client })
+        if (application["CryptoUser"] is null || ClusterLogin.Find(visit, application.Text("Cluster")) is not { IsOfficer: true, Client: var client })
         {
             return null;
         }
@@ -129,7 +135,7 @@ internal static class ApplicationPage
             var name = application.Text("CryptoUser");
             var details = await AppDescription.AskHsmAsync(client, name, visit.Cancel);
             var users = (await client.ListUsersAsync(visit.Cancel)).Where(user => user.Name == name && (Role)user.Role == Role.CryptoUser);
-            return ([.. users.SelectMany(user => AppDescription.OfCryptoUser(user, details, application.Moment("Revoked")))], details.Keys);
+            return ([.. users.SelectMany(user => AppDescription.ListHsmCredentials(user, details, application.Moment("Revoked")))], details.Keys);
         }
         catch (Exception failed) when (failed is HsmRefusedException or HsmUnreachableException or RefusalException)
         {

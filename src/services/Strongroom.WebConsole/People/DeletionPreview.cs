@@ -25,7 +25,7 @@ internal static class DeletionPreview
             {
                 var access = await visit.CallAsync("kms", "ListKeyAccess", new() { ["PrincipalType"] = kind, ["PrincipalName"] = visit.Id }, region);
                 keys.AddRange(access.Items("Keys"));
-                warnings.AddRange(GapsOf(access, region));
+                warnings.AddRange(DescribeUncheckedKeys(access, region));
             }
             catch (RefusedException missing) when (missing.Code == "NotFoundException")
             {
@@ -57,7 +57,7 @@ internal static class DeletionPreview
                 When(kind == "User", Hint("The user also loses the keys of the roles that they can assume. These are not listed.")),
                 When(keys.Count > MaxShown, Hint($"The table shows the first {MaxShown} keys.")),
                 Form.Of(
-                    PeoplePage.Change(kind, "Delete" + kind, visit.Id),
+                    PeoplePage.ChangeAddress(kind, "Delete" + kind, visit.Id),
                     Form.Submit("Confirm", "primary danger"),
                     Field.Hidden("confirmation", visit["confirmation"]),
                     Field.Hidden("seen", previewHash)
@@ -66,7 +66,7 @@ internal static class DeletionPreview
         );
     }
 
-    private static IEnumerable<string> GapsOf(JsonObject access, string region)
+    private static IEnumerable<string> DescribeUncheckedKeys(JsonObject access, string region)
     {
         var hidden = access.Number("Hidden");
         if (hidden > 0)

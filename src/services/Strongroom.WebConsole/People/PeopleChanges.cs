@@ -46,11 +46,11 @@ internal static class PeopleChanges
         {
             case "CreateAccessKey":
                 var variables = $"AWS_ACCESS_KEY_ID={answer.Text("AccessKeyId")}\nAWS_SECRET_ACCESS_KEY={answer.Text("SecretAccessKey")}";
-                visit.Session.Tell(Notice("good", $"<p>Copy the secret now. It is not shown again.</p>{Code(variables)}"));
+                visit.Session.SetMessage(Notice("good", $"<p>Copy the secret now. It is not shown again.</p>{Code(variables)}"));
                 break;
             case "CreateLoginProfile":
                 var advice = $"Give this address to {visit.Id}. It is valid once, for {LoginAddresses.ValidMinutes} minutes.";
-                visit.Session.Tell(Notice("good", $"<p>{advice}</p>{Code(answer.Text("Address"))}"));
+                visit.Session.SetMessage(Notice("good", $"<p>{advice}</p>{Code(answer.Text("Address"))}"));
                 break;
             case "DeleteLoginProfile":
                 await visit.Site.Sessions.EndAsync(session => session.Person.Id == answer.Text("Id"));

@@ -23,7 +23,7 @@ internal static class PeoplePage
 
     public static string AddressOf(string kind, string name) => To("person", ("kind", kind), ("id", name));
 
-    public static string Change(string kind, string operation, string? name = null, string? item = null) =>
+    public static string ChangeAddress(string kind, string operation, string? name = null, string? item = null) =>
         To("people/change", ("kind", kind), ("do", operation), ("id", name), ("item", item));
 
     public static async Task<Html> MenuAsync(Visit visit, string current)
@@ -55,7 +55,7 @@ internal static class PeoplePage
         var trust = When(kind == "Role", Field.Editor("Trust policy", "document", DefaultTrust(visit), rows: 12, "It names who may assume the role."));
         return new Page(Section, Section, Join(await MenuAsync(visit, kind + "s"), list))
         {
-            Actions = [Form.Dialog($"Create {word}", $"Create a {word}", Change(kind, "Create" + kind), Field.Text("Name", "id"), trust)],
+            Actions = [Form.Dialog($"Create {word}", $"Create a {word}", ChangeAddress(kind, "Create" + kind), Field.Text("Name", "id"), trust)],
             Commands = [$"strongroom iam {word} list"],
         };
 

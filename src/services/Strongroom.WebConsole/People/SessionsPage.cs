@@ -7,7 +7,7 @@ internal static class SessionsPage
 {
     public static async Task<Reply> ShowAsync(Visit visit)
     {
-        var rows = OfAccount(visit).OrderByDescending(session => session.Began).Select(session => Row(visit, session));
+        var rows = ListAccountSessions(visit).OrderByDescending(session => session.Began).Select(session => Row(visit, session));
         var table = Table(["Person", "Logged in", "From", "Cluster logins", "Action"], rows, empty: "");
         var list = Card($"Sessions of account {visit.Session.Person.Account}", table);
         return new Page(PeoplePage.Section, PeoplePage.Section, Join(await PeoplePage.MenuAsync(visit, "Sessions"), list));
@@ -15,7 +15,8 @@ internal static class SessionsPage
 
     public static async Task<Reply> EndAsync(Visit visit)
     {
-        var session = OfAccount(visit).FirstOrDefault(session => session.Id == visit.Id) ?? throw new RefusedException("This session has already ended.");
+        var session = ListAccountSessions(visit).FirstOrDefault(session => session.Id == visit.Id)
+            ?? throw new RefusedException("This session has already ended.");
         visit.EventDetails["UserName"] = session.Person.Name;
         await visit.Site.Sessions.EndAsync(other => other == session);
         return new Done("sessions", $"The session of {session.Person.Name} has ended.");
@@ -35,6 +36,6 @@ internal static class SessionsPage
         ];
     }
 
-    private static IEnumerable<BrowserSession> OfAccount(Visit visit) =>
+    private static IEnumerable<BrowserSession> ListAccountSessions(Visit visit) =>
         visit.Site.Sessions.All.Where(session => session.Person.Account == visit.Session.Person.Account);
 }

@@ -58,7 +58,7 @@ internal static class Authorizer
         catch (RefusedException) when (reply is not null)
         {
             // The route ran, but its event may not be logged. A cluster login must not continue unlogged.
-            await visit.Session.LeaveAsync(visit.Id);
+            await visit.Session.LogOutOfClusterAsync(visit.Id);
             throw new RefusedException(
                 "The server of the APIs did not confirm that it logged this. Check whether the change was made, and run: strongroom status"
             );

@@ -22,19 +22,19 @@ internal static partial class ForbiddenActions
             var isButton = needs.Success;
             formAction = isButton ? formAction : match.Groups["form"].Value;
             var address = WebUtility.HtmlDecode(needs.Value.OrNull() ?? formAction); // An empty value means the form.
-            var reason = isButton && visit.IsInRegion ? await ReasonAsync(visit, address, reasonCache) : null;
+            var reason = isButton && visit.IsInRegion ? await FindDenialReasonAsync(visit, address, reasonCache) : null;
             var enabled = match.Value.Replace($" data-needs=\"{needs.Value}\"", "", StringComparison.Ordinal);
-            replacements.Enqueue(reason is null ? enabled : Disabled(match.Groups["text"].Value, reason).ToString());
+            replacements.Enqueue(reason is null ? enabled : RenderDisabledButton(match.Groups["text"].Value, reason).ToString());
         }
 
         return FormOrButton().Replace(page, _ => replacements.Dequeue());
     }
 
-    private static Html Disabled(string encodedText, string reason) =>
+    private static Html RenderDisabledButton(string encodedText, string reason) =>
         $"""<span class="forbidden" tabindex="0"><button disabled>{WebUtility.HtmlDecode(encodedText)}</button><span role="note">{reason}</span></span>""";
 
     // Returns why the route at this address would refuse the person. Null if it may accept them.
-    private static async Task<string?> ReasonAsync(Visit visit, string address, Dictionary<string, string?> reasons)
+    private static async Task<string?> FindDenialReasonAsync(Visit visit, string address, Dictionary<string, string?> reasons)
     {
         var path = address.Split('?')[0];
         var query = QueryHelpers.ParseQuery(address[path.Length..]);

@@ -14,7 +14,7 @@ internal sealed class Gate(Site site)
         "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; form-action 'self'; base-uri 'self'; frame-ancestors 'none'";
 
     // In bytes. Anybody can send the form of a route that needs no session.
-    private const int MaxOpenForm = 8192;
+    private const int MaxAnonymousFormBytes = 8192;
 
     private readonly Uri _public = site.Settings.PublicAddress;
 
@@ -42,7 +42,7 @@ internal sealed class Gate(Site site)
         }
 
         var route = Routes.Find(http.Request.Method, path, http.Request.Query["do"].ToString());
-        var session = site.Sessions.Find(Cookies.Session.Read(site, http), isActivity: !IsWatching(http));
+        var session = site.Sessions.Find(Cookies.Session.Read(site, http), isActivity: !IsBackgroundPoll(http));
         var visit = new Visit(site, http, path, route?.Access, session);
         try
         {
@@ -68,13 +68,13 @@ internal sealed class Gate(Site site)
                 "AccessDeniedException" => StatusCodes.Status403Forbidden,
                 _ => StatusCodes.Status400BadRequest,
             };
-            await WriteAsync(visit, Problem(visit, status, "This page can't be shown", Refusal(refusal)));
+            await WriteAsync(visit, CreateErrorReply(visit, status, "This page can't be shown", Refusal(refusal)));
         }
     }
 
-    private static bool IsWatching(HttpContext http) => http.Request.Headers.ContainsKey("Console-Watch");
+    private static bool IsBackgroundPoll(HttpContext http) => http.Request.Headers.ContainsKey("Console-Watch");
 
-    private static Reply Problem(Visit visit, int status, string title, Html body)
+    private static Reply CreateErrorReply(Visit visit, int status, string title, Html body)
     {
         visit.Http.Response.StatusCode = status;
 
@@ -116,11 +116,11 @@ internal sealed class Gate(Site site)
 
         if (isOpen)
         {
-            request.HttpContext.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = MaxOpenForm;
+            request.HttpContext.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = MaxAnonymousFormBytes;
         }
 
         var body = await RequestBody.ReadAsync(request)
-            ?? throw new RefusedException($"The form has more than {(isOpen ? MaxOpenForm : RequestBody.Limit) / 1024} KiB. Shorten its text.");
+            ?? throw new RefusedException($"The form has more than {(isOpen ? MaxAnonymousFormBytes : RequestBody.Limit) / 1024} KiB. Shorten its text.");
         using var reader = new FormReader(Encoding.UTF8.GetString(body));
         return new FormCollection(reader.ReadForm());
     }
@@ -147,7 +147,7 @@ internal sealed class Gate(Site site)
         {
             var cause =
                 $"This form came from '{request.Headers.Origin}', but the console's address is {origin}. Open the console there, or run: strongroom console enable --public-url URL";
-            return Problem(visit, StatusCodes.Status403Forbidden, title: "", Notice("bad", cause));
+            return CreateErrorReply(visit, StatusCodes.Status403Forbidden, title: "", Notice("bad", cause));
         }
 
         if (route is { Access.Kind: RouteAccess.Guard.Open })
@@ -163,14 +163,19 @@ internal sealed class Gate(Site site)
 
         if (!visit.IsLoggedIn || !await Withdrawals.CheckAsync(site, visit.Session, visit.Calls, visit.Cancel))
         {
-            return isGet && !IsWatching(visit.Http)
+            return isGet && !IsBackgroundPoll(visit.Http)
                 ? new Done(To("login", ("next", visit.Address)))
-                : Problem(visit, StatusCodes.Status401Unauthorized, "Your session has ended", LoginPages.SessionEnded);
+                : CreateErrorReply(visit, StatusCodes.Status401Unauthorized, "Your session has ended", LoginPages.SessionEnded);
         }
 
         if (route is null)
         {
-            return Problem(visit, StatusCodes.Status404NotFound, "There is no such page", Notice("quiet", "Check the address, or choose a page in the menu."));
+            return CreateErrorReply(
+                visit,
+                StatusCodes.Status404NotFound,
+                "There is no such page",
+                Notice("quiet", "Check the address, or choose a page in the menu.")
+            );
         }
 
         visit.Form = await ReadFormAsync(request, isOpen: false);
@@ -185,7 +190,7 @@ internal sealed class Gate(Site site)
         {
             case Page page:
                 // A background poll gets only the watched state. The script reloads the page when that has changed.
-                return IsWatching(http) ? WriteAsync(http, "text/plain; charset=utf-8", Encoding.UTF8.GetBytes(page.Watch)) : WritePageAsync(visit, page);
+                return IsBackgroundPoll(http) ? WriteAsync(http, "text/plain; charset=utf-8", Encoding.UTF8.GetBytes(page.Watch)) : WritePageAsync(visit, page);
             case Fragment fragment:
                 headers["Console-Fragment"] = "1";
                 return WriteHtmlAsync(visit, fragment.Body);
@@ -197,12 +202,12 @@ internal sealed class Gate(Site site)
         var done = (Done)reply;
         if (done.Message.Length > 0)
         {
-            visit.Session.Tell(Notice(done.Tone, done.Message));
+            visit.Session.SetMessage(Notice(done.Tone, done.Message));
         }
 
         // A GET is redirected. Forms are posted by the page's script, which follows Console-Location itself.
         var isGet = HttpMethods.IsGet(http.Request.Method);
-        var address = !isGet && visit.IsInRegion ? RegionLinks.With(done.Address, visit.Region) : done.Address;
+        var address = !isGet && visit.IsInRegion ? RegionLinks.AppendRegion(done.Address, visit.Region) : done.Address;
         headers[isGet ? "Location" : "Console-Location"] = new Uri(_public, address).AbsoluteUri;
         http.Response.StatusCode = isGet ? StatusCodes.Status303SeeOther : StatusCodes.Status204NoContent;
         return Task.CompletedTask;

@@ -70,5 +70,5 @@ internal sealed class RouteAccess
     public static RouteAccess Cluster(string permission, string logged, QuorumService quorum) => new(Guard.Cluster, [permission], quorum, reason: "", logged);
 
     public bool AllowsCall(string api, string operation) =>
-        Kind != Guard.Open && (DelegatedCall.IsReading(operation) || (Kind == Guard.Api && Permissions.Contains($"{api}:{operation}")));
+        Kind != Guard.Open && (DelegatedCall.IsReadOnly(operation) || (Kind == Guard.Api && Permissions.Contains($"{api}:{operation}")));
 }

@@ -24,7 +24,7 @@ internal static class Routes
     public static IReadOnlyList<ConsoleRoute> All { get; } =
     [
         Get("login", LoginPages.ShowAsync, Open(Login)),
-        Post("login", LoginPages.WithPasswordAsync, Open(Login)),
+        Post("login", LoginPages.LogInWithPasswordAsync, Open(Login)),
         Get("login/once", AddressLogin.ShowAsync, Open(Login)),
         Post("login/once", AddressLogin.UseAsync, Open(Login)),
         Get("login/company", CompanyLogin.BeginAsync, Open(Login)),

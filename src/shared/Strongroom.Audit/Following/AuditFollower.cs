@@ -58,7 +58,7 @@ public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : 
                 {
                     Collect(record, items);
                 }
-                else if (!await TryFetchMoreAsync(hasItems: items.Count > 0, cancel))
+                else if (!await FetchOrDeferFailureAsync(hasItems: items.Count > 0, cancel))
                 {
                     break;
                 }
@@ -93,7 +93,7 @@ public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : 
             _lastHeadSequence = Math.Min(_lastHeadSequence, Last);
         }
 
-        if (_entries.Take(record) is { } entry && entry.Event.Sequence > Last)
+        if (_entries.AddRecord(record) is { } entry && entry.Event.Sequence > Last)
         {
             Last = entry.Event.Sequence;
             items.Add(new FollowedItem(entry, Head: null));
@@ -106,7 +106,7 @@ public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : 
     }
 
     // Ignores a read failure if there are items to return first. The next call then tries again.
-    private async ValueTask<bool> TryFetchMoreAsync(bool hasItems, CancellationToken cancel)
+    private async ValueTask<bool> FetchOrDeferFailureAsync(bool hasItems, CancellationToken cancel)
     {
         try
         {

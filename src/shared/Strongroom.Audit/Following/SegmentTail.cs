@@ -9,11 +9,11 @@ internal sealed class SegmentTail
     private int _start;
     private bool _magicRead;
 
-    private ReadOnlySpan<byte> Rest => _bytes.AsSpan(_start);
+    private ReadOnlySpan<byte> Unread => _bytes.AsSpan(_start);
 
     public void Add(ReadOnlySpan<byte> part)
     {
-        _bytes = [.. Rest, .. part];
+        _bytes = [.. Unread, .. part];
         _start = 0;
     }
 
@@ -23,12 +23,12 @@ internal sealed class SegmentTail
     {
         if (!_magicRead)
         {
-            if (Rest.Length < RecordLayout.Magic.Length)
+            if (Unread.Length < RecordLayout.Magic.Length)
             {
                 return default;
             }
 
-            if (!Rest.StartsWith(RecordLayout.Magic))
+            if (!Unread.StartsWith(RecordLayout.Magic))
             {
                 throw new AuditFormatException("a segment does not start with the correct bytes");
             }
@@ -37,12 +37,12 @@ internal sealed class SegmentTail
             _magicRead = true;
         }
 
-        if (Rest.Length < RecordLayout.LengthSize)
+        if (Unread.Length < RecordLayout.LengthSize)
         {
             return default;
         }
 
-        int length = BinaryPrimitives.ReadUInt16LittleEndian(Rest);
+        int length = BinaryPrimitives.ReadUInt16LittleEndian(Unread);
         if (length == 0)
         {
             return default; // the rest of the segment is reserved space
@@ -53,7 +53,7 @@ internal sealed class SegmentTail
             throw new AuditFormatException("a record has an impossible length");
         }
 
-        if (Rest.Length < length)
+        if (Unread.Length < length)
         {
             return default;
         }

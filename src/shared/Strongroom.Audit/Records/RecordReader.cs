@@ -37,9 +37,9 @@ public static class RecordReader
         var at = new Cursor(record[RecordLayout.PrefixSize..^RecordLayout.TagSize]);
         AuditRecord decoded = KindOf(record) switch
         {
-            RecordKind.Opening => Opening(ref at),
+            RecordKind.Opening => ReadOpening(ref at),
             RecordKind.Subject => new SubjectRecord(at.U32(), at.U8(), at.Digest(), at.Text(), at.Text()),
-            RecordKind.Event => Event(ref at),
+            RecordKind.Event => ReadEvent(ref at),
             RecordKind.Mark => new MarkRecord(at.U64(), at.Time(), at.Digest()),
             RecordKind.Head => new HeadRecord(at.U64(), at.Time(), at.Digest(), at.Signature()),
             RecordKind.Cut => new CutRecord(at.U32(), at.U64(), at.Digest(), at.Time(), at.Text()),
@@ -50,7 +50,7 @@ public static class RecordReader
         return at.Left == 0 ? decoded : throw new AuditFormatException("a record has too many bytes");
     }
 
-    private static OpeningRecord Opening(ref Cursor at)
+    private static OpeningRecord ReadOpening(ref Cursor at)
     {
         var version = at.U32();
         return version == RecordLayout.Version
@@ -58,7 +58,7 @@ public static class RecordReader
             : throw new AuditFormatException("a segment has another version of the format");
     }
 
-    private static EventRecord Event(ref Cursor at)
+    private static EventRecord ReadEvent(ref Cursor at)
     {
         var sequence = at.U64();
         var time = at.Time();

@@ -7,7 +7,7 @@ public static class AwsOpcodes
 {
     private const int Admin = 1;
     private const int ApplianceUser = 3;
-    private const int Ours = 0x8000;
+    private const int OwnOpcodeBase = 0x8000;
 
     private static readonly FrozenDictionary<AuditOperation, AwsOpcode> Table = new Dictionary<AuditOperation, AwsOpcode>
     {
@@ -71,11 +71,12 @@ public static class AwsOpcodes
             (AuditOperation.CreateUser, Admin) => new("CN_CREATE_CO", 0x4, AwsLogType.User),
             (AuditOperation.CreateUser, ApplianceUser) => new("CN_CREATE_APPLIANCE_USER", 0xFC, AwsLogType.User),
             _ when Table.TryGetValue(e.Operation, out var opcode) => opcode,
-            _ => Unpublished(e.Operation, "SR_" + Upper(e.Operation.ToString()), AwsLogType.Minimal),
+            _ => Unpublished(e.Operation, "SR_" + ToUpperSnakeCase(e.Operation.ToString()), AwsLogType.Minimal),
         };
 
     private static AwsOpcode Unpublished(AuditOperation operation, string name, AwsLogType type, bool certificate = false) =>
-        new(name, Ours | (int)operation, type, certificate);
+        new(name, OwnOpcodeBase | (int)operation, type, certificate);
 
-    private static string Upper(string name) => string.Concat(name.Select((c, i) => i > 0 && char.IsUpper(c) ? "_" + c : char.ToUpperInvariant(c).ToString()));
+    private static string ToUpperSnakeCase(string name) =>
+        string.Concat(name.Select((c, i) => i > 0 && char.IsUpper(c) ? "_" + c : char.ToUpperInvariant(c).ToString()));
 }

@@ -15,51 +15,51 @@ public static class AwsText
     {
         var e = entry.Event;
         var opcode = AwsOpcodes.Of(e);
-        Line(to, $"Time: {e.Time.UtcDateTime:MM/dd/yy HH:mm:ss.ffffff}, usecs:{AuditTime.ToMicroseconds(e.Time)}");
-        Line(to, $"Sequence No : 0x{e.Sequence - 1:x}");
-        Line(to, $"Reboot counter : 0x{entry.Log.Reboot:x}");
-        Line(to, $"Command Type(hex) : {(opcode.IsCertificate ? "CN_CERT_AUTH_CMD (0x9)" : "CN_MGMT_CMD (0x0)")}");
-        Line(to, $"Opcode : {opcode.Name} (0x{opcode.Number:x})");
-        Line(to, $"Session Handle : 0x{e.Session:x}");
-        Line(to, $"Response : {Response(e)}");
-        Line(to, $"Log type : {LogType(opcode.LogType)}");
+        WriteLine(to, $"Time: {e.Time.UtcDateTime:MM/dd/yy HH:mm:ss.ffffff}, usecs:{AuditTime.ToMicroseconds(e.Time)}");
+        WriteLine(to, $"Sequence No : 0x{e.Sequence - 1:x}");
+        WriteLine(to, $"Reboot counter : 0x{entry.Log.Reboot:x}");
+        WriteLine(to, $"Command Type(hex) : {(opcode.IsCertificate ? "CN_CERT_AUTH_CMD (0x9)" : "CN_MGMT_CMD (0x0)")}");
+        WriteLine(to, $"Opcode : {opcode.Name} (0x{opcode.Number:x})");
+        WriteLine(to, $"Session Handle : 0x{e.Session:x}");
+        WriteLine(to, $"Response : {FormatResponse(e)}");
+        WriteLine(to, $"Log type : {FormatLogType(opcode.LogType)}");
         switch (opcode.LogType)
         {
             case AwsLogType.User:
-                Line(to, $"User Name : {e.Target?.Name ?? entry.Subject.User}");
-                Line(to, $"User Type : {UserType(e.Target?.Role ?? entry.Subject.Role)}");
+                WriteLine(to, $"User Name : {e.Target?.Name ?? entry.Subject.User}");
+                WriteLine(to, $"User Type : {FormatUserType(e.Target?.Role ?? entry.Subject.Role)}");
                 break;
             case AwsLogType.Key or AwsLogType.Use:
-                Line(to, $"Priv/Secret Key Handle : {e.Key ?? 0}");
-                Line(to, $"Public Key Handle : {e.SecondKey ?? 0}");
-                Line(to, $"User Name : {entry.Subject.User}");
+                WriteLine(to, $"Priv/Secret Key Handle : {e.Key ?? 0}");
+                WriteLine(to, $"Public Key Handle : {e.SecondKey ?? 0}");
+                WriteLine(to, $"User Name : {entry.Subject.User}");
                 break;
         }
 
         if (e.Mechanism is { } mechanism)
         {
-            Line(to, $"Mechanism : {StandardNames.OfMechanism(mechanism)} (0x{mechanism:x})");
+            WriteLine(to, $"Mechanism : {StandardNames.OfMechanism(mechanism)} (0x{mechanism:x})");
         }
 
         if (e.Digest is { } digest)
         {
-            Line(to, $"Digest : SHA-256 {digest}");
+            WriteLine(to, $"Digest : SHA-256 {digest}");
         }
 
         if (entry.Subject.Address.Length > 0)
         {
-            Line(to, $"From : {entry.Subject.Address}");
+            WriteLine(to, $"From : {entry.Subject.Address}");
         }
 
         if (e.Detail.Length > 0)
         {
-            Line(to, $"Detail : {Printable(e.Detail)}");
+            WriteLine(to, $"Detail : {Printable(e.Detail)}");
         }
 
         to.Write('\n');
     }
 
-    private static string Response(EventRecord e) =>
+    private static string FormatResponse(EventRecord e) =>
         e.Result switch
         {
             0 => "0:HSM Return: SUCCESS",
@@ -70,7 +70,7 @@ public static class AwsText
             _ => string.Create(CultureInfo.InvariantCulture, $"{0x10000 + e.Result}:HSM Error: {StandardNames.OfResult(e.Result)}"),
         };
 
-    private static string LogType(AwsLogType type) =>
+    private static string FormatLogType(AwsLogType type) =>
         type switch
         {
             AwsLogType.Key => "MGMT_KEY_DETAILS_LOG (1)",
@@ -79,7 +79,7 @@ public static class AwsText
             _ => "MINIMAL_LOG_ENTRY (0)",
         };
 
-    private static string UserType(int role) =>
+    private static string FormatUserType(int role) =>
         role switch
         {
             1 => "CN_CRYPTO_OFFICER (2)",
@@ -92,7 +92,7 @@ public static class AwsText
     // Control characters are replaced. Otherwise text in one event could look like another event.
     private static string Printable(string text) => string.Concat(text.Select(c => char.IsControl(c) ? '?' : c));
 
-    private static void Line(TextWriter to, FormattableString line)
+    private static void WriteLine(TextWriter to, FormattableString line)
     {
         to.Write(line.ToString(CultureInfo.InvariantCulture));
         to.Write('\n');

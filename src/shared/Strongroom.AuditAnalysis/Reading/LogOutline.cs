@@ -35,20 +35,20 @@ public sealed class LogOutline
         };
 
     /// <summary>Adds an entry. Segments may arrive in any order, but the entries of each must be in order.</summary>
-    public void Take(AuditEntry entry)
+    public void Add(AuditEntry entry)
     {
         // The first and last entry of each segment are kept, because they show when the HSM restarted.
         var isInOtherSegment = entry.Log.Segment != _previous?.Log.Segment;
         if (isInOtherSegment)
         {
-            Keep(_previous);
+            AddNotable(_previous);
         }
 
         var isNotable =
             entry.Event.Operation is AuditOperation.AuditAlarm or AuditOperation.AuditRefusals or AuditOperation.AuditRecovery or AuditOperation.EraseHsm;
         if (isInOtherSegment || isNotable)
         {
-            Keep(entry);
+            AddNotable(entry);
         }
 
         _previous = entry;
@@ -60,9 +60,9 @@ public sealed class LogOutline
 
     /// <summary>Returns the periods for which the HSM has reported that it lost events, or did not log them.</summary>
     /// <param name="left">When the HSM left its cluster. Null if it has not.</param>
-    public IEnumerable<LogGap> Losses(DateTimeOffset? left)
+    public IEnumerable<LogGap> FindLosses(DateTimeOffset? left)
     {
-        Keep(_previous);
+        AddNotable(_previous);
         AuditEntry? previous = null;
         AuditEntry? openAlarm = null; // An alarm that logging has stopped, until an entry counts the missed events.
         DateTimeOffset? earlierRunEnded = null;
@@ -107,7 +107,7 @@ public sealed class LogOutline
 
     private static LogGap GapOfReport(AuditEntry entry, DateTimeOffset? since)
     {
-        var period = since is { } time ? $"between {Text(time)} and {Text(entry.Event.Time)}" : $"before {Text(entry.Event.Time)}";
+        var period = since is { } time ? $"between {FormatTime(time)} and {FormatTime(entry.Event.Time)}" : $"before {FormatTime(entry.Event.Time)}";
         return new(entry.Log.Hsm, GapCause.Lost, $"The log of {entry.Log.Hsm} lacks events {period}: {entry.Event.Detail}.")
         {
             Since = since ?? DateTimeOffset.MinValue,
@@ -116,7 +116,11 @@ public sealed class LogOutline
     }
 
     private static LogGap UnloggedPeriod(AuditEntry alarm, DateTimeOffset until) =>
-        new(alarm.Log.Hsm, GapCause.Lost, $"The log of {alarm.Log.Hsm} was full at {Text(alarm.Event.Time)}, and operations continued without being logged.")
+        new(
+            alarm.Log.Hsm,
+            GapCause.Lost,
+            $"The log of {alarm.Log.Hsm} was full at {FormatTime(alarm.Event.Time)}, and operations continued without being logged."
+        )
         {
             Since = alarm.Event.Time,
             Until = until,
@@ -126,9 +130,9 @@ public sealed class LogOutline
     private static DateTimeOffset? FullSince(AuditEntry entry) =>
         DateTimeOffset.TryParse(entry.Event.Detail.Split("since ")[^1], CultureInfo.InvariantCulture, out var since) ? since : null;
 
-    private static string Text(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);
+    private static string FormatTime(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);
 
-    private void Keep(AuditEntry? entry)
+    private void AddNotable(AuditEntry? entry)
     {
         if (entry is not null)
         {

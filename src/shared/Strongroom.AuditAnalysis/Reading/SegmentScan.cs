@@ -66,12 +66,12 @@ public sealed class SegmentScan
         {
             var record = RecordReader.Read(reader.Record);
             var before = record is OpeningRecord opening ? opening.Before : Chain;
-            if (!RecordChain.Follows(before, reader.Record, out var chain))
+            if (!RecordChain.TryExtend(before, reader.Record, out var chain))
             {
                 return false;
             }
 
-            entry = _entries.Take(record);
+            entry = _entries.AddRecord(record);
             Chain = chain;
             IsClosed = record is ClosingRecord;
             IsBroken = false;

@@ -9,7 +9,7 @@ internal sealed class AnchorCheck(IReadOnlyList<X509Certificate2> certificates, 
     private readonly HashSet<AuditHead> _matched = [];
 
     /// <summary>Call this after each record. It remembers the anchors that have this value of the chain.</summary>
-    public void NoteMatches(AuditDigest chain)
+    public void RecordMatches(AuditDigest chain)
     {
         for (var i = 0; i < anchors.Count; i++)
         {
@@ -27,7 +27,7 @@ internal sealed class AnchorCheck(IReadOnlyList<X509Certificate2> certificates, 
         {
             if (FindFault(anchor, state) is { } fault)
             {
-                state.Fault(fault);
+                state.AddFinding(fault);
             }
             else
             {
@@ -43,15 +43,15 @@ internal sealed class AnchorCheck(IReadOnlyList<X509Certificate2> certificates, 
             return "the anchor was not signed by this HSM";
         }
 
-        if (state.Log is not null && (anchor.Hsm != state.Log.Hsm || anchor.Cluster != state.Log.Cluster))
+        if (state.Opening is not null && (anchor.Hsm != state.Opening.Hsm || anchor.Cluster != state.Opening.Cluster))
         {
-            return Invariant($"the anchor is from {anchor.Hsm}, but this log is from {state.Log.Hsm}");
+            return Invariant($"the anchor is from {anchor.Hsm}, but this log is from {state.Opening.Hsm}");
         }
 
-        if (anchor.Sequence >= state.Expected)
+        if (anchor.Sequence >= state.NextSequence)
         {
             return Invariant(
-                $"the end of the log was removed: events {state.Expected} to {anchor.Sequence} are missing, but the HSM has signed them at {anchor.Time:yyyy-MM-ddTHH:mm:ss.ffffffZ}"
+                $"the end of the log was removed: events {state.NextSequence} to {anchor.Sequence} are missing, but the HSM has signed them at {anchor.Time:yyyy-MM-ddTHH:mm:ss.ffffffZ}"
             );
         }
 
@@ -82,7 +82,7 @@ internal sealed class AnchorCheck(IReadOnlyList<X509Certificate2> certificates, 
     }
 
     // The anchor is for an event before the first one of the log. A cut record must explain this, which is checked elsewhere.
-    private static bool WasRemoved(AuditHead anchor, VerifierState state) => state.Missing is not null && anchor.Sequence < state.Missing.Through;
+    private static bool WasRemoved(AuditHead anchor, VerifierState state) => state.RequiredCut is not null && anchor.Sequence < state.RequiredCut.Through;
 
     private static bool WasLost(AuditHead anchor, VerifierState state) => state.Lost.Any(range => anchor.Sequence >= range.From && anchor.Sequence <= range.To);
 

@@ -10,16 +10,16 @@ internal sealed class CutCheck
     /// <summary>Whether there is any cut record, signed or not.</summary>
     public bool HasAny { get; private set; }
 
-    public void Take(CutRecord cut)
+    public void AddCut(CutRecord cut)
     {
         HasAny = true;
         var wasMoved = cut.Reason == StoredReceipt.CutReason;
         _read = (Deleted: cut.Segment, Moved: wasMoved ? cut.Segment : _read.Moved);
     }
 
-    public void Mark() => _marked = _read;
+    public void OnMarkRecord() => _marked = _read;
 
-    public void Sign() => _signed = _marked;
+    public void OnValidHead() => _signed = _marked;
 
     /// <summary>Forgets the cuts that no head has signed. Call this at a hole: later heads do not cover them.</summary>
     public void ForgetUnsigned()

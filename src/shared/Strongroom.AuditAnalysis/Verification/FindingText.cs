@@ -7,6 +7,6 @@ internal static class FindingText
 {
     public static string Invariant(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
 
-    public static string Removal(ulong from, ulong to) =>
+    public static string DescribeRemoval(ulong from, ulong to) =>
         from == to ? Invariant($"event {from} was removed") : Invariant($"events {from} to {to} were removed");
 }

@@ -6,20 +6,20 @@ namespace Strongroom.Audit.Verification;
 internal sealed class GapCheck(VerifierState state)
 {
     /// <summary>Remembers a jump in the event numbers at a segment's start.</summary>
-    public void NoteGap(OpeningRecord opening)
+    public void RecordGap(OpeningRecord opening)
     {
-        if (opening.FirstSequence != state.Expected)
+        if (opening.FirstSequence != state.NextSequence)
         {
-            state.GapFrom = state.Expected;
-            state.Expected = opening.FirstSequence;
+            state.GapFrom = state.NextSequence;
+            state.NextSequence = opening.FirstSequence;
         }
     }
 
     /// <summary>Compares a recovery record with the content of the log.</summary>
-    public void Explain(RecoveryRecord recovery)
+    public void CheckRecovery(RecoveryRecord recovery)
     {
         var lastKnown = Math.Max(recovery.Known, recovery.Recovered);
-        var explainsGap = recovery.Recovered == state.GapFrom - 1 && lastKnown == state.Expected - 1;
+        var explainsGap = recovery.Recovered == state.GapFrom - 1 && lastKnown == state.NextSequence - 1;
         if (state.GapFrom is not null && !explainsGap)
         {
             ReportUnexplained();
@@ -49,14 +49,14 @@ internal sealed class GapCheck(VerifierState state)
     /// <summary>Reports a gap without a recovery record.</summary>
     public void ReportUnexplained()
     {
-        if (state.GapFrom < state.Expected)
+        if (state.GapFrom < state.NextSequence)
         {
-            state.Fault(Removal(state.GapFrom.Value, state.Expected - 1));
+            state.AddFinding(DescribeRemoval(state.GapFrom.Value, state.NextSequence - 1));
         }
         else
         {
-            state.Fault(
-                Invariant($"the previous segment has no end, and the HSM has not logged a reason: records after event {state.Expected - 1} were removed")
+            state.AddFinding(
+                Invariant($"the previous segment has no end, and the HSM has not logged a reason: records after event {state.NextSequence - 1} were removed")
             );
         }
 

@@ -28,7 +28,7 @@ public sealed record LogExcerpt(AuditDigest Before, IReadOnlyList<byte[]> Record
                     chain = records.Count == 0 ? opening.Before : chain;
                 }
 
-                if (log is null || !RecordChain.Follows(chain, reader.Record, out var after))
+                if (log is null || !RecordChain.TryExtend(chain, reader.Record, out var after))
                 {
                     return null;
                 }

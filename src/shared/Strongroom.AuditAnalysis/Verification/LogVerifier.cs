@@ -81,7 +81,7 @@ public sealed class LogVerifier
         var step = reader.Next();
         if (step != SegmentStep.Record)
         {
-            _state.Fault("this segment is empty or not part of an audit log");
+            _state.AddFinding("this segment is empty or not part of an audit log");
             return;
         }
 
@@ -100,9 +100,9 @@ public sealed class LogVerifier
         if (step == SegmentStep.Broken)
         {
             _state.MarkBreak();
-            var noRecord = Invariant($"the bytes after event {_state.Expected - 1} are not a record");
-            _state.Fault(_state.Closed ? "there are bytes after the end of a finished segment" : noRecord);
-            _state.ChainKnown = false;
+            var noRecord = Invariant($"the bytes after event {_state.NextSequence - 1} are not a record");
+            _state.AddFinding(_state.IsSegmentClosed ? "there are bytes after the end of a finished segment" : noRecord);
+            _state.IsChainKnown = false;
         }
 
         if (_state.Break is not null)
@@ -119,7 +119,7 @@ public sealed class LogVerifier
         var decoded = RecordReader.TryRead(record);
         if (isFirst)
         {
-            _order.Begin(decoded as OpeningRecord);
+            _order.BeginSegment(decoded as OpeningRecord);
         }
         else if (_state.GapFrom is not null && decoded is not RecoveryRecord)
         {
@@ -127,30 +127,30 @@ public sealed class LogVerifier
         }
 
         var before = _state.Chain;
-        if (_state.ChainKnown && RecordChain.Follows(before, record, out var after))
+        if (_state.IsChainKnown && RecordChain.TryExtend(before, record, out var after))
         {
             _state.Chain = after;
         }
-        else if (_state.ChainKnown && RecordChain.Follows(before, nextRecord, out _))
+        else if (_state.IsChainKnown && RecordChain.TryExtend(before, nextRecord, out _))
         {
             // The chain is valid without this record.
             var claim = decoded is EventRecord e ? Invariant($"; it claims to be event {e.Sequence}") : "";
-            _state.Fault(Invariant($"a record was inserted before event {_state.Expected}{claim}"));
+            _state.AddFinding(Invariant($"a record was inserted before event {_state.NextSequence}{claim}"));
             return;
         }
-        else if (_state.ChainKnown)
+        else if (_state.IsChainKnown)
         {
             ReportMismatch(decoded);
         }
 
-        if (_state.Log is not null)
+        if (_state.Opening is not null)
         {
             CheckContent(decoded, before, record);
         }
 
-        if (_state.ChainKnown)
+        if (_state.IsChainKnown)
         {
-            _anchors.NoteMatches(_state.Chain);
+            _anchors.RecordMatches(_state.Chain);
         }
     }
 
@@ -160,23 +160,23 @@ public sealed class LogVerifier
     private void ReportMismatch(AuditRecord? decoded)
     {
         _state.MarkBreak();
-        _state.Fault(
+        _state.AddFinding(
             decoded switch
             {
-                EventRecord e when e.Sequence > _state.Expected => Removal(_state.Expected, e.Sequence - 1),
-                EventRecord => Invariant($"event {_state.Expected} was changed, or a record before it removed"),
-                null => Invariant($"the record after event {_state.Expected - 1} was changed: it is unreadable"),
-                _ => Invariant($"the {Name(decoded)} after event {_state.Expected - 1} was changed, or a record before it removed"),
+                EventRecord e when e.Sequence > _state.NextSequence => DescribeRemoval(_state.NextSequence, e.Sequence - 1),
+                EventRecord => Invariant($"event {_state.NextSequence} was changed, or a record before it removed"),
+                null => Invariant($"the record after event {_state.NextSequence - 1} was changed: it is unreadable"),
+                _ => Invariant($"the {DescribeKind(decoded)} after event {_state.NextSequence - 1} was changed, or a record before it removed"),
             }
         );
-        _state.ChainKnown = false;
+        _state.IsChainKnown = false;
     }
 
     private void CheckContent(AuditRecord? decoded, AuditDigest before, byte[] record)
     {
-        if (_state.Closed && decoded is not OpeningRecord)
+        if (_state.IsSegmentClosed && decoded is not OpeningRecord)
         {
-            _state.Fault("there is a record after the end of its segment");
+            _state.AddFinding("there is a record after the end of its segment");
         }
 
         switch (decoded)
@@ -185,47 +185,47 @@ public sealed class LogVerifier
                 CheckSequence(e);
                 break;
             case MarkRecord mark:
-                _heads.Take(mark, before, record);
+                _heads.Check(mark, before, record);
                 break;
             case HeadRecord head:
-                _heads.Take(head);
+                _heads.Check(head);
                 break;
             case CutRecord cut:
-                _state.Cuts.Take(cut);
-                _state.IsMissingExplained |= _state.Missing is { } requiredCut && EndsAtSamePlace(cut, requiredCut);
+                _state.Cuts.AddCut(cut);
+                _state.IsMissingExplained |= _state.RequiredCut is { } requiredCut && EndsAtSamePlace(cut, requiredCut);
                 _state.Notes.Add(Invariant($"events up to {cut.Through} were removed on purpose at {cut.Time:yyyy-MM-ddTHH:mm:ssZ}: {cut.Reason}"));
                 break;
             case RecoveryRecord recovery:
-                _gaps.Explain(recovery);
+                _gaps.CheckRecovery(recovery);
                 break;
             case ClosingRecord:
-                _state.Closed = true;
+                _state.IsSegmentClosed = true;
                 break;
-            case null when _state.ChainKnown:
-                _state.Fault(Invariant($"the record after event {_state.Expected - 1} can't be read by this version"));
+            case null when _state.IsChainKnown:
+                _state.AddFinding(Invariant($"the record after event {_state.NextSequence - 1} can't be read by this version"));
                 break;
         }
     }
 
     private void CheckSequence(EventRecord e)
     {
-        if (e.Sequence > _state.Expected && _state.ChainKnown)
+        if (e.Sequence > _state.NextSequence && _state.IsChainKnown)
         {
-            _state.Fault(Removal(_state.Expected, e.Sequence - 1));
+            _state.AddFinding(DescribeRemoval(_state.NextSequence, e.Sequence - 1));
         }
-        else if (e.Sequence < _state.Expected && _state.ChainKnown)
+        else if (e.Sequence < _state.NextSequence && _state.IsChainKnown)
         {
-            _state.Fault(Invariant($"event {e.Sequence} is at the place of event {_state.Expected}: a record was inserted"));
+            _state.AddFinding(Invariant($"event {e.Sequence} is at the place of event {_state.NextSequence}: a record was inserted"));
         }
 
-        _state.Expected = Math.Max(_state.Expected, e.Sequence) + 1;
+        _state.NextSequence = Math.Max(_state.NextSequence, e.Sequence) + 1;
     }
 
     private VerificationReport Finish()
     {
-        if (_state.Log is null)
+        if (_state.Opening is null)
         {
-            _state.Fault("this folder contains no segments of an audit log");
+            _state.AddFinding("this folder contains no segments of an audit log");
         }
 
         if (_state.GapFrom is not null)
@@ -233,7 +233,7 @@ public sealed class LogVerifier
             _gaps.ReportUnexplained();
         }
 
-        if (_state.Missing is { } missing && !_state.IsMissingExplained && !_state.Cuts.IsDeleted(missing.Segment))
+        if (_state.RequiredCut is { } missing && !_state.IsMissingExplained && !_state.Cuts.IsDeleted(missing.Segment))
         {
             var text = Invariant($"events up to {missing.Through} (segments up to {missing.Segment}) are missing, and no cut record explains this");
             _state.Findings.Insert(0, new Finding(Sequence: 1, Segment: 1, Offset: 0, text));
@@ -241,7 +241,7 @@ public sealed class LogVerifier
         }
 
         _anchors.Report(_state);
-        return new VerificationReport(_state.LastGoodHead, _state.Expected - 1, _state.Findings, _state.Notes)
+        return new VerificationReport(_state.LastGoodHead, _state.NextSequence - 1, _state.Findings, _state.Notes)
         {
             HasLostEvents = _state.Lost.Count > 0,
             Holes = _state.Holes,
@@ -249,5 +249,5 @@ public sealed class LogVerifier
         };
     }
 
-    private static string Name(AuditRecord decoded) => decoded.GetType().Name.Replace("Record", " record", StringComparison.Ordinal).ToLowerInvariant();
+    private static string DescribeKind(AuditRecord decoded) => decoded.GetType().Name.Replace("Record", " record", StringComparison.Ordinal).ToLowerInvariant();
 }

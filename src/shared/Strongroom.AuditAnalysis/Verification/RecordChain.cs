@@ -8,7 +8,7 @@ internal static class RecordChain
     /// <summary>Checks by its tag whether a record matches the hash chain.</summary>
     /// <param name="before">The value of the hash chain before the record.</param>
     /// <param name="after">The value of the hash chain after the record. Only valid if the record matches.</param>
-    public static bool Follows(AuditDigest before, ReadOnlySpan<byte> record, out AuditDigest after)
+    public static bool TryExtend(AuditDigest before, ReadOnlySpan<byte> record, out AuditDigest after)
     {
         after = default;
         if (record.Length < RecordLayout.MinSize)

@@ -8,29 +8,29 @@ namespace Strongroom.Audit.Verification;
 internal sealed class SegmentOrder(VerifierState state, IReadOnlyList<X509Certificate2> certificates, GapCheck gaps)
 {
     /// <summary>Checks a segment's first record, which is null if it is not an opening record.</summary>
-    public void Begin(OpeningRecord? opening)
+    public void BeginSegment(OpeningRecord? opening)
     {
         if (opening is null || opening.Segment != state.Segment)
         {
-            state.Fault(opening is null ? "a segment does not begin with its opening record" : "a segment has the number of another one");
-            state.ChainKnown = false;
+            state.AddFinding(opening is null ? "a segment does not begin with its opening record" : "a segment has the number of another one");
+            state.IsChainKnown = false;
             return;
         }
 
-        if (state.Log is null)
+        if (state.Opening is null)
         {
             BeginLog(opening);
         }
         else
         {
-            ContinueLog(state.Log, opening);
+            ContinueLog(state.Opening, opening);
         }
 
-        state.Log = opening;
-        state.Closed = false;
-        state.Mark = null;
+        state.Opening = opening;
+        state.IsSegmentClosed = false;
+        state.UnsignedMark = null;
         state.Chain = opening.Before;
-        state.ChainKnown = true;
+        state.IsChainKnown = true;
     }
 
     private void BeginLog(OpeningRecord opening)
@@ -38,63 +38,63 @@ internal sealed class SegmentOrder(VerifierState state, IReadOnlyList<X509Certif
         var keyHashes = certificates.Select(certificate => SHA256.HashData(certificate.PublicKey.ExportSubjectPublicKeyInfo()));
         if (!keyHashes.Select(hash => AuditDigest.From(hash)).Contains(opening.SignerSha256))
         {
-            state.Fault("the log names a signing key that is not in the HSM's certificates");
+            state.AddFinding("the log names a signing key that is not in the HSM's certificates");
         }
 
         if (opening.Segment > 1)
         {
             // The earlier segments are missing. Finish reports that, unless a cut record explains it.
             state.MissingStart = new(Before: null, After: opening);
-            state.Missing = new CutRecord(opening.Segment - 1, opening.FirstSequence - 1, opening.Before, default, Reason: "");
-            state.Expected = opening.FirstSequence;
+            state.RequiredCut = new CutRecord(opening.Segment - 1, opening.FirstSequence - 1, opening.Before, default, Reason: "");
+            state.NextSequence = opening.FirstSequence;
             return;
         }
 
         if (opening.Before != RecordLayout.Origin)
         {
-            state.Fault("the first segment is not the start of a log");
+            state.AddFinding("the first segment is not the start of a log");
         }
 
-        gaps.NoteGap(opening);
+        gaps.RecordGap(opening);
     }
 
     private void ContinueLog(OpeningRecord previous, OpeningRecord opening)
     {
         if (opening.Cluster != previous.Cluster || opening.Hsm != previous.Hsm)
         {
-            state.Fault("a segment belongs to another HSM's log");
+            state.AddFinding("a segment belongs to another HSM's log");
         }
 
         var lacksSegments = opening.Segment != previous.Segment + 1;
-        var lacksEndOfPrevious = !state.Closed && opening.Before != state.Chain;
+        var lacksEndOfPrevious = !state.IsSegmentClosed && opening.Before != state.Chain;
         var isAfterHole = lacksSegments || lacksEndOfPrevious;
-        if (isAfterHole && state is { AllowsHoles: true, Break: null } && opening.FirstSequence >= state.Expected)
+        if (isAfterHole && state is { AllowsHoles: true, Break: null } && opening.FirstSequence >= state.NextSequence)
         {
-            NoteHole(new LogHole(state.LastGoodHead, opening));
+            RecordHole(new LogHole(state.LastGoodHead, opening));
             return;
         }
 
         if (lacksSegments)
         {
-            state.Fault(
-                Invariant($"segments {previous.Segment + 1} to {opening.Segment - 1} (events {state.Expected} to {opening.FirstSequence - 1}) were removed")
+            state.AddFinding(
+                Invariant($"segments {previous.Segment + 1} to {opening.Segment - 1} (events {state.NextSequence} to {opening.FirstSequence - 1}) were removed")
             );
-            state.Expected = opening.FirstSequence;
+            state.NextSequence = opening.FirstSequence;
         }
         else if (state.Break is not null && opening.Before == state.Break.Chain)
         {
             // The HSM also read the log only up to here; its recovery record must confirm this.
-            state.ChainKnown = true;
-            state.Expected = state.Break.Expected;
+            state.IsChainKnown = true;
+            state.NextSequence = state.Break.Expected;
         }
-        else if (state.ChainKnown && opening.Before != state.Chain)
+        else if (state.IsChainKnown && opening.Before != state.Chain)
         {
             var change =
-                opening.FirstSequence > state.Expected
-                    ? Invariant($"events {state.Expected} to {opening.FirstSequence - 1} were removed")
+                opening.FirstSequence > state.NextSequence
+                    ? Invariant($"events {state.NextSequence} to {opening.FirstSequence - 1} were removed")
                     : Invariant($"records before event {opening.FirstSequence} were changed in or removed");
-            state.Fault(Invariant($"{change} from the end of segment {previous.Segment}"));
-            state.Expected = opening.FirstSequence;
+            state.AddFinding(Invariant($"{change} from the end of segment {previous.Segment}"));
+            state.NextSequence = opening.FirstSequence;
             state.Break = null;
         }
         else
@@ -103,22 +103,22 @@ internal sealed class SegmentOrder(VerifierState state, IReadOnlyList<X509Certif
         }
 
         // A segment without a closing record means a crash, so a recovery record must follow.
-        if (!state.Closed)
+        if (!state.IsSegmentClosed)
         {
-            state.GapFrom = state.Expected;
+            state.GapFrom = state.NextSequence;
         }
 
-        gaps.NoteGap(opening);
+        gaps.RecordGap(opening);
     }
 
     // The evidence's verify-logs.py looks for the beginning of this note.
-    private void NoteHole(LogHole hole)
+    private void RecordHole(LogHole hole)
     {
         state.Holes.Add(hole);
         state.Notes.Add(
             Invariant($"the copy of {hole.After.Hsm} has a gap before event {hole.After.FirstSequence}: it does not prove events {hole.First} to {hole.Last}")
         );
         state.Cuts.ForgetUnsigned();
-        state.Expected = hole.After.FirstSequence;
+        state.NextSequence = hole.After.FirstSequence;
     }
 }

@@ -5,33 +5,33 @@ internal sealed class VerifierState
 {
     // ---- the position in the log ----
 
-    /// <summary>The value of the hash chain after the last record. Only valid if <see cref="ChainKnown"/> is true.</summary>
+    /// <summary>The value of the hash chain after the last record. Only valid if <see cref="IsChainKnown"/> is true.</summary>
     public AuditDigest Chain { get; set; }
 
     /// <summary>False after an error, until a mark record contains the value of the hash chain again.</summary>
-    public bool ChainKnown { get; set; } = true;
+    public bool IsChainKnown { get; set; } = true;
 
-    public ulong Expected { get; set; } = 1;
+    public ulong NextSequence { get; set; } = 1;
 
     /// <summary>The opening record of the segment that is being read; null before the first one.</summary>
-    public OpeningRecord? Log { get; set; }
+    public OpeningRecord? Opening { get; set; }
 
     public uint Segment { get; set; }
 
     public long Offset { get; set; }
 
     /// <summary>Whether the closing record of the segment was read.</summary>
-    public bool Closed { get; set; } = true;
+    public bool IsSegmentClosed { get; set; } = true;
 
     // ---- what later records must explain ----
 
     /// <summary>A mark record whose signed head was not read yet.</summary>
-    public MarkRecord? Mark { get; set; }
+    public MarkRecord? UnsignedMark { get; set; }
 
     /// <summary>The segments that a cut record must explain, if the log does not start with segment 1.</summary>
-    public CutRecord? Missing { get; set; }
+    public CutRecord? RequiredCut { get; set; }
 
-    /// <summary>Whether the cut record for <see cref="Missing"/> was read.</summary>
+    /// <summary>Whether the cut record for <see cref="RequiredCut"/> was read.</summary>
     public bool IsMissingExplained { get; set; }
 
     public CutCheck Cuts { get; } = new();
@@ -62,14 +62,14 @@ internal sealed class VerifierState
 
     public List<string> Notes { get; } = [];
 
-    public void Fault(string text)
+    public void AddFinding(string text)
     {
         if (Findings.Count < LogVerifier.MaxFindings)
         {
-            Findings.Add(new Finding(Expected, Segment, Offset, text));
+            Findings.Add(new Finding(NextSequence, Segment, Offset, text));
         }
     }
 
     /// <summary>Remembers the first position at which this segment does not match the hash chain.</summary>
-    public void MarkBreak() => Break ??= new Break(Chain, Expected, Offset, Findings.Count, SegmentEnd: 0);
+    public void MarkBreak() => Break ??= new Break(Chain, NextSequence, Offset, Findings.Count, SegmentEnd: 0);
 }

@@ -14,10 +14,10 @@ internal static unsafe partial class LibCrypto
 
     // This context has no configuration and is not the default one of the process. So engines, providers and random sources that the host
     // configured are not used.
-    public static readonly nint Context = TakeOrOpen();
+    public static readonly nint Context = TakeFipsOrNewContext();
 
     // For scrypt, which no FIPS module has. Passphrases that were set without a module need it.
-    private static readonly Lazy<nint> Unrestricted = new(() => FipsProvider ? Open() : Context);
+    private static readonly Lazy<nint> Unrestricted = new(() => FipsProvider ? CreateContext() : Context);
 
     // With a static constructor, the runtime creates the context at the first use and never earlier. A FIPS module is loaded before that.
     static LibCrypto() { }
@@ -34,13 +34,13 @@ internal static unsafe partial class LibCrypto
     /// <summary>The version as libcrypto reports it: "OpenSSL 3.0.…".</summary>
     public static string Version => Marshal.PtrToStringUTF8(OpenSSL_version(0)) ?? "unknown";
 
-    private static nint TakeOrOpen()
+    private static nint TakeFipsOrNewContext()
     {
         var fips = FipsContext.Take();
-        return fips != 0 ? fips : Open();
+        return fips != 0 ? fips : CreateContext();
     }
 
-    private static nint Open()
+    private static nint CreateContext()
     {
         // The first call that initialises libcrypto decides for the whole process whether openssl.cnf is read. Programs use this class
         // before .NET's own cryptography, so that the host does not configure TLS either.

@@ -6,7 +6,7 @@ namespace Strongroom.Crypto.Binding;
 internal static partial class RootFiles
 {
     /// <exception cref="CryptoException">The file is missing, or users other than root can change it.</exception>
-    public static void Require(string path)
+    public static void RequireOnlyRootCanWrite(string path)
     {
         const int WorkingDirectory = -100;
         const int OwnerOffset = 20;

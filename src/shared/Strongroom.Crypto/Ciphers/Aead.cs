@@ -25,11 +25,11 @@ public static unsafe class Aead
     /// <param name="output">Plaintext plus 4, 8 or 12 to 16 bytes. It must not overlap the plaintext, unless both start at the same byte.</param>
     public static void Seal(ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> associated, ReadOnlySpan<byte> plaintext, Span<byte> output)
     {
-        var tagSize = CheckTag(output.Length - plaintext.Length);
+        var tagSize = CheckTagSize(output.Length - plaintext.Length);
         fixed (byte* input = plaintext)
         fixed (byte* result = output)
         {
-            var context = Start(key, nonce, associated, encrypt: true);
+            var context = CreateContext(key, nonce, associated, encrypt: true);
             using var contextOwner = new NativeOwner(context, LibCrypto.EVP_CIPHER_CTX_free);
             int written;
             LibCrypto.Must(LibCrypto.EVP_CipherUpdate(context, result, &written, input, plaintext.Length), "EVP_CipherUpdate");
@@ -49,11 +49,11 @@ public static unsafe class Aead
         Span<byte> output
     )
     {
-        var tagSize = CheckTag(ciphertext.Length - output.Length);
+        var tagSize = CheckTagSize(ciphertext.Length - output.Length);
         fixed (byte* input = ciphertext)
         fixed (byte* result = output)
         {
-            var context = Start(key, nonce, associated, encrypt: false);
+            var context = CreateContext(key, nonce, associated, encrypt: false);
             using var contextOwner = new NativeOwner(context, LibCrypto.EVP_CIPHER_CTX_free);
             int written;
             var scratch = stackalloc byte[16];
@@ -73,7 +73,7 @@ public static unsafe class Aead
         }
     }
 
-    internal static int CheckTag(int size) =>
+    internal static int CheckTagSize(int size) =>
         size is 4 or 8 or (>= 12 and <= 16)
             ? size
             : throw new ArgumentOutOfRangeException(nameof(size), size, "A GCM tag has 4, 8 or 12 to 16 bytes (SP 800-38D 5.2.1.2).");
@@ -94,11 +94,11 @@ public static unsafe class Aead
         }
     }
 
-    internal static nint Start(ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> associated, bool encrypt)
+    internal static nint CreateContext(ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> associated, bool encrypt)
     {
         ArgumentOutOfRangeException.ThrowIfZero(nonce.Length);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(nonce.Length, MaxNonceSize);
-        var cipher = CipherAlgorithm.AesGcm.Handle(key.Length);
+        var cipher = CipherAlgorithm.AesGcm.FetchHandle(key.Length);
         var context = LibCrypto.Must(LibCrypto.EVP_CIPHER_CTX_new(), "EVP_CIPHER_CTX_new");
         fixed (byte* keyStart = key)
         fixed (byte* nonceStart = nonce)

@@ -14,7 +14,7 @@ public sealed unsafe class AeadOpenStream : SafeHandle
     public AeadOpenStream(ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> associated)
         : base(0, ownsHandle: true)
     {
-        SetHandle(Aead.Start(key, nonce, associated, encrypt: false));
+        SetHandle(Aead.CreateContext(key, nonce, associated, encrypt: false));
         _nonceLength = nonce.Length;
     }
 
@@ -50,7 +50,7 @@ public sealed unsafe class AeadOpenStream : SafeHandle
     public bool TryFinish(ReadOnlySpan<byte> tag)
     {
         ObjectDisposedException.ThrowIf(IsClosed, this);
-        Aead.CheckTag(tag.Length);
+        Aead.CheckTagSize(tag.Length);
         var scratch = stackalloc byte[16];
         fixed (byte* tagStart = tag)
         {

@@ -7,7 +7,7 @@ public sealed unsafe class AeadSealStream : SafeHandle
     /// <param name="key">16, 24 or 32 bytes.</param>
     /// <param name="nonce">1 to 128 bytes. Never use a nonce twice with the same key.</param>
     public AeadSealStream(ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> associated)
-        : base(0, ownsHandle: true) => SetHandle(Aead.Start(key, nonce, associated, encrypt: true));
+        : base(0, ownsHandle: true) => SetHandle(Aead.CreateContext(key, nonce, associated, encrypt: true));
 
     public override bool IsInvalid => handle == 0;
 
@@ -23,7 +23,7 @@ public sealed unsafe class AeadSealStream : SafeHandle
     public void Finish(Span<byte> tag)
     {
         ObjectDisposedException.ThrowIf(IsClosed, this);
-        Aead.CheckTag(tag.Length);
+        Aead.CheckTagSize(tag.Length);
         var scratch = stackalloc byte[16];
         fixed (byte* output = tag)
         {

@@ -18,7 +18,7 @@ public static unsafe class BlockCipher
         bool padding,
         ReadOnlySpan<byte> input,
         Span<byte> output
-    ) => Run(algorithm, encrypts: true, key, iv, padding, input, output, out var written) ? written : throw LibCrypto.Failure("Encryption");
+    ) => TryRun(algorithm, encrypts: true, key, iv, padding, input, output, out var written) ? written : throw LibCrypto.Failure("Encryption");
 
     /// <summary>Decrypts, or unwraps a key. On failure the output is cleared.</summary>
     /// <param name="key">16, 24 or 32 bytes.</param>
@@ -34,7 +34,7 @@ public static unsafe class BlockCipher
         out int written
     )
     {
-        if (Run(algorithm, encrypts: false, key, iv, padding, input, output, out written))
+        if (TryRun(algorithm, encrypts: false, key, iv, padding, input, output, out written))
         {
             return true;
         }
@@ -44,7 +44,7 @@ public static unsafe class BlockCipher
         return false;
     }
 
-    internal static nint Start(CipherAlgorithm algorithm, bool encrypts, ReadOnlySpan<byte> key, ReadOnlySpan<byte> iv, bool padding)
+    internal static nint CreateContext(CipherAlgorithm algorithm, bool encrypts, ReadOnlySpan<byte> key, ReadOnlySpan<byte> iv, bool padding)
     {
         var usesDefaultIv = algorithm.Wraps && iv.IsEmpty;
         if (iv.Length != algorithm.IvSize && !usesDefaultIv)
@@ -52,7 +52,7 @@ public static unsafe class BlockCipher
             throw new ArgumentOutOfRangeException(nameof(iv), iv.Length, "The length of the initialisation vector does not fit the cipher mode.");
         }
 
-        var cipher = algorithm.Handle(key.Length);
+        var cipher = algorithm.FetchHandle(key.Length);
         var context = LibCrypto.Must(LibCrypto.EVP_CIPHER_CTX_new(), "EVP_CIPHER_CTX_new");
         if (algorithm.Wraps)
         {
@@ -74,7 +74,7 @@ public static unsafe class BlockCipher
         return context;
     }
 
-    private static bool Run(
+    private static bool TryRun(
         CipherAlgorithm algorithm,
         bool encrypts,
         ReadOnlySpan<byte> key,
@@ -86,7 +86,7 @@ public static unsafe class BlockCipher
     )
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(output.Length, input.Length + 2 * algorithm.BlockSize);
-        var context = Start(algorithm, encrypts, key, iv, padding);
+        var context = CreateContext(algorithm, encrypts, key, iv, padding);
         using var contextOwner = new NativeOwner(context, LibCrypto.EVP_CIPHER_CTX_free);
         fixed (byte* from = input)
         fixed (byte* to = output)

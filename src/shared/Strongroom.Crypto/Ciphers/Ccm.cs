@@ -18,7 +18,7 @@ public static unsafe class Ccm
         fixed (byte* input = plaintext)
         fixed (byte* result = output)
         {
-            var context = Start(key, nonce, associated, plaintext.Length, tagSize, tag: null);
+            var context = CreateContext(key, nonce, associated, plaintext.Length, tagSize, tag: null);
             using var contextOwner = new NativeOwner(context, LibCrypto.EVP_CIPHER_CTX_free);
             int written;
             var scratch = stackalloc byte[1]; // replaces the null pointer of an empty message
@@ -41,7 +41,7 @@ public static unsafe class Ccm
         fixed (byte* input = ciphertext)
         fixed (byte* result = output)
         {
-            var context = Start(key, nonce, associated, output.Length, ciphertext.Length - output.Length, input + output.Length);
+            var context = CreateContext(key, nonce, associated, output.Length, ciphertext.Length - output.Length, input + output.Length);
             using var contextOwner = new NativeOwner(context, LibCrypto.EVP_CIPHER_CTX_free);
             int written;
             var scratch = stackalloc byte[16]; // replaces the null pointer of an empty message
@@ -60,7 +60,7 @@ public static unsafe class Ccm
 
     // Without a tag this starts an encryption, with a tag a decryption. The order of the calls is the one that libcrypto needs
     // (EVP_EncryptInit(3), "CCM Mode").
-    private static nint Start(ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> associated, int length, int tagSize, byte* tag)
+    private static nint CreateContext(ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> associated, int length, int tagSize, byte* tag)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(nonce.Length, MinNonceSize);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(nonce.Length, MaxNonceSize);
@@ -72,7 +72,7 @@ public static unsafe class Ccm
         {
             int ignored;
             var started =
-                LibCrypto.EVP_CipherInit_ex2(context, CipherAlgorithm.AesCcm.Handle(key.Length), null, null, direction, null) == 1
+                LibCrypto.EVP_CipherInit_ex2(context, CipherAlgorithm.AesCcm.FetchHandle(key.Length), null, null, direction, null) == 1
                 && LibCrypto.EVP_CIPHER_CTX_ctrl(context, LibCrypto.CtrlAeadSetIvLength, nonce.Length, null) == 1
                 && LibCrypto.EVP_CIPHER_CTX_ctrl(context, LibCrypto.CtrlAeadSetTag, tagSize, tag) == 1
                 && LibCrypto.EVP_CipherInit_ex2(context, 0, keyStart, nonceStart, direction, null) == 1

@@ -55,7 +55,7 @@ public sealed class CipherAlgorithm
 
     internal bool Wraps { get; }
 
-    internal nint Handle(int keyLength)
+    internal nint FetchHandle(int keyLength)
     {
         // AES has three names, one for each key size. Triple DES has one.
         var slot = (_names.Length, keyLength) switch

@@ -13,7 +13,7 @@ public sealed unsafe class CipherStream : SafeHandle
         : base(0, ownsHandle: true)
     {
         _blockSize = algorithm.BlockSize;
-        SetHandle(BlockCipher.Start(algorithm, encrypts, key, iv, padding));
+        SetHandle(BlockCipher.CreateContext(algorithm, encrypts, key, iv, padding));
     }
 
     public override bool IsInvalid => handle == 0;

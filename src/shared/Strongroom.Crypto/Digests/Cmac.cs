@@ -5,7 +5,7 @@ internal static unsafe class Cmac
 {
     private static readonly nint Mac = LibCrypto.Must(LibCrypto.EVP_MAC_fetch(LibCrypto.Context, "CMAC", LibCrypto.Properties), "EVP_MAC_fetch(CMAC)");
 
-    public static nint Start(ReadOnlySpan<byte> key)
+    public static nint CreateContext(ReadOnlySpan<byte> key)
     {
         var name = key.Length switch
         {

@@ -18,15 +18,15 @@ public static unsafe class Hmac
         ReadOnlySpan<byte> data3 = default
     )
     {
-        var context = Start(algorithm, key);
+        var context = CreateContext(algorithm, key);
         using var contextOwner = new NativeOwner(context, LibCrypto.EVP_MAC_CTX_free);
-        Feed(context, data);
-        Feed(context, data2);
-        Feed(context, data3);
-        End(context, algorithm.Size, output);
+        Update(context, data);
+        Update(context, data2);
+        Update(context, data3);
+        Finish(context, algorithm.Size, output);
     }
 
-    internal static nint Start(DigestAlgorithm algorithm, ReadOnlySpan<byte> key)
+    internal static nint CreateContext(DigestAlgorithm algorithm, ReadOnlySpan<byte> key)
     {
         var context = LibCrypto.Must(LibCrypto.EVP_MAC_CTX_new(Mac), "EVP_MAC_CTX_new");
 
@@ -58,7 +58,7 @@ public static unsafe class Hmac
         return context;
     }
 
-    internal static void Feed(nint context, ReadOnlySpan<byte> data)
+    internal static void Update(nint context, ReadOnlySpan<byte> data)
     {
         if (!data.IsEmpty)
         {
@@ -69,7 +69,7 @@ public static unsafe class Hmac
         }
     }
 
-    internal static void End(nint context, int size, Span<byte> output)
+    internal static void Finish(nint context, int size, Span<byte> output)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(output.Length, size);
         fixed (byte* result = output)

@@ -21,15 +21,15 @@ public sealed unsafe class MacStream : SafeHandle
     public override bool IsInvalid => handle == 0;
 
     /// <summary>Starts an HMAC with a key of any length.</summary>
-    public static MacStream Hmac(DigestAlgorithm algorithm, ReadOnlySpan<byte> key) => new(Crypto.Hmac.Start(algorithm, key), algorithm.Size);
+    public static MacStream Hmac(DigestAlgorithm algorithm, ReadOnlySpan<byte> key) => new(Crypto.Hmac.CreateContext(algorithm, key), algorithm.Size);
 
     /// <summary>Starts an AES-CMAC with a key of 16, 24 or 32 bytes.</summary>
-    public static MacStream AesCmac(ReadOnlySpan<byte> key) => new(Cmac.Start(key), CmacSize);
+    public static MacStream AesCmac(ReadOnlySpan<byte> key) => new(Cmac.CreateContext(key), CmacSize);
 
     public void Update(ReadOnlySpan<byte> data)
     {
         ObjectDisposedException.ThrowIf(IsClosed, this);
-        Crypto.Hmac.Feed(handle, data);
+        Crypto.Hmac.Update(handle, data);
     }
 
     /// <summary>Starts a new MAC, faster than a new stream. The key may differ, but must not be empty.</summary>
@@ -48,7 +48,7 @@ public sealed unsafe class MacStream : SafeHandle
     public void Finish(Span<byte> output)
     {
         ObjectDisposedException.ThrowIf(IsClosed, this);
-        Crypto.Hmac.End(handle, Size, output);
+        Crypto.Hmac.Finish(handle, Size, output);
     }
 
     protected override bool ReleaseHandle()

@@ -8,7 +8,7 @@ public sealed unsafe partial class EvpKey
     /// <param name="input">At most <see cref="RsaEncryption.LongestInput"/> bytes; for Raw, the modulus's size.</param>
     /// <param name="output">Receives as many bytes as the modulus has.</param>
     /// <returns>False if the input, read as a number, is not less than the modulus. This can happen only with Raw.</returns>
-    public bool TryEncrypt(in RsaEncryption scheme, ReadOnlySpan<byte> input, Span<byte> output) => Run(scheme, encrypts: true, input, output, out _);
+    public bool TryEncrypt(in RsaEncryption scheme, ReadOnlySpan<byte> input, Span<byte> output) => TryRunRsa(scheme, encrypts: true, input, output, out _);
 
     /// <summary>Decrypts with an RSA private key. On failure the output is cleared.</summary>
     /// <param name="input">As long as the modulus.</param>
@@ -16,7 +16,9 @@ public sealed unsafe partial class EvpKey
     public bool TryDecrypt(in RsaEncryption scheme, ReadOnlySpan<byte> input, Span<byte> output, out int written)
     {
         var isDecrypted =
-            scheme.Kind == RsaEncryptionKind.Pkcs1 ? TryDecryptPkcs1(input, output, out written) : Run(scheme, encrypts: false, input, output, out written);
+            scheme.Kind == RsaEncryptionKind.Pkcs1
+                ? TryDecryptPkcs1(input, output, out written)
+                : TryRunRsa(scheme, encrypts: false, input, output, out written);
         if (!isDecrypted)
         {
             output.Clear();
@@ -41,7 +43,7 @@ public sealed unsafe partial class EvpKey
         ArgumentOutOfRangeException.ThrowIfNotEqual(substitute.Length, size);
         using var message = SecretBuffer.Allocate(size);
         // False if the ciphertext is not a number below the modulus. This is not secret, because everybody can check it.
-        var isRead = ReadPkcs1(input, message, out var length);
+        var isRead = DecryptAndUnpad(input, message, out var length);
 
         // All bits are 1 if everything is correct, else 0. There must be no branch that depends on the plaintext.
         var badPaddingMask = length >> 31;
@@ -63,7 +65,7 @@ public sealed unsafe partial class EvpKey
         ArgumentOutOfRangeException.ThrowIfNotEqual(output.Length, size);
         using var message = SecretBuffer.Allocate(size);
         // False if the ciphertext is not a number below the modulus. This is not secret, because everybody can check it.
-        var isRead = ReadPkcs1(input, message, out var length);
+        var isRead = DecryptAndUnpad(input, message, out var length);
 
         // All bits are 1 if everything is correct, else 0. There must be no branch that depends on the plaintext.
         var badPaddingMask = length >> 31;
@@ -79,7 +81,7 @@ public sealed unsafe partial class EvpKey
     private bool TryDecryptPkcs1(ReadOnlySpan<byte> input, Span<byte> output, out int written)
     {
         using var message = SecretBuffer.Allocate(SignatureSize);
-        var hasValidPadding = ReadPkcs1(input, message, out var length) && length >= 0;
+        var hasValidPadding = DecryptAndUnpad(input, message, out var length) && length >= 0;
         written = hasValidPadding ? length : 0;
         message.Span[..written].CopyTo(output);
         return hasValidPadding;
@@ -88,24 +90,24 @@ public sealed unsafe partial class EvpKey
     // Runs RSA without padding, and then checks the padding separately. If libcrypto did both at once, version 3.2 and later (and older
     // versions that distributions patched) would return a made-up plaintext for wrong padding, and failed decryptions could not be counted.
     // Returns whether RSA itself has succeeded. A wrong padding shows only in the length, which is then -1.
-    private bool ReadPkcs1(ReadOnlySpan<byte> input, SecretBuffer message, out int length)
+    private bool DecryptAndUnpad(ReadOnlySpan<byte> input, SecretBuffer message, out int length)
     {
         var size = SignatureSize;
         using var encoded = SecretBuffer.Allocate(size);
-        var isRead = Run(RsaEncryption.Raw, encrypts: false, input, encoded.Span, out _);
+        var isRead = TryRunRsa(RsaEncryption.Raw, encrypts: false, input, encoded.Span, out _);
         length = LibCrypto.RSA_padding_check_PKCS1_type_2(message.Pointer, size, encoded.Pointer, size, size);
         LibCrypto.ERR_clear_error();
         return isRead;
     }
 
-    private bool Run(in RsaEncryption scheme, bool encrypts, ReadOnlySpan<byte> input, Span<byte> output, out int written)
+    private bool TryRunRsa(in RsaEncryption scheme, bool encrypts, ReadOnlySpan<byte> input, Span<byte> output, out int written)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(output.Length, SignatureSize);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(SignatureSize, MaxModulusLength);
         using var lease = new Lease(this);
         var context = NewContext();
         using var contextOwner = new NativeOwner(context, LibCrypto.EVP_PKEY_CTX_free);
-        LibCrypto.Must(Prepare(context, scheme, encrypts), encrypts ? "EVP_PKEY_encrypt_init_ex" : "EVP_PKEY_decrypt_init_ex");
+        LibCrypto.Must(InitOperation(context, scheme, encrypts), encrypts ? "EVP_PKEY_encrypt_init_ex" : "EVP_PKEY_decrypt_init_ex");
         fixed (byte* from = input)
         fixed (byte* to = output)
         {
@@ -119,7 +121,7 @@ public sealed unsafe partial class EvpKey
         }
     }
 
-    private static int Prepare(nint context, in RsaEncryption scheme, bool encrypts)
+    private static int InitOperation(nint context, in RsaEncryption scheme, bool encrypts)
     {
         fixed (byte* label = scheme.Label.Span)
         {

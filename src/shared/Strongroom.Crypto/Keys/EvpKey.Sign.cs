@@ -83,7 +83,7 @@ public sealed unsafe partial class EvpKey
         }
 
         var context = NewContext();
-        if (Prepare(context, scheme, verifies) != 1)
+        if (InitOperation(context, scheme, verifies) != 1)
         {
             LibCrypto.EVP_PKEY_CTX_free(context);
             throw LibCrypto.Failure(verifies ? "EVP_PKEY_verify_init_ex" : "EVP_PKEY_sign_init_ex");
@@ -109,7 +109,7 @@ public sealed unsafe partial class EvpKey
         }
     }
 
-    private static int Prepare(nint context, in SignatureScheme scheme, bool verifies)
+    private static int InitOperation(nint context, in SignatureScheme scheme, bool verifies)
     {
         var parameters = stackalloc OsslParam[5];
         var count = 0;

@@ -108,12 +108,12 @@ public sealed unsafe partial class EvpKey : SafeHandle
 
     /// <summary>Checks that a private key's primes are prime, and that its numbers or point and scalar match.</summary>
     /// <remarks>Ed25519 and X25519 keys always pass. RSA takes tens of milliseconds.</remarks>
-    public bool IsConsistent() => Raw is not null || Check(static context => LibCrypto.EVP_PKEY_check(context));
+    public bool IsConsistent() => Raw is not null || RunKeyCheck(static context => LibCrypto.EVP_PKEY_check(context));
 
     /// <summary>Checks that a public key is valid: the point is on the curve and has the correct order.</summary>
-    public bool IsPublicKeyValid() => Check(static context => LibCrypto.EVP_PKEY_public_check(context));
+    public bool IsPublicKeyValid() => RunKeyCheck(static context => LibCrypto.EVP_PKEY_public_check(context));
 
-    private bool Check(Func<nint, int> check)
+    private bool RunKeyCheck(Func<nint, int> check)
     {
         using var lease = new Lease(this);
         var context = NewContext();

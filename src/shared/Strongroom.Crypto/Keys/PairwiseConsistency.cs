@@ -15,7 +15,7 @@ public static class PairwiseConsistency
     {
         var consistent = set is MlDsaParameterSet signing
             ? MlDsa.Verify(signing, publicKey, default, "pairwise"u8, MlDsa.Sign(signing, seed, default, deterministic: false, "pairwise"u8))
-            : Encapsulates((MlKemParameterSet)set, seed, publicKey);
+            : CanDecapsulate((MlKemParameterSet)set, seed, publicKey);
         if (!consistent)
         {
             throw new SelfTestException("pairwise consistency", $"a generated {set} key can't verify its own signature or decapsulate its own ciphertext");
@@ -28,12 +28,12 @@ public static class PairwiseConsistency
         if (privateHalf.Raw is null) // RSA or ECDSA
         {
             var scheme = privateHalf.Curve is null ? SignatureScheme.Pkcs1(DigestAlgorithm.Sha256) : SignatureScheme.Ecdsa;
-            consistent = Verifies(privateHalf, scheme, publicHalf);
+            consistent = CanSignAndVerify(privateHalf, scheme, publicHalf);
         }
         else
         {
             using var opened = EvpKey.OpenRawPublic(privateHalf.Raw, publicHalf.ReadRawPublic());
-            consistent = privateHalf.Raw == RawCurve.Ed25519 ? VerifiesWhole(privateHalf, opened) : Agrees(privateHalf, opened, privateHalf.Raw);
+            consistent = privateHalf.Raw == RawCurve.Ed25519 ? CanSignAndVerifyEd25519(privateHalf, opened) : CanAgree(privateHalf, opened, privateHalf.Raw);
         }
 
         if (!consistent)
@@ -45,7 +45,7 @@ public static class PairwiseConsistency
         }
     }
 
-    private static bool Verifies(EvpKey signer, in SignatureScheme scheme, EvpKey verifier)
+    private static bool CanSignAndVerify(EvpKey signer, in SignatureScheme scheme, EvpKey verifier)
     {
         Span<byte> digest = stackalloc byte[32];
         Span<byte> signature = stackalloc byte[1024];
@@ -55,7 +55,7 @@ public static class PairwiseConsistency
         return verifier.Verify(scheme, digest, signature);
     }
 
-    private static bool VerifiesWhole(EvpKey signer, EvpKey verifier)
+    private static bool CanSignAndVerifyEd25519(EvpKey signer, EvpKey verifier)
     {
         Span<byte> data = stackalloc byte[32];
         Span<byte> signature = stackalloc byte[Ed25519.SignatureSize];
@@ -64,7 +64,7 @@ public static class PairwiseConsistency
         return verifier.VerifyWhole(data, signature);
     }
 
-    internal static bool Encapsulates(MlKemParameterSet set, ReadOnlySpan<byte> seed, byte[] publicKey)
+    internal static bool CanDecapsulate(MlKemParameterSet set, ReadOnlySpan<byte> seed, byte[] publicKey)
     {
         var ciphertext = new byte[set.CiphertextSize];
         using var sent = MlKem.Encapsulate(set, publicKey, ciphertext);
@@ -73,7 +73,7 @@ public static class PairwiseConsistency
     }
 
     // Runs a key agreement with a temporary second key and compares the results of both sides (SP 800-56A 5.6.2.1.4).
-    private static bool Agrees(EvpKey privateHalf, EvpKey publicHalf, RawCurve curve)
+    private static bool CanAgree(EvpKey privateHalf, EvpKey publicHalf, RawCurve curve)
     {
         Span<byte> secret = stackalloc byte[RawCurve.KeySize];
         RandomSource.FillSecret(secret);

@@ -22,17 +22,17 @@ public sealed unsafe class RsaFactors : IDisposable
     {
         using var work = new RsaFactors();
         var exponent = work.Read(d);
-        if (work.Factor(work.Read(n), work.Read(e), exponent) is not (nint larger, nint smaller))
+        if (work.FindPrimes(work.Read(n), work.Read(e), exponent) is not (nint larger, nint smaller))
         {
             return null;
         }
 
-        return isLargerFirst ? work.Complete(larger, smaller, exponent) : work.Complete(smaller, larger, exponent);
+        return isLargerFirst ? work.ComputeCrtValues(larger, smaller, exponent) : work.ComputeCrtValues(smaller, larger, exponent);
     }
 
     void IDisposable.Dispose() => BN_CTX_free(_numbers);
 
-    private (nint Larger, nint Smaller)? Factor(nint n, nint e, nint d)
+    private (nint Larger, nint Smaller)? FindPrimes(nint n, nint e, nint d)
     {
         var one = BN_value_one();
         if (BN_cmp(d, one) <= 0 || BN_cmp(d, n) >= 0)
@@ -59,9 +59,9 @@ public sealed unsafe class RsaFactors : IDisposable
         return BN_cmp(q, one) > 0 && BN_cmp(Multiply(p, q), n) == 0 ? (p, q) : null;
     }
 
-    private SecretBuffer[]? Complete(nint p, nint q, nint d)
+    private SecretBuffer[]? ComputeCrtValues(nint p, nint q, nint d)
     {
-        var inverse = New();
+        var inverse = NewNumber();
         if (BN_mod_inverse(inverse, q, p, _numbers) == 0)
         {
             ERR_clear_error();
@@ -90,7 +90,7 @@ public sealed unsafe class RsaFactors : IDisposable
     // Newton's method, rounded down. The first estimate is less than twice the result, so the number of correct bits doubles in each step.
     private nint SquareRoot(nint square)
     {
-        var root = New();
+        var root = NewNumber();
         Must(BN_set_bit(root, (BN_num_bits(square) + 1) / 2), "BN_set_bit");
         while (true)
         {
@@ -104,7 +104,7 @@ public sealed unsafe class RsaFactors : IDisposable
         }
     }
 
-    private nint New()
+    private nint NewNumber()
     {
         var number = Must(BN_CTX_get(_numbers), "BN_CTX_get");
         BN_set_flags(number, ConstantTime);
@@ -115,7 +115,7 @@ public sealed unsafe class RsaFactors : IDisposable
     {
         fixed (byte* start = number)
         {
-            return Must(BN_lebin2bn(start, number.Length, New()), "BN_lebin2bn");
+            return Must(BN_lebin2bn(start, number.Length, NewNumber()), "BN_lebin2bn");
         }
     }
 
@@ -129,13 +129,13 @@ public sealed unsafe class RsaFactors : IDisposable
 
     private (nint Quotient, nint Remainder) Divide(nint a, nint b)
     {
-        var remainder = New();
+        var remainder = NewNumber();
         return (Compute(quotient => BN_div(quotient, remainder, a, b, _numbers), "BN_div"), remainder);
     }
 
     private nint Compute(Func<nint, int> operation, string name)
     {
-        var result = New();
+        var result = NewNumber();
         Must(operation(result), name);
         return result;
     }

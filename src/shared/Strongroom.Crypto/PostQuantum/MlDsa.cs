@@ -53,7 +53,7 @@ public static class MlDsa
         ReadOnlySpan<byte> hash
     )
     {
-        var message = Prehashed(context, algorithm, hash);
+        var message = EncodeHashMessage(context, algorithm, hash);
         using var native = NativePostQuantumKey.TryOpen(set, secretKey);
         if (native is not null)
         {
@@ -80,7 +80,7 @@ public static class MlDsa
         ReadOnlySpan<byte> signature
     )
     {
-        var message = Prehashed(context, algorithm, hash);
+        var message = EncodeHashMessage(context, algorithm, hash);
         using var native = NativePostQuantumKey.TryOpenPublic(set, publicKey);
         if (native is not null)
         {
@@ -110,7 +110,7 @@ public static class MlDsa
 
         ICipherParameters key = set.Open(secretKey) ?? throw PostQuantumParameterSet.Malformed();
         var parameters = deterministic ? key : new ParametersWithRandom(key, DrawnRandom.Instance);
-        return SignerOf(set, signs: true, parameters, deterministic, representative).GenerateSignature();
+        return CreateSignerForMu(set, signs: true, parameters, deterministic, representative).GenerateSignature();
     }
 
     /// <summary>Verifies the signature of a message representative μ (FIPS 204 6.3, algorithm 8, from line 8).</summary>
@@ -133,10 +133,16 @@ public static class MlDsa
         }
 
         return set.OpenPublic(publicKey) is { } key
-            && SignerOf(set, signs: false, key, deterministic: true, representative).VerifySignature(signature.ToArray());
+            && CreateSignerForMu(set, signs: false, key, deterministic: true, representative).VerifySignature(signature.ToArray());
     }
 
-    private static MLDsaSigner SignerOf(MlDsaParameterSet set, bool signs, ICipherParameters key, bool deterministic, ReadOnlySpan<byte> representative)
+    private static MLDsaSigner CreateSignerForMu(
+        MlDsaParameterSet set,
+        bool signs,
+        ICipherParameters key,
+        bool deterministic,
+        ReadOnlySpan<byte> representative
+    )
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(representative.Length, RepresentativeSize);
         var signer = new MLDsaSigner(set.Parameters, deterministic);
@@ -146,7 +152,7 @@ public static class MlDsa
     }
 
     // M' in FIPS 204, algorithm 4: 1, the length of the context, the context, the object identifier of the hash function, and the hash.
-    private static byte[] Prehashed(ReadOnlySpan<byte> context, DigestAlgorithm algorithm, ReadOnlySpan<byte> hash)
+    private static byte[] EncodeHashMessage(ReadOnlySpan<byte> context, DigestAlgorithm algorithm, ReadOnlySpan<byte> hash)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(hash.Length, algorithm.Size);
         return [1, checked((byte)context.Length), .. context, .. algorithm.Oid, .. hash];

@@ -42,8 +42,8 @@ public sealed class MlDsaParameterSet : PostQuantumParameterSet
 
     internal MLDsaPublicKeyParameters? OpenPublic(ReadOnlySpan<byte> key) =>
         NativePostQuantumKey.MayFallBack && key.Length == PublicKeySize
-            ? Try(key.ToArray(), bytes => MLDsaPublicKeyParameters.FromEncoding(Parameters, bytes))
+            ? TryDecode(key.ToArray(), bytes => MLDsaPublicKeyParameters.FromEncoding(Parameters, bytes))
             : null;
 
-    private protected override byte[]? Encode(ReadOnlySpan<byte> secret) => Open(secret)?.GetEncoded();
+    private protected override byte[]? ExpandInBouncyCastle(ReadOnlySpan<byte> secret) => Open(secret)?.GetEncoded();
 }

@@ -11,7 +11,7 @@ public sealed class MlDsaStream : IDisposable
 
     // Either libcrypto's key and the hash of the message, or BouncyCastle's signer.
     private readonly NativePostQuantumKey? _native;
-    private readonly DigestStream? _message;
+    private readonly DigestStream? _messageHash;
     private readonly bool _isDeterministic;
     private MLDsaSigner? _signer;
 
@@ -21,8 +21,8 @@ public sealed class MlDsaStream : IDisposable
         _set = set;
         _native = key;
         _isDeterministic = deterministic;
-        _message = key.StartRepresentative();
-        _message.Update([0, (byte)context.Length, .. context]); // The beginning of M' in FIPS 204, algorithm 2.
+        _messageHash = key.StartRepresentative();
+        _messageHash.Update([0, (byte)context.Length, .. context]); // The beginning of M' in FIPS 204, algorithm 2.
     }
 
     private MlDsaStream(MlDsaParameterSet set, bool signs, ICipherParameters key, ReadOnlySpan<byte> context, bool deterministic)
@@ -60,9 +60,9 @@ public sealed class MlDsaStream : IDisposable
 
     public void Update(ReadOnlySpan<byte> part)
     {
-        if (_message is not null)
+        if (_messageHash is not null)
         {
-            _message.Update(part);
+            _messageHash.Update(part);
             return;
         }
 
@@ -70,24 +70,24 @@ public sealed class MlDsaStream : IDisposable
     }
 
     /// <summary>Returns the signature. The stream can't be used afterwards.</summary>
-    public byte[] Sign() => _native?.Sign(Representative(), _isDeterministic) ?? Signer.GenerateSignature();
+    public byte[] Sign() => _native?.Sign(FinishRepresentative(), _isDeterministic) ?? Signer.GenerateSignature();
 
     /// <summary>Checks a signature of any length. The stream can't be used afterwards.</summary>
     public bool Verify(ReadOnlySpan<byte> signature) =>
-        signature.Length == _set.SignatureSize && (_native?.Verify(Representative(), signature) ?? Signer.VerifySignature(signature.ToArray()));
+        signature.Length == _set.SignatureSize && (_native?.Verify(FinishRepresentative(), signature) ?? Signer.VerifySignature(signature.ToArray()));
 
     /// <summary>Frees libcrypto's copy of the key, or drops the reference to BouncyCastle's.</summary>
     public void Dispose()
     {
         _native?.Dispose();
-        _message?.Dispose();
+        _messageHash?.Dispose();
         _signer = null;
     }
 
-    private byte[] Representative()
+    private byte[] FinishRepresentative()
     {
         var representative = new byte[MlDsa.RepresentativeSize];
-        _message!.Finish(representative);
+        _messageHash!.Finish(representative);
         return representative;
     }
 

@@ -39,8 +39,8 @@ public sealed class MlKemParameterSet : PostQuantumParameterSet
 
     internal MLKemPublicKeyParameters? OpenPublic(ReadOnlySpan<byte> key) =>
         NativePostQuantumKey.MayFallBack && key.Length == PublicKeySize
-            ? Try(key.ToArray(), bytes => MLKemPublicKeyParameters.FromEncoding(Parameters, bytes))
+            ? TryDecode(key.ToArray(), bytes => MLKemPublicKeyParameters.FromEncoding(Parameters, bytes))
             : null;
 
-    private protected override byte[]? Encode(ReadOnlySpan<byte> secret) => Open(secret)?.GetEncoded();
+    private protected override byte[]? ExpandInBouncyCastle(ReadOnlySpan<byte> secret) => Open(secret)?.GetEncoded();
 }

@@ -39,10 +39,10 @@ internal sealed unsafe class NativePostQuantumKey : SafeHandle
     public static NativePostQuantumKey? TryOpenPublic(PostQuantumParameterSet set, ReadOnlySpan<byte> key) =>
         key.Length == set.PublicKeySize ? TryOpen(set, "pub"u8, key, SelectPublicKey) : null;
 
-    public byte[] ReadPublic() => Read("pub", _set.PublicKeySize);
+    public byte[] ReadPublic() => ReadParameter("pub", _set.PublicKeySize);
 
     /// <summary>Returns the expanded private key in pinned memory, which the caller must clear.</summary>
-    public byte[] ReadPrivate() => Read("priv", _set.PrivateKeySize);
+    public byte[] ReadPrivate() => ReadParameter("priv", _set.PrivateKeySize);
 
     /// <summary>Starts the hash whose result is the message representative μ (FIPS 204, algorithm 7, line 6). The caller adds M'.</summary>
     public DigestStream StartRepresentative()
@@ -168,7 +168,7 @@ internal sealed unsafe class NativePostQuantumKey : SafeHandle
         }
     }
 
-    private byte[] Read(string part, int size)
+    private byte[] ReadParameter(string part, int size)
     {
         var bytes = GC.AllocateUninitializedArray<byte>(size, pinned: part == "priv");
         nuint length;

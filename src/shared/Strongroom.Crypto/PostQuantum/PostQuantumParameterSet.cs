@@ -49,7 +49,7 @@ public abstract class PostQuantumParameterSet
     public SecretBuffer Expand(ReadOnlySpan<byte> secret)
     {
         using var native = NativePostQuantumKey.TryOpen(this, secret);
-        var expanded = native?.ReadPrivate() ?? Encode(secret) ?? throw Malformed();
+        var expanded = native?.ReadPrivate() ?? ExpandInBouncyCastle(secret) ?? throw Malformed();
         using var locked = SecretBuffer.CopyOf(expanded);
         CryptographicOperations.ZeroMemory(expanded);
         return locked.Move();
@@ -59,7 +59,7 @@ public abstract class PostQuantumParameterSet
 
     internal static CryptoException Malformed() => new("The stored form of a key is malformed.");
 
-    private protected abstract byte[]? Encode(ReadOnlySpan<byte> secret);
+    private protected abstract byte[]? ExpandInBouncyCastle(ReadOnlySpan<byte> secret);
 
     private protected byte[]? NativePublicKeyOf(ReadOnlySpan<byte> secret)
     {
@@ -93,11 +93,11 @@ public abstract class PostQuantumParameterSet
             return fromSeed(set, copy.Bytes);
         }
 
-        return secret.Length == PrivateKeySize ? Try(copy.Bytes, bytes => decode(set, bytes)) : null;
+        return secret.Length == PrivateKeySize ? TryDecode(copy.Bytes, bytes => decode(set, bytes)) : null;
     }
 
     // BouncyCastle throws an exception if the bytes are not a key.
-    private protected static T? Try<T>(byte[] bytes, Func<byte[], T> open)
+    private protected static T? TryDecode<T>(byte[] bytes, Func<byte[], T> open)
         where T : class
     {
         try

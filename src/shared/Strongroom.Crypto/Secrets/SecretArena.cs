@@ -22,10 +22,10 @@ public static unsafe partial class SecretArena
     private const byte FreeFlag = 0x80;
 
     private static readonly Lock Gate = new(); // guards all fields below; held only for a few dozen instructions
-    private static readonly byte* Base = Map();
+    private static readonly byte* Base = MapAndLock();
 
     // One byte for every 32 bytes: the order of the block that starts there, and whether it is free.
-    private static readonly byte[] State = InitialState();
+    private static readonly byte[] BlockStates = InitialState();
     private static readonly nint[] FreeLists = InitialFreeLists(); // for each order, the first free block; the list continues inside the free blocks
     private static int _used;
 
@@ -49,7 +49,7 @@ public static unsafe partial class SecretArena
         }
     }
 
-    internal static byte* Take(int length)
+    internal static byte* Allocate(int length)
     {
         Initialize();
         var order = OrderOf(length);
@@ -67,42 +67,42 @@ public static unsafe partial class SecretArena
             }
 
             var block = (byte*)FreeLists[freeOrder];
-            Unlink(block, freeOrder);
+            RemoveFromFreeList(block, freeOrder);
             while (freeOrder > order) // halves a larger block, and frees the upper half each time
             {
                 freeOrder--;
-                Link(block + (MinSize << freeOrder), freeOrder);
+                AddToFreeList(block + (MinSize << freeOrder), freeOrder);
             }
 
-            State[IndexOf(block)] = (byte)order;
+            BlockStates[IndexOf(block)] = (byte)order;
             _used += MinSize << order;
             return block;
         }
     }
 
-    internal static void Give(byte* block, int length)
+    internal static void Free(byte* block, int length)
     {
         NativeMemory.Clear(block, (nuint)length);
         lock (Gate)
         {
-            var order = (int)State[IndexOf(block)];
+            var order = (int)BlockStates[IndexOf(block)];
             _used -= MinSize << order;
             while (order < Orders - 1) // merges the block with its buddy as long as that is free
             {
                 var buddy = Base + ((block - Base) ^ (MinSize << order));
-                if (State[IndexOf(buddy)] != (byte)(order | FreeFlag))
+                if (BlockStates[IndexOf(buddy)] != (byte)(order | FreeFlag))
                 {
                     break;
                 }
 
-                Unlink(buddy, order);
-                State[IndexOf(buddy)] = Interior;
-                State[IndexOf(block)] = Interior;
+                RemoveFromFreeList(buddy, order);
+                BlockStates[IndexOf(buddy)] = Interior;
+                BlockStates[IndexOf(block)] = Interior;
                 block = buddy < block ? buddy : block;
                 order++;
             }
 
-            Link(block, order);
+            AddToFreeList(block, order);
         }
     }
 
@@ -113,7 +113,7 @@ public static unsafe partial class SecretArena
 
     // A free block starts with pointers to the next and the previous free block. The rest of it is zero. These 16 bytes are cleared when
     // the block is allocated.
-    private static void Link(byte* block, int order)
+    private static void AddToFreeList(byte* block, int order)
     {
         var links = (nint*)block;
         links[Next] = FreeLists[order];
@@ -124,10 +124,10 @@ public static unsafe partial class SecretArena
         }
 
         FreeLists[order] = (nint)block;
-        State[IndexOf(block)] = (byte)(order | FreeFlag);
+        BlockStates[IndexOf(block)] = (byte)(order | FreeFlag);
     }
 
-    private static void Unlink(byte* block, int order)
+    private static void RemoveFromFreeList(byte* block, int order)
     {
         var links = (nint*)block;
         if (links[Next] != 0)
@@ -163,7 +163,7 @@ public static unsafe partial class SecretArena
         return lists;
     }
 
-    private static byte* Map()
+    private static byte* MapAndLock()
     {
         const int ProtectNone = 0;
         const int ProtectReadWrite = 3;
@@ -187,7 +187,7 @@ public static unsafe partial class SecretArena
         if (mlock(arena, Size) != 0 && !MemoryLock.IsOptional)
         {
             throw new CryptoException(
-                $"The secret arena ({Size >> 20} MiB) could not be locked into memory: {Marshal.GetLastPInvokeErrorMessage()}. {LockLimit()}"
+                $"The secret arena ({Size >> 20} MiB) could not be locked into memory: {Marshal.GetLastPInvokeErrorMessage()}. {DescribeLockLimit()}"
             );
         }
 
@@ -205,7 +205,7 @@ public static unsafe partial class SecretArena
         }
     }
 
-    private static string LockLimit()
+    private static string DescribeLockLimit()
     {
         var limit = stackalloc ulong[2];
         if (getrlimit(Memlock, limit) != 0)

@@ -14,7 +14,7 @@ public sealed unsafe class SecretBuffer : IDisposable
     private SecretBuffer(int length)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(length);
-        _block = SecretArena.Take(length);
+        _block = SecretArena.Allocate(length);
         Length = length;
     }
 
@@ -68,7 +68,7 @@ public sealed unsafe class SecretBuffer : IDisposable
         _block = null;
         if (block is not null)
         {
-            SecretArena.Give(block, Length);
+            SecretArena.Free(block, Length);
         }
     }
 }

@@ -3,7 +3,7 @@ namespace Strongroom.Crypto;
 // Tests of asymmetric decryption, key agreement, ML-DSA and ML-KEM.
 public static partial class SelfTests
 {
-    private static byte[] OaepOpened()
+    private static byte[] OaepDecrypted()
     {
         var output = new byte[256];
         using var key = EvpKey.FromPkcs8(Convert.FromHexString(RsaPrivateKey));
@@ -33,7 +33,7 @@ public static partial class SelfTests
         return Hash(DigestAlgorithm.Sha256, signature);
     }
 
-    private static byte[] MlKemOpened()
+    private static byte[] MlKemDecapsulated()
     {
         var seed = Convert.FromHexString(
             "7C9935A0B07694AA0C6D10E4DB6B1ADD2FD81A25CCB148032DCD739936737F2D8626ED79D451140800E03B59B956F8210E556067407D13DC90FA9E8B872BFB8F"
@@ -46,6 +46,6 @@ public static partial class SelfTests
     {
         var set = MlKemParameterSet.MlKem512;
         var seed = new byte[set.SeedSize];
-        return Verdict(PairwiseConsistency.Encapsulates(set, seed, set.PublicKeyOf(seed)!));
+        return EncodeBoolean(PairwiseConsistency.CanDecapsulate(set, seed, set.PublicKeyOf(seed)!));
     }
 }

@@ -91,29 +91,29 @@ public static partial class SelfTests
             "B751850B1A57168A5693CD924B6B096E08F621827444F70D884F5D0240D2712E10E116E9192AF3C91A7EC57647E3934057340B4CF408D5A56592F8274EEC53F0",
             () => Hash(DigestAlgorithm.Sha3_512)
         ),
-        new("HMAC-SHA-224", "RFC 4231 4.3", "A30E01098BC6DBBF45690F3A7E9E6D0F8BBEA2A39E6148008FD05E44", () => Code(DigestAlgorithm.Sha224)),
-        new("HMAC-SHA-256", "RFC 4231 4.3", "5BDCC146BF60754E6A042426089575C75A003F089D2739839DEC58B964EC3843", () => Code(DigestAlgorithm.Sha256)),
+        new("HMAC-SHA-224", "RFC 4231 4.3", "A30E01098BC6DBBF45690F3A7E9E6D0F8BBEA2A39E6148008FD05E44", () => ComputeHmac(DigestAlgorithm.Sha224)),
+        new("HMAC-SHA-256", "RFC 4231 4.3", "5BDCC146BF60754E6A042426089575C75A003F089D2739839DEC58B964EC3843", () => ComputeHmac(DigestAlgorithm.Sha256)),
         new("HMAC-SHA-384", "RFC 4231 4.3", "AF45D2E376484031617F78D2B58A6B1B9C7EF464F5A01B47E42EC3736322445E8E2240CA5E69E2C78B3239ECFAB21649", () =>
-            Code(DigestAlgorithm.Sha384)
+            ComputeHmac(DigestAlgorithm.Sha384)
         ),
         new(
             "HMAC-SHA-512",
             "RFC 4231 4.3",
             "164B7A7BFCF819E2E395FBE73B56E0A387BD64222E831FD610270CD7EA2505549758BF75C05A994A6D034F65F8F0E6FDCAEAB1A34D4A6B4B636E070A38BCE737",
-            () => Code(DigestAlgorithm.Sha512)
+            () => ComputeHmac(DigestAlgorithm.Sha512)
         ),
-        new("HKDF-SHA-256", "RFC 5869 A.1", "3CB25F25FAACD57A90434F64D0362F2A2D2D0A90CF1A5A4C5DB02D56ECC4C5BF34007208D5B887185865", ExpandedKey),
+        new("HKDF-SHA-256", "RFC 5869 A.1", "3CB25F25FAACD57A90434F64D0362F2A2D2D0A90CF1A5A4C5DB02D56ECC4C5BF34007208D5B887185865", DeriveWithHkdf),
         new(
             "PBKDF2-HMAC-SHA-256",
             "RFC 7914 11",
             "55AC046E56E3089FEC1691C22544B605F94185216DDE0465E68B9D57C20DACBC49CA9CCCF179B645991664B39D77EF317C71B845B1E30BD509112041D3A19783",
-            StretchedKey
+            DeriveWithPbkdf2
         ),
         new(
             "scrypt",
             "RFC 7914 12",
             "77D6576238657B203B19CA42C18A0497F16B4844E3074AE8DFDFFA3FEDE21442FCD0069DED0948F8326A753A0FC81F17E8D3E0FB2E0D3628CF35E20C38D18906",
-            HardStretchedKey
+            DeriveWithScrypt
         ),
         new("AES-256-CBC encryption", "SP 800-38A F.2.5", "F58C4C04D6E5F1BA779EABFB5F7BFBD6", CbcEncrypted),
         new("AES-256-CBC decryption", "SP 800-38A F.2.6", "6BC1BEE22E409F96E93D7E117393172A", CbcDecrypted),
@@ -127,7 +127,7 @@ public static partial class SelfTests
         new("AES-192 key wrap with padding", "RFC 5649 6", "138BDEAA9B8FA7FC61F97742E72248EE5AE6AE5360D1AE6A5F54F373FA543B6A", WrappedPadded),
         new("RSA PKCS#1 signature", "rsa_pkcs1_2048_sig_gen, case 82", RsaSignature, RsaSigned),
         new("RSA PSS verification", "rsa_pss_2048_sha256_mgf1_32, case 2", Verified, PssVerified),
-        new("RSA OAEP decryption", "rsa_oaep_2048_sha256_mgf1sha256, case 3", "54657374", OaepOpened),
+        new("RSA OAEP decryption", "rsa_oaep_2048_sha256_mgf1sha256, case 3", "54657374", OaepDecrypted),
         new("ECDH P-256", "ecdh_secp256r1_ecpoint, case 1", "53020D908B0219328B658B525F26780E3AE12BCD952BB25A93BC0895E1714285", EcdhAgreed),
         new("ECDSA P-256 verification", "RFC 6979 A.2.5, SHA-256, \"sample\"", Verified, () =>
             EcdsaVerified(
@@ -160,7 +160,7 @@ public static partial class SelfTests
             "8CD6FC03DAA72E87210A4E721523E84C14F27733789075E65736744D4787FDD5",
             MlDsaSigned
         ),
-        new("ML-KEM-512 decapsulation", "mlkem_512, case 2", "319839E82AB6B222DE7B619E80DA8391522BBB37677018494A4742C53F9ABFDF", MlKemOpened),
+        new("ML-KEM-512 decapsulation", "mlkem_512, case 2", "319839E82AB6B222DE7B619E80DA8391522BBB37677018494A4742C53F9ABFDF", MlKemDecapsulated),
         new("ML-KEM-512 encapsulation, pairwise", "both sides have the same secret", Verified, MlKemPairAgreed),
     ];
 }

@@ -12,7 +12,7 @@ public static partial class SelfTests
     private const string AesPlaintext = "6BC1BEE22E409F96E93D7E117393172A";
 
     private static readonly byte[] CbcKey = Convert.FromHexString("603DEB1015CA71BE2B73AEF0857D77811F352C073B6108D72D9810A30914DFF4");
-    private static readonly byte[] Sequence = [.. Enumerable.Range(0, 32).Select(value => (byte)value)];
+    private static readonly byte[] CountingBytes = [.. Enumerable.Range(0, 32).Select(value => (byte)value)];
     private static readonly byte[] TwentyZeros = new byte[20];
     private static readonly byte[] CcmKey = Convert.FromHexString("404142434445464748494A4B4C4D4E4F");
     private static readonly byte[] CcmNonce = Convert.FromHexString("10111213141516");
@@ -36,7 +36,7 @@ public static partial class SelfTests
         return tests.Length;
     }
 
-    private static byte[] Verdict(bool isVerified) => [isVerified ? (byte)1 : (byte)0];
+    private static byte[] EncodeBoolean(bool isVerified) => [isVerified ? (byte)1 : (byte)0];
 
     private static byte[] Hash(DigestAlgorithm algorithm) => Hash(algorithm, "abc"u8);
 
@@ -47,30 +47,30 @@ public static partial class SelfTests
         return output;
     }
 
-    private static byte[] Code(DigestAlgorithm algorithm)
+    private static byte[] ComputeHmac(DigestAlgorithm algorithm)
     {
         var output = new byte[algorithm.Size];
         Hmac.Compute(algorithm, "Jefe"u8, "what do ya want for nothing?"u8, output);
         return output;
     }
 
-    private static byte[] ExpandedKey()
+    private static byte[] DeriveWithHkdf()
     {
         var key = new byte[22];
         var output = new byte[42];
         Array.Fill(key, (byte)0x0B);
-        Hkdf.Derive(key, Sequence.AsSpan(0, 13), Convert.FromHexString("F0F1F2F3F4F5F6F7F8F9"), output);
+        Hkdf.Derive(key, CountingBytes.AsSpan(0, 13), Convert.FromHexString("F0F1F2F3F4F5F6F7F8F9"), output);
         return output;
     }
 
-    private static byte[] StretchedKey()
+    private static byte[] DeriveWithPbkdf2()
     {
         var output = new byte[64];
         PasswordDerivation.Pbkdf2(DigestAlgorithm.Sha256, "passwd"u8, "salt"u8, iterations: 1, output);
         return output;
     }
 
-    private static byte[] HardStretchedKey()
+    private static byte[] DeriveWithScrypt()
     {
         var output = new byte[64];
         PasswordDerivation.Scrypt(password: default, salt: default, n: 16, r: 1, p: 1, output);
@@ -84,13 +84,13 @@ public static partial class SelfTests
         return output[..length];
     }
 
-    private static byte[] CbcEncrypted() => Encrypted(CipherAlgorithm.AesCbc, CbcKey, Sequence.AsSpan(0, 16), AesPlaintext);
+    private static byte[] CbcEncrypted() => Encrypted(CipherAlgorithm.AesCbc, CbcKey, CountingBytes.AsSpan(0, 16), AesPlaintext);
 
     private static byte[] CbcDecrypted()
     {
         var output = new byte[48];
         var ciphertext = Convert.FromHexString("F58C4C04D6E5F1BA779EABFB5F7BFBD6");
-        BlockCipher.TryDecrypt(CipherAlgorithm.AesCbc, CbcKey, Sequence.AsSpan(0, 16), padding: false, ciphertext, output, out var length);
+        BlockCipher.TryDecrypt(CipherAlgorithm.AesCbc, CbcKey, CountingBytes.AsSpan(0, 16), padding: false, ciphertext, output, out var length);
         return output[..length];
     }
 
@@ -117,14 +117,14 @@ public static partial class SelfTests
     private static byte[] CcmSealed()
     {
         var output = new byte[8];
-        Ccm.Seal(CcmKey, CcmNonce, Sequence.AsSpan(0, 8), [0x20, 0x21, 0x22, 0x23], output);
+        Ccm.Seal(CcmKey, CcmNonce, CountingBytes.AsSpan(0, 8), [0x20, 0x21, 0x22, 0x23], output);
         return output;
     }
 
     private static byte[] CcmOpened()
     {
         var output = new byte[4];
-        return Ccm.TryOpen(CcmKey, CcmNonce, Sequence.AsSpan(0, 8), Convert.FromHexString("7162015B4DAC255D"), output) ? output : [];
+        return Ccm.TryOpen(CcmKey, CcmNonce, CountingBytes.AsSpan(0, 8), Convert.FromHexString("7162015B4DAC255D"), output) ? output : [];
     }
 
     private static byte[] CmacComputed()
@@ -137,7 +137,7 @@ public static partial class SelfTests
     }
 
     private static byte[] Wrapped() =>
-        Encrypted(CipherAlgorithm.AesWrap, Sequence, iv: default, "00112233445566778899AABBCCDDEEFF000102030405060708090A0B0C0D0E0F");
+        Encrypted(CipherAlgorithm.AesWrap, CountingBytes, iv: default, "00112233445566778899AABBCCDDEEFF000102030405060708090A0B0C0D0E0F");
 
     private static byte[] WrappedPadded()
     {
@@ -161,20 +161,20 @@ public static partial class SelfTests
         Array.Reverse(modulus); // EvpKey takes little-endian numbers.
         using var key = EvpKey.OpenRsaPublic(modulus, [1, 0, 1]);
         var scheme = SignatureScheme.Pss(DigestAlgorithm.Sha256, DigestAlgorithm.Sha256, 32);
-        return Verdict(key.Verify(scheme, hash, Convert.FromHexString(PssSignature)));
+        return EncodeBoolean(key.Verify(scheme, hash, Convert.FromHexString(PssSignature)));
     }
 
     private static byte[] EcdsaVerified(EcCurve curve, DigestAlgorithm algorithm, string coordinates, string signature)
     {
         var hash = Hash(algorithm, "sample"u8);
         using var key = EvpKey.OpenEcPublic(curve, [4, .. Convert.FromHexString(coordinates)]);
-        return Verdict(key.Verify(SignatureScheme.Ecdsa, hash, Convert.FromHexString(signature)));
+        return EncodeBoolean(key.Verify(SignatureScheme.Ecdsa, hash, Convert.FromHexString(signature)));
     }
 
     private static byte[] EcPairGenerated()
     {
         using var key = EvpKey.GenerateEc(EcCurve.P256); // this already runs the pairwise consistency test
-        return Verdict(isVerified: true);
+        return EncodeBoolean(isVerified: true);
     }
 
     private static byte[] Ed25519Signed()

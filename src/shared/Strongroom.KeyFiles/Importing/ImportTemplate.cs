@@ -15,5 +15,5 @@ public sealed record ImportTemplate(WireAttribute[] Required, WireAttribute[] De
     internal WireAttribute this[ulong type] => Array.Find(All, attribute => attribute.Type == type);
 
     /// <summary>Adds attributes for which the template has no value yet.</summary>
-    internal ImportTemplate Or(params WireAttribute[] defaults) => this with { Defaults = [.. Defaults, .. defaults] };
+    internal ImportTemplate WithDefaults(params WireAttribute[] defaults) => this with { Defaults = [.. Defaults, .. defaults] };
 }

@@ -41,7 +41,7 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
     {
         var storedKey = await FindAsync(wanted);
         var certificateId = await IdOfCertificateAsync();
-        wanted = wanted.Or(new WireAttribute(Cka.Id, certificateId));
+        wanted = wanted.WithDefaults(new WireAttribute(Cka.Id, certificateId));
 
         // The public key comes first, so that an interrupted import leaves no secret.
         ulong? createdPublicKey = null;
@@ -51,11 +51,11 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
             var label = await PrivateAttributeAsync(Cka.Label);
             var id = await PrivateAttributeAsync(Cka.Id);
             var required = ofPublicKey.Required.Append(label).DistinctBy(attribute => attribute.Type);
-            var publicTemplate = ofPublicKey.Or(id) with { Required = [.. required] };
+            var publicTemplate = ofPublicKey.WithDefaults(id) with { Required = [.. required] };
             publicKey = await FindAsync(Cko.PublicKey, publicTemplate);
             if (publicKey is null)
             {
-                createdPublicKey = await target.CreateAsync(publicTemplate.Or([Number(Cka.Class, Cko.PublicKey), .. _typeAndValues]).All);
+                createdPublicKey = await target.CreateAsync(publicTemplate.WithDefaults([Number(Cka.Class, Cko.PublicKey), .. _typeAndValues]).All);
                 publicKey = createdPublicKey;
             }
         }
@@ -113,7 +113,7 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
 
     private static WireAttribute Flag(ulong type, bool isOn) => new(type, BitConverter.GetBytes(isOn));
 
-    private Task<ulong> ImportAsync(ImportTemplate wanted) => target.ImportAsync(key, wanted.Or(Number(Cka.Class, key.Class), _typeAndValues[0]).All);
+    private Task<ulong> ImportAsync(ImportTemplate wanted) => target.ImportAsync(key, wanted.WithDefaults(Number(Cka.Class, key.Class), _typeAndValues[0]).All);
 
     // Returns the CKA_ID of this key's stored certificate, by which programs pair the two. Empty if there is none.
     private async Task<byte[]> IdOfCertificateAsync()
@@ -178,7 +178,7 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
                 continue;
             }
 
-            var newKeyMac = await TryOwnMacAsync(mechanism);
+            var newKeyMac = await TryMacWithNewKeyAsync(mechanism);
             if (CryptographicOperations.FixedTimeEquals(storedKeyMac, newKeyMac))
             {
                 return stored;
@@ -189,7 +189,7 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
     }
 
     // The HSM computes the new key's MAC with a session key.
-    private async Task<byte[]?> TryOwnMacAsync(ulong mechanism)
+    private async Task<byte[]?> TryMacWithNewKeyAsync(ulong mechanism)
     {
         WireAttribute[] sessionKeyFlags = [Flag(Cka.Token, isOn: false), Flag(Cka.Extractable, isOn: false), Flag(Cka.Sign, isOn: true)];
         var probe = await ImportAsync(new ImportTemplate(Required: sessionKeyFlags, Defaults: []));

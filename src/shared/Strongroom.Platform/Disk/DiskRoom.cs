@@ -11,7 +11,7 @@ public static unsafe partial class DiskRoom
     private const int QuotaUsedUp = 122; // EDQUOT
     private const int Interrupted = 4; // EINTR
     private const uint OwnerOnly = 0x180; // 0600
-    private const long Probe = 1 << 20;
+    private const long ProbeBytes = 1 << 20;
 
     // O_TMPFILE | O_RDWR | O_CLOEXEC. O_TMPFILE includes O_DIRECTORY, which is a different bit on ARM (fcntl.h).
     private static readonly int UnnamedFile = (RuntimeInformation.ProcessArchitecture == Architecture.Arm64 ? 0x404000 : 0x410000) | 0x2 | 0x80000;
@@ -46,10 +46,10 @@ public static unsafe partial class DiskRoom
         using var file = open(directory, UnnamedFile, OwnerOnly);
         if (!file.IsInvalid)
         {
-            return IsMissing(TryAllocate(file, Probe));
+            return IsMissing(TryAllocate(file, ProbeBytes));
         }
 
-        return IsMissing(Marshal.GetLastPInvokeError()) || new DriveInfo(directory).AvailableFreeSpace < Probe;
+        return IsMissing(Marshal.GetLastPInvokeError()) || new DriveInfo(directory).AvailableFreeSpace < ProbeBytes;
     }
 
     // Calls fallocate, and repeats the call if a signal interrupts it. Returns 0 or the errno.

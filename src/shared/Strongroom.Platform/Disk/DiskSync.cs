@@ -14,25 +14,25 @@ public static unsafe partial class DiskSync
     private const int ReadOnly = 0x80000; // O_RDONLY | O_CLOEXEC
 
     // Looked up in the whole program, like the linker does for SQLite's own calls. So a test can replace the function for both.
-    private static readonly delegate* unmanaged<int, int> FdataSync = Find("fdatasync");
-    private static readonly delegate* unmanaged<int, int> FSync = Find("fsync");
+    private static readonly delegate* unmanaged<int, int> FdataSync = FindFunction("fdatasync");
+    private static readonly delegate* unmanaged<int, int> FSync = FindFunction("fsync");
 
     /// <summary>Makes a file durable.</summary>
     /// <exception cref="SyncFailedException">The file is not durable.</exception>
-    public static void File(SafeFileHandle file, string path) => Check(Call(FSync, file), path);
+    public static void File(SafeFileHandle file, string path) => ThrowIfFailed(CallSync(FSync, file), path);
 
     /// <summary>Makes the content of a file durable, but not its times. For these, fsync would have to write the inode at every commit.</summary>
     /// <exception cref="SyncFailedException">The content is not durable.</exception>
-    public static void Data(SafeFileHandle file, string path) => Check(Call(FdataSync, file), path);
+    public static void Data(SafeFileHandle file, string path) => ThrowIfFailed(CallSync(FdataSync, file), path);
 
     /// <summary>Makes a command's output durable if it is a file. Users can also name a pipe or a terminal, for which no fsync is possible.</summary>
     /// <exception cref="SyncFailedException">The file is not durable.</exception>
     public static void Output(SafeFileHandle file, string path)
     {
-        var error = Call(FSync, file);
+        var error = CallSync(FSync, file);
         if (error != NotSupported || OperatingSystem.IsWindows())
         {
-            Check(error, path);
+            ThrowIfFailed(error, path);
         }
     }
 
@@ -42,7 +42,7 @@ public static unsafe partial class DiskSync
     {
         if (OperatingSystem.IsWindows())
         {
-            Check(WindowsSync.Directory(path), path);
+            ThrowIfFailed(WindowsSync.Directory(path), path);
             return;
         }
 
@@ -52,10 +52,10 @@ public static unsafe partial class DiskSync
             throw new IOException($"{path}: {Marshal.GetLastPInvokeErrorMessage()}");
         }
 
-        var error = Call(FSync, directory);
+        var error = CallSync(FSync, directory);
         if (error != NotSupported)
         {
-            Check(error, path);
+            ThrowIfFailed(error, path);
         }
     }
 
@@ -82,11 +82,11 @@ public static unsafe partial class DiskSync
         Data(file, path);
     }
 
-    private static delegate* unmanaged<int, int> Find(string name) =>
+    private static delegate* unmanaged<int, int> FindFunction(string name) =>
         OperatingSystem.IsWindows() ? null : (delegate* unmanaged<int, int>)NativeLibrary.GetExport(NativeLibrary.GetMainProgramHandle(), name);
 
     // Calls fsync or fdatasync, and repeats the call if a signal interrupts it. Returns 0 or the errno.
-    private static int Call(delegate* unmanaged<int, int> sync, SafeFileHandle file)
+    private static int CallSync(delegate* unmanaged<int, int> sync, SafeFileHandle file)
     {
         if (OperatingSystem.IsWindows())
         {
@@ -115,7 +115,7 @@ public static unsafe partial class DiskSync
         }
     }
 
-    private static void Check(int error, string path)
+    private static void ThrowIfFailed(int error, string path)
     {
         if (error != 0)
         {

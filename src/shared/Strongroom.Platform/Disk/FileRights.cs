@@ -11,7 +11,7 @@ internal static partial class FileRights
     private const string Acl = "system.posix_acl_access";
     private const int MaxAclBytes = 1 << 16;
     private const uint Unchanged = uint.MaxValue;
-    private const UnixFileMode OfOwner = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+    private const UnixFileMode OwnerBits = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
     private const UnixFileMode Special = UnixFileMode.SetUser | UnixFileMode.SetGroup | UnixFileMode.StickyBit;
 
     // From statx(2). The layout is the same on every architecture.
@@ -38,14 +38,14 @@ internal static partial class FileRights
     {
         var descriptor = (int)draft.DangerousGetHandle();
         Span<byte> status = stackalloc byte[StatusBytes];
-        Require(statx(WorkingDirectory, path, 0, UserAndGroup, status) == 0, path);
+        ThrowUnlessDone(statx(WorkingDirectory, path, 0, UserAndGroup, status) == 0, path);
         var user = BitConverter.ToUInt32(status[UserOffset..]);
         var group = BitConverter.ToUInt32(status[GroupOffset..]);
 
         // Only members can give a file to a group. Nobody loses access if the group of a private file changes.
-        var isPrivate = (mode & ~OfOwner) == UnixFileMode.None;
+        var isPrivate = (mode & ~OwnerBits) == UnixFileMode.None;
         var hasOwner = fchown(descriptor, user, group) == 0 || (isPrivate && fchown(descriptor, user, Unchanged) == 0);
-        Require(hasOwner || mode.HasFlag(UnixFileMode.OtherRead), path); // A file that all can read may change owner.
+        ThrowUnlessDone(hasOwner || mode.HasFlag(UnixFileMode.OtherRead), path); // A file that all can read may change owner.
         if (!hasOwner && fchown(descriptor, Unchanged, group) != 0)
         {
             mode &= ~UnixFileMode.GroupWrite; // The draft has another group.
@@ -55,7 +55,7 @@ internal static partial class FileRights
         var length = getxattr(path, Acl, acl, MaxAclBytes);
         if (length > 0)
         {
-            Require(fsetxattr(descriptor, Acl, acl, (nuint)length, 0) == 0, path);
+            ThrowUnlessDone(fsetxattr(descriptor, Acl, acl, (nuint)length, 0) == 0, path);
         }
         else
         {
@@ -66,7 +66,7 @@ internal static partial class FileRights
         File.SetUnixFileMode(draft, mode);
     }
 
-    private static void Require(bool isDone, string path)
+    private static void ThrowUnlessDone(bool isDone, string path)
     {
         if (!isDone)
         {

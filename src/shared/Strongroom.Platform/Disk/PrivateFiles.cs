@@ -19,7 +19,7 @@ public static class PrivateFiles
             return new FileStream(path, options);
         }
 
-        var acl = OwnerOnly(new FileSecurity(), InheritanceFlags.None);
+        var acl = RestrictToOwner(new FileSecurity(), InheritanceFlags.None);
         if (mode.HasFlag(UnixFileMode.GroupRead))
         {
             acl.AddAccessRule(new(new SecurityIdentifier(WellKnownSidType.BuiltinAdministratorsSid, null), FileSystemRights.Modify, AccessControlType.Allow));
@@ -42,7 +42,7 @@ public static class PrivateFiles
     {
         if (OperatingSystem.IsWindows())
         {
-            OwnerOnly(new DirectorySecurity(), InheritanceFlags.ContainerInherit | InheritanceFlags.ObjectInherit).CreateDirectory(path);
+            RestrictToOwner(new DirectorySecurity(), InheritanceFlags.ContainerInherit | InheritanceFlags.ObjectInherit).CreateDirectory(path);
         }
         else
         {
@@ -51,7 +51,7 @@ public static class PrivateFiles
     }
 
     [SupportedOSPlatform("windows")]
-    private static T OwnerOnly<T>(T acl, InheritanceFlags inheritance)
+    private static T RestrictToOwner<T>(T acl, InheritanceFlags inheritance)
         where T : FileSystemSecurity
     {
         using var identity = WindowsIdentity.GetCurrent();

@@ -9,29 +9,29 @@ namespace Strongroom.Files;
 /// </summary>
 public static partial class SharedFolder
 {
-    private const string OfAccess = "system.posix_acl_access";
-    private const string OfNewFiles = "system.posix_acl_default";
+    private const string AccessAcl = "system.posix_acl_access";
+    private const string DefaultAcl = "system.posix_acl_default";
     private const int NotPermitted = 1;
     private const int Missing = 2;
     private const int Denied = 13;
     private const int NotSupported = 95; // errno(3)
-    private const int Length = 4 + (7 * 8);
+    private const int AclLength = 4 + (7 * 8);
     private const ushort Read = 4;
     private const ushort Write = 2;
     private const ushort Enter = 1;
-    private const UnixFileMode OfOwner = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+    private const UnixFileMode OwnerBits = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
     /// <summary>Returns the mode for a new file or folder. In a shared folder, both users get the owner's rights.</summary>
     public static UnixFileMode ModeOf(string path, UnixFileMode mode) =>
-        OperatingSystem.IsLinux() && Path.GetDirectoryName(Path.GetFullPath(path)) is { } folder && HasSharingAcl(folder, OfNewFiles)
-            ? mode | (UnixFileMode)((int)(mode & OfOwner) >> 3) // copies the owner's bits to the group bits (ACL mask)
+        OperatingSystem.IsLinux() && Path.GetDirectoryName(Path.GetFullPath(path)) is { } folder && HasSharingAcl(folder, DefaultAcl)
+            ? mode | (UnixFileMode)((int)(mode & OwnerBits) >> 3) // copies the owner's bits to the group bits (ACL mask)
             : mode;
 
     /// <summary>Whether the file or folder has an ACL of <see cref="Share"/>.</summary>
-    public static bool IsShared(string path) => OperatingSystem.IsLinux() && HasSharingAcl(path, OfAccess);
+    public static bool IsShared(string path) => OperatingSystem.IsLinux() && HasSharingAcl(path, AccessAcl);
 
     /// <summary>Whether the folder's file system has ACLs.</summary>
-    public static bool CanShare(string folder) => getxattr(folder, OfAccess, [], 0) >= 0 || Marshal.GetLastPInvokeError() != NotSupported;
+    public static bool CanShare(string folder) => getxattr(folder, AccessAcl, [], 0) >= 0 || Marshal.GetLastPInvokeError() != NotSupported;
 
     /// <summary>Shares a folder and all in it that belongs to this process's user. Links in the folder are not followed.</summary>
     /// <param name="owner">The id of the user who can read and write.</param>
@@ -40,19 +40,19 @@ public static partial class SharedFolder
     public static void Share(string folder, uint owner, uint guest, bool canWrite)
     {
         var rights = (ushort)(canWrite ? Read | Write : Read);
-        ShareTree(new DirectoryInfo(folder), Encode(owner, guest, rights, Enter), Encode(owner, guest, rights, enter: 0));
+        ShareTree(new DirectoryInfo(folder), EncodeAcl(owner, guest, rights, Enter), EncodeAcl(owner, guest, rights, enter: 0));
     }
 
     /// <summary>Lets a guest read one file, or pass through one folder without listing it. Nothing inherits this right.</summary>
     /// <exception cref="IOException">The file system has refused the ACL.</exception>
     public static void Admit(string path, uint owner, uint guest) =>
-        Set(path, OfAccess, Directory.Exists(path) ? Encode(owner, guest, rights: 0, Enter) : Encode(owner, guest, Read, enter: 0));
+        SetAcl(path, AccessAcl, Directory.Exists(path) ? EncodeAcl(owner, guest, rights: 0, Enter) : EncodeAcl(owner, guest, Read, enter: 0));
 
     // Sets the folder's own ACL last, so that the guest can't enter it before all its files are shared.
     private static void ShareTree(DirectoryInfo folder, byte[] folderAcl, byte[] fileAcl)
     {
-        Set(folder.FullName, OfNewFiles, folderAcl);
-        foreach (var entry in List(folder).Where(entry => entry.LinkTarget is null))
+        SetAcl(folder.FullName, DefaultAcl, folderAcl);
+        foreach (var entry in ListOrEmpty(folder).Where(entry => entry.LinkTarget is null))
         {
             if (entry is DirectoryInfo subfolder)
             {
@@ -60,14 +60,14 @@ public static partial class SharedFolder
             }
             else
             {
-                Set(entry.FullName, OfAccess, fileAcl);
+                SetAcl(entry.FullName, AccessAcl, fileAcl);
             }
         }
 
-        Set(folder.FullName, OfAccess, folderAcl);
+        SetAcl(folder.FullName, AccessAcl, folderAcl);
     }
 
-    private static FileSystemInfo[] List(DirectoryInfo folder)
+    private static FileSystemInfo[] ListOrEmpty(DirectoryInfo folder)
     {
         try
         {
@@ -79,11 +79,11 @@ public static partial class SharedFolder
         }
     }
 
-    private static void Set(string path, string name, byte[] acl)
+    private static void SetAcl(string path, string name, byte[] acl)
     {
-        Span<byte> current = stackalloc byte[Length];
-        var isSet = getxattr(path, name, current, Length) == Length && current.SequenceEqual(acl);
-        if (isSet || setxattr(path, name, acl, Length, 0) == 0)
+        Span<byte> current = stackalloc byte[AclLength];
+        var isSet = getxattr(path, name, current, AclLength) == AclLength && current.SequenceEqual(acl);
+        if (isSet || setxattr(path, name, acl, AclLength, 0) == 0)
         {
             return;
         }
@@ -98,14 +98,14 @@ public static partial class SharedFolder
     // Recognizes our ACL by its two entries for groups, because chmod changes the other entries.
     private static bool HasSharingAcl(string path, string name)
     {
-        Span<byte> acl = stackalloc byte[Length];
+        Span<byte> acl = stackalloc byte[AclLength];
         const int GroupsOffset = 4 + (3 * 8);
-        var expected = Encode(owner: 0, guest: 0, rights: 0, enter: 0).AsSpan();
-        return getxattr(path, name, acl, Length) == Length && acl.Slice(GroupsOffset, 16).SequenceEqual(expected.Slice(GroupsOffset, 16));
+        var expected = EncodeAcl(owner: 0, guest: 0, rights: 0, enter: 0).AsSpan();
+        return getxattr(path, name, acl, AclLength) == AclLength && acl.Slice(GroupsOffset, 16).SequenceEqual(expected.Slice(GroupsOffset, 16));
     }
 
     // Encodes an ACL as in linux/posix_acl_xattr.h. Each entry has a tag, rights and an id.
-    private static byte[] Encode(uint owner, uint guest, ushort rights, ushort enter)
+    private static byte[] EncodeAcl(uint owner, uint guest, ushort rights, ushort enter)
     {
         const uint Nobody = uint.MaxValue;
         var ownerRights = Read | Write | enter;
@@ -119,7 +119,7 @@ public static partial class SharedFolder
             (0x10, ownerRights, Nobody), // ACL_MASK
             (0x20, 0, Nobody), // ACL_OTHER
         ];
-        var acl = new byte[Length];
+        var acl = new byte[AclLength];
         acl[0] = 2; // the version
         foreach (var (index, entry) in entries.Index())
         {

@@ -52,12 +52,12 @@ public readonly record struct TurnHolder(long Pid, long Started, long Turn)
     }
 
     /// <summary>Whether SIGSTOP or a debugger has stopped the process. Waiting for a disk does not count.</summary>
-    public bool StandsStill => Stat(Pid) is { State: 'T' or 't' } process && process.Started == Started;
+    public bool StandsStill => ReadProcessStat(Pid) is { State: 'T' or 't' } process && process.Started == Started;
 
     /// <summary>Returns when a process was started (field 22 of its stat); 0 if it has ended.</summary>
-    public static long StartOf(int pid) => Stat(pid)?.Started ?? 0;
+    public static long StartOf(int pid) => ReadProcessStat(pid)?.Started ?? 0;
 
-    private static (char State, long Started)? Stat(long pid)
+    private static (char State, long Started)? ReadProcessStat(long pid)
     {
         try
         {

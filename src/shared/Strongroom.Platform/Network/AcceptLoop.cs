@@ -5,7 +5,7 @@ namespace Strongroom.Files;
 /// <summary>Serves the connections of a listening socket. If one connection fails, the others continue.</summary>
 public static class AcceptLoop
 {
-    private static readonly TimeSpan AgainAfter = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
     /// <inheritdoc cref="UnixSocketServer.ServeAsync"/>
     public static async Task ServeAsync(
@@ -36,7 +36,7 @@ public static class AcceptLoop
             {
                 // The client has already disconnected, or the system temporarily lacks resources for another connection.
                 failed(e);
-                await Task.Delay(AgainAfter, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await Task.Delay(RetryDelay, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
 

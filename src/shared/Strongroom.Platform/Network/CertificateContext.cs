@@ -7,10 +7,10 @@ namespace Strongroom.Files;
 public static class CertificateContext
 {
     /// <summary>Set once, at the start of a program that hides the machine's CAs from .NET.</summary>
-    internal static Func<X500DistinguishedName, X509ChainPolicy?> HiddenCas { private get; set; } = _ => null;
+    internal static Func<X500DistinguishedName, X509ChainPolicy?> FindHiddenCas { private get; set; } = _ => null;
 
     /// <param name="chain">All certificates of the file.</param>
-    public static SslStreamCertificateContext Create(X509Certificate2 own, X509Certificate2Collection chain) => Create(own, chain, HiddenCas);
+    public static SslStreamCertificateContext Create(X509Certificate2 own, X509Certificate2Collection chain) => Create(own, chain, FindHiddenCas);
 
     internal static SslStreamCertificateContext Create(
         X509Certificate2 own,

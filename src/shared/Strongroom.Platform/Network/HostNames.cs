@@ -10,10 +10,10 @@ namespace Strongroom.Files;
 internal sealed class HostNames(Func<string, Task<IPAddress[]>> resolve)
 {
     // A name server that is silent costs 5 s (resolv.conf(5)), and a host has up to three.
-    private static readonly TimeSpan LookUpWithin = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan LookUpTimeout = TimeSpan.FromSeconds(15);
 
     // How long a caller waits for a new answer if there is an earlier one.
-    private static readonly TimeSpan PreferNewFor = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan RefreshTimeout = TimeSpan.FromMilliseconds(100);
 
     // Guards both dictionaries. The names come from settings, so there are few.
     private readonly Lock _gate = new();
@@ -29,22 +29,22 @@ internal sealed class HostNames(Func<string, Task<IPAddress[]>> resolve)
             return [address];
         }
 
-        var lookUp = Begin(host);
+        var lookUp = StartLookUp(host);
         try
         {
-            var limit = LastAnswer(host) is null ? LookUpWithin : PreferNewFor;
+            var limit = LastAnswer(host) is null ? LookUpTimeout : RefreshTimeout;
             return await lookUp.WaitAsync(limit, cancel).ConfigureAwait(false);
         }
         catch (Exception failed) when (failed is SocketException or TimeoutException)
         {
             var error = (failed as SocketException)?.SocketErrorCode ?? SocketError.TryAgain;
-            var cause = failed is SocketException ? failed.Message : $"no answer within {LookUpWithin.TotalSeconds:0} s";
+            var cause = failed is SocketException ? failed.Message : $"no answer within {LookUpTimeout.TotalSeconds:0} s";
             return LastAnswer(host) ?? throw new SocketException((int)error, $"the name {host} can't be resolved: {cause}");
         }
     }
 
     /// <summary>Starts a look-up, unless one is running.</summary>
-    public Task<IPAddress[]> Begin(string host)
+    public Task<IPAddress[]> StartLookUp(string host)
     {
         lock (_gate)
         {

@@ -5,13 +5,13 @@ public sealed class LogThrottle
 {
     private const long MillisecondsBetweenLines = 1000;
 
-    private long _next;
+    private long _nextLineAt;
 
     /// <summary>Returns true if the caller may write a line now.</summary>
     public bool TryPass()
     {
         var now = Environment.TickCount64;
-        var next = Interlocked.Read(ref _next);
-        return now >= next && Interlocked.CompareExchange(ref _next, now + MillisecondsBetweenLines, next) == next;
+        var next = Interlocked.Read(ref _nextLineAt);
+        return now >= next && Interlocked.CompareExchange(ref _nextLineAt, now + MillisecondsBetweenLines, next) == next;
     }
 }

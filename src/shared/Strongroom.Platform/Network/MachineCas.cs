@@ -33,7 +33,7 @@ public static partial class MachineCas
             NativeEnvironment.Set(FileVariable, "/dev/null");
             NativeEnvironment.Set(FolderVariable, "/dev/null");
             _isDeferred = true;
-            CertificateContext.HiddenCas = issuer => ReadIfNamed(issuer, Bundle, Folders);
+            CertificateContext.FindHiddenCas = issuer => ReadIfIssuerListed(issuer, Bundle, Folders);
         }
     }
 
@@ -41,9 +41,9 @@ public static partial class MachineCas
     public static X509ChainPolicy? Policy() => _isDeferred ? Read(Bundle, Folders) : null;
 
     /// <summary>Like <see cref="Read"/>, but returns null without parsing if no CA has the issuer's name.</summary>
-    internal static X509ChainPolicy? ReadIfNamed(X500DistinguishedName issuer, string bundle, string folders)
+    internal static X509ChainPolicy? ReadIfIssuerListed(X500DistinguishedName issuer, string bundle, string folders)
     {
-        var encoded = BlocksIn(FilesIn(bundle, folders)).Select(Convert.FromBase64String);
+        var encoded = ReadCertificateBlocks(ListCaFiles(bundle, folders)).Select(Convert.FromBase64String);
         return encoded.Any(ca => ca.AsSpan().IndexOf(issuer.RawData) >= 0) ? Read(bundle, folders) : null;
     }
 
@@ -51,11 +51,11 @@ public static partial class MachineCas
     /// <param name="folders">Separated by colons.</param>
     internal static X509ChainPolicy Read(string bundle, string folders)
     {
-        var files = FilesIn(bundle, folders);
-        (string Path, DateTime)[] versions = [.. files.SelectMany(file => ReadOrEmpty(() => new[] { VersionOf(file) })).Distinct()];
+        var files = ListCaFiles(bundle, folders);
+        (string Path, DateTime)[] versions = [.. files.SelectMany(file => ReadOrEmpty(() => new[] { ReadWriteTime(file) })).Distinct()];
         if (_lastParsed is not { } parsed || !parsed.Versions.SequenceEqual(versions))
         {
-            parsed = new(versions, [.. BlocksIn(versions.Select(file => file.Path)).SelectMany(ParseOrNone)]);
+            parsed = new(versions, [.. ReadCertificateBlocks(versions.Select(file => file.Path)).SelectMany(ParseOrEmpty)]);
             _lastParsed = parsed;
         }
 
@@ -64,24 +64,24 @@ public static partial class MachineCas
         return policy;
     }
 
-    private static X509Certificate2[] ParseOrNone(string block) =>
+    private static X509Certificate2[] ParseOrEmpty(string block) =>
         ReadOrEmpty(() => new[] { X509CertificateLoader.LoadCertificate(Convert.FromBase64String(block)) });
 
-    private static IEnumerable<string> FilesIn(string bundle, string folders) =>
+    private static IEnumerable<string> ListCaFiles(string bundle, string folders) =>
         folders.Split(':').SelectMany(folder => ReadOrEmpty(() => Directory.GetFiles(folder))).Append(bundle).Where(File.Exists);
 
     // Returns each certificate once, in Base64.
-    private static IEnumerable<string> BlocksIn(IEnumerable<string> files) =>
-        files.SelectMany(file => ReadOrEmpty(() => BlocksOf(File.ReadAllText(file)))).Distinct();
+    private static IEnumerable<string> ReadCertificateBlocks(IEnumerable<string> files) =>
+        files.SelectMany(file => ReadOrEmpty(() => FindCertificateBlocks(File.ReadAllText(file)))).Distinct();
 
-    private static (string, DateTime) VersionOf(string path)
+    private static (string, DateTime) ReadWriteTime(string path)
     {
         // Most of these files are links. An open file has the time of the link's target.
         using var file = File.OpenHandle(path, share: FileShare.ReadWrite);
         return (path, File.GetLastWriteTimeUtc(file));
     }
 
-    private static string[] BlocksOf(ReadOnlySpan<char> text)
+    private static string[] FindCertificateBlocks(ReadOnlySpan<char> text)
     {
         List<string> blocks = [];
         while (PemEncoding.TryFind(text, out var fields))

@@ -19,7 +19,7 @@ public sealed class OpenConnections(int max, int maxFromOneAddress = int.MaxValu
 
     // The connection that has been idle for the longest time is the first.
     private readonly LinkedList<Connection> _idle = [];
-    private readonly Dictionary<string, int> _ofAddress = [];
+    private readonly Dictionary<string, int> _countByAddress = [];
     private int _count;
     private ulong _evicted;
     private ulong _refused;
@@ -56,7 +56,7 @@ public sealed class OpenConnections(int max, int maxFromOneAddress = int.MaxValu
         var added = new Connection(this, address, close);
         lock (_gate)
         {
-            var isAddressFull = _ofAddress.GetValueOrDefault(address) >= maxFromOneAddress;
+            var isAddressFull = _countByAddress.GetValueOrDefault(address) >= maxFromOneAddress;
             var hasLargeShare = _count > OpenFiles.Max / 64;
             var lacksDescriptors = hasLargeShare && Volatile.Read(ref _countInProcess) >= OpenFiles.Max / 3 * 2;
             if (isAddressFull || _count >= max || lacksDescriptors)
@@ -72,7 +72,7 @@ public sealed class OpenConnections(int max, int maxFromOneAddress = int.MaxValu
                 oldestIdle.Dispose(); // only removes it here; it is closed outside the lock
             }
 
-            Count(address, +1);
+            ChangeCounts(address, +1);
             added.EndRequest(); // marks it as idle
         }
 
@@ -80,14 +80,14 @@ public sealed class OpenConnections(int max, int maxFromOneAddress = int.MaxValu
         return added;
     }
 
-    private void Count(string address, int change)
+    private void ChangeCounts(string address, int change)
     {
         _count += change;
         Interlocked.Add(ref _countInProcess, change);
-        _ofAddress.Remove(address, out var countOfAddress);
+        _countByAddress.Remove(address, out var countOfAddress);
         if (countOfAddress + change > 0)
         {
-            _ofAddress[address] = countOfAddress + change;
+            _countByAddress[address] = countOfAddress + change;
         }
     }
 
@@ -140,7 +140,7 @@ public sealed class OpenConnections(int max, int maxFromOneAddress = int.MaxValu
                 {
                     _isRemoved = true;
                     _place.List?.Remove(_place);
-                    _all.Count(Address, -1);
+                    _all.ChangeCounts(Address, -1);
                 }
             }
         }

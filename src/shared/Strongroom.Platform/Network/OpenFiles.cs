@@ -8,9 +8,9 @@ public static partial class OpenFiles
     private const int NumberOfFiles = 7; // RLIMIT_NOFILE, getrlimit(2).
 
     /// <summary>The first use raises the soft limit to the hard one. A shell's soft limit is usually 1,024.</summary>
-    public static int Max { get; } = Raise();
+    public static int Max { get; } = RaiseSoftLimit();
 
-    private static int Raise()
+    private static int RaiseSoftLimit()
     {
         if (!OperatingSystem.IsLinux() || getrlimit(NumberOfFiles, out var limit) != 0)
         {

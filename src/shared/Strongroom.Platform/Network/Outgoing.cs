@@ -17,7 +17,7 @@ public sealed class Outgoing
     private static readonly TimeSpan MaxGrownLimit = TimeSpan.FromSeconds(4);
 
     // The ticks that the last handshake took, or had taken when it was given up. Any connection may write this.
-    private long _lastHandshake;
+    private long _lastHandshakeTicks;
 
     /// <summary>
     /// The time limit for connecting to one address, and again for the TLS handshake. It does not include the look-up. After a slow handshake, a short
@@ -40,7 +40,7 @@ public sealed class Outgoing
     {
         if (!IPAddress.TryParse(host, out _))
         {
-            _ = Names.Begin(host);
+            _ = Names.StartLookUp(host);
         }
     }
 
@@ -71,7 +71,7 @@ public sealed class Outgoing
         {
             try
             {
-                return await ConnectToAsync(new IPEndPoint(addresses[index], target.Port), cancel).ConfigureAwait(false);
+                return await ConnectToAddressAsync(new IPEndPoint(addresses[index], target.Port), cancel).ConfigureAwait(false);
             }
             catch (SocketException) when (index + 1 < addresses.Length)
             {
@@ -114,20 +114,20 @@ public sealed class Outgoing
 
     private async Task ShakeHandsAsync(SslStream stream, SslClientAuthenticationOptions options, CancellationToken cancel)
     {
-        var limit = HandshakeLimit(ConnectWithin, TimeSpan.FromTicks(Volatile.Read(ref _lastHandshake)));
+        var limit = HandshakeLimit(ConnectWithin, TimeSpan.FromTicks(Volatile.Read(ref _lastHandshakeTicks)));
         var began = Stopwatch.GetTimestamp();
         using var deadline = new AnswerDeadline(limit, cancel);
         try
         {
-            await InTimeAsync(stream.AuthenticateAsClientAsync(options, deadline.Token), "TLS handshake", limit, cancel).ConfigureAwait(false);
+            await AwaitOrReportTimeoutAsync(stream.AuthenticateAsClientAsync(options, deadline.Token), "TLS handshake", limit, cancel).ConfigureAwait(false);
         }
         finally
         {
-            Volatile.Write(ref _lastHandshake, Stopwatch.GetElapsedTime(began).Ticks);
+            Volatile.Write(ref _lastHandshakeTicks, Stopwatch.GetElapsedTime(began).Ticks);
         }
     }
 
-    private async Task<NetworkStream> ConnectToAsync(IPEndPoint address, CancellationToken cancel)
+    private async Task<NetworkStream> ConnectToAddressAsync(IPEndPoint address, CancellationToken cancel)
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
@@ -135,7 +135,7 @@ public sealed class Outgoing
             // The peer's kernel accepts connections by itself, so this limit need not grow on an overloaded machine.
             using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
             deadline.CancelAfter(ConnectWithin);
-            await InTimeAsync(socket.ConnectAsync(address, deadline.Token).AsTask(), "connection", ConnectWithin, cancel).ConfigureAwait(false);
+            await AwaitOrReportTimeoutAsync(socket.ConnectAsync(address, deadline.Token).AsTask(), "connection", ConnectWithin, cancel).ConfigureAwait(false);
             return new NetworkStream(socket, ownsSocket: true);
         }
         catch
@@ -145,7 +145,7 @@ public sealed class Outgoing
         }
     }
 
-    private static async Task InTimeAsync(Task step, string name, TimeSpan limit, CancellationToken cancel)
+    private static async Task AwaitOrReportTimeoutAsync(Task step, string name, TimeSpan limit, CancellationToken cancel)
     {
         try
         {

@@ -31,9 +31,9 @@ public sealed class RequestSigner(string accessKeyId, string secret, string regi
         headers.RemoveAll(header => header.Value is null);
         var names = string.Join(';', headers.Select(header => header.Name.ToLowerInvariant()));
         var headerLines = string.Concat(headers.Select(header => $"{header.Name.ToLowerInvariant()}:{header.Value}\n"));
-        var canonical = Encoding.UTF8.GetBytes($"POST\n{url.AbsolutePath}\n\n{headerLines}\n{names}\n{Hash(body)}");
+        var canonical = Encoding.UTF8.GetBytes($"POST\n{url.AbsolutePath}\n\n{headerLines}\n{names}\n{HashToHex(body)}");
         var scope = $"{time[..8]}/{region}/{service}/aws4_request";
-        var stringToSign = Encoding.UTF8.GetBytes($"{Algorithm}\n{time}\n{scope}\n{Hash(canonical)}");
+        var stringToSign = Encoding.UTF8.GetBytes($"{Algorithm}\n{time}\n{scope}\n{HashToHex(canonical)}");
         var signature = Convert.ToHexStringLower(HMACSHA256.HashData(RequestSigningKey.Derive(secret, time[..8], region, service), stringToSign));
 
         var request = new HttpRequestMessage(HttpMethod.Post, url) { Content = new ByteArrayContent(body) };
@@ -47,5 +47,5 @@ public sealed class RequestSigner(string accessKeyId, string secret, string regi
         return request;
     }
 
-    private static string Hash(byte[] bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
+    private static string HashToHex(byte[] bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
 }

@@ -10,7 +10,7 @@ public static class UnixSocketClient
     /// <summary>Returns null if no process listens at the path. Blocks while the server's backlog is full.</summary>
     public static Socket? TryConnect(string path)
     {
-        var socket = Create();
+        var socket = CreateSocket();
         try
         {
             using var address = new UnixSocketAddress(path);
@@ -28,7 +28,7 @@ public static class UnixSocketClient
     /// <exception cref="SocketException">No process listens at the path, or its backlog is full.</exception>
     public static async Task<Socket> ConnectAsync(string path, CancellationToken cancel)
     {
-        var socket = Create();
+        var socket = CreateSocket();
         try
         {
             using var address = new UnixSocketAddress(path);
@@ -58,7 +58,7 @@ public static class UnixSocketClient
     /// <summary>Like <see cref="AskAsync"/>, but blocks and needs no other thread. The limit applies to connecting, and to each write and read.</summary>
     public static byte[] Ask(string path, byte[] request, TimeSpan limit)
     {
-        using var socket = Create();
+        using var socket = CreateSocket();
         socket.ReceiveTimeout = (int)limit.TotalMilliseconds;
         socket.SendTimeout = (int)limit.TotalMilliseconds;
         using var address = new UnixSocketAddress(path);
@@ -70,5 +70,5 @@ public static class UnixSocketClient
         return answer.ToArray();
     }
 
-    private static Socket Create() => new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+    private static Socket CreateSocket() => new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
 }

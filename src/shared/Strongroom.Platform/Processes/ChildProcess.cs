@@ -52,7 +52,7 @@ public static class ChildProcess
             var errors = process.StandardError.ReadToEndAsync(cancel);
             if (start.RedirectStandardInput)
             {
-                await SendAsync(process, input, cancel).ConfigureAwait(false);
+                await WriteInputAsync(process, input, cancel).ConfigureAwait(false);
             }
 
             await process.WaitForExitAsync(cancel).ConfigureAwait(false);
@@ -65,7 +65,7 @@ public static class ChildProcess
         }
     }
 
-    private static async Task SendAsync(Process process, ReadOnlyMemory<byte> input, CancellationToken cancel)
+    private static async Task WriteInputAsync(Process process, ReadOnlyMemory<byte> input, CancellationToken cancel)
     {
         try
         {

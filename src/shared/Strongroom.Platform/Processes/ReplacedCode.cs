@@ -9,7 +9,7 @@ public static class ReplacedCode
     private const string Deleted = " (deleted)";
 
     // Memory that never had a file counts as deleted too.
-    private static readonly string[] WithoutFile = ["/memfd:", "/dev/", "/SYSV"];
+    private static readonly string[] PseudoFilePrefixes = ["/memfd:", "/dev/", "/SYSV"];
 
     /// <summary>Returns the names of the files. Empty if the process has ended, is undumpable, or belongs to another user.</summary>
     /// <param name="pid">Null for this process, which can always read its own list.</param>
@@ -32,11 +32,11 @@ public static class ReplacedCode
             .. mappings
                 .Where(line => line.EndsWith(Deleted, StringComparison.Ordinal))
                 .Select(line => line[..^Deleted.Length].Split(' ', 6, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
-                .Where(fields => fields is [_, [_, _, 'x', _], _, _, _, var path] && IsFile(path))
+                .Where(fields => fields is [_, [_, _, 'x', _], _, _, _, var path] && IsRealFile(path))
                 .Select(fields => Path.GetFileName(fields[5]))
                 .Distinct()
                 .Order(StringComparer.Ordinal),
         ];
 
-    private static bool IsFile(string path) => !Array.Exists(WithoutFile, prefix => path.StartsWith(prefix, StringComparison.Ordinal));
+    private static bool IsRealFile(string path) => !Array.Exists(PseudoFilePrefixes, prefix => path.StartsWith(prefix, StringComparison.Ordinal));
 }

@@ -7,13 +7,13 @@ public static class Spelling
 
     /// <returns>The most similar word. Null if no known word begins with the typed text or differs from it in at most a third of its letters.</returns>
     public static string? Nearest(string typed, IEnumerable<string> known) =>
-        typed.Length > MaxWordLength ? null : known.Where(word => IsNear(typed, word)).MinBy(word => Distance(typed, word));
+        typed.Length > MaxWordLength ? null : known.Where(word => IsNear(typed, word)).MinBy(word => EditDistance(typed, word));
 
     private static bool IsNear(string typed, string word) =>
-        Distance(typed, word) <= Math.Max(1, word.Length / 3) || (typed.Length > 2 && word.StartsWith(typed, StringComparison.Ordinal));
+        EditDistance(typed, word) <= Math.Max(1, word.Length / 3) || (typed.Length > 2 && word.StartsWith(typed, StringComparison.Ordinal));
 
     // The optimal string alignment distance: the number of letters that are inserted, deleted, replaced, or swapped with their neighbour.
-    private static int Distance(string first, string second)
+    private static int EditDistance(string first, string second)
     {
         var costs = new int[first.Length + 1, second.Length + 1];
         for (var i = 0; i <= first.Length; i++)

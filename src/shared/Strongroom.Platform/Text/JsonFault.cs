@@ -10,11 +10,11 @@ internal static partial class JsonFault
     /// <summary>Returns the same error with a message such as <c>line 3: unknown member "hsmz"</c>.</summary>
     public static JsonException Explain(JsonException error)
     {
-        var message = string.Create(CultureInfo.InvariantCulture, $"line {(error.LineNumber ?? 0) + 1}: {Cause(error)}");
+        var message = string.Create(CultureInfo.InvariantCulture, $"line {(error.LineNumber ?? 0) + 1}: {DescribeCause(error)}");
         return new JsonException(message, error.Path, error.LineNumber, error.BytePositionInLine, error);
     }
 
-    private static string Cause(JsonException error)
+    private static string DescribeCause(JsonException error)
     {
         var quoted = Quoted().Matches(error.Message).Select(name => name.Groups[1].Value).ToArray();
         var member = error.Path?.TrimStart('$', '.') is { Length: > 0 } path ? $"\"{path}\"" : "the file";

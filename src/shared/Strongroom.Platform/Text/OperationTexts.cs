@@ -53,7 +53,7 @@ public static class OperationTexts
     }
 
     /// <summary>Whether two texts are results of <see cref="Split"/> for the same long operation.</summary>
-    public static bool ArePartsOfOneOperation(string one, string other) => FindWhole(one) is { } whole && whole == FindWhole(other);
+    public static bool ArePartsOfOneOperation(string one, string other) => FindOperationId(one) is { } whole && whole == FindOperationId(other);
 
     /// <summary>Returns the text if it has at most this many characters. Otherwise returns its beginning, and the hash of the whole text.</summary>
     public static string Shorten(string text, int maxLength)
@@ -132,7 +132,7 @@ public static class OperationTexts
     private static byte[] HashText(string text) => SHA256.HashData(Encoding.UTF8.GetBytes(text));
 
     // Returns "of N of the change with the SHA-256 …", which all parts of an operation share. Null for other texts.
-    private static string? FindWhole(string text) => text.Split(':', 2)[0].Split(' ', 3) is ["part", _, var whole] ? whole : null;
+    private static string? FindOperationId(string text) => text.Split(':', 2)[0].Split(' ', 3) is ["part", _, var whole] ? whole : null;
 
     /// <summary>Returns the target of a change of a password, which can also remove the user's public key.</summary>
     public static string PasswordTarget(string user, bool approvalKey, bool secondFactor) =>

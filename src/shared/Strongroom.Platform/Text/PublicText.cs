@@ -13,7 +13,7 @@ public static class PublicText
 
     private static readonly SearchValues<byte> ShareLetters = SearchValues.Create("0123456789abcdefABCDEFoOiIlL- \t"u8);
 
-    private static readonly (string Beginning, string Name)[] Lines =
+    private static readonly (string Beginning, string Name)[] PublicLines =
     [
         ("# ", "a comment, such as the header of a key share"),
         ("-----BEGIN ", "the first line of a PEM or age file"),
@@ -26,7 +26,7 @@ public static class PublicText
     public static string? Describe(ReadOnlySpan<byte> line)
     {
         line = line.Trim(" \t"u8);
-        foreach (var (beginning, name) in Lines)
+        foreach (var (beginning, name) in PublicLines)
         {
             if (line.Length >= beginning.Length && Ascii.Equals(line[..beginning.Length], beginning))
             {

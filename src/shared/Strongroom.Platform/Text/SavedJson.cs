@@ -25,7 +25,7 @@ public static class SavedJson
     /// <returns>null if the content of the file is <c>null</c></returns>
     /// <exception cref="JsonException">The content does not fit the type, or is neither UTF-8 nor UTF-16. The message says where and
     /// why.</exception>
-    public static T? Read<T>(string path, JsonTypeInfo<T> type) => Parse(TextOf(path), type);
+    public static T? Read<T>(string path, JsonTypeInfo<T> type) => Parse(ReadText(path), type);
 
     /// <summary>Parses the text of a file.</summary>
     /// <inheritdoc cref="Read"/>
@@ -47,7 +47,7 @@ public static class SavedJson
 
     /// <summary>Reads a file without a fixed structure.</summary>
     /// <inheritdoc cref="Read"/>
-    public static JsonNode? ReadNode(string path) => ParseNode(TextOf(path));
+    public static JsonNode? ReadNode(string path) => ParseNode(ReadText(path));
 
     /// <summary>Parses the text of a file without a fixed structure.</summary>
     /// <inheritdoc cref="Read"/>
@@ -64,7 +64,7 @@ public static class SavedJson
     }
 
     // Throws if the file is not UTF-8 or UTF-16. The message omits the file's name, which callers add.
-    private static string TextOf(string path)
+    private static string ReadText(string path)
     {
         var saved = File.ReadAllBytes(path);
         return SavedText.FaultOf(saved) is { } fault ? throw new JsonException(fault) : SavedText.Decode(saved);

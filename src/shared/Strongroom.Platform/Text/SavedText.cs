@@ -42,12 +42,12 @@ public static class SavedText
 
     /// <summary>Reads a file without secrets.</summary>
     /// <exception cref="UnreadableTextException">The file has another encoding.</exception>
-    public static string ReadFile(string path) => ToText(path, File.ReadAllBytes(path));
+    public static string ReadFile(string path) => DecodeOrThrow(path, File.ReadAllBytes(path));
 
     /// <summary>Reads a file without secrets.</summary>
     /// <exception cref="UnreadableTextException">The file has another encoding.</exception>
     public static async Task<string> ReadFileAsync(string path, CancellationToken cancel) =>
-        ToText(path, await File.ReadAllBytesAsync(path, cancel).ConfigureAwait(false));
+        DecodeOrThrow(path, await File.ReadAllBytesAsync(path, cancel).ConfigureAwait(false));
 
     /// <summary>
     /// Reads a file with certificates or public keys. Only its PEM blocks are used. The text around them, for example the name of a
@@ -120,6 +120,6 @@ public static class SavedText
         content.Write(piece);
     }
 
-    private static string ToText(string path, byte[] saved) =>
+    private static string DecodeOrThrow(string path, byte[] saved) =>
         FaultOf(saved) is { } fault ? throw new UnreadableTextException($"Cannot read {path}: {fault}") : Decode(saved);
 }

@@ -26,13 +26,13 @@ internal static class TextFault
         var text = saved[bomLength..];
         if (encoding is not UTF8Encoding)
         {
-            return OfUtf16(text, encoding);
+            return FindUtf16Fault(text, encoding);
         }
 
-        return Utf8.IsValid(text) ? null : OfUtf8(text);
+        return Utf8.IsValid(text) ? null : DescribeInvalidUtf8(text);
     }
 
-    private static string OfUtf8(ReadOnlySpan<byte> text)
+    private static string DescribeInvalidUtf8(ReadOnlySpan<byte> text)
     {
         var at = 0;
         while (Rune.DecodeFromUtf8(text[at..], out _, out var length) == OperationStatus.Done)
@@ -42,13 +42,13 @@ internal static class TextFault
 
         // These five bytes are not used by Windows-1252, but are letters in the code pages of DOS.
         var likelyEncoding = text[at] is 0x81 or 0x8D or 0x8F or 0x90 or 0x9D ? "a DOS code page" : "Windows-1252 (\"ANSI\")";
-        var wrongByte = $"byte 0x{text[at]:X2} {Place(Encoding.UTF8.GetString(text[..at]))}";
+        var wrongByte = $"byte 0x{text[at]:X2} {DescribePosition(Encoding.UTF8.GetString(text[..at]))}";
         return text.Contains((byte)0)
             ? $"it is not a text: it contains zero bytes, and {wrongByte} is not UTF-8."
             : $"{wrongByte} is not UTF-8. It was probably saved in {likelyEncoding}. Save it as UTF-8 and try again.";
     }
 
-    private static string? OfUtf16(ReadOnlySpan<byte> text, Encoding encoding)
+    private static string? FindUtf16Fault(ReadOnlySpan<byte> text, Encoding encoding)
     {
         if (text.Length % 2 != 0)
         {
@@ -62,13 +62,13 @@ internal static class TextFault
             var unit = encoding == Encoding.Unicode ? BinaryPrimitives.ReadUInt16LittleEndian(bytes) : BinaryPrimitives.ReadUInt16BigEndian(bytes);
             if (decoded[at] != unit) // The decoder has replaced an unpaired surrogate.
             {
-                return $"it looks like UTF-16, but has half a character {Place(decoded[..at])}. Save it as UTF-8 and try again.";
+                return $"it looks like UTF-16, but has half a character {DescribePosition(decoded[..at])}. Save it as UTF-8 and try again.";
             }
         }
 
         return null;
     }
 
-    private static string Place(ReadOnlySpan<char> before) =>
+    private static string DescribePosition(ReadOnlySpan<char> before) =>
         string.Create(CultureInfo.InvariantCulture, $"on line {before.Count('\n') + 1}, column {before.Length - before.LastIndexOf('\n')}");
 }

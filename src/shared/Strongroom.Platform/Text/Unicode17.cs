@@ -42,12 +42,12 @@ internal static class Unicode17
         while (!rest.IsEmpty)
         {
             Rune.DecodeFromUtf8(rest, out var letter, out var size);
-            AddInOrder(letters, letter.Value);
+            AddDecomposed(letters, letter.Value);
             rest = rest[size..];
         }
 
         var length = 0;
-        foreach (var letter in Join(CollectionsMarshal.AsSpan(letters)))
+        foreach (var letter in ComposeInPlace(CollectionsMarshal.AsSpan(letters)))
         {
             length += new Rune(letter).EncodeToUtf8(composed[length..]);
         }
@@ -57,29 +57,29 @@ internal static class Unicode17
     }
 
     // Decomposes a letter, and inserts the parts in canonical order: marks are sorted by their combining class.
-    private static void AddInOrder(List<int> letters, int letter)
+    private static void AddDecomposed(List<int> letters, int letter)
     {
         var (composite, first, second) = Array.Find(Composites, row => row.Composite == letter);
         if (composite != 0)
         {
-            AddInOrder(letters, first);
-            AddInOrder(letters, second);
+            AddDecomposed(letters, first);
+            AddDecomposed(letters, second);
             return;
         }
 
-        var letterClass = ClassOf(letter);
-        var index = letterClass == 0 ? letters.Count : letters.FindLastIndex(old => ClassOf(old) <= letterClass) + 1;
+        var letterClass = CombiningClassOf(letter);
+        var index = letterClass == 0 ? letters.Count : letters.FindLastIndex(old => CombiningClassOf(old) <= letterClass) + 1;
         letters.Insert(index, letter);
     }
 
     // Canonical composition (UAX #15), in place. A starter is a letter of combining class 0.
-    private static Span<int> Join(Span<int> letters)
+    private static Span<int> ComposeInPlace(Span<int> letters)
     {
         var count = 0;
         var starter = -1; // the index of the last starter; none yet
         foreach (var letter in letters)
         {
-            var isBlocked = starter < 0 || (count > starter + 1 && ClassOf(letters[count - 1]) >= ClassOf(letter));
+            var isBlocked = starter < 0 || (count > starter + 1 && CombiningClassOf(letters[count - 1]) >= CombiningClassOf(letter));
             var composite = isBlocked ? 0 : CompositeOf(letters[starter], letter);
             if (composite != 0)
             {
@@ -87,7 +87,7 @@ internal static class Unicode17
                 continue;
             }
 
-            starter = ClassOf(letter) == 0 ? count : starter;
+            starter = CombiningClassOf(letter) == 0 ? count : starter;
             letters[count++] = letter;
         }
 
@@ -100,7 +100,7 @@ internal static class Unicode17
         return fromTable != 0 ? fromTable : Unistring.CompositeOf(first, second); // Both give 0 if there is none.
     }
 
-    private static int ClassOf(int letter) =>
+    private static int CombiningClassOf(int letter) =>
         letter switch
         {
             (>= 0x113CE and <= 0x113D0) or 0x11F41 or 0x11F42 or 0x1612F => 9,

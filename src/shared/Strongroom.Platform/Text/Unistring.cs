@@ -18,25 +18,25 @@ internal static unsafe class Unistring
     /// <summary>Like <see cref="Compose"/>, for NFD.</summary>
     public static int Decompose(ReadOnlySpan<byte> text, Span<byte> decomposed) => Normalize("uninorm_nfd", text, decomposed);
 
-    public static int CombiningClassOf(int letter) => ((delegate* unmanaged<int, int>)Export("uc_combining_class"))(letter);
+    public static int CombiningClassOf(int letter) => ((delegate* unmanaged<int, int>)FindSymbol("uc_combining_class"))(letter);
 
     /// <summary>Returns 0 if the two characters have no composed form.</summary>
-    public static int CompositeOf(int first, int second) => ((delegate* unmanaged<int, int, int>)Export("uc_composition"))(first, second);
+    public static int CompositeOf(int first, int second) => ((delegate* unmanaged<int, int, int>)FindSymbol("uc_composition"))(first, second);
 
     private static int Normalize(string form, ReadOnlySpan<byte> text, Span<byte> result)
     {
-        var normalize = (delegate* unmanaged<nint, byte*, nuint, byte*, nuint*, byte*>)Export("u8_normalize");
+        var normalize = (delegate* unmanaged<nint, byte*, nuint, byte*, nuint*, byte*>)FindSymbol("u8_normalize");
         var length = (nuint)result.Length;
         fixed (byte* input = text)
         fixed (byte* output = result)
         {
-            return normalize(Export(form), input, (nuint)text.Length, output, &length) == output
+            return normalize(FindSymbol(form), input, (nuint)text.Length, output, &length) == output
                 ? (int)length
                 : throw new InsufficientMemoryException("libunistring could not normalize the text");
         }
     }
 
-    private static nint Export(string name) => NativeLibrary.GetExport(Library.Value, name);
+    private static nint FindSymbol(string name) => NativeLibrary.GetExport(Library.Value, name);
 
     private static nint Load() =>
         NativeLibrary.TryLoad("libunistring.so.5", out var library) || NativeLibrary.TryLoad("libunistring.so.2", out library)

@@ -42,7 +42,7 @@ public sealed class AnswerDeadline : IDisposable
         _readShare = isStepped ? readShare! : () => 1;
         _stepsLeft = isStepped ? Steps : 1;
         var step = limit / _stepsLeft;
-        _timer = time.CreateTimer(_ => Step(), null, step, step);
+        _timer = time.CreateTimer(_ => CountTick(), null, step, step);
     }
 
     /// <summary>Is cancelled when the time is over, or when the caller cancels.</summary>
@@ -108,7 +108,7 @@ public sealed class AnswerDeadline : IDisposable
     }
 
     // Counts one tick of the timer, less under load. A late tick counts only once, so a paused process loses no time.
-    private void Step()
+    private void CountTick()
     {
         var share = Math.Clamp(_readShare(), MinShare, 1);
         lock (_lock)

@@ -14,7 +14,7 @@ public sealed class PassedTime
     private readonly string? _path;
     private readonly TimeProvider _wall;
     private readonly BootClock _boot;
-    private readonly Lock _looking = new();
+    private readonly Lock _lock = new();
 
     // Guarded by _looking.
     private TimeRecord _record;
@@ -30,7 +30,7 @@ public sealed class PassedTime
         _wall = wall;
         _boot = boot;
         _written = path is null ? null : Read(path);
-        _record = _written ?? BeginRecord();
+        _record = _written ?? CreateFirstRecord();
         Look();
     }
 
@@ -43,7 +43,7 @@ public sealed class PassedTime
     /// </summary>
     public TimeRecord Look()
     {
-        lock (_looking)
+        lock (_lock)
         {
             var (uptime, wall) = ReadClocks();
             _record = _record.Look(_boot.BootId, uptime, wall);
@@ -70,11 +70,11 @@ public sealed class PassedTime
         }
     }
 
-    private TimeRecord BeginRecord()
+    private TimeRecord CreateFirstRecord()
     {
         var uptime = _boot.Now;
         var now = _wall.GetUtcNow();
-        var lastWrite = _path is null ? null : NewestBeside(_path);
+        var lastWrite = _path is null ? null : FindLastWriteInFolder(_path);
         return TimeRecord.Begin(_boot.BootId, uptime, now, lastWrite ?? _wall.GetUtcNow());
     }
 
@@ -109,7 +109,7 @@ public sealed class PassedTime
     }
 
     // Returns the last write time in the file's folder. Earlier releases wrote no time record, only other files.
-    private static DateTimeOffset? NewestBeside(string path) =>
+    private static DateTimeOffset? FindLastWriteInFolder(string path) =>
         new DirectoryInfo(Path.GetDirectoryName(Path.GetFullPath(path))!) is { Exists: true } folder
             ? folder.EnumerateFileSystemInfos().Select(entry => (DateTimeOffset?)entry.LastWriteTimeUtc).Max()
             : null;

@@ -5,7 +5,7 @@ namespace Strongroom.Files;
 /// <summary>The part of a processor that a thread gets now. It is below 1 if more threads want to run than the machine has processors.</summary>
 internal static class ProcessorShare
 {
-    private const string Running = "procs_running ";
+    private const string RunnableThreadsLabel = "procs_running ";
 
     /// <summary>Returns the share of a processor that a thread gets, from 0 to 1. Without /proc/stat, 1.</summary>
     public static double Read()
@@ -31,7 +31,8 @@ internal static class ProcessorShare
                 processors++;
             }
             else if (
-                line.StartsWith(Running, StringComparison.Ordinal) && int.TryParse(line.AsSpan(Running.Length), CultureInfo.InvariantCulture, out var threads)
+                line.StartsWith(RunnableThreadsLabel, StringComparison.Ordinal)
+                && int.TryParse(line.AsSpan(RunnableThreadsLabel.Length), CultureInfo.InvariantCulture, out var threads)
             )
             {
                 // One of the threads is this reader.

@@ -17,9 +17,9 @@ public sealed class EtcdAdministrator(string ca, string certificate, string key)
     private const int Corrupt = 2;
 
     // Each limit includes the handshake.
-    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(1.5);
-    private static readonly TimeSpan ChangeWithin = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan DefragmentWithin = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1.5);
+    private static readonly TimeSpan ChangeTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan DefragmentTimeout = TimeSpan.FromMinutes(10);
 
     private readonly EtcdLocation _location = new([], Name: "", ca, certificate, key);
     private readonly ConcurrentDictionary<string, MemberConnection> _connections = new(StringComparer.Ordinal);
@@ -29,7 +29,7 @@ public sealed class EtcdAdministrator(string ca, string certificate, string key)
     {
         try
         {
-            var status = await CallAsync(member, (etcd, options) => etcd.Maintenance.StatusAsync(new(), options), AnswerWithin, cancel);
+            var status = await CallAsync(member, (etcd, options) => etcd.Maintenance.StatusAsync(new(), options), AnswerTimeout, cancel);
             return new(status.Header.MemberId, status.Leader, status.IsLearner, status.RaftAppliedIndex, status.DbSize, status.DbSizeInUse)
             {
                 Revision = status.Header.Revision,
@@ -51,40 +51,40 @@ public sealed class EtcdAdministrator(string ca, string certificate, string key)
         await CallAsync(
             voter,
             (etcd, options) => etcd.Records.RangeAsync(new() { Key = ByteString.CopyFromUtf8("/") }, options.WithHeaders(EtcdMembers.RequireLeader)),
-            AnswerWithin,
+            AnswerTimeout,
             cancel
         );
-        var listed = await CallAsync(voter, (etcd, options) => etcd.Cluster.MemberListAsync(new(), options), AnswerWithin, cancel);
+        var listed = await CallAsync(voter, (etcd, options) => etcd.Cluster.MemberListAsync(new(), options), AnswerTimeout, cancel);
         return [.. listed.Members.Select(member => new ListedMember(member.Id, member.Name, member.PeerUrls.FirstOrDefault() ?? "", member.IsLearner))];
     }
 
     public Task AddVoterAsync(string voter, string peerUrl, CancellationToken cancel) =>
-        CallAsync(voter, (etcd, options) => etcd.Cluster.MemberAddAsync(new() { PeerUrls = { peerUrl } }, options), ChangeWithin, cancel);
+        CallAsync(voter, (etcd, options) => etcd.Cluster.MemberAddAsync(new() { PeerUrls = { peerUrl } }, options), ChangeTimeout, cancel);
 
     public Task AddLearnerAsync(string voter, string peerUrl, CancellationToken cancel) =>
-        CallAsync(voter, (etcd, options) => etcd.Cluster.MemberAddAsync(new() { PeerUrls = { peerUrl }, IsLearner = true }, options), ChangeWithin, cancel);
+        CallAsync(voter, (etcd, options) => etcd.Cluster.MemberAddAsync(new() { PeerUrls = { peerUrl }, IsLearner = true }, options), ChangeTimeout, cancel);
 
     /// <summary>Makes a learner a voter. etcd does this even if the learner has died since, and then may lose its majority.</summary>
     public Task PromoteAsync(string voter, ulong learner, CancellationToken cancel) =>
-        CallAsync(voter, (etcd, options) => etcd.Cluster.MemberPromoteAsync(new() { Id = learner }, options), ChangeWithin, cancel);
+        CallAsync(voter, (etcd, options) => etcd.Cluster.MemberPromoteAsync(new() { Id = learner }, options), ChangeTimeout, cancel);
 
     public Task MoveAsync(string voter, ulong member, string peerUrl, CancellationToken cancel) =>
-        CallAsync(voter, (etcd, options) => etcd.Cluster.MemberUpdateAsync(new() { Id = member, PeerUrls = { peerUrl } }, options), ChangeWithin, cancel);
+        CallAsync(voter, (etcd, options) => etcd.Cluster.MemberUpdateAsync(new() { Id = member, PeerUrls = { peerUrl } }, options), ChangeTimeout, cancel);
 
     public Task RemoveAsync(string voter, ulong member, CancellationToken cancel) =>
-        CallAsync(voter, (etcd, options) => etcd.Cluster.MemberRemoveAsync(new() { Id = member }, options), ChangeWithin, cancel);
+        CallAsync(voter, (etcd, options) => etcd.Cluster.MemberRemoveAsync(new() { Id = member }, options), ChangeTimeout, cancel);
 
     public Task MoveLeaderAsync(string leader, ulong successor, CancellationToken cancel) =>
-        CallAsync(leader, (etcd, options) => etcd.Maintenance.MoveLeaderAsync(new() { Id = successor }, options), AnswerWithin, cancel);
+        CallAsync(leader, (etcd, options) => etcd.Maintenance.MoveLeaderAsync(new() { Id = successor }, options), AnswerTimeout, cancel);
 
     /// <summary>Defragments a member's database. The member answers no other request meanwhile.</summary>
     public Task DefragmentAsync(string voter, CancellationToken cancel) =>
-        CallAsync(voter, (etcd, options) => etcd.Maintenance.DefragmentAsync(new(), options), DefragmentWithin, cancel);
+        CallAsync(voter, (etcd, options) => etcd.Maintenance.DefragmentAsync(new(), options), DefragmentTimeout, cancel);
 
     /// <summary>Returns the alarms. While there is one, etcd refuses writes.</summary>
     public async Task<(ulong Member, bool IsOfQuota)[]> ListAlarmsAsync(string voter, CancellationToken cancel)
     {
-        var answer = await CallAsync(voter, (etcd, options) => etcd.Maintenance.AlarmAsync(new(), options), AnswerWithin, cancel);
+        var answer = await CallAsync(voter, (etcd, options) => etcd.Maintenance.AlarmAsync(new(), options), AnswerTimeout, cancel);
         return [.. answer.Alarms.Select(alarm => (alarm.MemberId, alarm.Alarm == NoSpace))];
     }
 
@@ -96,7 +96,7 @@ public sealed class EtcdAdministrator(string ca, string certificate, string key)
             MemberId = member,
             Alarm = isOfQuota ? NoSpace : Corrupt,
         };
-        return CallAsync(voter, (etcd, options) => etcd.Maintenance.AlarmAsync(request, options), ChangeWithin, cancel);
+        return CallAsync(voter, (etcd, options) => etcd.Maintenance.AlarmAsync(request, options), ChangeTimeout, cancel);
     }
 
     public void Dispose()
@@ -121,7 +121,7 @@ public sealed class EtcdAdministrator(string ca, string certificate, string key)
         }
         catch (OperationCanceledException late) when (!cancel.IsCancellationRequested)
         {
-            throw new StoreAwayException($"etcd at {address}: {member.ExplainSilence(limit)}", late);
+            throw new StoreAwayException($"etcd at {address}: {member.ExplainTimeout(limit)}", late);
         }
     }
 }

@@ -49,7 +49,7 @@ public sealed class EtcdGate(string location, long? maxUsedBytes = null) : IDisp
     private static Task SendAsync(Stream caller, IMessage response, CancellationToken cancel) =>
         GateFrames.WriteAsync(caller, new GateAnswer { Response = response.ToByteString() }, cancel);
 
-    private static async Task<IMessage> AskAsync(MemberConnection member, GateCall call, CallOptions options) =>
+    private static async Task<IMessage> CallMemberAsync(MemberConnection member, GateCall call, CallOptions options) =>
         call switch
         {
             { Range: { } range } => await member.Records.RangeAsync(range, options),
@@ -63,7 +63,7 @@ public sealed class EtcdGate(string location, long? maxUsedBytes = null) : IDisp
     {
         try
         {
-            await PassOnAsync(call, caller, cancel);
+            await ForwardAsync(call, caller, cancel);
         }
         catch (RpcException failed)
         {
@@ -80,14 +80,14 @@ public sealed class EtcdGate(string location, long? maxUsedBytes = null) : IDisp
         }
     }
 
-    private async Task PassOnAsync(GateCall call, Stream caller, CancellationToken cancel)
+    private async Task ForwardAsync(GateCall call, Stream caller, CancellationToken cancel)
     {
         if (!new GateRules(_location.Name).Allows(call))
         {
             throw new RpcException(new(StatusCode.PermissionDenied, $"this process can use only the store {_location.Name}"));
         }
 
-        var member = Connect(call.Member);
+        var member = GetOrAddConnection(call.Member);
         var options = new CallOptions(EtcdMembers.RequireLeader, cancellationToken: cancel);
         if (_quota is not null && call.Txn is { } txn)
         {
@@ -96,7 +96,7 @@ public sealed class EtcdGate(string location, long? maxUsedBytes = null) : IDisp
 
         if (call.Watch is null)
         {
-            await SendAsync(caller, await AskAsync(member, call, options), cancel);
+            await SendAsync(caller, await CallMemberAsync(member, call, options), cancel);
             return;
         }
 
@@ -109,7 +109,7 @@ public sealed class EtcdGate(string location, long? maxUsedBytes = null) : IDisp
     }
 
     // The caller can name any address, but TLS accepts only a member's certificate there.
-    private MemberConnection Connect(string address)
+    private MemberConnection GetOrAddConnection(string address)
     {
         lock (_members)
         {

@@ -34,7 +34,7 @@ internal sealed class GateExchange<TRequest, TResponse>(string socket, string me
         }
         catch (Exception lost) when (lost is SocketException or IOException)
         {
-            throw Silent(didNothing: _stream is null);
+            throw CreateNoAnswerError(didNothing: _stream is null);
         }
     }
 
@@ -53,7 +53,7 @@ internal sealed class GateExchange<TRequest, TResponse>(string socket, string me
         }
         catch (Exception lost) when (lost is IOException or ObjectDisposedException)
         {
-            throw Silent(didNothing: false);
+            throw CreateNoAnswerError(didNothing: false);
         }
     }
 
@@ -73,7 +73,7 @@ internal sealed class GateExchange<TRequest, TResponse>(string socket, string me
             _ => throw new NotSupportedException("A gate has no such call."),
         };
 
-    private GateException Silent(bool didNothing)
+    private GateException CreateNoAnswerError(bool didNothing)
     {
         var why = $"the control plane does not answer at {socket}";
         return new(StatusCode.Unavailable, why, new MemberFailure(why, didNothing, Lasts: false));

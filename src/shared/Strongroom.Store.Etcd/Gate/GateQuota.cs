@@ -6,7 +6,7 @@ namespace Strongroom.Store.Etcd.Gate;
 /// <param name="maxUsedBytes">While etcd uses more, the gate's callers can't store records.</param>
 internal sealed class GateQuota(long maxUsedBytes)
 {
-    public const string Reserved = "the rest of etcd's quota is reserved for the HSMs; docs/reference/clusters.md says what to do";
+    public const string ReservedMessage = "the rest of etcd's quota is reserved for the HSMs; docs/reference/clusters.md says what to do";
 
     // Asking etcd before each write would slow the KMS down. A record counts as at least one page of etcd's database.
     private const long CheckAfterBytes = 16 << 20;
@@ -28,7 +28,7 @@ internal sealed class GateQuota(long maxUsedBytes)
         var status = await member.Maintenance.StatusAsync(new(), options);
         if (status.DbSizeInUse > maxUsedBytes)
         {
-            throw new RpcException(new(StatusCode.ResourceExhausted, Reserved));
+            throw new RpcException(new(StatusCode.ResourceExhausted, ReservedMessage));
         }
 
         Interlocked.Exchange(ref _uncheckedBytes, 0);

@@ -15,9 +15,9 @@ internal sealed class GateRules(string name)
         EtcdLocation.IsAddress(call.Member)
         && call switch
         {
-            { Range: { } range } => Contains(range.Key, range.RangeEnd),
-            { Txn: { } txn } => txn.Compare.All(compare => Contains(compare.Key, compare.RangeEnd)) && txn.Success.Concat(txn.Failure).All(Allows),
-            { Watch.CreateRequest: { } watch } => Contains(watch.Key, watch.RangeEnd),
+            { Range: { } range } => IsInStore(range.Key, range.RangeEnd),
+            { Txn: { } txn } => txn.Compare.All(compare => IsInStore(compare.Key, compare.RangeEnd)) && txn.Success.Concat(txn.Failure).All(Allows),
+            { Watch.CreateRequest: { } watch } => IsInStore(watch.Key, watch.RangeEnd),
             // A compaction removes only history. Without it, a busy KMS beside idle HSMs would use up etcd's quota.
             { Compaction: not null } or { MemberList: not null } or { Status: not null } => true,
             _ => false,
@@ -26,14 +26,14 @@ internal sealed class GateRules(string name)
     private bool Allows(RequestOp operation) =>
         operation switch
         {
-            { RequestRange: { } range } => Contains(range.Key, range.RangeEnd),
-            { RequestPut: { } put } => Contains(put.Key),
-            { RequestDeleteRange: { } delete } => Contains(delete.Key),
+            { RequestRange: { } range } => IsInStore(range.Key, range.RangeEnd),
+            { RequestPut: { } put } => IsInStore(put.Key),
+            { RequestDeleteRange: { } delete } => IsInStore(delete.Key),
             _ => false,
         };
 
     // All keys between two keys with the prefix have the prefix too.
-    private bool Contains(ByteString key, ByteString end) => Contains(key) && (end.IsEmpty || Contains(end));
+    private bool IsInStore(ByteString key, ByteString end) => IsInStore(key) && (end.IsEmpty || IsInStore(end));
 
-    private bool Contains(ByteString key) => key.Span.StartsWith(_prefix);
+    private bool IsInStore(ByteString key) => key.Span.StartsWith(_prefix);
 }

@@ -17,7 +17,7 @@ public sealed record Acceptance(HeadPosition Anchor, HeadHash AnchorHash, HeadPo
     public bool IsOfBackup => Anchor.Sequence == ulong.MaxValue;
 
     /// <summary>Whether a TPM has shown that the state directory, and with it the anchor, is an older copy.</summary>
-    public bool IsOfDisk => Anchor == AfterRollbackOfDisk(Anchor.Epoch);
+    public bool IsDiskRollback => Anchor == AfterRollbackOfDisk(Anchor.Epoch);
 
     /// <summary>Returns the anchor position that marks a rolled-back disk. No commit of the epoch reaches it.</summary>
     public static HeadPosition AfterRollbackOfDisk(ulong epoch) => new(epoch, ulong.MaxValue - 1);
@@ -26,10 +26,10 @@ public sealed record Acceptance(HeadPosition Anchor, HeadHash AnchorHash, HeadPo
     /// Whether the decision applies to a store at this position. After the rollback of one HSM's disk, the other HSMs may keep writing while
     /// the admins decide, so later heads of the same epoch count too.
     /// </summary>
-    public bool IsFor(HeadPosition head) => head == Head || (IsOfDisk && head.Epoch == Head.Epoch && head > Head);
+    public bool AppliesTo(HeadPosition head) => head == Head || (IsDiskRollback && head.Epoch == Head.Epoch && head > Head);
 
     /// <summary>Whether this decision covers the rollback in <paramref name="asked"/>, apart from damage.</summary>
-    internal bool Answers(Acceptance asked) => asked == OfAge || (asked.Anchor == Anchor && asked.Head != Head && IsFor(asked.Head));
+    internal bool CoversRollback(Acceptance asked) => asked == WithoutDamage || (asked.Anchor == Anchor && asked.Head != Head && AppliesTo(asked.Head));
 
     /// <summary>The damaged records that admins gave up: a line "PATH SHA-256" for each. Empty if none.</summary>
     public string Damaged { get; init; } = "";
@@ -38,7 +38,7 @@ public sealed record Acceptance(HeadPosition Anchor, HeadHash AnchorHash, HeadPo
     public IReadOnlyList<string> DamagedPaths => [.. Damaged.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line[..line.LastIndexOf(' ')])];
 
     /// <summary>The part of the decision that concerns only the rollback.</summary>
-    internal Acceptance OfAge => this with { Damaged = "" };
+    internal Acceptance WithoutDamage => this with { Damaged = "" };
 
     /// <summary>The decision to serve the store at its head, although its history lacks the missing head.</summary>
     internal static Acceptance Of(HeadId missing, HeadId store) => new(missing.Position, missing.Hash, store.Position, store.Hash);

@@ -27,7 +27,7 @@ public sealed class Anchor : IDisposable
     private ClusterKeys _keys;
     private Sealer _sealer;
     private AnchorSlot _newest;
-    private Anchor? _copy;
+    private Anchor? _mirror;
 
     private Anchor(string path, SafeFileHandle file, SecretBuffer key, StoreClusterId cluster, StoreHsmId hsm)
     {
@@ -144,11 +144,11 @@ public sealed class Anchor : IDisposable
 
     /// <summary>Takes ownership of a second anchor. Both then remember the newer of their two heads, and every later head.</summary>
     /// <exception cref="StoreException">A file could not be written durably.</exception>
-    public void KeepCopy(Anchor copy)
+    public void MirrorTo(Anchor copy)
     {
         lock (_lock)
         {
-            _copy = copy;
+            _mirror = copy;
             copy.Advance(_newest.Head);
             Advance(copy._newest.Head);
         }
@@ -187,7 +187,7 @@ public sealed class Anchor : IDisposable
             {
                 throw new StoreDamagedException(_path, "the anchor was moved away or replaced while this HSM was running");
             }
-            _copy?.Advance(head);
+            _mirror?.Advance(head);
             var next = new AnchorSlot(_newest.Count + 1, head);
             WriteSlot(next);
             _newest = next;
@@ -198,7 +198,7 @@ public sealed class Anchor : IDisposable
     {
         lock (_lock)
         {
-            _copy?.Dispose();
+            _mirror?.Dispose();
             _file.Dispose();
             _sealer.Dispose();
             _keys.Dispose();
@@ -211,7 +211,7 @@ public sealed class Anchor : IDisposable
         var index = (int)(slot.Count % 2);
         try
         {
-            RandomAccess.Write(_file, slot.Write(index, _sealer, _hsm), (long)index * AnchorSlot.Length);
+            RandomAccess.Write(_file, slot.Encode(index, _sealer, _hsm), (long)index * AnchorSlot.Length);
             Fault.Point("anchor.before-sync");
             DiskSync.Data(_file, _path);
         }

@@ -28,7 +28,7 @@ internal readonly record struct AnchorSlot(ulong Count, HeadId Head)
         {
             throw new FormatException("there are bytes after its end");
         }
-        var opened = sealer.Open(Name(index), bytes.Slice(2, length).ToArray());
+        var opened = sealer.Open(RecordPathOf(index), bytes.Slice(2, length).ToArray());
         try
         {
             var reader = new CborReader(opened.Content, CborConformanceMode.Canonical);
@@ -51,7 +51,7 @@ internal readonly record struct AnchorSlot(ulong Count, HeadId Head)
         }
     }
 
-    public byte[] Write(int index, Sealer sealer, StoreHsmId hsm)
+    public byte[] Encode(int index, Sealer sealer, StoreHsmId hsm)
     {
         var cbor = new CborWriter(CborConformanceMode.Canonical);
         cbor.WriteStartArray(6);
@@ -60,7 +60,7 @@ internal readonly record struct AnchorSlot(ulong Count, HeadId Head)
         cbor.WriteUInt64(Count);
         Head.Write(cbor);
         cbor.WriteEndArray();
-        var sealedSlot = sealer.Seal(Name(index), Count, Head.AppendTermTo(cbor.Encode()));
+        var sealedSlot = sealer.Seal(RecordPathOf(index), Count, Head.AppendTermTo(cbor.Encode()));
         if (sealedSlot.Length > SectorLength - 2)
         {
             throw new ArgumentException($"The HSM's id '{hsm}' is too long for an anchor.", nameof(hsm));
@@ -71,5 +71,5 @@ internal readonly record struct AnchorSlot(ulong Count, HeadId Head)
         return bytes;
     }
 
-    private static string Name(int index) => index == 0 ? "anchor/0" : "anchor/1";
+    private static string RecordPathOf(int index) => index == 0 ? "anchor/0" : "anchor/1";
 }

@@ -22,12 +22,12 @@ public sealed class ForkFiles(string folder)
     public HeadId? Abandoned => Read(_abandoned).FirstOrDefault()?.Head;
 
     /// <summary>Replaces <see cref="Missing"/>. Omits this process's anchor if it names no real commit.</summary>
-    public void NoteMissing(IEnumerable<WitnessedHead> heads) => Write(_missing, heads.Where(head => head.Head.IsOfCommit || !head.IsOwn));
+    public void SaveMissing(IEnumerable<WitnessedHead> heads) => Write(_missing, heads.Where(head => head.Head.IsRealCommit || !head.IsOwn));
 
     /// <summary>Records that the store has passed its checks, or that admins have accepted it.</summary>
-    public void NoteOpened(SealedStore store)
+    public void RecordOpened(SealedStore store)
     {
-        if (store.Abandoned is { IsOfCommit: true } head)
+        if (store.Abandoned is { IsRealCommit: true } head)
         {
             Write(_abandoned, [new(WitnessedHead.Own, head)]);
         }

@@ -35,7 +35,7 @@ public sealed class RollbackException : UnacceptedStoreException
             return $"The store was restored from a backup that ends at {asked.Head}. Later changes are not in it. It is served once an admin has accepted it.";
         }
 
-        if (asked.IsOfDisk)
+        if (asked.IsDiskRollback)
         {
             return $"The TPM shows that this HSM's disk was rolled back, so deleted keys and old passwords may be back. The store is at {asked.Head}. It is served once an admin has accepted it.";
         }

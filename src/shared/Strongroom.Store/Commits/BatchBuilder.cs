@@ -7,7 +7,7 @@ namespace Strongroom.Store.Commits;
 internal sealed class BatchBuilder(VerifiedStore state) : ISealedView
 {
     // The batch is closed after this many changes were postponed.
-    private const int MaxPutOff = 64;
+    private const int MaxPostponed = 64;
 
     private const int MaxBytes = StoreLimits.TransactionBytes - SealedBatch.HeadBytes;
 
@@ -26,9 +26,9 @@ internal sealed class BatchBuilder(VerifiedStore state) : ISealedView
     public List<PendingChange> Members { get; } = [];
 
     /// <summary>Changes that must be evaluated again after this batch, in their original order.</summary>
-    public List<PendingChange> PutOff { get; } = [];
+    public List<PendingChange> Postponed { get; } = [];
 
-    public bool Closed { get; private set; }
+    public bool IsClosed { get; private set; }
 
     public ulong? Version(string path)
     {
@@ -50,7 +50,7 @@ internal sealed class BatchBuilder(VerifiedStore state) : ISealedView
         try
         {
             pending.Judge(this);
-            Check(pending.Changes);
+            ValidateProposal(pending.Changes);
         }
         catch (Exception fault) when (fault is not StoreException { Fatal: true })
         {
@@ -64,8 +64,8 @@ internal sealed class BatchBuilder(VerifiedStore state) : ISealedView
         var isHeadDue = Position.Sequence < state.MinSequence;
         if (readsFromBatch || pending.Changes.Any(change => _writtenPaths.Contains(change.Path)))
         {
-            PutOff.Add(pending);
-            Closed = PutOff.Count >= MaxPutOff;
+            Postponed.Add(pending);
+            IsClosed = Postponed.Count >= MaxPostponed;
         }
         else if (effective.Count == 0 && !isHeadDue)
         {
@@ -73,8 +73,8 @@ internal sealed class BatchBuilder(VerifiedStore state) : ISealedView
         }
         else if (Changes.Count + effective.Count > Committer.ChangesPerProposal || _bytes + bytes > MaxBytes)
         {
-            PutOff.Add(pending);
-            Closed = true;
+            Postponed.Add(pending);
+            IsClosed = true;
         }
         else
         {
@@ -82,11 +82,11 @@ internal sealed class BatchBuilder(VerifiedStore state) : ISealedView
             Changes.AddRange(effective);
             _bytes += bytes;
             _writtenPaths.UnionWith(effective.Select(change => change.Path));
-            Closed = Changes.Count == Committer.ChangesPerProposal;
+            IsClosed = Changes.Count == Committer.ChangesPerProposal;
         }
     }
 
-    private static void Check(IReadOnlyList<Change> changes)
+    private static void ValidateProposal(IReadOnlyList<Change> changes)
     {
         if (changes.Count > Committer.ChangesPerProposal || changes.Sum(SealedBatch.Size) > MaxBytes)
         {

@@ -13,10 +13,10 @@ internal sealed class CommitQueue(Task<StoreException> stopped)
     );
 
     // Used only by the committer's thread.
-    private List<PendingChange> _putOff = [];
+    private List<PendingChange> _postponed = [];
     private int _singleBatchesLeft; // number of following batches that take only one change
 
-    public bool IsEmpty => _putOff.Count == 0 && !_incoming.Reader.TryPeek(out _);
+    public bool IsEmpty => _postponed.Count == 0 && !_incoming.Reader.TryPeek(out _);
 
     /// <summary>Adds a change. Waits while the queue is full.</summary>
     /// <exception cref="StoreBusyException">The queue was full for ten seconds.</exception>
@@ -51,26 +51,26 @@ internal sealed class CommitQueue(Task<StoreException> stopped)
     public BatchBuilder TakeBatch(VerifiedStore state)
     {
         var batch = new BatchBuilder(state);
-        var postponed = _putOff;
-        _putOff = [];
+        var postponed = _postponed;
+        _postponed = [];
         var maxMembers = _singleBatchesLeft > 0 ? 1 : int.MaxValue;
         _singleBatchesLeft = Math.Max(0, _singleBatchesLeft - 1);
         var taken = 0;
-        while (!batch.Closed && batch.Members.Count < maxMembers && taken < postponed.Count)
+        while (!batch.IsClosed && batch.Members.Count < maxMembers && taken < postponed.Count)
         {
             batch.Add(postponed[taken++]);
         }
-        while (!batch.Closed && batch.Members.Count < maxMembers && _incoming.Reader.TryRead(out var pending))
+        while (!batch.IsClosed && batch.Members.Count < maxMembers && _incoming.Reader.TryRead(out var pending))
         {
             batch.Add(pending);
         }
-        _putOff.AddRange(batch.PutOff);
-        _putOff.AddRange(postponed.Skip(taken));
+        _postponed.AddRange(batch.Postponed);
+        _postponed.AddRange(postponed.Skip(taken));
         return batch;
     }
 
     /// <summary>Puts the changes of a failed batch back at the start of the queue.</summary>
-    public void PutBack(List<PendingChange> members) => _putOff.InsertRange(0, members);
+    public void PutBack(List<PendingChange> members) => _postponed.InsertRange(0, members);
 
     /// <summary>Puts the changes of a failed batch back at the start of the queue, and commits each of them separately.</summary>
     public void PutBackSingly(List<PendingChange> members)
@@ -81,8 +81,8 @@ internal sealed class CommitQueue(Task<StoreException> stopped)
 
     public List<PendingChange> TakeAll()
     {
-        var all = _putOff;
-        _putOff = [];
+        var all = _postponed;
+        _postponed = [];
         while (_incoming.Reader.TryRead(out var pending))
         {
             all.Add(pending);

@@ -16,7 +16,7 @@ public sealed class Committer : IAsyncDisposable
     public const int QueueLength = 8192;
 
     // After this many commits in a row without an answer, the callers are told that the outcome is unknown.
-    private const int MaxUnknown = 50;
+    private const int MaxUnansweredInRow = 50;
     private static readonly TimeSpan UnknownPause = TimeSpan.FromMilliseconds(100);
 
     private readonly IStore _store;
@@ -26,7 +26,7 @@ public sealed class Committer : IAsyncDisposable
     private readonly VerifiedStore _state;
     private readonly CommitQueue _queue;
     private readonly UnansweredCommits _unanswered = new();
-    private readonly SharedRequests _anchorings = new();
+    private readonly SharedRequests _anchorRequests = new();
     private readonly SemaphoreSlim _wake = new(0);
     private readonly CancellationTokenSource _stop = new();
     private readonly TaskCompletionSource<StoreException> _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -41,8 +41,8 @@ public sealed class Committer : IAsyncDisposable
         _consumer = consumer;
         _state = state;
         _queue = new CommitQueue(_stopped.Task);
-        state.Seen = head => AnswerLate(head.Head.Commit, head.Position);
-        state.Skipped = () => _unanswered.Skip(state.Current.Position);
+        state.OnCommitSeen = head => AnswerIfOwnCommit(head.Head.Commit, head.Position);
+        state.OnCommitsSkipped = () => _unanswered.GiveUpAfterScan(state.Current.Position);
         Follower = new(state, _stopped.Task, () => _wake.Release(), Stop, _stop.Token);
         _thread = new(Run) { IsBackground = true, Name = "committer" };
     }
@@ -78,10 +78,10 @@ public sealed class Committer : IAsyncDisposable
 
     /// <summary>Applies all commits that any HSM made before this call, and records them in the anchor.</summary>
     /// <exception cref="StoreException">The store can't be read now, or has stopped.</exception>
-    public async Task LookAsync()
+    public async Task CatchUpAsync()
     {
         await Follower.ReadAsync();
-        await _anchorings.AskAsync(_wake, Stopped);
+        await _anchorRequests.RequestStepAsync(_wake, Stopped);
     }
 
     /// <summary>Refuses new changes and finishes those that have started. The store calls this when it closes.</summary>
@@ -141,7 +141,7 @@ public sealed class Committer : IAsyncDisposable
 
     private void AdvanceAnchor()
     {
-        var waitingCallers = _anchorings.TryBegin();
+        var waitingCallers = _anchorRequests.TakeWaitingCallers();
         _state.AdvanceAnchor();
         waitingCallers?.SetResult();
     }
@@ -175,7 +175,7 @@ public sealed class Committer : IAsyncDisposable
                 }
 
                 Blocking.Wait(Follower.ReadAsync());
-                if (unansweredInRow >= MaxUnknown)
+                if (unansweredInRow >= MaxUnansweredInRow)
                 {
                     GiveUpUnanswered();
                 }
@@ -219,15 +219,15 @@ public sealed class Committer : IAsyncDisposable
                     return null;
                 }
 
-                batch = SealedBatch.Seal(builder.Changes, _state, _vault, _consumer, CommitId.Draw());
-                _unanswered.Send(batch.Head.Commit);
+                batch = SealedBatch.Seal(builder.Changes, _state, _vault, _consumer, CommitId.Generate());
+                _unanswered.RecordSent(batch.Head.Commit);
             }
 
             Fault.Point("committer.before-commit");
             var outcome = Blocking.Wait(writeLock.CommitAsync(batch.Transaction, _stop.Token));
             lock (_state.Gate)
             {
-                var hasSucceeded = _unanswered.Settle(outcome.Status, builder.Members, _state.Current.Position);
+                var hasSucceeded = _unanswered.RecordOutcome(outcome.Status, builder.Members, _state.Current.Position);
                 if (!hasSucceeded)
                 {
                     return (builder, outcome.Status);
@@ -269,9 +269,9 @@ public sealed class Committer : IAsyncDisposable
     }
 
     // The follower's thread calls this for each commit. If it is an own one whose answer was lost, answers its callers.
-    private void AnswerLate(CommitId id, HeadPosition position)
+    private void AnswerIfOwnCommit(CommitId id, HeadPosition position)
     {
-        if (_unanswered.See(id))
+        if (_unanswered.RecordApplied(id))
         {
             _state.IsAccepting = false; // Any own commit completes an acceptance, so the anchor can move.
             _state.AdvanceAnchor();

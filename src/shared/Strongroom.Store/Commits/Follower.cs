@@ -6,14 +6,14 @@ namespace Strongroom.Store.Commits;
 internal sealed class Follower(VerifiedStore state, Task<StoreException> stopped, Action applied, Action<StoreException> fail, CancellationToken stop)
     : IAsyncDisposable
 {
-    private static readonly TimeSpan AwayPause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
 
     private readonly SharedRequests _reads = new();
     private readonly SemaphoreSlim _wake = new(0);
     private Task _running = Task.CompletedTask;
 
     /// <summary>Is called when a read begins. Its result is called if the read succeeds.</summary>
-    public Func<Action> Reading { get; set; } = () => () => { };
+    public Func<Action> OnReadStarted { get; set; } = () => () => { };
 
     public void Start() =>
         _running = Task.WhenAll(
@@ -23,7 +23,7 @@ internal sealed class Follower(VerifiedStore state, Task<StoreException> stopped
 
     /// <summary>Applies all commits that any HSM made before this call. They are not in the anchor yet.</summary>
     /// <exception cref="StoreException">The store can't be read now, or has stopped.</exception>
-    public Task ReadAsync() => _reads.AskAsync(_wake, stopped);
+    public Task ReadAsync() => _reads.RequestStepAsync(_wake, stopped);
 
     /// <summary>Waits until both loops have ended. The caller must cancel the stop token first.</summary>
     public async ValueTask DisposeAsync()
@@ -39,9 +39,9 @@ internal sealed class Follower(VerifiedStore state, Task<StoreException> stopped
             while (!stopped.IsCompleted)
             {
                 _wake.Wait(stop);
-                if (_reads.TryBegin() is { } read)
+                if (_reads.TakeWaitingCallers() is { } read)
                 {
-                    Read(read);
+                    CatchUpAndAnswer(read);
                 }
             }
         }
@@ -51,12 +51,12 @@ internal sealed class Follower(VerifiedStore state, Task<StoreException> stopped
         }
     }
 
-    private void Read(TaskCompletionSource request)
+    private void CatchUpAndAnswer(TaskCompletionSource request)
     {
         var before = state.Current;
         try
         {
-            var onSuccess = Reading();
+            var onSuccess = OnReadStarted();
             state.CatchUp(stop);
             onSuccess();
             request.SetResult();
@@ -86,7 +86,7 @@ internal sealed class Follower(VerifiedStore state, Task<StoreException> stopped
                 }
                 catch (StoreException temporary) when (!temporary.Fatal)
                 {
-                    await Task.Delay(AwayPause, stop);
+                    await Task.Delay(RetryDelay, stop);
                 }
             }
         }

@@ -32,7 +32,7 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
     public ulong MinRecordsForAllCores { get; init; } = 100_000;
 
     /// <summary>Makes the scan continue when it finds damaged records whose loss is acceptable.</summary>
-    public FullScan PassingDamage()
+    public FullScan TolerateDamage()
     {
         _damaged = [];
         return this;
@@ -98,9 +98,9 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
 
         var damaged = _damaged ?? [];
         AddDamagedToIndex(damaged, head.Head, index);
-        Verify(head.Head, index);
-        GiveDeleted(index, delivered, Deliver);
-        return new(index, head, at, page.Compacted, string.Join('\n', damaged.Select(Describe)));
+        VerifySumAndCount(head.Head, index);
+        ReportDeleted(index, delivered, Deliver);
+        return new(index, head, at, page.Compacted, string.Join('\n', damaged.Select(DescribeDamaged)));
 
         void Deliver(List<RecordChange> changes) => deliver(changes, head.Position);
 
@@ -207,7 +207,7 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
             return (RecordChange.WithoutContent(record.Path), Tag: default);
         }
         content = consumer.NeedsContent ? content.ToArray() : content;
-        var change = Preparation.Run(consumer, record.Path, opened.Epoch, opened.Version, content);
+        var change = Preparation.Decode(consumer, record.Path, opened.Epoch, opened.Version, content);
         return (consumer.NeedsContent ? change : change with { Content = ReadOnlyMemory<byte>.Empty }, tag);
     }
 
@@ -215,7 +215,7 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
     private static bool IsDamage(Exception? cause, HeadPosition head) =>
         cause is FormatException || (cause is UnknownEpochException unknown && unknown.Epoch > head.Epoch);
 
-    private static string Describe(StoredRecord record) => $"{record.Path} {Convert.ToHexStringLower(SHA256.HashData(record.Value.Span))}";
+    private static string DescribeDamaged(StoredRecord record) => $"{record.Path} {Convert.ToHexStringLower(SHA256.HashData(record.Value.Span))}";
 
     // The tags of damaged records are unknown. The first gets the difference between the head's and the index's sum.
     private static void AddDamagedToIndex(List<StoredRecord> damaged, Head head, RecordIndex index)
@@ -239,7 +239,7 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
 
     // Each record has been verified by itself. A wrong sum means that records are missing, are old versions, or don't belong to this head; the sum does not
     // tell which.
-    internal static void Verify(Head head, RecordIndex index)
+    internal static void VerifySumAndCount(Head head, RecordIndex index)
     {
         if (index.Sum == head.Sum && (ulong)index.Count == head.Records)
         {
@@ -264,7 +264,7 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
         );
     }
 
-    private static void GiveDeleted(RecordIndex index, RecordIndex delivered, Action<List<RecordChange>> deliver)
+    private static void ReportDeleted(RecordIndex index, RecordIndex delivered, Action<List<RecordChange>> deliver)
     {
         if (ReferenceEquals(index, delivered))
         {

@@ -13,11 +13,11 @@ internal sealed class HistoryCheck(HeadId anchor, IEnumerable<WitnessedHead> oth
         [.. _witnessed.Select(witnessed => witnessed.Head.Position).Where(position => position != default && position < head.Position)];
 
     /// <summary>Whether admins have accepted the store at this head in place of a witnessed one.</summary>
-    public bool IsAccepted(VerifiedHead head) => _witnessed.Any(witnessed => accepted?.Answers(Acceptance.Of(witnessed.Head, head.Id)) == true);
+    public bool IsAccepted(VerifiedHead head) => _witnessed.Any(witnessed => accepted?.CoversRollback(Acceptance.Of(witnessed.Head, head.Id)) == true);
 
     /// <param name="historyHashes">The head hashes that were read from the store's history, by position.</param>
     /// <exception cref="RollbackException">The store lacks a head, and admins have not accepted that.</exception>
-    public void Require(VerifiedHead head, IReadOnlyDictionary<HeadPosition, HeadHash>? historyHashes = null)
+    public void ThrowIfRolledBack(VerifiedHead head, IReadOnlyDictionary<HeadPosition, HeadHash>? historyHashes = null)
     {
         HeadHash? KeptHashAt(HeadPosition at) => historyHashes is not null && historyHashes.TryGetValue(at, out var hash) ? hash : null;
 

@@ -5,7 +5,7 @@ internal static class Preparation
 {
     /// <param name="prepared">The decoded content, if the caller already has it.</param>
     /// <exception cref="StoreDamagedException">The content is authentic, but this program does not know its format.</exception>
-    public static RecordChange Run(IRecordConsumer consumer, string path, ulong epoch, ulong version, ReadOnlyMemory<byte> content, object? prepared = null)
+    public static RecordChange Decode(IRecordConsumer consumer, string path, ulong epoch, ulong version, ReadOnlyMemory<byte> content, object? prepared = null)
     {
         try
         {

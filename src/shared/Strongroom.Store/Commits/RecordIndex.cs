@@ -25,7 +25,7 @@ internal sealed class RecordIndex
 
     public KeyValuePair<ulong, int>[] CountByEpoch() => [.. _countByEpoch];
 
-    public void Expect(int records) => _entries.EnsureCapacity(records);
+    public void EnsureCapacity(int records) => _entries.EnsureCapacity(records);
 
     public void Put(string path, IndexEntry entry)
     {

@@ -27,7 +27,7 @@ internal sealed class RecordVault : IDisposable
     public (byte[] Sealed, ContentSum Tag) Seal(string path, ulong epoch, ulong sequence, ReadOnlySpan<byte> content)
     {
         var sealedBytes = _records.Seal(epoch, path, sequence, content);
-        return (sealedBytes, _tags.Of(path, sequence, epoch, sealedBytes));
+        return (sealedBytes, _tags.Compute(path, sequence, epoch, sealedBytes));
     }
 
     /// <exception cref="StoreDamagedException">The record can't be decrypted. The message names it.</exception>
@@ -45,9 +45,9 @@ internal sealed class RecordVault : IDisposable
         try
         {
             var record = SealedRecord.Parse(sealedBytes);
-            var content = contexts.Buffer(record.Ciphertext.Length - Crypto.Aead.TagSize);
+            var content = contexts.GetContentBuffer(record.Ciphertext.Length - Crypto.Aead.TagSize);
             _records.OpenInto(path, record, content.Span, contexts);
-            return (content, record, _tags.Of(path, record.Version, record.Epoch, sealedBytes.Span, contexts));
+            return (content, record, _tags.Compute(path, record.Version, record.Epoch, sealedBytes.Span, contexts));
         }
         catch (Exception broken) when (broken is FormatException or UnknownEpochException)
         {

@@ -20,7 +20,7 @@ public sealed class Resealer
 
     // The rest of the page that was read last, and the start of the next page.
     private Queue<StoredRecord> _page = [];
-    private string? _next;
+    private string? _nextPageAfter;
 
     internal Resealer(IStore store, RecordVault vault, IRecordConsumer consumer, VerifiedStore state, Committer committer)
     {
@@ -32,7 +32,7 @@ public sealed class Resealer
     }
 
     /// <summary>How many records need the key of an earlier epoch than the current one.</summary>
-    public int Left => CountBefore(_vault.CurrentEpoch);
+    public int RemainingRecords => CountBefore(_vault.CurrentEpoch);
 
     /// <summary>Returns how many records need a key from before this epoch. The head is not counted; see <see cref="SealedStore.Position"/>.</summary>
     public int CountBefore(ulong epoch) => _state.CountBefore(epoch);
@@ -54,21 +54,21 @@ public sealed class Resealer
 
     /// <summary>Re-encrypts the next batch in one commit. Only one call may run at a time.</summary>
     /// <param name="rewrite">Returns the new content of a record with separately encrypted parts. By default the content stays the same.</param>
-    /// <returns>Whether the pass continues. If records are <see cref="Left"/> after its end, the next call starts another pass.</returns>
+    /// <returns>Whether the pass continues. If records are <see cref="RemainingRecords"/> after its end, the next call starts another pass.</returns>
     /// <exception cref="StoreException">See <see cref="Committer.CommitAsync"/>.</exception>
     public async Task<bool> ResealBatchAsync(CancellationToken cancel, Func<RecordChange, ReadOnlyMemory<byte>>? rewrite = null)
     {
-        if (Left == 0)
+        if (RemainingRecords == 0)
         {
             _page = [];
-            _next = null;
+            _nextPageAfter = null;
             return false;
         }
         if (_page.Count == 0)
         {
-            var page = await _store.ReadAsync(new(Prefix: "", After: _next, Limit: PageRecords), cancel);
+            var page = await _store.ReadAsync(new(Prefix: "", After: _nextPageAfter, Limit: PageRecords), cancel);
             _page = new(page.Records ?? []);
-            _next = page.Next;
+            _nextPageAfter = page.Next;
         }
         var batch = TakeBatch(rewrite ?? (record => record.Content!.Value));
         if (batch.Count > 0)
@@ -78,7 +78,7 @@ public sealed class Resealer
             Change[] CurrentChanges() => [.. batch.Where(IsCurrent).Select(item => item.Change)];
             await _committer.CommitAsync(_ => Proposal.Write(true, CurrentChanges()), cancel);
         }
-        return _page.Count > 0 || _next is not null;
+        return _page.Count > 0 || _nextPageAfter is not null;
     }
 
     // Takes the next records of earlier epochs from the page. Each tag identifies the version that was read.
@@ -99,13 +99,13 @@ public sealed class Resealer
         return batch;
     }
 
-    // Returns null if the record is damaged (it still counts in Left), or is of an epoch that has just begun.
+    // Returns null if the record is damaged (it still counts in RemainingRecords), or is of an epoch that has just begun.
     private (RecordChange Record, ContentSum Tag)? TryOpen(StoredRecord stored)
     {
         try
         {
             var (opened, tag) = _vault.Open(stored.Path, stored.Value);
-            return (Preparation.Run(_consumer, stored.Path, opened.Epoch, opened.Version, opened.Content), tag);
+            return (Preparation.Decode(_consumer, stored.Path, opened.Epoch, opened.Version, opened.Content), tag);
         }
         catch (StoreDamagedException)
         {

@@ -33,7 +33,7 @@ internal sealed record SealedBatch(IReadOnlyList<SealedChange> Records, Head Hea
                 sum += tag;
                 count += old is null ? 1UL : 0;
                 operations.Add(StoreOperation.Put(change.Path, bytes));
-                records.Add(new(Preparation.Run(consumer, change.Path, epoch, position.Sequence, content, change.Prepared), tag));
+                records.Add(new(Preparation.Decode(consumer, change.Path, epoch, position.Sequence, content, change.Prepared), tag));
             }
             else
             {

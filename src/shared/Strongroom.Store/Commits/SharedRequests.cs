@@ -7,14 +7,14 @@ namespace Strongroom.Store.Commits;
 internal sealed class SharedRequests
 {
     // Completes at the end of the next step. Null while nobody waits for one.
-    private TaskCompletionSource? _next;
+    private TaskCompletionSource? _nextStep;
 
     /// <summary>Completes at the end of the next step, or fails with its error.</summary>
     /// <exception cref="StoreStoppedException">The store has stopped.</exception>
-    public async Task AskAsync(SemaphoreSlim wake, Task<StoreException> stopped)
+    public async Task RequestStepAsync(SemaphoreSlim wake, Task<StoreException> stopped)
     {
         var newRequest = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var earlierRequest = Interlocked.CompareExchange(ref _next, newRequest, null);
+        var earlierRequest = Interlocked.CompareExchange(ref _nextStep, newRequest, null);
         var step = (earlierRequest ?? newRequest).Task;
         if (earlierRequest is null && !stopped.IsCompleted)
         {
@@ -31,5 +31,5 @@ internal sealed class SharedRequests
     }
 
     /// <summary>Returns the source that the thread must complete after its step, or null if no caller waits.</summary>
-    public TaskCompletionSource? TryBegin() => Interlocked.Exchange(ref _next, null);
+    public TaskCompletionSource? TakeWaitingCallers() => Interlocked.Exchange(ref _nextStep, null);
 }

@@ -10,19 +10,19 @@ internal sealed class UnansweredCommits
     // The commit whose answer the committer awaits. The follower can find it first, or skip it in a full scan.
     private CommitId? _sent;
     private bool _hasFollowerSeenSent;
-    private bool _maySentBeSkipped;
+    private bool _hasScannedSinceSent;
 
     public bool IsEmpty => _commits.Count == 0;
 
-    public void Send(CommitId id)
+    public void RecordSent(CommitId id)
     {
         _sent = id;
         _hasFollowerSeenSent = false;
-        _maySentBeSkipped = false;
+        _hasScannedSinceSent = false;
     }
 
     /// <summary>Takes the store's answer to the commit that was sent last. Returns whether that commit has succeeded.</summary>
-    public bool Settle(CommitStatus status, List<PendingChange> members, HeadPosition position)
+    public bool RecordOutcome(CommitStatus status, List<PendingChange> members, HeadPosition position)
     {
         if (status == CommitStatus.Committed || _hasFollowerSeenSent)
         {
@@ -33,7 +33,7 @@ internal sealed class UnansweredCommits
         if (status == CommitStatus.Unknown)
         {
             _commits[_sent!.Value] = members;
-            if (_maySentBeSkipped) // A full scan may have passed the commit, so its id may never be seen.
+            if (_hasScannedSinceSent) // A full scan may have passed the commit, so its id may never be seen.
             {
                 GiveUp(position);
             }
@@ -43,16 +43,16 @@ internal sealed class UnansweredCommits
     }
 
     /// <summary>Notes a commit that the follower has applied. Returns whether callers still wait for it.</summary>
-    public bool See(CommitId id)
+    public bool RecordApplied(CommitId id)
     {
         _hasFollowerSeenSent |= id == _sent;
         return _commits.ContainsKey(id);
     }
 
     /// <summary>Answers all waiting commits with "unknown", because a full scan shows no commit ids.</summary>
-    public void Skip(HeadPosition position)
+    public void GiveUpAfterScan(HeadPosition position)
     {
-        _maySentBeSkipped = true;
+        _hasScannedSinceSent = true;
         GiveUp(position);
     }
 

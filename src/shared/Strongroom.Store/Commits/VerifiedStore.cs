@@ -24,7 +24,7 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
 
     // Written under the gate, read by every thread.
     private volatile VerifiedHead? _current;
-    private volatile StrongBox<HeadPosition>? _shown;
+    private volatile StrongBox<HeadPosition>? _visiblePosition;
     private volatile KeyValuePair<ulong, int>[] _recordsByEpoch = [];
 
     /// <summary>Guards the index and the consumer. Nobody holds it during a commit, a sync or an ordinary read.</summary>
@@ -33,7 +33,7 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
     public VerifiedHead Current => _current ?? throw new InvalidOperationException("The store has not been scanned yet.");
 
     /// <summary>The position of <see cref="Current"/>, or of the commit that is being applied.</summary>
-    public HeadPosition Shown => _shown?.Value ?? Current.Position;
+    public HeadPosition VisiblePosition => _visiblePosition?.Value ?? Current.Position;
 
     public RecentHeads Recent { get; } = new();
 
@@ -57,10 +57,10 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
     public IStoreWatch Watch => _watch ?? throw new InvalidOperationException("The store has not been scanned yet.");
 
     /// <summary>Gets the head of each commit that the watch reports: other HSMs', or unanswered own ones.</summary>
-    public Action<VerifiedHead> Seen { get; set; } = _ => { };
+    public Action<VerifiedHead> OnCommitSeen { get; set; } = _ => { };
 
     /// <summary>Called when a full scan has skipped commits, so that they can't be found by their id any more.</summary>
-    public Action Skipped { get; set; } = () => { };
+    public Action OnCommitsSkipped { get; set; } = () => { };
 
     /// <summary>Returns how many verified records need the key of an earlier epoch. Every thread may call it.</summary>
     public int CountBefore(ulong epoch) => _recordsByEpoch.Where(count => count.Key < epoch).Sum(count => count.Value);
@@ -73,18 +73,18 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
         var anchorHead = anchor.Newest;
         var check = new HistoryCheck(anchorHead, others, accepted);
         var (head, _) = await FullScan.ReadHeadAsync(store, vault, cancel);
-        check.Require(head);
+        check.ThrowIfRolledBack(head);
         var recordCount = int.CreateSaturating(head.Head.Records);
-        _index.Expect(recordCount);
+        _index.EnsureCapacity(recordCount);
         consumer.Expect(recordCount);
-        var scan = await new FullScan(store, vault, consumer).PassingDamage().RunAsync(_index, consumer.Apply, cancel);
+        var scan = await new FullScan(store, vault, consumer).TolerateDamage().RunAsync(_index, consumer.Apply, cancel);
         if (check.IsAccepted(scan.Head))
         {
             IsAccepting = true;
         }
         else
         {
-            check.Require(scan.Head, await HeadChain.ReadAsync(store, vault, check.PositionsBefore(scan.Head), scan, cancel));
+            check.ThrowIfRolledBack(scan.Head, await HeadChain.ReadAsync(store, vault, check.PositionsBefore(scan.Head), scan, cancel));
         }
         var neededAcceptance = IsAccepting ? accepted! : Acceptance.Of(anchorHead, scan.Head.Id);
         if (scan.Damaged.Length > 0 && scan.Damaged != accepted?.Damaged)
@@ -140,7 +140,7 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
                 {
                     if (commit.Key > _ownRevision)
                     {
-                        ApplyForeign(commit, commit.Key);
+                        ApplyWatchedCommit(commit, commit.Key);
                     }
                 }
             }
@@ -176,13 +176,13 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
         }
         _ownRevision = committedAt;
         Watch.Advance(committedAt);
-        Show([.. batch.Records.Select(record => record.Change)], batch.Head.Position);
+        ApplyToConsumer([.. batch.Records.Select(record => record.Change)], batch.Head.Position);
         SetCurrent(new(batch.Head, batch.HeadHash, committedAt));
     }
 
     // A commit of another HSM is verified like everything in the store. Each record must be authentic, the head must follow the current
     // one, and its sum must match the records.
-    private void ApplyForeign(IEnumerable<StoreChange> changes, Revision revision)
+    private void ApplyWatchedCommit(IEnumerable<StoreChange> changes, Revision revision)
     {
         VerifiedHead? head = null;
         var applied = new List<RecordChange>();
@@ -196,7 +196,7 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
             else if (change.Value is { } value)
             {
                 var (opened, tag) = vault.Open(change.Path, value);
-                var prepared = Preparation.Run(consumer, change.Path, opened.Epoch, opened.Version, opened.Content);
+                var prepared = Preparation.Decode(consumer, change.Path, opened.Epoch, opened.Version, opened.Content);
                 _index.Put(change.Path, new(revision, opened.Version, tag, prepared.Epoch));
                 applied.Add(prepared);
             }
@@ -212,9 +212,9 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
         }
 
         RequireNextHead(head);
-        Show(applied, head.Position);
+        ApplyToConsumer(applied, head.Position);
         SetCurrent(head);
-        Seen(head);
+        OnCommitSeen(head);
     }
 
     private void SetCurrent(VerifiedHead head)
@@ -226,9 +226,9 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
 
     // Sets the position before the consumer gets the changes. A client that receives a new value must also receive its position, or another
     // HSM could return the old value later.
-    private void Show(IReadOnlyList<RecordChange> changes, HeadPosition position)
+    private void ApplyToConsumer(IReadOnlyList<RecordChange> changes, HeadPosition position)
     {
-        _shown = new(position);
+        _visiblePosition = new(position);
         consumer.Apply(changes, position);
     }
 
@@ -261,10 +261,10 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
         _index = scan.Index;
         _watch = store.Watch(prefix: "", scan.At);
         _ownRevision = Revision.None;
-        Show(_differences, scan.Head.Position);
+        ApplyToConsumer(_differences, scan.Head.Position);
         _differences = [];
         SetCurrent(scan.Head);
-        Skipped(); // The commits in between were not seen one by one.
+        OnCommitsSkipped(); // The commits in between were not seen one by one.
     }
 
     private async Task<FullScan.Result> FindDifferencesAsync(CancellationToken cancel)

@@ -17,7 +17,7 @@ internal static unsafe partial class LinuxFile
         var buffer = stackalloc byte[256];
         if (statx(CurrentDirectory, path, 0, BasicStatus, buffer) == 0)
         {
-            return Read(buffer);
+            return ParseStatx(buffer);
         }
         var error = Marshal.GetLastPInvokeError();
         return error == NoSuchFile ? null : throw new IOException($"{path}: {Marshal.GetPInvokeErrorMessage(error)}");
@@ -27,7 +27,7 @@ internal static unsafe partial class LinuxFile
     {
         var buffer = stackalloc byte[256];
         return statx((int)file.DangerousGetHandle(), "", EmptyPath, BasicStatus, buffer) == 0
-            ? Read(buffer)
+            ? ParseStatx(buffer)
             : throw new IOException($"statx: {Marshal.GetLastPInvokeErrorMessage()}");
     }
 
@@ -42,7 +42,7 @@ internal static unsafe partial class LinuxFile
     }
 
     // The offsets in struct statx(2) are the same on all architectures.
-    private static FileStamp Read(byte* status) =>
+    private static FileStamp ParseStatx(byte* status) =>
         new(
             new FileIdentity(*(uint*)(status + 136), *(uint*)(status + 140), Inode: *(ulong*)(status + 32)),
             Size: *(long*)(status + 40),

@@ -18,21 +18,21 @@ internal static unsafe partial class RangeLock
     private const int TryAgain = 11; // EAGAIN
     private const int AccessDenied = 13; // EACCES: POSIX allows it instead of EAGAIN
 
-    public static bool TryTake(SafeFileHandle file, long offset) => Call(file, OfdSetLock, WriteLock, offset);
+    public static bool TryTake(SafeFileHandle file, long offset) => TrySetLock(file, OfdSetLock, WriteLock, offset);
 
     /// <summary>Blocks until the lock is acquired.</summary>
     public static void Take(SafeFileHandle file, long offset)
     {
-        while (!Call(file, OfdSetLockWait, WriteLock, offset)) { }
+        while (!TrySetLock(file, OfdSetLockWait, WriteLock, offset)) { }
     }
 
     /// <summary>Acquires a shared lock. If this file has an exclusive lock, it becomes a shared one.</summary>
-    public static bool TryShare(SafeFileHandle file, long offset) => Call(file, OfdSetLock, ReadLock, offset);
+    public static bool TryShare(SafeFileHandle file, long offset) => TrySetLock(file, OfdSetLock, ReadLock, offset);
 
-    public static void Give(SafeFileHandle file, long offset) => Call(file, OfdSetLock, Unlock, offset);
+    public static void Release(SafeFileHandle file, long offset) => TrySetLock(file, OfdSetLock, Unlock, offset);
 
     // Returns false if another open file has the lock, or if a signal has interrupted the wait.
-    private static bool Call(SafeFileHandle file, int command, short type, long offset)
+    private static bool TrySetLock(SafeFileHandle file, int command, short type, long offset)
     {
         var request = new LockRequest
         {

@@ -9,7 +9,7 @@ public readonly record struct CommitId(UInt128 Value)
     /// <summary>Length in bytes.</summary>
     public const int Length = 16;
 
-    public static CommitId Draw()
+    public static CommitId Generate()
     {
         Span<byte> bytes = stackalloc byte[Length];
         RandomSource.Fill(bytes);

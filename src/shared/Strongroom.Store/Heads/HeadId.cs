@@ -10,7 +10,7 @@ namespace Strongroom.Store.Heads;
 public readonly record struct HeadId(HeadPosition Position, HeadHash Hash, uint Term = 0)
 {
     /// <summary>False for a position that an anchor remembers only to demand an acceptance, as after a restore.</summary>
-    public bool IsOfCommit => Hash != default;
+    public bool IsRealCommit => Hash != default;
 
     /// <returns>Null if the text is not a result of <see cref="ToString"/>.</returns>
     public static HeadId? Parse(string? text)

@@ -31,11 +31,11 @@ public sealed class Lineage
     public uint Term => TermAt(ulong.MaxValue);
 
     /// <summary>Whether admins are known to have accepted this history.</summary>
-    public bool IsAccepted => Accepted.Sequence > 0;
+    public bool IsAccepted => LastAcceptance.Sequence > 0;
 
     private ReadOnlySpan<byte> Terms => this == Empty ? [] : Bytes[AcceptedLength..];
 
-    private HeadPosition Accepted =>
+    private HeadPosition LastAcceptance =>
         this == Empty ? default : new(BinaryPrimitives.ReadUInt64BigEndian(Bytes), BinaryPrimitives.ReadUInt64BigEndian(Bytes[sizeof(ulong)..]));
 
     /// <exception cref="FormatException">The bytes have the wrong length.</exception>
@@ -70,7 +70,7 @@ public sealed class Lineage
     }
 
     /// <summary>Whether a position is from before the admins' last acceptance, which then overrules it.</summary>
-    public bool Overrules(HeadPosition position) => position.Epoch < Accepted.Epoch || position.Sequence < Accepted.Sequence;
+    public bool Overrules(HeadPosition position) => position.Epoch < LastAcceptance.Epoch || position.Sequence < LastAcceptance.Sequence;
 
     /// <summary>Returns the lineage of a commit that begins a term.</summary>
     /// <param name="previous">The position of the head that the commit replaces.</param>
@@ -78,7 +78,7 @@ public sealed class Lineage
     public Lineage BeginTerm(HeadPosition previous, CommitId commit, HeadPosition? accepted)
     {
         // Earlier releases don't record acceptances, so one may have begun the present epoch.
-        var lastAccepted = this == Empty ? new HeadPosition(previous.Epoch, 0) : Accepted;
+        var lastAccepted = this == Empty ? new HeadPosition(previous.Epoch, 0) : LastAcceptance;
         var (epoch, sequence) = accepted ?? lastAccepted;
         var keptTerms = _bytes.Length == MaxLength ? Terms[TermLength..] : Terms; // drops the oldest term
 

@@ -4,17 +4,17 @@ namespace Strongroom.Store.Heads;
 internal sealed class RecentHeads
 {
     // More than the number of commits that all HSMs together make between two comparisons.
-    private const int Kept = 65_536;
+    private const int Capacity = 65_536;
 
     // The index of a head is its sequence modulo the length. Written by the committer's thread, read by every thread. Guarded by _lock.
-    private readonly (HeadPosition Position, HeadHash Hash)[] _heads = new (HeadPosition, HeadHash)[Kept];
+    private readonly (HeadPosition Position, HeadHash Hash)[] _heads = new (HeadPosition, HeadHash)[Capacity];
     private readonly Lock _lock = new();
 
     public void Add(HeadPosition position, HeadHash hash)
     {
         lock (_lock)
         {
-            _heads[position.Sequence % Kept] = (position, hash);
+            _heads[position.Sequence % Capacity] = (position, hash);
         }
     }
 
@@ -23,7 +23,7 @@ internal sealed class RecentHeads
     {
         lock (_lock)
         {
-            var (storedPosition, hash) = _heads[position.Sequence % Kept];
+            var (storedPosition, hash) = _heads[position.Sequence % Capacity];
             return storedPosition == position && position != default ? hash : null;
         }
     }

@@ -15,7 +15,7 @@ internal sealed class RecordTags(ClusterKeys keys) : IDisposable
 {
     private readonly ConcurrentDictionary<ulong, SecretBuffer> _tagKeys = new();
 
-    public ContentSum Of(string path, ulong version, ulong epoch, ReadOnlySpan<byte> sealedBytes, ReusedContexts? contexts = null)
+    public ContentSum Compute(string path, ulong version, ulong epoch, ReadOnlySpan<byte> sealedBytes, ReusedContexts? contexts = null)
     {
         Span<byte> header = stackalloc byte[2 + StoreLimits.PathLength + 8];
         var pathLength = Encoding.ASCII.GetBytes(path, header[2..]);
@@ -23,7 +23,7 @@ internal sealed class RecordTags(ClusterKeys keys) : IDisposable
         BinaryPrimitives.WriteUInt64BigEndian(header[(2 + pathLength)..], version);
         Span<byte> tag = stackalloc byte[HmacSha256.Size];
         using var ownContexts = contexts is null ? new ReusedContexts() : null;
-        var mac = (contexts ?? ownContexts!).StartHmac(Key(epoch).Span);
+        var mac = (contexts ?? ownContexts!).StartHmac(GetOrDeriveKey(epoch).Span);
         mac.Update(header[..(2 + pathLength + 8)]);
         mac.Update(sealedBytes);
         mac.Finish(tag);
@@ -51,7 +51,7 @@ internal sealed class RecordTags(ClusterKeys keys) : IDisposable
         _tagKeys.Clear();
     }
 
-    private SecretBuffer Key(ulong epoch)
+    private SecretBuffer GetOrDeriveKey(ulong epoch)
     {
         if (_tagKeys.TryGetValue(epoch, out var key))
         {

@@ -17,7 +17,7 @@ public sealed class ClusterKeys(StoreClusterId cluster) : IDisposable
 
     // Every thread may read or add an epoch. _dropping keeps a key from being wiped during a derivation.
     private readonly ConcurrentDictionary<ulong, SecretBuffer> _epochs = new();
-    private readonly Lock _dropping = new();
+    private readonly Lock _dropLock = new();
     private ulong _currentEpoch;
 
     /// <summary>Raised after keys were dropped, so that their subkeys are wiped too.</summary>
@@ -54,7 +54,7 @@ public sealed class ClusterKeys(StoreClusterId cluster) : IDisposable
     public void DropBefore(ulong epoch)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(epoch, CurrentEpoch);
-        lock (_dropping)
+        lock (_dropLock)
         {
             foreach (var old in _epochs.Keys)
             {
@@ -70,7 +70,7 @@ public sealed class ClusterKeys(StoreClusterId cluster) : IDisposable
     /// <summary>Returns the keys from an epoch on, oldest first, each after its number (8 bytes, big-endian). The caller must dispose them.</summary>
     public SecretBuffer Export(ulong from)
     {
-        using var held = _dropping.EnterScope();
+        using var held = _dropLock.EnterScope();
         ulong[] epochs = [.. _epochs.Keys.Where(epoch => epoch >= from).Order()];
         using var exported = SecretBuffer.Allocate(epochs.Length * (sizeof(ulong) + KeyLength));
         var rest = exported.Span;
@@ -93,7 +93,7 @@ public sealed class ClusterKeys(StoreClusterId cluster) : IDisposable
         {
             FetchMissing(epoch);
         }
-        using var held = _dropping.EnterScope();
+        using var held = _dropLock.EnterScope();
         if (!_epochs.TryGetValue(epoch, out var epochKey))
         {
             throw new UnknownEpochException(epoch, isDestroyed: epoch > 0 && epoch < OldestEpoch);

@@ -12,7 +12,7 @@ public static class RepairApproval
 {
     /// <param name="keys">the keys of the KMS's records</param>
     /// <param name="statement">what the admins have approved, in one line</param>
-    public static byte[] Make(ClusterKeys keys, string statement)
+    public static byte[] Compute(ClusterKeys keys, string statement)
     {
         using var key = keys.Derive("repair approval", keys.CurrentEpoch);
         var approval = new byte[HmacSha256.Size];
@@ -21,6 +21,6 @@ public static class RepairApproval
     }
 
     /// <summary>Whether admins have approved this statement.</summary>
-    public static bool IsRight(ClusterKeys keys, string statement, ReadOnlySpan<byte> approval) =>
-        CryptographicOperations.FixedTimeEquals(Make(keys, statement), approval);
+    public static bool IsValid(ClusterKeys keys, string statement, ReadOnlySpan<byte> approval) =>
+        CryptographicOperations.FixedTimeEquals(Compute(keys, statement), approval);
 }

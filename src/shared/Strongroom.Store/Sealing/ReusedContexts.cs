@@ -14,7 +14,7 @@ internal sealed class ReusedContexts : IDisposable
     private byte[] _contentBuffer = [];
 
     /// <summary>Returns memory for a record's content. The next call may return the same memory.</summary>
-    public Memory<byte> Buffer(int length)
+    public Memory<byte> GetContentBuffer(int length)
     {
         if (_contentBuffer.Length < length)
         {

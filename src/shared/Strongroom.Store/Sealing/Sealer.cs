@@ -47,15 +47,15 @@ public sealed class Sealer : IDisposable
         var nonce = new byte[Aead.NonceSize];
         RandomSource.Fill(nonce);
         var ciphertext = new byte[content.Length + Aead.TagSize];
-        var subkey = Subkey(writing.Epoch, writing.Writer, out var transient);
+        var subkey = GetOrDeriveSubkey(writing.Epoch, writing.Writer, out var transient);
         try
         {
-            Aead.Seal(subkey.Span, nonce, Associated(path, version, stackalloc byte[AssociatedLength]), content, ciphertext);
+            Aead.Seal(subkey.Span, nonce, WriteAssociatedData(path, version, stackalloc byte[AssociatedLength]), content, ciphertext);
         }
         finally
         {
             transient?.Dispose();
-            RequireKey(epoch);
+            ThrowIfKeyDropped(epoch);
         }
         return new SealedRecord(writing.Epoch, writing.Writer, version, nonce, ciphertext).Encode();
     }
@@ -110,10 +110,10 @@ public sealed class Sealer : IDisposable
     // Decrypts with the reused contexts if there are any, and otherwise with new ones.
     internal void OpenInto(string path, SealedRecord record, Span<byte> content, ReusedContexts? contexts = null)
     {
-        var subkey = Subkey(record.Epoch, record.Writer, out var transient);
+        var subkey = GetOrDeriveSubkey(record.Epoch, record.Writer, out var transient);
         try
         {
-            var associated = Associated(path, record.Version, stackalloc byte[AssociatedLength]);
+            var associated = WriteAssociatedData(path, record.Version, stackalloc byte[AssociatedLength]);
             var isAuthentic = contexts?.TryOpen(subkey, record, associated, content)
                 ?? Aead.TryOpen(subkey.Span, record.Nonce.Span, associated, record.Ciphertext.Span, content);
             if (!isAuthentic)
@@ -124,12 +124,12 @@ public sealed class Sealer : IDisposable
         finally
         {
             transient?.Dispose();
-            RequireKey(record.Epoch);
+            ThrowIfKeyDropped(record.Epoch);
         }
     }
 
     // Called after each use of a subkey. If another thread has wiped the subkey meanwhile, the result must not be used.
-    private void RequireKey(ulong epoch)
+    private void ThrowIfKeyDropped(ulong epoch)
     {
         if (!_keys.Has(epoch))
         {
@@ -152,16 +152,16 @@ public sealed class Sealer : IDisposable
     // bytes). With the lengths, different inputs never give the same bytes.
     private const int AssociatedLength = 1 + 2 + 64 + 2 + StoreLimits.PathLength + 8;
 
-    private Span<byte> Associated(string path, ulong version, Span<byte> buffer)
+    private Span<byte> WriteAssociatedData(string path, ulong version, Span<byte> buffer)
     {
         buffer[0] = (byte)SealedRecord.Format;
-        var length = 1 + WriteText(buffer[1..], _keys.Cluster.Value);
-        length += WriteText(buffer[length..], path);
+        var length = 1 + WriteTextWithLength(buffer[1..], _keys.Cluster.Value);
+        length += WriteTextWithLength(buffer[length..], path);
         BinaryPrimitives.WriteUInt64BigEndian(buffer[length..], version);
         return buffer[..(length + 8)];
     }
 
-    private static int WriteText(Span<byte> buffer, string text)
+    private static int WriteTextWithLength(Span<byte> buffer, string text)
     {
         var length = Encoding.UTF8.GetBytes(text, buffer[2..]);
         BinaryPrimitives.WriteUInt16BigEndian(buffer, (ushort)length);
@@ -173,14 +173,14 @@ public sealed class Sealer : IDisposable
         var writing = _writing;
         if (writing is null || writing.Epoch != epoch || Interlocked.Increment(ref writing.Seals) > SealsPerWriter)
         {
-            writing = new(epoch, WriterId.Draw());
+            writing = new(epoch, WriterId.Generate());
             _writing = writing;
         }
         return writing;
     }
 
     // If the cache is full, the subkey is also returned in transient, and the caller must dispose it.
-    private SecretBuffer Subkey(ulong epoch, WriterId writer, out SecretBuffer? transient)
+    private SecretBuffer GetOrDeriveSubkey(ulong epoch, WriterId writer, out SecretBuffer? transient)
     {
         transient = null;
         if (_subkeys.TryGetValue((epoch, writer), out var subkey))

@@ -10,7 +10,7 @@ public readonly record struct WriterId(UInt128 Value)
     /// <summary>Length in bytes.</summary>
     public const int Length = 16;
 
-    public static WriterId Draw()
+    public static WriterId Generate()
     {
         Span<byte> bytes = stackalloc byte[Length];
         RandomSource.Fill(bytes);

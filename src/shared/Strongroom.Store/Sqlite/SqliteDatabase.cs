@@ -100,8 +100,8 @@ internal static class SqliteDatabase
             connection,
             "PRAGMA synchronous=FULL; PRAGMA temp_store=MEMORY; PRAGMA cache_size=-16384; PRAGMA trusted_schema=OFF; PRAGMA cell_size_check=ON;"
         );
-        Verify(connection, path);
-        Execute(connection, $"PRAGMA wal_autocheckpoint={WalBytes / Number(connection, "PRAGMA page_size")}");
+        VerifyFormat(connection, path);
+        Execute(connection, $"PRAGMA wal_autocheckpoint={WalBytes / QueryNumber(connection, "PRAGMA page_size")}");
         if (options.MaxPages is { } pages)
         {
             Execute(connection, $"PRAGMA max_page_count={pages}");
@@ -115,7 +115,7 @@ internal static class SqliteDatabase
         return connection;
     }
 
-    public static SqliteCommand Command(SqliteConnection connection, string sql)
+    public static SqliteCommand CreateCommand(SqliteConnection connection, string sql)
     {
         var command = connection.CreateCommand();
 #pragma warning disable CA2100 // All SQL texts are in this folder and contain no external values.
@@ -124,25 +124,25 @@ internal static class SqliteDatabase
         return command;
     }
 
-    public static long Number(SqliteConnection connection, string sql)
+    public static long QueryNumber(SqliteConnection connection, string sql)
     {
-        using var command = Command(connection, sql);
+        using var command = CreateCommand(connection, sql);
         return Convert.ToInt64(command.ExecuteScalar(), CultureInfo.InvariantCulture);
     }
 
     public static void Execute(SqliteConnection connection, string sql)
     {
-        using var command = Command(connection, sql);
+        using var command = CreateCommand(connection, sql);
         command.ExecuteNonQuery();
     }
 
-    private static void Verify(SqliteConnection connection, string path)
+    private static void VerifyFormat(SqliteConnection connection, string path)
     {
-        if (Number(connection, "PRAGMA application_id") != ApplicationId)
+        if (QueryNumber(connection, "PRAGMA application_id") != ApplicationId)
         {
             throw new StoreDamagedException(path, "not a store of Strongroom");
         }
-        var version = Number(connection, "PRAGMA user_version");
+        var version = QueryNumber(connection, "PRAGMA user_version");
         if (version != FormatVersion)
         {
             throw new StoreDamagedException(path, $"a store of format {version}, which this program does not know");

@@ -22,12 +22,12 @@ internal static class SqliteErrors
 
             // SQLite stores the type of a value in each row (sqlite.org/fileformat2.html 2.1). So damage can change a number into a text or
             // NULL, and SQLite does not notice it.
-            FormatException or InvalidCastException or OverflowException => NotOfItsType(failed, files),
-            InvalidOperationException when failed.Message.Contains("NULL", StringComparison.Ordinal) => NotOfItsType(failed, files),
+            FormatException or InvalidCastException or OverflowException => WrongColumnType(failed, files),
+            InvalidOperationException when failed.Message.Contains("NULL", StringComparison.Ordinal) => WrongColumnType(failed, files),
             _ => null,
         };
 
-    private static StoreDamagedException NotOfItsType(Exception failed, SqliteFiles files) =>
+    private static StoreDamagedException WrongColumnType(Exception failed, SqliteFiles files) =>
         new(files.Database, $"a column has a value of the wrong type ({failed.Message.Trim()})", failed);
 
     private static StoreException Translate(SqliteException error, SqliteFiles files) =>

@@ -23,7 +23,7 @@ internal sealed class SqliteFiles(string database)
     private string[] Watched => [Database, Wal, Shm];
 
     /// <summary>Remembers the identities of the files. The connection must have opened all of them before.</summary>
-    public void Remember() => _opened = [.. Watched.Select(path => LinuxFile.Stat(path) ?? throw Missing(path))];
+    public void RecordIdentities() => _opened = [.. Watched.Select(path => LinuxFile.Stat(path) ?? throw CreateMissingError(path))];
 
     /// <summary>Checks that no file was replaced, and that the shared memory was not truncated.
     /// Reading after its end would kill the process (SIGBUS).</summary>
@@ -33,7 +33,7 @@ internal sealed class SqliteFiles(string database)
         for (var i = 0; i < _opened.Length; i++)
         {
             var path = Watched[i];
-            var current = LinuxFile.Stat(path) ?? throw Missing(path);
+            var current = LinuxFile.Stat(path) ?? throw CreateMissingError(path);
             if (current.Identity != _opened[i].Identity)
             {
                 throw new StoreDamagedException(path, "the file was replaced while this process had it open");
@@ -45,5 +45,5 @@ internal sealed class SqliteFiles(string database)
         }
     }
 
-    private static StoreDamagedException Missing(string path) => new(path, "the file was removed or renamed while this process had it open");
+    private static StoreDamagedException CreateMissingError(string path) => new(path, "the file was removed or renamed while this process had it open");
 }

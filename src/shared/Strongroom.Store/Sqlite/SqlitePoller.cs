@@ -13,29 +13,29 @@ namespace Strongroom.Store.Sqlite;
 internal sealed class SqlitePoller(Action checkFiles, WriteLockFile lockFile, SqliteReader reader, Revision first, SqliteStoreOptions options)
     : IAsyncDisposable
 {
-    private static readonly TimeSpan NoteInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan FileCheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly CancellationTokenSource _stop = new();
     private Task _loop = Task.CompletedTask;
 
     // Replaced by the loop. A waiting caller takes the current source before it compares the revision, so that it can't miss a commit.
-    private volatile TaskCompletionSource _news = NewSource();
+    private volatile TaskCompletionSource _nextCommit = NewSource();
     private long _newestRevision = first.Value;
     private volatile StoreException? _fault;
 
     // Used only by the loop. The initial value makes the first comparison find all commits since the store was opened.
     private long _version = -1;
-    private long _noteCheckedAt = options.Clock.GetTimestamp();
+    private long _filesCheckedAt = options.Clock.GetTimestamp();
 
     public void Start() => _loop = Task.Run(LoopAsync);
 
     /// <summary>Waits until the store has a newer revision.</summary>
     /// <exception cref="StoreException">The loop has ended for this reason.</exception>
-    public async ValueTask WhenAfterAsync(Revision revision, CancellationToken cancel)
+    public async ValueTask WaitForNewerAsync(Revision revision, CancellationToken cancel)
     {
         while (true)
         {
-            var nextCommit = _news; // taken before the checks, so that a commit just after them still ends the wait
+            var nextCommit = _nextCommit; // taken before the checks, so that a commit just after them still ends the wait
             if (_fault is { } fault)
             {
                 throw fault;
@@ -75,7 +75,7 @@ internal sealed class SqlitePoller(Action checkFiles, WriteLockFile lockFile, Sq
         {
             // Only closing the store awaits the loop, so callers that wait for commits must get the cause here.
             _fault = failure as StoreException ?? new StoreException($"looking for other HSMs' commits failed: {failure.Message}", failure);
-            _news.TrySetResult();
+            _nextCommit.TrySetResult();
         }
     }
 
@@ -85,24 +85,24 @@ internal sealed class SqlitePoller(Action checkFiles, WriteLockFile lockFile, Sq
         try
         {
             checkFiles();
-            var version = reader.DataVersion();
+            var version = reader.ReadDataVersion();
             if (version != _version)
             {
-                Announce(reader.Revision());
+                PublishRevision(reader.ReadRevision());
                 _version = version; // set only after success, so that the next attempt finds the same commits again
             }
-            var isCheckDue = options.Clock.GetElapsedTime(_noteCheckedAt) >= NoteInterval;
+            var isCheckDue = options.Clock.GetElapsedTime(_filesCheckedAt) >= FileCheckInterval;
             if (isCheckDue && lockFile.TryTake())
             {
-                _noteCheckedAt = options.Clock.GetTimestamp();
+                _filesCheckedAt = options.Clock.GetTimestamp();
                 try
                 {
                     checkFiles(); // again, because the next call reads the shared memory, which may now be truncated
-                    lockFile.CheckNote();
+                    lockFile.CheckFilesUnchanged();
                 }
                 finally
                 {
-                    lockFile.Give();
+                    lockFile.ReleaseLock();
                 }
             }
         }
@@ -112,11 +112,11 @@ internal sealed class SqlitePoller(Action checkFiles, WriteLockFile lockFile, Sq
         }
     }
 
-    private void Announce(Revision revision)
+    private void PublishRevision(Revision revision)
     {
         Volatile.Write(ref _newestRevision, revision.Value);
-        var waiters = _news;
-        _news = NewSource();
+        var waiters = _nextCommit;
+        _nextCommit = NewSource();
         waiters.TrySetResult();
     }
 }

@@ -14,9 +14,9 @@ internal sealed class SqliteReader(SqliteConnection connection, SqliteFiles file
     private readonly Lock _lock = new();
 
     /// <summary>Changes when another connection commits, in this or another process.</summary>
-    public long DataVersion() => UnderLock(() => SqliteDatabase.Number(_connection, "PRAGMA data_version"));
+    public long ReadDataVersion() => UnderLock(() => SqliteDatabase.QueryNumber(_connection, "PRAGMA data_version"));
 
-    public Revision Revision() => UnderLock(() => new Revision(SqliteDatabase.Number(_connection, "SELECT revision FROM state")));
+    public Revision ReadRevision() => UnderLock(() => new Revision(SqliteDatabase.QueryNumber(_connection, "SELECT revision FROM state")));
 
     public ReadPage Read(ReadRequest request) =>
         InTransaction(() =>
@@ -32,7 +32,7 @@ internal sealed class SqliteReader(SqliteConnection connection, SqliteFiles file
             return new ReadPage(at < revision ? RollBackTo(page, at, request, next) : page, at, next, compacted);
         });
 
-    public WatchResult ChangesAfter(string prefix, Revision after) =>
+    public WatchResult ReadChangesAfter(string prefix, Revision after) =>
         InTransaction(() =>
         {
             files.Check();
@@ -48,9 +48,9 @@ internal sealed class SqliteReader(SqliteConnection connection, SqliteFiles file
             {
                 return new WatchResult(Changes: null, after);
             }
-            using var command = Command(
+            using var command = CreateCommand(
                 "SELECT place >> 8, path, value FROM changes WHERE place >= $first ORDER BY place",
-                SqliteWriter.Place(new(after.Value + 1))
+                SqliteWriter.FirstChangeKey(new(after.Value + 1))
             );
             using var reader = command.ExecuteReader();
             var changes = new List<StoreChange>();
@@ -81,7 +81,7 @@ internal sealed class SqliteReader(SqliteConnection connection, SqliteFiles file
         var sql = request.After is null
             ? "SELECT path, value, revision FROM records WHERE path >= $prefix AND path < $end ORDER BY path LIMIT $limit"
             : "SELECT path, value, revision FROM records WHERE path > $after AND path < $end ORDER BY path LIMIT $limit";
-        using var command = Command(sql, request.After ?? request.Prefix, End(request.Prefix), request.Limit + 1);
+        using var command = CreateCommand(sql, request.After ?? request.Prefix, PrefixEnd(request.Prefix), request.Limit + 1);
         using var reader = command.ExecuteReader();
         var page = new List<StoredRecord>(Math.Min(request.Limit, 1024));
         var unusedBuffer = request.Buffer;
@@ -108,11 +108,11 @@ internal sealed class SqliteReader(SqliteConnection connection, SqliteFiles file
     // value. With min(place), SQLite takes the other columns from the row of the minimum (sqlite.org/lang_select.html 2.4).
     private List<StoredRecord> RollBackTo(List<StoredRecord> page, Revision at, ReadRequest request, string? lastPath)
     {
-        using var command = Command(
+        using var command = CreateCommand(
             "SELECT path, before, before_revision, min(place) FROM changes WHERE place >= $first AND path >= $prefix AND path < $end AND path > $after AND ($last IS NULL OR path <= $last) GROUP BY path",
-            SqliteWriter.Place(new(at.Value + 1)),
+            SqliteWriter.FirstChangeKey(new(at.Value + 1)),
             request.Prefix,
-            End(request.Prefix),
+            PrefixEnd(request.Prefix),
             request.After ?? "",
             (object?)lastPath ?? DBNull.Value
         );
@@ -135,7 +135,7 @@ internal sealed class SqliteReader(SqliteConnection connection, SqliteFiles file
 
     private (Revision Revision, Revision Compacted) ReadState()
     {
-        using var command = Command("SELECT revision, compacted FROM state");
+        using var command = CreateCommand("SELECT revision, compacted FROM state");
         using var reader = command.ExecuteReader();
         return reader.Read()
             ? (new Revision(reader.GetInt64(0)), new Revision(reader.GetInt64(1)))
@@ -143,7 +143,7 @@ internal sealed class SqliteReader(SqliteConnection connection, SqliteFiles file
     }
 
     // Paths contain only printable ASCII characters, so the next character after them (0x7F) ends the range.
-    private static string End(string prefix) => prefix + "\u007f";
+    private static string PrefixEnd(string prefix) => prefix + "\u007f";
 
     private T InTransaction<T>(Func<T> read) =>
         UnderLock(() =>
@@ -175,9 +175,9 @@ internal sealed class SqliteReader(SqliteConnection connection, SqliteFiles file
     }
 
     // Binds the values to the $names of the SQL text, in the order in which the names appear.
-    private SqliteCommand Command(string sql, params ReadOnlySpan<object> values)
+    private SqliteCommand CreateCommand(string sql, params ReadOnlySpan<object> values)
     {
-        var command = SqliteDatabase.Command(_connection, sql);
+        var command = SqliteDatabase.CreateCommand(_connection, sql);
         var nameStart = 0;
         foreach (var value in values)
         {

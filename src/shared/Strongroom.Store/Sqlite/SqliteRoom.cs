@@ -22,14 +22,14 @@ internal sealed unsafe partial class SqliteRoom(SqliteConnection connection, Sql
     private const int SizeHint = 5; // SQLITE_FCNTL_SIZE_HINT
     private const int ChunkSize = 6; // SQLITE_FCNTL_CHUNK_SIZE
 
-    private readonly long _pageSize = SqliteDatabase.Number(connection, "PRAGMA page_size");
+    private readonly long _pageSize = SqliteDatabase.QueryNumber(connection, "PRAGMA page_size");
     private readonly DriveInfo _disk = new(Path.GetDirectoryName(files.Database)!);
 
     /// <summary>Reserves the space. Called once, after the connection has opened its files.</summary>
-    public void SetAside()
+    public void ReserveInitialSpace()
     {
         var chunk = ChunkBytes;
-        Control(ChunkSize, &chunk);
+        CallFileControl(ChunkSize, &chunk);
         try
         {
             using var wal = File.OpenHandle(files.Wal, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
@@ -45,16 +45,16 @@ internal sealed unsafe partial class SqliteRoom(SqliteConnection connection, Sql
     /// Call it in a transaction, after the last write.</summary>
     /// <param name="grows">Whether records were added or have grown. That needs spare pages and free space.</param>
     /// <exception cref="StoreFullException">There is not enough space.</exception>
-    public void Extend(bool grows)
+    public void ReserveForCommit(bool grows)
     {
-        var bytes = (SqliteDatabase.Number(connection, "PRAGMA page_count") + (grows ? SparePages : 0)) * _pageSize;
-        if ((grows && IsFull()) || Control(SizeHint, &bytes) != 0)
+        var bytes = (SqliteDatabase.QueryNumber(connection, "PRAGMA page_count") + (grows ? SparePages : 0)) * _pageSize;
+        if ((grows && IsFull()) || CallFileControl(SizeHint, &bytes) != 0)
         {
             throw new StoreFullException(files.Database, inner: null);
         }
     }
 
-    public long FreePages => SqliteDatabase.Number(connection, "PRAGMA freelist_count");
+    public long FreePages => SqliteDatabase.QueryNumber(connection, "PRAGMA freelist_count");
 
     /// <summary>
     /// Copies the WAL into the database, so that the next commit starts at the beginning of the WAL.
@@ -62,7 +62,7 @@ internal sealed unsafe partial class SqliteRoom(SqliteConnection connection, Sql
     /// </summary>
     public void EmptyWal()
     {
-        for (var i = 0; i < 50 && SqliteDatabase.Number(connection, "PRAGMA wal_checkpoint(RESTART)") != 0; i++)
+        for (var i = 0; i < 50 && SqliteDatabase.QueryNumber(connection, "PRAGMA wal_checkpoint(RESTART)") != 0; i++)
         {
             Thread.Sleep(2);
         }
@@ -74,7 +74,7 @@ internal sealed unsafe partial class SqliteRoom(SqliteConnection connection, Sql
     // Some file systems always report a size of 0 and no free space. They don't count as full.
     private bool IsFull() => _disk.AvailableFreeSpace < MinFree && _disk.TotalSize > 0;
 
-    private int Control(int operation, void* value) => sqlite3_file_control(connection.Handle!.DangerousGetHandle(), "main", operation, value);
+    private int CallFileControl(int operation, void* value) => sqlite3_file_control(connection.Handle!.DangerousGetHandle(), "main", operation, value);
 
     [LibraryImport("e_sqlite3", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int sqlite3_file_control(nint database, string name, int operation, void* value);

@@ -43,10 +43,10 @@ public sealed class SqliteStore : IStore
             await lockFile.TakeAsync(cancel);
             try
             {
-                var isAlone = lockFile.Join();
+                var isAlone = lockFile.RegisterProcess();
                 if (!isAlone)
                 {
-                    lockFile.CheckNote();
+                    lockFile.CheckFilesUnchanged();
                 }
                 else if (File.Exists(files.Wal))
                 {
@@ -55,20 +55,20 @@ public sealed class SqliteStore : IStore
                 var writer = DisposeOnFailure(new SqliteWriter(Connect(), files, options));
                 var reader = DisposeOnFailure(new SqliteReader(Connect(), files));
                 var pollReader = DisposeOnFailure(new SqliteReader(Connect(), files));
-                var poller = new SqlitePoller(files.Check, lockFile, pollReader, reader.Revision(), options);
-                files.Remember();
+                var poller = new SqlitePoller(files.Check, lockFile, pollReader, reader.ReadRevision(), options);
+                files.RecordIdentities();
                 if (LinuxFile.Stat(files.Database)?.Identity != fileBeforeOpen.Identity)
                 {
                     throw new StoreDamagedException(files.Database, "the file was replaced while it was being opened");
                 }
-                lockFile.LookAfter(writer.Index);
-                lockFile.NoteIdle();
+                lockFile.TrackWalIndex(writer.Index);
+                lockFile.SaveFileStates();
                 poller.Start();
                 return new(files, lockFile, writer, reader, poller);
             }
             finally
             {
-                lockFile.Give();
+                lockFile.ReleaseLock();
             }
         }
         catch (Exception failed)
@@ -118,7 +118,7 @@ public sealed class SqliteStore : IStore
     public ValueTask<ReadPage> ReadAsync(ReadRequest request, CancellationToken cancel) => ValueTask.FromResult(_reader.Read(request));
 
     public IStoreWatch Watch(string prefix, Revision after) =>
-        new RevisionWatch(after, revision => _reader.ChangesAfter(prefix, revision), _poller.WhenAfterAsync);
+        new RevisionWatch(after, revision => _reader.ReadChangesAfter(prefix, revision), _poller.WaitForNewerAsync);
 
     public async ValueTask<IWriteLock> TakeWriteLockAsync(CancellationToken cancel)
     {
@@ -126,12 +126,12 @@ public sealed class SqliteStore : IStore
         try
         {
             _files.Check();
-            _lockFile.CheckNote();
+            _lockFile.CheckFilesUnchanged();
             return new SqliteWriteLock(_files, _lockFile, _writer);
         }
         catch
         {
-            _lockFile.Give();
+            _lockFile.ReleaseLock();
             throw;
         }
     }
@@ -170,15 +170,15 @@ public sealed class SqliteStore : IStore
         await _lockFile.TakeAsync(CancellationToken.None);
         try
         {
-            _lockFile.NoteBusy();
-            _lockFile.LookAfter(index: null);
+            _lockFile.MarkWriting();
+            _lockFile.TrackWalIndex(index: null);
             _reader.Dispose();
             _writer.Dispose();
-            _lockFile.NoteIdle();
+            _lockFile.SaveFileStates();
         }
         finally
         {
-            _lockFile.Give();
+            _lockFile.ReleaseLock();
         }
     }
 }

@@ -3,13 +3,13 @@ namespace Strongroom.Store.Sqlite;
 /// <summary>Stores in SQLite databases. The location is the path of the database file.</summary>
 public sealed class SqliteStoreKind : IStoreKind
 {
-    public bool Takes(string location) => !location.Contains("://", StringComparison.Ordinal);
+    public bool Handles(string location) => !location.Contains("://", StringComparison.Ordinal);
 
     public ValueTask<bool> ExistsAsync(string location, CancellationToken cancel) => ValueTask.FromResult(File.Exists(location));
 
     public string? Folder(string location) => Path.GetDirectoryName(Path.GetFullPath(location));
 
-    public string Removal(string location) => $"rm {location}*";
+    public string DescribeRemoval(string location) => $"rm {location}*";
 
     public ValueTask CreateAsync(string location, CancellationToken cancel)
     {

@@ -12,14 +12,14 @@ internal sealed class SqliteWriteLock(SqliteFiles files, WriteLockFile lockFile,
     internal CommitOutcome Write(Func<CommitOutcome> write)
     {
         CommitOutcome outcome;
-        lockFile.NoteBusy();
+        lockFile.MarkWriting();
         try
         {
             outcome = write();
         }
         finally
         {
-            lockFile.NoteIdle();
+            lockFile.SaveFileStates();
         }
         files.Check();
         return outcome;
@@ -27,7 +27,7 @@ internal sealed class SqliteWriteLock(SqliteFiles files, WriteLockFile lockFile,
 
     public ValueTask DisposeAsync()
     {
-        lockFile.Give();
+        lockFile.ReleaseLock();
         return ValueTask.CompletedTask;
     }
 }

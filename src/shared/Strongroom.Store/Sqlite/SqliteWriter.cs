@@ -20,9 +20,9 @@ internal sealed class SqliteWriter : IDisposable
     private readonly SqliteCommand _find;
     private readonly SqliteCommand _put;
     private readonly SqliteCommand _delete;
-    private readonly SqliteCommand _log;
-    private readonly SqliteCommand _measure;
-    private readonly SqliteCommand _forget;
+    private readonly SqliteCommand _addChange;
+    private readonly SqliteCommand _sumChangeBytes;
+    private readonly SqliteCommand _deleteChanges;
 
     public SqliteWriter(SqliteConnection connection, SqliteFiles files, SqliteStoreOptions options)
     {
@@ -31,7 +31,7 @@ internal sealed class SqliteWriter : IDisposable
         _connection = SqliteDatabase.PrepareWriter(connection, files.Database, options);
         Index = new(_connection);
         _room = new(_connection, files);
-        _room.SetAside();
+        _room.ReserveInitialSpace();
         _begin = Prepare("BEGIN IMMEDIATE");
         _commit = Prepare("COMMIT");
         _rollback = Prepare("ROLLBACK");
@@ -40,13 +40,13 @@ internal sealed class SqliteWriter : IDisposable
         _find = Prepare("SELECT revision, value FROM records WHERE path=$path", "$path");
         _put = Prepare("INSERT OR REPLACE INTO records VALUES ($path, $revision, $value)", "$path", "$revision", "$value");
         _delete = Prepare("DELETE FROM records WHERE path=$path", "$path");
-        _log = Prepare("INSERT INTO changes VALUES ($place, $path, $value, $before, $revision)", "$place", "$path", "$value", "$before", "$revision");
-        _measure = Prepare(
+        _addChange = Prepare("INSERT INTO changes VALUES ($place, $path, $value, $before, $revision)", "$place", "$path", "$value", "$before", "$revision");
+        _sumChangeBytes = Prepare(
             "SELECT ifnull(sum(ifnull(length(value), 0) + ifnull(length(before), 0)), 0) FROM changes WHERE place BETWEEN $first AND $last",
             "$first",
             "$last"
         );
-        _forget = Prepare("DELETE FROM changes WHERE place BETWEEN $first AND $last", "$first", "$last");
+        _deleteChanges = Prepare("DELETE FROM changes WHERE place BETWEEN $first AND $last", "$first", "$last");
     }
 
     public WalIndex Index { get; }
@@ -86,7 +86,10 @@ internal sealed class SqliteWriter : IDisposable
 
     public void Dispose()
     {
-        foreach (var command in (SqliteCommand[])[_begin, _commit, _rollback, _readState, _writeState, _find, _put, _delete, _log, _measure, _forget])
+        foreach (
+            var command in (SqliteCommand[])
+                [_begin, _commit, _rollback, _readState, _writeState, _find, _put, _delete, _addChange, _sumChangeBytes, _deleteChanges]
+        )
         {
             command.Dispose();
         }
@@ -94,7 +97,7 @@ internal sealed class SqliteWriter : IDisposable
     }
 
     /// <summary>Returns the key of a commit's first change in the history. A commit has fewer than 256 changes.</summary>
-    internal static long Place(Revision revision) => revision.Value << 8;
+    internal static long FirstChangeKey(Revision revision) => revision.Value << 8;
 
     // Checks the compares, then writes records and history. `grows` says if a record is new or clearly longer.
     private CommitOutcome Write(StoreTransaction transaction, out bool grows)
@@ -120,7 +123,7 @@ internal sealed class SqliteWriter : IDisposable
         }
         var state = ReadState();
         var revision = new Revision(state.Revision.Value + 1);
-        var changeKey = Place(revision);
+        var changeKey = FirstChangeKey(revision);
         foreach (var operation in transaction.Operations)
         {
             var before = oldRecords[operation.Path];
@@ -137,13 +140,13 @@ internal sealed class SqliteWriter : IDisposable
             {
                 Run(_put, operation.Path, revision.Value, value);
             }
-            Run(_log, changeKey++, operation.Path, (object?)value ?? DBNull.Value, (object?)before.Value ?? DBNull.Value, before.Revision.Value);
+            Run(_addChange, changeKey++, operation.Path, (object?)value ?? DBNull.Value, (object?)before.Value ?? DBNull.Value, before.Revision.Value);
             state.HistoryBytes += (value?.Length ?? 0) + (before.Value?.Length ?? 0);
         }
         state.Revision = revision;
         TrimHistory(ref state);
         WriteState(state);
-        _room.Extend(grows);
+        _room.ReserveForCommit(grows);
         return CommitOutcome.Committed(revision);
     }
 
@@ -226,11 +229,11 @@ internal sealed class SqliteWriter : IDisposable
 
     private void DeleteHistory(ref State state, Revision upTo)
     {
-        long first = Place(new(state.Compacted.Value + 1));
-        long last = Place(new(upTo.Value + 1)) - 1;
-        Bind(_measure, first, last);
-        state.HistoryBytes -= (long)_measure.ExecuteScalar()!;
-        Run(_forget, first, last);
+        long first = FirstChangeKey(new(state.Compacted.Value + 1));
+        long last = FirstChangeKey(new(upTo.Value + 1)) - 1;
+        Bind(_sumChangeBytes, first, last);
+        state.HistoryBytes -= (long)_sumChangeBytes.ExecuteScalar()!;
+        Run(_deleteChanges, first, last);
         state.Compacted = upTo;
     }
 
@@ -267,7 +270,7 @@ internal sealed class SqliteWriter : IDisposable
 
     private SqliteCommand Prepare(string sql, params ReadOnlySpan<string> parameters)
     {
-        var command = SqliteDatabase.Command(_connection, sql);
+        var command = SqliteDatabase.CreateCommand(_connection, sql);
         foreach (var name in parameters)
         {
             command.Parameters.Add(new SqliteParameter { ParameterName = name });

@@ -15,7 +15,7 @@ internal sealed unsafe partial class WalIndex
     private const int FilePointer = 7; // SQLITE_FCNTL_FILE_POINTER
     private const int ShmMap = 13; // index of xShmMap in sqlite3_io_methods
     private const int RegionSize = 32768;
-    private const int ReadMarks = 100; // aReadMark and the bytes that are only locked, never written
+    private const int ReadMarksOffset = 100; // aReadMark and the bytes that are only locked, never written
     private const int AfterReadMarks = 128;
 
     private readonly nint _file;
@@ -42,16 +42,16 @@ internal sealed unsafe partial class WalIndex
             var start = 0;
             if (number == 0) // Only the first region has the marks of readers.
             {
-                sum = Add(sum, region, ReadMarks);
+                sum = AddToChecksum(sum, region, ReadMarksOffset);
                 start = AfterReadMarks;
             }
-            sum = Add(sum, region + start, RegionSize - start);
+            sum = AddToChecksum(sum, region + start, RegionSize - start);
         }
         return sum;
     }
 
     // Adds 8 bytes at a time, and then the last 4 if they remain. The length must be a multiple of 4.
-    private static uint Add(uint sum, byte* bytes, int length)
+    private static uint AddToChecksum(uint sum, byte* bytes, int length)
     {
         var words = MemoryMarshal.Cast<byte, uint>(new ReadOnlySpan<byte>(bytes, length));
         foreach (var pair in MemoryMarshal.Cast<uint, ulong>(words))

@@ -58,7 +58,7 @@ internal sealed class WriteLockFile : IDisposable
     {
         if (!await _processLock.WaitAsync(_options.LockDeadline, cancel))
         {
-            throw Busy();
+            throw CreateBusyError();
         }
         try
         {
@@ -69,7 +69,7 @@ internal sealed class WriteLockFile : IDisposable
             _processLock.Release();
             throw;
         }
-        NoteHolder();
+        RecordHolderOrRelease();
     }
 
     /// <summary>Takes the write lock only if no thread or process has it or waits for it.</summary>
@@ -94,12 +94,12 @@ internal sealed class WriteLockFile : IDisposable
         if (taken)
         {
             _lockedFile = _file;
-            NoteHolder();
+            RecordHolderOrRelease();
         }
         return taken;
     }
 
-    public void Give()
+    public void ReleaseLock()
     {
         try
         {
@@ -107,14 +107,14 @@ internal sealed class WriteLockFile : IDisposable
         }
         finally
         {
-            Release();
+            Unlock();
         }
     }
 
     /// <summary>Registers this process as one that has the database open. Call it under the write lock.</summary>
     /// <returns>True if no other process has the database open. Then the note is not compared, because a power loss may have changed the
     /// times of the files.</returns>
-    public bool Join()
+    public bool RegisterProcess()
     {
         var alone = RangeLock.TryTake(_file, PresenceByte);
         return RangeLock.TryShare(_file, PresenceByte)
@@ -124,7 +124,7 @@ internal sealed class WriteLockFile : IDisposable
 
     /// <summary>Checks that the files are as the last writer left them. Call it under the write lock.</summary>
     /// <exception cref="StoreDamagedException">The files were changed, or the lock file was replaced.</exception>
-    public void CheckNote()
+    public void CheckFilesUnchanged()
     {
         if (LinuxFile.Stat(_files.Lock)?.Identity != _identity)
         {
@@ -154,13 +154,13 @@ internal sealed class WriteLockFile : IDisposable
 
     /// <summary>Includes the WAL's index in the note from now on. Call it under the write lock.</summary>
     /// <param name="index">Pass null before closing the connection, to leave the index out again.</param>
-    public void LookAfter(WalIndex? index) => _index = index;
+    public void TrackWalIndex(WalIndex? index) => _index = index;
 
     /// <summary>Notes that the files are about to be written. Call it under the write lock.</summary>
-    public void NoteBusy() => RandomAccess.Write(_file, [Writing], 0);
+    public void MarkWriting() => RandomAccess.Write(_file, [Writing], 0);
 
     /// <summary>Notes the present state of the files. Call it under the write lock.</summary>
-    public void NoteIdle()
+    public void SaveFileStates()
     {
         Span<byte> note = stackalloc byte[NoteLength];
         WriteFileStates(note);
@@ -201,7 +201,7 @@ internal sealed class WriteLockFile : IDisposable
         }
     }
 
-    private void NoteHolder()
+    private void RecordHolderOrRelease()
     {
         _holder = _holder with { Turn = _holder.Turn + 1 };
         try
@@ -210,16 +210,16 @@ internal sealed class WriteLockFile : IDisposable
         }
         catch
         {
-            Release();
+            Unlock();
             throw;
         }
     }
 
-    private void Release()
+    private void Unlock()
     {
         if (_lockedFile == _file)
         {
-            RangeLock.Give(_file, HolderByte);
+            RangeLock.Release(_file, HolderByte);
         }
         else
         {
@@ -235,7 +235,7 @@ internal sealed class WriteLockFile : IDisposable
             return false;
         }
         var taken = RangeLock.TryTake(_file, HolderByte);
-        RangeLock.Give(_file, NextWriterByte);
+        RangeLock.Release(_file, NextWriterByte);
         return taken;
     }
 
@@ -250,7 +250,7 @@ internal sealed class WriteLockFile : IDisposable
             {
                 RangeLock.Take(file, NextWriterByte);
                 RangeLock.Take(file, HolderByte);
-                RangeLock.Give(file, NextWriterByte);
+                RangeLock.Release(file, NextWriterByte);
             },
             CancellationToken.None,
             TaskCreationOptions.LongRunning,
@@ -264,10 +264,10 @@ internal sealed class WriteLockFile : IDisposable
         catch (Exception gaveUp)
         {
             _ = waiting.ContinueWith(_ => file.Dispose(), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
-            throw gaveUp is TimeoutException ? Busy() : gaveUp;
+            throw gaveUp is TimeoutException ? CreateBusyError() : gaveUp;
         }
     }
 
-    private StoreBusyException Busy() =>
+    private StoreBusyException CreateBusyError() =>
         new($"{_files.Lock}: another writer has not ended its turn for {_options.LockDeadline.TotalSeconds:0.#} s; the change was not written.");
 }

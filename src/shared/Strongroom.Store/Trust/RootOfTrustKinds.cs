@@ -35,5 +35,5 @@ public static class RootOfTrustKinds
     public static bool HasRecoveryShares(this RootOfTrustKind kind) => kind.HasShares() && kind != RootOfTrustKind.Shares;
 
     /// <summary>Names the part that the recovery shares replace, for messages.</summary>
-    public static string Unsealer(this RootOfTrustKind kind) => kind.HasTpm() ? "TPM" : "external key";
+    public static string UnsealerName(this RootOfTrustKind kind) => kind.HasTpm() ? "TPM" : "external key";
 }

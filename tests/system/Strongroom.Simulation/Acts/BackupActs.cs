@@ -26,7 +26,7 @@ internal static class BackupActs
             new("stall-region", 0, 0, (site, _) => site.IsRegionAway ? null : Stall(site)),
             new("expire-lost-backups", 4, 20, (site, _) =>
                 site.IsRegionAway
-                || !ForeignBackups.In(ApiFile.ReadFrom(site.Layout), EndpointRecord.DefaultRegion).Any(made => made.IsSilent(DateTimeOffset.UtcNow))
+                || !ForeignBackups.GroupByMachine(ApiFile.ReadFrom(site.Layout), EndpointRecord.DefaultRegion).Any(made => made.IsSilent(DateTimeOffset.UtcNow))
                     ? null
                     : ExpireLost(site)
             ),
@@ -61,7 +61,7 @@ internal static class BackupActs
     // Opening a named pipe blocks, as a file on a dead mount does.
     private static Plan Stall(Site site) => Plan.Event("a request to the region's store gets no answer", async () =>
         {
-            var manifest = Path.Combine(Site.BackupRepository, $"backup-{ResourceName.Draw()}{BackupManifest.Ending}");
+            var manifest = Path.Combine(Site.BackupRepository, $"backup-{ResourceName.Generate()}{BackupManifest.Ending}");
             using (var pipe = Process.Start("mkfifo", [manifest]))
             {
                 await pipe.WaitForExitAsync();

@@ -133,7 +133,7 @@ internal static class OldCopyActs
 
     private static Plan Backup(Site site, OldCopy copy) => Plan.Event($"copy the backup from {copy} into DIR/regions", async () =>
         {
-            var id = $"backup-{ResourceName.Draw()}";
+            var id = $"backup-{ResourceName.Generate()}";
             var content = await File.ReadAllBytesAsync(copy.Of(Path.Combine(Site.BackupRepository, $"{copy.Backup.Id}.backup")));
             site.Backups.AddCopy(copy.Backup, id);
             Files.DurableFile.Replace(Path.Combine(site.Layout.RegionBackups(EndpointRecord.DefaultRegion), $"{id}.backup"), content, PrivateFile.OwnerOnly);

@@ -39,7 +39,7 @@ internal static class SessionActs
     private static async Task BeginAsync(Site site)
     {
         var answer = XDocument.Parse(await site.Aws.CallStsAsync("Version=2011-06-15&Action=GetSessionToken&DurationSeconds=129600"));
-        var key = UniqueId.AccessKey(DateTimeOffset.UtcNow) with { Id = Part("AccessKeyId").Value, Secret = Part("SecretAccessKey").Value };
+        var key = UniqueId.NewAccessKey(DateTimeOffset.UtcNow) with { Id = Part("AccessKeyId").Value, Secret = Part("SecretAccessKey").Value };
         site.Aws.Session = (key, Part("SessionToken").Value, (DateTimeOffset)Part("Expiration"), [.. site.Model.Facts[SealingKey]]);
 
         XElement Part(string name) => answer.Descendants().Single(element => element.Name.LocalName == name);

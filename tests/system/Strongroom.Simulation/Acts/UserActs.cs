@@ -50,7 +50,7 @@ internal static class UserActs
         site.Copies.ForEach(copy => copy.HadShortRetention |= model.Is(Retention, ShortRetention));
 
         var identities = new EndpointFiles(site.Layout).Identities;
-        var listed = identities.Read().Record.Find(site.Aws.Account, AwsPrograms.Employee).Keys;
+        var listed = identities.Read().Record.FindUser(site.Aws.Account, AwsPrograms.Employee).Keys;
         model.SeeAll(AccessKeys, listed.ToDictionary(key => key.Id, _ => Model.Present));
         foreach (var key in site.Aws.EmployeeKeys.TakeLast(2))
         {
@@ -116,10 +116,10 @@ internal static class UserActs
 
     private static Plan CreateAccessKey(Site site)
     {
-        var key = UniqueId.AccessKey(DateTimeOffset.UtcNow) with { Id = site.Model.NewName("AKIA").PadRight(20, 'X') };
+        var key = UniqueId.NewAccessKey(DateTimeOffset.UtcNow) with { Id = site.Model.NewName("AKIA").PadRight(20, 'X') };
         site.Aws.EmployeeKeys.Add(key);
         return new($"create {key}", cancel =>
-            Task.Run(() => site.Aws.ChangeIdentities(record => record.WithKey(record.Find(site.Aws.Account, AwsPrograms.Employee), key)), cancel)
+            Task.Run(() => site.Aws.ChangeIdentities(record => record.WithKey(record.FindUser(site.Aws.Account, AwsPrograms.Employee), key)), cancel)
         )
         {
             Change = ($"{AccessKeys}/{key.Id}", Model.Present),

@@ -38,7 +38,7 @@ internal static class VaultActs
         var (server, token) = (files.AddressOf(ServiceSettings.Vault), Facts.Absent);
 
         // A server looks once a second whether the service is on.
-        for (var looks = 0; looks < 2 && server is not null && HsmAddress.TryBind(server.Address, server.Port) is null; looks++)
+        for (var looks = 0; looks < 2 && server is not null && HsmAddress.FindBindError(server.Address, server.Port) is null; looks++)
         {
             await site.Machine.PassAsync(TimeSpan.FromSeconds(1.1));
         }
@@ -52,7 +52,7 @@ internal static class VaultActs
         }
 
         model.See(Token, token);
-        await model.TryAsync(Secret, _ => Task.FromResult(VaultSecret.At(files.Records.Read(), $"{Name}/1") is not []));
+        await model.TryAsync(Secret, _ => Task.FromResult(VaultSecret.FindAtPath(files.Records.Read(), $"{Name}/1") is not []));
         if (token != Facts.Absent && model.Facts[Secret].Single() is var key && model.Is(key, Model.Enabled))
         {
             await CheckDataKeyAsync(site, server!, token, $"{key}/encrypts-data-key");
@@ -81,7 +81,7 @@ internal static class VaultActs
     private static Plan CreateToken(Site site) => new("serve Vault's API, and create a token", async cancel =>
         {
             await Setup(site).ServeAsync(Port, cancel);
-            var user = new EndpointFiles(site.Layout).Identities.Read().Record.Find(site.Aws.Account, AwsPrograms.Employee);
+            var user = new EndpointFiles(site.Layout).Identities.Read().Record.FindUser(site.Aws.Account, AwsPrograms.Employee);
             site.Aws.VaultTokens.Add(Setup(site).CreateToken(user.Id, Name));
             site.Model.Set(Token, site.Aws.VaultTokens[^1]);
         });

@@ -52,7 +52,7 @@ internal sealed class EtcdServer
                 $"--key-file={Access.Key}",
             ]
         );
-        while (HsmAddress.TryBind(_address, ClientPort) is null && !_process.HasExited)
+        while (HsmAddress.FindBindError(_address, ClientPort) is null && !_process.HasExited)
         {
             await Task.Delay(TimeSpan.FromSeconds(1));
         }

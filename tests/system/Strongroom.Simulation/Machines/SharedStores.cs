@@ -33,11 +33,11 @@ internal sealed class SharedStores : IStoreKind
     /// <summary>Does what <c>etcdctl del --prefix NAME/</c> does.</summary>
     public static void Delete(string name) => Array.ForEach(Directory.GetFiles(EtcdServer.Data, $"{name}.db*"), File.Delete);
 
-    public bool Takes(string location) => true;
+    public bool Handles(string location) => true;
 
     public string? Folder(string location) => null;
 
-    public string Removal(string location) => _files.Removal(FileOf(location));
+    public string DescribeRemoval(string location) => _files.DescribeRemoval(FileOf(location));
 
     public ValueTask<bool> ExistsAsync(string location, CancellationToken cancel) => _files.ExistsAsync(Reach(location), cancel);
 

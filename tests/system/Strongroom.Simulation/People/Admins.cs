@@ -86,7 +86,7 @@ internal sealed class Admins(Site site)
         foreach (var listed in requests)
         {
             var request = listed;
-            foreach (var name in Names.TakeWhile(_ => PendingRequests.WaitOf(request) is not null))
+            foreach (var name in Names.TakeWhile(_ => PendingRequests.DescribeWait(request) is not null))
             {
                 using var key = ApprovalKey.FromPkcs8(_keys[name]);
                 var certificates = request is { Question: not "", Answer: "" }
@@ -96,7 +96,7 @@ internal sealed class Admins(Site site)
             }
         }
 
-        return requests.Any(request => PendingRequests.WaitOf(request) is not null);
+        return requests.Any(request => PendingRequests.DescribeWait(request) is not null);
     }
 
     private Task<HsmClient> LoginAsync(string name) =>

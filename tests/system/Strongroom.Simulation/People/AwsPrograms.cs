@@ -18,7 +18,7 @@ internal sealed class AwsPrograms(Site site)
     public AccessKey Admin { get; private set; } = null!;
 
     /// <summary>A user without an IAM policy.</summary>
-    public AccessKey Guest { get; } = UniqueId.AccessKey(DateTimeOffset.UtcNow);
+    public AccessKey Guest { get; } = UniqueId.NewAccessKey(DateTimeOffset.UtcNow);
 
     public string GuestArn => $"arn:aws:iam::{Account}:user/guest";
 
@@ -37,10 +37,10 @@ internal sealed class AwsPrograms(Site site)
         ChangeIdentities(record =>
         {
             Account = record.Accounts[0];
-            Admin = record.Find(Account, EndpointFiles.Administrator).Keys[0];
+            Admin = record.FindUser(Account, EndpointFiles.Administrator).Keys[0];
             record = record.WithUser(Account, "guest", DateTimeOffset.UtcNow).WithUser(Account, Employee, DateTimeOffset.UtcNow);
-            record = record.WithPolicy(record.Find(Account, Employee), record.Find(Account, EndpointFiles.Administrator).Policies[0]);
-            return record.WithKey(record.Find(Account, "guest"), Guest);
+            record = record.WithPolicy(record.FindUser(Account, Employee), record.FindUser(Account, EndpointFiles.Administrator).Policies[0]);
+            return record.WithKey(record.FindUser(Account, "guest"), Guest);
         });
 
     public void ChangeIdentities(Func<IdentityRecord, IdentityRecord> change)

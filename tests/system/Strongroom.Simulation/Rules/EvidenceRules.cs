@@ -62,7 +62,7 @@ internal static class EvidenceRules
         var collector = new EvidenceCollector(site.Layout, site.Cluster.Cluster, TimeProvider.System)
         {
             Health = DeploymentHealth.ReaderOf(site.Layout),
-            Since = Period.Iso(since),
+            Since = Period.FormatIso(since),
             Rules = KeyRuleFile.Read(site.Layout),
         };
         return (await collector.WriteAsync(folder, site.Admins.LoginAsync, CancellationToken.None)).Report;

@@ -82,7 +82,7 @@ internal sealed class ApiWorld : IDisposable
 
     /// <summary>Sends a request and checks that the model knows each member of the answer.</summary>
     public Task<JsonObject> CallAsync(string operation, JsonObject input, string account = Account, string region = Region) =>
-        CallAsync(operation, input, new Caller(account, $"arn:aws:iam::{account}:user/alice", Identities.Find(account, "alice").Id), region);
+        CallAsync(operation, input, new Caller(account, $"arn:aws:iam::{account}:user/alice", Identities.FindUser(account, "alice").Id), region);
 
     /// <summary>The same for a certain caller.</summary>
     public async Task<JsonObject> CallAsync(string operation, JsonObject input, Caller caller, string region = Region)
@@ -90,7 +90,7 @@ internal sealed class ApiWorld : IDisposable
         var rights = new CallerRights(
             new KnownIdentities(Identities),
             caller,
-            ConditionKeys.Of(caller, new CallOrigin("127.0.0.1", IsSecure: true, region), Clock.Now)
+            ConditionKeys.CreateContext(caller, new CallOrigin("127.0.0.1", IsSecure: true, region), Clock.Now)
         );
         var answer = await _api.AnswerAsync(
             new AwsCall(operation, input, caller, region, "request") { Rights = rights },

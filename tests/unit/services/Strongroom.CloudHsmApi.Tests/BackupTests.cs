@@ -246,7 +246,7 @@ public sealed class BackupTests
         Directory.CreateDirectory(layout.RegionBackups(EndpointRecord.DefaultRegion));
         await File.WriteAllTextAsync(FileOf(EndpointRecord.DefaultRegion), "backup", TestContext.Current.CancellationToken);
 
-        Ownership.Take(records, layout, ApiWorld.Account, ApiWorld.Region);
+        Ownership.AssignToAccount(records, layout, ApiWorld.Account, ApiWorld.Region);
 
         var cluster = Assert.Single(records.Current.Clusters);
         Assert.Equal((ApiWorld.Account, ApiWorld.Region), (cluster.Account, cluster.Region));
@@ -339,7 +339,7 @@ public sealed class BackupTests
         records.Change(record => record.With(backup));
         fleet.Files.Add(backup.Backup);
         clock.Advance(DeletionNotices.Period);
-        var planned = steps.Next(backup)!;
+        var planned = steps.FindNextStep(backup)!;
         records.Change(record => record.With(backup with { State = BackupState.Ready, Deletion = null, Restored = clock.Now }));
         await planned(TestContext.Current.CancellationToken);
         Assert.Equal([backup.Backup], fleet.Files);

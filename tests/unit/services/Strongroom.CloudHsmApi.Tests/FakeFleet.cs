@@ -228,7 +228,7 @@ internal sealed class FakeFleet : IHsmFleet, IBackupFiles
 
     public string[] Roots { get; set; } = [];
 
-    public string[] RootVersions(IEnumerable<string> hsms) => Roots;
+    public string[] ReadRootVersions(IEnumerable<string> hsms) => Roots;
 
     public string Target { get; set; } = "";
 
@@ -240,7 +240,7 @@ internal sealed class FakeFleet : IHsmFleet, IBackupFiles
 
     public bool IsWaiting(BackupEntry backup) => false;
 
-    public string RepositoryVersion(string region) => "";
+    public string ReadRepositoryVersion(string region) => "";
 
     public IReadOnlyList<FoundBackup> FindBackups(IReadOnlySet<string> known) => [];
 

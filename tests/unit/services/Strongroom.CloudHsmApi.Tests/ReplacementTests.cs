@@ -69,7 +69,7 @@ public sealed class ReplacementTests
         Task CheckAfterAsync(int minutes)
         {
             world.Clock.Advance(TimeSpan.FromMinutes(minutes));
-            return deadHsms.Next(idle)!(TestContext.Current.CancellationToken);
+            return deadHsms.FindNextStep(idle)!(TestContext.Current.CancellationToken);
         }
     }
 

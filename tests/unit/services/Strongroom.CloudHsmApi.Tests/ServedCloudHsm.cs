@@ -22,10 +22,10 @@ public sealed class ServedCloudHsm : IAsyncLifetime
 
     public Uri Url => _server!.Url;
 
-    public AccessKey User { get; } = UniqueId.AccessKey(DateTimeOffset.UtcNow);
+    public AccessKey User { get; } = UniqueId.NewAccessKey(DateTimeOffset.UtcNow);
 
     /// <summary>Belongs to a user without a policy.</summary>
-    public AccessKey Forbidden { get; } = UniqueId.AccessKey(DateTimeOffset.UtcNow);
+    public AccessKey Forbidden { get; } = UniqueId.NewAccessKey(DateTimeOffset.UtcNow);
 
     public ValueTask InitializeAsync()
     {
@@ -36,11 +36,11 @@ public sealed class ServedCloudHsm : IAsyncLifetime
                 var (first, now) = (record.Accounts[0], DateTimeOffset.UtcNow);
                 record = record.WithUser(first, "alice", now);
                 record = record.WithPolicy(
-                    record.Find(first, "alice"),
+                    record.FindUser(first, "alice"),
                     new UserPolicy("everything", """{"Statement":{"Effect":"Allow","Action":"*","Resource":"*"}}""")
                 );
-                record = record.WithKey(record.Find(first, "alice"), User).WithUser(first, "bob", now);
-                return record.WithKey(record.Find(first, "bob"), Forbidden);
+                record = record.WithKey(record.FindUser(first, "alice"), User).WithUser(first, "bob", now);
+                return record.WithKey(record.FindUser(first, "bob"), Forbidden);
             })
             .Accounts[0];
         var fleet = new FakeFleet();

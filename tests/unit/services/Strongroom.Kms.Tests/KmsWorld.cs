@@ -164,13 +164,13 @@ public sealed class KmsWorld : IAsyncLifetime
 
     internal AccessKey AddUser(string name, string? policy, string? account = null)
     {
-        var key = UniqueId.AccessKey(DateTimeOffset.UtcNow);
+        var key = UniqueId.NewAccessKey(DateTimeOffset.UtcNow);
         _identities.Change(record =>
         {
             account ??= record.Accounts[0];
             record = record.WithUser(account, name, DateTimeOffset.UtcNow);
-            record = policy is null ? record : record.WithPolicy(record.Find(account, name), new UserPolicy("test", policy));
-            return record.WithKey(record.Find(account, name), key);
+            record = policy is null ? record : record.WithPolicy(record.FindUser(account, name), new UserPolicy("test", policy));
+            return record.WithKey(record.FindUser(account, name), key);
         });
         return key;
     }
@@ -178,15 +178,15 @@ public sealed class KmsWorld : IAsyncLifetime
     /// <summary>Makes many users at once, each with a policy.</summary>
     internal AccessKey[] AddUsers(IReadOnlyList<(string Name, string Policy)> users)
     {
-        var keys = users.Select(_ => UniqueId.AccessKey(DateTimeOffset.UtcNow)).ToArray();
+        var keys = users.Select(_ => UniqueId.NewAccessKey(DateTimeOffset.UtcNow)).ToArray();
         _identities.Change(record =>
             users
                 .Zip(keys)
                 .Aggregate(record, (grown, user) =>
                 {
                     grown = grown.WithUser(grown.Accounts[0], user.First.Name, DateTimeOffset.UtcNow);
-                    grown = grown.WithPolicy(grown.Find(grown.Accounts[0], user.First.Name), new UserPolicy("test", user.First.Policy));
-                    return grown.WithKey(grown.Find(grown.Accounts[0], user.First.Name), user.Second);
+                    grown = grown.WithPolicy(grown.FindUser(grown.Accounts[0], user.First.Name), new UserPolicy("test", user.First.Policy));
+                    return grown.WithKey(grown.FindUser(grown.Accounts[0], user.First.Name), user.Second);
                 })
         );
         return keys;
@@ -216,7 +216,7 @@ public sealed class KmsWorld : IAsyncLifetime
     }
 
     internal void DeleteUser(string name, string? account = null) =>
-        _identities.Change(record => record.WithoutUser(record.Find(account ?? record.Accounts[0], name)));
+        _identities.Change(record => record.WithoutUser(record.FindUser(account ?? record.Accounts[0], name)));
 
     internal string UserArn(string name) => $"arn:aws:iam::{Account}:user/{name}";
 

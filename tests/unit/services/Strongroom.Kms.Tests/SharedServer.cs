@@ -113,13 +113,16 @@ internal sealed class SharedServer : IAsyncDisposable, IServerIdentity
     /// <summary>Adds a user who may do everything.</summary>
     public AccessKey AddUser(string name)
     {
-        var key = UniqueId.AccessKey(DateTimeOffset.UtcNow);
+        var key = UniqueId.NewAccessKey(DateTimeOffset.UtcNow);
         Identities.Change(record =>
         {
             var account = record.Accounts[0];
             record = record.WithUser(account, name, DateTimeOffset.UtcNow);
-            record = record.WithPolicy(record.Find(account, name), new UserPolicy("test", """{"Statement":{"Effect":"Allow","Action":"*","Resource":"*"}}"""));
-            return record.WithKey(record.Find(account, name), key);
+            record = record.WithPolicy(
+                record.FindUser(account, name),
+                new UserPolicy("test", """{"Statement":{"Effect":"Allow","Action":"*","Resource":"*"}}""")
+            );
+            return record.WithKey(record.FindUser(account, name), key);
         });
         return key;
     }

@@ -54,8 +54,8 @@ public sealed class VaultWorld : IAsyncLifetime
         var record = identities.Read().Record;
         VaultToken[] tokens =
         [
-            Token("store", record.Find(record.Accounts[0], "store").Id),
-            Token("owner", record.Find(record.Accounts[0], "owner").Id),
+            Token("store", record.FindUser(record.Accounts[0], "store").Id),
+            Token("owner", record.FindUser(record.Accounts[0], "owner").Id),
             Token("gone", "AIDAGONE"),
         ];
         Records = Kms.Kms.Records ?? identities.Records;

@@ -66,7 +66,7 @@ internal sealed class TestLog : IAsyncDisposable, IAuditHeadKeeper
         Span<byte> digest = stackalloc byte[32];
         for (var i = 0; i < count; i++)
         {
-            AuditLog.DigestOf(BitConverter.GetBytes(key + (ulong)i), digest);
+            AuditLog.ComputeDigest(BitConverter.GetBytes(key + (ulong)i), digest);
             Log.Append(
                 new AuditEvent
                 {

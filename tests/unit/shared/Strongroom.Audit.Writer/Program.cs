@@ -52,7 +52,7 @@ await Task.WhenAll(
 void Use(AuditSubject subject, int thread, ulong number)
 {
     Span<byte> digest = stackalloc byte[32];
-    AuditLog.DigestOf("data"u8, digest);
+    AuditLog.ComputeDigest("data"u8, digest);
     log.Append(
         new AuditEvent
         {

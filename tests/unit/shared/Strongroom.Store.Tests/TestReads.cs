@@ -14,7 +14,7 @@ internal static class TestReads
 
         try
         {
-            await store.LookAsync().WaitAsync(within, cancel);
+            await store.CatchUpAsync().WaitAsync(within, cancel);
         }
         catch (TimeoutException) { }
 

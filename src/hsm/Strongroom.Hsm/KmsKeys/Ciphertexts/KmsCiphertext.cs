@@ -12,55 +12,55 @@ namespace Strongroom.Hsm.KmsKeys.Ciphertexts;
 internal static class KmsCiphertext
 {
     /// <summary>The number of bytes by which a ciphertext is longer than its data.</summary>
-    public const int Overhead = DataAt + Aead.TagSize;
+    public const int Overhead = DataOffset + Aead.TagSize;
 
     private const byte Format = 1;
-    private const int MaterialAt = 1 + KmsKeyId.Size;
-    private const int SaltAt = MaterialAt + KeyToken.MaterialIdSize;
+    private const int MaterialIdOffset = 1 + KmsKeyId.Size;
+    private const int SaltOffset = MaterialIdOffset + KeyToken.MaterialIdSize;
     private const int SaltSize = 32;
-    private const int IvAt = SaltAt + SaltSize;
-    private const int DataAt = IvAt + Aead.NonceSize;
+    private const int IvOffset = SaltOffset + SaltSize;
+    private const int DataOffset = IvOffset + Aead.NonceSize;
 
     private static ReadOnlySpan<byte> Purpose => "strongroom kms message v1"u8;
 
     public static byte[] Seal(KeyToken token, ReadOnlySpan<byte> context, ReadOnlySpan<byte> data)
     {
         byte[] sealedData = new byte[data.Length + Overhead];
-        WriteName(token, sealedData);
-        RandomSource.Fill(sealedData.AsSpan(SaltAt, SaltSize + Aead.NonceSize));
-        using SecretBuffer key = KeyOf(token, sealedData);
-        Aead.Seal(key.Span, sealedData.AsSpan(IvAt, Aead.NonceSize), Associated(sealedData, context), data, sealedData.AsSpan(DataAt));
+        WriteFormatAndIds(token, sealedData);
+        RandomSource.Fill(sealedData.AsSpan(SaltOffset, SaltSize + Aead.NonceSize));
+        using SecretBuffer key = DeriveMessageKey(token, sealedData);
+        Aead.Seal(key.Span, sealedData.AsSpan(IvOffset, Aead.NonceSize), BuildAssociatedData(sealedData, context), data, sealedData.AsSpan(DataOffset));
         return sealedData;
     }
 
     /// <summary>Decrypts a ciphertext. Returns null if it was made with another key or another context.</summary>
     public static SecretBuffer? Open(KeyToken token, ReadOnlySpan<byte> context, ReadOnlySpan<byte> sealedData)
     {
-        Span<byte> header = stackalloc byte[SaltAt];
-        WriteName(token, header);
+        Span<byte> header = stackalloc byte[SaltOffset];
+        WriteFormatAndIds(token, header);
 
         // The material id is not compared, because other clusters have other ids for the same material. The tag authenticates it.
-        if (sealedData.Length < Overhead || !sealedData.StartsWith(header[..MaterialAt]))
+        if (sealedData.Length < Overhead || !sealedData.StartsWith(header[..MaterialIdOffset]))
         {
             return null;
         }
 
-        using SecretBuffer key = KeyOf(token, sealedData);
+        using SecretBuffer key = DeriveMessageKey(token, sealedData);
         using SecretBuffer data = SecretBuffer.Allocate(sealedData.Length - Overhead);
-        ReadOnlySpan<byte> iv = sealedData.Slice(IvAt, Aead.NonceSize);
-        bool isAuthentic = Aead.TryOpen(key.Span, iv, Associated(sealedData, context), sealedData[DataAt..], data.Span);
+        ReadOnlySpan<byte> iv = sealedData.Slice(IvOffset, Aead.NonceSize);
+        bool isAuthentic = Aead.TryOpen(key.Span, iv, BuildAssociatedData(sealedData, context), sealedData[DataOffset..], data.Span);
         return isAuthentic ? data.Move() : null;
     }
 
-    private static void WriteName(KeyToken token, Span<byte> output)
+    private static void WriteFormatAndIds(KeyToken token, Span<byte> output)
     {
         output[0] = Format;
         token.Id.Write(output[1..]);
-        token.MaterialId.Span.CopyTo(output[MaterialAt..]);
+        token.MaterialId.Span.CopyTo(output[MaterialIdOffset..]);
     }
 
-    private static SecretBuffer KeyOf(KeyToken token, ReadOnlySpan<byte> sealedData) =>
-        Hkdf.DeriveKey(((SecretKey)token.Key).Value, sealedData.Slice(SaltAt, SaltSize), Purpose, Aead.KeySize);
+    private static SecretBuffer DeriveMessageKey(KeyToken token, ReadOnlySpan<byte> sealedData) =>
+        Hkdf.DeriveKey(((SecretKey)token.Key).Value, sealedData.Slice(SaltOffset, SaltSize), Purpose, Aead.KeySize);
 
-    private static byte[] Associated(ReadOnlySpan<byte> sealedData, ReadOnlySpan<byte> context) => [.. sealedData[..DataAt], .. context];
+    private static byte[] BuildAssociatedData(ReadOnlySpan<byte> sealedData, ReadOnlySpan<byte> context) => [.. sealedData[..DataOffset], .. context];
 }

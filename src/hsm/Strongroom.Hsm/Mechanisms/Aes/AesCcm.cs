@@ -34,7 +34,7 @@ public sealed class AesCcm() : CipherMechanism(Ckm.AesCcm, "CKM_AES_CCM")
             return MechanismRefusals.IvLength;
         }
 
-        if (use == Use.Encrypt && MessageIv.IsNamed(call) && MessageIv.Check(call) is { IsOk: false } refused)
+        if (use == Use.Encrypt && MessageIv.NamesGenerator(call) && MessageIv.Check(call) is { IsOk: false } refused)
         {
             return refused;
         }
@@ -54,8 +54,8 @@ public sealed class AesCcm() : CipherMechanism(Ckm.AesCcm, "CKM_AES_CCM")
     protected override DrawnIv Encrypt(in MechanismCall call, SecretKey key, ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {
         var length = data.Length + TagSize(call);
-        DrawnIv generatedIv = MessageIv.DrawIfAsked(call);
-        Ccm.Seal(key.Value, (generatedIv.Bytes ?? call.Iv!.Value).Span, call.Aad.GetValueOrDefault().Span, data, output.Take(length));
+        DrawnIv generatedIv = MessageIv.GenerateIfAsked(call);
+        Ccm.Seal(key.Value, (generatedIv.Bytes ?? call.Iv!.Value).Span, call.Aad.GetValueOrDefault().Span, data, output.GetExactSpan(length));
         output.Advance(length);
         return generatedIv;
     }
@@ -69,9 +69,9 @@ public sealed class AesCcm() : CipherMechanism(Ckm.AesCcm, "CKM_AES_CCM")
     protected override Outcome<Operation> BeginChecked(Use use, in MechanismCall call, KeyMaterial? key, ClusterMode mode)
     {
         // Copies the parameter, because the request's memory is freed. Hash = null: no second nonce is generated.
-        var drawn = use == Use.Encrypt ? MessageIv.DrawIfAsked(call) : DrawnIv.None;
+        var drawn = use == Use.Encrypt ? MessageIv.GenerateIfAsked(call) : DrawnIv.None;
         var copy = call with { Iv = (drawn.Bytes ?? call.Iv!.Value).ToArray(), Aad = call.Aad.GetValueOrDefault().ToArray(), Hash = null };
-        return new HeldBackOperation(use, key!, WholeInputWork(use, copy, mode), drawn);
+        return new HeldBackOperation(use, key!, CreateFinalStep(use, copy, mode), drawn);
     }
 
     // SP 800-38C A.1: a nonce of n bytes leaves 15 - n bytes for the length. With n below 12, every int fits.

@@ -11,7 +11,7 @@ namespace Strongroom.Hsm.Mechanisms.Aes;
 // such a counter and start with a random block.
 public sealed class AesCtr() : CipherMechanism(Ckm.AesCtr, "CKM_AES_CTR")
 {
-    private const int Block = 16;
+    private const int BlockSize = 16;
 
     public override MechanismFlags Flags => MechanismFlags.Encrypt | MechanismFlags.Decrypt;
 
@@ -28,16 +28,18 @@ public sealed class AesCtr() : CipherMechanism(Ckm.AesCtr, "CKM_AES_CTR")
             return MechanismRefusals.CounterBits;
         }
 
-        return call.Iv is { Length: Block } ? Outcome.Ok : MechanismRefusals.IvLength;
+        return call.Iv is { Length: BlockSize } ? Outcome.Ok : MechanismRefusals.IvLength;
     }
 
-    protected override bool IsPlaintextLengthValid(in MechanismCall call, int length) => (ulong)length <= BytesLeft(call);
+    protected override bool IsPlaintextLengthValid(in MechanismCall call, int length) => (ulong)length <= BytesUntilOverflow(call);
 
-    protected override bool IsCiphertextLengthValid(in MechanismCall call, int length) => (ulong)length <= BytesLeft(call);
+    protected override bool IsCiphertextLengthValid(in MechanismCall call, int length) => (ulong)length <= BytesUntilOverflow(call);
 
     protected override DrawnIv Encrypt(in MechanismCall call, SecretKey key, ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {
-        output.Advance(BlockCipher.Encrypt(CipherAlgorithm.AesCtr, key.Value, call.Iv!.Value.Span, padding: false, data, output.Take(data.Length + 2 * Block)));
+        output.Advance(
+            BlockCipher.Encrypt(CipherAlgorithm.AesCtr, key.Value, call.Iv!.Value.Span, padding: false, data, output.GetExactSpan(data.Length + 2 * BlockSize))
+        );
         return DrawnIv.None;
     }
 
@@ -49,11 +51,11 @@ public sealed class AesCtr() : CipherMechanism(Ckm.AesCtr, "CKM_AES_CTR")
             new CipherStream(CipherAlgorithm.AesCtr, use == Use.Encrypt, ((SecretKey)key!).Value, call.Iv!.Value.Span, padding: false),
             use == Use.Encrypt,
             blockSize: 1,
-            BytesLeft(call)
+            BytesUntilOverflow(call)
         );
 
     // Returns how many bytes of key stream there are before the counter overflows.
-    private static ulong BytesLeft(in MechanismCall call)
+    private static ulong BytesUntilOverflow(in MechanismCall call)
     {
         var bits = (int)call.Bits!.Value;
         if (bits == 128)
@@ -64,6 +66,6 @@ public sealed class AesCtr() : CipherMechanism(Ckm.AesCtr, "CKM_AES_CTR")
         var counterValues = UInt128.One << bits;
         var firstCounter = BinaryPrimitives.ReadUInt128BigEndian(call.Iv!.Value.Span) & (counterValues - 1);
         var blocksLeft = counterValues - firstCounter;
-        return blocksLeft > ulong.MaxValue / Block ? ulong.MaxValue : (ulong)blocksLeft * Block;
+        return blocksLeft > ulong.MaxValue / BlockSize ? ulong.MaxValue : (ulong)blocksLeft * BlockSize;
     }
 }

@@ -12,7 +12,7 @@ namespace Strongroom.Hsm.Mechanisms.Aes;
 /// <param name="cipher">ECB for CK_KEY_DERIVATION_STRING_DATA, CBC for CK_AES_CBC_ENCRYPT_DATA_PARAMS.</param>
 public sealed class AesEncryptDataMechanism(ulong number, string name, CipherAlgorithm cipher) : Mechanism(number, name)
 {
-    private const int Block = 16;
+    private const int BlockSize = 16;
 
     public override MechanismFlags Flags => MechanismFlags.Derive;
 
@@ -39,10 +39,10 @@ public sealed class AesEncryptDataMechanism(ulong number, string name, CipherAlg
             return MechanismRefusals.ParameterShape;
         }
 
-        return data.Length % Block == 0 ? Outcome.Ok : MechanismRefusals.DataLength;
+        return data.Length % BlockSize == 0 ? Outcome.Ok : MechanismRefusals.DataLength;
     }
 
-    protected override int? NaturalLength(in MechanismCall call, KeyMaterial baseKey) => call.Aad!.Value.Length;
+    protected override int? DefaultKeyLength(in MechanismCall call, KeyMaterial baseKey) => call.Aad!.Value.Length;
 
     protected override Outcome<SecretBuffer> DeriveChecked(in MechanismCall call, KeyMaterial baseKey, int length)
     {
@@ -53,8 +53,8 @@ public sealed class AesEncryptDataMechanism(ulong number, string name, CipherAlg
         }
 
         // Encrypts only the blocks that the new key needs.
-        data = data[..((length + Block - 1) / Block * Block)];
-        using var output = SecretBuffer.Allocate(data.Length + 2 * Block);
+        data = data[..((length + BlockSize - 1) / BlockSize * BlockSize)];
+        using var output = SecretBuffer.Allocate(data.Length + 2 * BlockSize);
         BlockCipher.Encrypt(cipher, ((SecretKey)baseKey).Value, call.Iv.GetValueOrDefault().Span, padding: false, data, output.Span);
         return SecretBuffer.CopyOf(output.Span[..length]);
     }

@@ -23,7 +23,7 @@ public sealed class AesGcm() : CipherMechanism(Ckm.AesGcm, "CKM_AES_GCM")
 
     public override bool Multipart => true;
 
-    public override bool Resends(Use use) => use == Use.Decrypt;
+    public override bool MayNeedInputTwice(Use use) => use == Use.Decrypt;
 
     protected override bool EncryptsMessages => true;
 
@@ -36,14 +36,14 @@ public sealed class AesGcm() : CipherMechanism(Ckm.AesGcm, "CKM_AES_GCM")
 
         var iv = call.Iv.GetValueOrDefault().Span;
         bool encrypts = use is Use.Encrypt or Use.Wrap;
-        if (encrypts && MessageIv.IsNamed(call))
+        if (encrypts && MessageIv.NamesGenerator(call))
         {
             return CheckGeneratedIv(call, mode, iv.Length);
         }
 
         if (encrypts && mode == ClusterMode.Fips)
         {
-            return AsksForIv(iv) ? Outcome.Ok : MechanismRefusals.IvGiven; // only the HSM may choose the IV
+            return IsAllZeroIv(iv) ? Outcome.Ok : MechanismRefusals.IvGiven; // only the HSM may choose the IV
         }
 
         return iv.Length is >= 1 and <= Aead.MaxNonceSize ? Outcome.Ok : MechanismRefusals.IvLength;
@@ -56,9 +56,9 @@ public sealed class AesGcm() : CipherMechanism(Ckm.AesGcm, "CKM_AES_GCM")
 
     protected override DrawnIv Encrypt(in MechanismCall call, SecretKey key, ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {
-        var drawn = DrawIvIfAsked(call);
+        var drawn = GenerateIvIfAsked(call);
         var length = data.Length + TagSize(call);
-        Aead.Seal(key.Value, (drawn.Bytes ?? call.Iv!.Value).Span, call.Aad.GetValueOrDefault().Span, data, output.Take(length));
+        Aead.Seal(key.Value, (drawn.Bytes ?? call.Iv!.Value).Span, call.Aad.GetValueOrDefault().Span, data, output.GetExactSpan(length));
         output.Advance(length);
         return drawn;
     }
@@ -76,10 +76,10 @@ public sealed class AesGcm() : CipherMechanism(Ckm.AesGcm, "CKM_AES_GCM")
         {
             // Copies the parameter, because the request's memory is freed before the operation ends.
             var copy = call with { Iv = call.Iv!.Value.ToArray(), Aad = call.Aad.GetValueOrDefault().ToArray() };
-            return new GcmDecryption(aesKey, copy.Iv, copy.Aad!.Value, TagSize(call), WholeInputWork(use, copy, mode));
+            return new GcmDecryption(aesKey, copy.Iv, copy.Aad!.Value, TagSize(call), CreateFinalStep(use, copy, mode));
         }
 
-        var generatedIv = DrawIvIfAsked(call);
+        var generatedIv = GenerateIvIfAsked(call);
         var iv = generatedIv.Bytes ?? call.Iv!.Value;
         var cipher = new AeadSealStream(aesKey.Value, iv.Span, call.Aad.GetValueOrDefault().Span);
         return new GcmEncryption(cipher, TagSize(call), generatedIv, prefix: []);
@@ -88,7 +88,7 @@ public sealed class AesGcm() : CipherMechanism(Ckm.AesGcm, "CKM_AES_GCM")
     private static Outcome CheckGeneratedIv(in MechanismCall call, ClusterMode mode, int ivLength)
     {
         bool fips = mode == ClusterMode.Fips;
-        if (fips && !MessageIv.IsDrawn(call))
+        if (fips && !MessageIv.IsGenerated(call))
         {
             return MechanismRefusals.IvNotGenerated;
         }
@@ -101,16 +101,16 @@ public sealed class AesGcm() : CipherMechanism(Ckm.AesGcm, "CKM_AES_GCM")
         return fips ? MessageIv.Check(call, fewestBits: GeneratedIvSize * 8) : MessageIv.Check(call);
     }
 
-    private static bool AsksForIv(ReadOnlySpan<byte> iv) => iv.Length == GeneratedIvSize && !iv.ContainsAnyExcept((byte)0);
+    private static bool IsAllZeroIv(ReadOnlySpan<byte> iv) => iv.Length == GeneratedIvSize && !iv.ContainsAnyExcept((byte)0);
 
-    private static DrawnIv DrawIvIfAsked(in MechanismCall call)
+    private static DrawnIv GenerateIvIfAsked(in MechanismCall call)
     {
-        if (MessageIv.IsNamed(call))
+        if (MessageIv.NamesGenerator(call))
         {
-            return MessageIv.DrawIfAsked(call);
+            return MessageIv.GenerateIfAsked(call);
         }
 
-        if (!AsksForIv(call.Iv.GetValueOrDefault().Span))
+        if (!IsAllZeroIv(call.Iv.GetValueOrDefault().Span))
         {
             return DrawnIv.None;
         }

@@ -38,7 +38,7 @@ public abstract class AesKeyWrapMechanism(ulong number, string name) : CipherMec
 
     protected override DrawnIv Encrypt(in MechanismCall call, SecretKey key, ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {
-        var target = output.Take(data.Length + 2 * HalfBlock);
+        var target = output.GetExactSpan(data.Length + 2 * HalfBlock);
         output.Advance(BlockCipher.Encrypt(Cipher, key.Value, call.Iv.GetValueOrDefault().Span, padding: false, data, target));
         return DrawnIv.None;
     }

@@ -23,7 +23,7 @@ internal sealed class GcmDecryption(SecretKey key, ReadOnlyMemory<byte>? iv, Rea
     private SecretKey? _key = key.TryRetain() ? key : throw new ObjectDisposedException(nameof(KeyMaterial));
     private GcmPass? _pass;
 
-    public override bool GoesOn => _pass is { IsSecond: true, IsOver: false };
+    public override bool NeedsSecondPass => _pass is { IsSecond: true, IsFinished: false };
 
     public override Outcome Update(ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {
@@ -36,11 +36,11 @@ internal sealed class GcmDecryption(SecretKey key, ReadOnlyMemory<byte>? iv, Rea
         if (_pass is null)
         {
             _pass = new GcmPass(_key!.Value, _iv, _associated, tagSize, first: null); // too long to buffer
-            _pass.Take(_held.WrittenSpan, output); // can't fail in the first pass
+            _pass.TryAddInput(_held.WrittenSpan, output); // can't fail in the first pass
             _held.Clear();
         }
 
-        return _pass.Take(data, output) ? Outcome.Ok : MechanismRefusals.DecryptionFailed;
+        return _pass.TryAddInput(data, output) ? Outcome.Ok : MechanismRefusals.DecryptionFailed;
     }
 
     public override Outcome Finish(ReadOnlySpan<byte> signature, IBufferWriter<byte> output)
@@ -50,7 +50,7 @@ internal sealed class GcmDecryption(SecretKey key, ReadOnlyMemory<byte>? iv, Rea
             return whole(_key!, _held.WrittenSpan, signature, output);
         }
 
-        if (!_pass.Finish(output))
+        if (!_pass.TryFinish(output))
         {
             return MechanismRefusals.DecryptionFailed;
         }

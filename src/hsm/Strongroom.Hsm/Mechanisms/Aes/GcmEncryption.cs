@@ -14,7 +14,7 @@ internal sealed class GcmEncryption(AeadSealStream cipher, int tagSize, DrawnIv 
     public override Outcome Update(ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {
         WritePrefix(output);
-        cipher.Update(data, output.Take(data.Length));
+        cipher.Update(data, output.GetExactSpan(data.Length));
         output.Advance(data.Length);
         return Outcome.Ok;
     }
@@ -22,7 +22,7 @@ internal sealed class GcmEncryption(AeadSealStream cipher, int tagSize, DrawnIv 
     public override Outcome Finish(ReadOnlySpan<byte> signature, IBufferWriter<byte> output)
     {
         WritePrefix(output);
-        cipher.Finish(output.Take(tagSize));
+        cipher.Finish(output.GetExactSpan(tagSize));
         output.Advance(tagSize);
         return Outcome.Ok;
     }

@@ -7,13 +7,13 @@ namespace Strongroom.Hsm.Mechanisms.Aes;
 // verifies the tag and stores digests. The second pass compares them and returns the plaintext.
 internal sealed class GcmPass(ReadOnlySpan<byte> key, byte[]? iv, byte[] associated, int tagSize, GcmPass? first) : IDisposable
 {
-    private const int Piece = 32 << 10;
+    private const int PieceSize = 32 << 10;
     private const int IvSize = 12;
 
     private readonly ArrayBufferWriter<byte> _digests = first?._digests ?? new(); // of each piece; the first pass writes them
     private readonly byte[] _iv = iv ?? new byte[IvSize];
-    private readonly byte[] _buffer = new byte[Piece + tagSize]; // one piece, and the bytes that may be the tag
-    private readonly byte[] _plain = GC.AllocateUninitializedArray<byte>(Piece, pinned: true);
+    private readonly byte[] _buffer = new byte[PieceSize + tagSize]; // one piece, and the bytes that may be the tag
+    private readonly byte[] _plain = GC.AllocateUninitializedArray<byte>(PieceSize, pinned: true);
     private readonly SecretBuffer _key = SecretBuffer.CopyOf(key);
     private AeadOpenStream? _cipher;
     private int _ivCount = iv?.Length ?? 0;
@@ -22,10 +22,10 @@ internal sealed class GcmPass(ReadOnlySpan<byte> key, byte[]? iv, byte[] associa
 
     public bool IsSecond => first is not null;
 
-    public bool IsOver { get; private set; }
+    public bool IsFinished { get; private set; }
 
     /// <summary>Processes the next part. Returns false if the second pass gets other data than the first.</summary>
-    public bool Take(ReadOnlySpan<byte> data, IBufferWriter<byte> output)
+    public bool TryAddInput(ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {
         var ivPart = Math.Min(_iv.Length - _ivCount, data.Length); // the input may begin with the IV
         data[..ivPart].CopyTo(_iv.AsSpan(_ivCount));
@@ -39,12 +39,12 @@ internal sealed class GcmPass(ReadOnlySpan<byte> key, byte[]? iv, byte[] associa
             data = data[taken..];
             if (_buffered == _buffer.Length)
             {
-                if (!ProcessPiece(Piece, output))
+                if (!ProcessPiece(PieceSize, output))
                 {
                     return false;
                 }
 
-                _buffer.AsSpan(Piece).CopyTo(_buffer); // the last bytes are held back, because they may be the tag
+                _buffer.AsSpan(PieceSize).CopyTo(_buffer); // the last bytes are held back, because they may be the tag
                 _buffered = tagSize;
             }
         }
@@ -53,9 +53,9 @@ internal sealed class GcmPass(ReadOnlySpan<byte> key, byte[]? iv, byte[] associa
     }
 
     /// <summary>Returns whether the tag is correct (first pass) or all data was the same (second pass).</summary>
-    public bool Finish(IBufferWriter<byte> output)
+    public bool TryFinish(IBufferWriter<byte> output)
     {
-        IsOver = true;
+        IsFinished = true;
         if (_buffered < tagSize || !ProcessPiece(_buffered - tagSize, output))
         {
             return false;
@@ -102,7 +102,7 @@ internal sealed class GcmPass(ReadOnlySpan<byte> key, byte[]? iv, byte[] associa
             return false;
         }
 
-        _cipher.Update(piece, output.Take(length));
+        _cipher.Update(piece, output.GetExactSpan(length));
         output.Advance(length);
         return true;
     }

@@ -11,10 +11,10 @@ internal static class MessageIv
     private const int MinBits = 64;
 
     /// <summary>Whether the call has a CK_GENERATOR_FUNCTION for its IV. The field Hash carries it.</summary>
-    public static bool IsNamed(in MechanismCall call) => call.Hash is not null;
+    public static bool NamesGenerator(in MechanismCall call) => call.Hash is not null;
 
     /// <summary>Whether the HSM generates the IV. The field Hash carries the CK_GENERATOR_FUNCTION.</summary>
-    public static bool IsDrawn(in MechanismCall call) => call.Hash is not null and not Ckg.NoGenerate;
+    public static bool IsGenerated(in MechanismCall call) => call.Hash is not null and not Ckg.NoGenerate;
 
     /// <summary>Checks the generator (in Hash) and the random bits. The mechanism checks a caller's own IV.</summary>
     public static Outcome Check(in MechanismCall call, int fewestBits = MinBits)
@@ -24,7 +24,7 @@ internal static class MessageIv
             return MechanismRefusals.IvGenerator;
         }
 
-        if (!IsDrawn(call))
+        if (!IsGenerated(call))
         {
             return Outcome.Ok;
         }
@@ -40,10 +40,10 @@ internal static class MessageIv
         return fixedBits <= bits && bits - fixedBits >= (ulong)fewestBits ? Outcome.Ok : MechanismRefusals.IvTooFixed;
     }
 
-    public static DrawnIv DrawIfAsked(in MechanismCall call) => IsDrawn(call) ? new DrawnIv(Draw(call)) : DrawnIv.None;
+    public static DrawnIv GenerateIfAsked(in MechanismCall call) => IsGenerated(call) ? new DrawnIv(Generate(call)) : DrawnIv.None;
 
     // Returns the caller's IV, with new random bits after the fixed ones.
-    private static byte[] Draw(in MechanismCall call)
+    private static byte[] Generate(in MechanismCall call)
     {
         ReadOnlySpan<byte> given = call.Iv!.Value.Span;
         int fixedBits = (int)(call.Mgf ?? 0);

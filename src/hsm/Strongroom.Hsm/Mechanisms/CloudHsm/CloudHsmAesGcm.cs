@@ -19,7 +19,7 @@ public sealed class CloudHsmAesGcm() : CipherMechanism(Ckm.CloudhsmAesGcm, "CKM_
 
     public override bool Multipart => true;
 
-    public override bool Resends(Use use) => use == Use.Decrypt;
+    public override bool MayNeedInputTwice(Use use) => use == Use.Decrypt;
 
     protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
     {
@@ -39,7 +39,7 @@ public sealed class CloudHsmAesGcm() : CipherMechanism(Ckm.CloudhsmAesGcm, "CKM_
     protected override DrawnIv Encrypt(in MechanismCall call, SecretKey key, ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {
         var length = IvSize + data.Length + TagSize(call);
-        var result = output.Take(length);
+        var result = output.GetExactSpan(length);
         RandomSource.Fill(result[..IvSize]);
         Aead.Seal(key.Value, result[..IvSize], call.Aad.GetValueOrDefault().Span, data, result[IvSize..]);
         output.Advance(length);
@@ -57,7 +57,7 @@ public sealed class CloudHsmAesGcm() : CipherMechanism(Ckm.CloudhsmAesGcm, "CKM_
         if (use == Use.Decrypt)
         {
             var copy = call with { Aad = call.Aad.GetValueOrDefault().ToArray() }; // outlives the request's memory
-            var decryptWhole = WholeInputWork(use, copy, mode);
+            var decryptWhole = CreateFinalStep(use, copy, mode);
             return new GcmDecryption((SecretKey)key!, iv: null, copy.Aad!.Value, TagSize(call), decryptWhole);
         }
 

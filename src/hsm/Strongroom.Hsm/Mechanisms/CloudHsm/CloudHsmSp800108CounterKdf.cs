@@ -18,14 +18,14 @@ public sealed class CloudHsmSp800108CounterKdf() : Sp800108Mechanism(Ckm.Cloudhs
     private const ulong Context = 6;
     private const ulong KeyLengthFormat = 7;
     private const ulong Bytes = 8;
-    private static readonly ulong[] Order = [CounterFormat, Label, Context, Bytes, KeyLengthFormat];
+    private static readonly ulong[] FixedOrder = [CounterFormat, Label, Context, Bytes, KeyLengthFormat];
 
     public override ParameterShape Shape => ParameterShape.CloudHsmSp800108;
 
     protected override bool FeedsBack => false;
 
     // AWS's sample derives a key from an AES key with HMAC.
-    protected override bool TakesKey(bool isCmac, KeyType type) => type == KeyType.Aes || !isCmac;
+    protected override bool PrfAcceptsKeyType(bool isCmac, KeyType type) => type == KeyType.Aes || !isCmac;
 
     protected override DerivationPart[] PartsOf(in MechanismCall call)
     {
@@ -36,21 +36,21 @@ public sealed class CloudHsmSp800108CounterKdf() : Sp800108Mechanism(Ckm.Cloudhs
 
     // An empty byte array adds nothing, so it is left out.
     private static DerivationPart[] InGivenOrder(DerivationPart[] given) =>
-        [.. given.Where(part => part is not { Kind: VendorByteArray, Value: null or { IsEmpty: true } }).Select(Translate)];
+        [.. given.Where(part => part is not { Kind: VendorByteArray, Value: null or { IsEmpty: true } }).Select(ToStandardPart)];
 
     private static DerivationPart[] InFixedOrder(DerivationPart[] given)
     {
         bool hasRepeats = given.Count(part => part.Kind == Label) > 1 || given.Count(part => part.Kind == Context) > 1;
-        if (hasRepeats || given.Any(part => !Order.Contains(part.Kind)))
+        if (hasRepeats || given.Any(part => !FixedOrder.Contains(part.Kind)))
         {
             return []; // CheckCall refuses an empty list
         }
 
         var hasLabelOrContext = given.Any(part => part.Kind is Label or Context);
         var parts = new List<DerivationPart>();
-        foreach (var kind in Order)
+        foreach (var kind in FixedOrder)
         {
-            parts.AddRange(given.Where(part => part.Kind == kind).Select(Translate));
+            parts.AddRange(given.Where(part => part.Kind == kind).Select(ToStandardPart));
             if (kind == Label && hasLabelOrContext)
             {
                 parts.Add(Separator);
@@ -62,7 +62,7 @@ public sealed class CloudHsmSp800108CounterKdf() : Sp800108Mechanism(Ckm.Cloudhs
 
     private static DerivationPart Separator => new(ByteArray, new byte[1], LittleEndian: false, WidthInBits: 0, Method: 0);
 
-    private static DerivationPart Translate(DerivationPart part) =>
+    private static DerivationPart ToStandardPart(DerivationPart part) =>
         part with
         {
             Kind = part.Kind switch

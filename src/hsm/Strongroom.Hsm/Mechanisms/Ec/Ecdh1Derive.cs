@@ -19,7 +19,7 @@ public sealed class Ecdh1Derive(ulong number, string name) : Mechanism(number, n
 
     protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
     {
-        if (call.Hash != Ckd.Null && HashOf(call.Hash) is null) // Hash carries the KDF
+        if (call.Hash != Ckd.Null && HashOfKdf(call.Hash) is null) // Hash carries the KDF
         {
             return MechanismRefusals.KdfUnknown;
         }
@@ -34,11 +34,11 @@ public sealed class Ecdh1Derive(ulong number, string name) : Mechanism(number, n
             return MechanismRefusals.NotApproved;
         }
 
-        return PointOf(key, call).IsEmpty ? MechanismRefusals.PeerInvalid : Outcome.Ok;
+        return ReadPeerPoint(key, call).IsEmpty ? MechanismRefusals.PeerInvalid : Outcome.Ok;
     }
 
     // Without a KDF, the default length is that of the shared secret. With one, the template must give it.
-    protected override int? NaturalLength(in MechanismCall call, KeyMaterial baseKey)
+    protected override int? DefaultKeyLength(in MechanismCall call, KeyMaterial baseKey)
     {
         int secretLength = baseKey is EcKey ec ? ec.Curve.Size : RawCurve.KeySize;
         return call.Hash == Ckd.Null ? secretLength : null;
@@ -47,14 +47,14 @@ public sealed class Ecdh1Derive(ulong number, string name) : Mechanism(number, n
     protected override Outcome<SecretBuffer> DeriveChecked(in MechanismCall call, KeyMaterial baseKey, int length)
     {
         var key = (AsymmetricKey)baseKey;
-        using var peer = PeerOf(key, call);
+        using var peer = TryOpenPeerKey(key, call);
         using var secret = peer is null ? null : key.Evp.Agree(peer);
         if (secret is null)
         {
             return MechanismRefusals.PeerInvalid;
         }
 
-        if (HashOf(call.Hash) is { } hash)
+        if (HashOfKdf(call.Hash) is { } hash)
         {
             using var output = SecretBuffer.Allocate(length);
             X963Kdf.Derive(hash, secret.Span, call.Aad.GetValueOrDefault().Span, output.Span);
@@ -65,15 +65,15 @@ public sealed class Ecdh1Derive(ulong number, string name) : Mechanism(number, n
         return length <= secret.Length ? SecretBuffer.CopyOf(secret.Span[^length..]) : KeyRefusals.LengthInvalid.On(AttributeType.ValueLen);
     }
 
-    private static ReadOnlySpan<byte> PointOf(KeyMaterial key, in MechanismCall call)
+    private static ReadOnlySpan<byte> ReadPeerPoint(KeyMaterial key, in MechanismCall call)
     {
         var given = call.Iv.GetValueOrDefault().Span; // Iv carries the other party's public point
-        return key is EcKey ec ? EcPoint.FromAttribute(ec.Curve, given) : RawImport.PointOf(given);
+        return key is EcKey ec ? EcPoint.FromAttribute(ec.Curve, given) : RawImport.ReadPoint(given);
     }
 
-    private static EvpKey? PeerOf(AsymmetricKey key, in MechanismCall call)
+    private static EvpKey? TryOpenPeerKey(AsymmetricKey key, in MechanismCall call)
     {
-        var point = PointOf(key, call);
+        var point = ReadPeerPoint(key, call);
         if (key is RawKey raw)
         {
             return EvpKey.OpenRawPublic(raw.Curve, point);
@@ -82,7 +82,7 @@ public sealed class Ecdh1Derive(ulong number, string name) : Mechanism(number, n
         return EvpKey.TryOpenEcPublic(((EcKey)key).Curve, point, out var peer) ? peer : null;
     }
 
-    private static DigestAlgorithm? HashOf(ulong? function) =>
+    private static DigestAlgorithm? HashOfKdf(ulong? function) =>
         function switch
         {
             Ckd.Sha1Kdf => DigestAlgorithm.Sha1,

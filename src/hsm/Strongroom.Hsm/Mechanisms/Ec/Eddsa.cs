@@ -11,7 +11,7 @@ namespace Strongroom.Hsm.Mechanisms.Ec;
 // one part can be as long as a request. For Ed25519ph, a message in parts can have any length.
 public sealed class Eddsa() : Mechanism(Ckm.Eddsa, "CKM_EDDSA")
 {
-    private const ulong OfDigest = 2;
+    private const ulong DigestForm = 2;
 
     public override MechanismFlags Flags => MechanismFlags.Sign | MechanismFlags.Verify | MechanismFlags.EcPrimeField | MechanismFlags.EcNamedCurve;
 
@@ -26,8 +26,8 @@ public sealed class Eddsa() : Mechanism(Ckm.Eddsa, "CKM_EDDSA")
 
     protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
     {
-        // Bits selects the form (0 to OfDigest), and Iv carries the context.
-        if (call.Bits is > OfDigest || call.Iv.GetValueOrDefault().Length > Ed25519Variant.LongestContext)
+        // Bits selects the form (0 to DigestForm), and Iv carries the context.
+        if (call.Bits is > DigestForm || call.Iv.GetValueOrDefault().Length > Ed25519Variant.LongestContext)
         {
             return MechanismRefusals.ParameterShape;
         }
@@ -62,13 +62,13 @@ public sealed class Eddsa() : Mechanism(Ckm.Eddsa, "CKM_EDDSA")
         // The parameter is in the request's memory, which is freed before the operation ends. So copy it.
         var copy = call with { Iv = call.Iv.GetValueOrDefault().ToArray() };
         return FormOf(call) == Ed25519Form.Prehash
-            ? new HashedOperation(key!, DigestAlgorithm.Sha512, WholeInputWork(use, copy with { Bits = OfDigest }, mode))
-            : new HeldBackOperation(use, key!, WholeInputWork(use, copy, mode));
+            ? new HashedOperation(key!, DigestAlgorithm.Sha512, CreateFinalStep(use, copy with { Bits = DigestForm }, mode))
+            : new HeldBackOperation(use, key!, CreateFinalStep(use, copy, mode));
     }
 
     private static Outcome Sign(in MechanismCall call, RawKey key, ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {
-        var signature = output.Take(Ed25519.SignatureSize);
+        var signature = output.GetExactSpan(Ed25519.SignatureSize);
         if (IsVariant(call))
         {
             using var seed = key.Evp.ReadRawPrivate();
@@ -100,7 +100,7 @@ public sealed class Eddsa() : Mechanism(Ckm.Eddsa, "CKM_EDDSA")
         call.Bits switch
         {
             1 => Ed25519Form.Prehash,
-            OfDigest => Ed25519Form.Digest,
+            DigestForm => Ed25519Form.Digest,
             _ => Ed25519Form.Context,
         };
 

@@ -27,7 +27,7 @@ public sealed class DigestMechanism(ulong number, string name, DigestAlgorithm h
         IBufferWriter<byte> output
     )
     {
-        Digest.Compute(hash, data, output.Take(hash.Size));
+        Digest.Compute(hash, data, output.GetExactSpan(hash.Size));
         output.Advance(hash.Size);
         return DrawnIv.None;
     }
@@ -57,7 +57,7 @@ public sealed class DigestMechanism(ulong number, string name, DigestAlgorithm h
 
         public override Outcome Finish(ReadOnlySpan<byte> signature, IBufferWriter<byte> output)
         {
-            _hash.Finish(output.Take(algorithm.Size));
+            _hash.Finish(output.GetExactSpan(algorithm.Size));
             output.Advance(algorithm.Size);
             return Outcome.Ok;
         }

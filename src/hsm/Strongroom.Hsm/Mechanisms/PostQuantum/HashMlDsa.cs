@@ -10,7 +10,7 @@ public sealed class HashMlDsa() : MlDsaMechanism(Ckm.HashMlDsa, "CKM_HASH_ML_DSA
 {
     protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
     {
-        if (HashOf(call) is not { } hash)
+        if (FindApprovedHash(call) is not { } hash)
         {
             return MechanismRefusals.HashUnknown;
         }
@@ -19,7 +19,7 @@ public sealed class HashMlDsa() : MlDsaMechanism(Ckm.HashMlDsa, "CKM_HASH_ML_DSA
         return baseCheck.IsOk ? CheckHash(use, hash, key, mode) : baseCheck;
     }
 
-    protected override int LongestInput(in MechanismCall call) => HashOf(call)!.Size;
+    protected override int LongestInput(in MechanismCall call) => FindApprovedHash(call)!.Size;
 
     protected override Outcome<DrawnIv> PerformChecked(
         Use use,
@@ -31,9 +31,10 @@ public sealed class HashMlDsa() : MlDsaMechanism(Ckm.HashMlDsa, "CKM_HASH_ML_DSA
         IBufferWriter<byte> output
     )
     {
-        var hash = HashOf(call)!;
-        return data.Length == hash.Size ? WorkOnHash(use, call, (PostQuantumKey)key!, hash, data, signature, output) : MechanismRefusals.DataLength;
+        var hash = FindApprovedHash(call)!;
+        return data.Length == hash.Size ? SignOrVerifyHash(use, call, (PostQuantumKey)key!, hash, data, signature, output) : MechanismRefusals.DataLength;
     }
 
-    private static DigestAlgorithm? HashOf(in MechanismCall call) => HashMechanisms.FromMechanism(call.Hash) is { ApprovedForSigning: true } hash ? hash : null;
+    private static DigestAlgorithm? FindApprovedHash(in MechanismCall call) =>
+        HashMechanisms.FromMechanism(call.Hash) is { ApprovedForSigning: true } hash ? hash : null;
 }

@@ -26,7 +26,7 @@ public sealed class HashMlDsaMechanism(ulong number, string name, DigestAlgorith
     {
         Span<byte> digest = stackalloc byte[DigestAlgorithm.MaxSize];
         Digest.Compute(hash, data, digest);
-        return WorkOnHash(use, call, (PostQuantumKey)key!, hash, digest[..hash.Size], signature, output);
+        return SignOrVerifyHash(use, call, (PostQuantumKey)key!, hash, digest[..hash.Size], signature, output);
     }
 
     protected override Outcome<Operation> BeginChecked(Use use, in MechanismCall call, KeyMaterial? key, ClusterMode mode)
@@ -34,7 +34,7 @@ public sealed class HashMlDsaMechanism(ulong number, string name, DigestAlgorith
         // The parameter is in the request's memory, which is freed before the operation ends. So copy it.
         var copy = call with { Iv = call.Iv.GetValueOrDefault().ToArray() };
         return new HashedOperation(key!, hash, (retainedKey, digest, signature, output) =>
-            WorkOnHash(use, copy, (PostQuantumKey)retainedKey, hash, digest, signature, output).WithoutValue()
+            SignOrVerifyHash(use, copy, (PostQuantumKey)retainedKey, hash, digest, signature, output).WithoutValue()
         );
     }
 }

@@ -25,7 +25,7 @@ public sealed class MlDsaExternalMu() : MlDsaMechanism(Ckm.SrMlDsaExternalMu, "C
     )
     {
         var mlDsa = (PostQuantumKey)key!;
-        var set = SetOf(mlDsa);
+        var set = ParameterSetOf(mlDsa);
         if (data.Length != MlDsa.RepresentativeSize)
         {
             return MechanismRefusals.DataLength;

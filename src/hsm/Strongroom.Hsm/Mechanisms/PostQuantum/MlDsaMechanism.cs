@@ -28,12 +28,12 @@ public abstract class MlDsaMechanism(ulong number, string name) : Mechanism(numb
             : Outcome.Ok;
 
     protected sealed override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) =>
-        new(Fixed: SetOf((PostQuantumKey)key!).SignatureSize, Add: 0, Block: 1, MaxInput: LongestInput(call));
+        new(Fixed: ParameterSetOf((PostQuantumKey)key!).SignatureSize, Add: 0, Block: 1, MaxInput: LongestInput(call));
 
     /// <summary>Length of the longest input in bytes; 0: no limit.</summary>
     protected virtual int LongestInput(in MechanismCall call) => 0;
 
-    protected static MlDsaParameterSet SetOf(PostQuantumKey key) => (MlDsaParameterSet)key.Set;
+    protected static MlDsaParameterSet ParameterSetOf(PostQuantumKey key) => (MlDsaParameterSet)key.Set;
 
     protected static ReadOnlySpan<byte> ContextOf(in MechanismCall call) => call.Iv.GetValueOrDefault().Span;
 
@@ -41,9 +41,9 @@ public abstract class MlDsaMechanism(ulong number, string name) : Mechanism(numb
 
     /// <summary>In FIPS mode, refuses to sign a hash that is weaker than the key's parameter set.</summary>
     protected static Outcome CheckHash(Use use, DigestAlgorithm hash, KeyMaterial key, ClusterMode mode) =>
-        mode == ClusterMode.Fips && use == Use.Sign && hash.Size < SetOf((PostQuantumKey)key).ShortestHash ? MechanismRefusals.HashShort : Outcome.Ok;
+        mode == ClusterMode.Fips && use == Use.Sign && hash.Size < ParameterSetOf((PostQuantumKey)key).ShortestHash ? MechanismRefusals.HashShort : Outcome.Ok;
 
-    protected static Outcome<DrawnIv> WorkOnHash(
+    protected static Outcome<DrawnIv> SignOrVerifyHash(
         Use use,
         in MechanismCall call,
         PostQuantumKey key,
@@ -53,7 +53,7 @@ public abstract class MlDsaMechanism(ulong number, string name) : Mechanism(numb
         IBufferWriter<byte> output
     )
     {
-        var set = SetOf(key);
+        var set = ParameterSetOf(key);
         if (use == Use.Sign)
         {
             output.Write(MlDsa.SignHash(set, key.Secret, ContextOf(call), IsDeterministic(call), hash, digest));

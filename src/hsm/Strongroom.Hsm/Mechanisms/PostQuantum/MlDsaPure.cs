@@ -31,11 +31,11 @@ public sealed class MlDsaPure() : MlDsaMechanism(Ckm.MlDsa, "CKM_ML_DSA")
 
     private sealed class Signing(Use use, in MechanismCall call, PostQuantumKey key) : Operation
     {
-        private readonly int _signatureSize = SetOf(key).SignatureSize;
+        private readonly int _signatureSize = ParameterSetOf(key).SignatureSize;
         private readonly MlDsaStream _message =
             use == Use.Sign
-                ? MlDsaStream.ForSigning(SetOf(key), key.Secret, ContextOf(call), IsDeterministic(call))
-                : MlDsaStream.ForVerifying(SetOf(key), key.PublicKey, ContextOf(call));
+                ? MlDsaStream.ForSigning(ParameterSetOf(key), key.Secret, ContextOf(call), IsDeterministic(call))
+                : MlDsaStream.ForVerifying(ParameterSetOf(key), key.PublicKey, ContextOf(call));
 
         public override Outcome Update(ReadOnlySpan<byte> data, IBufferWriter<byte> output)
         {

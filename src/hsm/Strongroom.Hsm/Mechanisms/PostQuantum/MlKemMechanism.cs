@@ -16,20 +16,22 @@ public sealed class MlKemMechanism() : Mechanism(Ckm.MlKem, "CKM_ML_KEM")
 
     // C_EncapsulateKey returns this if the caller only asks for the length.
     protected override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) =>
-        new(Fixed: SetOf(key!).CiphertextSize, Add: 0, Block: 1, MaxInput: 0);
+        new(Fixed: ParameterSetOf(key!).CiphertextSize, Add: 0, Block: 1, MaxInput: 0);
 
-    protected override int? NaturalLength(in MechanismCall call, KeyMaterial baseKey) => MlKemParameterSet.SecretSize;
+    protected override int? DefaultKeyLength(in MechanismCall call, KeyMaterial baseKey) => MlKemParameterSet.SecretSize;
 
     protected override Outcome<SecretBuffer> EncapsulateChecked(KeyMaterial publicKey, out byte[] ciphertext)
     {
-        ciphertext = new byte[SetOf(publicKey).CiphertextSize];
-        return MlKem.Encapsulate(SetOf(publicKey), ((PostQuantumKey)publicKey).PublicKey, ciphertext) is { } secret ? secret : KeyRefusals.Inconsistent;
+        ciphertext = new byte[ParameterSetOf(publicKey).CiphertextSize];
+        return MlKem.Encapsulate(ParameterSetOf(publicKey), ((PostQuantumKey)publicKey).PublicKey, ciphertext) is { } secret
+            ? secret
+            : KeyRefusals.Inconsistent;
     }
 
     protected override Outcome<SecretBuffer> DecapsulateChecked(KeyMaterial privateKey, ReadOnlySpan<byte> ciphertext) =>
-        ciphertext.Length == SetOf(privateKey).CiphertextSize
-            ? MlKem.Decapsulate(SetOf(privateKey), ((PostQuantumKey)privateKey).Secret, ciphertext)
+        ciphertext.Length == ParameterSetOf(privateKey).CiphertextSize
+            ? MlKem.Decapsulate(ParameterSetOf(privateKey), ((PostQuantumKey)privateKey).Secret, ciphertext)
             : MechanismRefusals.CiphertextLength;
 
-    private static MlKemParameterSet SetOf(KeyMaterial key) => (MlKemParameterSet)((PostQuantumKey)key).Set;
+    private static MlKemParameterSet ParameterSetOf(KeyMaterial key) => (MlKemParameterSet)((PostQuantumKey)key).Set;
 }

@@ -39,7 +39,7 @@ public sealed class RsaAesKeyWrap() : Mechanism(Ckm.RsaAesKeyWrap, "CKM_RSA_AES_
         var wrapped = RsaCipher.Encrypt(OaepParameter.Read(call)!.Value, (RsaKey)wrappingKey, aesKey.Span, output, MechanismRefusals.KeyNotWrappable);
         if (wrapped.IsOk)
         {
-            var target = output.Take(bytes.Length + MaxKwpOverhead);
+            var target = output.GetExactSpan(bytes.Length + MaxKwpOverhead);
             output.Advance(BlockCipher.Encrypt(CipherAlgorithm.AesWrapPad, aesKey.Span, iv: default, padding: false, bytes, target));
         }
 

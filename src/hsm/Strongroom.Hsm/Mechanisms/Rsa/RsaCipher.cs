@@ -34,7 +34,7 @@ internal static class RsaCipher
             input = zeroPadded;
         }
 
-        if (!key.Evp.TryEncrypt(scheme, input, output.Take(key.Size)))
+        if (!key.Evp.TryEncrypt(scheme, input, output.GetExactSpan(key.Size)))
         {
             return MechanismRefusals.DataTooLarge;
         }
@@ -50,7 +50,7 @@ internal static class RsaCipher
             return MechanismRefusals.EncryptedDataLength;
         }
 
-        if (!key.Evp.TryDecrypt(scheme, data, output.Take(key.Size), out var written))
+        if (!key.Evp.TryDecrypt(scheme, data, output.GetExactSpan(key.Size), out var written))
         {
             return MechanismRefusals.DecryptionFailed;
         }

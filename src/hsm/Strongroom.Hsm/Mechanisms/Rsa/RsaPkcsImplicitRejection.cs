@@ -44,7 +44,7 @@ public sealed class RsaPkcsImplicitRejection() : Mechanism(Ckm.SrRsaPkcsImplicit
             return MechanismRefusals.EncryptedDataLength;
         }
 
-        if (!rsa.IsLess(data))
+        if (!rsa.IsBelowModulus(data))
         {
             return MechanismRefusals.DecryptionFailed;
         }

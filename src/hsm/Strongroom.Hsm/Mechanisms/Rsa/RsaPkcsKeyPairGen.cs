@@ -6,7 +6,7 @@ namespace Strongroom.Hsm.Mechanisms.Rsa;
 // be odd and at least 65537, which is the default.
 public sealed class RsaPkcsKeyPairGen(ulong number, string name) : Mechanism(number, name)
 {
-    private static readonly byte[] F4 = [1, 0, 1];
+    private static readonly byte[] DefaultExponent = [1, 0, 1];
 
     public override MechanismFlags Flags => MechanismFlags.GenerateKeyPair;
 
@@ -29,7 +29,7 @@ public sealed class RsaPkcsKeyPairGen(ulong number, string name) : Mechanism(num
 
         if (!publicTemplate.TryFind(AttributeType.PublicExponent, out var exponent))
         {
-            exponent = F4;
+            exponent = DefaultExponent;
         }
 
         if (!RsaImport.IsExponentAllowed(exponent, RsaImport.MinApprovedExponent))

@@ -18,7 +18,7 @@ internal static class RsaRecovery
             return MechanismRefusals.SignatureLength;
         }
 
-        if (!key.Evp.TryRecover(scheme, signature, output.Take(key.Size), out var written))
+        if (!key.Evp.TryRecover(scheme, signature, output.GetExactSpan(key.Size), out var written))
         {
             return MechanismRefusals.SignatureInvalid;
         }

@@ -44,7 +44,7 @@ public sealed class RsaX509() : SignatureMechanism(Ckm.RsaX509, "CKM_RSA_X_509")
         if (use is Use.Encrypt or Use.Decrypt)
         {
             // SP 800-56B 7.1 allows only 1 < m < n - 1, because encryption does not change 0, 1 and n - 1.
-            if (mode == ClusterMode.Fips && data.Length <= rsa.Size && !rsa.IsInside(data))
+            if (mode == ClusterMode.Fips && data.Length <= rsa.Size && !rsa.IsInSafeRange(data))
             {
                 return use == Use.Encrypt ? MechanismRefusals.NumberNotApproved : MechanismRefusals.EncryptedNumberNotApproved;
             }
@@ -66,7 +66,7 @@ public sealed class RsaX509() : SignatureMechanism(Ckm.RsaX509, "CKM_RSA_X_509")
 
         Span<byte> number = stackalloc byte[rsa.Size];
         data.CopyTo(number[(number.Length - data.Length)..]); // zeros in front
-        return rsa.IsLess(number)
+        return rsa.IsBelowModulus(number)
             ? base.PerformChecked(use == Use.SignRecover ? Use.Sign : use, call, key, mode, number, signature, output)
             : MechanismRefusals.DataTooLarge;
     }

@@ -43,7 +43,7 @@ public sealed class HkdfDerive(ulong number, string name, bool derivesData = fal
     // Mgf carries the salt type, and Length the handle of the salt key.
     public override ObjectHandle? OtherKeyOf(in MechanismCall call) => call.Mgf is Ckf.HkdfSaltKey ? new ObjectHandle(call.Length.GetValueOrDefault()) : null;
 
-    protected override int? NaturalLength(in MechanismCall call, KeyMaterial baseKey) =>
+    protected override int? DefaultKeyLength(in MechanismCall call, KeyMaterial baseKey) =>
         StepsOf(call) == HkdfSteps.Extract ? HashMechanisms.FromMechanism(call.Hash)!.Size : null;
 
     protected override Outcome<SecretBuffer> DeriveChecked(in MechanismCall call, KeyMaterial baseKey, int length)

@@ -28,7 +28,7 @@ public sealed class Pbkdf2KeyGen() : Mechanism(Ckm.Pkcs5Pbkd2, "CKM_PKCS5_PBKD2"
     {
         var isFips = mode == ClusterMode.Fips;
         var salt = call.Iv.GetValueOrDefault().Span;
-        if (HashOf(call.Hash) is not { } hash)
+        if (HashOfPrf(call.Hash) is not { } hash)
         {
             return MechanismRefusals.Pbkdf2Function;
         }
@@ -52,7 +52,7 @@ public sealed class Pbkdf2KeyGen() : Mechanism(Ckm.Pkcs5Pbkd2, "CKM_PKCS5_PBKD2"
             return length.Cause;
         }
 
-        if (new KeyTarget(ObjectClass.SecretKey, type).LengthOr(length.Value, mode) is { IsOk: false } refusal)
+        if (new KeyTarget(ObjectClass.SecretKey, type).ResolveLength(length.Value, mode) is { IsOk: false } refusal)
         {
             return refusal.Cause;
         }
@@ -64,7 +64,7 @@ public sealed class Pbkdf2KeyGen() : Mechanism(Ckm.Pkcs5Pbkd2, "CKM_PKCS5_PBKD2"
     }
 
     // Maps the numbers of CKP_PKCS5_PBKD2_HMAC_SHA1 and so on. Null if the function is not supported.
-    private static DigestAlgorithm? HashOf(ulong? function) =>
+    private static DigestAlgorithm? HashOfPrf(ulong? function) =>
         function switch
         {
             1 => DigestAlgorithm.Sha1,

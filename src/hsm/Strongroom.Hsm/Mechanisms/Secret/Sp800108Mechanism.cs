@@ -29,7 +29,7 @@ public abstract class Sp800108Mechanism(ulong number, string name) : Mechanism(n
     protected abstract bool FeedsBack { get; }
 
     /// <summary>Whether the function can be used with the key's type: HMAC needs generic secrets, AES-CMAC needs AES keys.</summary>
-    protected virtual bool TakesKey(bool isCmac, KeyType type) => isCmac == (type == KeyType.Aes);
+    protected virtual bool PrfAcceptsKeyType(bool isCmac, KeyType type) => isCmac == (type == KeyType.Aes);
 
     /// <summary>Returns the PRF's inputs in order, with the standard's types. They are checked afterwards.</summary>
     protected virtual DerivationPart[] PartsOf(in MechanismCall call) => call.Parts ?? [];
@@ -40,12 +40,12 @@ public abstract class Sp800108Mechanism(ulong number, string name) : Mechanism(n
     protected sealed override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
     {
         var isCmac = call.Hash == Ckm.AesCmac;
-        if (!isCmac && HashOf(call.Hash) is null)
+        if (!isCmac && HashOfPrf(call.Hash) is null)
         {
             return MechanismRefusals.PrfUnknown;
         }
 
-        if (!TakesKey(isCmac, key.Type))
+        if (!PrfAcceptsKeyType(isCmac, key.Type))
         {
             return MechanismRefusals.KeyType;
         }
@@ -61,15 +61,15 @@ public abstract class Sp800108Mechanism(ulong number, string name) : Mechanism(n
     protected sealed override Outcome<SecretBuffer> DeriveChecked(in MechanismCall call, KeyMaterial baseKey, int length)
     {
         var key = (SecretKey)baseKey;
-        var blockSize = call.Hash == Ckm.AesCmac ? 16 : HashOf(call.Hash)!.Size;
+        var blockSize = call.Hash == Ckm.AesCmac ? 16 : HashOfPrf(call.Hash)!.Size;
         var blocks = (length + blockSize - 1) / blockSize;
         var parts = PartsOf(call);
 
         // If a number were too large for its field, two derivations would have the same input, and one derived key would be the beginning
         // of the other.
-        ulong LengthBits(DerivationPart part) => BitsOf(part, length, blocks * blockSize);
+        ulong LengthBits(DerivationPart part) => DerivedLengthInBits(part, length, blocks * blockSize);
         ulong LargestValue(DerivationPart part) => part.Kind == DerivedLength ? LengthBits(part) : (ulong)blocks;
-        if (!Array.TrueForAll(parts, part => Fits(part, LargestValue(part))))
+        if (!Array.TrueForAll(parts, part => FitsWidth(part, LargestValue(part))))
         {
             return MechanismRefusals.Sp800108Overflow;
         }
@@ -79,15 +79,15 @@ public abstract class Sp800108Mechanism(ulong number, string name) : Mechanism(n
         var previousBlock = call.Iv.GetValueOrDefault().Span;
         for (var block = 0; block < blocks; block++)
         {
-            using var prf = call.Hash == Ckm.AesCmac ? MacStream.AesCmac(key.Value) : MacStream.Hmac(HashOf(call.Hash)!, key.Value);
+            using var prf = call.Hash == Ckm.AesCmac ? MacStream.AesCmac(key.Value) : MacStream.Hmac(HashOfPrf(call.Hash)!, key.Value);
             foreach (var part in parts)
             {
                 ReadOnlySpan<byte> input = part.Kind switch
                 {
                     ByteArray => part.Value!.Value.Span,
                     IterationVariable when FeedsBack => previousBlock,
-                    DerivedLength => Encode(number, part, LengthBits(part)),
-                    _ => Encode(number, part, (ulong)block + 1), // a counter, which starts at 1
+                    DerivedLength => EncodeNumber(number, part, LengthBits(part)),
+                    _ => EncodeNumber(number, part, (ulong)block + 1), // a counter, which starts at 1
                 };
                 prf.Update(input);
             }
@@ -100,16 +100,17 @@ public abstract class Sp800108Mechanism(ulong number, string name) : Mechanism(n
         return SecretBuffer.CopyOf(output.Span[..length]);
     }
 
-    private static DigestAlgorithm? HashOf(ulong? prf) => (MechanismCatalog.Find(prf.GetValueOrDefault()) as HmacMechanism)?.PseudoRandomFunction;
+    private static DigestAlgorithm? HashOfPrf(ulong? prf) => (MechanismCatalog.Find(prf.GetValueOrDefault()) as HmacMechanism)?.PseudoRandomFunction;
 
     // Returns the value of a length field: the bits of the derived key, or of all computed blocks.
-    private static ulong BitsOf(DerivationPart part, int keyBytes, int allBlocksBytes) => 8UL * (ulong)(part.Method == SumOfKeys ? keyBytes : allBlocksBytes);
+    private static ulong DerivedLengthInBits(DerivationPart part, int keyBytes, int allBlocksBytes) =>
+        8UL * (ulong)(part.Method == SumOfKeys ? keyBytes : allBlocksBytes);
 
     // Whether a number fits the part's width. Width 0 is the previous block in feedback mode, which holds no number.
-    private static bool Fits(DerivationPart part, ulong value) =>
+    private static bool FitsWidth(DerivationPart part, ulong value) =>
         part.Kind == ByteArray || part.WidthInBits is 0 or >= 64 || value >> (int)part.WidthInBits == 0;
 
-    private static ReadOnlySpan<byte> Encode(Span<byte> buffer, DerivationPart part, ulong value)
+    private static ReadOnlySpan<byte> EncodeNumber(Span<byte> buffer, DerivationPart part, ulong value)
     {
         var width = (int)part.WidthInBits / 8;
         if (part.LittleEndian)

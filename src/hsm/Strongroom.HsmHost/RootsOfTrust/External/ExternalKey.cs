@@ -15,19 +15,19 @@ internal sealed record ExternalKey(string Name, string? VariablesFile)
     public string ShortName => string.Concat(Name.Split('?')[0].Take(MaxPathLength));
 
     /// <summary>Returns why the key must not be stored or logged, or null. The process that uses the key checks the rest.</summary>
-    public string? Check()
+    public string? FindFault()
     {
         if (Name.Contains("pin-value", StringComparison.OrdinalIgnoreCase))
         {
             return "pin-value is not supported, because the URI is not secret. Write the PIN into a file, and name it with pin-source";
         }
 
-        if (!IsPlain(Name, MaxNameLength))
+        if (!IsPrintableAscii(Name, MaxNameLength))
         {
             return $"--external-key must have 1 to {MaxNameLength} printable ASCII characters. Write others as %XX";
         }
 
-        if (VariablesFile is { } file && !(IsPlain(file, MaxPathLength) && file[0] == '/'))
+        if (VariablesFile is { } file && !(IsPrintableAscii(file, MaxPathLength) && file[0] == '/'))
         {
             return $"--external-key-env must be a path of 1 to {MaxPathLength} printable ASCII characters";
         }
@@ -49,5 +49,6 @@ internal sealed record ExternalKey(string Name, string? VariablesFile)
             is ["AWS_ENDPOINT_URL", ..]
                 and ([.., "kms" or "kms-fips", _, "amazonaws", "com"] or [.., "kms", _, "vpce", "amazonaws", "com"]);
 
-    private static bool IsPlain(string text, int maxLength) => text.Length > 0 && text.Length <= maxLength && !text.AsSpan().ContainsAnyExceptInRange(' ', '~');
+    private static bool IsPrintableAscii(string text, int maxLength) =>
+        text.Length > 0 && text.Length <= maxLength && !text.AsSpan().ContainsAnyExceptInRange(' ', '~');
 }

@@ -16,21 +16,22 @@ internal sealed class ExternalKeyProgram(RootOfTrustKind kind, ExternalKey key, 
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(45);
 
     // DIR for an HSM in DIR/hsms/HSM. Any other HSM shares no files, so it gets its own directory.
-    private string Deployment => new DirectoryInfo(state).Parent is { Name: "hsms", Parent: { } deployment } ? deployment.FullName : Path.GetFullPath(state);
+    private string DeploymentFolder =>
+        new DirectoryInfo(state).Parent is { Name: "hsms", Parent: { } deployment } ? deployment.FullName : Path.GetFullPath(state);
 
-    public ExternalSlot Wrap(SecretBuffer secret) => new(key, Call("wrap", secret.Span));
+    public ExternalSlot Wrap(SecretBuffer secret) => new(key, CallChildProcess("wrap", secret.Span));
 
     /// <summary>Returns the secret. The caller must dispose it.</summary>
     public SecretBuffer Unwrap(byte[] wrapped, ExternalUse use = ExternalUse.Unwrap)
     {
-        var secret = Call(use.ToString().ToLowerInvariant(), wrapped);
+        var secret = CallChildProcess(use.ToString().ToLowerInvariant(), wrapped);
         using var clearedOnExit = new ClearedBytes(secret);
         return secret.Length == Aead.KeySize ? SecretBuffer.CopyOf(secret) : throw Failure("it is not the key that encrypted this secret");
     }
 
-    private byte[] Call(string verb, ReadOnlySpan<byte> input)
+    private byte[] CallChildProcess(string verb, ReadOnlySpan<byte> input)
     {
-        string[] arguments = ["external-key-call", verb, kind.Name(), key.Name, key.VariablesFile ?? "", hsm, Deployment];
+        string[] arguments = ["external-key-call", verb, kind.Name(), key.Name, key.VariablesFile ?? "", hsm, DeploymentFolder];
         var start = new ProcessStartInfo(Path.Combine(AppContext.BaseDirectory, "strongroom"), arguments)
         {
             RedirectStandardInput = true,

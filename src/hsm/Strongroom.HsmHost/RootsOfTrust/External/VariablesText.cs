@@ -14,7 +14,7 @@ internal static class VariablesText
     /// <summary>Returns a text that changes with each byte of the file, or an empty text if there is no file.</summary>
     /// <param name="root">Keys the checksum, so that readers can't use it to guess a PIN.</param>
     /// <exception cref="StateException">The file is too long or can't be read.</exception>
-    public static string Of(string? file, RootKey root)
+    public static string DescribeFile(string? file, RootKey root)
     {
         if (file is null)
         {

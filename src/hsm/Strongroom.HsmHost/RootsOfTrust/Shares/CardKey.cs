@@ -12,11 +12,11 @@ internal sealed class CardKey
 
     private const int MaxFileLength = 1 << 16;
 
-    private readonly RSAParameters _numbers;
+    private readonly RSAParameters _parameters;
 
     private CardKey(RSA key)
     {
-        _numbers = key.ExportParameters(false);
+        _parameters = key.ExportParameters(false);
         Sha256 = Convert.ToHexStringLower(SHA256.HashData(key.ExportSubjectPublicKeyInfo()));
     }
 
@@ -45,8 +45,8 @@ internal sealed class CardKey
     {
         // OAEP does not depend on the collision resistance of its hash. Some tokens, such as SoftHSM 2.6, offer only SHA-1 for it.
         var scheme = RsaEncryption.Oaep(DigestAlgorithm.Sha1, DigestAlgorithm.Sha1, default);
-        using var key = EvpKey.OpenRsaPublic([.. Enumerable.Reverse(_numbers.Modulus!)], [.. Enumerable.Reverse(_numbers.Exponent!)]);
-        var encrypted = new byte[_numbers.Modulus!.Length];
+        using var key = EvpKey.OpenRsaPublic([.. Enumerable.Reverse(_parameters.Modulus!)], [.. Enumerable.Reverse(_parameters.Exponent!)]);
+        var encrypted = new byte[_parameters.Modulus!.Length];
         return key.IsPublicKeyValid() && key.TryEncrypt(scheme, text.Span, encrypted)
             ? encrypted
             : throw new ShareException($"the card key with SHA-256 {Sha256} is not a valid RSA key. No shares were created");

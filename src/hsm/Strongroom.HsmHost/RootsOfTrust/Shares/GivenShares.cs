@@ -16,7 +16,7 @@ internal sealed class GivenShares(ShareSet set) : IDisposable
     public ShareHolder Add(ReadOnlySpan<byte> text)
     {
         using var share = Share.Parse(text);
-        var holder = set.HolderOf(share);
+        var holder = set.RequireHolder(share);
         if (_shares.TrueForAll(given => given.Number != share.Number))
         {
             _shares.Add(new Share(share.Set, share.Number, SecretBuffer.CopyOf(share.Value.Span)));

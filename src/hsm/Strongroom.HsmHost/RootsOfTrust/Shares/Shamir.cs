@@ -12,7 +12,7 @@ internal static unsafe partial class Shamir
     /// <exception cref="StateException">libgfshare is not installed.</exception>
     public static SecretBuffer[] Split(SecretBuffer secret, int threshold, int count)
     {
-        Require();
+        LoadLibrary();
         var numbers = Enumerable.Range(1, count).Select(number => (byte)number).ToArray();
         var context = RequireAllocated(gfshare_ctx_init_enc(numbers, (uint)count, (byte)threshold, (uint)secret.Length));
         try
@@ -37,7 +37,7 @@ internal static unsafe partial class Shamir
     /// <exception cref="StateException">libgfshare is not installed.</exception>
     public static SecretBuffer Combine(IReadOnlyList<Share> shares)
     {
-        Require();
+        LoadLibrary();
         var numbers = shares.Select(share => (byte)share.Number).ToArray();
         var context = RequireAllocated(gfshare_ctx_init_dec(numbers, (uint)shares.Count, Share.Size));
         try
@@ -59,7 +59,7 @@ internal static unsafe partial class Shamir
 
     /// <summary>Loads libgfshare and gives it our random generator, which it also uses to overwrite its buffers.</summary>
     /// <exception cref="StateException">libgfshare is not installed.</exception>
-    public static void Require()
+    public static void LoadLibrary()
     {
         if (!NativeLibrary.TryLoad(Library, out var library))
         {

@@ -73,14 +73,14 @@ internal sealed class Share(string set, int number, SecretBuffer value) : IDispo
     /// <summary>Returns the public SHA-256 by which the set recognises this share.</summary>
     public byte[] Fingerprint()
     {
-        using var bytes = Bytes();
+        using var bytes = ToBytes();
         return Hash(bytes.Span);
     }
 
     /// <summary>Returns the share's text in ASCII, with a line feed. The caller must dispose it.</summary>
     public SecretBuffer ToText()
     {
-        using var bytes = Bytes();
+        using var bytes = ToBytes();
         var groups = GroupLengths;
         using var text = SecretBuffer.Allocate(Prefix.Length + groups.Length + (2 * bytes.Length) + 1);
         Prefix.CopyTo(text.Span);
@@ -167,7 +167,7 @@ internal sealed class Share(string set, int number, SecretBuffer value) : IDispo
         return hash;
     }
 
-    private SecretBuffer Bytes()
+    private SecretBuffer ToBytes()
     {
         using var bytes = SecretBuffer.Allocate(CheckedSize + ChecksumSize);
         Convert.FromHexString(set).CopyTo(bytes.Span);

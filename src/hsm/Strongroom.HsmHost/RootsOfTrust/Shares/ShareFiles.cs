@@ -21,7 +21,7 @@ internal sealed class ShareFiles(string folder, ShareSet set, DateTimeOffset now
     /// <exception cref="StateException">The file can't be written, or age failed.</exception>
     public void Write(Share share, string? protection)
     {
-        var holder = set.HolderOf(share).Name;
+        var holder = set.RequireHolder(share).Name;
         var header = Encoding.UTF8.GetBytes(
             $"""
             # Strongroom key share {share.Number} of {set.Summary}
@@ -85,7 +85,7 @@ internal sealed class ShareFiles(string folder, ShareSet set, DateTimeOffset now
 
     private void WriteAndList(Share share, string extension, ReadOnlySpan<byte> content, string protection)
     {
-        var holder = set.HolderOf(share).Name;
+        var holder = set.RequireHolder(share).Name;
         var name = $"share-{share.Number}-{holder}.{extension}";
         StateFile.Write(Path.Combine(folder, name), content);
         _transcriptRows.Add($"Share {share.Number}: {holder}\n  File: {name}\n  Protection: {protection}\n  Signature: {new string('_', 40)}\n");

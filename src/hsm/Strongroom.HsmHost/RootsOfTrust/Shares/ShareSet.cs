@@ -33,7 +33,7 @@ internal sealed record ShareSet(int Format, string Id, int Threshold, byte[] Pub
         using var key = EvpKey.GenerateEc(EcCurve.P384);
         using var secret = key.ReadNumber("priv", Share.Size);
         var point = key.ReadPoint();
-        var id = IdOf(point);
+        var id = ComputeId(point);
         Share[] shares = [.. Shamir.Split(secret, threshold, holders.Count).Select((value, index) => new Share(id, index + 1, value))];
         var shareHolders = holders.Zip(shares, (name, share) => new ShareHolder(name, share.Fingerprint()));
         return (new ShareSet(Format: 1, id, threshold, point, [.. shareHolders]), shares);
@@ -62,7 +62,7 @@ internal sealed record ShareSet(int Format, string Id, int Threshold, byte[] Pub
         try
         {
             var set = SavedJson.Parse(text, RootJson.Default.ShareSet) ?? throw new JsonException("it is empty");
-            return set.Check() is { } cause ? throw new JsonException(cause) : set;
+            return set.FindProblem() is { } cause ? throw new JsonException(cause) : set;
         }
         catch (JsonException e)
         {
@@ -71,11 +71,11 @@ internal sealed record ShareSet(int Format, string Id, int Threshold, byte[] Pub
     }
 
     /// <summary>Returns why this set is not valid, or null if it is.</summary>
-    public string? Check() =>
+    public string? FindProblem() =>
         this switch
         {
             { Format: not 1 } => $"this program does not know the format {Format}",
-            _ when Id != IdOf(PublicKey) || !IsOnCurve() => "its public key was changed",
+            _ when Id != ComputeId(PublicKey) || !IsOnCurve() => "its public key was changed",
             _ when Threshold < 1 || Threshold > Holders.Length || Holders.Length > MaxHolders => "its threshold does not fit its holders",
             _ when Holders.Any(holder => holder is not { Fingerprint.Length: 32 } || !ShareHolder.IsName(holder.Name)) => "a holder was changed",
             _ => null,
@@ -84,7 +84,7 @@ internal sealed record ShareSet(int Format, string Id, int Threshold, byte[] Pub
     public string ToJson() => JsonSerializer.Serialize(this, RootJson.Default.ShareSet) + "\n";
 
     /// <exception cref="ShareException">The share does not belong to this set.</exception>
-    public ShareHolder HolderOf(Share share)
+    public ShareHolder RequireHolder(Share share)
     {
         if (share.Set != Id)
         {
@@ -99,7 +99,7 @@ internal sealed record ShareSet(int Format, string Id, int Threshold, byte[] Pub
         throw new ShareException($"this is not share {share.Number} of set {Id}: it was changed. Use the original, or another holder's share");
     }
 
-    private static string IdOf(byte[] point) => Convert.ToHexStringLower(SHA256.HashData(point).AsSpan(0, Share.SetSize));
+    private static string ComputeId(byte[] point) => Convert.ToHexStringLower(SHA256.HashData(point).AsSpan(0, Share.SetSize));
 
     private bool IsOnCurve()
     {

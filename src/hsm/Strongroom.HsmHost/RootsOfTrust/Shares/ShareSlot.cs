@@ -29,7 +29,7 @@ internal sealed record ShareSlot(ShareSet Set, byte[] Envelope)
         try
         {
             var slot = JsonSerializer.Deserialize(encoded, RootJson.Default.ShareSlot);
-            return slot is not null && slot.Set.Check() is null ? slot : throw new JsonException();
+            return slot is not null && slot.Set.FindProblem() is null ? slot : throw new JsonException();
         }
         catch (JsonException e)
         {

@@ -12,25 +12,25 @@ namespace Strongroom.HsmHost.RootsOfTrust.Tpm;
 internal sealed class RollbackCounter(string directory, TpmSlot slot, RootKey root)
 {
     public const string Prefix = "counter-";
-    private const int HashAt = 3 * sizeof(ulong);
+    private const int HashOffset = 3 * sizeof(ulong);
 
-    private string Item => ItemOf(slot.Counter);
+    private string Item => FileNameOf(slot.Counter);
 
     private string FilePath => Path.Combine(directory, Item);
 
     /// <summary>Each counter has its own file, so that replacing root.json switches to the new counter in one step.</summary>
-    public static string ItemOf(TpmEntry counter) => $"{Prefix}{counter.Handle:x8}.sealed";
+    public static string FileNameOf(TpmEntry counter) => $"{Prefix}{counter.Handle:x8}.sealed";
 
     /// <summary>Returns the head that the counter protects. Null if the file is missing or damaged, which <see cref="Check"/> refuses.</summary>
     public (HeadPosition Position, HeadHash Hash)? ReadHead() => Read()?.Head;
 
     public void Write(ulong value, (HeadPosition Position, HeadHash Hash) head)
     {
-        Span<byte> content = stackalloc byte[HashAt + HeadHash.Length];
+        Span<byte> content = stackalloc byte[HashOffset + HeadHash.Length];
         BinaryPrimitives.WriteUInt64BigEndian(content, value);
         BinaryPrimitives.WriteUInt64BigEndian(content[8..], head.Position.Epoch);
         BinaryPrimitives.WriteUInt64BigEndian(content[16..], head.Position.Sequence);
-        head.Hash.Write(content[HashAt..]);
+        head.Hash.Write(content[HashOffset..]);
         StateFile.Write(FilePath, root.Seal(Item, content));
     }
 
@@ -100,12 +100,12 @@ internal sealed class RollbackCounter(string directory, TpmSlot slot, RootKey ro
     {
         var isPlausible = new FileInfo(FilePath) is { Exists: true, Length: < 1024 };
         using var item = isPlausible ? root.TryOpen(Item, File.ReadAllBytes(FilePath)) : null;
-        if (item is not { Length: HashAt + HeadHash.Length })
+        if (item is not { Length: HashOffset + HeadHash.Length })
         {
             return null;
         }
 
         ulong NumberAt(int offset) => BinaryPrimitives.ReadUInt64BigEndian(item.Span[offset..]);
-        return (NumberAt(0), (new HeadPosition(NumberAt(8), NumberAt(16)), HeadHash.Read(item.Span[HashAt..])));
+        return (NumberAt(0), (new HeadPosition(NumberAt(8), NumberAt(16)), HeadHash.Read(item.Span[HashOffset..])));
     }
 }

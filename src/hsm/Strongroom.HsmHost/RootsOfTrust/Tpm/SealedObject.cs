@@ -9,13 +9,13 @@ internal static unsafe class SealedObject
 {
     // The persistent handles of the owner that the TCG's registry leaves to applications.
     private const uint FirstHandle = 0x81008000;
-    private const uint Handles = 0x8000;
+    private const uint HandleCount = 0x8000;
 
     /// <summary>Stores a secret under the present values of the PCRs. Calls <paramref name="record"/> before the TPM keeps it.</summary>
     public static TpmEntry Store(TpmConnection tpm, ReadOnlySpan<byte> secret, IEnumerable<int> pcrs, Action<TpmEntry> record)
     {
         var policy = StartPolicy(tpm, pcrs, Encrypts.Nothing);
-        tpm.Must(Esys_PolicyGetDigest(tpm.Context, policy, None, None, None, out var digest));
+        tpm.Check(Esys_PolicyGetDigest(tpm.Context, policy, None, None, None, out var digest));
         tpm.Unload(policy);
 
         using var sensitive = TpmStructures.Sensitive(secret);
@@ -23,15 +23,15 @@ internal static unsafe class SealedObject
         var empty = TpmStructures.Empty;
         var session = tpm.StartSession(isPolicy: false, Encrypts.Command);
         var code = Esys_Create(tpm.Context, tpm.StorageKey, session, None, None, sensitive.Span, template, empty, empty, out var priv, out var pub, 0, 0, 0);
-        tpm.Must(code);
+        tpm.Check(code);
         tpm.Unload(session);
         code = Esys_Load(tpm.Context, tpm.StorageKey, Password, None, None, priv, pub, out var loaded);
         Esys_Free(priv);
         Esys_Free(pub);
-        tpm.Must(code);
+        tpm.Check(code);
 
-        var name = tpm.NameOf(tpm.Loaded(loaded));
-        var handle = TpmEntry.StoreAnywhere(tpm, FirstHandle, Handles, candidate =>
+        var name = tpm.NameOf(tpm.UnloadOnDispose(loaded));
+        var handle = TpmEntry.StoreAtFreeHandle(tpm, FirstHandle, HandleCount, candidate =>
         {
             record(new TpmEntry(candidate, name));
             return Esys_EvictControl(tpm.Context, Owner, loaded, Password, None, None, candidate, out _);
@@ -47,12 +47,12 @@ internal static unsafe class SealedObject
         var policy = StartPolicy(tpm, pcrs, Encrypts.Response);
         var code = Esys_Unseal(tpm.Context, handle, policy, None, None, out var secret);
         tpm.Unload(policy);
-        if (Reason(code) == PolicyFailed)
+        if (BaseCodeOf(code) == PolicyFailed)
         {
             return null;
         }
 
-        tpm.Must(code);
+        tpm.Check(code);
         return TpmStructures.TakeSecret(secret);
     }
 
@@ -62,7 +62,7 @@ internal static unsafe class SealedObject
         var code = tpm.Find(entry) is { } handle ? Esys_EvictControl(tpm.Context, Owner, handle, Password, None, None, entry.Handle, out _) : 0;
         if (code != 0 && tpm.Find(entry) is not null) // Another process may have removed it at the same time.
         {
-            tpm.Must(code);
+            tpm.Check(code);
         }
     }
 
@@ -70,7 +70,7 @@ internal static unsafe class SealedObject
     /// <exception cref="TpmException">The TPM does not have it. A policy would silently ignore such a PCR.</exception>
     public static byte[] ReadPcr(TpmConnection tpm, int pcr)
     {
-        tpm.Must(Esys_PCR_Read(tpm.Context, None, None, None, TpmStructures.Pcrs([pcr]), out _, out var selected, out var values));
+        tpm.Check(Esys_PCR_Read(tpm.Context, None, None, None, TpmStructures.Pcrs([pcr]), out _, out var selected, out var values));
         Esys_Free(selected);
         return TpmStructures.TakeFirstDigest(values)
             ?? throw new TpmException($"the TPM has no PCR {pcr} with SHA-256. Turn on its SHA-256 bank in the firmware's settings");
@@ -79,7 +79,7 @@ internal static unsafe class SealedObject
     private static uint StartPolicy(TpmConnection tpm, IEnumerable<int> pcrs, Encrypts encrypts)
     {
         var session = tpm.StartSession(isPolicy: true, encrypts);
-        tpm.Must(Esys_PolicyPCR(tpm.Context, session, None, None, None, TpmStructures.Empty, TpmStructures.Pcrs(pcrs)));
+        tpm.Check(Esys_PolicyPCR(tpm.Context, session, None, None, None, TpmStructures.Empty, TpmStructures.Pcrs(pcrs)));
         return session;
     }
 }

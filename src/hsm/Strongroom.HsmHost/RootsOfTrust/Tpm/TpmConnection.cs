@@ -14,7 +14,7 @@ internal sealed unsafe partial class TpmConnection : IDisposable
 
     private const ushort Sha256 = 0x0B;
     private const byte ContinueSession = 1;
-    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(30);
 
     private readonly string _device;
     private readonly List<uint> _loaded = [];
@@ -47,10 +47,10 @@ internal sealed unsafe partial class TpmConnection : IDisposable
     public static T Run<T>(string device, Func<TpmConnection, T> task)
     {
         var running = Task.Factory.StartNew(Work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-        return Task.WaitAny([running], AnswerWithin) == 0
+        return Task.WaitAny([running], AnswerTimeout) == 0
             ? running.GetAwaiter().GetResult()
             : throw new TpmException(
-                $"the TPM {device} did not answer within {AnswerWithin.TotalSeconds:0} s. Check whether another program uses it",
+                $"the TPM {device} did not answer within {AnswerTimeout.TotalSeconds:0} s. Check whether another program uses it",
                 isTemporary: true
             );
 
@@ -71,19 +71,19 @@ internal sealed unsafe partial class TpmConnection : IDisposable
 
     /// <summary>Returns a TPM's response code without the layer, and without the number of the handle, session or parameter.</summary>
     /// <remarks>Bit 0x80 marks the format that contains such a number (TPM 2.0 Library, part 2, TPM_RC).</remarks>
-    public static uint Reason(uint code) => (code & 0x80) != 0 ? code & 0xBF : code & 0xFFF;
+    public static uint BaseCodeOf(uint code) => (code & 0x80) != 0 ? code & 0xBF : code & 0xFFF;
 
     /// <summary>Starts a salted session, which ends with this connection or with <see cref="Unload"/>.</summary>
     public uint StartSession(bool isPolicy, Encrypts encrypts)
     {
         var type = isPolicy ? (byte)1 : (byte)0; // TPM_SE_POLICY or TPM_SE_HMAC.
-        Must(Esys_StartAuthSession(_context, StorageKey, None, None, None, None, nonce: 0, type, Aes128Cfb, Sha256, out var session));
-        Must(Esys_TRSess_SetAttributes(_context, Loaded(session), (byte)(ContinueSession | (byte)encrypts), mask: 0xFF));
+        Check(Esys_StartAuthSession(_context, StorageKey, None, None, None, None, nonce: 0, type, Aes128Cfb, Sha256, out var session));
+        Check(Esys_TRSess_SetAttributes(_context, UnloadOnDispose(session), (byte)(ContinueSession | (byte)encrypts), mask: 0xFF));
         return session;
     }
 
     /// <summary>Registers a handle to unload on disposal. Without a resource manager, it would stay loaded.</summary>
-    public uint Loaded(uint handle)
+    public uint UnloadOnDispose(uint handle)
     {
         _loaded.Add(handle);
         return handle;
@@ -99,7 +99,7 @@ internal sealed unsafe partial class TpmConnection : IDisposable
     /// <summary>Returns the name of an object or index: the hash of its public part.</summary>
     public byte[] NameOf(uint handle)
     {
-        Must(Esys_TR_GetName(_context, handle, out var name));
+        Check(Esys_TR_GetName(_context, handle, out var name));
         return TpmStructures.Take(name);
     }
 
@@ -111,17 +111,17 @@ internal sealed unsafe partial class TpmConnection : IDisposable
     {
         const uint NoSuchHandle = 0x8B;
         var code = Esys_TR_FromTPMPublic(_context, tpmHandle, None, None, None, out var handle);
-        if (Reason(code) == NoSuchHandle)
+        if (BaseCodeOf(code) == NoSuchHandle)
         {
             return null;
         }
 
-        Must(code);
+        Check(code);
         return handle;
     }
 
     /// <exception cref="TpmException">The response code of tpm2-tss is not 0 (success).</exception>
-    public void Must(uint code)
+    public void Check(uint code)
     {
         const uint TransportLayer = 10;
         if (code == 0)
@@ -129,7 +129,7 @@ internal sealed unsafe partial class TpmConnection : IDisposable
             return;
         }
 
-        var (cause, isTemporary) = (code >> 16, Reason(code)) switch
+        var (cause, isTemporary) = (code >> 16, BaseCodeOf(code)) switch
         {
             (TransportLayer, _) => (
                 $"can't be reached. Check that it exists, that user {Environment.UserName} may use it (group tss), and that no other program has locked it",
@@ -169,14 +169,14 @@ internal sealed unsafe partial class TpmConnection : IDisposable
             throw new TpmException($"{_device} is not a TPM. Write {DefaultDevice}, or swtpm:path=SOCKET for a simulator");
         }
 
-        Must(Tss2_TctiLdr_Initialize(_device, out _tcti));
-        Must(Esys_Initialize(out _context, _tcti, 0));
+        Check(Tss2_TctiLdr_Initialize(_device, out _tcti));
+        Check(Esys_Initialize(out _context, _tcti, 0));
     }
 
     private uint CreateStorageKey()
     {
         var empty = TpmStructures.Empty;
-        Must(Esys_CreatePrimary(_context, Owner, Password, None, None, empty, TpmStructures.StorageKey(), empty, empty, out var key, null, 0, 0, 0));
-        return Loaded(key);
+        Check(Esys_CreatePrimary(_context, Owner, Password, None, None, empty, TpmStructures.StorageKey(), empty, empty, out var key, null, 0, 0, 0));
+        return UnloadOnDispose(key);
     }
 }

@@ -10,7 +10,7 @@ internal sealed unsafe class TpmCounter
 {
     // The NV indexes that the TCG's registry leaves to the owner.
     private const uint FirstIndex = 0x01800000;
-    private const uint Indexes = 0x400000;
+    private const uint IndexCount = 0x400000;
 
     private readonly TpmConnection _tpm;
     private readonly uint _handle;
@@ -19,16 +19,16 @@ internal sealed unsafe class TpmCounter
     {
         _tpm = tpm;
         _handle = handle;
-        using var password = PasswordOf(root);
-        tpm.Must(Esys_TR_SetAuth(tpm.Context, handle, password.Span));
+        using var password = DerivePassword(root);
+        tpm.Check(Esys_TR_SetAuth(tpm.Context, handle, password.Span));
     }
 
     public static (TpmEntry Entry, ulong Value) Create(TpmConnection tpm, RootKey root)
     {
-        using var password = PasswordOf(root);
+        using var password = DerivePassword(root);
         var session = tpm.StartSession(isPolicy: false, Encrypts.Command);
         var handle = 0u;
-        var index = TpmEntry.StoreAnywhere(tpm, FirstIndex, Indexes, candidate =>
+        var index = TpmEntry.StoreAtFreeHandle(tpm, FirstIndex, IndexCount, candidate =>
             Esys_NV_DefineSpace(tpm.Context, Owner, session, None, None, password.Span, TpmStructures.Counter(candidate), out handle)
         );
         tpm.Unload(session);
@@ -50,14 +50,14 @@ internal sealed unsafe class TpmCounter
         var code = tpm.Find(entry) is { } handle ? Esys_NV_UndefineSpace(tpm.Context, Owner, handle, Password, None, None) : 0;
         if (code != 0 && tpm.Find(entry) is not null) // Another process may have removed it at the same time.
         {
-            tpm.Must(code);
+            tpm.Check(code);
         }
     }
 
     public ulong Read()
     {
         var session = _tpm.StartSession(isPolicy: false, Encrypts.Nothing);
-        _tpm.Must(Esys_NV_Read(_tpm.Context, _handle, _handle, session, None, None, sizeof(ulong), 0, out var data));
+        _tpm.Check(Esys_NV_Read(_tpm.Context, _handle, _handle, session, None, None, sizeof(ulong), 0, out var data));
         _tpm.Unload(session);
         return BinaryPrimitives.ReadUInt64BigEndian(TpmStructures.Take(data));
     }
@@ -65,14 +65,14 @@ internal sealed unsafe class TpmCounter
     public void Increment()
     {
         var session = _tpm.StartSession(isPolicy: false, Encrypts.Nothing);
-        _tpm.Must(Esys_NV_Increment(_tpm.Context, _handle, _handle, session, None, None));
+        _tpm.Check(Esys_NV_Increment(_tpm.Context, _handle, _handle, session, None, None));
         _tpm.Unload(session);
     }
 
-    private static SecretBuffer PasswordOf(RootKey root)
+    private static SecretBuffer DerivePassword(RootKey root)
     {
         using var password = root.Derive("TPM counter");
         password.Span[^1] |= 1; // A TPM removes zeros at the end of a password, and not every version of tpm2-tss does.
-        return TpmStructures.Auth(password.Span);
+        return TpmStructures.SizedBuffer(password.Span);
     }
 }

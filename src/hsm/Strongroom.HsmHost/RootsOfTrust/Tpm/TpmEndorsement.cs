@@ -7,15 +7,15 @@ namespace Strongroom.HsmHost.RootsOfTrust.Tpm;
 internal static unsafe class TpmEndorsement
 {
     private const uint CertificateIndex = 0x01C00002;
-    private const uint StoredKey = 0x81010001;
+    private const uint StoredKeyHandle = 0x81010001;
     private const int MaxCertificateLength = 4096;
-    private const int ReadAtOnce = 512; // TPMs limit the size of one read.
+    private const int MaxReadLength = 512; // TPMs limit the size of one read.
 
     /// <summary>Returns the certificate in DER, or null if the TPM has none.</summary>
     public static byte[]? ReadCertificate(TpmConnection tpm)
     {
         // Some makers pad the index, so the length comes from the DER header: 0x30 0x82, and two length bytes.
-        if (tpm.Find(CertificateIndex) is not { } index || Read(tpm, index, 0, 4) is not [0x30, 0x82, .. var size])
+        if (tpm.Find(CertificateIndex) is not { } index || ReadIndex(tpm, index, 0, 4) is not [0x30, 0x82, .. var size])
         {
             return null;
         }
@@ -23,11 +23,11 @@ internal static unsafe class TpmEndorsement
         var length = 4 + BinaryPrimitives.ReadUInt16BigEndian(size);
         return length > MaxCertificateLength
             ? null
-            : [.. Enumerable.Range(0, length).Chunk(ReadAtOnce).SelectMany(offsets => Read(tpm, index, offsets[0], offsets.Length))];
+            : [.. Enumerable.Range(0, length).Chunk(MaxReadLength).SelectMany(offsets => ReadIndex(tpm, index, offsets[0], offsets.Length))];
     }
 
     /// <summary>Decrypts a challenge for the endorsement key and another key. Null if the TPM refuses.</summary>
-    public static byte[]? TryOpen(TpmConnection tpm, uint key, ReadOnlySpan<byte> credential, ReadOnlySpan<byte> seed)
+    public static byte[]? TryOpenChallenge(TpmConnection tpm, uint key, ReadOnlySpan<byte> credential, ReadOnlySpan<byte> seed)
     {
         // The policy of the endorsement key demands the password of the endorsement hierarchy.
         var session = tpm.StartSession(isPolicy: true, TpmConnection.Encrypts.Nothing);
@@ -36,25 +36,25 @@ internal static unsafe class TpmEndorsement
             return null;
         }
 
-        var endorsementKey = tpm.Find(StoredKey) ?? Derive(tpm);
-        using var tpmCredential = TpmStructures.Auth(credential);
-        using var tpmSeed = TpmStructures.Auth(seed);
+        var endorsementKey = tpm.Find(StoredKeyHandle) ?? DeriveEndorsementKey(tpm);
+        using var tpmCredential = TpmStructures.SizedBuffer(credential);
+        using var tpmSeed = TpmStructures.SizedBuffer(seed);
         var code = Esys_ActivateCredential(tpm.Context, key, endorsementKey, Password, session, None, tpmCredential.Span, tpmSeed.Span, out var answer);
         return code == 0 ? TpmStructures.Take(answer) : null;
     }
 
     // A hardware TPM can need many seconds for this.
-    private static uint Derive(TpmConnection tpm)
+    private static uint DeriveEndorsementKey(TpmConnection tpm)
     {
         var empty = TpmStructures.Empty;
         var template = TpmStructures.EndorsementKey();
-        tpm.Must(Esys_CreatePrimary(tpm.Context, Endorsement, Password, None, None, empty, template, empty, empty, out var key, null, 0, 0, 0));
-        return tpm.Loaded(key);
+        tpm.Check(Esys_CreatePrimary(tpm.Context, Endorsement, Password, None, None, empty, template, empty, empty, out var key, null, 0, 0, 0));
+        return tpm.UnloadOnDispose(key);
     }
 
-    private static byte[] Read(TpmConnection tpm, uint index, int offset, int length)
+    private static byte[] ReadIndex(TpmConnection tpm, uint index, int offset, int length)
     {
-        tpm.Must(Esys_NV_Read(tpm.Context, index, index, Password, None, None, (ushort)length, (ushort)offset, out var data));
+        tpm.Check(Esys_NV_Read(tpm.Context, index, index, Password, None, None, (ushort)length, (ushort)offset, out var data));
         return TpmStructures.Take(data);
     }
 }

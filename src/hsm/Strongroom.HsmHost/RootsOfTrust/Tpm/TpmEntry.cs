@@ -7,8 +7,8 @@ namespace Strongroom.HsmHost.RootsOfTrust.Tpm;
 /// <param name="Name">The hash of its public part. It distinguishes our entry from another program's entry at the same handle.</param>
 internal sealed record TpmEntry(uint Handle, byte[] Name)
 {
-    private const uint PlaceIsTaken = 0x14C;
-    private const int Attempts = 16;
+    private const uint HandleIsTaken = 0x14C;
+    private const int MaxAttempts = 16;
 
     /// <summary>Whether the handle is an NV index (TPM_HT_NV_INDEX). Otherwise it is a persistent object.</summary>
     [JsonIgnore]
@@ -18,7 +18,7 @@ internal sealed record TpmEntry(uint Handle, byte[] Name)
 
     /// <summary>Stores an entry at a random free handle, because other HSMs and programs use the same TPM.</summary>
     /// <param name="store">Stores the entry at a handle, and returns the TPM's response code.</param>
-    public static uint StoreAnywhere(TpmConnection tpm, uint first, uint count, Func<uint, uint> store)
+    public static uint StoreAtFreeHandle(TpmConnection tpm, uint first, uint count, Func<uint, uint> store)
     {
         Span<byte> random = stackalloc byte[sizeof(uint)];
         for (var attempt = 1; ; attempt++)
@@ -26,9 +26,9 @@ internal sealed record TpmEntry(uint Handle, byte[] Name)
             RandomSource.Fill(random);
             var handle = first + (BinaryPrimitives.ReadUInt32BigEndian(random) % count);
             var code = store(handle);
-            if (TpmConnection.Reason(code) != PlaceIsTaken || attempt == Attempts)
+            if (TpmConnection.BaseCodeOf(code) != HandleIsTaken || attempt == MaxAttempts)
             {
-                tpm.Must(code);
+                tpm.Check(code);
                 return handle;
             }
         }

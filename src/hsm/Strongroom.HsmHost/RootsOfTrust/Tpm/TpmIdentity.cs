@@ -18,17 +18,17 @@ internal static unsafe class TpmIdentity
     // TPM_ALG_NULL: the key's own scheme. The rest is room for the union of TPMT_SIG_SCHEME.
     private static ReadOnlySpan<ushort> SchemeOfKey => [0x10, 0, 0, 0];
 
-    public static byte[] PublicKey(TpmSlot slot, string hsm) => slot.Use(tpm => Derive(tpm, hsm).PublicKey);
+    public static byte[] PublicKey(TpmSlot slot, string hsm) => slot.Use(tpm => DeriveKey(tpm, hsm).PublicKey);
 
     /// <summary>Signs the nonce, the firmware's PCRs, and the PCRs to which the root key is bound.</summary>
     public static TpmQuote Quote(TpmSlot slot, string hsm, ReadOnlyMemory<byte> nonce) =>
         slot.Use(tpm =>
         {
-            var (key, publicKey) = Derive(tpm, hsm);
+            var (key, publicKey) = DeriveKey(tpm, hsm);
             int[] pcrs = [.. FirmwarePcrs.Union(slot.Pcrs.Keys).Order()];
             byte[] values = [.. pcrs.SelectMany(pcr => SealedObject.ReadPcr(tpm, pcr))];
-            using var data = TpmStructures.Auth(nonce.Span);
-            tpm.Must(Esys_Quote(tpm.Context, key, Password, None, None, data.Span, SchemeOfKey, TpmStructures.Pcrs(pcrs), out var quote, out var signature));
+            using var data = TpmStructures.SizedBuffer(nonce.Span);
+            tpm.Check(Esys_Quote(tpm.Context, key, Password, None, None, data.Span, SchemeOfKey, TpmStructures.Pcrs(pcrs), out var quote, out var signature));
             var (r, s) = TpmStructures.TakeSignature(signature);
             var der = new AsnWriter(AsnEncodingRules.DER);
             using (der.PushSequence())
@@ -43,17 +43,17 @@ internal static unsafe class TpmIdentity
     /// <summary>Proves that the key is in the TPM that its maker has certified.</summary>
     /// <returns>The content of the challenge. Null if the challenge is for another TPM or another key.</returns>
     public static byte[]? OpenChallenge(TpmSlot slot, string hsm, ReadOnlyMemory<byte> credential, ReadOnlyMemory<byte> seed) =>
-        slot.Use(tpm => TpmEndorsement.TryOpen(tpm, Derive(tpm, hsm).Handle, credential.Span, seed.Span));
+        slot.Use(tpm => TpmEndorsement.TryOpenChallenge(tpm, DeriveKey(tpm, hsm).Handle, credential.Span, seed.Span));
 
-    private static (uint Handle, byte[] PublicKey) Derive(TpmConnection tpm, string hsm)
+    private static (uint Handle, byte[] PublicKey) DeriveKey(TpmConnection tpm, string hsm)
     {
         var empty = TpmStructures.Empty;
         var template = TpmStructures.AttestationKey(SHA256.HashData(Encoding.UTF8.GetBytes(hsm)));
         byte* publicPart;
-        tpm.Must(Esys_CreatePrimary(tpm.Context, Owner, Password, None, None, empty, template, empty, empty, out var handle, &publicPart, 0, 0, 0));
+        tpm.Check(Esys_CreatePrimary(tpm.Context, Owner, Password, None, None, empty, template, empty, empty, out var handle, &publicPart, 0, 0, 0));
         var (x, y) = TpmStructures.TakePoint(publicPart);
         var point = new ECPoint { X = x, Y = y };
         using var key = ECDsa.Create(new ECParameters { Curve = ECCurve.NamedCurves.nistP256, Q = point });
-        return (tpm.Loaded(handle), key.ExportSubjectPublicKeyInfo());
+        return (tpm.UnloadOnDispose(handle), key.ExportSubjectPublicKeyInfo());
     }
 }

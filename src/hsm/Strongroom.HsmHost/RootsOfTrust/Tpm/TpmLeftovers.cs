@@ -50,7 +50,7 @@ internal static class TpmLeftovers
                 });
                 if (entry.IsCounter && entry.Handle != inUse?.Counter.Handle)
                 {
-                    File.Delete(Path.Combine(Path.GetDirectoryName(path)!, RollbackCounter.ItemOf(entry)));
+                    File.Delete(Path.Combine(Path.GetDirectoryName(path)!, RollbackCounter.FileNameOf(entry)));
                 }
             }
 

@@ -16,20 +16,20 @@ internal static unsafe class TpmStructures
     /// <summary>
     /// A storage key: ECC P-256, SHA-256, AES-128-CFB; fixedTPM, fixedParent, sensitiveDataOrigin, userWithAuth, noDA, restricted, decrypt.
     /// </summary>
-    public static byte[] StorageKey() => Public("0023" + "000B" + "00030472" + "0000" + "000600800043" + "0010" + "0003" + "0010" + "00000000");
+    public static byte[] StorageKey() => ParsePublicArea("0023" + "000B" + "00030472" + "0000" + "000600800043" + "0010" + "0003" + "0010" + "00000000");
 
     /// <summary>
     /// A key that signs only what the TPM itself has produced: ECDSA, P-256, SHA-256; fixedTPM, fixedParent, sensitiveDataOrigin, userWithAuth,
     /// noDA, restricted, sign. The TPM derives a different key for each value of <paramref name="unique"/>, which has 32 bytes.
     /// </summary>
     public static byte[] AttestationKey(ReadOnlySpan<byte> unique) =>
-        Public("0023" + "000B" + "00050472" + "0000" + "0010" + "0018000B" + "0003" + "0010" + "0020" + Convert.ToHexString(unique) + "0000");
+        ParsePublicArea("0023" + "000B" + "00050472" + "0000" + "0010" + "0018000B" + "0003" + "0010" + "0020" + Convert.ToHexString(unique) + "0000");
 
     /// <summary>The RSA endorsement key: template L-1 of the TCG EK Credential Profile.</summary>
     public static byte[] EndorsementKey()
     {
         const string Policy = "837197674484B3F81A90CC8D46A5D724FD52D76E06520B64F2A1DA1B331469AA";
-        return Public("0001" + "000B" + "000300B2" + "0020" + Policy + "000600800043" + "0010" + "0800" + "00000000" + "0100" + new string('0', 512));
+        return ParsePublicArea("0001" + "000B" + "000300B2" + "0020" + Policy + "000600800043" + "0010" + "0800" + "00000000" + "0100" + new string('0', 512));
     }
 
     /// <summary>Returns the coordinates of an <see cref="AttestationKey"/>, and frees its TPM2B_PUBLIC.</summary>
@@ -39,7 +39,7 @@ internal static unsafe class TpmStructures
         var wire = Empty;
         var code = Tss.Tss2_MU_TPM2B_PUBLIC_Marshal(publicPart, wire, (nuint)wire.Length, 0);
         Tss.Esys_Free(publicPart);
-        Must(code);
+        Check(code);
         return ReadTwoSizedBuffers(wire.AsSpan(PointAt));
     }
 
@@ -50,19 +50,20 @@ internal static unsafe class TpmStructures
         var wire = Empty;
         var code = Tss.Tss2_MU_TPMT_SIGNATURE_Marshal(signature, wire, (nuint)wire.Length, 0);
         Tss.Esys_Free(signature);
-        Must(code);
+        Check(code);
         return ReadTwoSizedBuffers(wire.AsSpan(NumbersAt));
     }
 
     /// <summary>Sealed data that only a policy opens: fixedTPM, fixedParent, adminWithPolicy, noDA.</summary>
-    public static byte[] SealedData(ReadOnlySpan<byte> policy) => Public("0008" + "000B" + "00000492" + "0020" + Convert.ToHexString(policy) + "0010" + "0000");
+    public static byte[] SealedData(ReadOnlySpan<byte> policy) =>
+        ParsePublicArea("0008" + "000B" + "00000492" + "0020" + Convert.ToHexString(policy) + "0010" + "0000");
 
     /// <summary>A counter of 8 bytes that needs its password: authWrite, authRead, noDA.</summary>
     public static byte[] Counter(uint index)
     {
         var wire = Convert.FromHexString($"000E{index:X8}000B0204001400000008");
         var structure = Empty;
-        Must(Tss.Tss2_MU_TPM2B_NV_PUBLIC_Unmarshal(wire, (nuint)wire.Length, 0, structure));
+        Check(Tss.Tss2_MU_TPM2B_NV_PUBLIC_Unmarshal(wire, (nuint)wire.Length, 0, structure));
         return structure;
     }
 
@@ -74,7 +75,7 @@ internal static unsafe class TpmStructures
         // TPML_PCR_SELECTION: one selection, SHA-256 (0x000B), a bitmap of 3 bytes.
         byte[] wire = [0, 0, 0, 1, 0, 0x0B, 3, (byte)bits, (byte)(bits >> 8), (byte)(bits >> 16)];
         var structure = Empty;
-        Must(Tss.Tss2_MU_TPML_PCR_SELECTION_Unmarshal(wire, (nuint)wire.Length, 0, structure));
+        Check(Tss.Tss2_MU_TPML_PCR_SELECTION_Unmarshal(wire, (nuint)wire.Length, 0, structure));
         return structure;
     }
 
@@ -86,12 +87,12 @@ internal static unsafe class TpmStructures
         BinaryPrimitives.WriteUInt16BigEndian(wire.Span[4..], (ushort)secret.Length);
         secret.CopyTo(wire.Span[6..]);
         using var structure = SecretBuffer.Allocate(StructureSize);
-        Must(Tss.Tss2_MU_TPM2B_SENSITIVE_CREATE_Unmarshal(wire.Span, (nuint)wire.Length, 0, structure.Span));
+        Check(Tss.Tss2_MU_TPM2B_SENSITIVE_CREATE_Unmarshal(wire.Span, (nuint)wire.Length, 0, structure.Span));
         return structure.Move();
     }
 
     /// <summary>A TPM2B_AUTH, or another TPM2B of plain bytes.</summary>
-    public static SecretBuffer Auth(ReadOnlySpan<byte> password)
+    public static SecretBuffer SizedBuffer(ReadOnlySpan<byte> password)
     {
         using var structure = SecretBuffer.Allocate(StructureSize);
         _ = BitConverter.TryWriteBytes(structure.Span, (ushort)password.Length);
@@ -133,15 +134,15 @@ internal static unsafe class TpmStructures
         return (first.ToArray(), rest.Slice(2, BinaryPrimitives.ReadUInt16BigEndian(rest)).ToArray());
     }
 
-    private static byte[] Public(string hex)
+    private static byte[] ParsePublicArea(string hex)
     {
         var wire = Convert.FromHexString($"{hex.Length / 2:X4}{hex}");
         var structure = Empty;
-        Must(Tss.Tss2_MU_TPM2B_PUBLIC_Unmarshal(wire, (nuint)wire.Length, 0, structure));
+        Check(Tss.Tss2_MU_TPM2B_PUBLIC_Unmarshal(wire, (nuint)wire.Length, 0, structure));
         return structure;
     }
 
-    private static void Must(uint code)
+    private static void Check(uint code)
     {
         if (code != 0)
         {

@@ -75,7 +75,7 @@ public sealed class ApiFile : IDisposable
                 return change(record);
             }
 
-            var store = StoreOf(cluster);
+            var store = SharedRecordsOf(cluster);
             if (store.Read() is null) // The shared records are unavailable, so only the local copy changes.
             {
                 var changedHere = change(record);
@@ -96,7 +96,7 @@ public sealed class ApiFile : IDisposable
             store.Change(shared =>
             {
                 var followed = SharedChoices.Follow(record, cluster, shared);
-                var approved = SharedChoices.KeepApproved(followed, cluster, shared);
+                var approved = SharedChoices.UndoUnapprovedRetention(followed, cluster, shared);
                 (var beforeChange, shared) = SharedChoices.Share(approved, cluster, shared);
                 var marked = SharedChoices.MarkChanged(beforeChange, change(beforeChange), cluster, isFinal: true);
                 (changed, shared) = SharedChoices.Share(marked, cluster, shared);
@@ -116,14 +116,14 @@ public sealed class ApiFile : IDisposable
         var unshared = new List<string>();
         foreach (var cluster in _current.Clusters.Where(entry => entry.Deleted is null).Select(entry => entry.Cluster))
         {
-            if (StoreOf(cluster).Read()?.Records is not { } shared)
+            if (SharedRecordsOf(cluster).Read()?.Records is not { } shared)
             {
                 continue;
             }
 
             ApiRecord Follow(ApiRecord record)
             {
-                var withChoices = SharedChoices.Follow(WithQuorum(record, cluster, shared), cluster, shared);
+                var withChoices = SharedChoices.Follow(WithCurrentQuorum(record, cluster, shared), cluster, shared);
                 return SharedOwner.Follow(withChoices, cluster, shared, IsAccount);
             }
 
@@ -147,16 +147,16 @@ public sealed class ApiFile : IDisposable
     /// <param name="subject">What is deleted. Approvers read it after the words "give up".</param>
     public void PermitDeletion(string cluster, string subject)
     {
-        if (_current.NeedsApprovals(cluster) || (StoreOf(cluster).Read() is { } shared && ClusterRecords.HasQuorum(shared.Records)))
+        if (_current.NeedsApprovals(cluster) || (SharedRecordsOf(cluster).Read() is { } shared && ClusterRecords.HasQuorum(shared.Records)))
         {
-            StoreOf(cluster).PermitDeletion(subject);
+            SharedRecordsOf(cluster).PermitDeletion(subject);
         }
     }
 
     public void Dispose() => _heldLock.Dispose();
 
     // Copies from the shared records whether the cluster has a quorum. Returns the same object if that is unchanged.
-    private static ApiRecord WithQuorum(ApiRecord record, string cluster, RecordSet shared) =>
+    private static ApiRecord WithCurrentQuorum(ApiRecord record, string cluster, RecordSet shared) =>
         record.Find(cluster) is { } entry && entry.HasQuorum != ClusterRecords.HasQuorum(shared)
             ? record.With(entry with { HasQuorum = !entry.HasQuorum })
             : record;
@@ -165,10 +165,10 @@ public sealed class ApiFile : IDisposable
     private RecordSet WithOwner(ApiRecord record, string cluster, RecordSet shared)
     {
         var withOwner = SharedOwner.Share(record.Find(cluster), shared);
-        return !ReferenceEquals(withOwner, shared) && StoreOf(cluster).HasOtherMachines ? withOwner : shared;
+        return !ReferenceEquals(withOwner, shared) && SharedRecordsOf(cluster).HasOtherMachines ? withOwner : shared;
     }
 
-    private ClusterRecords StoreOf(string cluster) => _storesByCluster.GetOrAdd(cluster, id => new(_layout, id));
+    private ClusterRecords SharedRecordsOf(string cluster) => _storesByCluster.GetOrAdd(cluster, id => new(_layout, id));
 
     /// <summary>Reads the current record without opening the file for changes. Another process may have it open.</summary>
     public static ApiRecord ReadFrom(Layout layout) => new ApiRecordFile(layout).Read();

@@ -13,7 +13,7 @@ public static class Arns
     public static string Of(string region, string account, string resource) => $"arn:{Partitions.Of(region)}:cloudhsm:{region}:{account}:{resource}";
 
     /// <summary>Gives an ARN the partition of the call's region. Stored ARNs can have "aws" in any region.</summary>
-    public static string In(AwsCall call, string arn) => Partitions.Shown(Partitions.Stored(arn), call.Region);
+    public static string InPartitionOf(AwsCall call, string arn) => Partitions.ToShown(Partitions.ToStored(arn), call.Region);
 
     /// <summary>An id for a network resource that AWS has and Strongroom does not have. The same owner always gets the same id.</summary>
     /// <param name="kind">vpc, subnet, sg or eni.</param>

@@ -7,7 +7,7 @@ internal sealed class BackupChoices(BackupEntry entry) : SharedChoices
 {
     internal sealed record BackupValues(bool NeverExpires, ResourceTag[] Tags, string? Policy, Dictionary<string, string>? PolicyIds);
 
-    protected override string Name => $"api/{entry.Backup}";
+    protected override string RecordName => $"api/{entry.Backup}";
 
     protected override SharingMark? Mark => entry.Sharing;
 
@@ -23,7 +23,7 @@ internal sealed class BackupChoices(BackupEntry entry) : SharedChoices
     protected override bool IsRemovalGuarded => entry.NeverExpires;
 
     // A shared NeverExpires cancels a pending deletion, because another server has promised that to its caller.
-    protected override ApiRecord Take(ApiRecord record, string json, SharingMark? mark)
+    protected override ApiRecord WithChoices(ApiRecord record, string json, SharingMark? mark)
     {
         var values = Read(json);
         var cancelsDeletion = values.NeverExpires && entry is { NeverExpires: false, State: BackupState.PendingDeletion, IsDeleted: false };
@@ -48,8 +48,8 @@ internal sealed class BackupChoices(BackupEntry entry) : SharedChoices
         return Write(shared.Policy is null ? combined with { Policy = entry.Policy, PolicyIds = entry.PolicyIds } : combined);
     }
 
-    protected override ApiRecord KeepAsLongAs(ApiRecord record, string? sharedJson) =>
-        !entry.NeverExpires && sharedJson is not null && Read(sharedJson).NeverExpires ? Take(record, sharedJson, Mark) : record;
+    protected override ApiRecord WithMinimumRetention(ApiRecord record, string? sharedJson) =>
+        !entry.NeverExpires && sharedJson is not null && Read(sharedJson).NeverExpires ? WithChoices(record, sharedJson, Mark) : record;
 
     private static BackupValues Read(string json) => JsonSerializer.Deserialize(json, ChoicesJson.Default.BackupValues)!;
 

@@ -20,7 +20,7 @@ public static class BackupOrder
     public static IEnumerable<T> NewestFirst<T>(IEnumerable<T> backups, Func<T, BackupEntry> entryOf)
         where T : class
     {
-        var remaining = backups.OrderByDescending(backup => (BackupPosition.Order(entryOf(backup).Position), entryOf(backup).Created)).ToList();
+        var remaining = backups.OrderByDescending(backup => (BackupPosition.GetSortKey(entryOf(backup).Position), entryOf(backup).Created)).ToList();
         while (remaining is [var first, ..])
         {
             // A backup that another machine made during this one has the newer KMS, so it counts as newer.
@@ -32,7 +32,7 @@ public static class BackupOrder
     }
 
     /// <summary>Whether a backup has commits that another one of the same epoch lacks.</summary>
-    public static bool HasMoreThan(BackupEntry backup, BackupEntry other) =>
+    public static bool HasCommitsMissingFrom(BackupEntry backup, BackupEntry other) =>
         backup.Position is { } mine
         && other.Position is { } theirs
         && mine.Epoch == theirs.Epoch

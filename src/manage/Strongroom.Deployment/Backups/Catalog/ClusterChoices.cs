@@ -7,13 +7,13 @@ internal sealed class ClusterChoices(ClusterEntry entry) : SharedChoices
 {
     internal sealed record ClusterValues(string HsmType, int RetentionDays, ResourceTag[] Tags, ZoneSubnet[] Subnets);
 
-    protected override string Name => "api/cluster";
+    protected override string RecordName => "api/cluster";
 
     protected override SharingMark? Mark => entry.Sharing;
 
     protected override string Json => Write(new(entry.HsmType, entry.RetentionDays, entry.Tags, entry.Subnets));
 
-    protected override ApiRecord Take(ApiRecord record, string json, SharingMark? mark)
+    protected override ApiRecord WithChoices(ApiRecord record, string json, SharingMark? mark)
     {
         var values = Read(json);
         return record.With(
@@ -22,7 +22,7 @@ internal sealed class ClusterChoices(ClusterEntry entry) : SharedChoices
                 HsmType = values.HsmType,
                 RetentionDays = values.RetentionDays,
                 Tags = values.Tags,
-                Subnets = SubnetsWith(values),
+                Subnets = MergeSubnets(values),
                 Sharing = mark,
             }
         );
@@ -34,10 +34,10 @@ internal sealed class ClusterChoices(ClusterEntry entry) : SharedChoices
         var hsmType = entry.IsAdopted ? shared.HsmType : entry.HsmType;
         var retentionDays = Math.Max(shared.RetentionDays, entry.RetentionDays);
         var tags = shared.Tags.UnionBy(entry.Tags, tag => tag.Key);
-        return Write(new ClusterValues(hsmType, retentionDays, [.. tags], SubnetsWith(shared)));
+        return Write(new ClusterValues(hsmType, retentionDays, [.. tags], MergeSubnets(shared)));
     }
 
-    protected override ApiRecord KeepAsLongAs(ApiRecord record, string? json)
+    protected override ApiRecord WithMinimumRetention(ApiRecord record, string? json)
     {
         var days = json is null ? ClusterEntry.DefaultRetentionDays : Read(json).RetentionDays;
         return entry.RetentionDays < days ? record.With(entry with { RetentionDays = days }) : record;
@@ -48,7 +48,7 @@ internal sealed class ClusterChoices(ClusterEntry entry) : SharedChoices
     private static string Write(ClusterValues values) => JsonSerializer.Serialize(values, ChoicesJson.Default.ClusterValues);
 
     // An adopted cluster was not created through the API, so nobody chose its subnets here. The shared ones then win.
-    private ZoneSubnet[] SubnetsWith(ClusterValues other) =>
+    private ZoneSubnet[] MergeSubnets(ClusterValues other) =>
         entry.IsAdopted
             ? [.. other.Subnets.UnionBy(entry.Subnets, subnet => subnet.Zone).OrderBy(subnet => subnet.Zone, StringComparer.Ordinal)]
             : entry.Subnets;

@@ -13,9 +13,9 @@ public static class Ownership
     /// Assigns clusters and backups without an account to this account. Also assigns the clusters that commands created, because the first account changes when
     /// the KMS joins other servers. Can be repeated after an interruption.
     /// </summary>
-    public static void Take(ApiFile records, Layout layout, string account, string region)
+    public static void AssignToAccount(ApiFile records, Layout layout, string account, string region)
     {
-        TakeFromReplaced(records, new ApiRecordFile(layout), account);
+        ReassignReplacedAccounts(records, new ApiRecordFile(layout), account);
 
         // Move the files first. If this is interrupted, the record still shows that the backups have no account.
         var movedIds = new HashSet<string>();
@@ -74,7 +74,7 @@ public static class Ownership
 
     // After a restored KMS has replaced the endpoint, gives the old accounts' clusters and backups to this account.
     // They stay in their regions.
-    private static void TakeFromReplaced(ApiFile records, ApiRecordFile file, string account)
+    private static void ReassignReplacedAccounts(ApiFile records, ApiRecordFile file, string account)
     {
         var oldAccounts = file.ReadReplacedAccounts();
         if (oldAccounts is null || oldAccounts.Contains(account))

@@ -9,7 +9,7 @@ namespace Strongroom.Deployment.Backups.Catalog;
 /// </summary>
 internal abstract class SharedChoices
 {
-    protected abstract string Name { get; }
+    protected abstract string RecordName { get; }
 
     /// <summary>Null if the choices were made without the record, as in release 0.1. They are then combined with those of the other machines.</summary>
     protected abstract SharingMark? Mark { get; }
@@ -34,7 +34,7 @@ internal abstract class SharedChoices
         {
             if (choices.Find(shared) is { } stored && choices.Decide(stored) == MergeStep.Follow)
             {
-                record = choices.Take(record, stored.Json!, new SharingMark(stored.Revision));
+                record = choices.WithChoices(record, stored.Json!, new SharingMark(stored.Revision));
             }
         }
 
@@ -42,12 +42,12 @@ internal abstract class SharedChoices
     }
 
     /// <summary>Under a quorum, undoes a shorter retention that only this machine has, for example from an edit of its file.</summary>
-    public static ApiRecord KeepApproved(ApiRecord record, string cluster, RecordSet shared)
+    public static ApiRecord UndoUnapprovedRetention(ApiRecord record, string cluster, RecordSet shared)
     {
         var guarded = ClusterRecords.HasQuorum(shared) ? ListChoices(record, cluster) : [];
         foreach (var choices in guarded)
         {
-            record = choices.KeepAsLongAs(record, choices.Find(shared)?.Json);
+            record = choices.WithMinimumRetention(record, choices.Find(shared)?.Json);
         }
 
         return record;
@@ -66,14 +66,14 @@ internal abstract class SharedChoices
             bool RemovalNeedsApproval() => choices.IsRemovalGuarded && ClusterRecords.HasQuorum(shared);
             if (hasObsoleteRecord && !RemovalNeedsApproval())
             {
-                shared = shared.Without(SharedValue.Kind, value => value.Name == choices.Name);
+                shared = shared.Without(SharedValue.Kind, value => value.Name == choices.RecordName);
             }
             else if (choices.NeedsCommit(stored))
             {
                 var json = choices.Decide(stored) == MergeStep.Conflict ? choices.Combine(stored!.Json!) : choices.Json;
                 var isNew = choices.Mark is null or { IsChanged: true };
-                var next = SharedValue.After(stored, choices.Mark?.Revision ?? 0, isNew, choices.Name, json);
-                record = choices.Take(record, json, new SharingMark(next.Revision));
+                var next = SharedValue.CreateSuccessor(stored, choices.Mark?.Revision ?? 0, isNew, choices.RecordName, json);
+                record = choices.WithChoices(record, json, new SharingMark(next.Revision));
                 shared = shared.With(SharedValue.Kind, next);
             }
         }
@@ -85,33 +85,33 @@ internal abstract class SharedChoices
     /// <param name="isFinal">False if other machines may change the same choices before this machine can commit.</param>
     public static ApiRecord MarkChanged(ApiRecord before, ApiRecord after, string cluster, bool isFinal)
     {
-        var earlierJsonByName = ListChoices(before, cluster).ToDictionary(choices => choices.Name, choices => choices.Json);
+        var earlierJsonByName = ListChoices(before, cluster).ToDictionary(choices => choices.RecordName, choices => choices.Json);
         var marked = after;
-        var changed = ListChoices(after, cluster).Where(current => earlierJsonByName.GetValueOrDefault(current.Name) != current.Json);
+        var changed = ListChoices(after, cluster).Where(current => earlierJsonByName.GetValueOrDefault(current.RecordName) != current.Json);
         foreach (var choices in changed)
         {
             SharingMark? mark = isFinal ? new(choices.Mark?.Revision ?? 0, IsChanged: true) : null;
-            marked = choices.Take(marked, choices.Json, mark);
+            marked = choices.WithChoices(marked, choices.Json, mark);
         }
 
         return marked;
     }
 
     /// <summary>Returns the API's record with these choices in this entry.</summary>
-    protected abstract ApiRecord Take(ApiRecord record, string json, SharingMark? mark);
+    protected abstract ApiRecord WithChoices(ApiRecord record, string json, SharingMark? mark);
 
     /// <summary>Combines the choices of two machines, so that no backup expires sooner than either has promised.</summary>
     protected abstract string Combine(string json);
 
     /// <summary>Returns the API's record with at least the retention of these choices. Null stands for the defaults.</summary>
-    protected abstract ApiRecord KeepAsLongAs(ApiRecord record, string? json);
+    protected abstract ApiRecord WithMinimumRetention(ApiRecord record, string? json);
 
     private static IEnumerable<SharedChoices> ListChoices(ApiRecord record, string cluster) =>
         record.Find(cluster) is { Deleted: null } entry
             ? [new ClusterChoices(entry), .. record.Backups.Where(backup => backup.Content == cluster).Select(backup => new BackupChoices(backup))]
             : [];
 
-    private SharedValue? Find(RecordSet shared) => shared.Find(SharedValue.Kind, Name) is { Json: not null } stored ? stored : null;
+    private SharedValue? Find(RecordSet shared) => shared.Find(SharedValue.Kind, RecordName) is { Json: not null } stored ? stored : null;
 
     private MergeStep Decide(SharedValue? stored) => ChoiceRules.Decide(Mark, stored?.Revision, IsDefault, IsOwn, IsDeleted);
 

@@ -19,7 +19,7 @@ internal static class SharedOwner
 
         var stored = shared.Find(SharedValue.Kind, Name);
         var json = $"\"{entry.Account} {entry.Region}\"";
-        return stored?.Json == json ? shared : shared.With(SharedValue.Kind, SharedValue.After(stored, 0, isNew: true, Name, json));
+        return stored?.Json == json ? shared : shared.With(SharedValue.Kind, SharedValue.CreateSuccessor(stored, 0, isNew: true, Name, json));
     }
 
     /// <summary>Gives a cluster and its backups to the account that has created it on another machine. Returns the same object if they have it.</summary>

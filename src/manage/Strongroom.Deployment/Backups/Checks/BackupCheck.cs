@@ -22,11 +22,11 @@ public sealed class BackupCheck
     private readonly Layout _layout;
     private readonly DeployedCluster _cluster;
     private readonly DateTimeOffset _now;
-    private readonly ulong _epoch; // The highest epoch of the serving HSMs. ulong.MaxValue if none is known to serve.
+    private readonly ulong _servingEpoch; // The highest epoch of the serving HSMs. ulong.MaxValue if none is known to serve.
     private readonly ApiRecord _record;
     private readonly RegionFiles _regions;
     private readonly string _region;
-    private readonly string? _target;
+    private readonly string? _targetRegion;
     private readonly string? _repository;
     private readonly bool _hasKms;
 
@@ -35,14 +35,14 @@ public sealed class BackupCheck
 
     private BackupCheck(Layout layout, DeployedCluster cluster, DateTimeOffset now, ulong epoch)
     {
-        _epoch = epoch;
+        _servingEpoch = epoch;
         _layout = layout;
         _cluster = cluster;
         _now = now;
         _record = ApiFile.ReadFrom(layout);
         _regions = new RegionFiles(layout);
         _region = _regions.RegionOf(cluster);
-        _target = _regions.TargetOf(_region);
+        _targetRegion = _regions.FindTargetRegion(_region);
         _repository = _regions.ReadTarget(_region)?.Store;
         _restorable = [];
         if (_record.Find(cluster.Cluster) is { Deleted: null } entry)
@@ -83,16 +83,16 @@ public sealed class BackupCheck
 
     private BackupStatus Run()
     {
-        var manual = ReadManual();
+        var manual = ReadManualBackups();
         var lastAutomatic = _restorable.LastOrDefault(IsUsable)?.Created;
         var completeManual = manual.Where(file => IsComplete(file.Backup.HasKms));
 
         // With a repository, only the backups in it count.
         var lastManual = _repository is null ? completeManual.Max(file => file.Backup.Made) : null;
         var lastMade = new[] { lastAutomatic, lastManual }.Max();
-        BackupProblem[] problems = [.. RepositoryProblems(), .. ScheduledDeletions(), .. FindOutranked(), .. UnusableKeys()];
+        BackupProblem[] problems = [.. FindRepositoryProblems(), .. FindEarlyDeletions(), .. FindOutranked(), .. FindUnusableKeys()];
         var newestManual = manual.Select(file => file.Backup).MaxBy(backup => backup.Made);
-        if (KmsProblem(lastMade, newestManual) is { } kmsProblem)
+        if (FindKmsProblem(lastMade, newestManual) is { } kmsProblem)
         {
             problems = [.. problems, kmsProblem];
         }
@@ -106,13 +106,13 @@ public sealed class BackupCheck
             problems = [.. problems, new(BackupProblemKind.Overdue, $"{_cluster.Cluster} {text}", IsGraceOver(DateTimeOffset.MinValue))];
         }
 
-        var position = PositionAt(lastMade, manual);
+        var position = PositionOfBackupMadeAt(lastMade, manual);
         var foreignBackups = _record.Backups.Where(backup =>
             backup is { IsForeign: true, State: BackupState.Ready, IsDeleted: false, Origin: null } && backup.Content == _cluster.Cluster && IsUsable(backup)
         );
 
         // A restore takes any machine's backup, so the newest of them decides which keys are at risk.
-        var newestForeign = _repository is null ? null : BackupOrder.Newest(foreignBackups.Where(backup => backup.Position?.Epoch <= _epoch));
+        var newestForeign = _repository is null ? null : BackupOrder.Newest(foreignBackups.Where(backup => backup.Position?.Epoch <= _servingEpoch));
         if (newestForeign is not null && (lastMade is null || newestForeign.Created > lastMade))
         {
             position = newestForeign.Position;
@@ -125,7 +125,7 @@ public sealed class BackupCheck
         };
     }
 
-    private BackupPosition? PositionAt(DateTimeOffset? made, (string File, BackupFile Backup)[] manual)
+    private BackupPosition? PositionOfBackupMadeAt(DateTimeOffset? made, (string File, BackupFile Backup)[] manual)
     {
         if (_restorable.LastOrDefault(IsUsable) is { } automatic && automatic.Created == made)
         {
@@ -136,10 +136,10 @@ public sealed class BackupCheck
         return path is null ? null : BackupPosition.Find(_layout, path);
     }
 
-    private IEnumerable<BackupProblem> RepositoryProblems()
+    private IEnumerable<BackupProblem> FindRepositoryProblems()
     {
         var ownBackups = _record.Backups.Where(backup => backup.Content == _cluster.Cluster && !backup.IsForeign);
-        var usedRepositories = ownBackups.Select(_regions.RepositoryOf).Append(_target);
+        var usedRepositories = ownBackups.Select(_regions.FindRepositoryRegion).Append(_targetRegion);
         var faults = (_record.StoreFaults ?? []).IntersectBy(usedRepositories, fault => fault.Region).ToArray();
         foreach (var fault in faults)
         {
@@ -147,19 +147,19 @@ public sealed class BackupCheck
             yield return new(BackupProblemKind.NotStored, text, IsFault: true);
         }
 
-        if (_repository is null || faults.Any(fault => fault.Region == _target))
+        if (_repository is null || faults.Any(fault => fault.Region == _targetRegion))
         {
             yield break;
         }
 
-        if (_restorable.FirstOrDefault(backup => _regions.IsWaiting(backup) && IsGraceOver(backup.Restored ?? backup.Created)) is { } overdue)
+        if (_restorable.FirstOrDefault(backup => _regions.AwaitsUpload(backup) && IsGraceOver(backup.Restored ?? backup.Created)) is { } overdue)
         {
             var text = $"{overdue.Backup} of {_cluster.Cluster} has not reached the repository {_repository} for over an hour";
             yield return new(BackupProblemKind.NotStored, text, IsFault: true);
         }
 
         var missingCount = _restorable.Count(backup => backup.IsMissing);
-        if (missingCount > 0 && new FormerRepositoryFiles(_layout, _target!).Pending is [var former, ..])
+        if (missingCount > 0 && new FormerRepositoryFiles(_layout, _targetRegion!).Pending is [var former, ..])
         {
             var formerPlace = RegionFiles.ReadFile(former)?.Store;
             var text = $"backups of {_cluster.Cluster} are not copied from the former repository {formerPlace} yet. `strongroom logs` says why";
@@ -176,7 +176,7 @@ public sealed class BackupCheck
             yield return new(BackupProblemKind.Missing, text, IsFault: false);
         }
 
-        if (_restorable.LastOrDefault(backup => !_regions.IsWaiting(backup)) is { Damage: { } damage, IsMissing: false } damaged)
+        if (_restorable.LastOrDefault(backup => !_regions.AwaitsUpload(backup)) is { Damage: { } damage, IsMissing: false } damaged)
         {
             var text = $"{damaged.Backup}, the newest backup of {_cluster.Cluster}, is damaged in the repository {_repository}: {damage}";
             yield return new(BackupProblemKind.Damaged, text, IsFault: true);
@@ -195,12 +195,12 @@ public sealed class BackupCheck
         var stored = Array.FindAll(_record.Backups, backup =>
             backup is { Position: not null, Origin: null, IsDeleted: false, IsMissing: false, Damage: null }
             && backup.Content == _cluster.Cluster
-            && _regions.RepositoryOf(backup) == _target
+            && _regions.FindRepositoryRegion(backup) == _targetRegion
         );
-        if (_repository is not null && BackupOrder.Newest(stored) is { } highest && highest.Position!.Epoch > _epoch)
+        if (_repository is not null && BackupOrder.Newest(stored) is { } highest && highest.Position!.Epoch > _servingEpoch)
         {
             var text =
-                $"a restore of {_cluster.Cluster} would choose {highest.Backup} of epoch {highest.Position.Epoch}, but the cluster has only epoch {_epoch}. Either its disks went back, or that backup is from a copy of the cluster";
+                $"a restore of {_cluster.Cluster} would choose {highest.Backup} of epoch {highest.Position.Epoch}, but the cluster has only epoch {_servingEpoch}. Either its disks went back, or that backup is from a copy of the cluster";
             yield return new(BackupProblemKind.Outranked, text, IsFault: true);
             yield break;
         }
@@ -222,7 +222,7 @@ public sealed class BackupCheck
         }
     }
 
-    private IEnumerable<BackupProblem> UnusableKeys()
+    private IEnumerable<BackupProblem> FindUnusableKeys()
     {
         if (_restorable.LastOrDefault() is { Position.UnusableKeys: > 0 } newest)
         {
@@ -232,7 +232,7 @@ public sealed class BackupCheck
     }
 
     // Warns of backups that will be deleted before their retention time is over. A normal expiry needs no warning.
-    private IEnumerable<BackupProblem> ScheduledDeletions()
+    private IEnumerable<BackupProblem> FindEarlyDeletions()
     {
         var retention = TimeSpan.FromDays(_record.Find(_cluster.Cluster)?.RetentionDays ?? ClusterEntry.DefaultRetentionDays);
         var early = Array.FindAll(_record.Backups, backup =>
@@ -249,12 +249,12 @@ public sealed class BackupCheck
         }
     }
 
-    private BackupProblem? KmsProblem(DateTimeOffset? lastComplete, BackupFile? newestManual)
+    private BackupProblem? FindKmsProblem(DateTimeOffset? lastComplete, BackupFile? newestManual)
     {
         var kms = new KmsInBackups(_layout);
         if (kms.WaitingCluster == _cluster.Cluster)
         {
-            var waiting = $"{_cluster.Cluster} is restored without its KMS, which waits in {kms.Arrival}";
+            var waiting = $"{_cluster.Cluster} is restored without its KMS, which waits in {kms.WaitingFolder}";
             return new(BackupProblemKind.KmsNotRestored, waiting, IsFault: true);
         }
 
@@ -281,7 +281,7 @@ public sealed class BackupCheck
         return hasNewerComplete ? null : new(BackupProblemKind.WithoutKms, lacksKms, IsFault: false);
     }
 
-    private bool IsUsable(BackupEntry backup) => IsComplete(backup.HasKms) && backup is { IsMissing: false, Damage: null } && !_regions.IsWaiting(backup);
+    private bool IsUsable(BackupEntry backup) => IsComplete(backup.HasKms) && backup is { IsMissing: false, Damage: null } && !_regions.AwaitsUpload(backup);
 
     // A backup is incomplete only if it is known to lack the cluster's KMS. Earlier releases have recorded null.
     private bool IsComplete(bool? hasKms) => hasKms != false || !_hasKms;
@@ -296,11 +296,11 @@ public sealed class BackupCheck
         }
 
         var servers = new ServerFolders(_layout);
-        DateTime[] graceStarts = [servers.Started, _regions.RepositoryChosen(_target ?? _region), servers.KmsConfigured];
+        DateTime[] graceStarts = [servers.Started, _regions.ReadRepositoryChangeTime(_targetRegion ?? _region), servers.KmsConfigured];
         return graceStarts.All(start => (_now - start).Duration() > Grace);
     }
 
-    private (string File, BackupFile Backup)[] ReadManual() =>
+    private (string File, BackupFile Backup)[] ReadManualBackups() =>
         [
             .. from file in new ManualBackupFolder(_layout).List()
             let backup = BackupFile.ReadOrNull(file)

@@ -28,16 +28,16 @@ public static class BackupFindings
         Warn(layout.Root, BackupCheck.Run(layout, time.GetUtcNow()).Where(status => status.IsFailing && status.Cluster == cluster.Cluster), progress);
 
     /// <summary>Says how to use a restored KMS that found another endpoint or KMS in its place.</summary>
-    public static string ToUseKms(Layout layout)
+    public static string ExplainUsingKms(Layout layout)
     {
         var howToUse = new ServerFolders(layout).HasKms
             ? "A deployment can have only one KMS. To use the backup's, run `strongroom restore` with another --dir."
             : $"To use it, let the backup's endpoint replace this one. Users and access keys of this endpoint then stop working:\n{OwnCommand.In(layout, "restore", "--replace-endpoint")}";
-        return $"{howToUse}\nTo do without it: rm -r {ShellWord.Quote(new KmsInBackups(layout).Arrival)}";
+        return $"{howToUse}\nTo do without it: rm -r {ShellWord.Quote(new KmsInBackups(layout).WaitingFolder)}";
     }
 
     /// <summary>Says what to do if backups do not reach a repository.</summary>
-    public static string ToReachRepository(string retry) =>
+    public static string ExplainRepositoryRepair(string retry) =>
         $"Repair the repository, or choose another with `strongroom backup repository set`. `strongroom doctor` checks whether a service may use it. Then run:\n{retry}";
 
     private static IEnumerable<Finding> FindingsOf(string directory, BackupStatus status)
@@ -89,7 +89,7 @@ public static class BackupFindings
         return kind switch
         {
             BackupProblemKind.Unreadable => "Put back a good copy of the file.",
-            BackupProblemKind.NotStored => ToReachRepository(create),
+            BackupProblemKind.NotStored => ExplainRepositoryRepair(create),
             BackupProblemKind.Missing => $"Check that the repository is mounted, and that nothing else deletes its files. To make a new backup:\n{create}",
             BackupProblemKind.Damaged => $"Find out what has changed the files. To make a new backup:\n{create}",
             BackupProblemKind.Outranked =>
@@ -97,13 +97,13 @@ public static class BackupFindings
                     + $"Only if you want to give that backup up, stop any trial that writes to the repository. Run `strongroom cluster key rotate` until the cluster has a higher epoch, and then:\n{create}",
             BackupProblemKind.UnusableKeys => $"{ToRepairKeys} Then run:\n{create}",
             BackupProblemKind.Scheduled => "If nobody wanted that, cancel it on any machine: aws cloudhsmv2 restore-backup --backup-id BACKUP",
-            BackupProblemKind.KmsNotRestored => ToContinueRestore(layout, status.Cluster) ?? ToUseKms(layout),
+            BackupProblemKind.KmsNotRestored => ExplainContinuingRestore(layout, status.Cluster) ?? ExplainUsingKms(layout),
             _ => $"This command makes a complete backup, or says what is wrong:\n{create}",
         };
     }
 
     // The KMS of an interrupted restore waits only for the next step. Replacing an endpoint or deleting the KMS would be wrong.
-    private static string? ToContinueRestore(Layout layout, string cluster)
+    private static string? ExplainContinuingRestore(Layout layout, string cluster)
     {
         var entry = Array.Find(new Journal(layout).ReadIfIntact(), open => open.Command == LoadedBackup.Command && open.Cluster == cluster);
         return entry is { IsInterrupted: true } ? $"The restore has not finished. To continue, run:\n{entry.CommandToContinue(layout)}" : null;

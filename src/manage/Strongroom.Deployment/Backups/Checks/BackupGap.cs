@@ -55,8 +55,8 @@ internal readonly record struct BackupGap(bool Exists, ulong Keys = 0)
             var isChanged =
                 report?.LastChange is { } lastChange && backup.KmsSequence is { } copiedSequence
                     ? lastChange > copiedSequence
-                    : IsSince(servers.AnchorWritten, began);
-            return new(isChanged || servers.ReadDatesOfSettings().Any(written => IsSince(written, began)), report?.NewKeys ?? 0);
+                    : WasWrittenSince(servers.AnchorWritten, began);
+            return new(isChanged || servers.ReadDatesOfSettings().Any(written => WasWrittenSince(written, began)), report?.NewKeys ?? 0);
         }
 
         // A server that does not answer counts as unchanged. The schedule asks again in a minute, and `status` names it.
@@ -84,5 +84,5 @@ internal readonly record struct BackupGap(bool Exists, ulong Keys = 0)
     }
 
     // A date in the future comes from a wrong clock, and would cause endless backups.
-    private static bool IsSince(DateTime written, DateTimeOffset since) => written >= since && written <= TimeProvider.System.GetUtcNow();
+    private static bool WasWrittenSince(DateTime written, DateTimeOffset since) => written >= since && written <= TimeProvider.System.GetUtcNow();
 }

@@ -31,7 +31,7 @@ internal static class StoredBackupCheck
 
     private static async Task<Finding> CheckAsync(Layout layout, RegionFiles regions, BackupEntry backup, CancellationToken cancel)
     {
-        var region = regions.RepositoryOf(backup)!;
+        var region = regions.FindRepositoryRegion(backup)!;
         var settings = regions.Read(region)!;
         var createCommand = OwnCommand.In(layout, "backup create", "--cluster", backup.Content, "--region", backup.Region);
         var subject = $"{backup.Backup} of {backup.Content}";
@@ -57,7 +57,7 @@ internal static class StoredBackupCheck
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or FormatException)
         {
             var text = $"{subject} can't be read from {settings.Store}: {failed.Message}";
-            return new(FindingKind.BackupsNotStored, backup.Content, text, BackupFindings.ToReachRepository(createCommand));
+            return new(FindingKind.BackupsNotStored, backup.Content, text, BackupFindings.ExplainRepositoryRepair(createCommand));
         }
     }
 }

@@ -26,12 +26,12 @@ public sealed class KmsInBackups(Layout layout)
     private readonly RestoredKmsFolder _waiting = new(layout);
 
     /// <summary>The folder that contains a backup's KMS until it is put into use.</summary>
-    public string Arrival { get; } = layout.RestoredKms.Root;
+    public string WaitingFolder { get; } = layout.RestoredKms.Root;
 
     /// <summary>Finds the records that KMS servers share. Tests replace it.</summary>
     internal IStoreKind SharedStores { get; init; } = new EtcdStoreKind();
 
-    /// <summary>The cluster whose restored KMS is in <see cref="Arrival"/>. Null if there is none.</summary>
+    /// <summary>The cluster whose restored KMS is in <see cref="WaitingFolder"/>. Null if there is none.</summary>
     public string? WaitingCluster => _waiting.Cluster;
 
     /// <summary>Whether the waiting KMS replaces the deployment's, and none of its folders is in use yet.</summary>
@@ -49,7 +49,7 @@ public sealed class KmsInBackups(Layout layout)
     {
         const string WithoutKmsHint = "To restore only the cluster, add --without-kms.";
         var ownKmsCluster = _kms.Read()?.Cluster;
-        var kmsCluster = FindOtherWaiting(cluster) ?? ownKmsCluster;
+        var kmsCluster = FindOtherWaitingCluster(cluster) ?? ownKmsCluster;
         if (kmsCluster is not null && kmsCluster != cluster)
         {
             throw new RefusalException(
@@ -67,13 +67,13 @@ public sealed class KmsInBackups(Layout layout)
         }
     }
 
-    /// <summary>Prepares <see cref="Arrival"/> for the KMS of a cluster's backup. The caller must have the deployment's lock.</summary>
+    /// <summary>Prepares <see cref="WaitingFolder"/> for the KMS of a cluster's backup. The caller must have the deployment's lock.</summary>
     /// <param name="replacesKms">Whether the backup's KMS may replace the one that the deployment has for this cluster.</param>
     /// <returns>False if the deployment keeps its KMS of this cluster, or if the KMS of another cluster waits there.</returns>
     public bool TryReserve(DeployedCluster cluster, bool replacesKms = false)
     {
         var hasSameKms = _kms.Read()?.Cluster == cluster.Cluster;
-        if ((hasSameKms && !replacesKms) || FindOtherWaiting(cluster.Cluster) is not null)
+        if ((hasSameKms && !replacesKms) || FindOtherWaitingCluster(cluster.Cluster) is not null)
         {
             return false;
         }
@@ -164,7 +164,9 @@ public sealed class KmsInBackups(Layout layout)
 
     /// <summary>Where the records of a backup's KMS are restored. If the cluster's records are in etcd, this is the same etcd.</summary>
     public string StoreFor(DeployedCluster cluster) =>
-        new ClusterStore(layout, cluster) is { IsEtcd: true } store ? store.KmsLocation : Path.Combine(Arrival, Path.GetRelativePath(layout.Root, _kms.Store));
+        new ClusterStore(layout, cluster) is { IsEtcd: true } store
+            ? store.KmsLocation
+            : Path.Combine(WaitingFolder, Path.GetRelativePath(layout.Root, _kms.Store));
 
     /// <summary>Moves a restored KMS to its place. This can be repeated after an interruption.</summary>
     /// <param name="address">The endpoint's new address, if clients can't use the old one; null for a loopback address.</param>
@@ -181,7 +183,7 @@ public sealed class KmsInBackups(Layout layout)
         if (ListFoldersInTheWay() is [var folder, ..])
         {
             throw new RefusalException(
-                $"The backup's KMS, users and access keys wait in {Arrival}, because {layout.Root} has its own {(folder == "kms" ? "KMS" : "endpoint")}.",
+                $"The backup's KMS, users and access keys wait in {WaitingFolder}, because {layout.Root} has its own {(folder == "kms" ? "KMS" : "endpoint")}.",
                 Problem.KmsInTheWay,
                 folder
             );
@@ -197,7 +199,7 @@ public sealed class KmsInBackups(Layout layout)
         _waiting.MoveAuthority();
 
         // Lend the servers no file that the restored settings name, because the old servers could edit those settings.
-        new LentFiles(layout).Begin(() => []);
+        new LentFiles(layout).CreateFolderOnce(() => []);
         _waiting.HoldBackEndpoint();
         _waiting.HoldBackProxy();
         _waiting.MoveServerFolders();
@@ -211,15 +213,19 @@ public sealed class KmsInBackups(Layout layout)
     // Lists the settings files for a backup. The identity CA's files are added only if there are other settings.
     private WireBackupFile[] FindSettings(DeployedCluster cluster)
     {
-        WireBackupFile[] settings = [.. new RepositoriesInBackups(layout, cluster).Find(), .. new SettingsInBackups(layout, cluster).Find()];
-        return settings is [] ? [] : [.. settings, .. new IdentityCaInBackups(layout, cluster).Find()];
+        WireBackupFile[] settings =
+        [
+            .. new RepositoriesInBackups(layout, cluster).ListFilesForBackup(),
+            .. new SettingsInBackups(layout, cluster).SaveForBackup(),
+        ];
+        return settings is [] ? [] : [.. settings, .. new IdentityCaInBackups(layout, cluster).SaveForBackup()];
     }
 
     // Lists the servers' folders that block the restored KMS. Until the move begins, that includes the folders that the
     // backup lacks, so that the files of two deployments don't mix.
     private string[] ListFoldersInTheWay() => [.. _servers.List().Where(folder => _waiting.IsUntouched || _waiting.Has(folder))];
 
-    private string? FindOtherWaiting(string cluster) => WaitingCluster is { } other && other != cluster && ClusterExists(other) ? other : null;
+    private string? FindOtherWaitingCluster(string cluster) => WaitingCluster is { } other && other != cluster && ClusterExists(other) ? other : null;
 
     private bool ClusterExists(string cluster) =>
         ListedClusters.Contains(layout, cluster) || DeploymentFile.Read(layout).Clusters.Any(listed => listed.Cluster == cluster);

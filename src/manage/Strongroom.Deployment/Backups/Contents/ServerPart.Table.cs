@@ -12,65 +12,69 @@ namespace Strongroom.Deployment.Backups.Contents;
 /// <param name="Rebuilt">The files that no backup needs, because the server writes them again or they belong to a step on this machine.</param>
 internal sealed record ServerPart(string Folder, params string[] Rebuilt)
 {
-    private static readonly string[] KeptEndings = [".json", ".sealed", ".key", ".crt", ".pem"];
+    private static readonly string[] BackedUpExtensions = [".json", ".sealed", ".key", ".crt", ".pem"];
 
     // Locks, drafts, and files of earlier releases whose content is in the records now.
-    private static readonly string[] PassingEndings = [".lock", ".new", ".sock", ".imported", ".damaged"];
+    private static readonly string[] TemporaryExtensions = [".lock", ".new", ".sock", ".imported", ".damaged"];
 
     /// <summary>In the order in which they are restored.</summary>
     public static ServerPart[] All { get; } =
     [
         new("kms", "identity.next", "rotation", "went-back", "undecided", "check-keys", "unusable-keys", "kmip-certificates", "kmip-scopes", "seed.json.result")
         {
-            Certificates = OfKms,
+            Certificates = ReadKmsCertificates,
         },
         new("vault"),
         new("kmip") { Certificates = layout => new KmipCertificateDates(layout).Read() },
-        new("xks", "password-refused", "held-back") { Certificates = OfXks },
-        new("endpoint", "env", "common-settings", "authority.shared", "identities.frozen", "endpoint.removed") { Certificates = OfEndpoint },
+        new("xks", "password-refused", "held-back") { Certificates = ReadXksCertificates },
+        new("endpoint", "env", "common-settings", "authority.shared", "identities.frozen", "endpoint.removed") { Certificates = ReadEndpointCertificates },
     ];
 
     /// <summary>Reads the certificates without which the server fails.</summary>
     public Func<Layout, IEnumerable<DatedCertificate>> Certificates { get; private init; } = _ => [];
 
     /// <summary>The paths of the files that a backup contains.</summary>
-    public IEnumerable<string> KeptIn(Layout layout) => FilesIn(layout).Where(IsKept);
+    public IEnumerable<string> ListBackedUpFiles(Layout layout) => FilesIn(layout).Where(IsBackedUp);
 
     /// <summary>Names the files that no server declares, such as a person's copy of a certificate. A restore would lack them.</summary>
     public static IEnumerable<Finding> FindOmitted(Layout layout) =>
         from part in All
         from file in part.FilesIn(layout)
-        where !IsKept(file) && !PassingEndings.Contains(Path.GetExtension(file)) && !part.Rebuilt.Contains(Path.GetFileName(file))
+        where !IsBackedUp(file) && !TemporaryExtensions.Contains(Path.GetExtension(file)) && !part.Rebuilt.Contains(Path.GetFileName(file))
         select new Finding(FindingKind.FileNotBackedUp, Printable.Text(file), $"backups don't contain {Printable.Text(file)}");
 
-    private static DatedCertificate[] OfEndpoint(Layout layout) =>
+    private static DatedCertificate[] ReadEndpointCertificates(Layout layout) =>
         new EndpointFiles(layout) is { Exist: true } files
-            ? [.. Chain(CertificateKind.Endpoint, "endpoint", files.Certificate), .. Chain(CertificateKind.EndpointCa, "endpoint", files.Authority)]
+            ? [.. ReadChain(CertificateKind.Endpoint, "endpoint", files.Certificate), .. ReadChain(CertificateKind.EndpointCa, "endpoint", files.Authority)]
             : [];
 
-    private static DatedCertificate[] OfXks(Layout layout) =>
+    private static DatedCertificate[] ReadXksCertificates(Layout layout) =>
         XksSetup.FileOf(layout).Read() is { } xks
-            ? [.. Chain(CertificateKind.Xks, "XKS proxy", xks.Certificate), .. Authorities(CertificateKind.XksClientCa, "XKS proxy", xks.ClientAuthority)]
-            : [];
-
-    private static DatedCertificate[] OfKms(Layout layout) =>
-        new KmsFiles(layout).Read() is { } kms
             ?
             [
-                .. Chain(CertificateKind.KmsClient, "KMS", kms.ProxyClientCertificate),
-                .. Chain(CertificateKind.KmsClient, "KMS", kms.ClusterClientCertificate),
-                .. Authorities(CertificateKind.KmsProxyCa, "KMS", kms.ProxyAuthorities),
-                .. Authorities(CertificateKind.KmsAttestationCa, "KMS", kms.AttestationAuthorities),
+                .. ReadChain(CertificateKind.Xks, "XKS proxy", xks.Certificate),
+                .. ReadAuthorities(CertificateKind.XksClientCa, "XKS proxy", xks.ClientAuthority),
             ]
             : [];
 
-    private static DatedCertificate[] Chain(CertificateKind kind, string owner, string? file) =>
+    private static DatedCertificate[] ReadKmsCertificates(Layout layout) =>
+        new KmsFiles(layout).Read() is { } kms
+            ?
+            [
+                .. ReadChain(CertificateKind.KmsClient, "KMS", kms.ProxyClientCertificate),
+                .. ReadChain(CertificateKind.KmsClient, "KMS", kms.ClusterClientCertificate),
+                .. ReadAuthorities(CertificateKind.KmsProxyCa, "KMS", kms.ProxyAuthorities),
+                .. ReadAuthorities(CertificateKind.KmsAttestationCa, "KMS", kms.AttestationAuthorities),
+            ]
+            : [];
+
+    private static DatedCertificate[] ReadChain(CertificateKind kind, string owner, string? file) =>
         file is { Length: > 0 } ? [DatedCertificate.OfChain(kind, owner, file)] : [];
 
-    private static DatedCertificate[] Authorities(CertificateKind kind, string owner, string? file) =>
+    private static DatedCertificate[] ReadAuthorities(CertificateKind kind, string owner, string? file) =>
         file is { Length: > 0 } ? [DatedCertificate.OfAuthorities(kind, owner, file)] : [];
 
-    private static bool IsKept(string file) => KeptEndings.Contains(Path.GetExtension(file));
+    private static bool IsBackedUp(string file) => BackedUpExtensions.Contains(Path.GetExtension(file));
 
     private string[] FilesIn(Layout layout) => new ServerFolders(layout).FilesOf(this);
 }

@@ -40,10 +40,10 @@ internal sealed class ClusterBackup(Layout layout, ClusterControl clusters)
         var description = await writing;
 
         // An HSM of an earlier release refuses this. Its backup can be restored, but can't expose a rolled-back disk.
-        var proved = await UnlessRefusedAsync(control.ProveBackupAsync(file, cancel));
+        var proved = await NullIfRefusedAsync(control.ProveBackupAsync(file, cancel));
 
         // Refused if the HSM runs an earlier release, or if another epoch has just begun.
-        var signed = proved is null ? null : await UnlessRefusedAsync(control.SignBackupAsync(proved.Value.Proof, cancel));
+        var signed = proved is null ? null : await NullIfRefusedAsync(control.SignBackupAsync(proved.Value.Proof, cancel));
         return description with
         {
             Proof = proved is null ? null : Convert.ToBase64String(proved.Value.Proof.Span),
@@ -91,11 +91,11 @@ internal sealed class ClusterBackup(Layout layout, ClusterControl clusters)
         }
 
         // Refused if the HSM runs release 0.1, or has got another root of trust just now. The backup is good anyway.
-        var inspected = await UnlessRefusedAsync(control.InspectBackupAsync(file, cancel));
+        var inspected = await NullIfRefusedAsync(control.InspectBackupAsync(file, cancel));
         return description with { KmsRecords = reply.KmsRecords, KmsSequence = inspected?.KmsSequence };
     }
 
-    private static async Task<T?> UnlessRefusedAsync<T>(Task<T> request)
+    private static async Task<T?> NullIfRefusedAsync<T>(Task<T> request)
         where T : struct
     {
         try

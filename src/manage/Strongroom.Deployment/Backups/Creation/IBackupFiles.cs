@@ -16,7 +16,7 @@ public interface IBackupFiles
     bool IsRestored(string cluster);
 
     /// <summary>Returns public values that identify the roots of trust of HSMs. Each change of a root of trust brings a new value.</summary>
-    string[] RootVersions(IEnumerable<string> hsms);
+    string[] ReadRootVersions(IEnumerable<string> hsms);
 
     /// <summary>The folder or bucket that gets a region's new backups; empty if they stay in DIR.</summary>
     string TargetOf(string region);
@@ -37,7 +37,7 @@ public interface IBackupFiles
     Task UpdateNoticeAsync(string backup, ApiFile records, DateTimeOffset now, CancellationToken cancel);
 
     /// <summary>A text that changes when a command sets the repository of one of <see cref="StoredRegions"/>, or requests a check of it.</summary>
-    string RepositoryVersion(string region);
+    string ReadRepositoryVersion(string region);
 
     /// <summary>Finds backups that commands have written to the regions' folders, and keeps copies of the root keys that open them.</summary>
     IReadOnlyList<FoundBackup> FindBackups(IReadOnlySet<string> known);

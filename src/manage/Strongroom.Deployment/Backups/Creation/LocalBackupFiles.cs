@@ -16,7 +16,7 @@ namespace Strongroom.Deployment.Backups.Creation;
 /// <remarks>Each region is a folder in DIR, and can have an outside repository that other deployments share.</remarks>
 public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
 {
-    private const string LostKms =
+    private const string LostKmsMessage =
         "this deployment does not have the KMS's records. If the KMS is no longer needed, withdraw its servers: strongroom kms server delete";
 
     private readonly RootKeyCopies _rootKeys = new(layout);
@@ -26,13 +26,13 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
     public async Task<WrittenBackup> BackupAsync(ClusterEntry cluster, BackupEntry backup, CancellationToken cancel)
     {
         var deployed = cluster.DeployedIn(layout);
-        _rootKeys.Keep(_clusters.Hsms(deployed));
+        _rootKeys.CopyKeys(_clusters.Hsms(deployed));
         var file = _regions.PrepareFileOf(backup);
         var hasKms = HasKms(cluster.Cluster) || await new KmsInBackups(layout).FindStoreAsync(deployed, cancel) is not null;
         var isKmsLost = !hasKms && await new ManualBackups(layout).LacksKmsAsync(deployed, cancel);
         try
         {
-            return await WriteAsync(hasKms) with { KmsFault = isKmsLost ? LostKms : null };
+            return await WriteAsync(hasKms) with { KmsFault = isKmsLost ? LostKmsMessage : null };
         }
         catch (Exception refused) when (hasKms && refused is (HsmRefusedException or RefusalException) && !cancel.IsCancellationRequested)
         {
@@ -65,7 +65,7 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
         DeploymentFile.Read(layout).Hsms.Any(hsm => hsm.Cluster == cluster && new HsmClusterFiles(layout, hsm.Id).ReplacesLostSite)
         && !MergeFiles.IsAnyRestored(layout, cluster);
 
-    public string[] RootVersions(IEnumerable<string> hsms) =>
+    public string[] ReadRootVersions(IEnumerable<string> hsms) =>
         [.. hsms.Select(hsm => RootOfTrustFiles.VersionOf(layout.Hsm(HsmId.Parse(hsm)))).OfType<string>()];
 
     public string TargetOf(string region) => _regions.ReadTarget(region)?.Store ?? "";
@@ -74,7 +74,7 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
     {
         try
         {
-            return _regions.TargetOf(region) is { } target ? BackupManifest.IdOf(_regions.ReadKey(target)) : null;
+            return _regions.FindTargetRegion(region) is { } target ? BackupManifest.KeyIdOf(_regions.ReadKey(target)) : null;
         }
         catch (Exception unread) when (unread is IOException or UnauthorizedAccessException or FormatException)
         {
@@ -90,14 +90,14 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
             return [];
         }
 
-        _rootKeys.Keep(DeploymentFile.Read(layout).Hsms.Where(hsm => newBackups.Any(backup => backup.File.Hsm == hsm.Hsm)));
+        _rootKeys.CopyKeys(DeploymentFile.Read(layout).Hsms.Where(hsm => newBackups.Any(backup => backup.File.Hsm == hsm.Hsm)));
         return newBackups;
     }
 
     public async Task<WrittenBackup> CopyBackupAsync(BackupEntry source, BackupEntry copy, CancellationToken cancel)
     {
         var file = _regions.PrepareFileOf(copy);
-        return await UseAsync(source, CopyAsync, cancel);
+        return await UseFileAsync(source, CopyAsync, cancel);
 
         async Task<WrittenBackup> CopyAsync(string sourceFile)
         {
@@ -113,19 +113,19 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
         using var repository = OpenRepositoryOf(backup);
         if (repository is not null)
         {
-            await RegionUpload.DeleteAsync(repository, backup.Backup, cancel, RegionUpload.NoticeOf(backup));
+            await RegionUpload.DeleteAsync(repository, backup.Backup, cancel, RegionUpload.NoticeEndingOf(backup));
         }
     }
 
     public void DeleteUnusedKeys(IEnumerable<BackupEntry> kept) => _rootKeys.DeleteUnused(kept);
 
-    public IReadOnlyList<string> StoredRegions => _regions.Stored;
+    public IReadOnlyList<string> StoredRegions => _regions.RegionsWithRepository;
 
-    public bool IsWaiting(BackupEntry backup) => _regions.IsWaiting(backup);
+    public bool IsWaiting(BackupEntry backup) => _regions.AwaitsUpload(backup);
 
-    public string RepositoryVersion(string region) => _regions.ReadVersion(region);
+    public string ReadRepositoryVersion(string region) => _regions.ReadVersion(region);
 
-    public string? RepositoryOf(BackupEntry backup) => _regions.RepositoryOf(backup);
+    public string? RepositoryOf(BackupEntry backup) => _regions.FindRepositoryRegion(backup);
 
     // A backup whose epoch or sequences are unknown counts as outdated.
     public async Task<bool> LacksChangesAsync(BackupEntry backup, CancellationToken cancel) =>
@@ -162,7 +162,7 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
         new LostBackups(layout, region).DeleteDueAsync(record, passed, cancel);
 
     /// <summary>Calls the function with the path of the backup's file. A file in a repository is downloaded first, and deleted afterwards.</summary>
-    public async Task<T> UseAsync<T>(BackupEntry backup, Func<string, Task<T>> use, CancellationToken cancel)
+    public async Task<T> UseFileAsync<T>(BackupEntry backup, Func<string, Task<T>> use, CancellationToken cancel)
     {
         var file = _regions.FileOf(backup);
         using var repository = _regions.HasFileOf(backup) ? null : OpenRepositoryOf(backup);
@@ -196,5 +196,5 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
 
     // Returns null if the backup stays in DIR.
     private IBackupRepository? OpenRepositoryOf(BackupEntry backup) =>
-        _regions.RepositoryOf(backup) is { } name ? BackupRepositories.Open(_regions.Read(name)!) : null;
+        _regions.FindRepositoryRegion(backup) is { } name ? BackupRepositories.Open(_regions.Read(name)!) : null;
 }

@@ -14,8 +14,8 @@ namespace Strongroom.Deployment.Backups.Creation;
 public sealed class ManualBackups(Layout layout)
 {
     // The servers look for new files every 5 s. A large file needs minutes to reach S3.
-    private static readonly TimeSpan FoundWithin = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan StoredWithin = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan PickUpTimeout = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan UploadTimeout = TimeSpan.FromMinutes(15);
 
     private readonly ClusterControl _clusters = new(layout) { Liveness = new(TimeProvider.System) };
 
@@ -41,7 +41,7 @@ public sealed class ManualBackups(Layout layout)
 
         if (!options.WithoutKms && await LacksKmsAsync(cluster, cancel))
         {
-            var kmsAdvice = new KmsInBackups(layout).WaitingCluster == cluster.Cluster ? BackupFindings.ToUseKms(layout) + "\n" : "";
+            var kmsAdvice = new KmsInBackups(layout).WaitingCluster == cluster.Cluster ? BackupFindings.ExplainUsingKms(layout) + "\n" : "";
             throw new RefusalException(
                 $"{cluster.Cluster} makes the keys of a KMS that {layout.Root} does not have, so the backup would be without it.",
                 $"{kmsAdvice}To leave the KMS out, repeat the command with --without-kms."
@@ -61,7 +61,7 @@ public sealed class ManualBackups(Layout layout)
         async Task<(BackupDescription Backup, string? Hsm)> RunAsync(Action<string>? report) =>
             options.Region is { } region
                 ? (await StoreAsync(cluster, region, !options.WithoutKms, report, time, cancel), null)
-                : await SaveAsync(cluster, options, report, time, cancel);
+                : await SaveToFileAsync(cluster, options, report, time, cancel);
     }
 
     private async Task<BackupDescription> WriteAsync(DeployedCluster cluster, string file, bool withKms, Action<string>? report, CancellationToken cancel)
@@ -73,7 +73,7 @@ public sealed class ManualBackups(Layout layout)
         return made;
     }
 
-    private async Task<(BackupDescription Backup, string? Hsm)> SaveAsync(
+    private async Task<(BackupDescription Backup, string? Hsm)> SaveToFileAsync(
         DeployedCluster cluster,
         BackupOptions options,
         Action<string>? report,
@@ -83,7 +83,7 @@ public sealed class ManualBackups(Layout layout)
     {
         // The HSM may have access to other folders than the caller, or only to DIR. So it writes the backup into DIR first.
         var outFile = options.File?.Path;
-        var fileInDir = new ManualBackupFolder(layout).NewBackup(cluster.Cluster, time.GetUtcNow(), isTemporary: outFile is not null);
+        var fileInDir = new ManualBackupFolder(layout).PrepareBackupPath(cluster.Cluster, time.GetUtcNow(), isTemporary: outFile is not null);
         try
         {
             var made = await WriteAsync(cluster, fileInDir, !options.WithoutKms, report, cancel);
@@ -145,7 +145,7 @@ public sealed class ManualBackups(Layout layout)
         new SharedSettings(layout).InheritRepositories();
 
         // The servers take a file as soon as it is in the region's folder. By then, its position must be recorded.
-        var file = RegionFiles.NewBackup(layout, region, _clusters.Hsms(cluster));
+        var file = RegionFiles.PrepareBackupPath(layout, region, _clusters.Hsms(cluster));
         var made = await WriteAsync(cluster, RegionFiles.DraftOf(file), withKms, report, cancel);
         RegionFiles.Publish(file);
         if (new RegionFiles(layout).ReadTarget(region) is not { } repository)
@@ -158,7 +158,7 @@ public sealed class ManualBackups(Layout layout)
         {
             throw new RefusalException(
                 $"The backup has not reached {repository.Store}, and is only in {file}: {cause}",
-                BackupFindings.ToReachRepository(OwnCommand.In(layout, "backup create", "--cluster", cluster.Cluster, "--region", region))
+                BackupFindings.ExplainRepositoryRepair(OwnCommand.In(layout, "backup create", "--cluster", cluster.Cluster, "--region", region))
             )
             {
                 Problem = Problem.BackupNotStored,
@@ -184,8 +184,8 @@ public sealed class ManualBackups(Layout layout)
     // Waits until the servers have uploaded a backup and deleted its local file. Returns null then, or else the cause.
     internal async Task<string?> AwaitArrivalAsync(string region, string id, TimeProvider time, CancellationToken cancel)
     {
-        var pickUpTimer = new PollTimer(FoundWithin, time);
-        var uploadTimer = new PollTimer(StoredWithin, time);
+        var pickUpTimer = new PollTimer(PickUpTimeout, time);
+        var uploadTimer = new PollTimer(UploadTimeout, time);
         while (new RegionFiles(layout).HasFileOf(region, id))
         {
             var record = ApiFile.ReadFrom(layout);
@@ -201,7 +201,7 @@ public sealed class ManualBackups(Layout layout)
 
             if (uploadTimer.IsOver)
             {
-                return $"the repository has not taken it within {StoredWithin.TotalMinutes} minutes.";
+                return $"the repository has not taken it within {UploadTimeout.TotalMinutes} minutes.";
             }
 
             await uploadTimer.PauseAsync(cancel);

@@ -21,14 +21,14 @@ internal static class Notices
     public static bool HasNotice(this IReadOnlyDictionary<string, StoredFile> files, string name) => files.GetValueOrDefault(name) is { Bytes: 0 };
 
     /// <summary>Maps NOTICE~RANDOM to NOTICE. Other names stay, so no backup or manifest can be replaced.</summary>
-    public static string OriginalOf(string name) => name.Split('~') is [var notice, _] && Endings.Contains(Path.GetExtension(notice)) ? notice : name;
+    public static string OriginalNameOf(string name) => name.Split('~') is [var notice, _] && Endings.Contains(Path.GetExtension(notice)) ? notice : name;
 
     /// <summary>Keeps only the newest file of each notice. On equal dates, a withdrawal (not empty) wins.</summary>
-    public static IReadOnlyList<StoredFile> Resolve(IEnumerable<StoredFile> files)
+    public static IReadOnlyList<StoredFile> KeepNewestNotices(IEnumerable<StoredFile> files)
     {
-        static bool IsCurrentNotice(StoredFile file) => Endings.Contains(Path.GetExtension(OriginalOf(file.Name))) && file.Version is null;
+        static bool IsCurrentNotice(StoredFile file) => Endings.Contains(Path.GetExtension(OriginalNameOf(file.Name))) && file.Version is null;
         var byIsNotice = files.ToLookup(IsCurrentNotice);
-        var byNotice = byIsNotice[true].GroupBy(file => OriginalOf(file.Name));
+        var byNotice = byIsNotice[true].GroupBy(file => OriginalNameOf(file.Name));
         var newest = byNotice.Select(group => group.MaxBy(file => (file.Written, file.Bytes))! with { Name = group.Key });
         return [.. byIsNotice[false], .. newest];
     }
@@ -62,7 +62,7 @@ internal static class Notices
         }
         catch (OverwriteRefusedException)
         {
-            await repository.UploadAsync($"{name}~{ResourceName.Draw()}", content, cancel);
+            await repository.UploadAsync($"{name}~{ResourceName.Generate()}", content, cancel);
             return;
         }
 

@@ -12,7 +12,7 @@ internal sealed class TimedRepository(IBackupRepository repository, string place
     public static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(30);
 
     // A listing can have many pages.
-    private static readonly TimeSpan ListWithin = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan ListTimeout = TimeSpan.FromMinutes(2);
 
     public bool HasManyFiles { get; init; }
 
@@ -22,7 +22,7 @@ internal sealed class TimedRepository(IBackupRepository repository, string place
     public async Task<IReadOnlyList<StoredFile>> ListAsync(bool withVersions, CancellationToken cancel)
     {
         IReadOnlyList<StoredFile> files = [];
-        var timeout = withVersions || HasManyFiles ? ListWithin : MaxSilence;
+        var timeout = withVersions || HasManyFiles ? ListTimeout : MaxSilence;
         await RunAsync("list its files", timeout, async (_, token) => files = await repository.ListAsync(withVersions, token), cancel);
         return files;
     }
@@ -39,7 +39,7 @@ internal sealed class TimedRepository(IBackupRepository repository, string place
     public async Task<string[]> DeleteBatchAsync(string[] names, CancellationToken cancel)
     {
         var remaining = names;
-        await RunAsync($"delete {names.Length} files", ListWithin, async (_, token) => remaining = await repository.DeleteBatchAsync(names, token), cancel);
+        await RunAsync($"delete {names.Length} files", ListTimeout, async (_, token) => remaining = await repository.DeleteBatchAsync(names, token), cancel);
         return remaining;
     }
 

@@ -14,7 +14,7 @@ internal static class Transfers
 
     public static async Task<Dictionary<string, StoredFile>> ListByNameAsync(this IBackupRepository repository, CancellationToken cancel) =>
         Notices
-            .Resolve(await repository.ListAsync(withVersions: false, cancel))
+            .KeepNewestNotices(await repository.ListAsync(withVersions: false, cancel))
             .DistinctBy(file => file.Name)
             .ToDictionary(file => file.Name, StringComparer.Ordinal);
 

@@ -24,12 +24,12 @@ public sealed class BackupLoading(Layout layout, DeployedCluster cluster, IHsmCo
         var hasReservedKms = wantsKms && kms.TryReserve(cluster, replacesKms: IsByOperator);
         if (hasReservedKms)
         {
-            arguments.AddRange("--kms-store", kms.StoreFor(cluster), "--kms-files", kms.Arrival);
+            arguments.AddRange("--kms-store", kms.StoreFor(cluster), "--kms-files", kms.WaitingFolder);
         }
         else if (IsByOperator)
         {
             // With an empty --kms-store, the HSM restores only the backup's settings into the folder.
-            arguments.AddRange("--kms-store", "", "--kms-files", new RepositoriesInBackups(layout, cluster).Arrival);
+            arguments.AddRange("--kms-store", "", "--kms-files", new RepositoriesInBackups(layout, cluster).RestoreFolder);
         }
 
         if (options.AtLeast is { } claimed)

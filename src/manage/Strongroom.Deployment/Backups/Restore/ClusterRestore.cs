@@ -49,7 +49,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
     private bool _wasAccepted;
 
     /// <summary>Whether this run includes the acceptance. Otherwise <c>store accept</c> follows.</summary>
-    public bool Accepts => _options.IsAcceptedNext || _wasAccepted;
+    public bool IncludesAcceptance => _options.IsAcceptedNext || _wasAccepted;
 
     internal Procedure Procedure =>
         new(
@@ -70,7 +70,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
                 Change("put the repository and the audit settings into use", InstallRepositoryAsync, id: "install-repository").Unless(() => _wasAccepted),
                 // The choice is doubtful if the repository has a later upload that claims to be older. A person must compare the two first.
                 Change("let the admins accept the cluster, and apply its shared settings", AcceptAsync, id: AcceptanceStepId)
-                    .Unless(() => !Accepts || _options.IsDoubtful)
+                    .Unless(() => !IncludesAcceptance || _options.IsDoubtful)
                     .WithoutLock(),
             ]
         )
@@ -79,11 +79,11 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
             OptionsToContinue = input.OptionsToContinue,
             KeptOptions =
             [
-                .. KeptOption.Of(() => Cluster.Member is not null || HasHsm(), "--store", "--machine", "--address"),
-                .. KeptOption.Of(HasHsm, "--etcd-endpoints", "--etcd-ca", "--etcd-cert", "--etcd-key"),
+                .. KeptOption.ForNames(() => Cluster.Member is not null || HasHsm(), "--store", "--machine", "--address"),
+                .. KeptOption.ForNames(HasHsm, "--etcd-endpoints", "--etcd-ca", "--etcd-cert", "--etcd-key"),
                 .. KeptOption.OfNewHsm(HasHsm),
             ],
-            Pauses = () => !Accepts || _options.IsDoubtful || _checks.IsKmsWaiting,
+            Pauses = () => !IncludesAcceptance || _options.IsDoubtful || _checks.IsKmsWaiting,
         };
 
     private DeployedCluster Cluster => _clusters.Adopt(input.Backup.Cluster, input.Backup.Mode, time);
@@ -128,11 +128,11 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
         if (IdentityCaId.Differs(_newHsm.Ceremony, _originalCa))
         {
             progress.Warning(
-                $"Warning: the restored cluster has the identity CAs in {_newHsm.Ceremony} instead of its original ones. If that is a mistake, restore again before clients write. {EarlierChoices.InEmptyFolder(layout)}"
+                $"Warning: the restored cluster has the identity CAs in {_newHsm.Ceremony} instead of its original ones. If that is a mistake, restore again before clients write. {EarlierChoices.AdviseEmptyFolder(layout)}"
             );
         }
 
-        if (Accepts && _options.IsDoubtful)
+        if (IncludesAcceptance && _options.IsDoubtful)
         {
             throw new RefusalException(
                 "The cluster is restored but not accepted, because of the warning above. If this is the right backup, run:",
@@ -164,19 +164,19 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
         var hsms = _clusters.Hsms(Cluster);
         _earlierRun = _journal.Find(LoadedBackup.Command, Cluster.Cluster);
         _checks = new(layout, input, _earlierRun, progress);
-        _checks.RequireRoom(hsms);
+        _checks.RequireFittingOptions(hsms);
 
         // Skip the comparison if the cluster is already here without an unfinished restore. A later step refuses that.
         if (_earlierRun is not null || !hsms.Any(hsm => layout.HasJoined(hsm.Id)))
         {
-            new EarlierChoices(layout, Cluster, hsms.FirstOrDefault()).Require(_newHsm.Given, EarlierChoices.InEmptyFolder(layout));
+            new EarlierChoices(layout, Cluster, hsms.FirstOrDefault()).RefuseConflicts(_newHsm.Given, EarlierChoices.AdviseEmptyFolder(layout));
         }
 
         _checks.CheckIdentityCas(hsms.FirstOrDefault());
         _newHsm = _newHsm with { RootOfTrust = _checks.ChooseRootOfTrust(hsms.FirstOrDefault()), Like = input.Path };
         if (HasHsm())
         {
-            FipsFiles.Require(layout, Hsm, _newHsm.Options);
+            FipsFiles.RequireSameOptions(layout, Hsm, _newHsm.Options);
         }
     }
 
@@ -210,7 +210,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
         new SharedSettings(layout).PrepareRestore(Cluster.Cluster, IsTrial);
         try
         {
-            var (path, options) = _copies.Make(input.Path, file => ServiceUnit.CanRead(layout, file));
+            var (path, options) = _copies.CopyIfUnreadable(input.Path, file => ServiceUnit.CanRead(layout, file));
             var loading = new BackupLoading(layout, Cluster, commands) { IsByOperator = true };
             var isLoaded = await loading.RunAsync(layout.Hsm(Hsm.Id), path, options, cancel);
             if (isLoaded)
@@ -245,7 +245,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
     {
         _parts = new(layout, Cluster, progress, time) { IsTrial = IsTrial };
         new SharedSettings(layout).PrepareRestore(Cluster.Cluster, IsTrial);
-        _clusters.KeepTrust(Cluster, (await _clusters.GetCertificatesAsync(Cluster, cancel)).TrustAnchor);
+        _clusters.SaveTrustAnchor(Cluster, (await _clusters.GetCertificatesAsync(Cluster, cancel)).TrustAnchor);
         progress.Done($"{Cluster.Cluster} is restored into {Hsm.Hsm}, which will serve on {Hsm.Address}");
         if (!_options.WithoutKms && input.Backup.HasKms)
         {
@@ -265,7 +265,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
         }
         else if (!_options.WithoutKms && input.Backup.LacksKms)
         {
-            _parts.NoteBackupWithoutKms();
+            _parts.AddMissingKms();
         }
     }
 
@@ -281,10 +281,10 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
         await _parts!.InstallRepositoriesAsync(takesRepositories: !IsTrial, cancel, _options.Source);
         if (!IsTrial)
         {
-            new HsmClusterFiles(layout, Hsm.Id).NoteReplacesLostSite();
+            new HsmClusterFiles(layout, Hsm.Id).MarkReplacesLostSite();
         }
 
-        if (!Accepts)
+        if (!IncludesAcceptance)
         {
             progress.Line("It serves once an admin of the cluster has accepted it:");
             progress.Command(AcceptCommand);

@@ -37,7 +37,7 @@ internal sealed class LostKmsServers(Layout layout, DeployedCluster cluster, IPr
     {
         var report = await ReadReportAsync(cancel);
         var kms = new KmsFiles(layout).Require();
-        var otherServers = report.KmsLagSeconds.Keys.Where(server => server != kms.Server && !HasMachine(server));
+        var otherServers = report.KmsLagSeconds.Keys.Where(server => server != kms.Server && !IsOnKnownMachine(server));
 
         // If the names were not recorded, any server may have been enrolled after the restore. So a person decides.
         var serversInBackup = _file.Read();
@@ -67,7 +67,8 @@ internal sealed class LostKmsServers(Layout layout, DeployedCluster cluster, IPr
         _file.Delete();
     }
 
-    private bool HasMachine(string server) => cluster.Member is not null && new MachineList(layout, cluster).Known.Any(known => known.KmsServer == server);
+    private bool IsOnKnownMachine(string server) =>
+        cluster.Member is not null && new MachineList(layout, cluster).Known.Any(known => known.KmsServer == server);
 
     private async Task<ModuleReport> ReadReportAsync(CancellationToken cancel)
     {

@@ -9,7 +9,7 @@ internal sealed class ReadableCopies(DownloadFolder folder, RestoreOptions optio
     private bool IsDownloaded => options.Source is not null;
 
     /// <returns>The path and the options to give to the HSM.</returns>
-    public (string Backup, RestoreOptions Options) Make(string backup, Func<string, bool> canRead)
+    public (string Backup, RestoreOptions Options) CopyIfUnreadable(string backup, Func<string, bool> canRead)
     {
         var readable = backup;
         if (!IsDownloaded && !canRead(backup))

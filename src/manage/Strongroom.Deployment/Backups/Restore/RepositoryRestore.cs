@@ -27,7 +27,7 @@ public sealed class RepositoryRestore(
     private static readonly PosixSignal[] Signals = [PosixSignal.SIGINT, PosixSignal.SIGTERM, PosixSignal.SIGHUP, PosixSignal.SIGQUIT];
 
     // Several machines upload at the same time, and a change of the repository copies in any order.
-    private static readonly TimeSpan MaxDelay = TimeSpan.FromHours(1);
+    private static readonly TimeSpan MaxUploadDelay = TimeSpan.FromHours(1);
 
     private readonly DownloadFolder _folder = DownloadFolder.OfRestore(layout);
 
@@ -82,9 +82,9 @@ public sealed class RepositoryRestore(
         var candidates = ListCandidates(listed);
         var ofSameClusters = listed.Where(backup => candidates.Any(chosen => chosen.Entry?.Content == backup.Entry?.Content));
         await MoveNotice.WarnAsync(settings, ofSameClusters, progress, cancel);
-        var needsKms = Backup is null && !options.WithoutKms && ListedBackup.OfferKms(candidates);
+        var needsKms = Backup is null && !options.WithoutKms && ListedBackup.AnyWholeHasKms(candidates);
         var skipped = Backup is null ? await _folder.ReadSkippedAsync(cancel) : [];
-        var loadedId = FindLoaded(candidates);
+        var loadedId = FindLoadedBackupId(candidates);
         foreach (var backup in candidates.Where(candidate => loadedId is null || candidate.Id == loadedId))
         {
             try
@@ -92,7 +92,7 @@ public sealed class RepositoryRestore(
                 RequireUsable(backup, needsKms, skipped);
                 var thisAndOlder = candidates.SkipWhile(other => other != backup).ToArray();
                 WarnOfGaps(backup, Array.FindAll(thisAndOlder, other => other.Fault is null));
-                var arrivedLater = thisAndOlder.Where(other => other.Arrived - backup.Arrived > MaxDelay);
+                var arrivedLater = thisAndOlder.Where(other => other.Arrived - backup.Arrived > MaxUploadDelay);
                 return await TryRestoreAsync(backup, arrivedLater.MaxBy(other => other.Arrived), key, restore, cancel);
             }
             catch (UnusableBackupException unusable)
@@ -112,14 +112,14 @@ public sealed class RepositoryRestore(
 
     // Returns the id of the backup that an earlier run has loaded. A repeated drill must keep it, although production
     // writes newer ones. The id is not put into Backup, because that would turn off the check for a doubtful choice.
-    private string? FindLoaded(ListedBackup[] candidates) =>
+    private string? FindLoadedBackupId(ListedBackup[] candidates) =>
         new Journal(layout)
             .Read()
             .Where(entry => ClusterRestore.HasLoaded(layout, entry.Cluster))
             .Select(entry => entry.Backup?.Id)
             .FirstOrDefault(id => candidates.Any(backup => backup.Id == id));
 
-    private bool IsRestored(ListedBackup backup) => !ClusterRestore.HasBegun(layout) && ClusterRestore.HasLoaded(layout, backup.Entry?.Content);
+    private bool IsAlreadyRestored(ListedBackup backup) => !ClusterRestore.HasBegun(layout) && ClusterRestore.HasLoaded(layout, backup.Entry?.Content);
 
     private void WarnOfGaps(ListedBackup chosen, ListedBackup[] older)
     {
@@ -128,7 +128,7 @@ public sealed class RepositoryRestore(
             return;
         }
 
-        if (Array.Find(older, other => BackupOrder.HasMoreThan(other.Entry!, entry)) is { } overlapping)
+        if (Array.Find(older, other => BackupOrder.HasCommitsMissingFrom(other.Entry!, entry)) is { } overlapping)
         {
             progress.Warning(
                 $"{overlapping.Id} has commits that {chosen.Id} lacks. If a key or user is missing afterwards, look for it there: docs/operate/repair.md."
@@ -192,7 +192,7 @@ public sealed class RepositoryRestore(
         using var clearedKey = new ClearedBytes(rootKey);
 
         // The restore refuses a cluster that is already here, so a plan would mislead.
-        if (restore is null || !IsRestored(backup))
+        if (restore is null || !IsAlreadyRestored(backup))
         {
             ShowPlan(backup);
         }
@@ -240,7 +240,7 @@ public sealed class RepositoryRestore(
         }
         catch (UnusableBackupException)
         {
-            await _folder.SkipAsync(backup.Id, cancel);
+            await _folder.MarkUnusableAsync(backup.Id, cancel);
             throw;
         }
     }
@@ -346,7 +346,7 @@ public sealed class RepositoryRestore(
         {
             return backup.Manifest!.OpenRootKey(Convert.FromHexString(key));
         }
-        catch (IOException) when (backup.Manifest!.RegionKeyId == BackupManifest.IdOf(Convert.FromHexString(key)))
+        catch (IOException) when (backup.Manifest!.RegionKeyId == BackupManifest.KeyIdOf(Convert.FromHexString(key)))
         {
             throw new UnusableBackupException("its card was changed"); // The region key is the right one.
         }

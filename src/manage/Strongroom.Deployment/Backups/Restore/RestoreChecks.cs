@@ -20,7 +20,7 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
     /// <summary>Whether a restored KMS waits to be put into use, and is not known to be another cluster's.</summary>
     public bool IsKmsWaiting => new RestoredKmsFolder(layout).Exists && (_kms.WaitingCluster ?? _cluster) == _cluster;
 
-    public void RequireRoom(HsmRecord[] hsms)
+    public void RequireFittingOptions(HsmRecord[] hsms)
     {
         var wantsKms = input.Backup.HasKms && !_options.WithoutKms;
         var isLoaded = hsms.Any(hsm => layout.HasJoined(hsm.Id));
@@ -49,7 +49,7 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
         {
             throw new RefusalException(
                 $"{_cluster} was already restored into {layout.Root}, so this run can't apply --without-kms.",
-                $"To continue, leave it out. {EarlierChoices.InEmptyFolder(layout)}"
+                $"To continue, leave it out. {EarlierChoices.AdviseEmptyFolder(layout)}"
             );
         }
 
@@ -57,7 +57,7 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
         {
             throw new RefusalException(
                 $"The restore into {layout.Root} began as a trial. Without {option}, it would write to the backup repository of the original cluster.",
-                $"To continue the trial, add {option}. {EarlierChoices.InEmptyFolder(layout)}"
+                $"To continue the trial, add {option}. {EarlierChoices.AdviseEmptyFolder(layout)}"
             );
         }
 
@@ -97,7 +97,7 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
     {
         if (earlier is not null)
         {
-            var howToBeginAgain = EarlierChoices.InEmptyFolder(layout);
+            var howToBeginAgain = EarlierChoices.AdviseEmptyFolder(layout);
             EarlierChoices.RequireSameIdentityCas(layout, existing, input.Hsm.Ceremony, howToBeginAgain);
         }
 
@@ -115,7 +115,7 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
     /// <param name="existing">The HSM that an earlier run has created; null if there is none.</param>
     public string ChooseRootOfTrust(HsmRecord? existing)
     {
-        var root = existing?.RootOfTrust ?? input.Hsm.RootOfTrust ?? DefaultRoot(input.Backup, BackupShares.Read(input.Path));
+        var root = existing?.RootOfTrust ?? input.Hsm.RootOfTrust ?? ChooseDefaultRoot(input.Backup, BackupShares.Read(input.Path));
         var isFromRepository = _options.AtLeast is not null;
         var isFileByDefault = input.Hsm.RootOfTrust is null && root == RootsOfTrust.InFile;
         if (isFromRepository && isFileByDefault && input.Backup.RootOfTrust != root)
@@ -149,7 +149,7 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
         if (!isSameBackup && earlier is { IsPaused: false, Backup: not null })
         {
             throw new RefusalException(
-                $"An unfinished restore has already loaded another backup into {hsm.Hsm}. {EarlierChoices.InEmptyFolder(layout)} To continue with the loaded backup, run:",
+                $"An unfinished restore has already loaded another backup into {hsm.Hsm}. {EarlierChoices.AdviseEmptyFolder(layout)} To continue with the loaded backup, run:",
                 earlier.CommandToContinue(layout)
             );
         }
@@ -186,7 +186,7 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
     }
 
     // Returns the backup's root of trust. That is never a TPM, because a backup must open on another machine.
-    private string DefaultRoot(BackupFile backup, BackupShares? shares)
+    private string ChooseDefaultRoot(BackupFile backup, BackupShares? shares)
     {
         const string Options = "add --root-of-trust tpm2 or --root-of-trust tpm2+passphrase";
         if (shares is { Threshold: < 2 })

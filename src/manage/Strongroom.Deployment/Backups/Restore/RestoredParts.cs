@@ -34,12 +34,12 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
     {
         if (_kms.WaitingCluster is { } other && other != cluster.Cluster)
         {
-            var cause = $"The backup's KMS was not restored, because the KMS of {other} waits in {_kms.Arrival}.";
+            var cause = $"The backup's KMS was not restored, because the KMS of {other} waits in {_kms.WaitingFolder}.";
             Missing.Add(new RefusalException(cause, "Restore the backup into another --dir."));
             return;
         }
 
-        _repositories.TakeFrom(_kms.Arrival);
+        _repositories.TakeFrom(_kms.WaitingFolder);
         var oldEndpoint = replacesEndpoint || _kms.ReplacesKms ? new EndpointFiles(layout).Read() : null;
         foreach (var place in _kms.MovedRecords)
         {
@@ -78,7 +78,7 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         }
         catch (RefusalException refusal) when (refusal.Problem == Problem.KmsInTheWay)
         {
-            Missing.Add(new(refusal.Message, BackupFindings.ToUseKms(layout)));
+            Missing.Add(new(refusal.Message, BackupFindings.ExplainUsingKms(layout)));
         }
     }
 
@@ -110,7 +110,7 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         }
     }
 
-    public void NoteBackupWithoutKms() =>
+    public void AddMissingKms() =>
         Missing.Add(
             new(
                 "The backup was made without the cluster's KMS, so no KMS key is restored.",
@@ -124,7 +124,7 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
     public async Task InstallRepositoriesAsync(bool takesRepositories, CancellationToken cancel, (RegionRecord Store, string? Key)? source = null)
     {
         var regions = new RegionFiles(layout);
-        var hadRepository = regions.Stored.Contains(regions.RegionOf(cluster));
+        var hadRepository = regions.RegionsWithRepository.Contains(regions.RegionOf(cluster));
         if (takesRepositories)
         {
             if (new SettingsInBackups(layout, cluster).Install())
@@ -143,7 +143,7 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         var repository = new RestoredRepository(layout, cluster, progress);
         if (takesRepositories && source is { } origin)
         {
-            await repository.ChoosePlaceAsync(origin.Store, origin.Key, hadRepository, cancel);
+            await repository.ChooseRepositoryAsync(origin.Store, origin.Key, hadRepository, cancel);
         }
 
         if (regions.ReadTarget(regions.RegionOf(cluster)) is not { } target)

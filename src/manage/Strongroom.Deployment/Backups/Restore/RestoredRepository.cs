@@ -25,12 +25,12 @@ internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster,
         AfterAllBackups,
     }
 
-    private string Region => _regions.TargetOf(_regions.RegionOf(cluster)) ?? _regions.RegionOf(cluster);
+    private string Region => _regions.FindTargetRegion(_regions.RegionOf(cluster)) ?? _regions.RegionOf(cluster);
 
     /// <summary>Switches to the command's repository if the restored one fails here or was replaced by it.</summary>
     /// <remarks>Otherwise the restored credentials stay, because those of a recovery may allow more.</remarks>
     /// <param name="isChosenHere">Whether the deployment had its repository before the restore.</param>
-    public async Task ChoosePlaceAsync(RegionRecord source, string? key, bool isChosenHere, CancellationToken cancel)
+    public async Task ChooseRepositoryAsync(RegionRecord source, string? key, bool isChosenHere, CancellationToken cancel)
     {
         RegionRecord? working = null; // The restored settings, if they work here.
         try
@@ -43,7 +43,7 @@ internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster,
                     source = source with { S3Encryption = restored.S3Encryption, S3KmsKey = restored.S3KmsKey };
                 }
 
-                await BackupRepositories.TryAsync(restored, cancel);
+                await BackupRepositories.RequireListableAsync(restored, cancel);
                 working = restored;
             }
         }
@@ -58,7 +58,7 @@ internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster,
 
         if (working is not null)
         {
-            var mayBeReplaced = !isChosenHere && !IsPlaceOf(source, working.Store);
+            var mayBeReplaced = !isChosenHere && !HasLocation(source, working.Store);
             var wasReplaced = mayBeReplaced && await IsNamedByNewestBackupAsync(source, cancel);
             if (!wasReplaced)
             {
@@ -84,56 +84,57 @@ internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster,
         }
 
         var restored = _regions.ReadKeyText(Region);
-        var restoredUse = await FindUseAsync(repository, listed, restored, cancel);
-        if (given is not null && IdOf(given) != IdOf(restored))
+        var restoredUse = await FindLatestKeyUseAsync(repository, listed, restored, cancel);
+        if (given is not null && KeyIdOf(given) != KeyIdOf(restored))
         {
-            if (await FindUseAsync(repository, listed, given, cancel) > restoredUse)
+            if (await FindLatestKeyUseAsync(repository, listed, given, cancel) > restoredUse)
             {
                 _regions.Replace(Region, repository, given);
-                progress.Done($"it uses the region key {IdOf(given)} from --region-key, which has replaced the key {IdOf(restored)}");
+                progress.Done($"it uses the region key {KeyIdOf(given)} from --region-key, which has replaced the key {KeyIdOf(restored)}");
                 return null;
             }
 
             progress.Warning(
-                $"The restored cluster keeps the region key {IdOf(restored)}. Nothing in {repository.Store} shows that the key from --region-key is newer."
+                $"The restored cluster keeps the region key {KeyIdOf(restored)}. Nothing in {repository.Store} shows that the key from --region-key is newer."
             );
         }
 
-        if (restoredUse != KeyUse.NotRecent || NewestIn(listed)?.RegionKeyId is not { } newestKeyId)
+        if (restoredUse != KeyUse.NotRecent || FindNewestManifest(listed)?.RegionKeyId is not { } newestKeyId)
         {
             return null;
         }
 
         return new(
-            $"The restored cluster has the region key {IdOf(restored)}, but its newest backup in {repository.Store} has the key {newestKeyId}. "
+            $"The restored cluster has the region key {KeyIdOf(restored)}, but its newest backup in {repository.Store} has the key {newestKeyId}. "
                 + "It can't read the stored logs, and would use the replaced key for new logs and backups.",
             $"Choose the key {newestKeyId} again: {OwnCommand.In(layout, "backup repository set", "LOCATION", "--region", Region)} --region-key FILE"
         );
     }
 
-    private static string IdOf(string key) => BackupManifest.IdOf(Convert.FromHexString(key));
+    private static string KeyIdOf(string key) => BackupManifest.KeyIdOf(Convert.FromHexString(key));
 
-    private static bool IsPlaceOf(RegionRecord repository, string? name) => repository.Store.TrimEnd('/') == name?.TrimEnd('/');
+    private static bool HasLocation(RegionRecord repository, string? name) => repository.Store.TrimEnd('/') == name?.TrimEnd('/');
 
-    private BackupManifest? NewestIn(IEnumerable<ListedBackup> listed) => listed.FirstOrDefault(backup => backup.Entry?.Content == cluster.Cluster)?.Manifest;
+    private BackupManifest? FindNewestManifest(IEnumerable<ListedBackup> listed) =>
+        listed.FirstOrDefault(backup => backup.Entry?.Content == cluster.Cluster)?.Manifest;
 
     // Whether this is the cluster's own repository and not a copy of it. Manifests in a copy still name the original.
     private async Task<bool> IsNamedByNewestBackupAsync(RegionRecord source, CancellationToken cancel)
     {
         var listed = await ListedBackup.ListAsync(source, cancel);
-        var newest = NewestIn(listed.Where(backup => backup.Entry?.NamedStore is not null));
-        return IsPlaceOf(source, newest?.Backup.NamedStore);
+        var newest = FindNewestManifest(listed.Where(backup => backup.Entry?.NamedStore is not null));
+        return HasLocation(source, newest?.Backup.NamedStore);
     }
 
-    private async Task<KeyUse> FindUseAsync(RegionRecord repository, ListedBackup[] listed, string key, CancellationToken cancel)
+    private async Task<KeyUse> FindLatestKeyUseAsync(RegionRecord repository, ListedBackup[] listed, string key, CancellationToken cancel)
     {
-        var id = IdOf(key);
-        var newest = NewestIn(listed);
+        var id = KeyIdOf(key);
+        var newest = FindNewestManifest(listed);
         var withKey = Array.FindAll(listed, backup => backup.Manifest?.RegionKeyId == id);
         if (withKey is [])
         {
             var logs = new LogRepository(repository, Convert.FromHexString(key), cluster.Cluster);
-            return await OpensLogsAsync(logs, cancel) ? KeyUse.AfterAllBackups : KeyUse.NotRecent;
+            return await CanDecryptLogsAsync(logs, cancel) ? KeyUse.AfterAllBackups : KeyUse.NotRecent;
         }
 
         // A newer backup of another cluster counts too, because a deployment can change its key after deleting this one.
@@ -143,7 +144,7 @@ internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster,
 
     // Whether the key decrypts a source's newest log. Logs use a new key within seconds, before any backup does.
     // The new HSM is skipped, because its log has the restored key.
-    private async Task<bool> OpensLogsAsync(LogRepository logs, CancellationToken cancel)
+    private async Task<bool> CanDecryptLogsAsync(LogRepository logs, CancellationToken cancel)
     {
         try
         {

@@ -28,8 +28,8 @@ public sealed class StoreAcceptance(
     TimeProvider time
 )
 {
-    private static readonly TimeSpan FollowsWithin = TimeSpan.FromSeconds(20);
-    private static readonly TimeSpan AppliedWithin = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan SettingsTimeout = TimeSpan.FromSeconds(60);
     private readonly ClusterControl _clusters = new(layout);
     private readonly LostKeyChanges _lostKeyChanges = new(layout, progress);
     private bool _areSignaturesUsed;
@@ -56,7 +56,7 @@ public sealed class StoreAcceptance(
     /// <summary>Lets the admins accept the store. Throws unless the HSMs and the KMS serve afterwards.</summary>
     public async Task RunAsync(CancellationToken cancel)
     {
-        RequireRestoredParts();
+        RequireRestoreIsReady();
         await AwaitForkBackupsAsync(cancel);
         var isDecided = await AcceptAtHsmsAsync(cancel);
         IsClusterAccepted = true;
@@ -124,7 +124,7 @@ public sealed class StoreAcceptance(
     private async Task ApplySettingsAsync(CancellationToken cancel)
     {
         var settings = new SharedSettings(layout);
-        for (var poll = new PollTimer(AppliedWithin, time); settings.IsRestoring(cluster.Cluster); await poll.PauseAsync(cancel))
+        for (var poll = new PollTimer(SettingsTimeout, time); settings.IsRestoring(cluster.Cluster); await poll.PauseAsync(cancel))
         {
             var (_, failures) = settings.Update(withKms: false);
             if (poll.IsOver)
@@ -138,7 +138,7 @@ public sealed class StoreAcceptance(
     }
 
     // Refuses during a restore, whose open steps would then never run.
-    private void RequireRestoredParts()
+    private void RequireRestoreIsReady()
     {
         var restore = IsRecovering ? null : new Journal(layout).Find(LoadedBackup.Command, cluster.Cluster);
         if (restore is { IsPaused: false, Backup: not null, StepId: not ClusterRestore.AcceptanceStepId })
@@ -210,7 +210,7 @@ public sealed class StoreAcceptance(
             if (IsUnaccepted(hsm))
             {
                 progress.Line($"{id}: {hsm.Cause}");
-                await AcceptAtAsync(id, NextCommand.MayHaveNewerCopy(layout.Root, hsm), cancel);
+                await AcceptAtOneHsmAsync(id, NextCommand.MayHaveNewerCopy(layout.Root, hsm), cancel);
                 isDecided = true;
             }
             else if (Serves(hsm))
@@ -222,7 +222,7 @@ public sealed class StoreAcceptance(
         return isDecided;
     }
 
-    private async Task AcceptAtAsync(string id, bool isFork, CancellationToken cancel)
+    private async Task AcceptAtOneHsmAsync(string id, bool isFork, CancellationToken cancel)
     {
         if (MayHaveKms)
         {
@@ -233,7 +233,7 @@ public sealed class StoreAcceptance(
         _areSignaturesUsed = true;
 
         // The KMS opens its records as soon as an HSM serves, so it must be told first.
-        var announcement = KmsReturn.Announce(layout, cluster);
+        var announcement = KmsReturn.AnnounceRollback(layout, cluster);
         var needsKmsDecision = isFork && !IsRecovering;
         // Keep the KMS's shared records only if this call marks them as undecided, so that a failure can undo that.
         var markedRecords = needsKmsDecision && FindSharedRecords() is { IsUndecided: false } records ? records : null;
@@ -288,7 +288,7 @@ public sealed class StoreAcceptance(
     // Returns the cluster's HSMs of this machine. Waits for some time while one of them is about to change its state.
     private async Task<HsmStatus[]> AwaitSettledAsync(Predicate<HsmStatus> isChanging, CancellationToken cancel)
     {
-        var poll = new PollTimer(FollowsWithin, time);
+        var poll = new PollTimer(SettleTimeout, time);
         while (true)
         {
             var status = await new StatusReader(layout, time).ReadHsmsAsync(cancel);

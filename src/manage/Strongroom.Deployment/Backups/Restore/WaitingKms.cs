@@ -24,7 +24,7 @@ public sealed class WaitingKms(Layout layout, IProgress<ProgressReport> progress
         }
 
         // The KMS can't serve before its cluster does. If admins must still accept that, `store accept` waits instead.
-        if (new KmsFiles(layout).Read() is { } kms && await ServesAsync(kms.Cluster, cancel))
+        if (new KmsFiles(layout).Read() is { } kms && await IsClusterServingAsync(kms.Cluster, cancel))
         {
             await KmsReturn.AwaitAsync(layout, approve: null, progress, time, cancel);
             var lostServers = new LostKmsServers(layout, new ClusterControl(layout).Find(kms.Cluster), progress, time);
@@ -37,7 +37,7 @@ public sealed class WaitingKms(Layout layout, IProgress<ProgressReport> progress
         return missing;
     }
 
-    private async Task<bool> ServesAsync(string cluster, CancellationToken cancel)
+    private async Task<bool> IsClusterServingAsync(string cluster, CancellationToken cancel)
     {
         var status = await new StatusReader(layout, time).ReadHsmsAsync(cancel);
         return status.Hsms.Any(hsm => hsm.Cluster == cluster && hsm.IsServing);

@@ -15,7 +15,7 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
     /// <summary>The cluster whose last backups may be deleted too; null if there is none.</summary>
     public string? IncludingLastOf { get; init; }
 
-    private static readonly TimeSpan ExtraKept = TimeSpan.FromDays(1);
+    private static readonly TimeSpan ExtraRetention = TimeSpan.FromDays(1);
 
     /// <returns>The number of backups that are due, but that the credentials may not delete. Locked backups do not count.</returns>
     public async Task<int> RunAsync(bool isDryRun, CancellationToken cancel)
@@ -36,7 +36,7 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
     {
         var files = await repository.ListAsync(withVersions: true, cancel);
         var listed = await ListedBackup.ListAsync(repository, files, cancel);
-        var versions = Notices.Resolve(files).ToLookup(file => file.Name);
+        var versions = Notices.KeepNewestNotices(files).ToLookup(file => file.Name);
 
         if (IncludingLastOf is { } cluster && listed is not [] && !listed.Any(backup => backup.IsUnread || backup.Entry?.Content == cluster))
         {
@@ -59,7 +59,7 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
         }
 
         var ofSameClusters = listed.Where(backup => due.Any(other => other.Entry?.Content == backup.Entry?.Content));
-        var lastWhole = await FindLastAsync(repository, ofSameClusters, cancel);
+        var lastWhole = await FindLastWholeAsync(repository, ofSameClusters, cancel);
         var deleted = 0;
         var refused = 0;
         foreach (var backup in due)
@@ -125,7 +125,7 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
             var isOld = AgeOf(backup).TotalDays >= keptDays;
             var isExpired = isOld && HasNoticeSince(Notices.Deleting, DeletionNotices.Period);
             var isReplaceable = backup.Entry?.IsExtra ?? isOld;
-            return isExpired || (isReplaceable && HasNoticeSince(Notices.Replaced, ExtraKept));
+            return isExpired || (isReplaceable && HasNoticeSince(Notices.Replaced, ExtraRetention));
 
             bool HasNoticeSince(string ending, TimeSpan period) => AgeOfNotice(backup, ending)?.TotalDays >= Math.Min(keptDays, period.Days);
         }
@@ -150,7 +150,7 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
     private static string[] ListNamesToDelete(ListedBackup backup, IReadOnlyList<StoredFile> files)
     {
         string[] endings = [BackupManifest.Ending, RegionUpload.Ending, .. Notices.Endings];
-        var byName = files.OrderBy(file => file.Written).ToLookup(file => Notices.OriginalOf(file.Name), file => file.Name);
+        var byName = files.OrderBy(file => file.Written).ToLookup(file => Notices.OriginalNameOf(file.Name), file => file.Name);
         return [.. endings.SelectMany(ending => byName[backup.Id + ending]).Distinct()];
     }
 
@@ -164,8 +164,8 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
     )
     {
         var ids = listed.Select(backup => backup.Id).ToHashSet();
-        var leftOvers = files.GroupBy(file => file.Name).Where(group => IsLeftOver(Notices.OriginalOf(group.Key), ids));
-        foreach (var leftOver in leftOvers.Where(group => group.All(file => now - file.Written >= ExtraKept)))
+        var leftOvers = files.GroupBy(file => file.Name).Where(group => IsLeftOver(Notices.OriginalNameOf(group.Key), ids));
+        foreach (var leftOver in leftOvers.Where(group => group.All(file => now - file.Written >= ExtraRetention)))
         {
             await TryDeleteAsync(repository, [leftOver.Key], cancel);
         }
@@ -174,13 +174,17 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
     private static bool IsLeftOver(string name, HashSet<string> backupIds)
     {
         var id = Path.GetFileNameWithoutExtension(name);
-        var isNotice = Notices.Endings.Contains(Path.GetExtension(name)) && ResourceName.IsOf(id, "backup-");
-        return ResourceName.IsOf(name, "probe-") || (isNotice && !backupIds.Contains(id));
+        var isNotice = Notices.Endings.Contains(Path.GetExtension(name)) && ResourceName.IsValid(id, "backup-");
+        return ResourceName.IsValid(name, "probe-") || (isNotice && !backupIds.Contains(id));
     }
 
     // Returns each cluster's newest whole backup, and the older ones that no newer one replaces. A forged manifest
     // can claim any position, so a backup never replaces one that arrived after it.
-    private static async Task<HashSet<ListedBackup>> FindLastAsync(IBackupRepository repository, IEnumerable<ListedBackup> listed, CancellationToken cancel)
+    private static async Task<HashSet<ListedBackup>> FindLastWholeAsync(
+        IBackupRepository repository,
+        IEnumerable<ListedBackup> listed,
+        CancellationToken cancel
+    )
     {
         var lastWhole = new HashSet<ListedBackup>();
         foreach (var backup in listed.Where(backup => backup.Fault is null))

@@ -104,7 +104,7 @@ public sealed class BackupTest(
         }
     }
 
-    private RefusalException Replaced() =>
+    private RefusalException ReplacedFileError() =>
         new($"The file of {_newest.Entry.Backup} contains another backup than was stored.", "Find out who has replaced it, and make a new backup.");
 
     private async Task FetchAsync(CancellationToken cancel)
@@ -113,7 +113,7 @@ public sealed class BackupTest(
         _fetched = await _newest.FetchAsync(_hsm.Folder, cancel);
         if (Backup.Cluster != cluster.Cluster)
         {
-            throw Replaced();
+            throw ReplacedFileError();
         }
 
         progress.Done($"fetched {_newest.Entry.Backup} of {Backup.Made:u} from {_newest.Store?.Store ?? layout.Regions}");
@@ -136,7 +136,7 @@ public sealed class BackupTest(
         // The copy is on SQLite, whatever the cluster uses.
         var copy = cluster with { Etcd = null };
         var loading = new BackupLoading(layout.BackupTest, copy, commands);
-        if (!await loading.RunAsync(_hsm.State, _fetched.Path, RestoreOptions.ForTrial(_fetched.RootKey), cancel))
+        if (!await loading.RunAsync(_hsm.StateFolder, _fetched.Path, RestoreOptions.ForTrial(_fetched.RootKey), cancel))
         {
             throw new RefusalException(
                 $"{_newest.Entry.Backup} was not restored.",
@@ -154,7 +154,7 @@ public sealed class BackupTest(
         var hasOtherPosition = _newest.Entry.Position is { } listed && (listed.Epoch != accepted.Epoch || listed.Sequence != accepted.Sequence);
         if (_newest.HasOtherHash || hasOtherPosition)
         {
-            throw Replaced();
+            throw ReplacedFileError();
         }
 
         progress.Done($"the admins have accepted the copy at epoch {accepted.Epoch}, sequence {accepted.Sequence}");

@@ -12,7 +12,7 @@ namespace Strongroom.Deployment.Backups.TestRestore;
 internal sealed class NewestBackup(Layout layout, BackupEntry entry, string? region)
 {
     // The servers look for new files every 5 s.
-    private static readonly TimeSpan ListedWithin = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan ListingTimeout = TimeSpan.FromSeconds(20);
     private readonly RegionFiles _regions = new(layout);
 
     public BackupEntry Entry => entry;
@@ -29,7 +29,7 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry, string? reg
     {
         var regions = new RegionFiles(layout);
         var region = regions.RegionOf(cluster);
-        var poll = new PollTimer(ListedWithin, time);
+        var poll = new PollTimer(ListingTimeout, time);
 
         // Repeats while the servers have yet to list a backup's file, or to upload the newest backup.
         while (true)
@@ -39,7 +39,7 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry, string? reg
             var entry = record.Find(cluster.Cluster);
             var listed = entry is { Deleted: null } ? record.BackupsOf(entry).Where(backup => BackupHistory.IsSinceCreation(entry, backup)) : [];
             var newest = BackupOrder.Newest(listed.Where(backup => backup is { State: BackupState.Ready, IsDeleted: false }).Reverse());
-            var isWaiting = newest is not null && regions.IsWaiting(newest);
+            var isWaiting = newest is not null && regions.AwaitsUpload(newest);
             var unlisted = fileIds.Except(record.Backups.Select(backup => backup.Backup)).FirstOrDefault();
             if ((isWaiting || unlisted is not null) && !poll.IsOver)
             {
@@ -64,12 +64,12 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry, string? reg
             var stored = await FindStoredAsync(regions.ReadTarget(region), cluster, cancel);
             if (stored is not null && (newest is null || BackupOrder.IsNewer(stored, newest)))
             {
-                return new(layout, stored, regions.TargetOf(region));
+                return new(layout, stored, regions.FindTargetRegion(region));
             }
 
             if (newest is not null)
             {
-                return new(layout, newest, regions.RepositoryOf(newest));
+                return new(layout, newest, regions.FindRepositoryRegion(newest));
             }
 
             var createCommand = OwnCommand.In(layout, "backup create", "--cluster", cluster.Cluster, "--region", region);
@@ -121,7 +121,7 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry, string? reg
         }
 
         var candidates = ListedBackup.InOrderOfRestore(listed, cluster.Cluster, repository!.Store);
-        var needsKms = ListedBackup.OfferKms(candidates);
+        var needsKms = ListedBackup.AnyWholeHasKms(candidates);
         var whole = candidates.Where(backup => backup.Fault is null).Select(backup => backup.Entry!);
         return whole.FirstOrDefault(entry => !needsKms || entry.HasKms != false);
     }

@@ -19,7 +19,7 @@ namespace Strongroom.Deployment.Backups.TestRestore;
 /// <exception cref="RefusalException">Another test is running.</exception>
 internal sealed class TrialHsm(Layout layout, TimeProvider time) : IAsyncDisposable
 {
-    private static readonly TimeSpan Within = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan StartAndStopTimeout = TimeSpan.FromMinutes(2);
 
     private readonly TrialHsmFolder _folder = new(layout);
     private readonly IPAddress _address = HsmAddress.Choose(DeploymentFile.Read(layout).Hsms.Select(hsm => hsm.Address).ToHashSet());
@@ -31,9 +31,9 @@ internal sealed class TrialHsm(Layout layout, TimeProvider time) : IAsyncDisposa
 
     public string Folder => _folder.Root;
 
-    public string State => _folder.State;
+    public string StateFolder => _folder.StateFolder;
 
-    public string Socket => Path.Combine(State, "control.sock");
+    public string Socket => Path.Combine(StateFolder, "control.sock");
 
     /// <summary>Whether a killed test has left its folder.</summary>
     public static bool IsLeftBehind(Layout layout) => new TrialHsmFolder(layout).IsLeftBehind();
@@ -64,7 +64,7 @@ internal sealed class TrialHsm(Layout layout, TimeProvider time) : IAsyncDisposa
         RandomNumberGenerator.GetItems("0123456789abcdef"u8, passphrase);
         using var clearedPassphrase = new ClearedBytes(passphrase);
         await CreateAsync(passphrase, fipsLike, cancel);
-        var start = HsmProgram.StartInfo(["run", "--state", State, "--exit-with-parent"]);
+        var start = HsmProgram.StartInfo(["run", "--state", StateFolder, "--exit-with-parent"]);
         start.RedirectStandardInput = true;
         start.RedirectStandardOutput = true;
         start.RedirectStandardError = true;
@@ -94,7 +94,7 @@ internal sealed class TrialHsm(Layout layout, TimeProvider time) : IAsyncDisposa
     public async Task<string> KeepLogAsync(CancellationToken cancel)
     {
         _process!.StandardInput.Close();
-        await _process.WaitForExitAsync(cancel).WaitAsync(Within, time, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _process.WaitForExitAsync(cancel).WaitAsync(StartAndStopTimeout, time, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (_process is not { HasExited: true, ExitCode: 0 })
         {
             throw new RefusalException("The temporary HSM did not stop cleanly, so its audit log is not a proof.", "Repeat the command.");
@@ -118,25 +118,25 @@ internal sealed class TrialHsm(Layout layout, TimeProvider time) : IAsyncDisposa
         }
     }
 
-    private static RefusalException NotStarted(string cause) =>
+    private static RefusalException NotStartedError(string cause) =>
         new($"The temporary HSM did not start: {cause.Trim()}", "Remove the cause, and repeat the command.");
 
     private async Task CreateAsync(byte[] passphrase, string? fipsLike, CancellationToken cancel)
     {
-        string[] place = ["--state", State, "--hsm", Id.Value, "--address", _address.ToString(), "--store", Path.Combine(Folder, "store.db")];
+        string[] place = ["--state", StateFolder, "--hsm", Id.Value, "--address", _address.ToString(), "--store", Path.Combine(Folder, "store.db")];
         string[] fips = fipsLike is null ? [] : ["--fips-like", fipsLike];
         var start = HsmProgram.StartInfo(["create", .. place, .. fips, "--root-of-trust", RootsOfTrust.Passphrase, "--passphrase-stdin"]);
         var (exitCode, _, errors) = await ChildProcess.CaptureAsync(start, passphrase, cancel);
         if (exitCode != 0)
         {
-            throw NotStarted(errors);
+            throw NotStartedError(errors);
         }
     }
 
     // Waits until the HSM asks for its passphrase. The task errorOutput completes only when the process has ended.
     private async Task AwaitStartAsync(Task<string> errorOutput, CancellationToken cancel)
     {
-        for (var poll = new PollTimer(Within, time); !errorOutput.IsCompleted && !poll.IsOver; await poll.PauseAsync(cancel))
+        for (var poll = new PollTimer(StartAndStopTimeout, time); !errorOutput.IsCompleted && !poll.IsOver; await poll.PauseAsync(cancel))
         {
             try
             {
@@ -152,13 +152,13 @@ internal sealed class TrialHsm(Layout layout, TimeProvider time) : IAsyncDisposa
             }
         }
 
-        throw NotStarted(errorOutput.IsCompleted ? await errorOutput : "it does not answer.");
+        throw NotStartedError(errorOutput.IsCompleted ? await errorOutput : "it does not answer.");
     }
 
     // Ends all processes that use the folder, such as one that still waits for a passphrase, and then deletes it.
     private static async Task RemoveAsync(TrialHsmFolder folder, TimeProvider time)
     {
-        while (ProcessHandle.Running(Path.GetFileName(InstalledPrograms.Hsm), ["--state", folder.State]) is { } running)
+        while (ProcessHandle.FindByCommandLine(Path.GetFileName(InstalledPrograms.Hsm), ["--state", folder.StateFolder]) is { } running)
         {
             using var process = running;
             process.End();

@@ -30,10 +30,10 @@ internal sealed record BackupManifest(int Format, BackupEntry Backup, byte[]? Ro
     /// <summary>Identifies the identity CAs of the backup's HSM. Null in manifests of earlier releases, or if another machine has copied the backup.</summary>
     public string? IdentityCa { get; init; }
 
-    public static string IdOf(byte[] regionKey) => Convert.ToHexStringLower(HMACSHA256.HashData(regionKey, "strongroom region key id v1"u8).AsSpan(0, 8));
+    public static string KeyIdOf(byte[] regionKey) => Convert.ToHexStringLower(HMACSHA256.HashData(regionKey, "strongroom region key id v1"u8).AsSpan(0, 8));
 
     public static BackupManifest Of(BackupEntry backup, byte[]? rootKey, byte[] regionKey) =>
-        new(CurrentFormat, backup, rootKey is null ? null : Seal(backup, rootKey, regionKey)) { RegionKeyId = IdOf(regionKey) };
+        new(CurrentFormat, backup, rootKey is null ? null : Seal(backup, rootKey, regionKey)) { RegionKeyId = KeyIdOf(regionKey) };
 
     /// <summary>Anybody who can write to the repository can write a manifest, so its content is only a hint.</summary>
     /// <param name="id">The backup after which the manifest is named.</param>
@@ -48,7 +48,7 @@ internal sealed record BackupManifest(int Format, BackupEntry Backup, byte[]? Ro
                 throw new DamagedManifestException("its card is of another version");
             }
 
-            if (manifest is null || !manifest.Describes(id))
+            if (manifest is null || !manifest.IsValidFor(id))
             {
                 throw new DamagedManifestException("its card is incomplete, or belongs to another backup");
             }
@@ -73,7 +73,7 @@ internal sealed record BackupManifest(int Format, BackupEntry Backup, byte[]? Ro
     public static async Task<BackupManifest> ReadAsync(IBackupRepository repository, string id, CancellationToken cancel) =>
         Parse(await repository.ReadSmallAsync(id + Ending, version: null, cancel), id);
 
-    public byte[] Write() => JsonSerializer.SerializeToUtf8Bytes(this, ManifestJson.Default.BackupManifest);
+    public byte[] ToJson() => JsonSerializer.SerializeToUtf8Bytes(this, ManifestJson.Default.BackupManifest);
 
     /// <returns>Null if a passphrase or shares open the backup.</returns>
     /// <exception cref="DamagedManifestException">The root key was encrypted under another region key.</exception>
@@ -85,13 +85,13 @@ internal sealed record BackupManifest(int Format, BackupEntry Backup, byte[]? Ro
         }
         catch (CryptographicException error)
         {
-            if (RegionKeyId == IdOf(regionKey))
+            if (RegionKeyId == KeyIdOf(regionKey))
             {
                 throw new DamagedManifestException("its card was changed", error);
             }
 
             var otherKeyId = RegionKeyId is { } id ? $", {id}," : "";
-            throw new DamagedManifestException($"it was made with another region key{otherKeyId} than {IdOf(regionKey)}", error);
+            throw new DamagedManifestException($"it was made with another region key{otherKeyId} than {KeyIdOf(regionKey)}", error);
         }
     }
 
@@ -104,11 +104,11 @@ internal sealed record BackupManifest(int Format, BackupEntry Backup, byte[]? Ro
         return RootKey is not null;
     }
 
-    private bool Describes(string id) =>
+    private bool IsValidFor(string id) =>
         Backup is { Content: { } cluster, Hsm: { } hsm, Region: { } region, Mode: "FIPS" or "NON_FIPS", HsmType: not null }
         && Backup.Backup == id
-        && ResourceName.IsOf(cluster, "cluster-")
-        && ResourceName.IsOf(hsm, "hsm-")
+        && ResourceName.IsValid(cluster, "cluster-")
+        && ResourceName.IsValid(hsm, "hsm-")
         && RegionName.IsValid(region)
         && RootOfTrust is null or "file" or "passphrase" or "shares";
 

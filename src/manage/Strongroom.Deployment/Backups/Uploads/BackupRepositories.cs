@@ -15,7 +15,7 @@ internal static class BackupRepositories
 
     /// <summary>Checks that a repository's files can be listed.</summary>
     /// <exception cref="RefusalException">The repository can't be used.</exception>
-    public static async Task TryAsync(RegionRecord record, CancellationToken cancel)
+    public static async Task RequireListableAsync(RegionRecord record, CancellationToken cancel)
     {
         try
         {
@@ -39,7 +39,7 @@ internal static class BackupRepositories
         return new(new FolderRepository(record.Store, record.IsMarked), record.Store, TimeProvider.System)
         {
             HasManyFiles = hasManyFiles,
-            AwaitAnswer = FolderGate.Of(root.Store).PassAsync,
+            AwaitAnswer = FolderGate.Of(root.Store).WaitForAnswerAsync,
         };
     }
 }

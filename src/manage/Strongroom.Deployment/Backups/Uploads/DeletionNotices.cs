@@ -35,7 +35,7 @@ public static class DeletionNotices
             if (snapshot.Refused is not null && isPending && !hasNotice && RegionUpload.IsListed(files, snapshot))
             {
                 records.ChangeBackup(snapshot.Backup, entry =>
-                    entry == snapshot ? Follow(entry, isAnnounced: false, now) with { IsDeleted = false, Refused = null } : entry
+                    entry == snapshot ? WithNoticeState(entry, isAnnounced: false, now) with { IsDeleted = false, Refused = null } : entry
                 );
             }
 
@@ -71,12 +71,12 @@ public static class DeletionNotices
             records.ChangeBackup(snapshot.Backup, entry =>
             {
                 var isUnchanged = entry.State == snapshot.State && entry.IsAnnounced == snapshot.IsAnnounced;
-                return isUnchanged && !entry.IsDeleted ? Follow(entry, hasNotice, now) : entry;
+                return isUnchanged && !entry.IsDeleted ? WithNoticeState(entry, hasNotice, now) : entry;
             });
         }
     }
 
-    private static BackupEntry Follow(BackupEntry entry, bool isAnnounced, DateTimeOffset now) =>
+    private static BackupEntry WithNoticeState(BackupEntry entry, bool isAnnounced, DateTimeOffset now) =>
         isAnnounced
             ? entry with
             {

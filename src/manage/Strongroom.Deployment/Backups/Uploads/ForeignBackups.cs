@@ -13,7 +13,7 @@ internal sealed record ForeignBackups(BackupEntry[] Backups)
     public BackupEntry Newest => Backups[^1];
 
     // Groups by cluster and machine. A restored cluster has the id of its original, but its own time of creation.
-    public static IEnumerable<ForeignBackups> In(ApiRecord record, string region) =>
+    public static IEnumerable<ForeignBackups> GroupByMachine(ApiRecord record, string region) =>
         record
             .Backups.Where(backup => backup.IsForeign && (backup.Store ?? backup.Region) == region)
             .GroupBy(backup => (backup.Content, backup.ClusterMade))
@@ -23,7 +23,7 @@ internal sealed record ForeignBackups(BackupEntry[] Backups)
     public bool IsSilent(DateTimeOffset now) => now - Newest.Created > SilentAfter;
 
     /// <summary>Whether a backup is the newest, or the newest with the KMS and only usable keys, and no stored backup of this deployment replaces it.</summary>
-    public bool IsLastWayBack(BackupEntry backup, ApiRecord record, RegionFiles regions)
+    public bool IsIrreplaceable(BackupEntry backup, ApiRecord record, RegionFiles regions)
     {
         var lastComplete = Backups.LastOrDefault(other => IsReady(other) && other.HasKms != false && other.Position is not { UnusableKeys: > 0 });
         return (backup == Backups.LastOrDefault(IsReady) || backup == lastComplete) && !record.Backups.Any(Replaces);
@@ -34,8 +34,8 @@ internal sealed record ForeignBackups(BackupEntry[] Backups)
             && newer.Created > backup.Created
             && (newer.HasKms == true || backup.HasKms == false)
             && !newer.HasMoreUnusableKeysThan(backup)
-            && regions.RepositoryOf(newer) is not null
-            && !regions.IsWaiting(newer);
+            && regions.FindRepositoryRegion(newer) is not null
+            && !regions.AwaitsUpload(newer);
     }
 
     // A cluster can have a deployment on each of several machines. Backups that name a common HSM are of the same machine.

@@ -30,11 +30,11 @@ internal sealed class FormerRepositories(Layout layout, string region)
             var former = RegionFiles.ReadFile(file)!;
             try
             {
-                _files.NoteCopied(file, former, await CopyAsync(former, present, cancel));
+                _files.MarkCopied(file, former, await CopyAsync(former, present, cancel));
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)
             {
-                var logs = FormerLogFiles.In(layout, region).Where(files => files.TryRead()?.Record.Store == former.Store);
+                var logs = FormerLogFiles.ListComplete(layout, region).Where(files => files.TryRead()?.Record.Store == former.Store);
                 var paths = string.Join(" and the folder ", logs.Select(files => files.Folder).Prepend(file));
                 failure =
                     $"New backups go to {present.Store}, but older ones were not copied there from {former.Store}: {error.Message}\nRepair that. The servers keep trying. If {former.Store} is permanently lost, delete {paths}.";
@@ -91,7 +91,7 @@ internal sealed class FormerRepositories(Layout layout, string region)
     private async Task<string[]> CopyAsync(RegionRecord former, RegionRecord present, CancellationToken cancel)
     {
         var finished = ApiFile.ReadFrom(layout).Backups.Where(backup => backup is { IsForeign: false, State: not BackupState.Creating });
-        var ownBackups = finished.Where(backup => _regions.RepositoryOf(backup) == region && !_regions.IsWaiting(backup)).Reverse().ToArray();
+        var ownBackups = finished.Where(backup => _regions.FindRepositoryRegion(backup) == region && !_regions.AwaitsUpload(backup)).Reverse().ToArray();
         if (ownBackups.Length == 0 || (former.Store, former.S3Endpoint) == (present.Store, present.S3Endpoint))
         {
             return [];
@@ -125,7 +125,7 @@ internal sealed class FormerRepositories(Layout layout, string region)
     // Copies one backup. A damaged one is skipped, so that it does not block the others, and is later reported missing.
     private async Task CopyAsync(IBackupRepository source, IBackupRepository target, BackupEntry backup, CancellationToken cancel)
     {
-        var downloaded = _files.DownloadOf(backup);
+        var downloaded = _files.DownloadFileOf(backup);
         try
         {
             var hash = await source.DownloadAsync(backup.Backup + RegionUpload.Ending, version: null, downloaded, cancel);

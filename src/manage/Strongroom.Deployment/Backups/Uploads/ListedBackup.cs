@@ -97,7 +97,7 @@ public sealed class ListedBackup
 
     internal static async Task<ListedBackup[]> ListAsync(IBackupRepository repository, IReadOnlyList<StoredFile> files, CancellationToken cancel)
     {
-        var versions = Notices.Resolve(files).OrderBy(file => file.Written).ThenBy(file => file.Version is null).ToLookup(file => file.Name);
+        var versions = Notices.KeepNewestNotices(files).OrderBy(file => file.Written).ThenBy(file => file.Version is null).ToLookup(file => file.Name);
         var listed = new List<ListedBackup>();
         var idsWithFile = RegionUpload.IdsIn(files, RegionUpload.Ending);
         var idsWithManifest = RegionUpload.IdsIn(files, BackupManifest.Ending);
@@ -113,7 +113,7 @@ public sealed class ListedBackup
     }
 
     /// <summary>Whether a whole backup has the KMS. A restore then skips the backups that lack it.</summary>
-    internal static bool OfferKms(ListedBackup[] candidates) => candidates.Any(backup => backup is { Fault: null, Entry.HasKms: true });
+    internal static bool AnyWholeHasKms(ListedBackup[] candidates) => candidates.Any(backup => backup is { Fault: null, Entry.HasKms: true });
 
     // Describes a backup by its oldest valid manifest, because an attacker can add versions but can't remove them.
     private static async Task<ListedBackup> ReadAsync(IBackupRepository repository, string id, ILookup<string, StoredFile> versions, CancellationToken cancel)

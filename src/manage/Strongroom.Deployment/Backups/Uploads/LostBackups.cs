@@ -18,7 +18,7 @@ public sealed class LostBackups(Layout layout, string named)
     private const int MaxKeptDays = 3650;
 
     private readonly RegionFiles _regions = new(layout);
-    private readonly string _region = new RegionFiles(layout).TargetOf(named) ?? named;
+    private readonly string _region = new RegionFiles(layout).FindTargetRegion(named) ?? named;
 
     /// <summary>Requests the expiry of a cluster's backups that other deployments have made. This replaces an earlier request.</summary>
     /// <param name="keptDays">The age at which a backup is deleted.</param>
@@ -39,10 +39,10 @@ public sealed class LostBackups(Layout layout, string named)
         var settings = RequireRepository();
         var record = ApiFile.ReadFrom(layout);
         var now = time.GetUtcNow();
-        var machines = Find(record, cluster);
+        var machines = RequireMachinesOf(record, cluster);
         foreach (var running in machines.Where(machine => !machine.IsSilent(now)))
         {
-            progress.Line($"Another deployment made a backup of {cluster} on {Day(running.Newest.Created)}, so it may still run. Its backups stay.");
+            progress.Line($"Another deployment made a backup of {cluster} on {FormatDay(running.Newest.Created)}, so it may still run. Its backups stay.");
         }
 
         var requests = new List<ExpiryRequest>();
@@ -52,7 +52,7 @@ public sealed class LostBackups(Layout layout, string named)
             {
                 var due = new[] { now + DeletionNotices.Period, backup.Created.AddDays(keptDays) }.Max();
                 var request = new ExpiryRequest(backup.Backup, now, due, includesLast);
-                progress.Line($"{backup.Backup} of {Day(backup.Created)} {DescribeFate(machine, backup, request, record)}.");
+                progress.Line($"{backup.Backup} of {FormatDay(backup.Created)} {DescribeFate(machine, backup, request, record)}.");
                 requests.Add(request);
             }
         }
@@ -85,7 +85,7 @@ public sealed class LostBackups(Layout layout, string named)
     public async Task CancelAsync(string cluster, CancellationToken cancel)
     {
         var settings = RequireRepository();
-        string[] backups = [.. Find(ApiFile.ReadFrom(layout), cluster).SelectMany(machine => machine.Backups).Select(backup => backup.Backup)];
+        string[] backups = [.. RequireMachinesOf(ApiFile.ReadFrom(layout), cluster).SelectMany(machine => machine.Backups).Select(backup => backup.Backup)];
 
         // This deployment's requests end even if the repository is unreachable. Otherwise they could be due when it returns.
         Array.ForEach(backups, DeleteRequest);
@@ -113,7 +113,7 @@ public sealed class LostBackups(Layout layout, string named)
 
         using var repository = BackupRepositories.Open(settings);
         var files = await repository.ListByNameAsync(cancel);
-        var foreign = ForeignBackups.In(record, _region).SelectMany(machine => machine.Backups.Select(backup => (machine, backup)));
+        var foreign = ForeignBackups.GroupByMachine(record, _region).SelectMany(machine => machine.Backups.Select(backup => (machine, backup)));
         var foreignById = foreign.ToDictionary(pair => pair.backup.Backup);
         var deleted = new List<string>();
         foreach (var (id, request) in requests)
@@ -124,15 +124,15 @@ public sealed class LostBackups(Layout layout, string named)
             // The other deployment still runs if it has removed the notice or, in earlier releases, made a new backup.
             if (!files.HasNotice(id + ExpiryRequest.Ending) || (isKnown && !machine.IsSilent(request.Asked)))
             {
-                await ForgetAsync(repository, id, cancel);
+                await DropRequestAsync(repository, id, cancel);
                 continue;
             }
 
             // The manifest is deleted first, so a backup without one is from an interrupted deletion.
-            var isUnneeded = isKnown ? WhyKept(machine, backup, request, record) is null : !files.ContainsKey(id + BackupManifest.Ending);
+            var isUnneeded = isKnown ? FindReasonToKeep(machine, backup, request, record) is null : !files.ContainsKey(id + BackupManifest.Ending);
 
             // If the newest backup that a restore needs is gone, an older one may be the only one that works.
-            var isLastMissing = isKnown && machine.Backups.Any(last => machine.IsLastWayBack(last, record, _regions) && !RegionUpload.IsListed(files, last));
+            var isLastMissing = isKnown && machine.Backups.Any(last => machine.IsIrreplaceable(last, record, _regions) && !RegionUpload.IsListed(files, last));
             var isDue = isUnneeded && (request.IncludesLast || !isLastMissing) && passed.IsOver(request.Due, request.Due - request.Asked);
             if (isDue && await TryDeleteAsync(repository, id, cancel))
             {
@@ -156,12 +156,12 @@ public sealed class LostBackups(Layout layout, string named)
             return false;
         }
 
-        await ForgetAsync(repository, id, cancel);
+        await DropRequestAsync(repository, id, cancel);
         return true;
     }
 
     /// <summary>Removes the notices of this deployment's own backups, so that no other deployment deletes them.</summary>
-    internal static async Task ObjectAsync(
+    internal static async Task WithdrawOwnNoticesAsync(
         IBackupRepository repository,
         IReadOnlyDictionary<string, StoredFile> files,
         IEnumerable<BackupEntry> backups,
@@ -183,7 +183,7 @@ public sealed class LostBackups(Layout layout, string named)
     }
 
     /// <summary>Why a backup stays despite a request; null if it does not.</summary>
-    internal string? WhyKept(ForeignBackups machine, BackupEntry backup, ExpiryRequest request, ApiRecord record)
+    internal string? FindReasonToKeep(ForeignBackups machine, BackupEntry backup, ExpiryRequest request, ApiRecord record)
     {
         if (backup.NeverExpires)
         {
@@ -195,7 +195,7 @@ public sealed class LostBackups(Layout layout, string named)
             return "a cluster of this deployment needs it";
         }
 
-        if (!request.IncludesLast && machine.IsLastWayBack(backup, record, _regions))
+        if (!request.IncludesLast && machine.IsIrreplaceable(backup, record, _regions))
         {
             return "this deployment has stored no newer backup with the same parts";
         }
@@ -205,25 +205,25 @@ public sealed class LostBackups(Layout layout, string named)
 
     private string DescribeFate(ForeignBackups machine, BackupEntry backup, ExpiryRequest request, ApiRecord record)
     {
-        if (WhyKept(machine, backup, request, record) is { } reason)
+        if (FindReasonToKeep(machine, backup, request, record) is { } reason)
         {
             return $"stays as long as {reason}";
         }
 
-        var deletion = $"will be deleted on {Day(request.Due)}";
-        return machine.IsLastWayBack(backup, record, _regions) ? $"{deletion}. No backup replaces it, so its keys are then lost" : deletion;
+        var deletion = $"will be deleted on {FormatDay(request.Due)}";
+        return machine.IsIrreplaceable(backup, record, _regions) ? $"{deletion}. No backup replaces it, so its keys are then lost" : deletion;
     }
 
-    private static string Day(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
+    private static string FormatDay(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 
     private RegionRecord RequireRepository() =>
-        _regions.Stored.Contains(_region)
+        _regions.RegionsWithRepository.Contains(_region)
             ? _regions.Read(_region)!
             : throw new RefusalException($"{_region} has no backup repository.", OwnCommand.In(layout, "backup repository list"));
 
-    private ForeignBackups[] Find(ApiRecord record, string cluster)
+    private ForeignBackups[] RequireMachinesOf(ApiRecord record, string cluster)
     {
-        var machines = ForeignBackups.In(record, _region).Where(machine => machine.Newest.Content == cluster).ToArray();
+        var machines = ForeignBackups.GroupByMachine(record, _region).Where(machine => machine.Newest.Content == cluster).ToArray();
         if (machines is [])
         {
             throw new RefusalException(
@@ -248,7 +248,7 @@ public sealed class LostBackups(Layout layout, string named)
         }
     }
 
-    private async Task ForgetAsync(IBackupRepository repository, string backup, CancellationToken cancel)
+    private async Task DropRequestAsync(IBackupRepository repository, string backup, CancellationToken cancel)
     {
         await repository.WithdrawAsync(backup + ExpiryRequest.Ending, cancel);
         DeleteRequest(backup);

@@ -30,7 +30,7 @@ public static class MoveNotice
                     {
                         var place = Encoding.UTF8.GetString(await repository.ReadSmallAsync(notice.Name, version: null, cancel)).Trim();
                         progress.Warning(
-                            $"Warning: a notice in {record.Store} says that the backups of {Show(cluster.Key)} have moved to \"{Show(place)}\". "
+                            $"Warning: a notice in {record.Store} says that the backups of {EscapeAndCut(cluster.Key)} have moved to \"{EscapeAndCut(place)}\". "
                                 + "So those here may be outdated. The notice is not authenticated: compare it with your checklist."
                         );
                     }
@@ -39,7 +39,7 @@ public static class MoveNotice
             cancel
         );
 
-    internal static Task LeaveAsync(RegionRecord former, string cluster, string place, CancellationToken cancel) =>
+    internal static Task WriteAsync(RegionRecord former, string cluster, string place, CancellationToken cancel) =>
         TryUseAsync(
             former,
             async (repository, files) =>
@@ -75,7 +75,7 @@ public static class MoveNotice
             cancel
         );
 
-    private static string Show(string text) => OperationTexts.Escape(text[..Math.Min(text.Length, MaxShownLength)]);
+    private static string EscapeAndCut(string text) => OperationTexts.Escape(text[..Math.Min(text.Length, MaxShownLength)]);
 
     private static async Task TryUseAsync(RegionRecord record, Func<IBackupRepository, Dictionary<string, StoredFile>, Task> use, CancellationToken cancel)
     {

@@ -7,7 +7,7 @@ namespace Strongroom.Deployment.Backups.Uploads;
 /// <summary>Reads a stored backup again, to find damage that its size does not show.</summary>
 internal static class ReadBack
 {
-    public static readonly TimeSpan Every = TimeSpan.FromDays(1);
+    public static readonly TimeSpan Interval = TimeSpan.FromDays(1);
 
     /// <summary>Compares the file with the hash from its upload, and opens its manifest. Returns what is wrong, or null.</summary>
     /// <exception cref="IOException">The repository does not return the files.</exception>
@@ -24,7 +24,7 @@ internal static class ReadBack
         {
             var manifest = BackupManifest.Parse(text, backup.Backup);
             manifest.CheckRootKey(regionKey); // Throws if the key does not fit.
-            var isSamePosition = BackupPosition.Order(manifest.Backup.Position) == BackupPosition.Order(backup.Position);
+            var isSamePosition = BackupPosition.GetSortKey(manifest.Backup.Position) == BackupPosition.GetSortKey(backup.Position);
             return isSamePosition && manifest.Backup.MatchesHash(hash) ? null : "its card describes other content";
         }
         catch (IOException damaged)
@@ -40,7 +40,7 @@ internal static class ReadBack
     private static IEnumerable<BackupEntry> NewestOf(IEnumerable<BackupEntry> backups, RegionFiles regions)
     {
         var ready = backups.Where(backup => backup is { State: BackupState.Ready, IsDeleted: false, IsMissing: false });
-        var stored = ready.Where(backup => regions.RepositoryOf(backup) is not null && !regions.IsWaiting(backup)).ToArray();
+        var stored = ready.Where(backup => regions.FindRepositoryRegion(backup) is not null && !regions.AwaitsUpload(backup)).ToArray();
         var whole = Array.FindAll(stored, backup => backup.Damage is null);
         BackupEntry?[] newest = [stored.LastOrDefault(), whole.LastOrDefault(), whole.LastOrDefault(backup => backup.HasKms == true)];
         return newest.OfType<BackupEntry>().Distinct();

@@ -37,7 +37,7 @@ internal static class RegionUpload
         };
         try
         {
-            await repository.UploadAsync(backup.Backup + BackupManifest.Ending, manifest.Write(), cancel);
+            await repository.UploadAsync(backup.Backup + BackupManifest.Ending, manifest.ToJson(), cancel);
         }
         catch (OverwriteRefusedException)
         {
@@ -77,7 +77,7 @@ internal static class RegionUpload
     }
 
     /// <summary>The ending of the notice with which a refused deletion is announced.</summary>
-    public static string NoticeOf(BackupEntry backup) => backup is { IsExtra: true, State: BackupState.Ready } ? Notices.Replaced : Notices.Deleting;
+    public static string NoticeEndingOf(BackupEntry backup) => backup is { IsExtra: true, State: BackupState.Ready } ? Notices.Replaced : Notices.Deleting;
 
     public static bool IsListed(IReadOnlyDictionary<string, StoredFile> files, BackupEntry backup) =>
         files.ContainsKey(backup.Backup + Ending) && files.ContainsKey(backup.Backup + BackupManifest.Ending);
@@ -88,6 +88,6 @@ internal static class RegionUpload
             .Select(file => file.Name)
             .Where(name => name.EndsWith(ending, StringComparison.Ordinal))
             .Select(name => name[..^ending.Length])
-            .Where(id => ResourceName.IsOf(id, "backup-"))
+            .Where(id => ResourceName.IsValid(id, "backup-"))
             .Distinct();
 }

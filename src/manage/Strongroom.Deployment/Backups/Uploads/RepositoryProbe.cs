@@ -20,7 +20,7 @@ internal static class RepositoryProbe
         try
         {
             using var repository = BackupRepositories.Open(record with { IsMarked = false });
-            if (await FindMisfitAsync(repository, key, cancel) is { } misfit)
+            if (await FindBackupOfOtherKeyAsync(repository, key, cancel) is { } misfit)
             {
                 var subject = new RegionKeyFile(keyFile).Exists ? $"The key in {keyFile}" : $"{keyFile} does not exist, and a new key";
                 throw new RefusalException(
@@ -43,7 +43,7 @@ internal static class RepositoryProbe
 
     // If the region key fits no backup, returns the id of one that needs another key. One fitting backup is enough,
     // because earlier releases let people change the key. It matters only for backups whose root of trust is a file.
-    private static async Task<string?> FindMisfitAsync(IBackupRepository repository, byte[] key, CancellationToken cancel)
+    private static async Task<string?> FindBackupOfOtherKeyAsync(IBackupRepository repository, byte[] key, CancellationToken cancel)
     {
         string? idWithOtherKey = null;
         IOException? readFailure = null;
@@ -54,7 +54,7 @@ internal static class RepositoryProbe
             try
             {
                 manifest = await BackupManifest.ReadAsync(repository, id, cancel);
-                if (manifest.CheckRootKey(key) || manifest.RegionKeyId == BackupManifest.IdOf(key))
+                if (manifest.CheckRootKey(key) || manifest.RegionKeyId == BackupManifest.KeyIdOf(key))
                 {
                     return null;
                 }
@@ -75,16 +75,16 @@ internal static class RepositoryProbe
 
     private static async Task WriteAndReadProbeAsync(IBackupRepository repository, byte[] key, CancellationToken cancel)
     {
-        var id = $"backup-{ResourceName.Draw()}";
+        var id = $"backup-{ResourceName.Generate()}";
         var secret = RandomNumberGenerator.GetBytes(ProbeBytes);
         var entry = new BackupEntry(id, Account: "", EndpointRecord.DefaultRegion, ClusterId.New().Value, HsmType: "", "FIPS", BackupState.Creating, default)
         {
             Hsm = HsmId.New().Value,
         };
-        var name = $"probe-{ResourceName.Draw()}";
+        var name = $"probe-{ResourceName.Generate()}";
         try
         {
-            await repository.UploadAsync(name, BackupManifest.Of(entry, secret, key).Write(), cancel);
+            await repository.UploadAsync(name, BackupManifest.Of(entry, secret, key).ToJson(), cancel);
             BackupManifest.Parse(await repository.ReadSmallAsync(name, version: null, cancel), id).CheckRootKey(key);
         }
         finally

@@ -21,13 +21,13 @@ internal sealed class RepositoryRound(Layout layout, ApiFile records, string nam
     private readonly RegionFiles _regions = new(layout);
     private readonly byte[] _key = new RegionFiles(layout).ReadKey(name);
 
-    private BackupEntry[] BackupsOfRepository => [.. records.Current.Backups.Where(backup => _regions.RepositoryOf(backup) == name)];
+    private BackupEntry[] BackupsOfRepository => [.. records.Current.Backups.Where(backup => _regions.FindRepositoryRegion(backup) == name)];
 
     /// <param name="settings">The settings with which the repository was opened.</param>
     public async Task<RegionSnapshot> RunAsync(RegionRecord settings, CancellationToken cancel)
     {
         var ready = BackupsOfRepository.Where(backup => backup is { State: BackupState.Ready, IsDeleted: false });
-        foreach (var backup in ready.Where(_regions.IsWaiting).Reverse())
+        foreach (var backup in ready.Where(_regions.AwaitsUpload).Reverse())
         {
             await UploadAsync(settings, backup, cancel);
         }
@@ -36,25 +36,25 @@ internal sealed class RepositoryRound(Layout layout, ApiFile records, string nam
         var stored = BackupsOfRepository.Where(backup => backup.State != BackupState.Creating && !_regions.HasFileOf(backup)).ToArray();
         var files = await repository.ListByNameAsync(cancel);
         ChangeEach(stored.Where(backup => !backup.IsForeign), entry => CompareWithFiles(entry, files));
-        await LostBackups.ObjectAsync(repository, files, stored, cancel);
+        await LostBackups.WithdrawOwnNoticesAsync(repository, files, stored, cancel);
         foreach (var backup in stored)
         {
             await DeletionNotices.UpdateAsync(records, repository, files, backup, now, cancel);
         }
 
-        await ReadNewestAsync(cancel);
+        await ReadBackNewestAsync(cancel);
         RetryRefusedDeletions(stored, files);
-        var (found, unreadable) = await FindOthersAsync(settings, files, cancel);
+        var (found, unreadable) = await FindForeignBackupsAsync(settings, files, cancel);
         await new FormerRepositories(layout, name).ExpireAsync(
             id => files.ContainsKey(id + RegionUpload.Ending) || records.Current.Backups.Any(backup => backup.Backup == id),
             now,
             cancel
         );
-        var withdrawn = stored.Where(backup => backup is { IsForeign: true, IsDeleted: false } && !IsOffered(files, backup.Backup));
+        var withdrawn = stored.Where(backup => backup is { IsForeign: true, IsDeleted: false } && !IsAvailable(files, backup.Backup));
         return new RegionSnapshot(found, Gone: [.. withdrawn.Select(backup => backup.Backup)], copyFailure ?? unreadable);
     }
 
-    private static bool IsOffered(Dictionary<string, StoredFile> files, string id) =>
+    private static bool IsAvailable(Dictionary<string, StoredFile> files, string id) =>
         files.ContainsKey(id + BackupManifest.Ending) && !files.HasNotice(id + Notices.Replaced);
 
     // Updates IsMissing and the damage "wrong size" from a listing. If the size is right again, a new check is due.
@@ -116,7 +116,7 @@ internal sealed class RepositoryRound(Layout layout, ApiFile records, string nam
     }
 
     // Reads the newest backups back until none is due. If one is damaged, the one before it becomes due.
-    private async Task ReadNewestAsync(CancellationToken cancel)
+    private async Task ReadBackNewestAsync(CancellationToken cancel)
     {
         while (ReadBack.Newest(records.Current, _regions).FirstOrDefault(IsDue) is { } backup)
         {
@@ -126,9 +126,9 @@ internal sealed class RepositoryRound(Layout layout, ApiFile records, string nam
 
         bool IsDue(BackupEntry backup)
         {
-            var interval = backup.Damage is null ? ReadBack.Every : ReadDamagedEvery;
+            var interval = backup.Damage is null ? ReadBack.Interval : ReadDamagedEvery;
             var isCheckedRecently = (now - backup.Checked)?.Duration() < interval;
-            return _regions.RepositoryOf(backup) == name && backup.Damage != WrongSize && !isCheckedRecently;
+            return _regions.FindRepositoryRegion(backup) == name && backup.Damage != WrongSize && !isCheckedRecently;
         }
     }
 
@@ -137,12 +137,12 @@ internal sealed class RepositoryRound(Layout layout, ApiFile records, string nam
     private void RetryRefusedDeletions(BackupEntry[] stored, Dictionary<string, StoredFile> files)
     {
         var refused = stored.Where(backup => backup.Refused is not null).ToArray();
-        var unannounced = refused.Where(backup => !files.HasNotice(backup.Backup + RegionUpload.NoticeOf(backup)));
+        var unannounced = refused.Where(backup => !files.HasNotice(backup.Backup + RegionUpload.NoticeEndingOf(backup)));
         var overdue = refused.Where(backup => (now - backup.Refused!.Value).Duration() > DeleteAgainAfter);
         ChangeEach(unannounced.Concat(overdue.OrderBy(backup => backup.Refused).Take(1)), entry => entry with { Refused = null });
     }
 
-    private async Task<(BackupEntry[] Found, string Unreadable)> FindOthersAsync(
+    private async Task<(BackupEntry[] Found, string Unreadable)> FindForeignBackupsAsync(
         RegionRecord settings,
         Dictionary<string, StoredFile> files,
         CancellationToken cancel
@@ -153,7 +153,7 @@ internal sealed class RepositoryRound(Layout layout, ApiFile records, string nam
         var room = MaxForeign - records.Current.Backups.Count(backup => backup.IsForeign);
         var ids = RegionUpload.IdsIn(files.Values.OrderBy(file => file.Written), BackupManifest.Ending);
         var knownIds = records.Current.Backups.Select(backup => backup.Backup);
-        foreach (var id in ids.Except(knownIds).Where(id => IsOffered(files, id)))
+        foreach (var id in ids.Except(knownIds).Where(id => IsAvailable(files, id)))
         {
             if (found.Count >= room)
             {
@@ -195,7 +195,7 @@ internal sealed class RepositoryRound(Layout layout, ApiFile records, string nam
         return backup with
         {
             Region = isOfThisCluster ? backup.Region : name,
-            Store = isOfThisCluster ? _regions.TargetOf(backup.Region) : name,
+            Store = isOfThisCluster ? _regions.FindTargetRegion(backup.Region) : name,
             IsForeign = true,
             State = isAnnounced ? BackupState.PendingDeletion : BackupState.Ready,
             Deletion = isAnnounced ? now + DeletionNotices.Period : null,
@@ -209,6 +209,6 @@ internal sealed class RepositoryRound(Layout layout, ApiFile records, string nam
             Sharing = new(),
         };
 
-        static int SizeOf(BackupEntry entry) => new BackupManifest(BackupManifest.CurrentFormat, entry, RootKey: null).Write().Length;
+        static int SizeOf(BackupEntry entry) => new BackupManifest(BackupManifest.CurrentFormat, entry, RootKey: null).ToJson().Length;
     }
 }

@@ -27,7 +27,7 @@ public sealed record RenewalRequest(string[] Hsms, bool WithCluster)
     /// <summary>Parses a request by rebuilding its text from the HSMs in it. Null if it is not a renewal.</summary>
     public static RenewalRequest? Find(WirePendingRequest request)
     {
-        string[] hsms = [.. request.Acts.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries).Where(word => ResourceName.IsOf(word, "hsm-"))];
+        string[] hsms = [.. request.Acts.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries).Where(word => ResourceName.IsValid(word, "hsm-"))];
         RenewalRequest[] candidates = [new(hsms, WithCluster: true), new(hsms, WithCluster: false)];
         return Array.Find(candidates, candidate => candidate.OperationText == request.Acts);
     }
@@ -75,7 +75,7 @@ public sealed record RenewalRequest(string[] Hsms, bool WithCluster)
             clusterPart = [customer.Renew(certificates[^1], passphrase, now), customer.ReadCertificate()];
         }
 
-        roots.RenewIfShort(passphrase, now);
+        roots.RenewIfExpiringSoon(passphrase, now);
         List<string> all = [roots.Certificate(RootKind.Owner), roots.Certificate(RootKind.Manufacturer)];
         foreach (var certificate in certificates[..Hsms.Length])
         {
@@ -91,7 +91,7 @@ public sealed record RenewalRequest(string[] Hsms, bool WithCluster)
         [.. hsms.Order(StringComparer.Ordinal).Chunk(MaxHsms).Select(group => new RenewalRequest(group, withCluster))];
 
     /// <param name="present">The certificates of the HSMs, and then the cluster's.</param>
-    internal static string QuestionOf(IEnumerable<string> present) => Pack(present, MaxQuestionLength);
+    internal static string BuildQuestion(IEnumerable<string> present) => Pack(present, MaxQuestionLength);
 
     /// <summary>Returns the arguments of the job, as the HSMs read them.</summary>
     internal JsonObject ToArguments(string question, string answer)
@@ -141,7 +141,7 @@ public sealed record RenewalRequest(string[] Hsms, bool WithCluster)
         try
         {
             using var parsed = X509Certificate2.CreateFromPem(certificate);
-            var isHsm = ResourceName.IsOf(owner, "hsm-");
+            var isHsm = ResourceName.IsValid(owner, "hsm-");
             if (HsmCertificates.IsIssuer(authority, certificate) && (!isHsm || parsed.Subject.Contains(owner, StringComparison.Ordinal)))
             {
                 return;

@@ -11,7 +11,7 @@ namespace Strongroom.Deployment.Clients.Approving;
 public static class RequestApproval
 {
     /// <summary>Whether the request has a certificate signing request for exactly the HSM that its operations admit. The roots must certify no other.</summary>
-    public static bool HasOwnQuestion(WirePendingRequest request, string cluster)
+    public static bool HasMatchingCsr(WirePendingRequest request, string cluster)
     {
         try
         {

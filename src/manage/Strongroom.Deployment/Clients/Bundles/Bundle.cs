@@ -17,12 +17,12 @@ namespace Strongroom.Deployment.Clients.Bundles;
 public sealed record Bundle(int Format, string Cluster, string ClusterKey, string ClusterCa, string[] Hsms)
 {
     /// <summary>The name of the file without credentials that `init` writes beside the admins' keys.</summary>
-    public const string OfAdmins = "cluster.bundle";
+    public const string AdminsFileName = "cluster.bundle";
 
     internal const int CurrentFormat = 1;
 
     /// <summary>The next step if a bundle no longer describes its cluster.</summary>
-    internal const string Renewal =
+    internal const string RenewalAdvice =
         "If the bundle is stale, run `strongroom bundle create --out new.bundle` on a machine of the cluster. Then repeat this command with --update-from new.bundle.";
 
     /// <summary>The SHA-256 of the key that the cluster has announced as its next one.</summary>
@@ -67,7 +67,7 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
     /// <summary>Only in FILE.new: when the password that <see cref="Pin"/> has replaced ends, in Unix seconds. A later rotation changes that time.</summary>
     public ulong? FormerPinEnds { get; init; }
 
-    public static async Task<Bundle> OfAsync(Layout layout, DeployedCluster cluster, CancellationToken cancel)
+    public static async Task<Bundle> CreateAsync(Layout layout, DeployedCluster cluster, CancellationToken cancel)
     {
         var clusters = new ClusterControl(layout);
         var files = new EndpointFiles(layout);
@@ -133,7 +133,7 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
         return (endpoint with { Address = balancer ?? endpoint.Address }).Url;
     }
 
-    private static X509Certificate2Collection Parse(string pem)
+    private static X509Certificate2Collection ParseCertificates(string pem)
     {
         var all = new X509Certificate2Collection();
         all.ImportFromPem(pem);
@@ -144,10 +144,10 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
         this switch
         {
             { Format: not CurrentFormat } => "format",
-            _ when !ResourceName.IsOf(Cluster, "cluster-") => "cluster",
-            _ when !IsKey(ClusterKey) => "cluster_key",
-            _ when NextClusterKey is not null && !IsKey(NextClusterKey) => "next_cluster_key",
-            _ when Parse(ClusterCa).Count == 0 => "cluster_ca",
+            _ when !ResourceName.IsValid(Cluster, "cluster-") => "cluster",
+            _ when !IsKeyHash(ClusterKey) => "cluster_key",
+            _ when NextClusterKey is not null && !IsKeyHash(NextClusterKey) => "next_cluster_key",
+            _ when ParseCertificates(ClusterCa).Count == 0 => "cluster_ca",
             _ when Hsms.Length is 0 or > ClusterLimits.MaxHsms || !Hsms.All(IsAddress) => "hsms (a list of IP:PORT)",
             _ when Pin is not null && !Pin.Contains(':', StringComparison.Ordinal) => "pin",
             _ when !HasValidEndpoint() => "endpoint, endpoint_ca or region",
@@ -157,7 +157,7 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
 
     private static bool IsAddress(string? hsm) => IPEndPoint.TryParse(hsm ?? "", out var endPoint) && endPoint.Port > 0;
 
-    private static bool IsKey(string text) => text.Length == 64 && text.All(char.IsAsciiHexDigit);
+    private static bool IsKeyHash(string text) => text.Length == 64 && text.All(char.IsAsciiHexDigit);
 
     private bool HasValidEndpoint()
     {
@@ -172,7 +172,7 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
         }
 
         var scheme = new Uri(Endpoint).Scheme;
-        return scheme == Uri.UriSchemeHttp || (scheme == Uri.UriSchemeHttps && Parse(EndpointCa ?? "").Count > 0);
+        return scheme == Uri.UriSchemeHttp || (scheme == Uri.UriSchemeHttps && ParseCertificates(EndpointCa ?? "").Count > 0);
     }
 }
 

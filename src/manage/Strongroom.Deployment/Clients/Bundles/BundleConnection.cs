@@ -20,13 +20,13 @@ public sealed record BundleConnection(IPAddress? Only, string? CertificateFile, 
         if (bundle.NextClusterKey is { } next)
         {
             await using var either = Connect(bundle, ClusterTrust.FromKeys(bundle.ClusterKey, next));
-            var probe = await AskAsync(either, bundle, cancel);
-            bundle = IsKey(probe, next) ? bundle with { ClusterKey = next } : bundle;
+            var probe = await GetTrustAsync(either, bundle, cancel);
+            bundle = HasKey(probe, next) ? bundle with { ClusterKey = next } : bundle;
         }
 
         await using var client = Connect(bundle, ClusterTrust.FromKeys(bundle.ClusterKey, nextClusterKeySha256: null));
-        var answer = await AskAsync(client, bundle, cancel);
-        if (!IsKey(answer, bundle.ClusterKey))
+        var answer = await GetTrustAsync(client, bundle, cancel);
+        if (!HasKey(answer, bundle.ClusterKey))
         {
             throw new RefusalException($"{bundle.Cluster} is just replacing its TLS key.", "Repeat the command.");
         }
@@ -35,9 +35,9 @@ public sealed record BundleConnection(IPAddress? Only, string? CertificateFile, 
         return Apply(bundle, answer);
     }
 
-    private static bool IsKey(GetClusterTrustReply answer, string key) => answer.Key.Equals(key, StringComparison.OrdinalIgnoreCase);
+    private static bool HasKey(GetClusterTrustReply answer, string key) => answer.Key.Equals(key, StringComparison.OrdinalIgnoreCase);
 
-    private static async Task<GetClusterTrustReply> AskAnyReleaseAsync(HsmClient client, Bundle bundle, CancellationToken cancel)
+    private static async Task<GetClusterTrustReply> GetTrustOfAnyReleaseAsync(HsmClient client, Bundle bundle, CancellationToken cancel)
     {
         try
         {
@@ -111,11 +111,11 @@ public sealed record BundleConnection(IPAddress? Only, string? CertificateFile, 
         }
     }
 
-    private async Task<GetClusterTrustReply> AskAsync(HsmClient client, Bundle bundle, CancellationToken cancel)
+    private async Task<GetClusterTrustReply> GetTrustAsync(HsmClient client, Bundle bundle, CancellationToken cancel)
     {
         try
         {
-            return await AskAnyReleaseAsync(client, bundle, cancel);
+            return await GetTrustOfAnyReleaseAsync(client, bundle, cancel);
         }
         catch (HsmUnreachableException refused) when (refused.IsCertificateRefused)
         {
@@ -125,13 +125,13 @@ public sealed record BundleConnection(IPAddress? Only, string? CertificateFile, 
         {
             throw new RefusalException(
                 $"No HSM of {bundle.Cluster} serves at {string.Join(", ", AddressesOf(bundle).Select(hsm => hsm.ToString()))}: {unreachable.Message}",
-                $"Name a machine of the cluster that works with --address. {Bundle.Renewal}",
+                $"Name a machine of the cluster that works with --address. {Bundle.RenewalAdvice}",
                 unreachable
             );
         }
         catch (HsmNotTrustedException untrusted)
         {
-            throw new RefusalException($"{untrusted.Message}.", Bundle.Renewal, untrusted);
+            throw new RefusalException($"{untrusted.Message}.", Bundle.RenewalAdvice, untrusted);
         }
     }
 }

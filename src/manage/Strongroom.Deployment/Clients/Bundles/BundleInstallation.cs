@@ -12,7 +12,7 @@ namespace Strongroom.Deployment.Clients.Bundles;
 /// <summary>On a client: writes DIR/client and DIR/env from a <see cref="Bundle"/>. Repeating it changes only what is new in the bundle or the cluster.</summary>
 public static class BundleInstallation
 {
-    internal const string NewCredentials = "Use the application's newest bundle, or create one with `strongroom app rotate`.";
+    internal const string NewCredentialsAdvice = "Use the application's newest bundle, or create one with `strongroom app rotate`.";
 
     /// <param name="newer">A bundle that replaces everything that <paramref name="given"/> and this client know of the cluster.</param>
     /// <returns>The bundle as it is now, whose PIN has worked. If its access key could not be confirmed, also the reason.</returns>
@@ -58,7 +58,7 @@ public static class BundleInstallation
             BundleFiles.DeleteInstalled(layout);
         }
 
-        Write(layout, trusted, connection);
+        WriteClientFiles(layout, trusted, connection);
 
         // A drill uses a restored copy of the cluster, with other HSMs. Its endpoint must not replace that of the
         // original for good. The record also leaves out the secrets.
@@ -70,7 +70,7 @@ public static class BundleInstallation
             AccessKeyId = null,
             SecretAccessKey = null,
         };
-        BundleFiles.WriteInstalled(layout, ClientHistory.Record(record, given, installed, mayBeDrill));
+        BundleFiles.WriteInstalled(layout, ClientHistory.WithFormerValues(record, given, installed, mayBeDrill));
         return (bundle, failure);
     }
 
@@ -102,11 +102,11 @@ public static class BundleInstallation
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.PinIncorrect)
         {
-            throw new RefusalException($"The bundle is stale: the cluster refuses its password for {user}.", NewCredentials, refusal);
+            throw new RefusalException($"The bundle is stale: the cluster refuses its password for {user}.", NewCredentialsAdvice, refusal);
         }
     }
 
-    private static void Write(Layout layout, Bundle bundle, BundleConnection connection)
+    private static void WriteClientFiles(Layout layout, Bundle bundle, BundleConnection connection)
     {
         var folder = new ClientFolder(layout);
         InstalledPrograms.LinkClients(layout);
@@ -116,10 +116,10 @@ public static class BundleInstallation
         }
 
         ClientConfiguration.Hsm[] hsms = [.. bundle.Hsms.Select(IPEndPoint.Parse).Select(hsm => new ClientConfiguration.Hsm(hsm.Address.ToString(), hsm.Port))];
-        var cluster = new ClientConfiguration.Cluster(bundle.Cluster, ClientFiles.TokenLabel, folder.Authority, bundle.ClusterKey, hsms)
+        var cluster = new ClientConfiguration.Cluster(bundle.Cluster, ClientFiles.TokenLabel, folder.AuthorityFile, bundle.ClusterKey, hsms)
         {
             NextClusterKeySha256 = bundle.NextClusterKey,
-            LearnedFile = folder.Learned,
+            LearnedFile = folder.LearnedFile,
             ClientCertPath = connection.CertificateFile,
             ClientKeyPath = connection.KeyFile,
         };
@@ -138,7 +138,7 @@ public static class BundleInstallation
             endpoint.CreateFolder();
             (string, string)? key = bundle.AccessKeyId is { } id ? (id, bundle.SecretAccessKey!) : null;
             EndpointEnvironment.Write(layout, url, region, key);
-            variables = [.. EndpointEnvironment.Credentials(key), .. EndpointEnvironment.Address(url, region)];
+            variables = [.. EndpointEnvironment.ExportCredentials(key), .. EndpointEnvironment.ExportEndpoint(url, region)];
         }
 
         ShellEnvironment.Write(layout, folder.FindLabel() ?? ClientFiles.TokenLabel, bundle.Pin, variables);

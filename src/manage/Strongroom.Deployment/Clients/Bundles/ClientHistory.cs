@@ -26,7 +26,7 @@ internal static class ClientHistory
     }
 
     /// <summary>Returns the present bundle, with the values that it has replaced in its Former lists.</summary>
-    public static Bundle Record(Bundle present, Bundle given, Bundle? installed, bool mayBeDrill)
+    public static Bundle WithFormerValues(Bundle present, Bundle given, Bundle? installed, bool mayBeDrill)
     {
         return present with
         {

@@ -8,10 +8,10 @@ namespace Strongroom.Deployment.Clients.Bundles;
 /// <summary>Calls GetCallerIdentity with a bundle's endpoint, CA and access key. That call needs no permission.</summary>
 internal static class EndpointTrial
 {
-    private static readonly TimeSpan Within = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
 
     // The server of another machine learns a new access key within a second.
-    private static readonly TimeSpan Spreading = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan KeyPropagationTime = TimeSpan.FromSeconds(2);
 
     /// <param name="isRepair">Whether to return a stale access key as a failure. It must not prevent the replacement of a stolen TLS key.</param>
     /// <returns>Null if the call has worked. Otherwise a failure that is not the bundle's fault: the load balancer may not exist yet.</returns>
@@ -26,7 +26,7 @@ internal static class EndpointTrial
             errors = policyErrors; // The catch blocks choose their message by it.
             return policyErrors == SslPolicyErrors.None;
         };
-        using var http = new HttpClient(handler, disposeHandler: false) { Timeout = Within, MaxResponseContentBufferSize = 1 << 16 };
+        using var http = new HttpClient(handler, disposeHandler: false) { Timeout = CallTimeout, MaxResponseContentBufferSize = 1 << 16 };
         try
         {
             return await CallAsync(http, bundle, isRepair, time, cancel);
@@ -35,7 +35,7 @@ internal static class EndpointTrial
         {
             throw new RefusalException(
                 $"The certificate of {bundle.Endpoint} has expired, or is not from the bundle's CA. Nothing was changed.",
-                Bundle.Renewal,
+                Bundle.RenewalAdvice,
                 failed
             );
         }
@@ -45,14 +45,14 @@ internal static class EndpointTrial
         }
         catch (TaskCanceledException) when (!cancel.IsCancellationRequested)
         {
-            return $"no answer within {Within.TotalSeconds:0} s";
+            return $"no answer within {CallTimeout.TotalSeconds:0} s";
         }
     }
 
     private static async Task<string?> CallAsync(HttpClient http, Bundle bundle, bool isRepair, TimeProvider time, CancellationToken cancel)
     {
         var signer = new RequestSigner(bundle.AccessKeyId!, bundle.SecretAccessKey!, bundle.Region!, "sts");
-        var timer = new PollTimer(Spreading, time) { Interval = Spreading / 2 };
+        var timer = new PollTimer(KeyPropagationTime, time) { Interval = KeyPropagationTime / 2 };
 
         // Repeats while the access key is unknown, because a new one may not have reached every server yet.
         while (true)
@@ -60,28 +60,28 @@ internal static class EndpointTrial
             using var request = signer.Post(new Uri(bundle.Endpoint!), "Action=GetCallerIdentity&Version=2011-06-15"u8.ToArray(), time.GetUtcNow());
             request.Content!.Headers.ContentType = new("application/x-www-form-urlencoded");
             using var response = await http.SendAsync(request, cancel);
-            var answer = Parse(await response.Content.ReadAsStringAsync(cancel));
-            if (Find(answer, "Arn") is not null)
+            var answer = TryParseXml(await response.Content.ReadAsStringAsync(cancel));
+            if (FindElementText(answer, "Arn") is not null)
             {
                 return null;
             }
 
             // A wrong secret has the same code as a wrong clock, so it does not prove that the bundle is stale.
-            if (Find(answer, "Code") != "InvalidClientTokenId")
+            if (FindElementText(answer, "Code") != "InvalidClientTokenId")
             {
-                return Printable.Text(Find(answer, "Message") ?? $"HTTP status {(int)response.StatusCode}");
+                return Printable.Text(FindElementText(answer, "Message") ?? $"HTTP status {(int)response.StatusCode}");
             }
 
             if (timer.IsOver && isRepair)
             {
-                return $"the key {bundle.AccessKeyId} is stale. {BundleInstallation.NewCredentials}";
+                return $"the key {bundle.AccessKeyId} is stale. {BundleInstallation.NewCredentialsAdvice}";
             }
 
             if (timer.IsOver)
             {
                 throw new RefusalException(
                     $"The bundle is stale: {bundle.Endpoint} refuses its access key {bundle.AccessKeyId}. Nothing was changed.",
-                    BundleInstallation.NewCredentials
+                    BundleInstallation.NewCredentialsAdvice
                 );
             }
 
@@ -89,7 +89,7 @@ internal static class EndpointTrial
         }
     }
 
-    private static XElement? Parse(string text)
+    private static XElement? TryParseXml(string text)
     {
         try
         {
@@ -102,5 +102,6 @@ internal static class EndpointTrial
         }
     }
 
-    private static string? Find(XElement? answer, string name) => answer?.Descendants().FirstOrDefault(element => element.Name.LocalName == name)?.Value;
+    private static string? FindElementText(XElement? answer, string name) =>
+        answer?.Descendants().FirstOrDefault(element => element.Name.LocalName == name)?.Value;
 }

@@ -19,7 +19,7 @@ internal static class TrustedCas
         }
 
         // Retired CAs are matched by key, because a stolen CA may also have a renewed certificate in the file.
-        var retiredKeys = Retired(before, now);
+        var retiredKeys = FindRetiredKeys(before, now);
         var removed = former.Except(current);
         var added = isRepair ? current : current.Except(former);
         var kept = inFile.Except(removed).Where(ca => !retiredKeys.Contains(ca.Key));
@@ -35,13 +35,14 @@ internal static class TrustedCas
     }
 
     /// <summary>Whether <paramref name="pem"/> has a CA that was dropped between the two other lists.</summary>
-    public static bool HasRetired(string? pem, string before, string? now) => Retired(before, now).Overlaps(Parse(pem).Select(ca => ca.Key));
+    public static bool HasRetired(string? pem, string before, string? now) => FindRetiredKeys(before, now).Overlaps(Parse(pem).Select(ca => ca.Key));
 
     /// <summary>The subjects of the CAs that only <paramref name="file"/> has.</summary>
     public static string[] FindAdded(string? file, string? bundle) =>
         [.. Parse(file).ExceptBy(Parse(bundle).Select(ca => ca.Key), ca => ca.Key).Select(ca => ca.Subject)];
 
-    private static HashSet<string> Retired(string? before, string? now) => [.. Parse(before).Select(ca => ca.Key).Except(Parse(now).Select(ca => ca.Key))];
+    private static HashSet<string> FindRetiredKeys(string? before, string? now) =>
+        [.. Parse(before).Select(ca => ca.Key).Except(Parse(now).Select(ca => ca.Key))];
 
     // A damaged file counts as empty, so that `connect` repairs it.
     private static Authority[] Parse(string? pem)

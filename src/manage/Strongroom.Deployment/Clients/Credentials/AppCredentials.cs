@@ -29,9 +29,9 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
     private readonly ApplicationList _list = new(layout, cluster);
 
     // The IAM user that the first attempt of a rotation found. It may be replaced while the command waits for admins.
-    private User? _rotated;
+    private User? _rotatedUser;
 
-    public Task CreateAsync(string name, string file, CancellationToken cancel) => RunAsync(name, file, overlap: null, cancel);
+    public Task CreateAsync(string name, string file, CancellationToken cancel) => CreateOrRotateAsync(name, file, overlap: null, cancel);
 
     /// <param name="overlap">How long the present password and access keys stay valid.</param>
     /// <returns>When the first and the last of the former credentials end.</returns>
@@ -39,8 +39,8 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
     {
         RefuseOverlapDuringRevocation(name, overlap);
         var user = _list.FindIamUser(name);
-        _rotated ??= user;
-        if (_rotated?.Id != user?.Id)
+        _rotatedUser ??= user;
+        if (_rotatedUser?.Id != user?.Id)
         {
             throw new RefusalException(
                 $"Nothing was changed, because the IAM user of {name} was created or deleted meanwhile.",
@@ -48,14 +48,14 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             );
         }
 
-        await RunAsync(name, file, overlap, cancel);
+        await CreateOrRotateAsync(name, file, overlap, cancel);
 
         // The password and the access key can need different approvals, and each overlap begins with its own change.
         var records = _list.ReadRecords();
         var keys = _list.FindIamUser(name)?.Keys;
         var expectedEnd = time.GetUtcNow() + overlap;
         List<DateTimeOffset?> ends = [.. (keys ?? []).Select(key => ReplacedKeys.EndOf(records!, key.Id))];
-        if (admin is not null && await FindFormerEndAsync(name, cancel) is { } seconds)
+        if (admin is not null && await FindFormerPinEndAsync(name, cancel) is { } seconds)
         {
             ends.Add(seconds == 0 ? time.GetUtcNow() : DateTimeOffset.FromUnixTimeSeconds((long)seconds));
         }
@@ -78,7 +78,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
     }
 
     // Creates the application if overlap is null. Otherwise it rotates the credentials.
-    private async Task RunAsync(string name, string file, TimeSpan? overlap, CancellationToken cancel)
+    private async Task CreateOrRotateAsync(string name, string file, TimeSpan? overlap, CancellationToken cancel)
     {
         if (admin is null && !_list.HasKms)
         {
@@ -105,15 +105,15 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         }
 
         var now = time.GetUtcNow() + clocks.Latest; // Latest is an offset: the upper median of the machines' clocks.
-        var key = UniqueId.AccessKey(now);
+        var key = UniqueId.NewAccessKey(now);
 
         // An IAM user that an admin has deleted stays deleted.
         var hasKey = _list.HasKms && (isNew || iamUser is not null);
-        var bundle = await Bundle.OfAsync(layout, cluster, cancel) with
+        var bundle = await Bundle.CreateAsync(layout, cluster, cancel) with
         {
             Issued = now,
             Application = admin is null ? name : null,
-            Pin = admin is null ? null : draft?.Pin ?? $"{name}:{RandomPassword.Draw()}",
+            Pin = admin is null ? null : draft?.Pin ?? $"{name}:{RandomPassword.Generate()}",
             AccessKeyId = hasKey ? draft?.AccessKeyId ?? key.Id : null,
             SecretAccessKey = hasKey ? draft?.SecretAccessKey ?? key.Secret : null,
         };
@@ -136,7 +136,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             }
             catch (IdentityException refusal) when (admin is not null)
             {
-                BundleFiles.WriteDraft(file, bundle with { FormerPinEnds = await FindFormerEndAsync(name, cancel) });
+                BundleFiles.WriteDraft(file, bundle with { FormerPinEnds = await FindFormerPinEndAsync(name, cancel) });
                 throw new RefusalException(
                     $"The password of {name} is set, but its access key is not. {refusal.Message}",
                     isNew ? null : "Finish this soon, because the former password ends after the overlap.",
@@ -188,13 +188,13 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         }
 
         // The password also works if a later rotation has replaced it. That rotation has changed the overlap's end.
-        var formerPinEnds = draft.FormerPinEnds is null ? null : await FindFormerEndAsync(name, cancel);
+        var formerPinEnds = draft.FormerPinEnds is null ? null : await FindFormerPinEndAsync(name, cancel);
         var isReplaced = formerPinEnds > 0 && formerPinEnds != draft.FormerPinEnds;
         return isReplaced ? (null, false) : (draft, true);
     }
 
     // Returns when the former password ends, in Unix seconds. 0 if there is none, and null if the HSM is too old.
-    private async Task<ulong?> FindFormerEndAsync(string name, CancellationToken cancel)
+    private async Task<ulong?> FindFormerPinEndAsync(string name, CancellationToken cancel)
     {
         try
         {
@@ -258,7 +258,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             throw AlreadyExists(name);
         }
 
-        if (iamUser is { Keys.Length: >= User.MaxKeys } && !iamUser.Keys.Any(key => new ReplacedKeys(layout, time).Has(key.Id)))
+        if (iamUser is { Keys.Length: >= User.MaxKeys } && !iamUser.Keys.Any(key => new ReplacedKeys(layout, time).IsReplaced(key.Id)))
         {
             throw new RefusalException(
                 $"{name} already has {User.MaxKeys} access keys, which is the maximum.",
@@ -298,11 +298,11 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             var exists = user is not null;
             if (isNew == exists)
             {
-                throw isNew ? AlreadyExists(name) : _list.Missing(name);
+                throw isNew ? AlreadyExists(name) : _list.NotFoundError(name);
             }
 
             record = user is null ? ApplicationPolicy.WithUser(record, name, time.GetUtcNow()) : ApplicationPolicy.WithPresentPolicy(record, user);
-            foreach (var id in (user?.Keys ?? []).Select(other => other.Id).Where(replaced.Has))
+            foreach (var id in (user?.Keys ?? []).Select(other => other.Id).Where(replaced.IsReplaced))
             {
                 record = record.WithoutKey(id);
             }
@@ -311,7 +311,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         });
         foreach (var former in ApplicationPolicy.FindUser(updated, name)!.Keys.Where(other => other.Id != key.Id))
         {
-            replaced.Add(former.Id, endOfOthers);
+            replaced.ScheduleDeletion(former.Id, endOfOthers);
         }
     }
 }

@@ -50,7 +50,7 @@ public sealed class AppDeletion(Layout layout, DeployedCluster cluster, IProgres
         }
 
         var unshared = Array.FindAll(details.Keys, key => key.Owner == name && key.OtherUsers == 0);
-        var lossNote = unshared is [] ? "" : $" These keys would lose their only user: {KeyInheritance.Name(unshared)}.";
+        var lossNote = unshared is [] ? "" : $" These keys would lose their only user: {KeyInheritance.DescribeObjects(unshared)}.";
         throw new RefusalException(
             $"Nothing was deleted: {name} owns {details.Owned} of the cluster's keys and other objects.{lossNote}",
             $"Add --new-owner USER to give them to another crypto-user. Or first delete them as {name}."
@@ -150,7 +150,7 @@ public sealed class AppDeletion(Layout layout, DeployedCluster cluster, IProgres
         await _description.AskKmsAsync(new(user.Id) { RevokesClients = true }, cancel);
         new EndpointFiles(layout).Records.Change(all =>
         {
-            var remaining = ConsoleAccess.Forget(AppRevocation.WithoutCredentials(all, user.Id), user.Id);
+            var remaining = ConsoleAccess.WithoutUser(AppRevocation.WithoutCredentials(all, user.Id), user.Id);
             remaining = RevocationMark.Write(remaining, user.Name, time.GetUtcNow(), RevocationMark.Renewed);
             var identities = remaining.Identities()!;
             var current = Array.Find(identities.Users, other => other.Id == user.Id);

@@ -40,19 +40,19 @@ public sealed class AppDescription(Layout layout)
 
     /// <summary>Returns a crypto-user's passwords and keys for logins and approvals.</summary>
     /// <param name="revoked">When <c>app revoke</c> has ended the password, unless the application has got new credentials since.</param>
-    public static IEnumerable<Credential> OfCryptoUser(WireUser user, DescribeUserReply details, DateTimeOffset? revoked)
+    public static IEnumerable<Credential> ListHsmCredentials(WireUser user, DescribeUserReply details, DateTimeOffset? revoked)
     {
         var state = user.Locked ? "locked" : "active";
 
         // A login after the revocation shows that an admin has set another password.
-        var hasLoggedInSince = TimeOf(details.LastLogin) > revoked;
+        var hasLoggedInSince = TimeOrNull(details.LastLogin) > revoked;
         var isRevoked = revoked is not null && !hasLoggedInSince;
-        yield return new("password", user.Name) { LastUsed = TimeOf(details.LastLogin), State = isRevoked ? "revoked" : state };
-        if (TimeOf(details.FormerPasswordEnds) is { } end)
+        yield return new("password", user.Name) { LastUsed = TimeOrNull(details.LastLogin), State = isRevoked ? "revoked" : state };
+        if (TimeOrNull(details.FormerPasswordEnds) is { } end)
         {
             yield return new(Credential.FormerPassword, user.Name)
             {
-                LastUsed = TimeOf(details.LastLogin),
+                LastUsed = TimeOrNull(details.LastLogin),
                 Ends = end,
                 State = state,
             };
@@ -69,13 +69,13 @@ public sealed class AppDescription(Layout layout)
         }
     }
 
-    public static IEnumerable<Credential> OfClients(IEnumerable<KmipClient> clients) =>
+    public static IEnumerable<Credential> ListKmipCredentials(IEnumerable<KmipClient> clients) =>
         from client in clients
         from certificate in client.Certificates
         select new Credential("KMIP client", client.Name) { LastUsed = certificate.LastUsed, Ends = certificate.NotAfter };
 
     /// <summary>Returns an IAM user's credentials, except its KMIP clients, which only the KMS knows.</summary>
-    public Credential[] OfIamUser(User user, RecordSet records)
+    public Credential[] ListIamCredentials(User user, RecordSet records)
     {
         var uses = new SharedKeyUses(new EndpointFiles(layout).Records).Read();
         var keys = user.Keys.Select(key => new Credential("access key", key.Id)
@@ -107,7 +107,7 @@ public sealed class AppDescription(Layout layout)
     }
 
     /// <summary>Names the credentials of the IAM user with a crypto-user's name. Returns null if there are none.</summary>
-    public async Task<string?> NameOthersAsync(ApplicationList list, string name, CancellationToken cancel)
+    public async Task<string?> NameIamCredentialsAsync(ApplicationList list, string name, CancellationToken cancel)
     {
         // This machine's copy is enough for a warning, and can be read while the KMS does not serve.
         var records = list.HasKms && !ApplicationList.IsReserved(name) ? new EndpointFiles(layout).Records.Read() : null;
@@ -117,7 +117,9 @@ public sealed class AppDescription(Layout layout)
         }
 
         var report = await MaintenanceSocket.AskAsync(layout.KmsSocket, new() { User = new UserRequest(user.Id) }, cancel);
-        var working = OfIamUser(user, records).Concat(OfClients(report?.User?.Clients ?? [])).Where(credential => credential.State == "active");
+        var working = ListIamCredentials(user, records)
+            .Concat(ListKmipCredentials(report?.User?.Clients ?? []))
+            .Where(credential => credential.State == "active");
         var names = Credential.Describe(working.DistinctBy(credential => (credential.Kind, credential.Name)));
         if (report?.User is null)
         {
@@ -147,5 +149,5 @@ public sealed class AppDescription(Layout layout)
         return keys.Length > MaxNamed ? $"{names} and more" : names;
     }
 
-    private static DateTimeOffset? TimeOf(ulong seconds) => seconds == 0 ? null : DateTimeOffset.FromUnixTimeSeconds((long)seconds);
+    private static DateTimeOffset? TimeOrNull(ulong seconds) => seconds == 0 ? null : DateTimeOffset.FromUnixTimeSeconds((long)seconds);
 }

@@ -18,7 +18,8 @@ namespace Strongroom.Deployment.Clients.Credentials;
 /// </summary>
 public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgress<ProgressReport> progress, TimeProvider time)
 {
-    private const string NeededApprover = "Its approval key still works, because a key's quorum needs this approver. Share such keys with another user first.";
+    private const string NeededApproverRisk =
+        "Its approval key still works, because a key's quorum needs this approver. Share such keys with another user first.";
 
     private readonly ApplicationList _list = new(layout, cluster);
     private readonly AppDescription _description = new(layout);
@@ -26,7 +27,7 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
     private readonly List<string> _remainingRisks = [];
 
     /// <summary>Gets the application's name before anything is changed.</summary>
-    public Action<string>? Found { get; init; }
+    public Action<string>? OnFound { get; init; }
 
     /// <summary>Deletes an IAM user's access keys and Vault tokens. The sessions that began with an access key end with it.</summary>
     internal static RecordSet WithoutCredentials(RecordSet all, string userId)
@@ -44,20 +45,20 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
         // A failed step only adds to _remainingRisks, so that as much as possible is revoked.
         IReadOnlyList<WireUser> users = [];
         RecordSet? records = null;
-        await TryAsync("Its password", async () => users = await _list.ListUsersAsync(cancel));
-        await TryAsync("Its access keys, Vault tokens and KMIP clients", () => Task.FromResult(records = _list.ReadRecords()));
-        var application = ApplicationList.Find(ApplicationList.Of(users, records), name);
+        await RunOrNoteRiskAsync("Its password", async () => users = await _list.ListUsersAsync(cancel));
+        await RunOrNoteRiskAsync("Its access keys, Vault tokens and KMIP clients", () => Task.FromResult(records = _list.ReadRecords()));
+        var application = ApplicationList.Find(ApplicationList.FromUsers(users, records), name);
         if (application is null && _remainingRisks is [])
         {
-            throw _list.Missing(name);
+            throw _list.NotFoundError(name);
         }
 
         if (application is not null)
         {
-            Found?.Invoke(application.Name);
+            OnFound?.Invoke(application.Name);
             if (records is not null)
             {
-                await TryAsync("Credentials in unfinished bundles", () => MarkAsync(name, RevocationMark.Begun, cancel));
+                await RunOrNoteRiskAsync("Credentials in unfinished bundles", () => MarkAsync(name, RevocationMark.Begun, cancel));
             }
         }
 
@@ -69,13 +70,13 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
             // The application may have got new credentials, or another IAM user, while the password waited for admins.
             if (_remainingRisks is [])
             {
-                await TryAsync("Its newest credentials", () => EndIamCredentialsAsync(_list.FindIamUser(name), reportsNone: false, cancel));
+                await RunOrNoteRiskAsync("Its newest credentials", () => EndIamCredentialsAsync(_list.FindIamUser(name), reportsNone: false, cancel));
             }
         }
 
         if (_remainingRisks is [])
         {
-            await TryAsync("Credentials in unfinished bundles", () => MarkAsync(name, RevocationMark.Finished, cancel));
+            await RunOrNoteRiskAsync("Credentials in unfinished bundles", () => MarkAsync(name, RevocationMark.Finished, cancel));
         }
 
         await RevocationDelay.WaitAsync(time, cancel);
@@ -85,7 +86,7 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
         }
     }
 
-    private async Task TryAsync(string credentials, Func<Task> step)
+    private async Task RunOrNoteRiskAsync(string credentials, Func<Task> step)
     {
         try
         {
@@ -104,18 +105,18 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
     {
         if (user is not null)
         {
-            await TryAsync("Its access keys and Vault tokens", () => Task.Run(() => EndInRecords(user, reportsNone), cancel));
-            await TryAsync("Its KMIP clients", () => EndClientsAsync(user, cancel));
+            await RunOrNoteRiskAsync("Its access keys and Vault tokens", () => Task.Run(() => DeleteKeysAndTokens(user, reportsNone), cancel));
+            await RunOrNoteRiskAsync("Its KMIP clients", () => RevokeKmipClientsAsync(user, cancel));
         }
     }
 
-    private void EndInRecords(User user, bool reportsNone)
+    private void DeleteKeysAndTokens(User user, bool reportsNone)
     {
         Credential[] ended = [];
         _endpoint.Records.Change(all =>
         {
             var current = Array.Find(all.Identities()!.Users, other => other.Id == user.Id);
-            ended = current is null ? [] : _description.OfIamUser(current, all);
+            ended = current is null ? [] : _description.ListIamCredentials(current, all);
             return current is null ? all : ConsoleAccess.Revoke(WithoutCredentials(all, user.Id), user.Id, time.GetUtcNow());
         });
         if (ended is not [])
@@ -128,7 +129,7 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
         }
     }
 
-    private async Task EndClientsAsync(User user, CancellationToken cancel)
+    private async Task RevokeKmipClientsAsync(User user, CancellationToken cancel)
     {
         foreach (var client in (await _description.AskKmsAsync(new(user.Id) { RevokesClients = true }, cancel)).Clients)
         {
@@ -149,13 +150,13 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
             // A thief could register keys until the password ended.
             var users = await admin.Client.ListUsersAsync(cancel);
             var current = users.FirstOrDefault(other => other.Name == user.Name && other.Role == user.Role);
-            if (current.MultiFactor || (current.Approves && !_remainingRisks.Contains(NeededApprover)))
+            if (current.MultiFactor || (current.Approves && !_remainingRisks.Contains(NeededApproverRisk)))
             {
                 progress.Warning($"Somebody has registered a key for {user.Name} meanwhile. It works until this command has removed it.");
                 await EndPasswordAndKeysAsync(admin, current, cancel);
             }
 
-            await TryAsync("Its password", () => RevocationDelay.RequireAllHsmsAsync(admin.Client, cancel));
+            await RunOrNoteRiskAsync("Its password", () => RevocationDelay.RequireAllHsmsAsync(admin.Client, cancel));
         }
         finally
         {
@@ -176,7 +177,7 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
         catch (HsmRefusedException refused) when (user.Approves && refused.Rv == Ckr.ActionProhibited)
         {
             await ChangePasswordAsync(admin, user with { Approves = false }, cancel);
-            _remainingRisks.Add(NeededApprover);
+            _remainingRisks.Add(NeededApproverRisk);
         }
     }
 
@@ -185,7 +186,7 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
     private static Task ChangePasswordAsync(AppAdmin admin, WireUser user, CancellationToken cancel)
     {
         var target = OperationTexts.PasswordTarget(user.Name, user.Approves, user.MultiFactor);
-        var password = Encoding.UTF8.GetBytes(RandomPassword.Draw());
+        var password = Encoding.UTF8.GetBytes(RandomPassword.Generate());
         return admin.Approve(new ApprovedChange(ApprovedOperation.ChangePassword, target, Role.CryptoUser), () =>
             admin.Client.ChangePasswordAsync(user.Name, Role.CryptoUser, password, user.Approves, user.MultiFactor, cancel)
         );

@@ -22,7 +22,7 @@ public sealed class ApplicationList(Layout layout, DeployedCluster cluster)
 
     /// <summary>Returns the applications, ordered by name. IAM users of people are left out: see <see cref="IsPerson"/>.</summary>
     /// <param name="records">Null if the cluster has no KMS.</param>
-    public static Application[] Of(IReadOnlyList<WireUser> users, RecordSet? records)
+    public static Application[] FromUsers(IReadOnlyList<WireUser> users, RecordSet? records)
     {
         var identities = records?.Identities();
         var iamUsers = (identities?.Users ?? [])
@@ -69,12 +69,12 @@ public sealed class ApplicationList(Layout layout, DeployedCluster cluster)
         }
     }
 
-    public async Task<Application[]> ListAsync(CancellationToken cancel) => Of(await ListUsersAsync(cancel), ReadRecords());
+    public async Task<Application[]> ListAsync(CancellationToken cancel) => FromUsers(await ListUsersAsync(cancel), ReadRecords());
 
-    public async Task<Application> RequireAsync(string name, CancellationToken cancel) => Find(await ListAsync(cancel), name) ?? throw Missing(name);
+    public async Task<Application> RequireAsync(string name, CancellationToken cancel) => Find(await ListAsync(cancel), name) ?? throw NotFoundError(name);
 
     /// <summary>Returns the error for a name that is not an application. It says what the name is instead.</summary>
-    public RefusalException Missing(string name)
+    public RefusalException NotFoundError(string name)
     {
         if (IsReserved(name) || (HasKms && ApplicationPolicy.FindUser(_endpoint.Identities.Read().Record, name) is not null))
         {

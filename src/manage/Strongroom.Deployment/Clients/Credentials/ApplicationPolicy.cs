@@ -15,19 +15,19 @@ internal static class ApplicationPolicy
     public static IdentityRecord WithUser(IdentityRecord record, string name, DateTimeOffset now)
     {
         record = record.WithUser(record.Accounts[0], name, now);
-        return record.WithPolicy(FindUser(record, name)!, new UserPolicy(Name, Policy(name)));
+        return record.WithPolicy(FindUser(record, name)!, new UserPolicy(Name, BuildPolicy(name)));
     }
 
     /// <summary>Replaces the policy that releases up to 0.10 wrote, which lacks the operations of ML-KEM keys. An edited policy stays.</summary>
     public static IdentityRecord WithPresentPolicy(IdentityRecord record, User user)
     {
-        var present = Policy(user.Name);
+        var present = BuildPolicy(user.Name);
         var former = new UserPolicy(Name, present.Replace(KemActions, "", StringComparison.Ordinal));
         return user.Policies.Contains(former) ? record.WithPolicy(user, new UserPolicy(Name, present)) : record;
     }
 
     // The application can't change aliases, so it can't extend its own access. Its name has no character that JSON or StringLike treats specially.
-    private static string Policy(string name) =>
+    private static string BuildPolicy(string name) =>
         $$"""
             {
               "Version": "2012-10-17",

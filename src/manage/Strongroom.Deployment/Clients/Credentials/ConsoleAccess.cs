@@ -26,10 +26,10 @@ public static class ConsoleAccess
 
     /// <summary>Deletes the user's password, and ends the sessions that began before the next full second.</summary>
     internal static RecordSet Revoke(RecordSet records, string userId, DateTimeOffset now) =>
-        Setting.Write(Forget(records, userId), Prefix + userId, (now.ToUnixTimeSeconds() + 1).ToString(CultureInfo.InvariantCulture));
+        Setting.Write(WithoutUser(records, userId), Prefix + userId, (now.ToUnixTimeSeconds() + 1).ToString(CultureInfo.InvariantCulture));
 
     /// <summary>Deletes the records of a deleted user.</summary>
-    internal static RecordSet Forget(RecordSet records, string userId) =>
+    internal static RecordSet WithoutUser(RecordSet records, string userId) =>
         Setting.Write(records.Without(Passwords, password => password.UserId == userId), Prefix + userId, null);
 }
 

@@ -16,12 +16,12 @@ public sealed class ReplacedKeys(Layout layout, TimeProvider time)
     private readonly EndpointFiles _files = new(layout);
 
     /// <summary>Schedules the deletion of an access key. An existing schedule stays.</summary>
-    public void Add(string id, DateTimeOffset end) =>
+    public void ScheduleDeletion(string id, DateTimeOffset end) =>
         _files.Records.Change(all =>
             Setting.Write(all, Prefix + id, Setting.Read(all, Prefix + id) ?? end.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture))
         );
 
-    public bool Has(string id) => Setting.Read(_files.Records.Read(), Prefix + id) is not null;
+    public bool IsReplaced(string id) => Setting.Read(_files.Records.Read(), Prefix + id) is not null;
 
     /// <summary>Returns null if the access key was not replaced.</summary>
     internal static DateTimeOffset? EndOf(RecordSet records, string id) =>
@@ -38,16 +38,16 @@ public sealed class ReplacedKeys(Layout layout, TimeProvider time)
         return
         [
             .. from use in AccessKeyUses.Read(_files.Folder)
-            where use.Value.Time > since && Has(use.Key)
+            where use.Value.Time > since && IsReplaced(use.Key)
             from user in _files.Identities.Read().Record.Users
             where user.Keys.Any(key => key.Id == use.Key) && use.Value.Time > user.Keys.Max(key => key.Created)
             select (use.Key, user.Name, use.Value.Time),
         ];
     }
 
-    public Task RunAsync(CancellationToken stop) => Background.RepeatAfterPauseAsync(TimeSpan.FromSeconds(5), TimeProvider.System, EndDueAsync, stop);
+    public Task RunAsync(CancellationToken stop) => Background.RepeatAfterPauseAsync(TimeSpan.FromSeconds(5), TimeProvider.System, DeleteDueKeysAsync, stop);
 
-    private async Task EndDueAsync(CancellationToken cancel)
+    private async Task DeleteDueKeysAsync(CancellationToken cancel)
     {
         try
         {
@@ -85,7 +85,7 @@ public sealed class ReplacedKeys(Layout layout, TimeProvider time)
 
     private void LogDeletion(User owner, string id)
     {
-        var logged = CallLog.EventOf(
+        var logged = CallLog.CreateInternalEvent(
             "Strongroom",
             "AwsServiceEvent",
             "DeleteAccessKey",

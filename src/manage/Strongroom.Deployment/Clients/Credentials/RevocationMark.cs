@@ -24,17 +24,18 @@ public sealed record RevocationMark(DateTimeOffset Time, string Stage)
     public DateTimeOffset? PasswordEnded => Stage == Finished ? Time : null;
 
     public static RevocationMark? Read(RecordSet records, string application) =>
-        Setting.Read(records, NameOf(application))?.Split(' ') is [var time, var stage] && long.TryParse(time, CultureInfo.InvariantCulture, out var seconds)
+        Setting.Read(records, SettingNameOf(application))?.Split(' ') is [var time, var stage]
+        && long.TryParse(time, CultureInfo.InvariantCulture, out var seconds)
             ? new(DateTimeOffset.FromUnixTimeSeconds(seconds), stage)
             : null;
 
     /// <summary>Stores the mark. Its time is rounded up to the next second.</summary>
     internal static RecordSet Write(RecordSet records, string application, DateTimeOffset now, string stage) =>
-        Setting.Write(records, NameOf(application), string.Create(CultureInfo.InvariantCulture, $"{now.ToUnixTimeSeconds() + 1} {stage}"));
+        Setting.Write(records, SettingNameOf(application), string.Create(CultureInfo.InvariantCulture, $"{now.ToUnixTimeSeconds() + 1} {stage}"));
 
     // The mark keeps its time: Write adds the second that is subtracted here.
     internal static RecordSet Renew(RecordSet records, string application) =>
         Read(records, application) is { IsInForce: true } mark ? Write(records, application, mark.Time.AddSeconds(-1), Renewed) : records;
 
-    private static string NameOf(string application) => Prefix + application.ToLowerInvariant();
+    private static string SettingNameOf(string application) => Prefix + application.ToLowerInvariant();
 }

@@ -13,7 +13,7 @@ public sealed class AdminApprovals(HsmClient client, QuorumService service)
     public QuorumService Service => service;
 
     /// <summary>How many admins must approve the operation. 0 and 1 mean that no approvals are needed.</summary>
-    public async Task<int> CountAsync(CancellationToken cancel)
+    public async Task<int> ReadQuorumAsync(CancellationToken cancel)
     {
         var settings = await client.GetQuorumSettingsAsync(cancel);
         return (int)(service == QuorumService.User ? settings.User : settings.Cluster);
@@ -44,14 +44,14 @@ public sealed class AdminApprovals(HsmClient client, QuorumService service)
         ReadOnlyMemory<byte> approvalData;
         try
         {
-            approvalData = await GenerateAsync(change, cancel);
+            approvalData = await GenerateTokenAsync(change, cancel);
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.ActionProhibited)
         {
             // An admin can have only one token for a service. One that an interrupted command has left is useless in
             // any other login, so delete it.
             await client.DeleteQuorumTokensAsync(all: false, cancel);
-            approvalData = await GenerateAsync(change, cancel);
+            approvalData = await GenerateTokenAsync(change, cancel);
         }
 
         var serviceName = service == QuorumService.User ? "user-management" : "cluster-management";
@@ -60,7 +60,7 @@ public sealed class AdminApprovals(HsmClient client, QuorumService service)
 
     /// <summary>Sends the signed file to the HSM. One such operation is then allowed in this login.</summary>
     /// <exception cref="InvalidDataException">The file is not a token file.</exception>
-    public Task ShowAsync(string file, CancellationToken cancel)
+    public Task SubmitAsync(string file, CancellationToken cancel)
     {
         var (approvalData, approvals) = QuorumTokenFile.ReadApproved(file);
         return client.ApproveQuorumTokenAsync(approvalData, approvals, cancel);
@@ -97,7 +97,7 @@ public sealed class AdminApprovals(HsmClient client, QuorumService service)
         }
     }
 
-    private async Task<ReadOnlyMemory<byte>> GenerateAsync(ApprovedChange change, CancellationToken cancel)
+    private async Task<ReadOnlyMemory<byte>> GenerateTokenAsync(ApprovedChange change, CancellationToken cancel)
     {
         try
         {
@@ -112,7 +112,7 @@ public sealed class AdminApprovals(HsmClient client, QuorumService service)
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported && !change.Key.IsEmpty)
         {
             // Release 0.9.0 can't put a key into a token, so retry without it. Approvers then see "ANY key".
-            return await GenerateAsync(change with { Key = default }, cancel);
+            return await GenerateTokenAsync(change with { Key = default }, cancel);
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
         {

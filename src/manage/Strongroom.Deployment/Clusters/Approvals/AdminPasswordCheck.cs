@@ -12,7 +12,7 @@ public sealed class AdminPasswordCheck(Layout layout, IProgress<ProgressReport> 
     private readonly ClusterControl _clusters = new(layout);
 
     /// <summary>Checks the passwords at a serving HSM. Fewer admins than the quorum are fine: a request can follow.</summary>
-    public async Task BeforeChangeAsync(DeployedCluster cluster, WireAdminWord[] credentials, CancellationToken cancel)
+    public async Task CheckForChangeAsync(DeployedCluster cluster, WireAdminWord[] credentials, CancellationToken cancel)
     {
         var named = Array.FindAll(credentials, credential => credential.User is not "");
         if (named is [] || _clusters.Hsms(cluster) is [])
@@ -20,15 +20,15 @@ public sealed class AdminPasswordCheck(Layout layout, IProgress<ProgressReport> 
             return;
         }
 
-        await AskAsync(await _clusters.ServingHsmAsync(cluster, except: null, cancel), named, copy: "", needsQuorum: false, cancel);
+        await CheckAtHsmAsync(await _clusters.ServingHsmAsync(cluster, except: null, cancel), named, copy: "", needsQuorum: false, cancel);
     }
 
     /// <summary>Checks the passwords before the admins accept a store. Also refuses too few admins.</summary>
     /// <param name="copy">A SQLite copy of that store. Empty if the HSM already waits for the acceptance.</param>
-    public Task BeforeAcceptanceAsync(HsmRecord hsm, WireAdminWord[] credentials, string copy, CancellationToken cancel) =>
-        AskAsync(hsm, credentials, copy, needsQuorum: true, cancel);
+    public Task CheckForAcceptanceAsync(HsmRecord hsm, WireAdminWord[] credentials, string copy, CancellationToken cancel) =>
+        CheckAtHsmAsync(hsm, credentials, copy, needsQuorum: true, cancel);
 
-    private async Task AskAsync(HsmRecord hsm, WireAdminWord[] credentials, string copy, bool needsQuorum, CancellationToken cancel)
+    private async Task CheckAtHsmAsync(HsmRecord hsm, WireAdminWord[] credentials, string copy, bool needsQuorum, CancellationToken cancel)
     {
         try
         {

@@ -7,11 +7,11 @@ namespace Strongroom.Deployment.Clusters.Approvals;
 /// <summary>Describes operations in words that their approvers know.</summary>
 public static class ApprovalText
 {
-    public static string Of(ApprovalRequest request) =>
-        request.Operation is { } operation ? Of(operation, request.TargetRole, request.Target) : OfService(request);
+    public static string Describe(ApprovalRequest request) =>
+        request.Operation is { } operation ? Describe(operation, request.TargetRole, request.Target) : DescribeService(request);
 
     /// <summary>Describes one of <see cref="OperationTexts"/>. Most of them are sentences already.</summary>
-    public static string OfOperation(string operationText)
+    public static string DescribeOperation(string operationText)
     {
         if (operationText.Split(' ', 5) is not ["as", var admin, var name, var role, var target])
         {
@@ -26,10 +26,10 @@ public static class ApprovalText
             return Printable.Text(operationText);
         }
 
-        return $"{Printable.Text(admin)} may {Of(operation, role is "0" ? null : Enum.Parse<Role>(role), target)}";
+        return $"{Printable.Text(admin)} may {Describe(operation, role is "0" ? null : Enum.Parse<Role>(role), target)}";
     }
 
-    private static string Of(ApprovedOperation operation, Role? targetRole, string given)
+    private static string Describe(ApprovedOperation operation, Role? targetRole, string given)
     {
         var target = Printable.Text(given);
         var user = targetRole is { } role ? $"the {RoleName.Of(role)} {target}" : target;
@@ -58,7 +58,7 @@ public static class ApprovalText
         };
     }
 
-    private static string OfService(ApprovalRequest request) =>
+    private static string DescribeService(ApprovalRequest request) =>
         request.Service switch
         {
             QuorumService.User => "ANY one change of users: create or delete one, set a password, or change a second factor",

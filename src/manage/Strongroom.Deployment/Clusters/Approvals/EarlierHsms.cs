@@ -17,7 +17,7 @@ public sealed class EarlierHsms(ClusterControl clusters, DeployedCluster cluster
             return change;
         }
 
-        List<string?> versions = [.. (await clusters.DescribeElsewhereAsync(cluster, cancel)).Select(hsm => hsm.Version)];
+        List<string?> versions = [.. (await clusters.DescribeRemoteHsmsAsync(cluster, cancel)).Select(hsm => hsm.Version)];
         foreach (var hsm in clusters.Hsms(cluster))
         {
             versions.Add(await FindVersionAsync(hsm, cancel));
@@ -35,7 +35,7 @@ public sealed class EarlierHsms(ClusterControl clusters, DeployedCluster cluster
         }
 
         var hsm = await clusters.ServingHsmAsync(cluster, except: null, cancel);
-        if (IsEarlier(await FindVersionAsync(hsm, cancel)))
+        if (IsTooOld(await FindVersionAsync(hsm, cancel)))
         {
             throw new RefusalException(
                 $"{hsm.Hsm} runs an earlier release, which can't show such a long text to approvers. Nothing was changed.",
@@ -46,11 +46,11 @@ public sealed class EarlierHsms(ClusterControl clusters, DeployedCluster cluster
 
     /// <param name="versions">Null for an HSM that does not answer. The key then stays, because a stopped HSM must not weaken a request.</param>
     internal static ApprovedChange Adapt(ApprovedChange change, IEnumerable<string?> versions) =>
-        versions.Any(IsEarlier) ? change with { Key = default } : change;
+        versions.Any(IsTooOld) ? change with { Key = default } : change;
 
     internal static bool FitsEveryRelease(string statement) => Encoding.UTF8.GetByteCount(statement) <= MaxStatementBytes;
 
-    private static bool IsEarlier(string? version) => Version.TryParse(version, out var parsed) && parsed < new Version(0, 10, 0);
+    private static bool IsTooOld(string? version) => Version.TryParse(version, out var parsed) && parsed < new Version(0, 10, 0);
 
     private async Task<string?> FindVersionAsync(HsmRecord hsm, CancellationToken cancel)
     {

@@ -15,7 +15,7 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
     internal const string OpenAgain = "To open a new request, repeat the command.";
 
     private const string RequestKey = "request";
-    private static readonly TimeSpan RestartsWithin = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan RestartTimeout = TimeSpan.FromMinutes(1);
     private readonly ClusterControl _clusters = new(layout);
 
     /// <summary>Makes an HSM use the approvals of a request in place of passwords.</summary>
@@ -25,7 +25,7 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
     public IPAddress? NewAddress { get; init; }
 
     /// <summary>Says what a request waits for. Returns null if its operations are permitted.</summary>
-    public static string? WaitOf(WirePendingRequest request)
+    public static string? DescribeWait(WirePendingRequest request)
     {
         var needsRoots = request is { Question: not "", Answer: "" };
         var subject = $"request {request.Number} (code {OperationTexts.Code(request.Acts)}) waits for";
@@ -39,11 +39,11 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
     }
 
     public Task<WirePendingRequest?> FindAsync(string operations, CancellationToken cancel) =>
-        AskAsync(new OpenRequestRequest(operations, Question: "", (ulong)QuorumService.Cluster, Create: false), cancel);
+        FindOrOpenAsync(new OpenRequestRequest(operations, Question: "", (ulong)QuorumService.Cluster, Create: false), cancel);
 
     /// <param name="question">A certificate signing request for the admin who has the roots; or empty.</param>
     public async Task<WirePendingRequest> OpenAsync(string operations, string question, QuorumService service, CancellationToken cancel) =>
-        (await AskAsync(new(operations, question, (ulong)service, Create: true), cancel))!.Value;
+        (await FindOrOpenAsync(new(operations, question, (ulong)service, Create: true), cancel))!.Value;
 
     /// <summary>Opens a request, and returns when admins have approved it.</summary>
     /// <param name="waits">False to refuse instead of waiting.</param>
@@ -57,9 +57,9 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
     )
     {
         var request = await OpenAsync(operations, question, QuorumService.Cluster, cancel);
-        if (!waits && WaitOf(request) is { } text)
+        if (!waits && DescribeWait(request) is { } text)
         {
-            throw Waiting(text, request, NewAddress);
+            throw WaitingError(text, request, NewAddress);
         }
 
         return await AwaitAsync(request, progress, time, cancel);
@@ -75,7 +75,7 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
     {
         var poll = new PollTimer(TimeSpan.MaxValue, time) { Interval = TimeSpan.FromSeconds(1) };
         string? shown = null;
-        while (WaitOf(request) is { } text)
+        while (DescribeWait(request) is { } text)
         {
             if (text != shown)
             {
@@ -84,16 +84,16 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
             }
 
             await poll.PauseAsync(cancel);
-            request = await RereadPatientlyAsync(request, time, cancel)
+            request = await RereadWithRetryAsync(request, time, cancel)
                 ?? throw new RefusalException($"Request {request.Number} was rejected or used, or has expired.", OpenAgain);
         }
 
         return request;
     }
 
-    /// <summary>Turns a text from <see cref="WaitOf"/> into a refusal that says how to approve.</summary>
+    /// <summary>Turns a text from <see cref="DescribeWait"/> into a refusal that says how to approve.</summary>
     /// <param name="request">The request, if this machine can approve it.</param>
-    public static RefusalException Waiting(string text, WirePendingRequest? request = null, IPAddress? address = null) =>
+    public static RefusalException WaitingError(string text, WirePendingRequest? request = null, IPAddress? address = null) =>
         new($"The {text}.", $"{HowToApproveAt(address)}\nThen repeat this command.") { Data = { [RequestKey] = request } };
 
     /// <summary>Whether an HSM has refused an operation because its request lacks approvals.</summary>
@@ -171,9 +171,9 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
     private static string HowToApproveAt(IPAddress? address) => address is null ? HowToApprove : $"{HowToApprove} --address {address}";
 
     // Retries failures for a minute, because an upgrade may restart this machine's HSM while a command waits.
-    private async Task<WirePendingRequest?> RereadPatientlyAsync(WirePendingRequest request, TimeProvider time, CancellationToken cancel)
+    private async Task<WirePendingRequest?> RereadWithRetryAsync(WirePendingRequest request, TimeProvider time, CancellationToken cancel)
     {
-        var poll = new PollTimer(RestartsWithin, time) { Interval = TimeSpan.FromSeconds(1) };
+        var poll = new PollTimer(RestartTimeout, time) { Interval = TimeSpan.FromSeconds(1) };
         while (true)
         {
             try
@@ -192,7 +192,7 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
     {
         foreach (var service in (QuorumService[])[QuorumService.Cluster, QuorumService.User, QuorumService.Quorum])
         {
-            var found = await AskAsync(new(request.Acts, Question: "", (ulong)service, Create: false), cancel);
+            var found = await FindOrOpenAsync(new(request.Acts, Question: "", (ulong)service, Create: false), cancel);
             if (found?.Id == request.Id)
             {
                 return found;
@@ -202,7 +202,7 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
         return null;
     }
 
-    private async Task<WirePendingRequest?> AskAsync(OpenRequestRequest request, CancellationToken cancel)
+    private async Task<WirePendingRequest?> FindOrOpenAsync(OpenRequestRequest request, CancellationToken cancel)
     {
         await using var control = await ConnectAsync(cancel);
         return await control.OpenRequestAsync(request, cancel);

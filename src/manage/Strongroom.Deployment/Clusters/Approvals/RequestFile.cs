@@ -8,7 +8,7 @@ namespace Strongroom.Deployment.Clusters.Approvals;
 /// <param name="Expires">In Unix seconds.</param>
 public sealed record RequestFile(string Cluster, string Id, long Expires, string Acts)
 {
-    private const string Member = "request";
+    private const string RequestProperty = "request";
 
     /// <summary>The bytes to sign. They are computed from the operations that the admin sees.</summary>
     public byte[] Digest() => OperationTexts.Digest(Cluster, Id, Expires, Acts);
@@ -19,26 +19,26 @@ public sealed record RequestFile(string Cluster, string Id, long Expires, string
     /// <exception cref="InvalidDataException">A part of the request is missing.</exception>
     public static RequestFile? Find(JsonObject file, string path)
     {
-        if (file[Member] is null)
+        if (file[RequestProperty] is null)
         {
             return null;
         }
 
-        var request = file[Member] as JsonObject ?? [];
-        var cluster = Read<string>(request, "cluster");
-        var id = Read<string>(request, "id");
-        var operations = Read<string>(request, "acts");
-        var expires = Read<long>(request, "expires");
+        var request = file[RequestProperty] as JsonObject ?? [];
+        var cluster = ReadOrDefault<string>(request, "cluster");
+        var id = ReadOrDefault<string>(request, "id");
+        var operations = ReadOrDefault<string>(request, "acts");
+        var expires = ReadOrDefault<long>(request, "expires");
         if (cluster is null || id is null || operations is null || expires <= 0 || $"{cluster}{id}".Any(char.IsWhiteSpace))
         {
-            throw new InvalidDataException($"{path}: its \"{Member}\" is not complete. Download the file again.");
+            throw new InvalidDataException($"{path}: its \"{RequestProperty}\" is not complete. Download the file again.");
         }
 
         return new(cluster, id, expires, operations);
     }
 
     /// <exception cref="InvalidDataException">The file is damaged, or belongs to another request.</exception>
-    public (string Admin, byte[] Signature)[] SignaturesIn(JsonObject file, string path)
+    public (string Admin, byte[] Signature)[] ReadSignatures(JsonObject file, string path)
     {
         if (Find(file, path) != this)
         {
@@ -46,7 +46,7 @@ public sealed record RequestFile(string Cluster, string Id, long Expires, string
         }
 
         var entries = (file["signatures"] as JsonArray ?? []).OfType<JsonObject>();
-        return [.. entries.Select(entry => (Read<string>(entry, "username") ?? "", QuorumTokenFile.Bytes(entry, "signature", path)))];
+        return [.. entries.Select(entry => (ReadOrDefault<string>(entry, "username") ?? "", QuorumTokenFile.Bytes(entry, "signature", path)))];
     }
 
     public byte[] Format() =>
@@ -54,7 +54,7 @@ public sealed record RequestFile(string Cluster, string Id, long Expires, string
             new JsonObject
             {
                 ["version"] = QuorumTokenFile.Version,
-                [Member] = new JsonObject
+                [RequestProperty] = new JsonObject
                 {
                     ["cluster"] = Cluster,
                     ["id"] = Id,
@@ -65,5 +65,5 @@ public sealed record RequestFile(string Cluster, string Id, long Expires, string
             }
         );
 
-    private static T? Read<T>(JsonObject request, string name) => request[name] is JsonValue value && value.TryGetValue(out T? read) ? read : default;
+    private static T? ReadOrDefault<T>(JsonObject request, string name) => request[name] is JsonValue value && value.TryGetValue(out T? read) ? read : default;
 }

@@ -13,12 +13,12 @@ public sealed record CertificateKind(string Name, string Stops, Func<Layout, Dat
     private const string NoAwsClient = "AWS, Vault and KMIP clients refuse the endpoint";
     private const string NoStore = "the HSMs can't reach etcd";
 
-    public static CertificateKind Cluster { get; } = new("cluster", NoApplication, RenewAll) { RenewalAfterExpiry = Request };
-    public static CertificateKind CustomerCa { get; } = new("customer-ca", NoApplication, RenewAll) { RenewalAfterExpiry = Request };
+    public static CertificateKind Cluster { get; } = new("cluster", NoApplication, RenewAll) { RenewalAfterExpiry = RequestNewCertificate };
+    public static CertificateKind CustomerCa { get; } = new("customer-ca", NoApplication, RenewAll) { RenewalAfterExpiry = RequestNewCertificate };
     public static CertificateKind ClientCa { get; } =
         new("client-ca", "its clients can't connect", RenewAnchor(replace: false)) { RenewalAfterExpiry = RenewAnchor(replace: true) };
-    public static CertificateKind HardwareOwner { get; } = new("hardware-owner", "no HSM can join", RenewAllOfHsm);
-    public static CertificateKind HardwareManufacturer { get; } = new("hardware-manufacturer", "no HSM can join", RenewAllOfHsm);
+    public static CertificateKind HardwareOwner { get; } = new("hardware-owner", "no HSM can join", RenewAllInHsmCluster);
+    public static CertificateKind HardwareManufacturer { get; } = new("hardware-manufacturer", "no HSM can join", RenewAllInHsmCluster);
     public static CertificateKind OwnerRoot { get; } = new("owner-root", NoNewHsm, RenewAll);
     public static CertificateKind ManufacturerRoot { get; } = new("manufacturer-root", NoNewHsm, RenewAll);
     public static CertificateKind ClientTrust { get; } = new("client-trust", "this machine's applications refuse the cluster", Configure("--hsm-ca-cert FILE"));
@@ -54,7 +54,7 @@ public sealed record CertificateKind(string Name, string Stops, Func<Layout, Dat
     /// <summary>How to renew an expired certificate. Null if <see cref="Renewal"/> also applies then.</summary>
     public Func<Layout, DatedCertificate, string>? RenewalAfterExpiry { get; init; }
 
-    private static string Request(Layout layout, DatedCertificate dated) =>
+    private static string RequestNewCertificate(Layout layout, DatedCertificate dated) =>
         OwnCommand.In(layout, "cluster certificate request", "--cluster", dated.Of, "--out", "cluster.csr");
 
     // Replacing a trust anchor disconnects its clients. So while they can still connect, the new CA is added beside it.
@@ -68,7 +68,7 @@ public sealed record CertificateKind(string Name, string Stops, Func<Layout, Dat
 
     private static string RenewAll(Layout layout, DatedCertificate dated) => OwnCommand.In(layout, "certificate renew", "--cluster", dated.Of);
 
-    private static string RenewAllOfHsm(Layout layout, DatedCertificate dated)
+    private static string RenewAllInHsmCluster(Layout layout, DatedCertificate dated)
     {
         var hsm = DeploymentFile.Read(layout).Hsms.FirstOrDefault(listed => listed.Hsm == dated.Of);
         return RenewAll(layout, dated with { Of = hsm?.Cluster ?? "CLUSTER" });

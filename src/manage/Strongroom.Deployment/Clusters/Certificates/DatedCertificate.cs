@@ -10,19 +10,19 @@ namespace Strongroom.Deployment.Clusters.Certificates;
 public sealed record DatedCertificate(CertificateKind Kind, string Of, string Source, DateTimeOffset? Expires)
 {
     /// <summary>How long before its end a certificate is announced.</summary>
-    public static readonly TimeSpan Notice = TimeSpan.FromDays(90);
+    public static readonly TimeSpan WarningPeriod = TimeSpan.FromDays(90);
 
     /// <summary>The first moment at which it is valid. Null for lists of CAs, and for certificates that are not in a file.</summary>
     public DateTimeOffset? Begins { get; init; }
 
     public static DatedCertificate OfChain(CertificateKind kind, string of, string file) =>
-        new(kind, of, file, CertificateDates.OfChain(file)) { Begins = CertificateDates.StartOfChain(file) };
+        new(kind, of, file, CertificateDates.ReadChainExpiry(file)) { Begins = CertificateDates.ReadChainStart(file) };
 
     public bool IsInvalid(DateTimeOffset now) => Expires < now || Begins > now;
 
-    public bool NeedsAttention(DateTimeOffset now) => Expires is not { } end || end - now < Notice || IsInvalid(now);
+    public bool NeedsAttention(DateTimeOffset now) => Expires is not { } end || end - now < WarningPeriod || IsInvalid(now);
 
-    public string Renewal(Layout layout, DateTimeOffset now) =>
+    public string DescribeRenewal(Layout layout, DateTimeOffset now) =>
         IsInvalid(now) && Kind.RenewalAfterExpiry is { } renewExpired ? renewExpired(layout, this) : Kind.Renewal(layout, this);
 
     public string Describe(DateTimeOffset now)
@@ -39,17 +39,17 @@ public sealed record DatedCertificate(CertificateKind Kind, string Of, string So
 
         if (end < now)
         {
-            return $"{Of}: the {Kind.Name} certificate expired on {Day(end)}, so {Kind.Stops}";
+            return $"{Of}: the {Kind.Name} certificate expired on {FormatDay(end)}, so {Kind.Stops}";
         }
 
-        return $"{Of}: the {Kind.Name} certificate expires on {Day(end)}. After that, {Kind.Stops}";
+        return $"{Of}: the {Kind.Name} certificate expires on {FormatDay(end)}. After that, {Kind.Stops}";
     }
 
     public string Summarize(DateTimeOffset now) => $"The {Kind.Name} certificate of {Of} {DescribeValidity(now)}.";
 
-    private static string Day(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
+    private static string FormatDay(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 
-    internal static DatedCertificate OfAuthorities(CertificateKind kind, string of, string file) => new(kind, of, file, CertificateDates.OfAuthorities(file));
+    internal static DatedCertificate OfAuthorities(CertificateKind kind, string of, string file) => new(kind, of, file, CertificateDates.ReadLastExpiry(file));
 
     private string DescribeValidity(DateTimeOffset now)
     {
@@ -63,6 +63,6 @@ public sealed record DatedCertificate(CertificateKind Kind, string Of, string So
             return "is not valid yet";
         }
 
-        return end < now ? $"expired on {Day(end)}" : $"expires on {Day(end)}";
+        return end < now ? $"expired on {FormatDay(end)}" : $"expires on {FormatDay(end)}";
     }
 }

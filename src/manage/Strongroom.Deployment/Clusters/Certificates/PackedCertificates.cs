@@ -7,10 +7,10 @@ namespace Strongroom.Deployment.Clusters.Certificates;
 /// <summary>A list of certificates that fits into a request for approvals: their DER forms, compressed with Deflate, in Base64.</summary>
 internal static class PackedCertificates
 {
-    private const string Beginning = "certificates ";
+    private const string Prefix = "certificates ";
     private const int MaxBytes = 64 << 10;
 
-    public static bool IsPacked(string text) => text.StartsWith(Beginning, StringComparison.Ordinal);
+    public static bool IsPacked(string text) => text.StartsWith(Prefix, StringComparison.Ordinal);
 
     public static string Pack(IEnumerable<string> certificates)
     {
@@ -23,7 +23,7 @@ internal static class PackedCertificates
             }
         }
 
-        return Beginning + Convert.ToBase64String(packed.ToArray());
+        return Prefix + Convert.ToBase64String(packed.ToArray());
     }
 
     /// <returns>Each certificate in PEM.</returns>
@@ -32,7 +32,7 @@ internal static class PackedCertificates
     {
         try
         {
-            var compressed = Convert.FromBase64String(IsPacked(text) ? text[Beginning.Length..] : "");
+            var compressed = Convert.FromBase64String(IsPacked(text) ? text[Prefix.Length..] : "");
             using var deflate = new DeflateStream(new MemoryStream(compressed), CompressionMode.Decompress);
             var buffer = new byte[MaxBytes];
             var length = deflate.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false);

@@ -18,23 +18,23 @@ public sealed class ClusterDeletion(Layout layout, TimeProvider? time = null)
     public async Task RunAsync(DeployedCluster cluster, CancellationToken cancel)
     {
         var hsms = new ClusterControl(layout).Hsms(cluster);
-        new RootKeyCopies(layout).KeepUsed(hsms);
+        new RootKeyCopies(layout).CopyUsedKeys(hsms);
         bool Stays(HsmRecord hsm) => hsm.Cluster != cluster.Cluster;
         var remaining = DeploymentFile.Change(layout, record => record with { Hsms = [.. record.Hsms.Where(Stays)] });
         var supervisor = new SupervisorControl(layout, time);
-        await supervisor.DropAsync([.. hsms.Select(hsm => hsm.Hsm)], cancel);
+        await supervisor.AwaitRemovedAsync([.. hsms.Select(hsm => hsm.Hsm)], cancel);
         if (cluster.Etcd is not null || cluster.Member is not null)
         {
             DeploymentFile.Change(layout, cluster, listed => listed with { Etcd = null, Member = null });
             var etcdProcesses = cluster.Etcd?.Select(member => member.Name) ?? [MemberProgram.Name];
-            await supervisor.DropAsync([.. etcdProcesses], cancel);
+            await supervisor.AwaitRemovedAsync([.. etcdProcesses], cancel);
         }
 
         foreach (var folder in new ClusterFolder(layout, cluster.Id).ListWithHsmFolders(hsms, remaining.Hsms))
         {
             var name = Path.GetFileName(folder);
             await RootsOfTrust.DestroyAsync(folder, cancel);
-            if (cluster.Etcd is null && ClusterStore.UsesEtcd(folder) && ResourceName.IsOf(name, "hsm-"))
+            if (cluster.Etcd is null && ClusterStore.UsesEtcd(folder) && ResourceName.IsValid(name, "hsm-"))
             {
                 KeptAuditLogs.Keep(layout, HsmId.Parse(name)); // the cluster may continue on other machines
                 await new EndedAuditLogs(layout).TrySendKeptAsync(cluster.Cluster, name, cancel);
@@ -43,7 +43,7 @@ public sealed class ClusterDeletion(Layout layout, TimeProvider? time = null)
             ClusterFolder.Delete(folder);
         }
 
-        HsmDraft.DeleteLeft(layout);
+        HsmDraft.DeleteAbandoned(layout);
         new Journal(layout).EndAllOf(cluster.Cluster);
         ClientFiles.Remove(layout, cluster);
         DeploymentFile.Change(layout, deployment => deployment with { Clusters = [.. deployment.Clusters.Where(listed => listed.Cluster != cluster.Cluster)] });

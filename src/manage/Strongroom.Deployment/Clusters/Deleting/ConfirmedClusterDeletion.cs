@@ -118,7 +118,7 @@ public sealed class ConfirmedClusterDeletion(Layout layout, IProgress<ProgressRe
     // The KMS that has a custom key store in this cluster may belong to another deployment. So this asks the cluster itself.
     private async Task WarnAboutKeyStoreAsync(DeployedCluster cluster, CancellationToken cancel)
     {
-        await using var users = await ClusterUsers.AnonymousAsync(_clusters, cluster, cancel);
+        await using var users = await ClusterUsers.ConnectAnonymouslyAsync(_clusters, cluster, cancel);
         if ((await users.ListAsync(cancel)).Any(user => user.Name == "kmsuser"))
         {
             progress.Warning(

@@ -79,7 +79,7 @@ public sealed class ClusterKeyRotation(
         );
         var schedule = $"the HSMs replace the key of {cluster} every {Plural.Of(interval, "day")}";
         progress.Done(days is null ? $"{cluster} has no schedule for rotations" : schedule);
-        ClusterKeyStatus.ReportNext(cluster, (await ReadAsync(cancel)).Next, progress);
+        ClusterKeyStatus.ReportNextRotation(cluster, (await ReadAsync(cancel)).Next, progress);
     }
 
     /// <summary>Reads the progress from one HSM.</summary>

@@ -20,17 +20,18 @@ public static class ClusterKeyStatus
                 progress.Line($"{hsm.Cluster}: {recordsAre} not yet encrypted under the newest cluster key.");
             }
 
-            if (rotation.OldKeys > 0 && AwaitedBy(hsm) is "")
+            if (rotation.OldKeys > 0 && ListAwaitedHsms(hsm) is "")
             {
                 ReportOldKeys(hsm.Cluster, lacking: "", rotation.KeptUntil, progress);
             }
 
-            ReportNext(hsm.Cluster, rotation.Next, progress);
+            ReportNextRotation(hsm.Cluster, rotation.Next, progress);
         }
     }
 
     /// <summary>Names the HSMs for which this HSM still keeps old cluster keys, or returns "" for none.</summary>
-    internal static string AwaitedBy(HsmStatus hsm) => hsm.Report.Module.Rotation is { OldKeys: > 0 } rotation ? string.Join(", ", rotation.AwaitedHsms) : "";
+    internal static string ListAwaitedHsms(HsmStatus hsm) =>
+        hsm.Report.Module.Rotation is { OldKeys: > 0 } rotation ? string.Join(", ", rotation.AwaitedHsms) : "";
 
     /// <param name="lacking">The HSMs that have not confirmed the newest key. Empty if all have.</param>
     /// <param name="keptUntil">In seconds since 1970. 0 if it is not known yet.</param>
@@ -42,17 +43,17 @@ public static class ClusterKeyStatus
         }
         else if (keptUntil > 0)
         {
-            progress.Line($"{cluster}: the old cluster keys are kept until {Day(keptUntil)}, for older copies of the store.");
+            progress.Line($"{cluster}: the old cluster keys are kept until {FormatDay(keptUntil)}, for older copies of the store.");
         }
     }
 
-    internal static void ReportNext(string cluster, ulong next, IProgress<ProgressReport> progress)
+    internal static void ReportNextRotation(string cluster, ulong next, IProgress<ProgressReport> progress)
     {
         if (next > 0)
         {
-            progress.Line($"{cluster}: the next rotation of the cluster key is due on {Day(next)}.");
+            progress.Line($"{cluster}: the next rotation of the cluster key is due on {FormatDay(next)}.");
         }
     }
 
-    private static string Day(ulong seconds) => DateTimeOffset.FromUnixTimeSeconds((long)seconds).ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
+    private static string FormatDay(ulong seconds) => DateTimeOffset.FromUnixTimeSeconds((long)seconds).ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 }

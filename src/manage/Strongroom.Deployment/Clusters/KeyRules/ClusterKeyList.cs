@@ -9,7 +9,7 @@ namespace Strongroom.Deployment.Clusters.KeyRules;
 /// <summary>Lists the secret and private keys of a cluster.</summary>
 public static class ClusterKeyList
 {
-    private const int Page = 4096;
+    private const int PageSize = 4096;
     private const int ConcurrentRequests = 128;
 
     private static readonly Dictionary<ulong, string> KeyTypes = new()
@@ -40,7 +40,7 @@ public static class ClusterKeyList
         var extractable = (await SearchAsync(session, query, [], cancel)).Select(key => key.Handle).ToHashSet();
 
         var keys = new List<KeyFacts>();
-        var nonPublic = all.Where(key => Number(key.Attributes[0]) is Cko.PrivateKey or Cko.SecretKey);
+        var nonPublic = all.Where(key => ReadNumber(key.Attributes[0]) is Cko.PrivateKey or Cko.SecretKey);
         foreach (var batch in nonPublic.Chunk(ConcurrentRequests))
         {
             keys.AddRange((await Task.WhenAll(batch.Select(DescribeAsync))).OfType<KeyFacts>());
@@ -53,8 +53,8 @@ public static class ClusterKeyList
             try
             {
                 var info = await admin.GetKeyInfoAsync(key.Handle, cancel);
-                var keyClass = Number(key.Attributes[0]) == Cko.SecretKey ? "secret" : "private";
-                var type = Number(key.Attributes[1]);
+                var keyClass = ReadNumber(key.Attributes[0]) == Cko.SecretKey ? "secret" : "private";
+                var type = ReadNumber(key.Attributes[1]);
                 return new KeyFacts(cluster, Reference(key.Handle), Encoding.UTF8.GetString(key.Attributes[2].Value.GetValueOrDefault().Span))
                 {
                     Owner = info.Owner,
@@ -76,10 +76,10 @@ public static class ClusterKeyList
         await using var session = await admin.OpenSessionAsync(readWrite: true, cancel);
         WireQueryTerm[] query = [new((ulong)QueryOperator.Equal, Cka.Label, Encoding.UTF8.GetBytes(label))];
         var keys = await SearchAsync(session, query, [Cka.Class], cancel);
-        return [.. keys.Where(key => withPrivateKeys || Number(key.Attributes[0]) != Cko.PrivateKey).Select(key => key.Handle)];
+        return [.. keys.Where(key => withPrivateKeys || ReadNumber(key.Attributes[0]) != Cko.PrivateKey).Select(key => key.Handle)];
     }
 
-    private static ulong Number(WireAttributeResult attribute) => BinaryPrimitives.ReadUInt64LittleEndian(attribute.Value.GetValueOrDefault().Span);
+    private static ulong ReadNumber(WireAttributeResult attribute) => BinaryPrimitives.ReadUInt64LittleEndian(attribute.Value.GetValueOrDefault().Span);
 
     private static async Task<List<WireFoundKey>> SearchAsync(HsmSession session, WireQueryTerm[] query, ulong[] types, CancellationToken cancel)
     {
@@ -88,7 +88,7 @@ public static class ClusterKeyList
         do
         {
             var lastHandle = found.Count == 0 ? 0 : found[^1].Handle;
-            page = await session.SearchAsync(query, after: lastHandle, skip: 0, Page, count: false, types, cancel);
+            page = await session.SearchAsync(query, after: lastHandle, skip: 0, PageSize, count: false, types, cancel);
             found.AddRange(page.Keys);
         } while (page.More);
         return found;

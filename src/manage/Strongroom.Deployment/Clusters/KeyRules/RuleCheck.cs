@@ -9,7 +9,7 @@ public static class RuleCheck
     private const int TwoApprovers = 2;
 
     /// <summary>Checks the keys of a cluster, and its quorum. Without a quorum, one admin could reset the passwords of a key's approvers.</summary>
-    public static IReadOnlyList<RuleFinding> OfCluster(
+    public static IReadOnlyList<RuleFinding> CheckCluster(
         KeyRuleFile rules,
         string cluster,
         GetQuorumSettingsReply quorum,
@@ -17,7 +17,7 @@ public static class RuleCheck
         DateTimeOffset now
     )
     {
-        if (rules.OfCluster(cluster) is not { } rule)
+        if (rules.FindClusterRule(cluster) is not { } rule)
         {
             return [];
         }
@@ -28,13 +28,13 @@ public static class RuleCheck
             where rule.SecondApprover && service.Approvals < TwoApprovers
             let reason = $"the quorum service {service.Name} needs only one admin"
             select new RuleFinding(cluster, Key: null, KeyRule.SecondApproverName, IsViolation: true, reason);
-        return [.. quorumFindings, .. keys.SelectMany(key => OfKey(rule, key, now))];
+        return [.. quorumFindings, .. keys.SelectMany(key => CheckKey(rule, key, now))];
     }
 
-    public static IReadOnlyList<RuleFinding> OfAccounts(KeyRuleFile rules, IEnumerable<KeyFacts> keys, DateTimeOffset now) =>
-        [.. keys.SelectMany(key => rules.OfAccount(key.Scope) is { } rule ? OfKey(rule, key, now) : [])];
+    public static IReadOnlyList<RuleFinding> CheckAccounts(KeyRuleFile rules, IEnumerable<KeyFacts> keys, DateTimeOffset now) =>
+        [.. keys.SelectMany(key => rules.FindAccountRule(key.Scope) is { } rule ? CheckKey(rule, key, now) : [])];
 
-    private static IEnumerable<RuleFinding> OfKey(KeyRule rule, KeyFacts key, DateTimeOffset now)
+    private static IEnumerable<RuleFinding> CheckKey(KeyRule rule, KeyFacts key, DateTimeOffset now)
     {
         if (rule.Except.Contains(key.Id))
         {

@@ -71,7 +71,7 @@ public sealed class RepositoryChange(Layout layout)
     // repository at once, and commit it later. During a restore, the admins' acceptance covers that.
     private void RequireAnsweringHsm()
     {
-        var mainCluster = _files.Stored.Count > 0 ? new SharedSettings(layout).FindMainCluster() : null;
+        var mainCluster = _files.RegionsWithRepository.Count > 0 ? new SharedSettings(layout).FindMainCluster() : null;
         if (mainCluster is { Files.IsRestored: false } && mainCluster.Read() is null && ApiFile.ReadFrom(layout).NeedsApprovals(mainCluster.Cluster))
         {
             throw new RefusalException(

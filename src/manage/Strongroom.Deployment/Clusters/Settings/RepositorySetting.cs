@@ -32,7 +32,7 @@ internal sealed class RepositorySetting(Layout layout, string region) : SharedSe
             .Where(value => value.Name.StartsWith(Prefix, StringComparison.Ordinal))
             .Select(value => value.Name[Prefix.Length..])
             .Where(name => RegionName.IsValid(name))
-            .Union(new RegionFiles(layout).Stored)
+            .Union(new RegionFiles(layout).RegionsWithRepository)
             .Select(name => new RepositorySetting(layout, name));
 
     public static JsonNode ValueOf(RegionRecord record, string key) =>

@@ -24,11 +24,11 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
     /// <summary>For the servers' loop. Null: each update compares all settings.</summary>
     public SettledSettings? Settled { get; init; }
 
-    private SettingMerge OfKms => new(layout, Settled is null ? new KmsSettingStore(layout) : _kmsStore, _ => [.. KmsSetting.All(layout), .. more]);
+    private SettingMerge KmsMerge => new(layout, Settled is null ? new KmsSettingStore(layout) : _kmsStore, _ => [.. KmsSetting.All(layout), .. more]);
 
     /// <summary>Lets this machine's settings win over those of a backup. Call this before the restore.</summary>
     /// <param name="isTrial">Whether to leave out the backup's stores for backups and its audit settings.</param>
-    public void PrepareRestore(string cluster, bool isTrial) => Records(cluster).Files.BeginRestore(isTrial);
+    public void PrepareRestore(string cluster, bool isTrial) => GetRecords(cluster).Files.BeginRestore(isTrial);
 
     /// <summary>Call this before a restored KMS is installed.</summary>
     public void PrepareRestoreOfKms() => _kmsStore.Files.BeginRestore(isTrial: false);
@@ -37,7 +37,7 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
     /// <param name="write">Writes the value into this machine's file. It is not called if the commit fails.</param>
     public void Set(SharedSetting setting, JsonNode? value, Action write)
     {
-        var merge = setting is RepositorySetting ? OfClusters(_ => true).FirstOrDefault() : OfKms;
+        var merge = setting is RepositorySetting ? ListClusterMerges(_ => true).FirstOrDefault() : KmsMerge;
         if (merge is null)
         {
             write(); // This machine has no cluster that could store the setting.
@@ -48,11 +48,11 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
     }
 
     /// <summary>Gives a setting of the KMS the deployment's value if it has none here, without waiting for the servers to do that.</summary>
-    public void Inherit(SharedSetting setting) => IgnoreFailure(() => OfKms.Inherit(_ => [setting]));
+    public void Inherit(SharedSetting setting) => IgnoreFailure(() => KmsMerge.Inherit(_ => [setting]));
 
     /// <summary>Gives each region that has no backup repository here the one from the main cluster.</summary>
     public void InheritRepositories() =>
-        IgnoreFailure(() => OfClusters(_ => true).FirstOrDefault()?.Inherit(records => RepositorySetting.All(layout, records)));
+        IgnoreFailure(() => ListClusterMerges(_ => true).FirstOrDefault()?.Inherit(records => RepositorySetting.All(layout, records)));
 
     /// <summary>Commits the edits of this machine, and follows those of other machines.</summary>
     /// <param name="withKms">Whether the KMS serves.</param>
@@ -64,7 +64,7 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
     /// <summary>Commits and follows only the settings of a cluster's HSMs, without waiting for the servers to do that.</summary>
     internal void UpdateHsms(string cluster)
     {
-        var records = Records(cluster);
+        var records = GetRecords(cluster);
         var merge = new SettingMerge(layout, records, _ => records.HsmSettings) { IsComplete = false };
         IgnoreFailure(() => merge.Update([], []));
     }
@@ -73,13 +73,13 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
 
     /// <summary>Whether settings of a restored cluster or KMS are not in this machine's files yet.</summary>
     internal bool IsRestoring(string cluster) =>
-        OfClusters(id => id == cluster).Any(merge => merge.IsRestoring) || (ClusterOfKms() == cluster && OfKms.IsRestoring);
+        ListClusterMerges(id => id == cluster).Any(merge => merge.IsRestoring) || (FindKmsCluster() == cluster && KmsMerge.IsRestoring);
 
     private (SharedSetting[] Written, string[] Failures) Update(bool withKms, bool onlyCommits)
     {
         var written = new List<SharedSetting>();
         var failures = new List<string>();
-        foreach (var merge in OfClusters(_ => true).Concat(withKms ? [OfKms] : []))
+        foreach (var merge in ListClusterMerges(_ => true).Concat(withKms ? [KmsMerge] : []))
         {
             try
             {
@@ -98,7 +98,7 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
     /// <param name="isServed">Whether an HSM of this machine serves a cluster. Other clusters are not asked.</param>
     public Finding[] Check(DateTimeOffset now, Func<string, bool> isServed)
     {
-        return [.. OfClusters(isServed).Append(OfKms).SelectMany(CheckMerge).Distinct()];
+        return [.. ListClusterMerges(isServed).Append(KmsMerge).SelectMany(CheckMerge).Distinct()];
 
         Finding[] CheckMerge(SettingMerge merge)
         {
@@ -125,38 +125,38 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
         }
     }
 
-    private ClusterRecords Records(string cluster) => _clusters.GetOrAdd(cluster, id => new(layout, id));
+    private ClusterRecords GetRecords(string cluster) => _clusters.GetOrAdd(cluster, id => new(layout, id));
 
     // Sorts the main cluster first: the one that other machines share, or else the KMS's, or else the oldest.
     private IEnumerable<ClusterRecords> ListClusters()
     {
-        var clusters = DeploymentFile.Read(layout).Clusters.Select(cluster => Records(cluster.Cluster)).Where(records => records.IsHere).ToArray();
+        var clusters = DeploymentFile.Read(layout).Clusters.Select(cluster => GetRecords(cluster.Cluster)).Where(records => records.HasLocalHsm).ToArray();
         if (clusters.Length <= 1)
         {
             return clusters;
         }
 
-        var kmsCluster = ClusterOfKms();
+        var kmsCluster = FindKmsCluster();
         return clusters.OrderBy(records => !records.HasOtherMachines).ThenBy(records => records.Cluster != kmsCluster);
     }
 
     // Returns a merge for each cluster whose id is included. The main cluster comes first.
-    private IEnumerable<SettingMerge> OfClusters(Func<string, bool> includesCluster) =>
+    private IEnumerable<SettingMerge> ListClusterMerges(Func<string, bool> includesCluster) =>
         ListClusters()
             .Select((records, index) => (Records: records, IsMain: index == 0))
             .Where(cluster => includesCluster(cluster.Records.Cluster))
-            .Select(cluster => OfCluster(cluster.Records, cluster.IsMain));
+            .Select(cluster => CreateClusterMerge(cluster.Records, cluster.IsMain));
 
-    private SettingMerge OfCluster(ClusterRecords cluster, bool isMain) =>
+    private SettingMerge CreateClusterMerge(ClusterRecords cluster, bool isMain) =>
         new(layout, cluster, records => cluster.HsmSettings.Concat(isMain ? ListMainSettings(records) : [])) { IsComplete = isMain };
 
     private SharedSetting[] ListMainSettings(RecordSet records)
     {
         SharedSetting[] files = [.. WholeFileSetting.All(layout), new SeededKeysFile(layout)];
-        return [.. RepositorySetting.All(layout, records), .. files, .. KmsSetting.OfTrail(layout)];
+        return [.. RepositorySetting.All(layout, records), .. files, .. KmsSetting.ListTrailSettings(layout)];
     }
 
-    private string? ClusterOfKms()
+    private string? FindKmsCluster()
     {
         try
         {

@@ -9,7 +9,7 @@ namespace Strongroom.Deployment.Clusters.Users;
 public sealed class ClusterUsers(HsmClient client) : IAsyncDisposable
 {
     /// <summary>Works without a login. Then only <see cref="ListAsync"/> is possible.</summary>
-    public static async Task<ClusterUsers> AnonymousAsync(ClusterControl clusters, DeployedCluster cluster, CancellationToken cancel) =>
+    public static async Task<ClusterUsers> ConnectAnonymouslyAsync(ClusterControl clusters, DeployedCluster cluster, CancellationToken cancel) =>
         new(await clusters.ConnectAsync(cluster, cancel));
 
     /// <summary>The approvals of other admins for one change of users.</summary>

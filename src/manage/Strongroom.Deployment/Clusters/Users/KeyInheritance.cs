@@ -20,7 +20,7 @@ public static class KeyInheritance
             var namesakes = (await admin.CallAsync<DescribeUserRequest, DescribeUserReply>(new(name, 0, newOwner), cancel)).Namesakes;
             return namesakes is []
                 ? null
-                : $"{newOwner} can use objects with the same label or id as these, so its programs could get the wrong one: {Name(namesakes)}.";
+                : $"{newOwner} can use objects with the same label or id as these, so its programs could get the wrong one: {DescribeObjects(namesakes)}.";
         }
         catch (HsmRefusedException refused) when (refused.Rv == Ckr.FunctionNotSupported)
         {
@@ -29,7 +29,7 @@ public static class KeyInheritance
     }
 
     /// <summary>Returns the handles and labels of the first objects.</summary>
-    public static string Name(WireUserKey[] objects) =>
+    public static string DescribeObjects(WireUserKey[] objects) =>
         string.Join(", ", objects.Take(MaxNamed).Select(key => $"0x{key.Key:x16} '{Printable.Text(Encoding.UTF8.GetString(key.Label.Span))}'"))
         + (objects.Length > MaxNamed ? " and more" : "");
 }

@@ -9,5 +9,5 @@ public static class RandomPassword
     private const int Length = 16;
     private const string Letters = "abcdefghijkmnpqrstuvwxyzABCDEFGHJKLMNPQRSTUVWXYZ23456789";
 
-    public static string Draw() => RandomNumberGenerator.GetString(Letters, Length);
+    public static string Generate() => RandomNumberGenerator.GetString(Letters, Length);
 }

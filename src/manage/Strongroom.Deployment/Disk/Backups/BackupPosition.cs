@@ -15,7 +15,7 @@ public sealed record BackupPosition(ulong Epoch, ulong Sequence, ulong? KmsSeque
     public ulong UnusableKeys { get; init; }
 
     /// <summary>Orders the states of one cluster from the oldest to the newest. To choose between backups, use <c>BackupOrder</c>.</summary>
-    public static (ulong, ulong, ulong) Order(BackupPosition? position) => (position?.Epoch ?? 0, position?.Sequence ?? 0, position?.KmsSequence ?? 0);
+    public static (ulong, ulong, ulong) GetSortKey(BackupPosition? position) => (position?.Epoch ?? 0, position?.Sequence ?? 0, position?.KmsSequence ?? 0);
 
     /// <summary>The same heads in a form that the cluster's HSMs can authenticate, in Base64. Null for backups of releases before 0.10.0.</summary>
     public string? Proof { get; init; }

@@ -35,7 +35,7 @@ internal sealed class DownloadFolder(string folder)
 
     public async Task<string[]> ReadSkippedAsync(CancellationToken cancel) => File.Exists(SkippedFile) ? await File.ReadAllLinesAsync(SkippedFile, cancel) : [];
 
-    public async Task SkipAsync(string backup, CancellationToken cancel)
+    public async Task MarkUnusableAsync(string backup, CancellationToken cancel)
     {
         await File.AppendAllLinesAsync(SkippedFile, [backup], cancel);
         File.Delete(FileOf(backup));

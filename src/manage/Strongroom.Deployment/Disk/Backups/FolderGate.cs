@@ -11,26 +11,26 @@ internal sealed class FolderGate(Action touch)
     private static readonly ConcurrentDictionary<string, FolderGate> Gates = new(StringComparer.Ordinal);
 
     private readonly Lock _lock = new();
-    private Task _touching = Task.CompletedTask;
+    private Task _runningProbe = Task.CompletedTask;
 
-    public static FolderGate Of(string folder) => Gates.GetOrAdd(Path.TrimEndingDirectorySeparator(folder), path => new(() => Touch(path)));
+    public static FolderGate Of(string folder) => Gates.GetOrAdd(Path.TrimEndingDirectorySeparator(folder), path => new(() => Probe(path)));
 
     /// <summary>Waits until the folder answers. Callers share one probe, which can block its thread.</summary>
-    public Task PassAsync(CancellationToken cancel)
+    public Task WaitForAnswerAsync(CancellationToken cancel)
     {
         lock (_lock)
         {
-            if (_touching.IsCompleted)
+            if (_runningProbe.IsCompleted)
             {
-                _touching = Task.Run(touch, CancellationToken.None);
+                _runningProbe = Task.Run(touch, CancellationToken.None);
             }
 
-            return _touching.WaitAsync(cancel);
+            return _runningProbe.WaitAsync(cancel);
         }
     }
 
     // Opens the folder to see whether its mount answers. A stat is not enough, because NFS may answer it from a cache.
-    private static void Touch(string folder)
+    private static void Probe(string folder)
     {
         try
         {

@@ -7,12 +7,12 @@ internal sealed class FolderRepository(string folder, bool isMarked = false) : I
 {
     private const string MarkName = ".strongroom-store";
 
-    private const string SignPrefix = ".strongroom-job-";
+    private const string JobMarkerPrefix = ".strongroom-job-";
 
-    private const string Draft = ".storing";
+    private const string DraftEnding = ".storing";
 
     // No upload lasts this long, so an older draft is from a process that was killed.
-    private static readonly TimeSpan DraftIsLeftAfter = TimeSpan.FromDays(2);
+    private static readonly TimeSpan MaxDraftAge = TimeSpan.FromDays(2);
 
     public static bool Exists(RegionRecord repository) => Directory.Exists(repository.Store);
 
@@ -23,19 +23,19 @@ internal sealed class FolderRepository(string folder, bool isMarked = false) : I
     }
 
     /// <summary>Creates a marker folder that other machines can look for, and deletes the earlier markers.</summary>
-    public void LeaveSign(string id)
+    public void WriteJobMarker(string id)
     {
-        if (!Directory.Exists(folder) || HasSign(id))
+        if (!Directory.Exists(folder) || HasJobMarker(id))
         {
             return;
         }
 
-        Array.ForEach(Directory.GetDirectories(folder, SignPrefix + "*"), Directory.Delete);
-        Directory.CreateDirectory(Path.Combine(folder, SignPrefix + id));
+        Array.ForEach(Directory.GetDirectories(folder, JobMarkerPrefix + "*"), Directory.Delete);
+        Directory.CreateDirectory(Path.Combine(folder, JobMarkerPrefix + id));
         DiskSync.Directory(folder);
     }
 
-    public bool HasSign(string id) => Directory.Exists(Path.Combine(folder, SignPrefix + id));
+    public bool HasJobMarker(string id) => Directory.Exists(Path.Combine(folder, JobMarkerPrefix + id));
 
     /// <summary>Creates a folder in the repository, with its parents. They get the repository's mode, so that the same machines can use them.</summary>
     public void CreateFolders(params string[] names)
@@ -57,14 +57,14 @@ internal sealed class FolderRepository(string folder, bool isMarked = false) : I
     public Task<IReadOnlyList<StoredFile>> ListAsync(bool withVersions, CancellationToken cancel) =>
         Task.FromResult<IReadOnlyList<StoredFile>>([
             .. from file in new DirectoryInfo(RequireMounted()).EnumerateFiles()
-            where !file.Name.EndsWith(Draft, StringComparison.Ordinal) && file.Exists
+            where !file.Name.EndsWith(DraftEnding, StringComparison.Ordinal) && file.Exists
             select new StoredFile(file.Name, file.Length, file.LastWriteTimeUtc),
         ]);
 
     public async Task PutAsync(string name, Stream content, CancellationToken cancel)
     {
         // The draft's name is random, because another machine may write the same file at the same time.
-        var draft = Path.Combine(RequireMounted(), $"{name}.{ResourceName.Draw()}{Draft}");
+        var draft = Path.Combine(RequireMounted(), $"{name}.{ResourceName.Generate()}{DraftEnding}");
         try
         {
             await using (var file = PrivateFile.Create(draft, FileMode.CreateNew))
@@ -83,8 +83,8 @@ internal sealed class FolderRepository(string folder, bool isMarked = false) : I
             throw;
         }
 
-        var drafts = Directory.GetFiles(folder, "*" + Draft);
-        foreach (var oldDraft in drafts.Where(file => DateTime.UtcNow - File.GetLastWriteTimeUtc(file) > DraftIsLeftAfter))
+        var drafts = Directory.GetFiles(folder, "*" + DraftEnding);
+        foreach (var oldDraft in drafts.Where(file => DateTime.UtcNow - File.GetLastWriteTimeUtc(file) > MaxDraftAge))
         {
             File.Delete(oldDraft);
         }

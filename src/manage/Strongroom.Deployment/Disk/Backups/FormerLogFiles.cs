@@ -12,7 +12,7 @@ internal sealed record FormerLogFiles(string Folder)
 
     private string KeyFile => Path.Combine(Folder, "region.key");
 
-    public static FormerLogFiles[] In(Layout layout, string region) => [.. ListAll(layout, region).Where(files => File.Exists(files.RecordFile))];
+    public static FormerLogFiles[] ListComplete(Layout layout, string region) => [.. ListAll(layout, region).Where(files => File.Exists(files.RecordFile))];
 
     /// <summary>Saves the location and key of a region's logs, if the next repository or key is another one.</summary>
     public static void Add(Layout layout, string region, (RegionRecord Record, string Key) former, (RegionRecord Record, string Key) next)
@@ -27,7 +27,7 @@ internal sealed record FormerLogFiles(string Folder)
 
         // Reuse a folder in which an interrupted run has left only the key. Nothing else would delete it.
         var files = ListAll(layout, region).FirstOrDefault(leftOver => !File.Exists(leftOver.RecordFile))
-            ?? new FormerLogFiles(Path.Combine(layout.Regions, region, Prefix + ResourceName.Draw()));
+            ?? new FormerLogFiles(Path.Combine(layout.Regions, region, Prefix + ResourceName.Generate()));
         Directory.CreateDirectory(files.Folder, PrivateFile.OwnerOnlyDirectory);
         PrivateFile.Write(files.KeyFile, former.Key + "\n");
         PrivateFile.WriteJson(files.RecordFile, isSamePlace ? next.Record : former.Record, RegionJson.Default.RegionRecord);

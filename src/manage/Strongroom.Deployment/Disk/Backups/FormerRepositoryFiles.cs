@@ -11,9 +11,9 @@ namespace Strongroom.Deployment.Disk.Backups;
 /// <remarks>It is former-….json until the backups are copied, then copied-….json until no original is left.</remarks>
 internal sealed class FormerRepositoryFiles(Layout layout, string region)
 {
-    private const string Uncopied = "former-";
-    private const string Copied = "copied-";
-    private const string Download = ".copying";
+    private const string UncopiedPrefix = "former-";
+    private const string CopiedPrefix = "copied-";
+    private const string DownloadEnding = ".copying";
 
     private readonly string _folder = Path.Combine(layout.Regions, region);
 
@@ -22,30 +22,30 @@ internal sealed class FormerRepositoryFiles(Layout layout, string region)
     internal sealed record Originals(RegionRecord Store, string[] Backups, DateTimeOffset? Failed = null, string? Cause = null);
 
     /// <summary>The files of the former repositories from which backups must still be copied.</summary>
-    public string[] Pending => Directory.GetFiles(_folder, Uncopied + "*.json");
+    public string[] Pending => Directory.GetFiles(_folder, UncopiedPrefix + "*.json");
 
     /// <summary>The former repositories that still have originals, and the file that lists them.</summary>
     public IEnumerable<(string File, Originals Left)> WithOriginals =>
-        Directory.GetFiles(_folder, Copied + "*.json").Select(file => (file, ReadOriginals(file)));
+        Directory.GetFiles(_folder, CopiedPrefix + "*.json").Select(file => (file, ReadOriginals(file)));
 
-    public void Add(RegionRecord former) => PrivateFile.WriteJson(FileOf(Uncopied, former), former, RegionJson.Default.RegionRecord);
+    public void Add(RegionRecord former) => PrivateFile.WriteJson(FileOf(UncopiedPrefix, former), former, RegionJson.Default.RegionRecord);
 
     /// <summary>Lets only one process copy. Both commands and the servers do that.</summary>
     public IDisposable Lock() => FileLock.Take(Path.Combine(_folder, "moving.lock"));
 
     /// <summary>Records that a former repository is copied, and which original backups it still has.</summary>
-    public void NoteCopied(string pendingFile, RegionRecord former, string[] originals)
+    public void MarkCopied(string pendingFile, RegionRecord former, string[] originals)
     {
-        var listFile = FileOf(Copied, former);
+        var listFile = FileOf(CopiedPrefix, former);
         var alreadyListed = File.Exists(listFile) ? ReadOriginals(listFile).Backups : [];
         Write(listFile, new Originals(former, [.. originals.Union(alreadyListed)]));
         File.Delete(pendingFile);
     }
 
     /// <summary>The path of a backup on its way between two repositories.</summary>
-    public string DownloadOf(BackupEntry backup) => Path.Combine(_folder, backup.Backup + Download);
+    public string DownloadFileOf(BackupEntry backup) => Path.Combine(_folder, backup.Backup + DownloadEnding);
 
-    public void DeleteDownloads() => Array.ForEach(Directory.GetFiles(_folder, "*" + Download), File.Delete);
+    public void DeleteDownloads() => Array.ForEach(Directory.GetFiles(_folder, "*" + DownloadEnding), File.Delete);
 
     /// <summary>Replaces a file of <see cref="WithOriginals"/>. Deletes it if no originals are left.</summary>
     public static void Write(string file, Originals left)

@@ -7,12 +7,12 @@ namespace Strongroom.Deployment.Disk.Backups;
 internal sealed class IdentityCaInBackups(Layout layout, DeployedCluster cluster)
 {
     // Earlier releases discard the files of this folder that they don't know.
-    private const string Name = $"{RepositoriesInBackups.Folder}/identity-ca";
+    private const string NameInBackup = $"{RepositoriesInBackups.Folder}/identity-ca";
 
     /// <summary>Returns null if the backup has no id, or if its settings are already installed.</summary>
-    public string? ReadRestored() => IfPresent.ReadText(Path.Combine(new RepositoriesInBackups(layout, cluster).Arrival, Name));
+    public string? ReadRestored() => IfPresent.ReadText(Path.Combine(new RepositoriesInBackups(layout, cluster).RestoreFolder, NameInBackup));
 
-    public WireBackupFile[] Find()
+    public WireBackupFile[] SaveForBackup()
     {
         if (IdentityCaId.OfCluster(layout, cluster.Cluster) is not { } id)
         {
@@ -23,7 +23,7 @@ internal sealed class IdentityCaInBackups(Layout layout, DeployedCluster cluster
         try
         {
             PrivateFile.WriteIfChanged(saved, id);
-            return [new(Name, saved)];
+            return [new(NameInBackup, saved)];
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or RefusalException)
         {

@@ -8,7 +8,7 @@ internal sealed class ManualBackupFolder(Layout layout)
     public string[] List() => IfPresent.ListFiles(layout.Backups, "*.backup");
 
     /// <param name="isTemporary">Whether the caller deletes the file again. It then gets a name that no other backup has.</param>
-    public string NewBackup(string cluster, DateTimeOffset now, bool isTemporary)
+    public string PrepareBackupPath(string cluster, DateTimeOffset now, bool isTemporary)
     {
         Directory.CreateDirectory(layout.Backups, PrivateFile.OwnerOnlyDirectory);
         var suffix = isTemporary ? $"-{Guid.NewGuid():N}" : "";

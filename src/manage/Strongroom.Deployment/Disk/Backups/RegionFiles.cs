@@ -11,19 +11,19 @@ namespace Strongroom.Deployment.Disk.Backups;
 /// <remarks>All deployments that use the repository share that key.</remarks>
 public sealed class RegionFiles(Layout layout)
 {
-    private const string Copying = ".copying";
+    private const string CopyDraftEnding = ".copying";
 
     /// <summary>The regions that have a repository outside DIR.</summary>
-    public IReadOnlyList<string> Stored => [.. ListRegions().Where(region => File.Exists(RecordFile(region))).Order(StringComparer.Ordinal)];
+    public IReadOnlyList<string> RegionsWithRepository => [.. ListRegions().Where(region => File.Exists(RecordFile(region))).Order(StringComparer.Ordinal)];
 
     /// <summary>Returns the path for a new backup in a region's folder, where the CloudHSM API finds it.</summary>
     /// <remarks>Also copies the root keys that open the backup, so that they outlive the HSMs.</remarks>
     /// <param name="hsms">The cluster's HSMs. One of them writes the backup.</param>
-    public static string NewBackup(Layout layout, string region, IEnumerable<HsmRecord> hsms)
+    public static string PrepareBackupPath(Layout layout, string region, IEnumerable<HsmRecord> hsms)
     {
-        new RootKeyCopies(layout).Keep(hsms);
+        new RootKeyCopies(layout).CopyKeys(hsms);
         Directory.CreateDirectory(layout.RegionBackups(region), PrivateFile.OwnerOnlyDirectory);
-        return Path.Combine(layout.RegionBackups(region), $"backup-{ResourceName.Draw()}.backup");
+        return Path.Combine(layout.RegionBackups(region), $"backup-{ResourceName.Generate()}.backup");
     }
 
     /// <summary>The region in which a deployment's repository is set if the operator names none.</summary>
@@ -31,28 +31,29 @@ public sealed class RegionFiles(Layout layout)
 
     /// <summary>Returns the region whose repository gets this region's new backups. Null if none has one.</summary>
     /// <remarks>The order of preference is: this region, the <see cref="HomeRegion"/>, the first region.</remarks>
-    public string? TargetOf(string region)
+    public string? FindTargetRegion(string region)
     {
         if (File.Exists(RecordFile(region)))
         {
             return region;
         }
 
-        var candidates = Stored;
+        var candidates = RegionsWithRepository;
         var firstOrNull = candidates.Count == 0 ? null : candidates[0];
         return candidates.Count > 1 && candidates.Contains(HomeRegion) ? HomeRegion : firstOrNull;
     }
 
     /// <summary>Returns the region whose repository has a backup, or will get it. Returns null if it stays in DIR.</summary>
-    public string? RepositoryOf(BackupEntry backup) => backup.Store is { } name && File.Exists(RecordFile(name)) ? name : TargetOf(backup.Region);
+    public string? FindRepositoryRegion(BackupEntry backup) =>
+        backup.Store is { } name && File.Exists(RecordFile(name)) ? name : FindTargetRegion(backup.Region);
 
     /// <summary>Returns the regions whose repositories have backups of an HSM.</summary>
     /// <remarks>If its root of trust was a file, the manifest of each backup contains that key.</remarks>
     internal string[] FindRegionsWith(string hsm) =>
-        [.. new ApiRecordFile(layout).Read().Backups.Where(backup => backup.Hsm == hsm).Select(RepositoryOf).OfType<string>().Distinct()];
+        [.. new ApiRecordFile(layout).Read().Backups.Where(backup => backup.Hsm == hsm).Select(FindRepositoryRegion).OfType<string>().Distinct()];
 
     /// <summary>Returns the repository that gets a region's new backups. Returns null if they stay in DIR.</summary>
-    public RegionRecord? ReadTarget(string region) => TargetOf(region) is { } name ? Read(name) : null;
+    public RegionRecord? ReadTarget(string region) => FindTargetRegion(region) is { } name ? Read(name) : null;
 
     /// <returns>Null if the region has no repository of its own.</returns>
     /// <exception cref="RefusalException">The region's record can't be read.</exception>
@@ -66,7 +67,7 @@ public sealed class RegionFiles(Layout layout)
             yield return "backups";
         }
 
-        if (FormerLogFiles.In(layout, region) is not [])
+        if (FormerLogFiles.ListComplete(layout, region) is not [])
         {
             yield return "logs";
         }
@@ -77,7 +78,7 @@ public sealed class RegionFiles(Layout layout)
         new ApiRecordFile(layout).Read().Find(cluster.Cluster) is { Deleted: null, Account: not Ownership.Nobody } entry ? entry.Region : HomeRegion;
 
     internal IEnumerable<string> ListClustersOf(string region) =>
-        DeploymentFile.Read(layout).Clusters.Where(cluster => TargetOf(RegionOf(cluster)) == region).Select(cluster => cluster.Cluster);
+        DeploymentFile.Read(layout).Clusters.Where(cluster => FindTargetRegion(RegionOf(cluster)) == region).Select(cluster => cluster.Cluster);
 
     /// <summary>Sets a region's repository on this machine. Call <see cref="FormerRepositories.CopyToAsync"/> afterwards.</summary>
     /// <param name="hasLogs">Whether the repository already has the logs: it is the former one or a copy.</param>
@@ -116,7 +117,7 @@ public sealed class RegionFiles(Layout layout)
     }
 
     /// <summary>Whether a backup's file is still in DIR, and waits to be moved to its repository.</summary>
-    internal bool IsWaiting(BackupEntry backup) => HasFileOf(backup) && RepositoryOf(backup) is not null;
+    internal bool AwaitsUpload(BackupEntry backup) => HasFileOf(backup) && FindRepositoryRegion(backup) is not null;
 
     internal string FileOf(BackupEntry backup) => FileOf(backup.Region, backup.Backup);
 
@@ -130,14 +131,14 @@ public sealed class RegionFiles(Layout layout)
     internal string ReadKeyText(string region) => RegionKeyFile.Parse(File.ReadAllText(KeyFile(region)), KeyFile(region));
 
     /// <summary>When the region got its repository, UTC. A date in 1601 if it has none.</summary>
-    internal DateTime RepositoryChosen(string region) => File.GetLastWriteTimeUtc(RecordFile(region));
+    internal DateTime ReadRepositoryChangeTime(string region) => File.GetLastWriteTimeUtc(RecordFile(region));
 
     /// <summary>Asks the servers to list a region's repository and to read its newest backups now.</summary>
     internal void RequestCheck(string region)
     {
         try
         {
-            PrivateFile.Write(RequestFile(region), ResourceName.Draw() + "\n");
+            PrivateFile.Write(RequestFile(region), ResourceName.Generate() + "\n");
         }
         catch (IOException full) when (DiskRoom.IsMissing(full))
         {
@@ -168,7 +169,7 @@ public sealed class RegionFiles(Layout layout)
         return FileOf(backup);
     }
 
-    /// <summary>The name under which a <see cref="NewBackup"/> is written. The servers ignore it until <see cref="Publish"/>.</summary>
+    /// <summary>The name under which a <see cref="PrepareBackupPath"/> is written. The servers ignore it until <see cref="Publish"/>.</summary>
     internal static string DraftOf(string file) => file + ".made";
 
     internal static void Publish(string file) => DurableFile.Rename(DraftOf(file), file);
@@ -176,7 +177,7 @@ public sealed class RegionFiles(Layout layout)
     /// <summary>Copies a file atomically to a backup's place. Call <see cref="PrepareFileOf"/> first.</summary>
     internal async Task WriteCopyAsync(string source, BackupEntry copy, CancellationToken cancel)
     {
-        var draft = FileOf(copy) + Copying;
+        var draft = FileOf(copy) + CopyDraftEnding;
         await DurableCopy.WriteAsync(source, draft, cancel);
         DurableFile.Rename(draft, FileOf(copy));
     }
@@ -199,7 +200,7 @@ public sealed class RegionFiles(Layout layout)
         if (Directory.Exists(layout.RegionBackups(backup.Region)))
         {
             File.Delete(FileOf(backup));
-            File.Delete(FileOf(backup) + Copying);
+            File.Delete(FileOf(backup) + CopyDraftEnding);
         }
     }
 
@@ -207,7 +208,7 @@ public sealed class RegionFiles(Layout layout)
         [
             .. from file in IfPresent.ListFiles(layout.RegionBackups(region), "*" + RegionUpload.Ending)
             let id = Path.GetFileNameWithoutExtension(file)
-            where ResourceName.IsOf(id, "backup-") && BackupFile.ReadOrNull(file)?.Cluster == cluster
+            where ResourceName.IsValid(id, "backup-") && BackupFile.ReadOrNull(file)?.Cluster == cluster
             select id,
         ];
 
@@ -217,7 +218,7 @@ public sealed class RegionFiles(Layout layout)
             where Directory.Exists(layout.RegionBackups(region))
             from file in new DirectoryInfo(layout.RegionBackups(region)).EnumerateFiles("backup-*" + RegionUpload.Ending)
             let id = file.Name[..^RegionUpload.Ending.Length]
-            where !knownIds.Contains(id) && ResourceName.IsOf(id, "backup-")
+            where !knownIds.Contains(id) && ResourceName.IsValid(id, "backup-")
             let backup = BackupFile.ReadOrNull(file.FullName)
             where backup is not null
             select new FoundBackup(id, region, backup, file.Length, backup.Made ?? file.LastWriteTimeUtc)
@@ -250,7 +251,7 @@ public sealed class RegionFiles(Layout layout)
     {
         try
         {
-            if (TargetOf(region) is { } target && Read(target) is { } former)
+            if (FindTargetRegion(region) is { } target && Read(target) is { } former)
             {
                 FormerLogFiles.Add(layout, region, (former, ReadKeyText(target)), (record, key));
             }

@@ -9,7 +9,7 @@ public sealed class RepositoriesInBackups(Layout layout, DeployedCluster cluster
     internal const string Folder = "regions";
 
     // Stands for the name of the cluster's region, because the restored cluster may be in another one.
-    private const string Own = "own";
+    private const string OwnRegionName = "own";
 
     // A backup can have 64 files, including those of the KMS.
     private const int MaxRegions = 12;
@@ -17,36 +17,36 @@ public sealed class RepositoriesInBackups(Layout layout, DeployedCluster cluster
     private readonly RegionFiles _regions = new(layout);
 
     /// <summary>The folder into which an HSM restores these files if it restores no KMS.</summary>
-    public string Arrival { get; } = Path.Combine(layout.Clusters, cluster.Cluster);
+    public string RestoreFolder { get; } = Path.Combine(layout.Clusters, cluster.Cluster);
 
     /// <summary>Returns each repository's key and record for a backup. The cluster's own region is first.</summary>
-    internal IEnumerable<WireBackupFile> Find()
+    internal IEnumerable<WireBackupFile> ListFilesForBackup()
     {
-        var ownRegion = _regions.Stored.Count == 0 ? null : _regions.RegionOf(cluster);
-        return from region in _regions.Stored.OrderBy(region => region != ownRegion).Take(MaxRegions)
+        var ownRegion = _regions.RegionsWithRepository.Count == 0 ? null : _regions.RegionOf(cluster);
+        return from region in _regions.RegionsWithRepository.OrderBy(region => region != ownRegion).Take(MaxRegions)
             from file in new[] { _regions.KeyFile(region), _regions.RecordFile(region) }
             where File.Exists(file)
-            select new WireBackupFile($"{Folder}/{(region == ownRegion ? Own : region)}/{Path.GetFileName(file)}", file);
+            select new WireBackupFile($"{Folder}/{(region == ownRegion ? OwnRegionName : region)}/{Path.GetFileName(file)}", file);
     }
 
-    /// <summary>Moves the files that an HSM has restored together with a KMS to <see cref="Arrival"/>.</summary>
+    /// <summary>Moves the files that an HSM has restored together with a KMS to <see cref="RestoreFolder"/>.</summary>
     public void TakeFrom(string kmsArrival)
     {
         if (Directory.Exists(Path.Combine(kmsArrival, Folder)))
         {
             Discard();
-            Directory.Move(Path.Combine(kmsArrival, Folder), Path.Combine(Arrival, Folder));
+            Directory.Move(Path.Combine(kmsArrival, Folder), Path.Combine(RestoreFolder, Folder));
         }
     }
 
     /// <summary>Sets the restored repositories for the regions that have none. This can be repeated after an interruption.</summary>
     public void Install()
     {
-        foreach (var restored in IfPresent.ListFolders(Path.Combine(Arrival, Folder)))
+        foreach (var restored in IfPresent.ListFolders(Path.Combine(RestoreFolder, Folder)))
         {
             var name = Path.GetFileName(restored);
-            var region = name == Own ? _regions.RegionOf(cluster) : name;
-            if (_regions.Stored.Contains(region))
+            var region = name == OwnRegionName ? _regions.RegionOf(cluster) : name;
+            if (_regions.RegionsWithRepository.Contains(region))
             {
                 continue;
             }
@@ -65,5 +65,5 @@ public sealed class RepositoriesInBackups(Layout layout, DeployedCluster cluster
         Discard();
     }
 
-    public void Discard() => IfPresent.DeleteFolder(Path.Combine(Arrival, Folder));
+    public void Discard() => IfPresent.DeleteFolder(Path.Combine(RestoreFolder, Folder));
 }

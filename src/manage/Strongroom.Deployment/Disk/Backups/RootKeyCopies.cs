@@ -9,7 +9,7 @@ public sealed class RootKeyCopies(Layout layout)
     public string FileOf(string hsm) => layout.RootKeyCopy(hsm);
 
     /// <summary>Copies the HSMs' keys. Call it before they write a backup, as they may be deleted afterwards.</summary>
-    public void Keep(IEnumerable<HsmRecord> hsms)
+    public void CopyKeys(IEnumerable<HsmRecord> hsms)
     {
         foreach (var hsm in hsms.Select(hsm => hsm.Id).Where(hsm => File.Exists(layout.RootKey(hsm)) && !File.Exists(FileOf(hsm.Value))))
         {
@@ -21,15 +21,15 @@ public sealed class RootKeyCopies(Layout layout)
 
     /// <summary>Before HSMs are deleted, copies the keys of those that have backups in a region.</summary>
     /// <remarks>This is needed for backups that a person or an earlier release has copied there.</remarks>
-    public void KeepUsed(IEnumerable<HsmRecord> hsms) => KeepUsedIn(layout.Regions, hsms);
+    public void CopyUsedKeys(IEnumerable<HsmRecord> hsms) => CopyKeysUsedIn(layout.Regions, hsms);
 
     /// <summary>Copies the keys of the HSMs that have made the backups in a folder.</summary>
-    internal void KeepUsedIn(string folder, IEnumerable<HsmRecord> hsms)
+    internal void CopyKeysUsedIn(string folder, IEnumerable<HsmRecord> hsms)
     {
         if (Directory.Exists(folder))
         {
             var hsmsWithBackups = ReadBackupsBelow(folder).Select(backup => backup?.Hsm).ToHashSet();
-            Keep(hsms.Where(hsm => hsmsWithBackups.Contains(hsm.Hsm)));
+            CopyKeys(hsms.Where(hsm => hsmsWithBackups.Contains(hsm.Hsm)));
         }
     }
 

@@ -12,7 +12,7 @@ internal sealed class ServerFolders(Layout layout)
     private const int MaxCopyLength = 2 << 20;
 
     // The servers rewrite these files although nobody changes anything.
-    private static readonly string[] TracesOfUse = ["time.json", "key-uses.json"];
+    private static readonly string[] SelfChangingFiles = ["time.json", "key-uses.json"];
 
     private readonly KmsFiles _kms = new(layout);
     private readonly EndpointFiles _endpoint = new(layout);
@@ -34,16 +34,16 @@ internal sealed class ServerFolders(Layout layout)
 
     /// <summary>Returns when each file that a restore needs was last written.</summary>
     public IEnumerable<DateTime> ReadDatesOfSettings() =>
-        from file in ServerPart.All.SelectMany(part => part.KeptIn(layout))
+        from file in ServerPart.All.SelectMany(part => part.ListBackedUpFiles(layout))
         let name = Path.GetFileName(file)
-        where !TracesOfUse.Contains(name)
+        where !SelfChangingFiles.Contains(name)
         // The copy of the records counts only while it has changes that the KMS lacks.
         where name != DeploymentRecords.FileName || _endpoint.Records.Local is not { Revision: > 0, Queue: [] }
         select File.GetLastWriteTimeUtc(file);
 
     public IEnumerable<WireBackupFile> FindForBackup(Func<string, bool> isNeedless) =>
         ServerPart
-            .All.SelectMany(part => part.KeptIn(layout))
+            .All.SelectMany(part => part.ListBackedUpFiles(layout))
             .Where(file => !isNeedless(file))
             .Prepend(new SetAsideRecords(_kms.Folder, records: null).PendingFile)
             .Prepend(_kms.Anchor)
@@ -52,7 +52,7 @@ internal sealed class ServerFolders(Layout layout)
             .Select(file => new WireBackupFile(Path.GetRelativePath(layout.Root, file), file));
 
     /// <summary>Whether the KMS has created a file that a restore needs after this list was made.</summary>
-    public bool HasLateFile(WireBackupFile[] listed) => _kms.LateFiles.Where(File.Exists).Any(lateFile => listed.All(file => file.Path != lateFile));
+    public bool HasLateFile(WireBackupFile[] listed) => _kms.FilesCreatedLater.Where(File.Exists).Any(lateFile => listed.All(file => file.Path != lateFile));
 
     /// <summary>Moves these folders and the copy of the KMS's anchor into a new folder, and returns its path.</summary>
     public string MoveAside(string[] folderNames, TimeProvider time)

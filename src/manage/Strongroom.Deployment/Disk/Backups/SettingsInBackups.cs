@@ -9,10 +9,10 @@ namespace Strongroom.Deployment.Disk.Backups;
 public sealed class SettingsInBackups(Layout layout, DeployedCluster cluster)
 {
     // An HSM restores the files of this folder even without the KMS.
-    private const string Name = $"{RepositoriesInBackups.Folder}/hsm-settings.json";
+    private const string NameInBackup = $"{RepositoriesInBackups.Folder}/hsm-settings.json";
 
     private readonly string _saved = Path.Combine(layout.Clusters, cluster.Cluster, "hsm-settings.json");
-    private readonly string _restored = Path.Combine(new RepositoriesInBackups(layout, cluster).Arrival, Name);
+    private readonly string _restored = Path.Combine(new RepositoriesInBackups(layout, cluster).RestoreFolder, NameInBackup);
 
     /// <summary>Whether a backup of this deployment has contained settings.</summary>
     public bool AreSaved => File.Exists(_saved);
@@ -29,14 +29,14 @@ public sealed class SettingsInBackups(Layout layout, DeployedCluster cluster)
         var settings = JsonSerializer.Deserialize(File.ReadAllText(_restored), InheritedSettingsJson.Default.InheritedSettings)!;
         foreach (var hsm in DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == cluster.Cluster))
         {
-            settings.GiveTo(layout, hsm.Id);
+            settings.WriteToHsm(layout, hsm.Id);
         }
 
         return true;
     }
 
     /// <summary>Saves the HSMs' settings for a backup. Returns that file, or none if all are defaults.</summary>
-    internal WireBackupFile[] Find()
+    internal WireBackupFile[] SaveForBackup()
     {
         try
         {
@@ -54,6 +54,6 @@ public sealed class SettingsInBackups(Layout layout, DeployedCluster cluster)
             // A mistake in hsm.json or a full disk must not prevent the backup of the keys. The backup gets the settings of the last one.
         }
 
-        return AreSaved ? [new(Name, _saved)] : [];
+        return AreSaved ? [new(NameInBackup, _saved)] : [];
     }
 }

@@ -5,7 +5,7 @@ namespace Strongroom.Deployment.Disk.Backups;
 /// <summary>A backup of the deployment.</summary>
 public sealed record StoredBackup(string Cluster, long Bytes, DateTimeOffset Written)
 {
-    private const string Head = "strongroom-backup";
+    private const string Magic = "strongroom-backup";
 
     /// <summary>The backups that commands and the CloudHSM API made, including copies in other regions and in repositories outside DIR.</summary>
     public static IEnumerable<StoredBackup> All(Layout layout)
@@ -15,7 +15,7 @@ public sealed record StoredBackup(string Cluster, long Bytes, DateTimeOffset Wri
         var local = folders.SelectMany(folder => new DirectoryInfo(folder).EnumerateFiles()).Select(Read);
         var regions = new RegionFiles(layout);
         var ownBackups = new ApiRecordFile(layout).Read().Backups.Where(backup => !backup.IsForeign);
-        var uploaded = ownBackups.Where(backup => regions.RepositoryOf(backup) is not null && !regions.HasFileOf(backup));
+        var uploaded = ownBackups.Where(backup => regions.FindRepositoryRegion(backup) is not null && !regions.HasFileOf(backup));
         return local.OfType<StoredBackup>().Concat(uploaded.Select(backup => new StoredBackup(backup.Content, backup.Bytes, backup.Created)));
     }
 
@@ -23,6 +23,6 @@ public sealed record StoredBackup(string Cluster, long Bytes, DateTimeOffset Wri
     private static StoredBackup? Read(FileInfo file)
     {
         var words = Encoding.ASCII.GetString(BackupFile.ReadStart(file.FullName, maxBytes: 128)).Split(' ');
-        return words is [Head, _, var cluster, ..] ? new StoredBackup(cluster, file.Length, file.LastWriteTimeUtc) : null;
+        return words is [Magic, _, var cluster, ..] ? new StoredBackup(cluster, file.Length, file.LastWriteTimeUtc) : null;
     }
 }

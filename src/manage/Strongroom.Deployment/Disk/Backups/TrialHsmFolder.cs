@@ -5,7 +5,7 @@ internal sealed class TrialHsmFolder(Layout layout)
 {
     public string Root => layout.BackupTest.Root;
 
-    public string State => Path.Combine(Root, "hsm");
+    public string StateFolder => Path.Combine(Root, "hsm");
 
     public bool Exists => Directory.Exists(Root);
 
@@ -31,7 +31,7 @@ internal sealed class TrialHsmFolder(Layout layout)
     public string KeepAuditLog(HsmId hsm)
     {
         var kept = Path.Combine(layout.TestedBackups, hsm.Value);
-        Directory.Move(Path.Combine(State, "audit"), kept);
+        Directory.Move(Path.Combine(StateFolder, "audit"), kept);
         DiskSync.DirectoryOf(kept);
         return kept;
     }

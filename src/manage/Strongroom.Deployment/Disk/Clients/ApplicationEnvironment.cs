@@ -29,9 +29,9 @@ internal static class ApplicationEnvironment
         string[] lines =
         [
             "# Written by strongroom for applications. It has no secret: each application sets its own STRONGROOM_PIN (user:password) or access key.",
-            .. ShellEnvironment.Begin(layout),
-            .. hasCluster ? ShellEnvironment.Cluster(layout, new ClientFolder(layout).FindLabel() ?? ClientFiles.TokenLabel) : [],
-            .. endpoint is null ? [] : EndpointEnvironment.Address(endpoint.Url, endpoint.Region),
+            .. ShellEnvironment.FirstLines(layout),
+            .. hasCluster ? ShellEnvironment.ExportCluster(layout, new ClientFolder(layout).FindLabel() ?? ClientFiles.TokenLabel) : [],
+            .. endpoint is null ? [] : EndpointEnvironment.ExportEndpoint(endpoint.Url, endpoint.Region),
         ];
         ApplicationFile.WriteIfChanged(layout, PathIn(layout), string.Join('\n', lines) + "\n", PrivateFile.Everyone);
     }

@@ -99,13 +99,13 @@ internal static class BundleFiles
 
     /// <summary>Describes the credentials in DIR/env, without their secrets. Null if DIR/env is missing, or does not come from a bundle.</summary>
     public static Bundle? ReadInstalled(Layout layout) =>
-        File.Exists(layout.EnvironmentFile) && File.Exists(InstalledIn(layout)) ? Read(InstalledIn(layout)) : null;
+        File.Exists(layout.EnvironmentFile) && File.Exists(InstalledFileIn(layout)) ? Read(InstalledFileIn(layout)) : null;
 
-    public static bool IsInstalled(Layout layout) => File.Exists(InstalledIn(layout));
+    public static bool IsInstalled(Layout layout) => File.Exists(InstalledFileIn(layout));
 
-    public static void WriteInstalled(Layout layout, Bundle withoutSecrets) => ApplicationFile.Write(layout, InstalledIn(layout), ToText(withoutSecrets));
+    public static void WriteInstalled(Layout layout, Bundle withoutSecrets) => ApplicationFile.Write(layout, InstalledFileIn(layout), ToText(withoutSecrets));
 
-    public static void DeleteInstalled(Layout layout) => File.Delete(InstalledIn(layout));
+    public static void DeleteInstalled(Layout layout) => File.Delete(InstalledFileIn(layout));
 
     private static RefusalException WrittenMeanwhile(string file) =>
         new($"Nothing was changed, because another command has written {file} meanwhile.", "Choose another --out.");
@@ -114,5 +114,5 @@ internal static class BundleFiles
 
     private static string DraftOf(string file) => file + ".new";
 
-    private static string InstalledIn(Layout layout) => Path.Combine(layout.Root, "installed.json");
+    private static string InstalledFileIn(Layout layout) => Path.Combine(layout.Root, "installed.json");
 }

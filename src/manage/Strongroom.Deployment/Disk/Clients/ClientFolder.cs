@@ -11,32 +11,32 @@ internal sealed class ClientFolder(Layout layout)
     private const int LearnedFormat = 1;
 
     /// <summary>The customer's CA.</summary>
-    public string Authority => Path.Combine(layout.Client, "customerCA.crt");
+    public string AuthorityFile => Path.Combine(layout.Client, "customerCA.crt");
 
     /// <summary>The planned changes that programs have seen since `connect`.</summary>
-    public string Learned => Path.Combine(layout.Client, "learned.json");
+    public string LearnedFile => Path.Combine(layout.Client, "learned.json");
 
     public bool HasCluster => File.Exists(ClientConfiguration.PathIn(layout));
 
     /// <summary>False on a machine that is only a client.</summary>
     public bool IsInDeployment => File.Exists(layout.DeploymentFile);
 
-    public bool IsOf(DeployedCluster cluster) =>
+    public bool HasEntryFor(DeployedCluster cluster) =>
         HasCluster && File.ReadAllText(ClientConfiguration.PathIn(layout)).Contains($"\"{cluster.Cluster}\"", StringComparison.Ordinal);
 
     public void Create() => Directory.CreateDirectory(layout.Client);
 
-    public string? FindAuthority() => IfPresent.ReadText(Authority);
+    public string? FindAuthority() => IfPresent.ReadText(AuthorityFile);
 
-    /// <summary>Whether a file's CA is newer than <see cref="Authority"/>, and nobody has added it there yet.</summary>
-    public bool Lacks(string authorityFile) =>
-        File.GetLastWriteTimeUtc(authorityFile) > File.GetLastWriteTimeUtc(Authority)
+    /// <summary>Whether a file's CA is newer than <see cref="AuthorityFile"/>, and nobody has added it there yet.</summary>
+    public bool LacksAuthorityOf(string authorityFile) =>
+        File.GetLastWriteTimeUtc(authorityFile) > File.GetLastWriteTimeUtc(AuthorityFile)
         && FindAuthority()?.Contains(File.ReadAllText(authorityFile).Trim(), StringComparison.Ordinal) == false;
 
     public string? FindEndpointAuthority() => new EndpointFiles(layout) is { HasAuthority: true } files ? files.ReadAuthority() : null;
 
     /// <summary>The token label of the cluster that `connect` has set up. Null in a deployment.</summary>
-    public string? FindLabel() => IsInDeployment ? null : ClientConfiguration.FindEntry(layout, "learned_file", Learned)?["label"]?.ToString();
+    public string? FindLabel() => IsInDeployment ? null : ClientConfiguration.FindEntry(layout, "learned_file", LearnedFile)?["label"]?.ToString();
 
     /// <summary>Resets learned.json to the configured keys and addresses.</summary>
     /// <remarks>If it were only deleted, a program under seccomp would create it with its own umask.</remarks>
@@ -51,7 +51,7 @@ internal sealed class ClientFolder(Layout layout)
             ["configured"] = facts,
             ["learned"] = facts.DeepClone(),
         };
-        DurableFile.Publish(Learned, Encoding.UTF8.GetBytes(content.ToJsonString() + "\n"));
+        DurableFile.Publish(LearnedFile, Encoding.UTF8.GetBytes(content.ToJsonString() + "\n"));
     }
 
     /// <summary>Reads a cluster's keys and addresses, as local programs know them.</summary>
@@ -76,7 +76,7 @@ internal sealed class ClientFolder(Layout layout)
         return File.Exists(certificate) ? (certificate, entry!["client_key_path"]?.ToString()) : default;
     }
 
-    public void WriteAuthority(string pem) => ApplicationFile.Write(layout, Authority, pem, PrivateFile.Everyone);
+    public void WriteAuthority(string pem) => ApplicationFile.Write(layout, AuthorityFile, pem, PrivateFile.Everyone);
 
     public void CopyAuthority(string trustAnchorFile) => WriteAuthority(File.ReadAllText(trustAnchorFile));
 

@@ -65,11 +65,11 @@ public static class EndpointEnvironment
         if (DevelopmentRecord.Exists(layout) && DevelopmentMode.IsOn(layout))
         {
             // Development uses a dummy key. A real one is verified, so it would fail with a test's dummy session token.
-            Write(layout, endpoint.Url, endpoint.Region, key: ("test", "test"), ChosenServices(DevelopmentRecord.Read(layout)));
+            Write(layout, endpoint.Url, endpoint.Region, key: ("test", "test"), ListRedirectedServices(DevelopmentRecord.Read(layout)));
             return;
         }
 
-        Write(layout, endpoint.Url, endpoint.Region, AdministratorKey(files) is { } key ? (key.Id, key.Secret) : null);
+        Write(layout, endpoint.Url, endpoint.Region, FindAdministratorKey(files) is { } key ? (key.Id, key.Secret) : null);
     }
 
     /// <summary>Writes the AWS variables and DIR/bin/aws. Redirects all services if <c>only</c> is null.</summary>
@@ -79,8 +79,8 @@ public static class EndpointEnvironment
         string[] lines =
         [
             "# Written by strongroom. DIR/env sources it. AWS's clients use this deployment, whatever the shell had set before.",
-            .. Credentials(key),
-            .. only is null ? Address(url, region) : OwnAddresses(url, region, only),
+            .. ExportCredentials(key),
+            .. only is null ? ExportEndpoint(url, region) : ExportServiceEndpoints(url, region, only),
         ];
         ApplicationFile.WriteIfChanged(layout, files.Environment, string.Join('\n', lines) + "\n", PrivateFile.OwnerOnly);
         var wrapper = only is null ? Wrapper : WrapperFor(only);
@@ -89,7 +89,7 @@ public static class EndpointEnvironment
     }
 
     /// <summary>The lines that replace a shell's credentials for AWS.</summary>
-    internal static string[] Credentials((string Id, string Secret)? key)
+    internal static string[] ExportCredentials((string Id, string Secret)? key)
     {
         string[] lines = key is { } given
             ? [$"export AWS_ACCESS_KEY_ID={ShellWord.Quote(given.Id)}", $"export AWS_SECRET_ACCESS_KEY={ShellWord.Quote(given.Secret)}"]
@@ -98,7 +98,7 @@ public static class EndpointEnvironment
     }
 
     /// <summary>The lines with which AWS clients find the endpoint. STRONGROOM_DIR must be set before them.</summary>
-    internal static string[] Address(string url, string region) =>
+    internal static string[] ExportEndpoint(string url, string region) =>
         [
             $"export AWS_REGION={ShellWord.Quote(region)}",
             "export AWS_DEFAULT_REGION=\"$AWS_REGION\"",
@@ -114,7 +114,7 @@ public static class EndpointEnvironment
     {
         var files = new EndpointFiles(layout);
         var endpoint = files.Read() ?? throw new RefusalException($"{layout.Root} has no endpoint for AWS's clients.");
-        var key = AdministratorKey(files) ?? throw new RefusalException($"The user {EndpointFiles.Administrator} has no access key any more.");
+        var key = FindAdministratorKey(files) ?? throw new RefusalException($"The user {EndpointFiles.Administrator} has no access key any more.");
         return new Dictionary<string, string>
         {
             ["AWS_ACCESS_KEY_ID"] = key.Id,
@@ -134,8 +134,8 @@ public static class EndpointEnvironment
     public static KmsAccess KmsAccessOf(Layout layout, Func<string, string?> shell)
     {
         var files = new EndpointFiles(layout);
-        var endpoint = files.Read() ?? throw EndpointFiles.Missing(layout);
-        var usesShell = UsesShell(files, endpoint, shell);
+        var endpoint = files.Read() ?? throw EndpointFiles.NoEndpointRefusal(layout);
+        var usesShell = UsesShellCredentials(files, endpoint, shell);
         return KmsAccess.Read(usesShell ? ReadShellVariable : Variables(layout).GetValueOrDefault);
 
         string? ReadShellVariable(string name) =>
@@ -152,7 +152,7 @@ public static class EndpointEnvironment
     public static string? FindIgnoredCredentials(Layout layout, Func<string, string?> shell)
     {
         var files = new EndpointFiles(layout);
-        if (files.Read() is not { } endpoint || UsesShell(files, endpoint, shell))
+        if (files.Read() is not { } endpoint || UsesShellCredentials(files, endpoint, shell))
         {
             return null;
         }
@@ -161,9 +161,9 @@ public static class EndpointEnvironment
     }
 
     // Whether the shell's access key is meant for this deployment, or there is no administrator's key to use instead.
-    private static bool UsesShell(EndpointFiles files, EndpointRecord endpoint, Func<string, string?> shell)
+    private static bool UsesShellCredentials(EndpointFiles files, EndpointRecord endpoint, Func<string, string?> shell)
     {
-        if (AdministratorKey(files) is null)
+        if (FindAdministratorKey(files) is null)
         {
             return true;
         }
@@ -192,7 +192,7 @@ public static class EndpointEnvironment
     }
 
     // Null if the requests of all services go to the endpoint.
-    private static string[]? ChosenServices(DevelopmentRecord record) =>
+    private static string[]? ListRedirectedServices(DevelopmentRecord record) =>
         record switch
         {
             { SetsOnlyKmsEndpoint: true } => ["KMS"],
@@ -207,7 +207,7 @@ public static class EndpointEnvironment
         return Wrapper.Replace("IFS=:", ChooseEndpoint.Replace("COMMANDS", commands, StringComparison.Ordinal) + "IFS=:", StringComparison.Ordinal);
     }
 
-    private static string[] OwnAddresses(string url, string region, string[] services) =>
+    private static string[] ExportServiceEndpoints(string url, string region, string[] services) =>
         [
             $"export AWS_REGION={ShellWord.Quote(region)}",
             "export AWS_DEFAULT_REGION=\"$AWS_REGION\"",
@@ -215,6 +215,6 @@ public static class EndpointEnvironment
             "export AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=false",
         ];
 
-    private static AccessKey? AdministratorKey(EndpointFiles files) =>
+    private static AccessKey? FindAdministratorKey(EndpointFiles files) =>
         files.Records.Read().UserOfFirstAccount(EndpointFiles.Administrator)?.Keys.FirstOrDefault();
 }

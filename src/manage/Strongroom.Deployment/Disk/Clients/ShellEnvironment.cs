@@ -12,8 +12,8 @@ public static class ShellEnvironment
 
     // Without these lines, a shell that has sourced the env of another deployment would still use that deployment's users, or send requests to its KMS. AWS's
     // variables are unset only if they belong to that deployment's endpoint.
-    private const string EarlierLine = "STRONGROOM_EARLIER=${STRONGROOM_DIR:-}";
-    private const string LeaveEarlier = """
+    private const string SavePreviousDirLine = "STRONGROOM_EARLIER=${STRONGROOM_DIR:-}";
+    private const string UnsetPreviousScript = """
         if [ -n "$STRONGROOM_EARLIER" ] && [ "$STRONGROOM_EARLIER" != "$STRONGROOM_DIR" ]; then
             # Leave nothing of the deployment whose env was sourced before.
             unset STRONGROOM_PKCS11_MODULE STRONGROOM_PKCS11_CONFIG STRONGROOM_CLI_CONFIG STRONGROOM_TOKEN_LABEL
@@ -47,7 +47,7 @@ public static class ShellEnvironment
         string[] login = pin is null
             ? []
             : [$"export STRONGROOM_PIN={ShellWord.Quote(pin)}", "export CLOUDHSM_PIN=\"$STRONGROOM_PIN\"", "export CLOUDHSM_ROLE=crypto-user"];
-        WriteLines(layout, [Title(layout), .. Begin(layout), .. Cluster(layout, tokenLabel), .. login, .. endpoint ?? [], EndpointLine(layout)]);
+        WriteLines(layout, [TitleLine(layout), .. FirstLines(layout), .. ExportCluster(layout, tokenLabel), .. login, .. endpoint ?? [], EndpointLine(layout)]);
         ApplicationEnvironment.Write(layout);
     }
 
@@ -55,7 +55,7 @@ public static class ShellEnvironment
     /// <remarks>Without a cluster, the file's only other lines set the deployment and PATH.</remarks>
     internal static void IncludeEndpoint(Layout layout)
     {
-        string[] lines = File.Exists(layout.EnvironmentFile) ? File.ReadAllLines(layout.EnvironmentFile) : [Title(layout), .. Begin(layout)];
+        string[] lines = File.Exists(layout.EnvironmentFile) ? File.ReadAllLines(layout.EnvironmentFile) : [TitleLine(layout), .. FirstLines(layout)];
         if (!lines.Contains(EndpointLine(layout)))
         {
             WriteLines(layout, [.. lines.Where(line => line != SharedEndpointLine), EndpointLine(layout)]);
@@ -65,7 +65,7 @@ public static class ShellEnvironment
     }
 
     /// <summary>Makes DIR/env source the AWS variables from a file that the servers' user can't write.</summary>
-    internal static void LeaveSharedFolder(Layout layout)
+    internal static void UseProtectedEndpointFile(Layout layout)
     {
         var lines = IfPresent.ReadLines(layout.EnvironmentFile);
         if (lines.Contains(SharedEndpointLine))
@@ -94,10 +94,10 @@ public static class ShellEnvironment
         var paths = PathLines(layout);
         string UpdatePath(string line) => paths.FirstOrDefault(path => line.StartsWith(path.Begins, StringComparison.Ordinal)).Line ?? line;
         var updated = Array.ConvertAll(lines, UpdatePath);
-        if (!updated.Contains(EarlierLine))
+        if (!updated.Contains(SavePreviousDirLine))
         {
             var index = Array.FindIndex(updated, line => line.StartsWith(DirectoryLine, StringComparison.Ordinal));
-            updated = [.. updated[..index], EarlierLine, updated[index], .. LeaveEarlier.Split('\n'), .. updated[(index + 1)..]];
+            updated = [.. updated[..index], SavePreviousDirLine, updated[index], .. UnsetPreviousScript.Split('\n'), .. updated[(index + 1)..]];
         }
 
         if (!updated.SequenceEqual(lines))
@@ -116,13 +116,13 @@ public static class ShellEnvironment
     }
 
     /// <summary>The first lines. They set the deployment, remove the variables of another one, and add Strongroom's commands to PATH.</summary>
-    internal static string[] Begin(Layout layout) => [EarlierLine, Directory(layout), .. LeaveEarlier.Split('\n'), PathLine];
+    internal static string[] FirstLines(Layout layout) => [SavePreviousDirLine, ExportDirectory(layout), .. UnsetPreviousScript.Split('\n'), PathLine];
 
     /// <summary>The lines with which programs find the cluster.</summary>
-    internal static string[] Cluster(Layout layout, string tokenLabel) =>
+    internal static string[] ExportCluster(Layout layout, string tokenLabel) =>
         [
-            Module(),
-            Configuration(layout),
+            ExportModule(),
+            ExportConfiguration(layout),
             "export STRONGROOM_CLI_CONFIG=\"$STRONGROOM_PKCS11_CONFIG\"",
             $"export STRONGROOM_TOKEN_LABEL={ShellWord.Quote(tokenLabel)}",
         ];
@@ -136,13 +136,18 @@ public static class ShellEnvironment
 
     // The lines of DIR/env that contain absolute paths, each with the text with which it begins in every release.
     private static (string Begins, string Line)[] PathLines(Layout layout) =>
-        [("# Written by strongroom", Title(layout)), (DirectoryLine, Directory(layout)), (ModuleLine, Module()), (ConfigurationLine, Configuration(layout))];
+        [
+            ("# Written by strongroom", TitleLine(layout)),
+            (DirectoryLine, ExportDirectory(layout)),
+            (ModuleLine, ExportModule()),
+            (ConfigurationLine, ExportConfiguration(layout)),
+        ];
 
-    private static string Title(Layout layout) => $"# Written by strongroom. Use it with: . {ShellWord.Quote(layout.EnvironmentFile)}";
+    private static string TitleLine(Layout layout) => $"# Written by strongroom. Use it with: . {ShellWord.Quote(layout.EnvironmentFile)}";
 
-    private static string Directory(Layout layout) => DirectoryLine + ShellWord.Quote(layout.Root);
+    private static string ExportDirectory(Layout layout) => DirectoryLine + ShellWord.Quote(layout.Root);
 
-    private static string Module() => ModuleLine + ShellWord.Quote(InstalledPrograms.Pkcs11Module);
+    private static string ExportModule() => ModuleLine + ShellWord.Quote(InstalledPrograms.Pkcs11Module);
 
-    private static string Configuration(Layout layout) => ConfigurationLine + ShellWord.Quote(ClientConfiguration.PathIn(layout));
+    private static string ExportConfiguration(Layout layout) => ConfigurationLine + ShellWord.Quote(ClientConfiguration.PathIn(layout));
 }

@@ -37,8 +37,8 @@ public static class ApprovalKeyFile
             {
                 ("PRIVATE KEY", var der) => der,
                 ("ENCRYPTED PRIVATE KEY", var der) => Decrypt(path, der, passphrases),
-                ("RSA PRIVATE KEY", var der) when !hasOlderEncryption => FromRsa(der),
-                ("EC PRIVATE KEY", var der) when !hasOlderEncryption => FromEc(der),
+                ("RSA PRIVATE KEY", var der) when !hasOlderEncryption => ConvertRsaToPkcs8(der),
+                ("EC PRIVATE KEY", var der) when !hasOlderEncryption => ConvertEcToPkcs8(der),
                 (null, _) when !hasOlderEncryption => throw new RefusalException($"{path} has no private key in PEM (BEGIN PRIVATE KEY)."),
                 _ => throw new RefusalException($"{path} is in an older format. Convert it:", $"openssl pkcs8 -topk8 -in {path} -out new.key"),
             };
@@ -79,14 +79,14 @@ public static class ApprovalKeyFile
         }
     }
 
-    private static byte[] FromRsa(byte[] der)
+    private static byte[] ConvertRsaToPkcs8(byte[] der)
     {
         using var rsa = RSA.Create();
         rsa.ImportRSAPrivateKey(der, out _);
         return rsa.ExportPkcs8PrivateKey();
     }
 
-    private static byte[] FromEc(byte[] der)
+    private static byte[] ConvertEcToPkcs8(byte[] der)
     {
         using var ec = ECDsa.Create();
         ec.ImportECPrivateKey(der, out _);

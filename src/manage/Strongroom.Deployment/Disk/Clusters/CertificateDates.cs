@@ -15,16 +15,16 @@ public static class CertificateDates
     private static readonly ConcurrentDictionary<string, Validity[]> Parsed = new();
 
     /// <summary>A chain is valid until its first certificate expires.</summary>
-    public static DateTimeOffset? OfChain(string file) => Read(file).Min(validity => validity.End);
+    public static DateTimeOffset? ReadChainExpiry(string file) => Read(file).Min(validity => validity.End);
 
     /// <summary>Returns from when all certificates of a chain are valid.</summary>
-    public static DateTimeOffset? StartOfChain(string file) => Read(file).Max(validity => validity.Start);
+    public static DateTimeOffset? ReadChainStart(string file) => Read(file).Max(validity => validity.Start);
 
     /// <summary>Returns when the last CA of a list expires. The list can contain old CAs that nobody uses.</summary>
-    public static DateTimeOffset? OfAuthorities(string file) => Read(file).Max(validity => validity.End);
+    public static DateTimeOffset? ReadLastExpiry(string file) => Read(file).Max(validity => validity.End);
 
     /// <summary>Returns when the last CA in a PEM text expires.</summary>
-    public static DateTimeOffset? OfAuthoritiesText(string pem) => Parse(() => pem).Max(validity => validity.End);
+    public static DateTimeOffset? ParseLastExpiry(string pem) => Parse(() => pem).Max(validity => validity.End);
 
     private static Validity[] Read(string file) => Parse(() => new FileInfo(file).Length <= MaxFileBytes ? SavedText.ReadPemFile(file) : "");
 

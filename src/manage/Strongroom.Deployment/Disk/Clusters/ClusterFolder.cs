@@ -30,7 +30,7 @@ internal sealed class ClusterFolder(Layout layout, ClusterId cluster)
         var unlisted = Directory
             .GetDirectories(layout.Hsms)
             .Except(otherHsms.Select(FolderOf))
-            .Where(folder => ClusterStore.ClusterOf(folder) == cluster.Value);
+            .Where(folder => ClusterStore.ReadClusterId(folder) == cluster.Value);
         return clusterHsms.Select(FolderOf).Union(unlisted).Append(layout.Cluster(cluster)).Where(Directory.Exists);
     }
 

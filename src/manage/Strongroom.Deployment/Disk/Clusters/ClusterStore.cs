@@ -17,17 +17,17 @@ public sealed class ClusterStore(Layout layout, DeployedCluster cluster)
         cluster.Etcd is { } members ? new OwnEtcdFiles(layout, cluster.Id).AccessTo(members).StoreOf(cluster.Id) : ForeignEtcd ?? layout.Store(cluster.Id);
 
     /// <summary>HOST:PORT of each member of the etcd. Empty if the records are in SQLite.</summary>
-    public IReadOnlyList<string> EtcdMembers => MembersIn(Location);
+    public IReadOnlyList<string> EtcdMembers => ParseMembers(Location);
 
     /// <summary>The location of the KMS's records if several machines have a KMS server. It is in the same etcd as the cluster's records.</summary>
-    public string KmsLocation => OfKms(Location);
+    public string KmsLocation => ToKmsLocation(Location);
 
     /// <summary>
     /// The same location for a KMS server of this machine, which itself follows changes of etcd's members. The location contains the members that hsm.json
     /// names, and the file contains the current members. The file is null if <c>up</c> runs the etcd, or if there is none.
     /// </summary>
     public (string Location, string? MembersFile) FollowedKmsLocation =>
-        ForeignSource is { } foreign ? (OfKms(foreign.Store), MembersFileOf(foreign.Hsm)) : (KmsLocation, null);
+        ForeignSource is { } foreign ? (ToKmsLocation(foreign.Store), MembersFileOf(foreign.Hsm)) : (KmsLocation, null);
 
     /// <summary>Whether HSMs on other machines can use the same records.</summary>
     public bool IsEtcd => cluster.Etcd is not null || ForeignEtcd is not null;
@@ -38,7 +38,8 @@ public sealed class ClusterStore(Layout layout, DeployedCluster cluster)
     public EtcdAccess? ForeignAccess => ForeignEtcd is { } location ? EtcdAccess.Parse(location) : null;
 
     /// <summary>Whether an HSM's records are in an etcd, so that its cluster may have HSMs on other machines.</summary>
-    internal static bool UsesEtcd(string hsmFolder) => ClusterOf(hsmFolder) is not null && StoreOf(hsmFolder)!.StartsWith(EtcdScheme, StringComparison.Ordinal);
+    internal static bool UsesEtcd(string hsmFolder) =>
+        ReadClusterId(hsmFolder) is not null && ReadStoreLocation(hsmFolder)!.StartsWith(EtcdScheme, StringComparison.Ordinal);
 
     // The folder and store location of the first HSM whose hsm.json names an etcd that `up` does not run, or null.
     private (string Hsm, string Store)? ForeignSource
@@ -53,7 +54,7 @@ public sealed class ClusterStore(Layout layout, DeployedCluster cluster)
             foreach (var hsm in DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == cluster.Cluster))
             {
                 var folder = layout.Hsm(hsm.Id);
-                if (StoreOf(folder) is { } store && store.StartsWith(EtcdScheme, StringComparison.Ordinal))
+                if (ReadStoreLocation(folder) is { } store && store.StartsWith(EtcdScheme, StringComparison.Ordinal))
                 {
                     return (folder, store);
                 }
@@ -65,11 +66,11 @@ public sealed class ClusterStore(Layout layout, DeployedCluster cluster)
 
     /// <summary>The cluster whose records an HSM uses.</summary>
     /// <returns>Null if the HSM's settings are missing or damaged, or name a location that no command has chosen.</returns>
-    internal static string? ClusterOf(string hsmFolder)
+    internal static string? ReadClusterId(string hsmFolder)
     {
         try
         {
-            return StoreOf(hsmFolder) is { } store ? NameIn(store) : null;
+            return ReadStoreLocation(hsmFolder) is { } store ? ParseClusterId(store) : null;
         }
         catch (RefusalException)
         {
@@ -78,7 +79,7 @@ public sealed class ClusterStore(Layout layout, DeployedCluster cluster)
     }
 
     /// <summary>Returns the location of the KMS's records beside a location of this cluster's records in etcd.</summary>
-    internal string OfKms(string location) => location.Replace($"/{cluster.Cluster}?", $"/{cluster.Cluster}-kms?", StringComparison.Ordinal);
+    internal string ToKmsLocation(string location) => location.Replace($"/{cluster.Cluster}?", $"/{cluster.Cluster}-kms?", StringComparison.Ordinal);
 
     // The HSM writes this file when members of etcd are replaced.
     private static string MembersFileOf(string hsmFolder) => Path.Combine(hsmFolder, FollowedAddresses.EtcdFileName);
@@ -97,7 +98,7 @@ public sealed class ClusterStore(Layout layout, DeployedCluster cluster)
     }
 
     // The location is etcd://MEMBERS/CLUSTER?OPTIONS, or a path that ends with /clusters/CLUSTER/store.db. The path may be from the time before DIR was moved.
-    private static string? NameIn(string location)
+    private static string? ParseClusterId(string location)
     {
         if (location.StartsWith(EtcdScheme, StringComparison.Ordinal))
         {
@@ -108,7 +109,7 @@ public sealed class ClusterStore(Layout layout, DeployedCluster cluster)
     }
 
     // Reads "store" from hsm.json. Returns null without that file, for example after an interrupted deletion.
-    internal static string? StoreOf(string hsmFolder)
+    internal static string? ReadStoreLocation(string hsmFolder)
     {
         var file = Path.Combine(hsmFolder, "hsm.json");
         try
@@ -122,6 +123,6 @@ public sealed class ClusterStore(Layout layout, DeployedCluster cluster)
         }
     }
 
-    private static string[] MembersIn(string location) =>
+    private static string[] ParseMembers(string location) =>
         location.StartsWith(EtcdScheme, StringComparison.Ordinal) ? location[EtcdScheme.Length..location.IndexOf('/', EtcdScheme.Length)].Split(',') : [];
 }

@@ -8,7 +8,7 @@ namespace Strongroom.Deployment.Disk.Clusters;
 /// <summary>The customer's own CA, which signs the certificates of clusters. It consists of customerCA.crt and customerCA.key in a folder.</summary>
 public sealed class CustomerAuthority(string folder)
 {
-    private const int Years = 10;
+    private const int ValidYears = 10;
     public string CertificateFile => Path.Combine(folder, "customerCA.crt");
 
     public string KeyFile => Path.Combine(folder, "customerCA.key");
@@ -28,8 +28,8 @@ public sealed class CustomerAuthority(string folder)
         var subject = new X500DistinguishedNameBuilder();
         subject.AddCommonName(name);
         var request = new CertificateRequest(subject.Build(), key, HashAlgorithmName.SHA384);
-        CeremonyRoots.AddAuthority(request, pathLength: null);
-        using var certificate = request.CreateSelfSigned(now.AddMinutes(-5), now.AddYears(Years));
+        CeremonyRoots.AddCaExtensions(request, pathLength: null);
+        using var certificate = request.CreateSelfSigned(now.AddMinutes(-5), now.AddYears(ValidYears));
         PrivateFile.Write(KeyFile, AuthorityKeyFile.Export(key, passphrase));
         PrivateFile.Write(CertificateFile, certificate.ExportCertificatePem() + "\n", PrivateFile.Everyone);
     }
@@ -48,11 +48,11 @@ public sealed class CustomerAuthority(string folder)
     /// <inheritdoc cref="SignCluster" path="/returns"/>
     internal string Renew(string certificatePem, ReadOnlySpan<byte> passphrase, DateTimeOffset now)
     {
-        using (var authority = Open(passphrase))
+        using (var authority = LoadWithPrivateKey(passphrase))
         {
-            if (authority.NotAfter < now.AddYears(Years))
+            if (authority.NotAfter < now.AddYears(ValidYears))
             {
-                PrivateFile.Write(CertificateFile, RootRenewal.Extend(authority, now.AddYears(Years)), PrivateFile.Everyone);
+                PrivateFile.Write(CertificateFile, RootRenewal.Extend(authority, now.AddYears(ValidYears)), PrivateFile.Everyone);
             }
         }
 
@@ -69,7 +69,7 @@ public sealed class CustomerAuthority(string folder)
 
     private string Issue(CertificateRequest request, ReadOnlySpan<byte> passphrase, DateTimeOffset now)
     {
-        using var authority = Open(passphrase);
+        using var authority = LoadWithPrivateKey(passphrase);
         using var rsa = authority.GetRSAPrivateKey();
         using var ec = authority.GetECDsaPrivateKey();
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: false, hasPathLengthConstraint: false, 0, critical: true));
@@ -80,12 +80,12 @@ public sealed class CustomerAuthority(string folder)
         request.CertificateExtensions.Add(issuerId);
         var signer = RootRenewal.SignerOf(authority, rsa, ec);
         var notBefore = now.AddMinutes(-5) > authority.NotBefore ? now.AddMinutes(-5) : authority.NotBefore;
-        var notAfter = now.AddYears(Years) < authority.NotAfter ? now.AddYears(Years) : authority.NotAfter;
-        using var certificate = request.Create(authority.SubjectName, signer, notBefore, notAfter, CertificateSerial.Draw());
+        var notAfter = now.AddYears(ValidYears) < authority.NotAfter ? now.AddYears(ValidYears) : authority.NotAfter;
+        using var certificate = request.Create(authority.SubjectName, signer, notBefore, notAfter, CertificateSerial.Generate());
         return certificate.ExportCertificatePem() + "\n";
     }
 
-    private X509Certificate2 Open(ReadOnlySpan<byte> passphrase)
+    private X509Certificate2 LoadWithPrivateKey(ReadOnlySpan<byte> passphrase)
     {
         try
         {

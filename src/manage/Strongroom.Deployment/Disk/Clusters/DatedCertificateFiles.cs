@@ -15,7 +15,7 @@ internal sealed class DatedCertificateFiles(Layout layout)
         (CertificateKind.HardwareManufacturer, "manufacturer-hardware.crt"),
     ];
 
-    public IEnumerable<DatedCertificate> OfCluster(DeployedCluster cluster)
+    public IEnumerable<DatedCertificate> ReadClusterDates(DeployedCluster cluster)
     {
         var hsms = Array.FindAll(DeploymentFile.Read(layout).Hsms, hsm => hsm.Cluster == cluster.Cluster);
         string[] hsmFolders = [.. hsms.Select(hsm => layout.Hsm(hsm.Id))];
@@ -36,18 +36,18 @@ internal sealed class DatedCertificateFiles(Layout layout)
             copies.Where(File.Exists).OrderByDescending(File.GetLastWriteTimeUtc).Take(1).Select(file => DatedCertificate.OfChain(kind, cluster.Cluster, file));
     }
 
-    public IEnumerable<DatedCertificate> OfIdentity(HsmRecord hsm) =>
+    public IEnumerable<DatedCertificate> ReadIdentityDates(HsmRecord hsm) =>
         from identity in IdentityFiles
         let file = Path.Combine(layout.Hsm(hsm.Id), identity.Name)
         where File.Exists(file)
         select DatedCertificate.OfChain(identity.Kind, hsm.Hsm, file);
 
-    public IEnumerable<DatedCertificate> OfReceivers(HsmRecord hsm) =>
+    public IEnumerable<DatedCertificate> ReadReceiverDates(HsmRecord hsm) =>
         InheritedSettings
             .AuthorityFiles(SavedJson.ReadNode(layout.HsmSettings(hsm.Id)))
             .Select(file => DatedCertificate.OfAuthorities(CertificateKind.AuditReceiverCa, hsm.Hsm, file));
 
-    public DatedCertificate[] OfEtcd(DeployedCluster cluster)
+    public DatedCertificate[] ReadEtcdDates(DeployedCluster cluster)
     {
         if (cluster.Etcd is not null)
         {
@@ -68,15 +68,15 @@ internal sealed class DatedCertificateFiles(Layout layout)
         return [];
     }
 
-    public IEnumerable<DatedCertificate> OfClients()
+    public IEnumerable<DatedCertificate> ReadClientDates()
     {
         var path = ClientConfiguration.PathIn(layout);
         var entries = File.Exists(path) ? SavedJson.ReadNode(path)?["clusters"] as JsonArray : null;
-        return (entries ?? []).SelectMany(OfClientEntry);
+        return (entries ?? []).SelectMany(ReadEntryDates);
     }
 
     // The file has our own form, or CloudHSM's form if a configure tool wrote it.
-    private static DatedCertificate[] OfClientEntry(JsonNode? entry)
+    private static DatedCertificate[] ReadEntryDates(JsonNode? entry)
     {
         var cluster = entry?["cluster"] ?? entry;
         var id = (string?)cluster?["cluster_id"] ?? "clients";
@@ -84,10 +84,10 @@ internal sealed class DatedCertificateFiles(Layout layout)
         var clientFile = cluster?["client_cert_hsm_tls_path"] ?? cluster?["client_cert_path"];
         return
         [
-            .. IfSet((string?)caFile, file => DatedCertificate.OfAuthorities(CertificateKind.ClientTrust, id, file)),
-            .. IfSet((string?)clientFile, file => DatedCertificate.OfChain(CertificateKind.Client, id, file)),
+            .. ReadIfSet((string?)caFile, file => DatedCertificate.OfAuthorities(CertificateKind.ClientTrust, id, file)),
+            .. ReadIfSet((string?)clientFile, file => DatedCertificate.OfChain(CertificateKind.Client, id, file)),
         ];
     }
 
-    private static DatedCertificate[] IfSet(string? file, Func<string, DatedCertificate> read) => file is { Length: > 0 } ? [read(file)] : [];
+    private static DatedCertificate[] ReadIfSet(string? file, Func<string, DatedCertificate> read) => file is { Length: > 0 } ? [read(file)] : [];
 }

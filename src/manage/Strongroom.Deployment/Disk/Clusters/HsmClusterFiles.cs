@@ -14,24 +14,24 @@ internal sealed class HsmClusterFiles(Layout layout, HsmId hsm)
 
     public string TrustAnchorFile => PathOf("customerCA.crt");
 
-    /// <summary>Whether <see cref="WriteStrangers"/> was called since the HSM's start.</summary>
-    public bool AreStrangersCurrent => File.GetLastWriteTimeUtc(StrangersFile) >= LastStart;
+    /// <summary>Whether <see cref="WriteUnknownHsms"/> was called since the HSM's start.</summary>
+    public bool AreUnknownHsmsCurrent => File.GetLastWriteTimeUtc(UnknownHsmsFile) >= LastStart;
 
     /// <summary>Whether the servers have read the whole list of backups since the sealed HSM's start.</summary>
-    public bool HasReadRepository => AreStrangersCurrent && ReadBackupWarning() is null or "";
+    public bool HasReadRepository => AreUnknownHsmsCurrent && ReadBackupWarning() is null or "";
 
     /// <summary>Whether a restore that is not a drill has created the HSM.</summary>
     public bool ReplacesLostSite => File.Exists(ReplacementFile);
 
     private string ReplacementFile => PathOf("backup-due");
 
-    private string StrangersFile => PathOf("backup-strangers");
+    private string UnknownHsmsFile => PathOf("backup-strangers");
 
     private string ReachedEpochFile => PathOf("backup-epoch");
 
     private string BackupWarningFile => PathOf(ForkFiles.BackupCheckName);
 
-    public void NoteReplacesLostSite() => PrivateFile.Write(ReplacementFile, "");
+    public void MarkReplacesLostSite() => PrivateFile.Write(ReplacementFile, "");
 
     public string? ReadCertificate() => IfPresent.ReadText(CertificateFile);
 
@@ -51,13 +51,13 @@ internal sealed class HsmClusterFiles(Layout layout, HsmId hsm)
     public void DeleteBackupWarning()
     {
         File.Delete(BackupWarningFile);
-        File.Delete(StrangersFile);
+        File.Delete(UnknownHsmsFile);
     }
 
     /// <summary>Returns [backup, HSM, HSM, …] for a stored backup that unknown HSMs have made, or else [].</summary>
-    public string[] ReadStrangers() => IfPresent.ReadText(StrangersFile)?.Split(' ', StringSplitOptions.RemoveEmptyEntries) ?? [];
+    public string[] ReadUnknownHsms() => IfPresent.ReadText(UnknownHsmsFile)?.Split(' ', StringSplitOptions.RemoveEmptyEntries) ?? [];
 
-    public void WriteStrangers(string[] backupAndHsms) => PrivateFile.Write(StrangersFile, string.Join(' ', backupAndHsms));
+    public void WriteUnknownHsms(string[] backupAndHsms) => PrivateFile.Write(UnknownHsmsFile, string.Join(' ', backupAndHsms));
 
     /// <summary>Returns the store's epoch when the repository last had no later one. Null if that is unknown.</summary>
     public ulong? ReadReachedEpoch() => ulong.TryParse(IfPresent.ReadText(ReachedEpochFile), out var epoch) ? epoch : null;

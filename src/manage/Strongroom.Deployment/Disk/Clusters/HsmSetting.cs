@@ -21,9 +21,9 @@ internal sealed class HsmSetting(Layout layout, HsmRecord hsm, string member) : 
 
     public override bool IsLeftOutOfTrials => true;
 
-    public override string? PendingCheck => IsInEffect(File.GetLastWriteTimeUtc(FileName)) ? null : Restart;
+    public override string? PendingCheck => IsInEffect(File.GetLastWriteTimeUtc(FileName)) ? null : RestartCommand;
 
-    private string Restart => OwnCommand.In(layout, "hsm restart", "--cluster", hsm.Cluster, hsm.Hsm);
+    private string RestartCommand => OwnCommand.In(layout, "hsm restart", "--cluster", hsm.Cluster, hsm.Hsm);
 
     /// <summary>Lists the settings of joined HSMs. Others get the <see cref="InheritedSettings"/> on joining.</summary>
     public static IEnumerable<SharedSetting> All(Layout layout, string cluster, Func<HsmRecord, SettingsReport?> ask) =>
@@ -32,7 +32,7 @@ internal sealed class HsmSetting(Layout layout, HsmRecord hsm, string member) : 
         from member in InheritedSettings.Members
         select new HsmSetting(layout, hsm, member) { AskHsm = () => ask(hsm) };
 
-    public override string? RestartFor(DateTime written) => File.Exists(_socket) && !IsInEffect(written) ? Restart : null;
+    public override string? FindRestartCommand(DateTime written) => File.Exists(_socket) && !IsInEffect(written) ? RestartCommand : null;
 
     /// <summary>In the audit settings, leaves out the defaults, and replaces each CA's path by its PEM text.</summary>
     public override JsonNode? Read()
@@ -44,7 +44,7 @@ internal sealed class HsmSetting(Layout layout, HsmRecord hsm, string member) : 
         }
 
         ReplaceAuthorities(audit, SettingFile.ReadAuthorities);
-        var customized = audit.Where(InheritedSettings.IsChosen);
+        var customized = audit.Where(InheritedSettings.IsCustomized);
         var copy = new JsonObject(customized.Select(setting => KeyValuePair.Create(setting.Key, setting.Value?.DeepClone())));
         return copy.Count > 0 ? copy : null;
     }

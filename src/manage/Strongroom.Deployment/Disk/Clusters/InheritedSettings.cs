@@ -29,7 +29,7 @@ public sealed record InheritedSettings(string Json, Dictionary<string, string> R
             var file = layout.HsmSettings(hsm.Id);
             if (File.Exists(file))
             {
-                AddChosen(merged, Read(file));
+                AddCustomizedMembers(merged, Read(file));
             }
         }
 
@@ -39,7 +39,7 @@ public sealed record InheritedSettings(string Json, Dictionary<string, string> R
     public static IEnumerable<string> AuthorityFiles(JsonNode? settings) => Receivers(settings).Select(receiver => (string?)receiver["ca"]).OfType<string>();
 
     /// <summary>Writes the settings into the hsm.json of an HSM that has not joined yet. Members that somebody has already set there are kept.</summary>
-    public void GiveTo(Layout layout, HsmId hsm)
+    public void WriteToHsm(Layout layout, HsmId hsm)
     {
         var inherited = JsonNode.Parse(Json)!.AsObject();
         foreach (var (index, receiver) in Receivers(inherited).Index())
@@ -53,14 +53,14 @@ public sealed record InheritedSettings(string Json, Dictionary<string, string> R
         }
 
         var settings = Read(layout.HsmSettings(hsm));
-        if (AddChosen(settings, inherited))
+        if (AddCustomizedMembers(settings, inherited))
         {
             PrivateFile.Write(layout.HsmSettings(hsm), settings.ToJsonString(new JsonSerializerOptions { WriteIndented = true }) + "\n");
         }
     }
 
     /// <summary>Whether a setting of the audit log differs from its default.</summary>
-    internal static bool IsChosen(KeyValuePair<string, JsonNode?> setting) =>
+    internal static bool IsCustomized(KeyValuePair<string, JsonNode?> setting) =>
         setting.Value is not null && !string.Equals(setting.Value.ToJsonString(), Defaults[setting.Key]?.ToJsonString(), StringComparison.OrdinalIgnoreCase);
 
     // Another machine may not have the file, and a file in the folder of an HSM is deleted with that HSM.
@@ -68,9 +68,9 @@ public sealed record InheritedSettings(string Json, Dictionary<string, string> R
         !path.StartsWith(layout.Hsms + "/", StringComparison.Ordinal) && File.Exists(path) && SavedText.ReadPemFile(path) == pem;
 
     // Copies the members that are customized only in the source. Returns whether there were any.
-    private static bool AddChosen(JsonObject target, JsonObject source)
+    private static bool AddCustomizedMembers(JsonObject target, JsonObject source)
     {
-        var added = Members.Where(member => IsChosen(source[member]) && !IsChosen(target[member])).ToArray();
+        var added = Members.Where(member => IsCustomized(source[member]) && !IsCustomized(target[member])).ToArray();
         foreach (var member in added)
         {
             target[member] = source[member]!.DeepClone();
@@ -80,7 +80,7 @@ public sealed record InheritedSettings(string Json, Dictionary<string, string> R
     }
 
     // Whether somebody has set a member of hsm.json. "audit" is the only object, and counts if a part is not a default.
-    private static bool IsChosen(JsonNode? member) => member is JsonObject audit ? audit.Any(IsChosen) : member is not null;
+    private static bool IsCustomized(JsonNode? member) => member is JsonObject audit ? audit.Any(IsCustomized) : member is not null;
 
     private static IEnumerable<JsonObject> Receivers(JsonNode? settings) =>
         ((settings?[Audit] as JsonObject)?["forward"] as JsonArray ?? []).OfType<JsonObject>();

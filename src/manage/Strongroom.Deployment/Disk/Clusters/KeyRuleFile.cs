@@ -11,7 +11,7 @@ public sealed partial record KeyRuleFile(IReadOnlyDictionary<string, KeyRule> Cl
     /// <summary>The name of the rule for all clusters or accounts that have no rule of their own.</summary>
     public const string Others = "*";
 
-    private const int MaxRotation = 36_500;
+    private const int MaxRotationDays = 36_500;
 
     public static KeyRuleFile None { get; } = new(new Dictionary<string, KeyRule>(), new Dictionary<string, KeyRule>());
 
@@ -25,7 +25,7 @@ public sealed partial record KeyRuleFile(IReadOnlyDictionary<string, KeyRule> Cl
         try
         {
             var file = RequireObject(SavedJson.ReadNode(path), "the file", ["format", "clusters", "accounts"]);
-            if (file.TryGetPropertyValue("format", out var format) && Value<int>(format) != 1)
+            if (file.TryGetPropertyValue("format", out var format) && ReadValueOrNull<int>(format) != 1)
             {
                 throw new JsonException("this version reads only format 1");
             }
@@ -38,9 +38,9 @@ public sealed partial record KeyRuleFile(IReadOnlyDictionary<string, KeyRule> Cl
         }
     }
 
-    public KeyRule? OfCluster(string cluster) => Clusters.GetValueOrDefault(cluster) ?? Clusters.GetValueOrDefault(Others);
+    public KeyRule? FindClusterRule(string cluster) => Clusters.GetValueOrDefault(cluster) ?? Clusters.GetValueOrDefault(Others);
 
-    public KeyRule? OfAccount(string account) => Accounts.GetValueOrDefault(account) ?? Accounts.GetValueOrDefault(Others);
+    public KeyRule? FindAccountRule(string account) => Accounts.GetValueOrDefault(account) ?? Accounts.GetValueOrDefault(Others);
 
     private static Dictionary<string, KeyRule> ReadRules(JsonObject file, string section, Regex idPattern)
     {
@@ -91,7 +91,9 @@ public sealed partial record KeyRuleFile(IReadOnlyDictionary<string, KeyRule> Cl
     }
 
     private static int ReadDays(JsonNode? node, string place) =>
-        Value<int>(node) is int days and >= 1 and <= MaxRotation ? days : throw new JsonException($"{place} must be a whole number from 1 to {MaxRotation}");
+        ReadValueOrNull<int>(node) is int days and >= 1 and <= MaxRotationDays
+            ? days
+            : throw new JsonException($"{place} must be a whole number from 1 to {MaxRotationDays}");
 
     // If knownNames is null, the object may have any names.
     private static JsonObject RequireObject(JsonNode? node, string place, string[]? knownNames)
@@ -105,9 +107,9 @@ public sealed partial record KeyRuleFile(IReadOnlyDictionary<string, KeyRule> Cl
         return members;
     }
 
-    private static bool ReadFlag(JsonNode? node, string place) => Value<bool>(node) ?? throw new JsonException($"{place} must be true or false");
+    private static bool ReadFlag(JsonNode? node, string place) => ReadValueOrNull<bool>(node) ?? throw new JsonException($"{place} must be true or false");
 
-    private static T? Value<T>(JsonNode? node)
+    private static T? ReadValueOrNull<T>(JsonNode? node)
         where T : struct => node is JsonValue value && value.TryGetValue(out T read) ? read : null;
 
     [GeneratedRegex("^cluster-[2-7a-zA-Z]{11,16}\\z")]

@@ -20,7 +20,7 @@ public sealed class KmsSetting(KmsFiles files, string member) : SharedSetting($"
 
     public override bool IsRestoredAsFile => true;
 
-    private bool NamesAuthorities => member.EndsWith("_authorities", StringComparison.Ordinal);
+    private bool IsPathOfCaFile => member.EndsWith("_authorities", StringComparison.Ordinal);
 
     public override JsonNode? Read()
     {
@@ -29,7 +29,7 @@ public sealed class KmsSetting(KmsFiles files, string member) : SharedSetting($"
             return null;
         }
 
-        if (NamesAuthorities)
+        if (IsPathOfCaFile)
         {
             return SettingFile.ReadAuthorities((string)value!);
         }
@@ -44,7 +44,7 @@ public sealed class KmsSetting(KmsFiles files, string member) : SharedSetting($"
 
     public override void Write(JsonNode? value)
     {
-        if (NamesAuthorities && value is not null)
+        if (IsPathOfCaFile && value is not null)
         {
             var pem = (string)value!;
             var localFile = (string?)ReadMember();
@@ -55,15 +55,15 @@ public sealed class KmsSetting(KmsFiles files, string member) : SharedSetting($"
     }
 
     /// <summary>Lists the settings that are shared through the KMS's store.</summary>
-    internal static IEnumerable<SharedSetting> All(Layout layout) => Named(layout, Members);
+    internal static IEnumerable<SharedSetting> All(Layout layout) => CreateSettings(layout, Members);
 
     /// <summary>These are in a cluster's store, because the servers can write the KMS's records without approvals.</summary>
-    internal static IEnumerable<SharedSetting> OfTrail(Layout layout) => Named(layout, [TrailDays, TrailGigabytes]);
+    internal static IEnumerable<SharedSetting> ListTrailSettings(Layout layout) => CreateSettings(layout, [TrailDays, TrailGigabytes]);
 
     internal static int? FindNumber(RecordSet records, string member) =>
         records.Find(SharedValue.Kind, $"kms/{member}")?.Json is { } json ? (int?)JsonNode.Parse(json) : null;
 
-    private static IEnumerable<SharedSetting> Named(Layout layout, string[] members)
+    private static IEnumerable<SharedSetting> CreateSettings(Layout layout, string[] members)
     {
         var files = new KmsFiles(layout);
         return File.Exists(files.RecordFile) ? members.Select(member => new KmsSetting(files, member)) : [];

@@ -48,9 +48,9 @@ internal sealed class MergeFiles(Layout layout, string folder, string restoreFol
     public string ReadDates(IEnumerable<SharedSetting> settings) =>
         string.Join(' ', settings.Select(setting => setting.FileName).Append(CommonFile).Distinct().Select(file => File.GetLastWriteTimeUtc(file).Ticks));
 
-    public CommonValue? CommonOf(SharedSetting setting) => ReadCommon().GetValueOrDefault(KeyOf(setting));
+    public CommonValue? FindLastMerged(SharedSetting setting) => ReadCommon().GetValueOrDefault(KeyOf(setting));
 
-    public void Remember(SharedSetting setting, SharedValue? value, DateTime? written)
+    public void SaveLastMerged(SharedSetting setting, SharedValue? value, DateTime? written)
     {
         var lastMerged = ReadCommon();
         var json = setting.Name == ReceiverChanges.Setting ? value?.Json : null;

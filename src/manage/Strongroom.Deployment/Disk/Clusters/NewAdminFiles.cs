@@ -24,9 +24,9 @@ public sealed class NewAdminFiles
 
     public string Name { get; }
 
-    public string Key => $"{Name}.key";
+    public string KeyFile => $"{Name}.key";
 
-    public string Encrypted => $"{Name}.admin";
+    public string EncryptedFile => $"{Name}.admin";
 
     public static byte[] Read(string path)
     {
@@ -44,8 +44,8 @@ public sealed class NewAdminFiles
     /// <param name="askPassphrase">For an existing key that the password does not open.</param>
     public async Task<T> UseKeyAsync<T>(byte[] password, Func<byte[][]> askPassphrase, Func<ApprovalKey, Task<T>> use)
     {
-        var isNew = !File.Exists(Key);
-        var path = isNew ? $"{Key}.{Guid.NewGuid():N}" : Key;
+        var isNew = !File.Exists(KeyFile);
+        var path = isNew ? $"{KeyFile}.{Guid.NewGuid():N}" : KeyFile;
         try
         {
             if (isNew)
@@ -57,8 +57,8 @@ public sealed class NewAdminFiles
             var result = await use(key);
             if (isNew)
             {
-                File.Move(path, Key, overwrite: false);
-                DiskSync.DirectoryOf(Path.GetFullPath(Key));
+                File.Move(path, KeyFile, overwrite: false);
+                DiskSync.DirectoryOf(Path.GetFullPath(KeyFile));
             }
 
             return result;
@@ -72,5 +72,5 @@ public sealed class NewAdminFiles
         }
     }
 
-    public void Write(ReadOnlySpan<byte> encrypted) => PrivateFile.Write(Path.GetFullPath(Encrypted), PemEncoding.WriteString(Label, encrypted) + "\n");
+    public void Write(ReadOnlySpan<byte> encrypted) => PrivateFile.Write(Path.GetFullPath(EncryptedFile), PemEncoding.WriteString(Label, encrypted) + "\n");
 }

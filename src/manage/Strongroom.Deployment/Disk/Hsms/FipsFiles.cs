@@ -60,7 +60,7 @@ public sealed record FipsFiles(string Module, string Config, int? Certificate = 
     /// <summary>Refuses an HSM from an earlier run that lacks the FIPS options which the command has now.</summary>
     /// <param name="options">Those of <c>strongroom-hsm create</c>.</param>
     /// <param name="remedy">Null if the HSM can get another module.</param>
-    internal static HsmRecord Require(Layout layout, HsmRecord hsm, IReadOnlyList<string> options, string? remedy = null)
+    internal static HsmRecord RequireSameOptions(Layout layout, HsmRecord hsm, IReadOnlyList<string> options, string? remedy = null)
     {
         var existing = Of(layout, hsm.Id)?.Options ?? [];
 
@@ -76,17 +76,17 @@ public sealed record FipsFiles(string Module, string Config, int? Certificate = 
 
         throw new RefusalException(
             $"{hsm.Hsm} already exists without this FIPS provider. {(remedy is null ? "Name the provider, restart the HSM" : "Delete it")}, and repeat the command.",
-            remedy ?? HowToName(layout)
+            remedy ?? FormatEnableCommand(layout)
         );
 
         static string WithFullPath(string name, string value) =>
             name is "--fips-module" or "--fips-config" && value is not "" ? Path.GetFullPath(value) : value;
     }
 
-    public static string HowToName(Layout layout) => OwnCommand.In(layout, "fips enable", "--fips-module", "FILE", "--fips-config", "FILE");
+    public static string FormatEnableCommand(Layout layout) => OwnCommand.In(layout, "fips enable", "--fips-module", "FILE", "--fips-config", "FILE");
 
     /// <summary>Returns why a service could not read a file, although a command can. Its units hide some folders, and its servers have their own user.</summary>
-    internal static string? FindHidden(string file)
+    internal static string? ExplainUnreadable(string file)
     {
         if (ServiceUnit.FindHiddenFolder(file) is { } folder)
         {

@@ -18,9 +18,9 @@ public sealed class HsmStateFolders(Layout layout)
     /// <summary>Creates a folder beside the HSM's final one, marks it as unfinished, and returns its path.</summary>
     public string CreateDraft(HsmId hsm)
     {
-        var draft = $"{layout.Hsm(hsm)}.{ResourceName.Draw()}";
+        var draft = $"{layout.Hsm(hsm)}.{ResourceName.Generate()}";
         Directory.CreateDirectory(draft, PrivateFile.OwnerOnlyDirectory);
-        PrivateFile.Write(MarkIn(draft), "");
+        PrivateFile.Write(DraftMarkerIn(draft), "");
         return draft;
     }
 
@@ -38,29 +38,30 @@ public sealed class HsmStateFolders(Layout layout)
         Directory.CreateDirectory(layout.Cluster(cluster), PrivateFile.OwnerOnlyDirectory);
     }
 
-    public static void MarkFinished(string folder) => File.Delete(MarkIn(folder));
+    public static void MarkFinished(string folder) => File.Delete(DraftMarkerIn(folder));
 
     /// <summary>Whether a folder is an unfinished HSM's: it has the mark, or the name hsm-ID.RANDOM.</summary>
     public static bool IsDraft(string folder)
     {
         var nameParts = Path.GetFileName(folder).Split('.');
-        return File.Exists(MarkIn(folder)) || (nameParts.Length == 2 && ResourceName.IsOf(nameParts[0], "hsm-") && ResourceName.IsOf(nameParts[1], kind: ""));
+        return File.Exists(DraftMarkerIn(folder))
+            || (nameParts.Length == 2 && ResourceName.IsValid(nameParts[0], "hsm-") && ResourceName.IsValid(nameParts[1], kind: ""));
     }
 
     public static void DeleteDraft(string folder) => Directory.Delete(folder, recursive: true);
 
-    private static string MarkIn(string folder) => Path.Combine(folder, "unfinished");
+    private static string DraftMarkerIn(string folder) => Path.Combine(folder, "unfinished");
 
-    public static void Mark(string folder, UnfinishedCommand command) => PrivateFile.Write(PathOf(folder, command), "");
+    public static void Mark(string folder, UnfinishedCommand command) => PrivateFile.Write(CommandMarkerIn(folder, command), "");
 
-    public bool IsMarked(HsmId hsm, UnfinishedCommand command) => File.Exists(PathOf(layout.Hsm(hsm), command));
+    public bool IsMarked(HsmId hsm, UnfinishedCommand command) => File.Exists(CommandMarkerIn(layout.Hsm(hsm), command));
 
-    public DateTimeOffset MarkedAt(HsmId hsm, UnfinishedCommand command) => File.GetLastWriteTimeUtc(PathOf(layout.Hsm(hsm), command));
+    public DateTimeOffset MarkedAt(HsmId hsm, UnfinishedCommand command) => File.GetLastWriteTimeUtc(CommandMarkerIn(layout.Hsm(hsm), command));
 
     /// <summary>Deletes the mark durably, so that the next command is not taken for a repetition.</summary>
-    public void Unmark(HsmId hsm, UnfinishedCommand command) => IfPresent.DeleteFileDurably(PathOf(layout.Hsm(hsm), command));
+    public void Unmark(HsmId hsm, UnfinishedCommand command) => IfPresent.DeleteFileDurably(CommandMarkerIn(layout.Hsm(hsm), command));
 
-    private static string PathOf(string folder, UnfinishedCommand command) =>
+    private static string CommandMarkerIn(string folder, UnfinishedCommand command) =>
         Path.Combine(folder, command == UnfinishedCommand.ClusterCreate ? "creating-cluster" : "joining-cluster");
 
     /// <summary>Deletes what an interrupted creation has left. Call this only for an HSM that strongroom.json does not list.</summary>

@@ -31,7 +31,7 @@ internal static class KeptAuditLogs
 
     /// <summary>Returns the segments of a cluster's removed HSMs.</summary>
     public static List<SegmentCopy> ListSegments(Layout layout, string cluster) =>
-        [.. ListFolders(layout, cluster).SelectMany(log => SegmentsIn(log.Value).Select(file => SegmentCopy.Of(log.Key, file)))];
+        [.. ListFolders(layout, cluster).SelectMany(log => ListNonEmptySegments(log.Value).Select(file => SegmentCopy.Of(log.Key, file)))];
 
     /// <summary>Returns the folder for the id of each removed HSM. If several HSMs had the same id, it takes the last one.</summary>
     public static Dictionary<string, string> ListFolders(Layout layout, string cluster)
@@ -42,7 +42,7 @@ internal static class KeptAuditLogs
         // The names are ID, ID.2, … ID.10. Sorting by length and then by name puts the newest first.
         foreach (var folder in allFolders.OrderByDescending(name => name.Length).ThenByDescending(name => name, StringComparer.Ordinal))
         {
-            var opening = SegmentsIn(folder).Select(ReadOpening).FirstOrDefault(record => record is not null);
+            var opening = ListNonEmptySegments(folder).Select(ReadOpening).FirstOrDefault(record => record is not null);
             if (opening?.Cluster == cluster)
             {
                 folders.TryAdd(opening.Hsm, folder);
@@ -52,10 +52,10 @@ internal static class KeptAuditLogs
         return folders;
     }
 
-    public static bool IsClosed(string folder) => SegmentsIn(folder) is [.., var last] && SegmentScan.Of(LogFiles.Open(last)).IsClosed;
+    public static bool IsClosed(string folder) => ListNonEmptySegments(folder) is [.., var last] && SegmentScan.Of(LogFiles.Open(last)).IsClosed;
 
     // An HSM creates the file of its next segment in advance, and deletes it when it stops.
-    private static SegmentFile[] SegmentsIn(string folder) =>
+    private static SegmentFile[] ListNonEmptySegments(string folder) =>
         [.. LogFiles.Segments(folder).Where(file => new FileInfo(file.Path) is { Exists: true, Length: > 0 })];
 
     private static OpeningRecord? ReadOpening(SegmentFile file)

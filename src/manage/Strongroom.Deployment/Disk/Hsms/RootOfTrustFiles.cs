@@ -9,13 +9,13 @@ namespace Strongroom.Deployment.Disk.Hsms;
 public static class RootOfTrustFiles
 {
     /// <summary>Returns the id of the set of shares that opens an HSM, or null if it has none.</summary>
-    public static string? SetOf(string stateDirectory) => Read(stateDirectory, file => file["shares"]?["set"]?["id"]);
+    public static string? ReadShareSetId(string stateDirectory) => ReadString(stateDirectory, file => file["shares"]?["set"]?["id"]);
 
     /// <summary>Returns the ARN of an HSM's external key, or its URI without the paths. Returns null if it has none.</summary>
-    public static string? ExternalKeyOf(string stateDirectory) => Read(stateDirectory, file => file["external"]?["key"]?["name"])?.Split('?')[0];
+    public static string? ExternalKeyOf(string stateDirectory) => ReadString(stateDirectory, file => file["external"]?["key"]?["name"])?.Split('?')[0];
 
     /// <summary>Returns the share-set.json of an HSM's shares, or null if it has none.</summary>
-    internal static string? SetFileOf(string stateDirectory) => ReadAs(stateDirectory, file => file["shares"]?["set"]?.ToJsonString());
+    internal static string? ReadShareSetJson(string stateDirectory) => ReadAs(stateDirectory, file => file["shares"]?["set"]?.ToJsonString());
 
     /// <summary>Returns the names of all holders of an HSM's shares and the number that is needed, or null if it has no shares.</summary>
     public static (string[] Holders, int Threshold)? HoldersOf(string stateDirectory) =>
@@ -55,34 +55,34 @@ public static class RootOfTrustFiles
     internal static int CountWrappingKeys(string stateDirectory) => Directory.GetFiles(stateDirectory, "wrapping-key*.sealed").Length;
 
     /// <summary>Returns a public value that changes with each change of an HSM's root of trust. Null if the HSM has no root.json.</summary>
-    public static string? VersionOf(string stateDirectory) => Read(stateDirectory, file => file["tag"]);
+    public static string? VersionOf(string stateDirectory) => ReadString(stateDirectory, file => file["tag"]);
 
     /// <summary>Returns the name of an HSM's root of trust. Null if the HSM has no root.json.</summary>
-    internal static string? NameOf(string stateDirectory) => Read(stateDirectory, file => file["rootOfTrust"]);
+    internal static string? NameOf(string stateDirectory) => ReadString(stateDirectory, file => file["rootOfTrust"]);
 
     /// <summary>Whether a TPM may still have a key or counter of the HSM.</summary>
     internal static bool OccupiesTpm(string stateDirectory) =>
-        TpmOf(stateDirectory) is not null || File.Exists(Path.Combine(stateDirectory, "left-in-tpm.json")) || HasTpmLeftovers(stateDirectory);
+        ReadTpmDevice(stateDirectory) is not null || File.Exists(Path.Combine(stateDirectory, "left-in-tpm.json")) || HasTpmLeftovers(stateDirectory);
 
-    internal static string? TpmOf(string stateDirectory) => Read(stateDirectory, file => file["tpm"]?["device"]);
+    internal static string? ReadTpmDevice(string stateDirectory) => ReadString(stateDirectory, file => file["tpm"]?["device"]);
 
-    internal static string? VariablesFileOf(string stateDirectory) => Read(stateDirectory, file => file["external"]?["key"]?["variablesFile"]);
+    internal static string? VariablesFileOf(string stateDirectory) => ReadString(stateDirectory, file => file["external"]?["key"]?["variablesFile"]);
 
-    public static string SetFileAt(string path) => Directory.Exists(path) ? Path.Combine(path, "share-set.json") : path;
+    public static string ResolveSetFile(string path) => Directory.Exists(path) ? Path.Combine(path, "share-set.json") : path;
 
     /// <summary>Returns the id in a share-set.json, or null if it can't be read. The path can also name its folder.</summary>
-    internal static string? ReadSetId(string path) => IfPresent.ReadPartIfValid(SetFileAt(path), file => file["id"]?.GetValue<string>());
+    internal static string? ReadSetId(string path) => IfPresent.ReadPartIfValid(ResolveSetFile(path), file => file["id"]?.GetValue<string>());
 
     /// <summary>Returns the text and the id of a share-set.json. The path can also name its folder.</summary>
     /// <exception cref="RefusalException">The file is not a set of shares.</exception>
     internal static (string Json, string Id) ReadSet(string path)
     {
-        var json = IfPresent.ReadPartIfValid(SetFileAt(path), file =>
+        var json = IfPresent.ReadPartIfValid(ResolveSetFile(path), file =>
             file["publicKey"] is null || file["holders"] is not JsonArray ? null : file.ToJsonString()
         );
         if (json is null || ReadSetId(path) is not { } id)
         {
-            throw new RefusalException($"{SetFileAt(path)} can't be read, or is not the share-set.json that `strongroom shares create` wrote.");
+            throw new RefusalException($"{ResolveSetFile(path)} can't be read, or is not the share-set.json that `strongroom shares create` wrote.");
         }
 
         return (json, id);
@@ -98,7 +98,8 @@ public static class RootOfTrustFiles
 
     internal static void ShredRootKey(string stateDirectory) => Array.ForEach(Directory.GetFiles(stateDirectory, "root.*"), PrivateFile.Shred);
 
-    private static string? Read(string stateDirectory, Func<JsonNode, JsonNode?> field) => ReadAs(stateDirectory, file => field(file)?.GetValue<string>());
+    private static string? ReadString(string stateDirectory, Func<JsonNode, JsonNode?> field) =>
+        ReadAs(stateDirectory, file => field(file)?.GetValue<string>());
 
     // Reads a part of root.json. Returns the default if the file is missing or damaged, which the HSM itself reports.
     private static T? ReadAs<T>(string stateDirectory, Func<JsonNode, T?> field) => IfPresent.ReadPartIfValid(Path.Combine(stateDirectory, "root.json"), field);

@@ -15,11 +15,11 @@ internal static class SentFile
     /// <returns>The SHA-256 of the file in hex, as sha256sum prints it.</returns>
     public static string Write<T>(string path, T content, JsonTypeInfo<T> type)
     {
-        PrivateFile.Write(path, TextOf(content, type), PrivateFile.Everyone);
+        PrivateFile.Write(path, Serialize(content, type), PrivateFile.Everyone);
         return Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(path)));
     }
 
-    public static string TextOf<T>(T content, JsonTypeInfo<T> type) => JsonSerializer.Serialize(content, type) + "\n";
+    public static string Serialize<T>(T content, JsonTypeInfo<T> type) => JsonSerializer.Serialize(content, type) + "\n";
 
     /// <exception cref="RefusalException">The file is not the one that was written, or has another kind of content.</exception>
     public static T Read<T>(string path, string sha256, JsonTypeInfo<T> type)

@@ -12,7 +12,7 @@ namespace Strongroom.Deployment.Disk.Machines;
 /// </summary>
 internal static class EtcdCertificates
 {
-    private const int Years = 10;
+    private const int ValidYears = 10;
     public static readonly Oid ServerAuthentication = new("1.3.6.1.5.5.7.3.1");
     public static readonly Oid ClientAuthentication = new("1.3.6.1.5.5.7.3.2");
 
@@ -21,10 +21,10 @@ internal static class EtcdCertificates
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var cluster = Path.GetFileName(Path.GetDirectoryName(folder));
-        using var authority = CreateAuthority($"CN=etcd CA of {cluster}", key, now, Years);
+        using var authority = CreateAuthority($"CN=etcd CA of {cluster}", key, now, ValidYears);
         foreach (var (name, address) in owners)
         {
-            Sign(authority, folder, name, address);
+            WriteKeyAndCertificate(authority, folder, name, address);
         }
 
         PrivateFile.Write(Path.Combine(folder, "ca.crt"), authority.ExportCertificatePem() + "\n");
@@ -44,7 +44,7 @@ internal static class EtcdCertificates
 
     public static string? FindMissing(string ca, string certificate, string key) => Array.Find([ca, certificate, key], file => !File.Exists(file));
 
-    private static void Sign(X509Certificate2 authority, string folder, string name, IPAddress address)
+    private static void WriteKeyAndCertificate(X509Certificate2 authority, string folder, string name, IPAddress address)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256);
@@ -55,7 +55,7 @@ internal static class EtcdCertificates
         names.AddIpAddress(IPAddress.Loopback);
         request.CertificateExtensions.Add(names.Build());
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([ServerAuthentication, ClientAuthentication], critical: false));
-        using var certificate = request.Create(authority, authority.NotBefore, authority.NotAfter, CertificateSerial.Draw());
+        using var certificate = request.Create(authority, authority.NotBefore, authority.NotAfter, CertificateSerial.Generate());
         PrivateFile.Write(Path.Combine(folder, $"{name}.key"), key.ExportPkcs8PrivateKeyPem() + "\n");
         PrivateFile.Write(Path.Combine(folder, $"{name}.crt"), certificate.ExportCertificatePem() + "\n");
     }

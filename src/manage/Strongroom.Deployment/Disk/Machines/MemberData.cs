@@ -11,7 +11,7 @@ internal sealed class MemberData(MemberFiles files, string store)
     // A new etcd allocates two log files of 64 MB.
     private const long NewLogBytes = 128 << 20;
 
-    private readonly string _folder = files.DataOf(store);
+    private readonly string _folder = files.DataFolderOf(store);
 
     public string Database => Path.Combine(_folder, "member", "snap", "db");
 
@@ -93,7 +93,7 @@ internal sealed class MemberData(MemberFiles files, string store)
         }
 
         var newFolder = Path.Combine(files.Folder, string.Create(CultureInfo.InvariantCulture, $"old-data-{now:yyyyMMdd'T'HHmmss'Z'}"));
-        files.NoteLearner(isLearner: false);
+        files.SetLearnerMarker(isLearner: false);
         if (SharedFolder.IsShared(_folder))
         {
             // This mode turns the ACL off, so etcd's user loses the folder.

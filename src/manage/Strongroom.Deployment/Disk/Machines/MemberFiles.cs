@@ -25,9 +25,9 @@ public sealed class MemberFiles(Layout layout, ClusterId cluster)
     public string Log => Path.Combine(Folder, "etcd.log");
 
     /// <summary>Identifies the certificates with which the member has last started. etcd reads them only then.</summary>
-    public string LoadedTrust => IfPresent.ReadText(LoadedFile) ?? "";
+    public string LoadedTrustHash => IfPresent.ReadText(LoadedFile) ?? "";
 
-    public bool IsTrustLoaded => LoadedTrust == HashOf(File.ReadAllText(Trusted));
+    public bool IsTrustLoaded => LoadedTrustHash == HashOf(File.ReadAllText(Trusted));
 
     private string LoadedFile => Path.Combine(Folder, "trusted.loaded");
 
@@ -38,13 +38,14 @@ public sealed class MemberFiles(Layout layout, ClusterId cluster)
 
     public static string HashOf(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
 
-    public string DataOf(string store) => Path.Combine(Folder, $"data-{store}");
+    public string DataFolderOf(string store) => Path.Combine(Folder, $"data-{store}");
 
     /// <summary>Whether the member has etcd's log, or is a learner, which may start without data.</summary>
     /// <remarks>Without its log, a voter would forget its writes, and could elect a leader that lacks them.</remarks>
-    public bool CanStart(string store) => File.Exists(LearnerFile) || IfPresent.ListFiles(Path.Combine(DataOf(store), "member", "wal"), "*.wal") is not [];
+    public bool CanStart(string store) =>
+        File.Exists(LearnerFile) || IfPresent.ListFiles(Path.Combine(DataFolderOf(store), "member", "wal"), "*.wal") is not [];
 
-    public void NoteLearner(bool isLearner)
+    public void SetLearnerMarker(bool isLearner)
     {
         if (isLearner)
         {
@@ -64,20 +65,20 @@ public sealed class MemberFiles(Layout layout, ClusterId cluster)
     {
         Directory.CreateDirectory(layout.Cluster(cluster), PrivateFile.OwnerOnlyDirectory);
         Directory.CreateDirectory(Folder, PrivateFile.OwnerOnlyDirectory);
-        var (key, certificate) = Generate(name, address);
+        var (key, certificate) = GenerateIdentity(name, address);
         PrivateFile.Write(Key, key);
         PrivateFile.Write(Certificate, certificate);
-        Trust(certificate);
-        NoteLoaded(certificate);
+        WriteTrusted(certificate);
+        SaveLoadedTrustHash(certificate);
         File.Delete(VersionFile);
     }
 
     /// <summary>Returns a new private key and its certificate, in PEM.</summary>
     /// <param name="former">An earlier address of the machine. While the machine keeps it, the kernel may choose it as the source of connections.</param>
-    internal static (string Key, string Certificate) Generate(string name, IPAddress address, IPAddress? former = null)
+    internal static (string Key, string Certificate) GenerateIdentity(string name, IPAddress address, IPAddress? former = null)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest($"CN={name}, OU={ResourceName.Draw()}", key, HashAlgorithmName.SHA256);
+        var request = new CertificateRequest($"CN={name}, OU={ResourceName.Generate()}", key, HashAlgorithmName.SHA256);
         var names = new SubjectAlternativeNameBuilder();
         names.AddIpAddress(address);
 
@@ -102,13 +103,13 @@ public sealed class MemberFiles(Layout layout, ClusterId cluster)
         return (key.ExportPkcs8PrivateKeyPem() + "\n", certificate.ExportCertificatePem() + "\n");
     }
 
-    public void Trust(string certificates) => PrivateFile.WriteIfChanged(Trusted, certificates);
+    public void WriteTrusted(string certificates) => PrivateFile.WriteIfChanged(Trusted, certificates);
 
-    public void NoteLoaded(string certificates) => PrivateFile.Write(LoadedFile, HashOf(certificates));
+    public void SaveLoadedTrustHash(string certificates) => PrivateFile.Write(LoadedFile, HashOf(certificates));
 
-    internal static IEnumerable<MemberFiles> In(Layout layout) =>
+    internal static IEnumerable<MemberFiles> ListAll(Layout layout) =>
         from folder in IfPresent.ListFolders(layout.Clusters)
-        where ResourceName.IsOf(Path.GetFileName(folder), "cluster-") && Directory.Exists(Path.Combine(folder, FolderName))
+        where ResourceName.IsValid(Path.GetFileName(folder), "cluster-") && Directory.Exists(Path.Combine(folder, FolderName))
         select new MemberFiles(layout, ClusterId.Parse(Path.GetFileName(folder)));
 
     /// <returns>Null if the file is missing or damaged. The running member's version then replaces it.</returns>
@@ -136,8 +137,8 @@ public sealed class MemberFiles(Layout layout, ClusterId cluster)
     /// <summary>Deletes the data of all etcds except the one with this id. Null deletes all.</summary>
     internal void DeleteData(string? except)
     {
-        NoteLearner(isLearner: false);
-        foreach (var folder in ListData().Where(folder => except is null || folder != DataOf(except)))
+        SetLearnerMarker(isLearner: false);
+        foreach (var folder in ListData().Where(folder => except is null || folder != DataFolderOf(except)))
         {
             Directory.Delete(folder, recursive: true);
         }

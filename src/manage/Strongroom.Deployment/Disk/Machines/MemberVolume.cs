@@ -29,7 +29,7 @@ public sealed class MemberVolume(string data, string settings)
         return File.Exists(FounderFile) ? MemberPodState.Founder : MemberPodState.Empty;
     }
 
-    internal void NoteFounder(bool isFounder)
+    internal void SetFounderMarker(bool isFounder)
     {
         if (isFounder)
         {

@@ -7,7 +7,7 @@ namespace Strongroom.Deployment.Disk.Machines;
 internal sealed class OwnEtcdFiles(Layout layout, ClusterId cluster)
 {
     // The name of the certificate and key with which the HSMs of this machine identify themselves.
-    private const string HsmsPair = "hsms";
+    private const string HsmCertificateName = "hsms";
 
     public string Folder => layout.Etcd(cluster);
 
@@ -30,12 +30,16 @@ internal sealed class OwnEtcdFiles(Layout layout, ClusterId cluster)
     public string DataOf(string name) => Path.Combine(Folder, name);
 
     public EtcdAccess AccessTo(IEnumerable<EtcdMember> members) =>
-        new([.. members.Select(member => $"{member.Address}:{Ports.EtcdClient}")], Authority, CertificateOf(HsmsPair), KeyOf(HsmsPair));
+        new([.. members.Select(member => $"{member.Address}:{Ports.EtcdClient}")], Authority, CertificateOf(HsmCertificateName), KeyOf(HsmCertificateName));
 
     public string[] ListCertificates() => Directory.GetFiles(Folder, "*.crt");
 
     public void CreateFolder() => Directory.CreateDirectory(Folder, PrivateFile.OwnerOnlyDirectory);
 
     public void CreateCertificates(IEnumerable<EtcdMember> members, DateTimeOffset now) =>
-        EtcdCertificates.Create(Folder, [.. members.Select(member => (member.Name, IPAddress.Parse(member.Address))), (HsmsPair, IPAddress.Loopback)], now);
+        EtcdCertificates.Create(
+            Folder,
+            [.. members.Select(member => (member.Name, IPAddress.Parse(member.Address))), (HsmCertificateName, IPAddress.Loopback)],
+            now
+        );
 }

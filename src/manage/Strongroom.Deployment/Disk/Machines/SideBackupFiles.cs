@@ -4,7 +4,7 @@ namespace Strongroom.Deployment.Disk.Machines;
 internal sealed class SideBackupFiles(Layout layout)
 {
     /// <summary>The name of the file in DIR/backups that lists the differences.</summary>
-    public static string ListOf(string ownBackup) => Path.ChangeExtension(ownBackup, ".txt");
+    public static string DifferencesFileOf(string ownBackup) => Path.ChangeExtension(ownBackup, ".txt");
 
     public string PathOf(string backup) => Path.Combine(layout.Backups, backup);
 
@@ -12,7 +12,7 @@ internal sealed class SideBackupFiles(Layout layout)
 
     public void CreateFolder() => Directory.CreateDirectory(layout.Backups, PrivateFile.OwnerOnlyDirectory);
 
-    public void WriteDifferences(string ownBackup, string list) => PrivateFile.Write(PathOf(ListOf(ownBackup)), list);
+    public void WriteDifferences(string ownBackup, string list) => PrivateFile.Write(PathOf(DifferencesFileOf(ownBackup)), list);
 
     public void Delete(string backup) => File.Delete(PathOf(backup));
 }

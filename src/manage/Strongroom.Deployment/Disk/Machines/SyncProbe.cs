@@ -14,7 +14,7 @@ internal sealed class SyncProbe(string folder)
 
     /// <summary>Returns how long the previous call's write took, and begins the next write.</summary>
     /// <returns>The time so far if that write still hangs. Null on the first call, or if the write failed.</returns>
-    public TimeSpan? Next()
+    public TimeSpan? CollectAndRestart()
     {
         if (_running is { IsCompleted: false })
         {
@@ -23,11 +23,11 @@ internal sealed class SyncProbe(string folder)
 
         var previousDuration = _running?.Result;
         _began = Time.GetTimestamp();
-        _running = Task.Factory.StartNew(Write, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        _running = Task.Factory.StartNew(MeasureSync, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         return previousDuration;
     }
 
-    private TimeSpan? Write()
+    private TimeSpan? MeasureSync()
     {
         var path = Path.Combine(folder, ".sync-probe");
         try

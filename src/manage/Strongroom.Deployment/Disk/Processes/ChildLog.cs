@@ -10,19 +10,19 @@ internal sealed class ChildLog(string path)
     private const int MaxRead = 64 * 1024;
 
     // Where the output of the current process begins. Two threads use this field, but never at the same time.
-    private long _start;
+    private long _outputOffset;
 
     /// <summary>Notes where the output of the next process begins. Call this before that process starts.</summary>
-    public void Begin() => _start = new FileInfo(path) is { Exists: true, Length: var length } ? length : 0;
+    public void MarkProcessStart() => _outputOffset = new FileInfo(path) is { Exists: true, Length: var length } ? length : 0;
 
     /// <summary>Returns the current process's last line (at most 512 characters), which may say why it ended.</summary>
     /// <remarks>Indented lines are ignored, because they belong to a stack trace.</remarks>
-    public string LastLine()
+    public string ReadLastLine()
     {
         try
         {
             using var stream = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-            var start = stream.Length < _start ? 0 : _start;
+            var start = stream.Length < _outputOffset ? 0 : _outputOffset;
             stream.Seek(Math.Max(start, stream.Length - MaxRead), SeekOrigin.Begin);
             using var reader = new StreamReader(stream);
             var lines = reader.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries);

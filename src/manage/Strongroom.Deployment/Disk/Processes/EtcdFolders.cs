@@ -11,18 +11,18 @@ internal sealed class EtcdFolders(Layout layout, uint user)
 
     /// <summary>Returns why the folders can't be shared, or null. etcd's user can't change the answer.</summary>
     public static string? FindObstacle(Layout layout) =>
-        SharedFolder.CanShare(layout.Root) ? FindObstacle(new DirectoryInfo(layout.Clusters), DepthOfData) : LacksAcls(layout.Root);
+        SharedFolder.CanShare(layout.Root) ? FindObstacle(new DirectoryInfo(layout.Clusters), DepthOfData) : DescribeMissingAcls(layout.Root);
 
-    public void ShareSockets() => Share(layout.OfEtcdUser);
+    public void ShareSockets() => Share(layout.EtcdUserFolder);
 
     public void ShareData(string folder)
     {
         Share(folder);
-        Admit(Path.GetDirectoryName(folder)!);
+        AllowReading(Path.GetDirectoryName(folder)!);
     }
 
     /// <summary>Lets the user reach and read a file in DIR/clusters, until the file is replaced.</summary>
-    public void Admit(string file)
+    public void AllowReading(string file)
     {
         for (var path = file; path.StartsWith(layout.Clusters, StringComparison.Ordinal); path = Path.GetDirectoryName(path)!)
         {
@@ -30,7 +30,7 @@ internal sealed class EtcdFolders(Layout layout, uint user)
         }
     }
 
-    private static string LacksAcls(string folder) => $"The file system of {folder} has no POSIX ACLs. Turn them on";
+    private static string DescribeMissingAcls(string folder) => $"The file system of {folder} has no POSIX ACLs. Turn them on";
 
     private static string? FindObstacle(DirectoryInfo folder, int depth)
     {
@@ -41,7 +41,7 @@ internal sealed class EtcdFolders(Layout layout, uint user)
 
         if (!SharedFolder.CanShare(folder.FullName))
         {
-            return LacksAcls(folder.FullName);
+            return DescribeMissingAcls(folder.FullName);
         }
 
         try

@@ -8,18 +8,18 @@ namespace Strongroom.Deployment.Disk.Processes;
 /// </summary>
 internal sealed class PidFile(FileStream held, Layout layout) : IDisposable
 {
-    private static readonly TimeSpan ProbeWithin = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxProbeTime = TimeSpan.FromSeconds(1);
 
     // A killed process keeps its files open until the kernel has released its memory.
-    private static readonly TimeSpan DyingWithin = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MaxExitTime = TimeSpan.FromSeconds(10);
 
     /// <summary>Takes the lock and writes the id of this process. Null if another supervisor has the lock.</summary>
     /// <param name="isServed">Whether another supervisor listens on its socket. If not, it may be ending, so this method waits longer.</param>
     public static PidFile? TryTake(Layout layout, TimeProvider time, Func<bool>? isServed = null)
     {
         // A process that only asks for the supervisor's id takes the lock for a moment too. So one failed attempt does not mean that a supervisor runs.
-        var untilProbeEnds = new PollTimer(ProbeWithin, time);
-        var poll = new PollTimer(DyingWithin, time) { Interval = TimeSpan.FromMilliseconds(20) };
+        var untilProbeEnds = new PollTimer(MaxProbeTime, time);
+        var poll = new PollTimer(MaxExitTime, time) { Interval = TimeSpan.FromMilliseconds(20) };
         FileStream? held;
         while ((held = TryLock(layout, FileShare.None)) is null)
         {
@@ -37,7 +37,7 @@ internal sealed class PidFile(FileStream held, Layout layout) : IDisposable
 
     /// <summary>Returns the id of the process that supervises DIR now. Null if there is none.</summary>
     /// <remarks>Use the id only in messages: while a new supervisor starts, it may be the earlier one's.</remarks>
-    public static int? Holder(Layout layout)
+    public static int? FindSupervisorPid(Layout layout)
     {
         if (!File.Exists(LockFile(layout)))
         {
@@ -64,7 +64,7 @@ internal sealed class PidFile(FileStream held, Layout layout) : IDisposable
     }
 
     /// <summary>Whether DIR still contains the lock that this process holds. False if the lock file was removed, even if it was created again.</summary>
-    public bool IsInPlace() => Holder(layout) == Environment.ProcessId;
+    public bool IsInPlace() => FindSupervisorPid(layout) == Environment.ProcessId;
 
     public void Dispose()
     {

@@ -27,7 +27,7 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
         // The paths in the settings are trusted only until the servers have their own user, who can change them.
         Func<string?[]>[] readers = [ListKmsFiles, ListXksFiles, ofConsole];
         var namedFiles = readers.SelectMany(ReadIfValid).OfType<string>().Where(file => file.Length > 0);
-        _lent.Begin(() => layout.HasServersUser ? [] : namedFiles);
+        _lent.CreateFolderOnce(() => layout.HasServersUser ? [] : namedFiles);
         TakeBackEtcdKeys();
         Share(_lent.Folder, canWrite: false);
         CreateIfMissing(layout.Servers);
@@ -40,35 +40,35 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
             MoveIfPresent(Path.Combine(_endpoint.Folder, "env"), _endpoint.Environment);
         }
 
-        ShellEnvironment.LeaveSharedFolder(layout);
+        ShellEnvironment.UseProtectedEndpointFile(layout);
         Share(CreateIfMissing(_trail.Prepare()), canWrite: true);
-        Follow();
+        ShareNewFolders();
     }
 
     /// <summary>Shares what commands have created or restored since the last call.</summary>
-    public void Follow()
+    public void ShareNewFolders()
     {
         CreateIfMissing(_trail.Commands);
         var existing = ListSharedFolders(layout).Where(Directory.Exists);
-        foreach (var folder in existing.Where(folder => folder != _trail.Present && (folder != _endpoint.Folder || TryPrepareRecords())))
+        foreach (var folder in existing.Where(folder => folder != _trail.WriteFolder && (folder != _endpoint.Folder || TryPrepareRecords())))
         {
             Share(folder, canWrite: true);
         }
 
         // The trail is shared only once, because it has many files, and only the servers add new ones.
-        if (!SharedFolder.IsShared(_trail.Present))
+        if (!SharedFolder.IsShared(_trail.WriteFolder))
         {
-            Share(CreateIfMissing(_trail.Present), canWrite: true);
+            Share(CreateIfMissing(_trail.WriteFolder), canWrite: true);
         }
     }
 
     /// <summary>Deletes the lent copies that no settings name. A path in the settings never creates a copy.</summary>
-    public void EndLoans()
+    public void DeleteUnusedCopies()
     {
         TakeBackEtcdKeys();
         try
         {
-            var namedFiles = ListKmsFiles().Concat(ListXksFiles()).Concat(ofConsole()).Concat(KmsStores().Select(store => store.MembersFile));
+            var namedFiles = ListKmsFiles().Concat(ListXksFiles()).Concat(ofConsole()).Concat(ListKmsStores().Select(store => store.MembersFile));
             _lent.KeepOnly([.. namedFiles.OfType<string>()], lentSince: DateTime.UtcNow.AddMinutes(-5));
         }
         catch (Exception invalid) when (invalid is RefusalException or IdentityException)
@@ -108,7 +108,7 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
     // In the order of sharing. The endpoint serves as soon as its folder is shared, so the KMS's comes first.
     private static string[] ListSharedFolders(Layout layout) =>
         [
-            new TrailFolders(layout).Present,
+            new TrailFolders(layout).WriteFolder,
             new TrailFolders(layout).Commands,
             new KmsFiles(layout).Folder,
             XksSetup.FolderOf(layout),
@@ -185,14 +185,14 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
             ]
             : [];
 
-    private IEnumerable<(string Location, string? MembersFile)> KmsStores() =>
+    private IEnumerable<(string Location, string? MembersFile)> ListKmsStores() =>
         DeploymentFile.Read(layout).Clusters.Select(cluster => new ClusterStore(layout, cluster).FollowedKmsLocation);
 
     // Deletes the copies of etcd's client keys that releases up to 0.9.0 made. The servers could otherwise keep
     // them by naming them in their settings.
     private void TakeBackEtcdKeys()
     {
-        var keys = ReadIfValid(() => [.. KmsStores().Select(store => EtcdAccess.Parse(store.Location)?.Key)]);
+        var keys = ReadIfValid(() => [.. ListKmsStores().Select(store => EtcdAccess.Parse(store.Location)?.Key)]);
         foreach (var key in keys.OfType<string>())
         {
             _lent.TakeBack(key);

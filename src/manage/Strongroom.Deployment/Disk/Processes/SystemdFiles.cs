@@ -3,8 +3,8 @@ namespace Strongroom.Deployment.Disk.Processes;
 /// <summary>The files in which systemd has units and their credentials.</summary>
 internal static class SystemdFiles
 {
-    private const string OwnUnits = "/etc/systemd/system";
-    private static readonly string[] UnitFolders = [OwnUnits, "/lib/systemd/system", "/usr/lib/systemd/system"];
+    private const string AdminUnitFolder = "/etc/systemd/system";
+    private static readonly string[] UnitFolders = [AdminUnitFolder, "/lib/systemd/system", "/usr/lib/systemd/system"];
 
     private static readonly char[] Separators = [' ', '\n', '=', '"', '\'', ';'];
 
@@ -16,7 +16,9 @@ internal static class SystemdFiles
 
     /// <summary>Whether systemd runs and this unit is enabled.</summary>
     public static bool IsEnabled(string unit) =>
-        IsBooted && Directory.Exists(OwnUnits) && Directory.EnumerateDirectories(OwnUnits, "*.wants").Any(wants => File.Exists(Path.Combine(wants, unit)));
+        IsBooted
+        && Directory.Exists(AdminUnitFolder)
+        && Directory.EnumerateDirectories(AdminUnitFolder, "*.wants").Any(wants => File.Exists(Path.Combine(wants, unit)));
 
     public static string ReadUnits(string pattern) =>
         string.Concat(UnitFolders.Where(Directory.Exists).SelectMany(folder => Directory.GetFiles(folder, pattern).Order()).Select(ReadText));
@@ -30,13 +32,13 @@ internal static class SystemdFiles
     /// <summary>Whether an enabled unit starts the deployment in a folder. Units that this user can't read are left out.</summary>
     public static bool HasEnabledUnitFor(string folder)
     {
-        var units = Directory.Exists(OwnUnits) ? Directory.EnumerateDirectories(OwnUnits, "*.wants").SelectMany(Directory.EnumerateFiles) : [];
-        return units.Any(unit => Starts(ReadText(unit) ?? "", folder));
+        var units = Directory.Exists(AdminUnitFolder) ? Directory.EnumerateDirectories(AdminUnitFolder, "*.wants").SelectMany(Directory.EnumerateFiles) : [];
+        return units.Any(unit => StartsDeployment(ReadText(unit) ?? "", folder));
     }
 
     /// <summary>Whether the text of a unit names the folder, and runs <c>up</c> or <c>supervise</c>.</summary>
     /// <remarks>The folder alone proves nothing, because mounts and monitoring jobs name it too.</remarks>
-    public static bool Starts(string unit, string folder)
+    public static bool StartsDeployment(string unit, string folder)
     {
         var commands = unit.Split('\n').Where(line => line.TrimStart().StartsWith("ExecStart", StringComparison.Ordinal));
         var runsStrongroom = commands.Any(line =>
@@ -48,5 +50,5 @@ internal static class SystemdFiles
     /// <summary>Returns null if the file is missing, or if this user can't read it.</summary>
     public static string? ReadText(string file) => IfPresent.ReadTextIfReadable(file);
 
-    public static bool IsOutput(string inode) => new FileInfo("/proc/self/fd/1").LinkTarget == $"socket:[{inode}]";
+    public static bool IsStdoutSocket(string inode) => new FileInfo("/proc/self/fd/1").LinkTarget == $"socket:[{inode}]";
 }

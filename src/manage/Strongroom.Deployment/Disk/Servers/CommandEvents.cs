@@ -56,7 +56,7 @@ public sealed class CommandEvents(Layout layout)
     {
         foreach (var file in IfPresent.ListFiles(_folder, "*" + Ending).Order(StringComparer.Ordinal))
         {
-            if (ReadEnded(file) is { } logged)
+            if (ReadIfCommandEnded(file) is { } logged)
             {
                 yield return (file, logged);
             }
@@ -85,7 +85,7 @@ public sealed class CommandEvents(Layout layout)
     }
 
     // Returns the event in the last complete line. For a damaged file, returns an event with an unknown outcome.
-    private static JsonObject? ReadEnded(string file)
+    private static JsonObject? ReadIfCommandEnded(string file)
     {
         try
         {
@@ -104,7 +104,13 @@ public sealed class CommandEvents(Layout layout)
         }
         catch (Exception damaged) when (damaged is JsonException or ArgumentException)
         {
-            var unknown = CallLog.EventOf("unknown", "Command", "DamagedEvent", new() { ["file"] = Path.GetFileName(file) }, File.GetLastWriteTimeUtc(file));
+            var unknown = CallLog.CreateInternalEvent(
+                "unknown",
+                "Command",
+                "DamagedEvent",
+                new() { ["file"] = Path.GetFileName(file) },
+                File.GetLastWriteTimeUtc(file)
+            );
             unknown["errorCode"] = "OutcomeUnknown";
             return unknown;
         }

@@ -107,7 +107,7 @@ public sealed class EndpointFiles(Layout layout)
         }
     }
 
-    public static RefusalException Missing(Layout layout) =>
+    public static RefusalException NoEndpointRefusal(Layout layout) =>
         new($"{layout.Root} has no endpoint for AWS's clients yet.", OwnCommand.In(layout, "endpoint enable"));
 
     /// <summary>Lets only one thread or process at a time write the endpoint's files. Don't change the records meanwhile.</summary>

@@ -7,9 +7,9 @@ namespace Strongroom.Deployment.Disk.Servers;
 /// <summary>Says who receives the trail, and how much of it one receiver has.</summary>
 internal sealed class ForwardingFiles(string folder, string name, string to)
 {
-    private readonly string _position = Path.Combine(folder, $"forwarded-{name}");
+    private readonly string _positionFile = Path.Combine(folder, $"forwarded-{name}");
 
-    public static List<ForwardSettings> ReadReceivers(Layout layout, HsmRecord hsm) => Read(layout, hsm, onlyWithCalls: true);
+    public static List<ForwardSettings> ReadTrailReceivers(Layout layout, HsmRecord hsm) => Read(layout, hsm, onlyWithCalls: true);
 
     public static List<ForwardSettings> ReadAll(Layout layout, HsmRecord hsm) => Read(layout, hsm, onlyWithCalls: false);
 
@@ -47,7 +47,7 @@ internal sealed class ForwardingFiles(string folder, string name, string to)
     /// <remarks>Bytes counts what was sent. Ending is the end of the last line that was sent, in hex.</remarks>
     public (string Part, long Bytes, string Ending) ReadPosition()
     {
-        var words = IfPresent.ReadText(_position)?.Split(' ', 4) ?? [];
+        var words = IfPresent.ReadText(_positionFile)?.Split(' ', 4) ?? [];
 
         // A new receiver can reuse an old name, so the address must match too. Release 0.10.0 did not store it.
         var hasOtherAddress = words.Length == 4 && words[3] != to;
@@ -60,5 +60,5 @@ internal sealed class ForwardingFiles(string folder, string name, string to)
     }
 
     public void WritePosition(string part, long bytes, string ending) =>
-        PrivateFile.Write(_position, string.Create(CultureInfo.InvariantCulture, $"{part} {bytes} {ending} {to}"));
+        PrivateFile.Write(_positionFile, string.Create(CultureInfo.InvariantCulture, $"{part} {bytes} {ending} {to}"));
 }

@@ -21,7 +21,7 @@ internal sealed class KmipClientFolder(string path)
     public string Key => Path.Combine(Root, "client.key");
 
     /// <summary>The certificate and its key. It is written first, so the other two files can be derived after an interruption.</summary>
-    public string Both => Path.Combine(Root, "client.pem");
+    public string CombinedFile => Path.Combine(Root, "client.pem");
 
     public string Authority => Path.Combine(Root, "ca.crt");
 
@@ -31,7 +31,7 @@ internal sealed class KmipClientFolder(string path)
     /// <summary>Whether the certificate still waits for its registration. This distinguishes an interrupted command from a revoked certificate.</summary>
     internal bool IsPending => File.Exists(PendingFile);
 
-    internal bool HasKey => File.Exists(Both);
+    internal bool HasKey => File.Exists(CombinedFile);
 
     private string LockFile => Path.Combine(Root, ".lock");
 
@@ -63,9 +63,9 @@ internal sealed class KmipClientFolder(string path)
     }
 
     /// <summary>Returns the folder's certificate. Generates it with its key if the folder has none.</summary>
-    internal X509Certificate2 Prepare(string name, int days, DateTimeOffset now)
+    internal X509Certificate2 LoadOrGenerate(string name, int days, DateTimeOffset now)
     {
-        if (!File.Exists(Both))
+        if (!File.Exists(CombinedFile))
         {
             if (Array.Find([Key, Certificate], Path.Exists) is { } existing)
             {
@@ -73,19 +73,19 @@ internal sealed class KmipClientFolder(string path)
             }
 
             PrivateFile.Write(PendingFile, "");
-            PrivateFile.Write(Both, Generate(name, days, now));
+            PrivateFile.Write(CombinedFile, Generate(name, days, now));
             _isKeyNew = true;
         }
 
         if (IsPending)
         {
-            var text = File.ReadAllText(Both);
+            var text = File.ReadAllText(CombinedFile);
             var endOfCertificate = PemEncoding.Find(text).Location.End;
             PrivateFile.Write(Certificate, text[..endOfCertificate] + "\n", PrivateFile.Everyone);
             PrivateFile.Write(Key, text[endOfCertificate..].TrimStart());
         }
 
-        return Read(Both);
+        return Read(CombinedFile);
     }
 
     internal void WriteAuthority(string pem)
@@ -109,7 +109,7 @@ internal sealed class KmipClientFolder(string path)
             // In this order, the next run can continue after an interruption.
             File.Delete(Key);
             File.Delete(Certificate);
-            File.Delete(Both);
+            File.Delete(CombinedFile);
             File.Delete(PendingFile);
         }
 

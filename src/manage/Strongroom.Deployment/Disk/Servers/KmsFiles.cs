@@ -30,10 +30,10 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     internal string Anchor => Path.Combine(Folder, "records", "anchor");
 
     /// <inheritdoc cref="KmsSetup.AnchorCopy"/>
-    public string AnchorCopy => Path.Combine(layout.OfServers, "kms-anchor");
+    public string AnchorCopy => Path.Combine(layout.ServerFilesFolder, "kms-anchor");
 
     /// <summary>The files that a new KMS lacks. Once they exist, the KMS needs them to open its records.</summary>
-    internal string[] LateFiles => [Anchor, FirstIdentityFile];
+    internal string[] FilesCreatedLater => [Anchor, FirstIdentityFile];
 
     /// <summary>Names the lock of seeding. Releases before 0.8.0 kept a copy of the last seed in this file.</summary>
     public string SeedFile => Path.Combine(Folder, "seed.json");
@@ -59,7 +59,7 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     // The first identity of a server that has another one now. It is kept, because the anchor of the records is encrypted with it.
     private string FirstIdentityFile => Path.Combine(Folder, "first-identity.sealed");
 
-    internal string RootFile => Path.Combine(Folder, "root.key");
+    internal string RootKeyFile => Path.Combine(Folder, "root.key");
 
     public KmsRecord Require() => Read() ?? throw new RefusalException($"{layout.Root} has no KMS.", OwnCommand.In(layout, "kms enable"));
 
@@ -94,7 +94,7 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     }
 
     /// <summary>Creates the identity of a server that will join others, unless it exists. Returns its name and its public key.</summary>
-    internal (string Name, byte[] PublicKey) Prepare(HsmRecord hsm)
+    internal (string Name, byte[] PublicKey) PrepareJoin(HsmRecord hsm)
     {
         var key = PrepareIdentity();
         return ($"{NameOf(key)}.{hsm.Hsm}", key);
@@ -107,7 +107,7 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     internal byte[] PrepareNextIdentity() => EnsureIdentity(NextIdentityFile);
 
     /// <summary>Puts the prepared server into use, after admins have enrolled it.</summary>
-    internal void Join(HsmRecord hsm) => Write(new KmsRecord(KmsRecord.CurrentFormat, hsm.Cluster, Prepare(hsm).Name) { IsShared = true });
+    internal void Join(HsmRecord hsm) => Write(new KmsRecord(KmsRecord.CurrentFormat, hsm.Cluster, PrepareJoin(hsm).Name) { IsShared = true });
 
     /// <summary>Creates a server for restored records that came without one. It serves after admins have enrolled it, as a withdrawn server does.</summary>
     internal void CreateUnenrolled(string cluster)
@@ -132,7 +132,7 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
 
     public bool IsAmong(IEnumerable<WireKmsServer> enrolled)
     {
-        var publicKey = PublicKeyIn(IdentityFile);
+        var publicKey = ReadPublicKey(IdentityFile);
         return enrolled.Any(server => server.PublicKey.Span.SequenceEqual(publicKey));
     }
 
@@ -159,7 +159,7 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
         {
             try
             {
-                return File.Exists(NextIdentityFile) && isRequested(PublicKeyIn(NextIdentityFile));
+                return File.Exists(NextIdentityFile) && isRequested(ReadPublicKey(NextIdentityFile));
             }
             catch (RefusalException)
             {
@@ -172,14 +172,14 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     public async Task<byte[]?> AdoptAsync(ReadOnlyMemory<byte> publicKey, CancellationToken cancel)
     {
         using var heldLock = TakeLock();
-        if (File.Exists(NextIdentityFile) && publicKey.Span.SequenceEqual(PublicKeyIn(NextIdentityFile)))
+        if (File.Exists(NextIdentityFile) && publicKey.Span.SequenceEqual(ReadPublicKey(NextIdentityFile)))
         {
             await UseNextIdentityAsync(cancel);
         }
 
         // Make the rename durable. A command may have been interrupted just before it did that.
         DiskSync.DirectoryOf(IdentityFile);
-        return publicKey.Span.SequenceEqual(PublicKeyIn(IdentityFile)) ? InstanceKey() : null;
+        return publicKey.Span.SequenceEqual(ReadPublicKey(IdentityFile)) ? InstanceKey() : null;
     }
 
     /// <summary>Records whether the KMS's records are in the cluster's etcd.</summary>
@@ -193,17 +193,17 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
 
     /// <summary>The key by which the cluster recognizes this server. The caller keeps it in memory for as short a time as possible.</summary>
     /// <exception cref="RefusalException">The file with the key is damaged.</exception>
-    public byte[] InstanceKey() => KeyIn(IdentityFile);
+    public byte[] InstanceKey() => DecryptInstanceKey(IdentityFile);
 
     /// <summary>The server's first instance key; null if it still has this key.</summary>
     /// <exception cref="RefusalException">The file with the key is damaged.</exception>
-    public ReadOnlyMemory<byte>? FirstInstanceKey() => File.Exists(FirstIdentityFile) ? KeyIn(FirstIdentityFile) : default(ReadOnlyMemory<byte>?);
+    public ReadOnlyMemory<byte>? FirstInstanceKey() => File.Exists(FirstIdentityFile) ? DecryptInstanceKey(FirstIdentityFile) : default(ReadOnlyMemory<byte>?);
 
     /// <summary>Opens the identity and the anchor as the server's start does, and throws the same errors.</summary>
-    internal void TryStart(string cluster)
+    internal void CheckCanStart(string cluster)
     {
-        PublicKeyIn(IdentityFile); // throws if the file is damaged
-        var key = KeyIn(File.Exists(FirstIdentityFile) ? FirstIdentityFile : IdentityFile);
+        ReadPublicKey(IdentityFile); // throws if the file is damaged
+        var key = DecryptInstanceKey(File.Exists(FirstIdentityFile) ? FirstIdentityFile : IdentityFile);
         using var clearedKey = new ClearedBytes(key);
         try
         {
@@ -231,17 +231,17 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
         DurableFile.Rename(NextIdentityFile, IdentityFile);
     }
 
-    private byte[] PublicKeyIn(string file)
+    private byte[] ReadPublicKey(string file)
     {
-        var key = KeyIn(file);
+        var key = DecryptInstanceKey(file);
         var publicKey = HsmClient.PublicKeyOf(key);
         CryptographicOperations.ZeroMemory(key);
         return publicKey;
     }
 
-    private byte[] KeyIn(string file)
+    private byte[] DecryptInstanceKey(string file)
     {
-        using var root = ServerRoot.Open(RootFile);
+        using var root = ServerRoot.Open(RootKeyFile);
         if (root.Open(Purpose, File.ReadAllBytes(file)) is not { Length: KeySize } key)
         {
             throw new RefusalException($"{file} was changed, or was not encrypted with the root.key beside it.");
@@ -256,13 +256,13 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
         Directory.CreateDirectory(Folder, PrivateFile.OwnerOnlyDirectory);
         if (!File.Exists(file))
         {
-            using var root = ServerRoot.OpenOrCreate(RootFile);
+            using var root = ServerRoot.OpenOrCreate(RootKeyFile);
             var newKey = RandomNumberGenerator.GetBytes(KeySize);
             DurableFile.Replace(file, root.Seal(Purpose, newKey), PrivateFile.OwnerOnly);
             CryptographicOperations.ZeroMemory(newKey);
         }
 
-        return PublicKeyIn(file);
+        return ReadPublicKey(file);
     }
 
     internal void Write(KmsRecord record) => PrivateFile.WriteJson(RecordFile, record, KmsJson.Default.KmsRecord);

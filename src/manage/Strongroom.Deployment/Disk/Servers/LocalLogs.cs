@@ -14,7 +14,7 @@ internal static class LocalLogs
     public static List<(string, long?)> ListCallFiles(string folder)
     {
         List<(string, long?)> files = [.. Directory.GetFiles(folder, "*.crt").Select(file => (file, (long?)null))];
-        var partsWithMarks = Array.FindAll(TrailPart.In(folder), part => File.Exists(part.Marks));
+        var partsWithMarks = Array.FindAll(TrailPart.ListIn(folder), part => File.Exists(part.Marks));
         foreach (var part in partsWithMarks)
         {
             // The marks are measured before the content, so that no mark covers lines that are not sent.
@@ -33,7 +33,7 @@ internal static class LocalLogs
 
     public static List<(string, long?)> ListAuditFiles(string folder)
     {
-        var segments = LogFiles.Segments(folder).Select(segment => (segment.Path, segment.Compressed ? (long?)null : CountWritten(segment.Path)));
+        var segments = LogFiles.Segments(folder).Select(segment => (segment.Path, segment.Compressed ? (long?)null : ReadLength(segment.Path)));
         return [(Path.Combine(folder, LogFiles.Certificates), null), .. segments];
     }
 
@@ -41,7 +41,7 @@ internal static class LocalLogs
     public static string? ReadLogId(TrailPart part) =>
         File.Exists(part.Marks) && File.ReadLines(part.Marks).FirstOrDefault()?.Split('"') is [_, "log", _, var id, ..] ? id : null;
 
-    public static long CountWritten(string path) => new FileInfo(path).Length;
+    public static long ReadLength(string path) => new FileInfo(path).Length;
 
     /// <summary>Returns a time after a file's records: the end of a trail part's day, or else its last write.</summary>
     public static DateTimeOffset EndOf(string path) =>

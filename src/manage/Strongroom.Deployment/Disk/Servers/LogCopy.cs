@@ -18,7 +18,7 @@ internal sealed class LogCopy(string folder)
         foreach (var folder in IfPresent.ListFolders(copiesFolder))
         {
             using var heldLock = FileLock.Take(folder + ".lock");
-            TrailPart[] expired = [.. TrailPart.In(folder).TakeWhile(part => isExpired(EndOf(part)))];
+            TrailPart[] expired = [.. TrailPart.ListIn(folder).TakeWhile(part => isExpired(EndOf(part)))];
 
             // The newest marks stay. Their signed time shows that the log was not cut off early.
             foreach (var file in expired.SelectMany(FilesOf).Where(file => file != expired[^1].Marks))
@@ -37,15 +37,15 @@ internal sealed class LogCopy(string folder)
     public long LengthOf(string name) => Has(name) ? new FileInfo(PathOf(name)).Length : 0;
 
     /// <summary>Returns the name of the newest part whose retention has ended. Empty if there is none.</summary>
-    public string FindLastExpired() => TrailPart.In(folder).TakeWhile(part => part.Form == PartForm.Gone).LastOrDefault()?.Name ?? "";
+    public string FindLastExpired() => TrailPart.ListIn(folder).TakeWhile(part => part.Form == PartForm.Gone).LastOrDefault()?.Name ?? "";
 
     /// <summary>Returns the names of the parts that still have all lines, including the uses of keys.</summary>
-    public IEnumerable<string> ListUnthinnedParts() => TrailPart.In(folder).Where(part => part.Form <= PartForm.Compressed).Select(part => part.Name);
+    public IEnumerable<string> ListUnthinnedParts() => TrailPart.ListIn(folder).Where(part => part.Form <= PartForm.Compressed).Select(part => part.Name);
 
     /// <summary>Deletes the oldest parts of a trail while the copy is too large. A part goes only after it was read back from the repository.</summary>
     public void Trim(ITrailArchive archive, long maxBytes)
     {
-        var parts = TrailPart.In(folder);
+        var parts = TrailPart.ListIn(folder);
         var size = parts.Sum(SizeOf);
         foreach (var part in parts.SkipLast(1))
         {
@@ -73,7 +73,7 @@ internal sealed class LogCopy(string folder)
     public async Task AppendAsync(string name, IEnumerable<LogPiece> pieces, Func<LogPiece, Task<byte[]>> download, CancellationToken cancel)
     {
         var path = PathOf(name);
-        var missing = LogPiece.From(LengthOf(name), pieces).ToArray();
+        var missing = LogPiece.ChainFrom(LengthOf(name), pieces).ToArray();
         if (missing is [])
         {
             return;
@@ -98,7 +98,7 @@ internal sealed class LogCopy(string folder)
     }
 
     /// <summary>Deletes each file that also exists as .gz. If the .gz fails verification, deletes it instead.</summary>
-    public void DeleteEarlierForms()
+    public void DeleteDuplicateForms()
     {
         foreach (var file in Directory.GetFiles(folder).Where(file => File.Exists($"{file}.gz")))
         {

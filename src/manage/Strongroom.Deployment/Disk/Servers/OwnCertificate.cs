@@ -14,9 +14,9 @@ internal sealed class OwnCertificate
         try
         {
             ServedCertificate.Check(certificate, key);
-            Chain = CertificatesIn(certificate);
+            Chain = ExtractCertificates(certificate);
             Key = File.ReadAllText(key);
-            Authority = CertificatesIn(authority);
+            Authority = ExtractCertificates(authority);
             using var leaf = X509Certificate2.CreateFromPem(Chain, Key);
             using var chain = new X509Chain { ChainPolicy = PrivateCa.Policy(Authority, offline: true) };
             chain.ChainPolicy.ExtraStore.ImportFromPem(Chain);
@@ -51,7 +51,7 @@ internal sealed class OwnCertificate
     public string Authority { get; }
 
     // Returns only the certificates of a PEM file. It may also contain a key, and everyone can read the copies.
-    private static string CertificatesIn(string file)
+    private static string ExtractCertificates(string file)
     {
         var certificates = new X509Certificate2Collection();
         certificates.ImportFromPem(SavedText.ReadPemFile(file));

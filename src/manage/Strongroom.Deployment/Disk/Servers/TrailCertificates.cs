@@ -15,7 +15,7 @@ internal sealed class TrailCertificates(Layout layout, HsmRecord[] hsms)
         var copy = Path.Combine(folder, $"{hsm.Hsm}.crt");
         if (!File.Exists(copy))
         {
-            PrivateFile.Write(copy, File.ReadAllText(CertificateOf(hsm)));
+            PrivateFile.Write(copy, File.ReadAllText(CertificateFileOf(hsm)));
         }
 
         var rootCopy = CeremonyRoots.RootCertificateFile(folder, RootKind.Owner);
@@ -29,7 +29,7 @@ internal sealed class TrailCertificates(Layout layout, HsmRecord[] hsms)
     public X509Certificate2Collection ReadTrusted()
     {
         var trusted = new X509Certificate2Collection();
-        var hsmCertificates = DeploymentFile.Read(layout).Hsms.Select(CertificateOf);
+        var hsmCertificates = DeploymentFile.Read(layout).Hsms.Select(CertificateFileOf);
         var ownerRoot = CeremonyRoots.RootCertificateFile(layout.Ceremony, RootKind.Owner);
         foreach (var file in hsmCertificates.Append(ownerRoot).Where(File.Exists))
         {
@@ -41,22 +41,22 @@ internal sealed class TrailCertificates(Layout layout, HsmRecord[] hsms)
     }
 
     // Returns the owner's root in PEM, or null. A machine that has joined finds it only in the other machines' logs.
-    // The servers can write those, so ReadIssuer checks it.
+    // The servers can write those, so ReadRootIfIssuer checks it.
     private string? FindRoot()
     {
         var folders = new TrailFolders(layout);
-        string[] logs = hsms is [] ? [] : [folders.Own, .. IfPresent.ListFolders(folders.Copies)];
+        string[] logs = hsms is [] ? [] : [folders.LocalLog, .. IfPresent.ListFolders(folders.Copies)];
         string[] places = [.. hsms.Select(hsm => layout.Hsm(hsm.Id)), layout.Ceremony, layout.Customer, .. logs];
-        return places.Select(folder => ReadIssuer(CeremonyRoots.RootCertificateFile(folder, RootKind.Owner))).FirstOrDefault(root => root is not null);
+        return places.Select(folder => ReadRootIfIssuer(CeremonyRoots.RootCertificateFile(folder, RootKind.Owner))).FirstOrDefault(root => root is not null);
     }
 
     // Returns the root in PEM if it has issued an HSM's certificate, or if there is no HSM. Otherwise null.
-    private string? ReadIssuer(string file)
+    private string? ReadRootIfIssuer(string file)
     {
         try
         {
             using var root = X509Certificate2.CreateFromPem(SavedText.ReadPemFile(file));
-            var isAccepted = hsms is [] || hsms.Any(hsm => IsIssuer(root, CertificateOf(hsm)));
+            var isAccepted = hsms is [] || hsms.Any(hsm => IsIssuer(root, CertificateFileOf(hsm)));
             return isAccepted ? root.ExportCertificatePem() + "\n" : null;
         }
         catch (Exception unusable) when (unusable is IOException or CryptographicException)
@@ -71,5 +71,5 @@ internal sealed class TrailCertificates(Layout layout, HsmRecord[] hsms)
         return certificate is not null && root.Subject != certificate.Subject && new TrailTrust([root]).Accepts(certificate);
     }
 
-    private string CertificateOf(HsmRecord hsm) => Path.Combine(layout.Hsm(hsm.Id), "owner-hardware.crt");
+    private string CertificateFileOf(HsmRecord hsm) => Path.Combine(layout.Hsm(hsm.Id), "owner-hardware.crt");
 }

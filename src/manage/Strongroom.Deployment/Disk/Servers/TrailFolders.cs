@@ -10,16 +10,16 @@ public sealed class TrailFolders(Layout layout)
     internal const int DefaultGigabytes = 16;
 
     // Until 0.5.0 only the KMS had a log. Programs that read it there find a link.
-    private readonly string _ofKms = KmsSetup.TrailIn(new KmsFiles(layout).Folder);
+    private readonly string _formerFolder = KmsSetup.TrailIn(new KmsFiles(layout).Folder);
 
     /// <summary>Where the servers write the log.</summary>
-    public string Present => Path.Combine(layout.Root, "trail");
+    public string WriteFolder => Path.Combine(layout.Root, "trail");
 
     /// <summary>This machine's log.</summary>
-    public string Own => !Directory.Exists(Present) && Directory.Exists(_ofKms) ? _ofKms : Present;
+    public string LocalLog => !Directory.Exists(WriteFolder) && Directory.Exists(_formerFolder) ? _formerFolder : WriteFolder;
 
     /// <summary>The unsigned log that the console had until 0.5.0.</summary>
-    public string OfConsole => Path.Combine(layout.Root, "console", "trail");
+    public string OldConsoleLog => Path.Combine(layout.Root, "console", "trail");
 
     /// <summary>Has a folder for each log that was fetched from the backup repository.</summary>
     public string Copies => Path.Combine(layout.Root, "other-logs");
@@ -40,41 +40,41 @@ public sealed class TrailFolders(Layout layout)
     internal string[] ListLogs()
     {
         var copies = IfPresent.ListFolders(Copies, TrailLink.IdPrefix + "*");
-        string[] ofConsole = Directory.Exists(OfConsole) ? [OfConsole] : [];
-        return [Own, .. copies.Order(StringComparer.Ordinal), .. ofConsole];
+        string[] ofConsole = Directory.Exists(OldConsoleLog) ? [OldConsoleLog] : [];
+        return [LocalLog, .. copies.Order(StringComparer.Ordinal), .. ofConsole];
     }
 
     /// <summary>Moves an older release's log to DIR/trail, or links to it if that fails. Returns DIR/trail.</summary>
     public string Prepare()
     {
-        if (!Path.Exists(Present) && Directory.Exists(_ofKms))
+        if (!Path.Exists(WriteFolder) && Directory.Exists(_formerFolder))
         {
             try
             {
-                if (new DirectoryInfo(_ofKms).LinkTarget is not null)
+                if (new DirectoryInfo(_formerFolder).LinkTarget is not null)
                 {
                     throw new IOException("It is on another disk.");
                 }
 
-                Directory.Move(_ofKms, Present);
+                Directory.Move(_formerFolder, WriteFolder);
             }
             catch (IOException)
             {
-                Directory.CreateSymbolicLink(Present, Path.GetRelativePath(layout.Root, _ofKms));
+                Directory.CreateSymbolicLink(WriteFolder, Path.GetRelativePath(layout.Root, _formerFolder));
             }
 
             DiskSync.Directory(layout.Root);
         }
 
-        return Present;
+        return WriteFolder;
     }
 
     /// <summary>Links DIR/kms/trail to DIR/trail, for programs that read the log at its former place.</summary>
-    public void Link()
+    public void LinkFormerFolder()
     {
-        if (File.Exists(layout.KmsFile) && Directory.Exists(Present) && !Path.Exists(_ofKms))
+        if (File.Exists(layout.KmsFile) && Directory.Exists(WriteFolder) && !Path.Exists(_formerFolder))
         {
-            Directory.CreateSymbolicLink(_ofKms, "../trail");
+            Directory.CreateSymbolicLink(_formerFolder, "../trail");
         }
     }
 }

@@ -12,7 +12,7 @@ internal sealed class AdminKeysFolder(string folder)
     /// <summary>Writes the file through which admins find the cluster. Does nothing if the file exists, or if the folder was moved away.</summary>
     public void WriteMissing(Bundle bundle)
     {
-        var file = Path.Combine(folder, Bundle.OfAdmins);
+        var file = Path.Combine(folder, Bundle.AdminsFileName);
         if (Directory.Exists(folder) && !File.Exists(file))
         {
             bundle.Write(file);

@@ -12,33 +12,33 @@ public sealed class Applications(Layout layout)
     private const string PinLine = "export STRONGROOM_PIN=";
     private const string KeyLine = "export AWS_ACCESS_KEY_ID=";
 
-    public string EnvironmentOf(string name) => Path.Combine(layout.Customer, $"{name}.env");
+    public string EnvironmentFileOf(string name) => Path.Combine(layout.Customer, $"{name}.env");
 
-    public string BundleOf(string name) => Path.Combine(layout.Customer, $"{name}.bundle");
+    public string BundleFileOf(string name) => Path.Combine(layout.Customer, $"{name}.bundle");
 
     /// <summary>Writes the same credentials for a client on another machine. Does nothing if the application's file was moved away.</summary>
     public void WriteBundle(string name, Bundle deployment)
     {
-        if (!File.Exists(EnvironmentOf(name)))
+        if (!File.Exists(EnvironmentFileOf(name)))
         {
             return;
         }
 
-        var lines = File.ReadAllLines(EnvironmentOf(name));
+        var lines = File.ReadAllLines(EnvironmentFileOf(name));
         var bundle = deployment with { Pin = Value(PinLine), AccessKeyId = Value(KeyLine), SecretAccessKey = Value("export AWS_SECRET_ACCESS_KEY=") };
-        bundle.Write(BundleOf(name));
+        bundle.Write(BundleFileOf(name));
 
         string? Value(string prefix) => ShellEnvironment.FindValue(lines, prefix);
     }
 
     /// <summary>Generates and stores the password of a user that is about to be created.</summary>
     /// <remarks>Replaces the old files, whose password may belong to a deleted user, and may have leaked.</remarks>
-    public byte[] NewPassword(string name)
+    public byte[] CreatePassword(string name)
     {
-        var password = RandomPassword.Draw();
+        var password = RandomPassword.Generate();
         DeleteFiles(name);
         PrivateFile.Write(
-            EnvironmentOf(name),
+            EnvironmentFileOf(name),
             $"""
             # Written by strongroom for the application {name}, whose PIN it has.
             {SourceLine(layout)}
@@ -53,19 +53,19 @@ public sealed class Applications(Layout layout)
 
     internal void DeleteFiles(string name)
     {
-        IfPresent.DeleteFile(EnvironmentOf(name));
-        IfPresent.DeleteFile(BundleOf(name));
+        IfPresent.DeleteFile(EnvironmentFileOf(name));
+        IfPresent.DeleteFile(BundleFileOf(name));
     }
 
     /// <summary>The line with which an application's file gets the cluster's settings.</summary>
     internal static string SourceLine(Layout layout) => $". {ShellWord.Quote(Path.Combine(layout.Client, "env"))}";
 
     internal bool LacksAccessKey(string name) =>
-        File.Exists(EnvironmentOf(name)) && !File.ReadLines(EnvironmentOf(name)).Any(line => line.StartsWith(KeyLine, StringComparison.Ordinal));
+        File.Exists(EnvironmentFileOf(name)) && !File.ReadLines(EnvironmentFileOf(name)).Any(line => line.StartsWith(KeyLine, StringComparison.Ordinal));
 
     internal void AddAccessKey(string name, string id, string secret)
     {
-        var file = EnvironmentOf(name);
+        var file = EnvironmentFileOf(name);
         PrivateFile.Write(
             file,
             $"""

@@ -36,7 +36,7 @@ public sealed class CeremonyFolder(string root)
     /// <summary>These files never leave the pod.</summary>
     internal const string Local = ".run/local/";
 
-    private Dictionary<string, string> _received = [];
+    private Dictionary<string, string> _hashesAtStart = [];
 
     /// <summary>The options that follow the action.</summary>
     public string[] Options => ReadLines(Notes + "arguments")[1..];
@@ -48,7 +48,7 @@ public sealed class CeremonyFolder(string root)
     public bool Has(string name) => Path.Exists(PathOf(name));
 
     /// <summary>Begins a step. Returns the key for <see cref="TypedSecrets"/>, and deletes its file.</summary>
-    public byte[] Begin()
+    public byte[] BeginStep()
     {
         if (!Has(".run/key"))
         {
@@ -59,12 +59,12 @@ public sealed class CeremonyFolder(string root)
         PrivateFile.Shred(PathOf(".run/key"));
         Write(".run/pid", $"{Environment.ProcessId}\n");
         File.Delete(PathOf(Secrets));
-        _received = HashFiles();
+        _hashesAtStart = HashFiles();
         return key;
     }
 
     /// <summary>Lists the step's new and changed files, and .run/pid: an empty list would mean a failure.</summary>
-    public void Succeed() => Write(".run/results", string.Concat(HashFiles().Except(_received).Select(file => file.Key + "\n")) + ".run/pid\n");
+    public void WriteResults() => Write(".run/results", string.Concat(HashFiles().Except(_hashesAtStart).Select(file => file.Key + "\n")) + ".run/pid\n");
 
     public CeremonyFacts ReadFacts()
     {
@@ -112,7 +112,7 @@ public sealed class CeremonyFolder(string root)
     internal void AddSecret(string manifest) => Write(Secrets, $"{Read(Secrets)}---\n{manifest}");
 
     /// <summary>Writes the input for <c>strongroom-hsm</c>, and returns its path. Returns null if the folder lacks a part, so that people must type it.</summary>
-    internal string? WriteUnsealing(bool withPassphrase, int threshold)
+    internal string? WriteUnsealInput(bool withPassphrase, int threshold)
     {
         var shares = ListFiles().Where(IsShare).Order(StringComparer.Ordinal).Take(threshold).ToArray();
         if (shares.Length < threshold || (withPassphrase && !Has(Passphrase)))
@@ -133,7 +133,7 @@ public sealed class CeremonyFolder(string root)
             Write($"{Clients}/{Path.GetFileName(authority)}", File.ReadAllText(authority));
         }
 
-        foreach (var file in applications.Select(new Applications(layout).EnvironmentOf).Where(File.Exists))
+        foreach (var file in applications.Select(new Applications(layout).EnvironmentFileOf).Where(File.Exists))
         {
             var exports = File.ReadLines(file).Where(line => line.StartsWith("export ", StringComparison.Ordinal));
             Write($"{Clients}/{Path.GetFileName(file)}", string.Join('\n', exports) + "\n");
@@ -145,6 +145,6 @@ public sealed class CeremonyFolder(string root)
     // Hashes the files that may leave the pod. The admins' bundle is left out, because the pods' addresses change.
     private Dictionary<string, string> HashFiles() =>
         ListFiles()
-            .Where(name => !name.StartsWith(Local, StringComparison.Ordinal) && Path.GetFileName(name) != Bundle.OfAdmins)
+            .Where(name => !name.StartsWith(Local, StringComparison.Ordinal) && Path.GetFileName(name) != Bundle.AdminsFileName)
             .ToDictionary(name => name, name => Convert.ToHexString(SHA256.HashData(ReadBytes(name))));
 }

@@ -14,11 +14,11 @@ public sealed class CeremonyRoots(string folder)
     private const int RootYears = 20;
     private const int IdentityYears = 10;
 
-    public static string RootCertificateFile(string folder, RootKind kind) => Path.Combine(folder, $"{Name(kind)}-root.crt");
+    public static string RootCertificateFile(string folder, RootKind kind) => Path.Combine(folder, $"{NameOf(kind)}-root.crt");
 
     private string CertificateFile(RootKind kind) => RootCertificateFile(folder, kind);
 
-    internal string KeyFile(RootKind kind) => Path.Combine(folder, $"{Name(kind)}-root.key");
+    internal string KeyFile(RootKind kind) => Path.Combine(folder, $"{NameOf(kind)}-root.key");
 
     /// <exception cref="RefusalException">This user has no access to the folder.</exception>
     public bool Exist => !UnfinishedRoots.AreIn(folder) && Enum.GetValues<RootKind>().All(kind => HasFile(CertificateFile(kind)) && HasFile(KeyFile(kind)));
@@ -49,10 +49,10 @@ public sealed class CeremonyRoots(string folder)
         {
             using var key = ECDsa.Create(ECCurve.NamedCurves.nistP384);
             var name = new X500DistinguishedNameBuilder();
-            name.AddCommonName($"Strongroom {Name(kind)} root");
+            name.AddCommonName($"Strongroom {NameOf(kind)} root");
             name.AddOrganizationName(organisation);
             var request = new CertificateRequest(name.Build(), key, HashAlgorithmName.SHA384);
-            AddAuthority(request, pathLength: 1);
+            AddCaExtensions(request, pathLength: 1);
             using var certificate = request.CreateSelfSigned(now.AddMinutes(-5), now.AddYears(RootYears));
             PrivateFile.Write(KeyFile(kind), AuthorityKeyFile.Export(key, passphrase));
             PrivateFile.Write(CertificateFile(kind), certificate.ExportCertificatePem() + "\n", PrivateFile.Everyone);
@@ -92,7 +92,7 @@ public sealed class CeremonyRoots(string folder)
         {
             if (!UnfinishedRoots.AreIn(folder) && (File.Exists(CertificateFile(kind)) || File.Exists(KeyFile(kind))))
             {
-                throw new RefusalException($"{folder} already contains the {Name(kind)} identity CA; HSMs may be certified under it.", Problem.RootExists);
+                throw new RefusalException($"{folder} already contains the {NameOf(kind)} identity CA; HSMs may be certified under it.", Problem.RootExists);
             }
         }
     }
@@ -111,7 +111,7 @@ public sealed class CeremonyRoots(string folder)
         }
         catch (UnauthorizedAccessException denied)
         {
-            throw Denied(denied);
+            throw ToPermissionRefusal(denied);
         }
     }
 
@@ -123,12 +123,12 @@ public sealed class CeremonyRoots(string folder)
         }
         catch (UnauthorizedAccessException denied)
         {
-            throw Denied(denied);
+            throw ToPermissionRefusal(denied);
         }
     }
 
     // The message does not advise to run the command as root. That would not help, because the command then runs as the user who owns the deployment.
-    private RefusalException Denied(UnauthorizedAccessException denied) =>
+    private RefusalException ToPermissionRefusal(UnauthorizedAccessException denied) =>
         new(
             $"Cannot read the identity CAs in {folder}: permission denied for user {Environment.UserName}. Give this user access to the folder and its files while the command runs.",
             inner: denied
@@ -150,7 +150,7 @@ public sealed class CeremonyRoots(string folder)
     }
 
     /// <summary>Extends the roots if they would end before a new identity.</summary>
-    internal void RenewIfShort(ReadOnlySpan<byte> passphrase, DateTimeOffset now)
+    internal void RenewIfExpiringSoon(ReadOnlySpan<byte> passphrase, DateTimeOffset now)
     {
         using var owner = X509Certificate2.CreateFromPem(Certificate(RootKind.Owner));
         using var manufacturer = X509Certificate2.CreateFromPem(Certificate(RootKind.Manufacturer));
@@ -167,7 +167,7 @@ public sealed class CeremonyRoots(string folder)
     /// <param name="ask">Returns the forms of the passphrase. Only called if the keys are encrypted.</param>
     public byte[] ReadPassphrase(Func<byte[][]> ask)
     {
-        var passphrase = AreEncrypted ? Choose(ask()) : [];
+        var passphrase = AreEncrypted ? ChoosePassphrase(ask()) : [];
         try
         {
             Check(passphrase);
@@ -182,12 +182,12 @@ public sealed class CeremonyRoots(string folder)
 
     /// <summary>Returns the first passphrase that opens the roots, and clears the others.</summary>
     /// <param name="passphrases">At least one. If no earlier one fits, the last is returned without a test.</param>
-    public byte[] Choose(byte[][] passphrases)
+    public byte[] ChoosePassphrase(byte[][] passphrases)
     {
         byte[]? chosen = null;
         try
         {
-            chosen = passphrases[..^1].FirstOrDefault(Opens) ?? passphrases[^1];
+            chosen = passphrases[..^1].FirstOrDefault(CanOpenWith) ?? passphrases[^1];
             return chosen;
         }
         finally
@@ -196,7 +196,7 @@ public sealed class CeremonyRoots(string folder)
         }
     }
 
-    private bool Opens(byte[] passphrase)
+    private bool CanOpenWith(byte[] passphrase)
     {
         try
         {
@@ -215,17 +215,17 @@ public sealed class CeremonyRoots(string folder)
         if (root.NotAfter <= now)
         {
             throw new RefusalException(
-                $"The {Name(kind)} identity CA in {folder} has expired. Run `strongroom ceremony renew --ceremony {ShellWord.Quote(folder)}`, then repeat this command."
+                $"The {NameOf(kind)} identity CA in {folder} has expired. Run `strongroom ceremony renew --ceremony {ShellWord.Quote(folder)}`, then repeat this command."
             );
         }
 
         var request = new CertificateRequest(csr.SubjectName, csr.PublicKey, HashAlgorithmName.SHA384);
-        AddAuthority(request, pathLength: 0);
+        AddCaExtensions(request, pathLength: 0);
         request.CertificateExtensions.Add(
             X509AuthorityKeyIdentifierExtension.CreateFromCertificate(root, includeKeyIdentifier: true, includeIssuerAndSerial: false)
         );
         var start = now.AddMinutes(-5) > root.NotBefore ? now.AddMinutes(-5) : root.NotBefore;
-        using var issued = request.Create(root, start, Earlier(now.AddYears(IdentityYears), root.NotAfter), CertificateSerial.Draw());
+        using var issued = request.Create(root, start, Earlier(now.AddYears(IdentityYears), root.NotAfter), CertificateSerial.Generate());
         return issued.ExportCertificatePem() + "\n";
     }
 
@@ -233,7 +233,7 @@ public sealed class CeremonyRoots(string folder)
     {
         if (UnfinishedRoots.AreIn(folder) || !HasFile(CertificateFile(kind)) || !HasFile(KeyFile(kind)))
         {
-            throw new RefusalException($"There is no {Name(kind)} identity CA in {folder}.", Problem.NoRoots, folder);
+            throw new RefusalException($"There is no {NameOf(kind)} identity CA in {folder}.", Problem.NoRoots, folder);
         }
 
         var keyPem = ReadKey(kind);
@@ -246,7 +246,7 @@ public sealed class CeremonyRoots(string folder)
         }
         catch (Exception error) when (error is CryptographicException or ArgumentException)
         {
-            throw new RefusalException($"The {Name(kind)} identity CA in {folder} can't be opened: {error.Message}", inner: error);
+            throw new RefusalException($"The {NameOf(kind)} identity CA in {folder} can't be opened: {error.Message}", inner: error);
         }
     }
 
@@ -275,7 +275,7 @@ public sealed class CeremonyRoots(string folder)
     }
 
     /// <summary>Adds the extensions of a CA. Without a path length, it may certify any number of levels of CAs.</summary>
-    internal static void AddAuthority(CertificateRequest request, int? pathLength)
+    internal static void AddCaExtensions(CertificateRequest request, int? pathLength)
     {
         request.CertificateExtensions.Add(
             new X509BasicConstraintsExtension(certificateAuthority: true, pathLength is not null, pathLength ?? 0, critical: true)
@@ -286,5 +286,5 @@ public sealed class CeremonyRoots(string folder)
 
     private static DateTimeOffset Earlier(DateTimeOffset one, DateTime other) => one < other ? one : other;
 
-    private static string Name(RootKind kind) => kind == RootKind.Owner ? "owner" : "manufacturer";
+    private static string NameOf(RootKind kind) => kind == RootKind.Owner ? "owner" : "manufacturer";
 }

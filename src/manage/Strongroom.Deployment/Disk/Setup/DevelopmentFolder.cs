@@ -50,9 +50,9 @@ public sealed class DevelopmentFolder : IDisposable
             DeleteAbandoned(Path.GetTempPath());
         }
 
-        var layout = new Layout(directory ?? Path.Combine(Path.GetTempPath(), TemporaryPrefix + ResourceName.Draw()));
+        var layout = new Layout(directory ?? Path.Combine(Path.GetTempPath(), TemporaryPrefix + ResourceName.Generate()));
         var isOwnFolder = DevelopmentRecord.Exists(layout)
-            ? DeploymentFile.Read(layout).Clusters.All(cluster => DevelopmentMode.IsOf(cluster.Cluster))
+            ? DeploymentFile.Read(layout).Clusters.All(cluster => DevelopmentMode.IsDevelopmentCluster(cluster.Cluster))
             : IsEmpty(layout);
         if (!isOwnFolder)
         {
@@ -65,8 +65,8 @@ public sealed class DevelopmentFolder : IDisposable
         var folder = new DevelopmentFolder(layout, isTemporary: directory is null);
         try
         {
-            folder.SetMark(isTemporary: directory is null);
-            folder.Prepare(reset, choose);
+            folder.SetTemporaryMarker(isTemporary: directory is null);
+            folder.ResetOrReuse(reset, choose);
             return folder;
         }
         catch
@@ -92,7 +92,7 @@ public sealed class DevelopmentFolder : IDisposable
     {
         using (_lock)
         {
-            SetMark(isTemporary: false); // Otherwise, another start could delete the folder at the same time.
+            SetTemporaryMarker(isTemporary: false); // Otherwise, another start could delete the folder at the same time.
         }
 
         if (_isTemporary)
@@ -136,17 +136,17 @@ public sealed class DevelopmentFolder : IDisposable
         using var heldLock = File.Open(Path.Combine(folder, LockName), FileMode.Open, FileAccess.ReadWrite, FileShare.None);
 
         // Check the mark again under the lock. The HSM of a killed run may also still use the folder for a moment.
-        if (File.Exists(mark) && !IsNamedByProcess(folder))
+        if (File.Exists(mark) && !IsOnAnyCommandLine(folder))
         {
             Directory.Delete(folder, recursive: true);
         }
     }
 
-    private static bool IsNamedByProcess(string folder) =>
+    private static bool IsOnAnyCommandLine(string folder) =>
         ProcFiles.ListProcesses().Any(pid => ProcFiles.ReadCommandLine(pid).Contains(folder, StringComparison.Ordinal));
 
     // A killed run's folder loses its mark when --dir names it, so that its keys are kept from then on.
-    private void SetMark(bool isTemporary)
+    private void SetTemporaryMarker(bool isTemporary)
     {
         var mark = Path.Combine(Layout.Root, MarkName);
         if (isTemporary)
@@ -159,7 +159,7 @@ public sealed class DevelopmentFolder : IDisposable
         }
     }
 
-    private void Prepare(bool reset, Func<DevelopmentRecord, DevelopmentRecord> choose)
+    private void ResetOrReuse(bool reset, Func<DevelopmentRecord, DevelopmentRecord> choose)
     {
         var stored = !reset && DevelopmentRecord.Exists(Layout) ? DevelopmentRecord.Read(Layout) : null;
         if (stored is not { IsComplete: true })

@@ -11,19 +11,19 @@ namespace Strongroom.Deployment.Disk.Setup;
 public static class IdentityCaId
 {
     public static string? OfFolder(string ceremony) =>
-        Read(CeremonyRoots.RootCertificateFile(ceremony, RootKind.Owner), extensions =>
+        ReadKeyId(CeremonyRoots.RootCertificateFile(ceremony, RootKind.Owner), extensions =>
             extensions.OfType<X509SubjectKeyIdentifierExtension>().FirstOrDefault()?.SubjectKeyIdentifierBytes
         );
 
     /// <summary>Returns the id of the CAs that have certified an HSM of this machine.</summary>
     public static string? OfHsm(Layout layout, string? hsm)
     {
-        if (hsm is null || !ResourceName.IsOf(hsm, "hsm-"))
+        if (hsm is null || !ResourceName.IsValid(hsm, "hsm-"))
         {
             return null;
         }
 
-        return Read(Path.Combine(layout.Hsm(HsmId.Parse(hsm)), "owner-hardware.crt"), extensions =>
+        return ReadKeyId(Path.Combine(layout.Hsm(HsmId.Parse(hsm)), "owner-hardware.crt"), extensions =>
             extensions.OfType<X509AuthorityKeyIdentifierExtension>().FirstOrDefault()?.KeyIdentifier
         );
     }
@@ -46,7 +46,7 @@ public static class IdentityCaId
         }
     }
 
-    private static string? Read(string file, Func<X509ExtensionCollection, ReadOnlyMemory<byte>?> find)
+    private static string? ReadKeyId(string file, Func<X509ExtensionCollection, ReadOnlyMemory<byte>?> find)
     {
         try
         {

@@ -7,14 +7,14 @@ namespace Strongroom.Deployment.Disk.Setup;
 internal sealed class UnfinishedRoots(string mark, FileStream held) : IDisposable
 {
     /// <summary>Whether the folder's roots are incomplete.</summary>
-    public static bool AreIn(string folder) => new FileInfo(MarkOf(folder)) is { Exists: true, Length: > 0 };
+    public static bool AreIn(string folder) => new FileInfo(MarkFileIn(folder)) is { Exists: true, Length: > 0 };
 
     /// <summary>Prepares to create roots in a folder, and deletes the files that an interrupted run has left there.</summary>
     /// <param name="files">The names of the roots' files, without the folder.</param>
     /// <exception cref="RefusalException">Another command is creating roots there.</exception>
     public static UnfinishedRoots Begin(string folder, IReadOnlyCollection<string> files)
     {
-        var held = Hold(folder, "creating");
+        var held = LockMarkFile(folder, "creating");
         if (held.Length > 0)
         {
             // Also deletes the temporary files of a killed process.
@@ -22,7 +22,7 @@ internal sealed class UnfinishedRoots(string mark, FileStream held) : IDisposabl
             Array.ForEach([.. leftOvers], File.Delete);
         }
 
-        return new(MarkOf(folder), held);
+        return new(MarkFileIn(folder), held);
     }
 
     /// <summary>Marks all roots in the folder as incomplete from now on. The caller must have checked that there are no roots.</summary>
@@ -52,19 +52,19 @@ internal sealed class UnfinishedRoots(string mark, FileStream held) : IDisposabl
     }
 
     /// <summary>Locks the folder's keys against other commands, without marking the roots as incomplete.</summary>
-    public static UnfinishedRoots Lock(string folder) => new(MarkOf(folder), Hold(folder, "changing"));
+    public static UnfinishedRoots Lock(string folder) => new(MarkFileIn(folder), LockMarkFile(folder, "changing"));
 
-    private static FileStream Hold(string folder, string activity)
+    private static FileStream LockMarkFile(string folder, string activity)
     {
         try
         {
-            return new FileStream(MarkOf(folder), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 0);
+            return new FileStream(MarkFileIn(folder), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 0);
         }
-        catch (IOException error) when (File.Exists(MarkOf(folder)))
+        catch (IOException error) when (File.Exists(MarkFileIn(folder)))
         {
             throw new RefusalException($"Another command is {activity} identity CAs in {folder}. Wait until it has ended.", inner: error);
         }
     }
 
-    private static string MarkOf(string folder) => Path.Combine(folder, "unfinished-roots");
+    private static string MarkFileIn(string folder) => Path.Combine(folder, "unfinished-roots");
 }

@@ -28,7 +28,7 @@ public sealed record WantedDeployment
         try
         {
             var wanted = SavedJson.Read(path, WantedJson.Default.WantedDeployment) ?? throw new RefusalException($"{path} describes nothing.");
-            if (NullItems(wanted).FirstOrDefault() is { } place)
+            if (FindNullItems(wanted).FirstOrDefault() is { } place)
             {
                 throw new RefusalException($"{path}: \"{place}\" can't be null.", "docs/operate/hsms.md has an example.");
             }
@@ -42,15 +42,15 @@ public sealed record WantedDeployment
     }
 
     // Returns the JSON paths of null items. The serializer checks only members for null.
-    private static IEnumerable<string> NullItems(WantedDeployment wanted) =>
+    private static IEnumerable<string> FindNullItems(WantedDeployment wanted) =>
         [
             .. wanted.Regions.Where(region => region.Value is null).Select(region => $"regions.{region.Key}"),
-            .. NullItems("hosts", wanted.Hosts),
-            .. wanted.Hosts.SelectMany((host, index) => NullItems($"hosts[{index}].reach", host?.Reach ?? [])),
-            .. NullItems("cluster.hsms", wanted.Cluster?.Hsms ?? []),
+            .. FindNullItems("hosts", wanted.Hosts),
+            .. wanted.Hosts.SelectMany((host, index) => FindNullItems($"hosts[{index}].reach", host?.Reach ?? [])),
+            .. FindNullItems("cluster.hsms", wanted.Cluster?.Hsms ?? []),
         ];
 
-    private static IEnumerable<string> NullItems(string list, object?[] items) =>
+    private static IEnumerable<string> FindNullItems(string list, object?[] items) =>
         items.Index().Where(item => item.Item is null).Select(item => $"{list}[{item.Index}]");
 }
 

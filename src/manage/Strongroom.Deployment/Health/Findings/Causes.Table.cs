@@ -5,7 +5,7 @@ namespace Strongroom.Deployment.Health.Findings;
 /// <summary>Which findings explain others. The rows have no cycle, and only a fault explains a fault. So hiding symptoms never hides the last fault.</summary>
 internal static class Causes
 {
-    private static readonly FindingKind[] OfKms =
+    private static readonly FindingKind[] KmsSymptoms =
     [
         ServerFailing,
         KeyStoreFailing,
@@ -15,15 +15,25 @@ internal static class Causes
         BackupDue,
         BackupIncomplete,
     ];
-    private static readonly FindingKind[] OfHsm = [KmsFailing, KmsKeysUnusable, MachineFailing, .. OfKms];
-    private static readonly FindingKind[] OfStore = [HsmWithoutStore, HsmStarting, HsmProbeFailed, .. OfHsm];
-    private static readonly FindingKind[] OfMember = [MemberSilent, MemberCutOff, MemberDamaged];
-    private static readonly FindingKind[] OfServers = [EndpointFailing, MachineSilent, KmsFailing, .. OfKms];
-    private static readonly FindingKind[] OfProcesses = [HsmDown, ServersDown, ServersSilent, EtcdMemberDown, NoLeader, .. OfMember, .. OfServers, .. OfStore];
+    private static readonly FindingKind[] HsmSymptoms = [KmsFailing, KmsKeysUnusable, MachineFailing, .. KmsSymptoms];
+    private static readonly FindingKind[] StoreSymptoms = [HsmWithoutStore, HsmStarting, HsmProbeFailed, .. HsmSymptoms];
+    private static readonly FindingKind[] MemberFaults = [MemberSilent, MemberCutOff, MemberDamaged];
+    private static readonly FindingKind[] ServerSymptoms = [EndpointFailing, MachineSilent, KmsFailing, .. KmsSymptoms];
+    private static readonly FindingKind[] ProcessSymptoms =
+    [
+        HsmDown,
+        ServersDown,
+        ServersSilent,
+        EtcdMemberDown,
+        NoLeader,
+        .. MemberFaults,
+        .. ServerSymptoms,
+        .. StoreSymptoms,
+    ];
 
     private static readonly (FindingKind[] Causes, Scope Scope, FindingKind[] Symptoms)[] Rows =
     [
-        ([AddressChanged, MachineRemoved], Scope.Machine, [NotRunning, NoMajority, HsmSealed, HsmSilent, HsmFailed, HsmPortClosed, .. OfProcesses]),
+        ([AddressChanged, MachineRemoved], Scope.Machine, [NotRunning, NoMajority, HsmSealed, HsmSilent, HsmFailed, HsmPortClosed, .. ProcessSymptoms]),
         // This machine asks the other HSMs with certificates from its own HSM.
         ([AddressChanged, MachineRemoved], Scope.Machine, [OtherHsmFailing, OtherHsmSealed]),
         ([AddressChanged], Scope.Deployment, [MachineUnreachable]),
@@ -32,24 +42,32 @@ internal static class Causes
         (
             [CommandUnfinished],
             Scope.Machine,
-            [ProcedureUnfinished, HsmNeedsRestart, MachineKeyDamaged, OtherHsmFailing, OtherHsmSealed, HsmUnaccepted, NoMajority, .. OfProcesses]
+            [ProcedureUnfinished, HsmNeedsRestart, MachineKeyDamaged, OtherHsmFailing, OtherHsmSealed, HsmUnaccepted, NoMajority, .. ProcessSymptoms]
         ),
         ([NotRunning, NoSupervisor], Scope.Machine, [HsmDown, ServersDown, EtcdMemberDown]),
-        ([NotRunning], Scope.Machine, [OtherHsmFailing, NoMajority, .. OfProcesses]),
-        ([DiskFull, FolderReadOnly], Scope.Machine, [DiskNearlyFull, AuditLogFull, AuditLogSkipping, BackupsNotStored, CheckFailed, .. OfProcesses]),
-        ([ClockWrong], Scope.Machine, [EndpointCertificateInvalid, XksCertificateInvalid, CertificateInvalid, NoLeader, .. OfMember, .. OfStore]),
+        ([NotRunning], Scope.Machine, [OtherHsmFailing, NoMajority, .. ProcessSymptoms]),
+        ([DiskFull, FolderReadOnly], Scope.Machine, [DiskNearlyFull, AuditLogFull, AuditLogSkipping, BackupsNotStored, CheckFailed, .. ProcessSymptoms]),
+        ([ClockWrong], Scope.Machine, [EndpointCertificateInvalid, XksCertificateInvalid, CertificateInvalid, NoLeader, .. MemberFaults, .. StoreSymptoms]),
         // During a fork, the usual steps could give up the only disk that has all keys.
-        ([StoreForked], Scope.Deployment, [HsmUnaccepted, MachineUnreachable, NoMajority, NoLeader, BackupOutranked, StoreMayBeOld, .. OfMember, .. OfStore]),
+        (
+            [StoreForked],
+            Scope.Deployment,
+            [HsmUnaccepted, MachineUnreachable, NoMajority, NoLeader, BackupOutranked, StoreMayBeOld, .. MemberFaults, .. StoreSymptoms]
+        ),
         ([MachineKeyDamaged], Scope.Deployment, [NoLeader, MemberSilent]),
-        ([MachineKeyDamaged], Scope.Machine, [MachineSilent, .. OfStore]),
+        ([MachineKeyDamaged], Scope.Machine, [MachineSilent, .. StoreSymptoms]),
         ([NoMajority], Scope.Deployment, [MachineUnreachable, MachineLeaving]),
         // An HSM needs the store to be unsealed, and the endpoint needs it to start.
         ([NoMajority], Scope.Machine, [HsmSealed, StoredPassphraseFailing, EndpointFailing]),
         ([LinkCut], Scope.Deployment, [MemberCutOff, NoLeader, HsmWithoutStore]),
-        ([NoMajority, NoLeader], Scope.Deployment, [MemberCutOff, HsmSilent, .. OfStore]),
-        (OfMember, Scope.Machine, OfStore),
+        ([NoMajority, NoLeader], Scope.Deployment, [MemberCutOff, HsmSilent, .. StoreSymptoms]),
+        (MemberFaults, Scope.Machine, StoreSymptoms),
         // The steps for these symptoms would restart an HSM, which seals it and repairs nothing.
-        ([DiskSlow, LinkSlow], Scope.Machine, [TooSlow, HsmSilent, ServersSilent, MemberSilent, MemberCutOff, NoMajority, .. OfServers, .. OfStore]),
+        (
+            [DiskSlow, LinkSlow],
+            Scope.Machine,
+            [TooSlow, HsmSilent, ServersSilent, MemberSilent, MemberCutOff, NoMajority, .. ServerSymptoms, .. StoreSymptoms]
+        ),
         ([DiskSlow, LinkSlow], Scope.Deployment, [NoLeader, MemberCutOff, HsmWithoutStore]),
         ([LinkSlow], Scope.Deployment, [OneLinkSlow]),
         ([OneLinkSlow], Scope.Machine, [MemberSilent, MachineSilent]),
@@ -59,14 +77,14 @@ internal static class Causes
         ([HsmSealed], Scope.Machine, [MemberSilent, MemberDamaged]),
         ([HsmSealed], Scope.Subject, [ExternalKeyFailing]),
         ([FipsModuleFailing, ExternalKeyFailing], Scope.Subject, [HsmDown, HsmStarting]),
-        ([HsmSealed, HsmStarting, HsmDown, HsmSilent, HsmFailed, HsmUnaccepted, HsmWithoutStore, HsmProbeFailed, AuditLogFull], Scope.Machine, OfHsm),
+        ([HsmSealed, HsmStarting, HsmDown, HsmSilent, HsmFailed, HsmUnaccepted, HsmWithoutStore, HsmProbeFailed, AuditLogFull], Scope.Machine, HsmSymptoms),
         ([HsmSealed, HsmDown, OtherHsmSealed, OtherHsmFailing, MachineUnreachable, NotRunning], Scope.Deployment, [OldClusterKeysKept, KmsServerLagging]),
         ([CertificateInvalid], Scope.Machine, [HsmProbeFailed]),
-        ([ServersDown, ServersSilent], Scope.Machine, OfServers),
-        ([KmsFailing], Scope.Machine, OfKms),
+        ([ServersDown, ServersSilent], Scope.Machine, ServerSymptoms),
+        ([KmsFailing], Scope.Machine, KmsSymptoms),
         ([EndpointFailing], Scope.Machine, [ServerFailing]),
         ([KeyFileMissing], Scope.Machine, [SettingPending, TrailJobFailing, CheckFailed, BackupIncomplete]),
-        ([MachinePortClosed], Scope.Machine, [MemberSilent, MemberCutOff, .. OfStore]),
+        ([MachinePortClosed], Scope.Machine, [MemberSilent, MemberCutOff, .. StoreSymptoms]),
         ([KmsServerWithoutMachine], Scope.Subject, [KmsServerLagging]),
         ([BackupsNotStored], Scope.Subject, [BackupLost, OlderBackupsLost]),
     ];

@@ -36,7 +36,7 @@ public sealed class FindingList
     public IEnumerable<Finding> AtLeast(Severity severity) => _causes.Where(cause => cause.Kind.Severity >= severity);
 
     /// <summary>Returns this machine's findings of these kinds, even if others explain them.</summary>
-    public IEnumerable<Finding> Of(params FindingKind[] kinds) => _withSymptoms.Where(finding => finding.Machine is null && kinds.Contains(finding.Kind));
+    public IEnumerable<Finding> OfKinds(params FindingKind[] kinds) => _withSymptoms.Where(finding => finding.Machine is null && kinds.Contains(finding.Kind));
 
     /// <summary>Whether a part of this machine fails only because of another finding.</summary>
     public bool IsSymptom(string subject) =>

@@ -8,8 +8,8 @@ namespace Strongroom.Deployment.Health.Rules;
 internal static class CapacityRules
 {
     // The alerts that read an HSM's own metrics have the same thresholds.
-    private const double NearLimit = 0.9;
-    private const double FillingLog = 0.8;
+    private const double LimitWarningRatio = 0.9;
+    private const double LogWarningRatio = 0.8;
     private const ulong MinSpareUsers = 20;
 
     public static IEnumerable<Finding> Find(DeploymentStatus status) =>
@@ -17,7 +17,7 @@ internal static class CapacityRules
 
     private static IEnumerable<Finding> CheckLimits(DeploymentStatus status) =>
         from limit in LimitStatus.All(status)
-        where limit.Used >= limit.Max * NearLimit
+        where limit.Used >= limit.Max * LimitWarningRatio
         select new Finding(
             FindingKind.LimitNear,
             limit.Of,
@@ -41,7 +41,7 @@ internal static class CapacityRules
                 $"{hsm.Hsm} uses keys without logging that, because its audit log has no room or can't be written"
             );
         }
-        else if (used > capacity * FillingLog)
+        else if (used > capacity * LogWarningRatio)
         {
             yield return new(FindingKind.AuditLogFilling, hsm.Hsm, $"the audit log of {hsm.Hsm} has used {used >> 20} of {capacity >> 20} MiB");
         }

@@ -12,7 +12,7 @@ public static class CertificateRules
     public static IEnumerable<Finding> Find(Layout layout, IEnumerable<DatedCertificate> certificates, DateTimeOffset now) =>
         from certificate in certificates
         where certificate.NeedsAttention(now)
-        select new Finding(KindOf(certificate, now), certificate.Of, certificate.Describe(now), certificate.Renewal(layout, now))
+        select new Finding(KindOf(certificate, now), certificate.Of, certificate.Describe(now), certificate.DescribeRenewal(layout, now))
         {
             Summary = certificate.Summarize(now),
         };

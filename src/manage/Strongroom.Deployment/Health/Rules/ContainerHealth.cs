@@ -29,7 +29,7 @@ public static class ContainerHealth
 
         // Silent servers may only be overloaded. So they count only while the container starts.
         var isStarting = status.Hsms.All(hsm => hsm.UptimeSeconds < StartSeconds);
-        var silence = isStarting ? findings.Of(FindingKind.ServersSilent).FirstOrDefault() : null;
+        var silence = isStarting ? findings.OfKinds(FindingKind.ServersSilent).FirstOrDefault() : null;
         bool StopsServers(Finding fault) => fault.Stops.HasFlag(Calls.Aws) && ServerFaults.Contains(fault.Kind);
         return silence ?? findings.AtLeast(Severity.Fault).FirstOrDefault(StopsServers);
     }
@@ -37,7 +37,7 @@ public static class ContainerHealth
     // Finds the folder of a running `strongroom dev`, which may be temporary, from its HSM's --state DIR/hsms/HSM.
     private static Layout? FindDevelopment()
     {
-        using var hsm = ProcessHandle.Running(Path.GetFileName(InstalledPrograms.Hsm), ["--exit-with-parent", "--development"]);
+        using var hsm = ProcessHandle.FindByCommandLine(Path.GetFileName(InstalledPrograms.Hsm), ["--exit-with-parent", "--development"]);
         var stateFolder = hsm?.CommandLine.SkipWhile(word => word != "--state").ElementAtOrDefault(1);
         return stateFolder is null ? null : new Layout(Path.Combine(stateFolder, "..", ".."));
     }

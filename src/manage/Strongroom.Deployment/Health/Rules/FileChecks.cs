@@ -29,15 +29,15 @@ internal static class FileChecks
     /// <summary>Runs the quick checks, which all outputs include.</summary>
     public static Finding[] Run(Layout layout, DeploymentStatus status, TimeProvider time) =>
         [
-            .. Try(() => FindLeftovers(layout)),
-            .. Try(() => FindInterrupted(layout)),
+            .. RunCheck(() => FindLeftovers(layout)),
+            .. RunCheck(() => FindInterrupted(layout)),
             .. FindLostFiles(layout, status),
-            .. Try(() => RepositoryCheck.FindWarnings(layout, ListServingOrSealed(status))),
-            .. Try(() => RestoredElsewhere.Find(layout)),
-            .. Try(() => FindOpenJobs(layout, status)),
-            .. Try(() => ServiceFolders.Check(layout)),
-            .. Try(() => ClockStatus.Read(layout) is { } clock ? [new(FindingKind.DeletionsDelayed, "clock", clock.Text)] : []),
-            .. Try(() => status.Endpoint is { IsServing: true } ? FindReplacedKeysInUse(layout, time) : []),
+            .. RunCheck(() => RepositoryCheck.FindWarnings(layout, ListServingOrSealed(status))),
+            .. RunCheck(() => RestoredElsewhere.Find(layout)),
+            .. RunCheck(() => FindOpenJobs(layout, status)),
+            .. RunCheck(() => ServiceFolders.Check(layout)),
+            .. RunCheck(() => ClockStatus.Read(layout) is { } clock ? [new(FindingKind.DeletionsDelayed, "clock", clock.Text)] : []),
+            .. RunCheck(() => status.Endpoint is { IsServing: true } ? FindReplacedKeysInUse(layout, time) : []),
         ];
 
     /// <summary>Runs the checks of <c>doctor</c>, which read all policies and the newest backups. The servers read those backups by themselves too.</summary>
@@ -51,25 +51,25 @@ internal static class FileChecks
         [
             .. isRepositoryAway ? [] : await StoredBackupCheck.RunAsync(layout, cancel),
             .. UnexpiringBackups.Find(layout, now),
-            .. Try(() => PolicyChecks.Find(layout, kmsReport)),
-            .. Try(() => PolicyChecks.FindInBackups(layout)),
-            .. Try(() => status.IsDevelopment ? [] : KmsSeeding.FindSeededKeys(layout, kmsReport)),
-            .. Try(() => ServerPart.FindOmitted(layout)),
-            .. Try(() => status.AreServersSilent ? [] : ServersUser.Check(layout)),
-            .. Try(() => LaunchedEtcd.Check(layout, isOwnMemberRunning)),
-            .. usesEtcd ? OfEtcd(layout, await EtcdVersion.FindAsync(cancel)) : [],
+            .. RunCheck(() => PolicyChecks.Find(layout, kmsReport)),
+            .. RunCheck(() => PolicyChecks.FindInBackups(layout)),
+            .. RunCheck(() => status.IsDevelopment ? [] : KmsSeeding.FindSeededKeys(layout, kmsReport)),
+            .. RunCheck(() => ServerPart.FindOmitted(layout)),
+            .. RunCheck(() => status.AreServersSilent ? [] : ServersUser.Check(layout)),
+            .. RunCheck(() => LaunchedEtcd.Check(layout, isOwnMemberRunning)),
+            .. usesEtcd ? CheckEtcdVersion(layout, await EtcdVersion.FindAsync(cancel)) : [],
             .. await CheckDistanceAsync(status, cancel),
         ];
     }
 
-    public static Finding[] FindLostFiles(Layout layout, DeploymentStatus status) => Try(() => NeededFiles.Check(layout, status));
+    public static Finding[] FindLostFiles(Layout layout, DeploymentStatus status) => RunCheck(() => NeededFiles.Check(layout, status));
 
     public static bool IsUnreadable(Exception failed) => failed is RefusalException or IdentityException or IOException or UnauthorizedAccessException;
 
     private static IEnumerable<HsmId> ListServingOrSealed(DeploymentStatus status) =>
         status.Hsms.Where(hsm => hsm.IsServing || hsm.State == HsmRunState.Sealed).Select(hsm => hsm.Id);
 
-    private static Finding[] Try(Func<IEnumerable<Finding>> check)
+    private static Finding[] RunCheck(Func<IEnumerable<Finding>> check)
     {
         try
         {
@@ -94,14 +94,14 @@ internal static class FileChecks
     }
 
     /// <summary>Checks the installed version of etcd, which is null if it is unknown.</summary>
-    internal static Finding[] OfEtcd(Layout layout, Version? version)
+    internal static Finding[] CheckEtcdVersion(Layout layout, Version? version)
     {
         if (version is not null && !EtcdVersion.IsSafe(version))
         {
             return [new(FindingKind.EtcdUnsafe, "etcd", $"this machine has etcd {version}, which can lose writes in a crash", EtcdVersion.Remedy)];
         }
 
-        return Try(() =>
+        return RunCheck(() =>
         {
             var machines = MachineList.Find(layout);
             var upgradeFinding = machines is null ? null : new MemberUpgrade(machines.Files, machines.Member.Store).Check(version);
@@ -126,12 +126,14 @@ internal static class FileChecks
     private static IEnumerable<Finding> FindInterrupted(Layout layout) =>
         from entry in new Journal(layout).Read()
         where entry.IsInterrupted
-        from finding in ProcedureRules.OfBegunMove(layout, entry).Append(ProcedureRules.Unfinished(entry.Command, entry.Step, entry.CommandToContinue(layout)))
+        from finding in ProcedureRules
+            .CheckBegunMove(layout, entry)
+            .Append(ProcedureRules.DescribeUnfinished(entry.Command, entry.Step, entry.CommandToContinue(layout)))
         select finding;
 
     private static IEnumerable<Finding> FindLeftovers(Layout layout)
     {
-        if (InstalledPrograms.FindLostTarget(layout) is { } program)
+        if (InstalledPrograms.FindBrokenLinkTarget(layout) is { } program)
         {
             yield return new(
                 FindingKind.ProgramMissing,

@@ -36,9 +36,9 @@ public sealed record HealthFacts(DeploymentStatus Status, DateTimeOffset Now)
     /// <summary>Applies all rules. They ask no process and no other machine.</summary>
     public FindingList Diagnose() =>
         new([
-            .. HostRules.Find(this).Select(found => ProcedureRules.Explain(found, Checked)),
+            .. HostRules.Find(this).Select(found => ProcedureRules.AddProcedureAsCause(found, Checked)),
             .. MachineRules.Find(Status),
-            .. HsmRules.Find(this).Select(found => ProcedureRules.Explain(found, Checked)),
+            .. HsmRules.Find(this).Select(found => ProcedureRules.AddProcedureAsCause(found, Checked)),
             .. CapacityRules.Find(Status),
             .. ServerRules.Find(this),
             .. CertificateRules.Find(Layout, Certificates, Now),

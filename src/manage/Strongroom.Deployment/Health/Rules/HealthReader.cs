@@ -16,10 +16,10 @@ namespace Strongroom.Deployment.Health.Rules;
 /// <param name="consoleCertificates">Reads the certificates of the web console, which belongs to a higher layer.</param>
 public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumerable<DatedCertificate>> consoleCertificates, SharedSetting consoleSettings)
 {
-    private static readonly TimeSpan CertificatesWithin = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan CertificateTimeout = TimeSpan.FromSeconds(3);
 
     // The rest of the five seconds is for the start of the program and for the files.
-    private static readonly TimeSpan QuickWithin = TimeSpan.FromSeconds(4.1);
+    private static readonly TimeSpan QuickReadTimeout = TimeSpan.FromSeconds(4.1);
 
     private static readonly IReadOnlyDictionary<string, StartTrial> NoTrials = new Dictionary<string, StartTrial>();
 
@@ -29,16 +29,16 @@ public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumera
     private delegate Task<IReadOnlyDictionary<string, StartTrial>> StartTrialRunner(HsmStatus[] hsms, CancellationToken cancel);
 
     /// <summary>Asks all machines, and tries what this machine's HSMs need at their next start.</summary>
-    public Task<HealthFacts> ReadAsync(CancellationToken cancel) => ReadAsync(TryStarts(isUnattended: true), TimeBudget.Unlimited, cancel);
+    public Task<HealthFacts> ReadAsync(CancellationToken cancel) => ReadAsync(CreateTrialRunner(isUnattended: true), TimeBudget.Unlimited, cancel);
 
     /// <summary>Like <see cref="ReadAsync(CancellationToken)"/>, but ends within five seconds whatever hangs. A finding names the checks that were left out.</summary>
     public async Task<HealthFacts> ReadQuicklyAsync(CancellationToken cancel)
     {
-        using var deadline = new AnswerDeadline(QuickWithin, CancellationToken.None);
+        using var deadline = new AnswerDeadline(QuickReadTimeout, CancellationToken.None);
         using var unfinishedChecks = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         try
         {
-            return await ReadAsync(TryStarts(isUnattended: true), new TimeBudget(deadline.Token), unfinishedChecks.Token);
+            return await ReadAsync(CreateTrialRunner(isUnattended: true), new TimeBudget(deadline.Token), unfinishedChecks.Token);
         }
         finally
         {
@@ -49,7 +49,7 @@ public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumera
     /// <summary>Asks only this machine's processes. That is enough for <see cref="FindingList.FindObstacle"/>.</summary>
     public async Task<HealthFacts> ReadOwnAsync(CancellationToken cancel)
     {
-        var status = await _status.ReadOwnAsync(cancel);
+        var status = await _status.ReadThisMachineAsync(cancel);
         return AddOwnFiles(status) with { Probes = await ProbeAsync(status, cancel) };
     }
 
@@ -67,11 +67,11 @@ public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumera
     /// <param name="searchPath">The folders in which programs are searched, in the form of PATH.</param>
     public async Task<FindingList> ExamineAsync(string searchPath, CancellationToken cancel)
     {
-        var facts = await ReadAsync(TryStarts(isUnattended: false), TimeBudget.Unlimited, cancel);
+        var facts = await ReadAsync(CreateTrialRunner(isUnattended: false), TimeBudget.Unlimited, cancel);
         Finding[] checks = [.. HostChecks.Run(layout, searchPath, isRunning: !facts.Status.IsStopped), .. facts.Checked];
         if (!DeploymentFile.Exists(layout))
         {
-            return new([.. checks, .. HostRules.OfDisks(facts.Status, facts.Host), Finding.Passed($"there is no deployment in {layout.Root} yet")]);
+            return new([.. checks, .. HostRules.CheckDisks(facts.Status, facts.Host), Finding.Passed($"there is no deployment in {layout.Root} yet")]);
         }
 
         var slowChecks = await FileChecks.RunSlowAsync(layout, facts.Status, facts.Now, cancel);
@@ -83,20 +83,20 @@ public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumera
     internal HealthFacts AddOwnFiles(DeploymentStatus status) =>
         new(status, time.GetUtcNow()) { Host = HostFacts.Read(layout, status), Certificates = _certificates.ReadFiles(status.Hsms) };
 
-    private StartTrialRunner TryStarts(bool isUnattended) => (hsms, cancel) => StartTrial.RunAsync(layout, hsms, isUnattended, cancel);
+    private StartTrialRunner CreateTrialRunner(bool isUnattended) => (hsms, cancel) => StartTrial.RunAsync(layout, hsms, isUnattended, cancel);
 
     private async Task<HealthFacts> ReadAsync(StartTrialRunner tryStarts, TimeBudget budget, CancellationToken cancel)
     {
         var hsmsTask = _status.ReadHsmsAsync(cancel);
         var statusTask = _status.ReadAsync(hsmsTask, budget, cancel);
-        var outdated = budget.OrAsync(new OutdatedProcesses(layout, time).FindAsync(cancel), [], "the versions of the processes");
-        var etcdCertificates = budget.OrAsync(_certificates.AskMembersAsync(cancel), [], "etcd's certificates");
+        var outdated = budget.WaitOrFallBackAsync(new OutdatedProcesses(layout, time).FindAsync(cancel), [], "the versions of the processes");
+        var etcdCertificates = budget.WaitOrFallBackAsync(_certificates.AskMembersAsync(cancel), [], "etcd's certificates");
         var ownStatus = await hsmsTask;
-        var probes = budget.OrAsync(ProbeAsync(ownStatus, cancel), [], "the use of a key");
-        var trials = budget.OrAsync(tryStarts(ownStatus.Hsms, cancel), NoTrials, "external keys and FIPS modules");
+        var probes = budget.WaitOrFallBackAsync(ProbeAsync(ownStatus, cancel), [], "the use of a key");
+        var trials = budget.WaitOrFallBackAsync(tryStarts(ownStatus.Hsms, cancel), NoTrials, "external keys and FIPS modules");
         var status = await statusTask;
         var readFiles = Task.Run<HealthFacts?>(() => AddFiles(status), cancel);
-        var facts = await budget.OrAsync(readFiles, fallback: null, "the files and the jobs") ?? AddOwnFiles(status);
+        var facts = await budget.WaitOrFallBackAsync(readFiles, fallback: null, "the files and the jobs") ?? AddOwnFiles(status);
         facts = facts with
         {
             Probes = await probes,
@@ -119,7 +119,7 @@ public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumera
     {
         try
         {
-            using var deadline = new AnswerDeadline(CertificatesWithin, cancel);
+            using var deadline = new AnswerDeadline(CertificateTimeout, cancel);
             var clusters = new ClusterControl(layout);
             var hsms = new RemoteHsms(await clusters.ClientOptionsAsync(clusters.Find(cluster.Key), deadline.Token));
             IPEndPoint EndPointOf(HsmStatus hsm) => new(IPAddress.Parse(hsm.Address), HsmAddress.Port);

@@ -37,13 +37,13 @@ public sealed class HealthWatch(Layout layout, HealthReader reader, SpeedWatch s
     public (string Name, Func<CancellationToken, Task> Run)[] Loops =>
         [
             ("checking the health", stop => Background.RepeatAsync(MinPause, Time, CheckWhenDueAsync, stop)),
-            ("trying external keys and FIPS modules", stop => Background.RepeatAfterPauseAsync(Interval, Time, TryStartsAsync, stop)),
+            ("trying external keys and FIPS modules", stop => Background.RepeatAfterPauseAsync(Interval, Time, RunStartTrialsAsync, stop)),
             ("asking the other machines", _peers.RunAsync),
             .. speed.Loops,
         ];
 
     /// <summary>The findings of <see cref="PeerWatch"/> and <see cref="SpeedWatch"/>.</summary>
-    public Finding[] OfPeers => [.. _peers.Findings, .. speed.Findings];
+    public Finding[] PeerFindings => [.. _peers.Findings, .. speed.Findings];
 
     public SpeedWatch Speed => speed;
 
@@ -53,13 +53,13 @@ public sealed class HealthWatch(Layout layout, HealthReader reader, SpeedWatch s
     {
         if (_certificates is not { } cached || Time.GetElapsedTime(cached.Ended) > CertificatesEvery)
         {
-            var certificateFindings = CertificateRules.Find(layout, CertificateTable.OfServers(layout), Time.GetUtcNow());
+            var certificateFindings = CertificateRules.Find(layout, CertificateTable.ReadServerCertificates(layout), Time.GetUtcNow());
             cached = new CheckResult(new FindingList(certificateFindings), Time.GetTimestamp());
             _certificates = cached;
         }
 
-        var findings = new FindingList([.. OfPeers, .. cached.Findings.AtLeast(Severity.Fault)]);
-        return findings.AtLeast(Severity.Fault).Union(findings.Of(FindingKind.TooSlow));
+        var findings = new FindingList([.. PeerFindings, .. cached.Findings.AtLeast(Severity.Fault)]);
+        return findings.AtLeast(Severity.Fault).Union(findings.OfKinds(FindingKind.TooSlow));
     }
 
     /// <summary>Observes the deployment now. Only the trials can be a minute old.</summary>
@@ -86,7 +86,7 @@ public sealed class HealthWatch(Layout layout, HealthReader reader, SpeedWatch s
 
     private static FindingList FailedCheck(string cause) => new([new Finding(FindingKind.CheckFailed, "health", cause)]);
 
-    private static (string Code, string Subject) NameOf(Finding finding) => (finding.Kind.Code, finding.Subject);
+    private static (string Code, string Subject) KeyOf(Finding finding) => (finding.Kind.Code, finding.Subject);
 
     /// <summary>Waits for a request or the interval, then checks, and logs which findings began or ended.</summary>
     internal async Task CheckWhenDueAsync(CancellationToken cancel)
@@ -95,12 +95,12 @@ public sealed class HealthWatch(Layout layout, HealthReader reader, SpeedWatch s
         await _requests.WaitAsync(Interval, cancel);
         var earlierFindings = _lastCheck.Findings.AtLeast(Severity.Warning);
         var current = await CheckAsync(cancel);
-        foreach (var finding in current.AtLeast(Severity.Warning).ExceptBy(earlierFindings.Select(NameOf), NameOf))
+        foreach (var finding in current.AtLeast(Severity.Warning).ExceptBy(earlierFindings.Select(KeyOf), KeyOf))
         {
             log.FindingBegan(finding.IsFault ? LogLevel.Error : LogLevel.Warning, finding.Kind.Code, finding.Text);
         }
 
-        foreach (var finding in earlierFindings.ExceptBy(current.AtLeast(Severity.Warning).Select(NameOf), NameOf))
+        foreach (var finding in earlierFindings.ExceptBy(current.AtLeast(Severity.Warning).Select(KeyOf), KeyOf))
         {
             log.FindingEnded(finding.Kind.Code, finding.Subject);
         }
@@ -114,7 +114,7 @@ public sealed class HealthWatch(Layout layout, HealthReader reader, SpeedWatch s
         try
         {
             var facts = await ReadAsync(cancel);
-            ReturnedKmsServers.NoteEnrolled(layout, facts.Status.Hsms);
+            ReturnedKmsServers.RememberEnrolled(layout, facts.Status.Hsms);
             return facts.Diagnose();
         }
         catch (Exception failed) when (!cancel.IsCancellationRequested)
@@ -124,7 +124,7 @@ public sealed class HealthWatch(Layout layout, HealthReader reader, SpeedWatch s
         }
     }
 
-    private async Task TryStartsAsync(CancellationToken cancel)
+    private async Task RunStartTrialsAsync(CancellationToken cancel)
     {
         try
         {

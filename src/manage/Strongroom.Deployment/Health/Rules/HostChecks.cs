@@ -21,7 +21,7 @@ internal static unsafe partial class HostChecks
     public static IEnumerable<Finding> Run(Layout layout, string searchPath, bool isRunning)
     {
         var unfit = isRunning ? FindingKind.HostAdvice : FindingKind.HostUnfit;
-        var memory = Environment.IsPrivilegedProcess ? Finding.Passed("root may lock memory") : Memory(ThisHost.ReadLimits(), unfit);
+        var memory = Environment.IsPrivilegedProcess ? Finding.Passed("root may lock memory") : CheckLockedMemory(ThisHost.ReadLimits(), unfit);
         var programs = ThisHost.IsImage ? [] : Programs.Select(program => CheckInstalled(program, searchPath));
         return [memory, CheckPorts(layout, unfit), CheckClock(), .. programs];
     }
@@ -32,7 +32,7 @@ internal static unsafe partial class HostChecks
             : new(FindingKind.HostAdvice, program.Name, $"{program.Name} is not installed; it is needed {program.For}", program.Remedy);
 
     /// <summary>Checks the hard limit for locked memory in the lines of /proc/PID/limits. An HSM raises its soft limit to that.</summary>
-    internal static Finding Memory(string[] limits, FindingKind unfit)
+    internal static Finding CheckLockedMemory(string[] limits, FindingKind unfit)
     {
         var row = limits.First(line => line.StartsWith("Max locked memory", StringComparison.Ordinal));
         const int NameWidth = 26; // The soft and the hard limit follow the name.

@@ -54,7 +54,7 @@ public sealed record HostFacts
             IsMember = machines is not null,
             ToMoveEndpoint =
                 needsBalancer && StoreMove.ToMoveEndpoint(layout, machines!.Member.Address) is [_, ..] commands ? string.Join('\n', commands) : null,
-            IsServersUnitStopped = status.AreServersSilent && hasUnit && UnixUser.Listening(LauncherUnit.OfServers(layout).SocketPath) is null,
+            IsServersUnitStopped = status.AreServersSilent && hasUnit && UnixUser.FindListeningOn(LauncherUnit.OfServers(layout).SocketPath) is null,
         };
     }
 

@@ -14,13 +14,18 @@ internal static class HostRules
     private const long MinFreeBytes = 1L << 30;
 
     public static IEnumerable<Finding> Find(HealthFacts facts) =>
-        [.. CheckModeAndAddress(facts.Status, facts.Host), .. OfDisks(facts.Status, facts.Host), .. CheckSupervisor(facts.Status), .. CheckStartAtBoot(facts)];
+        [
+            .. CheckModeAndAddress(facts.Status, facts.Host),
+            .. CheckDisks(facts.Status, facts.Host),
+            .. CheckSupervisor(facts.Status),
+            .. CheckStartAtBoot(facts),
+        ];
 
     /// <summary>Returns advice to wait, or else to kill the process. Use it only where killing the process is harmless.</summary>
-    public static string WaitOrKill(int pid) =>
+    public static string AdviseWaitOrKill(int pid) =>
         $"Wait if it has just started, or if the machine is overloaded. Otherwise, end it, so that it starts again:\nkill -KILL {pid}";
 
-    public static IEnumerable<Finding> OfDisks(DeploymentStatus status, HostFacts host)
+    public static IEnumerable<Finding> CheckDisks(DeploymentStatus status, HostFacts host)
     {
         string[] fullHsmDisks = [.. from hsm in status.Hsms from disk in hsm.Report.FullDisks select $"{hsm.Hsm}: the disk of its {disk} is full"];
         var freeSpaceText = $"{host.FreeBytes >> 20} MiB are free on the disk of {status.Directory}";
@@ -109,7 +114,7 @@ internal static class HostRules
                 FindingKind.SupervisorSilent,
                 "supervisor",
                 "the supervisor runs, but has not answered",
-                $"{WaitOrKill(status.SupervisorPid)}\n{OwnService.StartCommand(status.Directory)}"
+                $"{AdviseWaitOrKill(status.SupervisorPid)}\n{OwnService.StartCommand(status.Directory)}"
             );
         }
     }

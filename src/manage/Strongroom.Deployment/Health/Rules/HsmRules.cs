@@ -91,7 +91,7 @@ internal static class HsmRules
         var step = NextCommand.For(status.Directory, hsm) is { Length: > 0 } command ? command : kind.Step;
         var isNew = kind == FindingKind.HsmNotSetUp;
         var remedy = hsm.IsSilent ? $"Wait if it has just started, or if the machine is overloaded. Otherwise, run:\n{step}" : step;
-        return new(kind, hsm.Hsm, Describe(hsm, status.BehindOf(hsm)), remedy)
+        return new(kind, hsm.Hsm, DescribeState(hsm, status.CountCommitsBehind(hsm)), remedy)
         {
             Summary = $"{hsm.Hsm} {(kind == FindingKind.HsmSealed ? "waits to be unsealed" : "does not serve")}.",
             NewCluster = isNew || kind == FindingKind.HsmStarting ? hsm.Cluster : null,
@@ -102,7 +102,7 @@ internal static class HsmRules
         };
     }
 
-    private static string Describe(HsmStatus hsm, ulong? commitsBehind) =>
+    private static string DescribeState(HsmStatus hsm, ulong? commitsBehind) =>
         hsm switch
         {
             { IsSilent: true } => $"{hsm.Hsm} runs, but has not answered",
@@ -128,7 +128,7 @@ internal static class HsmRules
             yield return new(FindingKind.HsmLacksKmsKeys, hsm.Hsm, $"{hsm.Hsm} lacks the KMS's domain keys, so it can't replace the other HSMs");
         }
 
-        if (facts.Status.BehindOf(hsm) == 0 && ClusterKeyStatus.AwaitedBy(hsm) is { Length: > 0 } awaited)
+        if (facts.Status.CountCommitsBehind(hsm) == 0 && ClusterKeyStatus.ListAwaitedHsms(hsm) is { Length: > 0 } awaited)
         {
             yield return new(
                 FindingKind.OldClusterKeysKept,

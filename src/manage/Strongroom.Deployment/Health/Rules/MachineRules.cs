@@ -66,7 +66,7 @@ internal static class MachineRules
     {
         var clocks = MachineClocks.OfHsms(status.Elsewhere);
         return from hsm in clocks.Offsets.Keys
-            let fault = clocks.FaultOf(hsm)
+            let fault = clocks.DescribeFault(hsm)
             where hsm != MachineClocks.Own && fault is not null
             select new Finding(FindingKind.ClockWrong, hsm, $"the machine of {hsm}: {fault}") { Machine = hsm };
     }
@@ -107,7 +107,7 @@ internal static class MachineRules
     {
         var memberRemedy =
             own.IsMemberRunning && status.Processes?.GetValueOrDefault(MemberProgram.Name) is { State: ChildState.Running } member
-                ? HostRules.WaitOrKill(member.Pid)
+                ? HostRules.AdviseWaitOrKill(member.Pid)
                 : $"A member with lost, old or damaged data copies the store again within a minute, if most other members work. To see another cause, run:\n{OwnCommand.Of("logs", "--dir", status.Directory, "--hsm", MemberProgram.Name)}";
         var withoutReportedFaults = own with { State = own.State is null ? null : own.State with { Faults = [] } };
         return from finding in withoutReportedFaults.Diagnose(mayRemove: false)

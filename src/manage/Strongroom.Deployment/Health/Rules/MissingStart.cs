@@ -12,16 +12,16 @@ public sealed record MissingStart(string? Service, bool HasPackages)
     /// <summary>Returns null if a unit starts DIR at boot, if none is needed now, or if systemd does not run.</summary>
     internal static MissingStart? Read(Layout layout)
     {
-        var service = ServiceUnit.Installed(layout) is { } installed && ServiceUnit.FindUser(installed) is not null ? installed : null;
-        bool IsEnabled() => service is not null && ServiceUnit.Enabled(layout) is not null;
+        var service = ServiceUnit.FindInstalled(layout) is { } installed && ServiceUnit.FindUser(installed) is not null ? installed : null;
+        bool IsEnabled() => service is not null && ServiceUnit.FindEnabled(layout) is not null;
         if (!SystemdFiles.IsBooted || IsEnabled() || IsProvisional(layout))
         {
             return null;
         }
 
-        var runsInOtherUnit = ServiceUnit.Running(layout) is { } running && running != service;
+        var runsInOtherUnit = ServiceUnit.FindRunning(layout) is { } running && running != service;
         var hasOwnUnit = runsInOtherUnit || SystemdFiles.HasEnabledUnitFor(layout.Root);
-        return hasOwnUnit ? null : new(service, HasPackages: ServiceUnit.Installed(new(ServiceUnit.Home)) is not null);
+        return hasOwnUnit ? null : new(service, HasPackages: ServiceUnit.FindInstalled(new(ServiceUnit.Home)) is not null);
     }
 
     // Whether a procedure is running, or DIR is from a drill. A set-up enables the service last. A drill needs none.

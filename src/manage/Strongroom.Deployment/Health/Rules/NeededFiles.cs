@@ -57,7 +57,7 @@ internal static class NeededFiles
         var findings = new List<Finding>();
         if (status.Kms is { IsServing: true, Cluster: var cluster })
         {
-            CheckOpens(kms.Folder, () => kms.TryStart(cluster));
+            CheckOpens(kms.Folder, () => kms.CheckCanStart(cluster));
         }
 
         if (status.Endpoint is { IsServing: true })
@@ -109,7 +109,7 @@ internal static class NeededFiles
             return [];
         }
 
-        var folder = list.Files.DataOf(list.Member.Store);
+        var folder = list.Files.DataFolderOf(list.Member.Store);
         var remedy = $"Don't restart this machine. Make a backup now, and restore it into another --dir:\n{OwnCommand.In(layout, "backup create")}";
         return [new(FindingKind.KeyFileMissing, folder, $"{folder} has lost etcd's log, so the next start will fail", remedy)];
     }

@@ -85,7 +85,8 @@ public sealed class PeerWatch(Layout layout)
         Task<(string Machine, int[] Closed)[]> AskOthersAsync() =>
             Task.WhenAll(others.Select(async other => (other.Name, await MachinePort.AskForClosedPortsAsync(other, list.Member.Name, cancel) ?? [])));
 
-        async Task DropIfClosedAsync(string address, IEnumerable<int> ports) => suspects.ExceptWith(await MachinePort.FindClosedAsync(address, ports, cancel));
+        async Task DropIfClosedAsync(string address, IEnumerable<int> ports) =>
+            suspects.ExceptWith(await MachinePort.FindClosedPortsAsync(address, ports, cancel));
     }
 
     internal async Task RefreshAsync(CancellationToken cancel)
@@ -95,13 +96,13 @@ public sealed class PeerWatch(Layout layout)
             if (MachineList.Find(layout) is not { } list)
             {
                 var otherHsms = await new StatusReader(layout).ReadElsewhereAsync(cancel);
-                _findings = [.. Diagnose(MachineClocks.OfHsms(otherHsms).CertainFaultOf(MachineClocks.Own), [])];
+                _findings = [.. Diagnose(MachineClocks.OfHsms(otherHsms).DescribeCertainFault(MachineClocks.Own), [])];
                 return;
             }
 
             var clocksTask = MachineClocks.ReadAsync(list, cancel);
             var answers = await FindClosedPortsAsync(list, cancel);
-            _findings = [.. Diagnose((await clocksTask).CertainFaultOf(list.Member.Name), answers)];
+            _findings = [.. Diagnose((await clocksTask).DescribeCertainFault(list.Member.Name), answers)];
         }
         catch (Exception unread) when (FileChecks.IsUnreadable(unread) || unread is CryptographicException)
         {

@@ -20,14 +20,15 @@ internal static class PolicyChecks
         var outdated = SearchIdentities(layout, DescribeOutdated);
         return
         [
-            .. Show(FindingKind.IdleStatement, [.. idle, .. kms?.IdleStatements ?? []], "statements never apply"),
-            .. Show(FindingKind.OutdatedPolicy, [.. outdated, .. kms?.OutdatedPolicies ?? []], "parts of policies need a review"),
+            .. ToCappedFindings(FindingKind.IdleStatement, [.. idle, .. kms?.IdleStatements ?? []], "statements never apply"),
+            .. ToCappedFindings(FindingKind.OutdatedPolicy, [.. outdated, .. kms?.OutdatedPolicies ?? []], "parts of policies need a review"),
         ];
 
-        static IEnumerable<string> DescribeIdle(IdentityRecord iam) => Describe(iam, policy => policy.FindIdleStatements(), role => role.FindIdleTrust());
+        static IEnumerable<string> DescribeIdle(IdentityRecord iam) =>
+            DescribeAllPolicies(iam, policy => policy.FindIneffective(), role => role.FindIneffectiveTrust());
 
         static IEnumerable<string> DescribeOutdated(IdentityRecord iam) =>
-            Describe(iam, policy => policy.FindOutdated(), iam.FindOutdatedTrust).Concat(CheckProviders(iam));
+            DescribeAllPolicies(iam, policy => policy.FindOutdated(), iam.FindOutdatedTrust).Concat(CheckProviders(iam));
     }
 
     public static IEnumerable<Finding> FindInBackups(Layout layout)
@@ -36,7 +37,7 @@ internal static class PolicyChecks
             .ReadFrom(layout)
             .Backups.Where(backup => backup is { Policy: not null, IsDeleted: false })
             .SelectMany(FindOutdated, (backup, problem) => $"the policy of {backup.Arn}: {problem}");
-        return Show(FindingKind.OutdatedPolicy, [.. outdated], "parts of backup policies need a review");
+        return ToCappedFindings(FindingKind.OutdatedPolicy, [.. outdated], "parts of backup policies need a review");
     }
 
     private static IEnumerable<string> FindOutdated(BackupEntry backup)
@@ -55,7 +56,7 @@ internal static class PolicyChecks
         }
     }
 
-    private static IEnumerable<Finding> Show(FindingKind kind, string[] texts, string overflowText) =>
+    private static IEnumerable<Finding> ToCappedFindings(FindingKind kind, string[] texts, string overflowText) =>
         texts
             .Take(MaxShown)
             .Concat(texts.Length > MaxShown ? [$"at least {texts.Length - MaxShown} more {overflowText}"] : [])
@@ -74,7 +75,7 @@ internal static class PolicyChecks
         }
     }
 
-    private static IEnumerable<string> Describe(
+    private static IEnumerable<string> DescribeAllPolicies(
         IdentityRecord identities,
         Func<Policy, IEnumerable<string>> findPolicyProblems,
         Func<Aws.Identities.Role, IEnumerable<string>> findTrustProblems

@@ -9,7 +9,7 @@ namespace Strongroom.Deployment.Health.Rules;
 /// <summary>The rules for an interrupted procedure.</summary>
 internal static class ProcedureRules
 {
-    public static Finding Unfinished(string command, string lastStep, string toContinue) =>
+    public static Finding DescribeUnfinished(string command, string lastStep, string toContinue) =>
         new(
             FindingKind.ProcedureUnfinished,
             command,
@@ -21,12 +21,12 @@ internal static class ProcedureRules
         };
 
     /// <summary>Returns a fault for an interrupted change of address that has begun to move the member of etcd. That change can't be undone.</summary>
-    public static IEnumerable<Finding> OfBegunMove(Layout layout, JournalEntry entry)
+    public static IEnumerable<Finding> CheckBegunMove(Layout layout, JournalEntry entry)
     {
         if (entry.Command == MachineMove.Command && MachineList.Find(layout) is { } list && new NextIdentity(list.Files).IsInUse)
         {
             var toContinue = entry.CommandToContinue(layout);
-            yield return Unfinished(entry.Command, entry.Step, toContinue) with
+            yield return DescribeUnfinished(entry.Command, entry.Step, toContinue) with
             {
                 Kind = FindingKind.CommandUnfinished,
                 Summary = FindingKind.CommandUnfinished.Meaning,
@@ -47,7 +47,7 @@ internal static class ProcedureRules
 
     /// <summary>If an unfinished procedure has caused a fault, adds its text and remedy to that fault.</summary>
     /// <remarks>The procedure's own finding is only a warning, so it can't replace the fault.</remarks>
-    public static Finding Explain(Finding finding, Finding[] checks)
+    public static Finding AddProcedureAsCause(Finding finding, Finding[] checks)
     {
         // Any unfinished procedure can explain why nothing runs. Other faults must have the procedure's origin.
         var isBeforeStart = finding.Kind == FindingKind.NoHsm || finding.Kind == FindingKind.NotRunning;

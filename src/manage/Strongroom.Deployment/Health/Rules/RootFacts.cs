@@ -11,7 +11,7 @@ public sealed record RootFacts(string? ShareSet = null, IReadOnlyDictionary<stri
     {
         var hsmFolder = layout.Hsm(hsm.Id);
         return new(
-            RootOfTrustFiles.SetOf(hsmFolder),
+            RootOfTrustFiles.ReadShareSetId(hsmFolder),
             RootOfTrustFiles.PcrsOf(hsmFolder),
             RootOfTrustFiles.FindRootKeyCopy(layout, hsm.Hsm),
             RootOfTrustFiles.HasTpmLeftovers(hsmFolder)

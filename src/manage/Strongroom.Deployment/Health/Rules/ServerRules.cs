@@ -37,7 +37,7 @@ internal static class ServerRules
                 FindingKind.ServersSilent,
                 Name,
                 "the process of the servers runs, but has not answered",
-                HostRules.WaitOrKill(process.Pid)
+                HostRules.AdviseWaitOrKill(process.Pid)
             ),
             { Cause: not "" } process => new(FindingKind.ServersDown, Name, $"the process of the servers {process.Cause}", logs),
             _ => new(FindingKind.ServersSilent, Name, "the servers have not answered", logs),
@@ -45,7 +45,7 @@ internal static class ServerRules
         yield return status.Endpoint is null ? finding with { Stops = Calls.Xks } : finding;
     }
 
-    private static Finding NotEnrolled(Layout layout) =>
+    private static Finding DescribeNotEnrolled(Layout layout) =>
         new(
             FindingKind.KmsFailing,
             ChildReport.KmsName,
@@ -84,7 +84,7 @@ internal static class ServerRules
             yield return kms switch
             {
                 { IsServing: true } => Finding.Passed($"the KMS serves: {kms.Text}"),
-                { Obstacle: KmsObstacle.NotEnrolled } => NotEnrolled(layout),
+                { Obstacle: KmsObstacle.NotEnrolled } => DescribeNotEnrolled(layout),
                 { Code: null } => new(FindingKind.KmsFailing, ChildReport.KmsName, $"the KMS does not serve: {kms.Text}"),
                 _ => new(FindingKind.Find(kms.Code) ?? FindingKind.KmsFailing, ChildReport.KmsName, $"the KMS: {kms.Text}"),
             };
@@ -100,7 +100,7 @@ internal static class ServerRules
 
     private static IEnumerable<Finding> CheckEnrolledKmsServers(DeploymentStatus status)
     {
-        foreach (var (cluster, name, lagSeconds, isLagging) in LaggingKmsServers.Enrolled(status))
+        foreach (var (cluster, name, lagSeconds, isLagging) in LaggingKmsServers.ListEnrolled(status))
         {
             var step =
                 $"Check `strongroom status` on its machine. If the server is lost, run: {OwnCommand.Of("kms server delete", "--dir", status.Directory, "--cluster", cluster, name)}";

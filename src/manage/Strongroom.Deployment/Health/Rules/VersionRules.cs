@@ -10,7 +10,7 @@ internal static class VersionRules
     /// <param name="installed">The version of the programs on this machine.</param>
     public static IEnumerable<Finding> Find(DeploymentStatus status, string installed)
     {
-        var parts = PartsOf(status).ToArray();
+        var parts = ListRunningParts(status).ToArray();
         var ownVersion = Version.Parse(installed);
         var newest = parts.Select(part => part.Version).Append(ownVersion).Max()!;
         return from part in parts
@@ -30,7 +30,7 @@ internal static class VersionRules
     }
 
     // Leaves out the parts that did not answer.
-    private static IEnumerable<Part> PartsOf(DeploymentStatus status)
+    private static IEnumerable<Part> ListRunningParts(DeploymentStatus status)
     {
         Part?[] parts =
         [

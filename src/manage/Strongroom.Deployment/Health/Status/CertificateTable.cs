@@ -23,12 +23,13 @@ public sealed class CertificateTable(Layout layout, Func<IEnumerable<DatedCertif
     internal async Task<DatedCertificate[]> AskMembersAsync(CancellationToken cancel)
     {
         var clusters = DeploymentFile.Read(layout).Clusters;
-        var answers = clusters.SelectMany(cluster => ReadOrEmpty(() => OfEtcdMembers(cluster, cancel)));
+        var answers = clusters.SelectMany(cluster => ReadOrEmpty(() => AskMembersOfCluster(cluster, cancel)));
         var members = await Task.WhenAll(answers);
         return [.. members.Where(member => member.Expires is not null).Distinct()];
     }
 
-    internal static IEnumerable<DatedCertificate> OfServers(Layout layout) => ServerPart.All.SelectMany(part => ReadOrEmpty(() => part.Certificates(layout)));
+    internal static IEnumerable<DatedCertificate> ReadServerCertificates(Layout layout) =>
+        ServerPart.All.SelectMany(part => ReadOrEmpty(() => part.Certificates(layout)));
 
     /// <summary>Like <see cref="ReadAsync"/>, but asks no other machine.</summary>
     internal DatedCertificate[] ReadFiles(IReadOnlyList<HsmStatus> hsms)
@@ -38,22 +39,22 @@ public sealed class CertificateTable(Layout layout, Func<IEnumerable<DatedCertif
         var files = new DatedCertificateFiles(layout);
         DatedCertificate[] all =
         [
-            .. clusters.SelectMany(files.OfCluster),
-            .. hsms.SelectMany(OfTrustAnchors),
-            .. deployment.Hsms.SelectMany(files.OfIdentity),
-            .. deployment.Hsms.SelectMany(hsm => ReadOrEmpty(() => files.OfReceivers(hsm))),
-            .. clusters.SelectMany(cluster => ReadOrEmpty(() => files.OfEtcd(cluster))),
-            .. ReadOrEmpty(files.OfClients),
-            .. OfServers(layout),
+            .. clusters.SelectMany(files.ReadClusterDates),
+            .. hsms.SelectMany(ListTrustAnchors),
+            .. deployment.Hsms.SelectMany(files.ReadIdentityDates),
+            .. deployment.Hsms.SelectMany(hsm => ReadOrEmpty(() => files.ReadReceiverDates(hsm))),
+            .. clusters.SelectMany(cluster => ReadOrEmpty(() => files.ReadEtcdDates(cluster))),
+            .. ReadOrEmpty(files.ReadClientDates),
+            .. ReadServerCertificates(layout),
             .. ReadOrEmpty(console),
         ];
         return [.. all.Distinct().OrderBy(row => row.Expires)];
     }
 
-    private static IEnumerable<DatedCertificate> OfTrustAnchors(HsmStatus hsm) =>
+    private static IEnumerable<DatedCertificate> ListTrustAnchors(HsmStatus hsm) =>
         hsm.Report.TrustAnchors.Select(anchor => new DatedCertificate(Kind.ClientCa, hsm.Cluster, anchor.Key, anchor.Value));
 
-    private IEnumerable<Task<DatedCertificate>> OfEtcdMembers(DeployedCluster cluster, CancellationToken cancel)
+    private IEnumerable<Task<DatedCertificate>> AskMembersOfCluster(DeployedCluster cluster, CancellationToken cancel)
     {
         if (cluster.Member is not null || new ClusterStore(layout, cluster).ForeignAccess is not { } access)
         {

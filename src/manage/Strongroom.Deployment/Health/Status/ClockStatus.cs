@@ -25,12 +25,12 @@ public sealed record ClockStatus(TimeSpan Late, DateTimeOffset? Jumped)
         new[] { layout.TimeFile, Path.Combine(layout.Root, "kms", "time.json") }
             .Select(PassedTime.Read)
             .OfType<TimeRecord>()
-            .Select(Of)
+            .Select(FromTimeRecord)
             .OfType<ClockStatus>()
             .MaxBy(status => status.Late);
 
     /// <summary>Computes how long the recent clock jumps delay deletions. Returns null for less than an hour.</summary>
-    internal static ClockStatus? Of(TimeRecord time)
+    internal static ClockStatus? FromTimeRecord(TimeRecord time)
     {
         // Each entry of Jumps says how far the clock was ahead until the next entry. Only recent entries count,
         // because the end of a waiting period is computed from the clock at its start.

@@ -16,7 +16,7 @@ namespace Strongroom.Deployment.Health.Status;
 /// <param name="Hsms">The HSMs, in the order of strongroom.json.</param>
 public sealed record DeploymentStatus(string Directory, int SupervisorPid, HsmStatus[] Hsms)
 {
-    public bool IsDevelopment => Hsms.Any(hsm => DevelopmentMode.IsOf(hsm.Cluster));
+    public bool IsDevelopment => Hsms.Any(hsm => DevelopmentMode.IsDevelopmentCluster(hsm.Cluster));
 
     /// <summary>The endpoint for AWS's APIs. Null if the deployment has none.</summary>
     public EndpointStatus? Endpoint { get; init; }
@@ -47,7 +47,7 @@ public sealed record DeploymentStatus(string Directory, int SupervisorPid, HsmSt
     /// <summary>Null unless Strongroom runs a member of etcd on each machine.</summary>
     public MachinesStatus? Machines
     {
-        get => MayLackKeys ? field?.Advising(mayRemove: false) : field;
+        get => MayLackKeys ? field?.WithRemovalAdvice(mayRemove: false) : field;
         init;
     }
 
@@ -92,6 +92,6 @@ public sealed record DeploymentStatus(string Directory, int SupervisorPid, HsmSt
     public DeploymentStatus AgreeingWith(FindingList findings) => this with { Machines = Machines?.AgreeingWith(findings, Hsms) };
 
     /// <summary>How many commits an HSM is behind the newest commit that any HSM of its cluster has. Null if the HSM does not report it.</summary>
-    public ulong? BehindOf(HsmStatus hsm) =>
+    public ulong? CountCommitsBehind(HsmStatus hsm) =>
         hsm.Sequence == 0 ? null : Hsms.Where(other => other.Cluster == hsm.Cluster).Max(other => other.Sequence) - hsm.Sequence;
 }

@@ -9,14 +9,14 @@ namespace Strongroom.Deployment.Health.Status;
 /// </summary>
 public sealed class KmsKeyArrival(Layout layout, TimeProvider time)
 {
-    private static readonly TimeSpan Within = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(60);
 
     /// <summary>Waits until an HSM that has joined could be the only HSM of its cluster.</summary>
     /// <exception cref="RefusalException">The HSM does not serve, or the keys have not arrived.</exception>
     public async Task WaitAsync(HsmRecord hsm, CancellationToken cancel)
     {
         var clusters = new ClusterControl(layout) { Liveness = new(time) };
-        for (var poll = new PollTimer(Within, time); ; await poll.PauseAsync(cancel))
+        for (var poll = new PollTimer(MaxWait, time); ; await poll.PauseAsync(cancel))
         {
             var report = await clusters.ReportAsync(hsm, cancel);
             if (HasArrived(hsm, (HsmState)report.State, report.Module.LacksKmsKeys, report.Cause, poll.IsOver))

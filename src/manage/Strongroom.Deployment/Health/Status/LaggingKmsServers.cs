@@ -6,7 +6,7 @@ public static class LaggingKmsServers
     // A server that runs confirms a new epoch within minutes.
     private const ulong MaxLagSeconds = 3600;
 
-    public static IEnumerable<(string Cluster, string Name, ulong LagSeconds, bool IsLagging)> Enrolled(DeploymentStatus status) =>
+    public static IEnumerable<(string Cluster, string Name, ulong LagSeconds, bool IsLagging)> ListEnrolled(DeploymentStatus status) =>
         from hsm in status.Hsms
         from lag in hsm.Report.Module.KmsLagSeconds
         group lag.Value by (hsm.Cluster, Name: lag.Key) into server

@@ -15,21 +15,21 @@ public static class NextCommand
     public static string For(string directory, HsmStatus hsm) =>
         hsm.State switch
         {
-            HsmRunState.Sealed => In(directory, "unseal"),
+            HsmRunState.Sealed => FormatCommand(directory, "unseal"),
             _ when IsNotSetUp(hsm) && FindProcedure(directory, hsm) is { } entry => ToRepeat(directory, entry),
             HsmRunState.Unaccepted when FindProcedure(directory, hsm) is { Backup: not null } restore => ToRepeat(directory, restore),
-            HsmRunState.Blank when hsm.JoinsFromElsewhere => In(directory, "hsm enroll", "--cluster", hsm.Cluster),
-            HsmRunState.Blank when hsm.JoinsHere => In(directory, "hsm create", ["--cluster", hsm.Cluster, .. CeremonyOption(hsm), "--as", "admin"]),
-            HsmRunState.Blank => In(directory, "cluster create", ["--cluster", hsm.Cluster, .. CeremonyOption(hsm)]),
-            HsmRunState.Uninitialized => In(directory, "cluster csr show", "--cluster", hsm.Cluster, "--out", "cluster.csr"),
-            HsmRunState.Initialized => In(directory, "cluster activate", "--cluster", hsm.Cluster),
+            HsmRunState.Blank when hsm.JoinsFromElsewhere => FormatCommand(directory, "hsm enroll", "--cluster", hsm.Cluster),
+            HsmRunState.Blank when hsm.JoinsHere => FormatCommand(directory, "hsm create", ["--cluster", hsm.Cluster, .. CeremonyOption(hsm), "--as", "admin"]),
+            HsmRunState.Blank => FormatCommand(directory, "cluster create", ["--cluster", hsm.Cluster, .. CeremonyOption(hsm)]),
+            HsmRunState.Uninitialized => FormatCommand(directory, "cluster csr show", "--cluster", hsm.Cluster, "--out", "cluster.csr"),
+            HsmRunState.Initialized => FormatCommand(directory, "cluster activate", "--cluster", hsm.Cluster),
             HsmRunState.Unaccepted when FindMember(directory, hsm)?.Unfinished is { } command => ToContinue(directory, command),
             HsmRunState.Down when FindMember(directory, hsm)?.Transfer is { } command => ToContinue(directory, command),
-            HsmRunState.Unaccepted when MayHaveNewerCopy(directory, hsm) => In(directory, "status"),
-            HsmRunState.Unaccepted => In(directory, "store accept", "--cluster", hsm.Cluster),
-            HsmRunState.Down when hsm.IsSilent => In(directory, "hsm restart", "--cluster", hsm.Cluster, hsm.Hsm),
+            HsmRunState.Unaccepted when MayHaveNewerCopy(directory, hsm) => FormatCommand(directory, "status"),
+            HsmRunState.Unaccepted => FormatCommand(directory, "store accept", "--cluster", hsm.Cluster),
+            HsmRunState.Down when hsm.IsSilent => FormatCommand(directory, "hsm restart", "--cluster", hsm.Cluster, hsm.Hsm),
             HsmRunState.Down when !hsm.IsSupervised => OwnService.StartCommand(directory),
-            HsmRunState.Down or HsmRunState.Failed => In(directory, "logs", "--hsm", hsm.Hsm),
+            HsmRunState.Down or HsmRunState.Failed => FormatCommand(directory, "logs", "--hsm", hsm.Hsm),
             _ => "",
         };
 
@@ -41,14 +41,14 @@ public static class NextCommand
             return ToRepeat(directory, entry);
         }
 
-        return In(directory, InitAnswers.AreStored(new Layout(directory)) ? "init" : "quickstart");
+        return FormatCommand(directory, InitAnswers.AreStored(new Layout(directory)) ? "init" : "quickstart");
     }
 
     /// <summary>Returns the command that seals the key of a recovered HSM to its TPM again.</summary>
     public static string ToSealAgain(string directory, HsmStatus hsm)
     {
         string[] shares = RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? ["--shares"] : [];
-        return In(directory, "root-of-trust set", ["--cluster", hsm.Cluster, "--hsm", hsm.Hsm, .. shares]);
+        return FormatCommand(directory, "root-of-trust set", ["--cluster", hsm.Cluster, "--hsm", hsm.Hsm, .. shares]);
     }
 
     // Whether another HSM, server, backup or machine may have commits that the HSM's store lacks. Only the status of
@@ -79,5 +79,6 @@ public static class NextCommand
 
     private static string[] CeremonyOption(HsmStatus hsm) => hsm.Ceremony is { } roots ? ["--ceremony", roots] : [];
 
-    private static string In(string directory, string command, params IEnumerable<string> options) => OwnCommand.Of(command, ["--dir", directory, .. options]);
+    private static string FormatCommand(string directory, string command, params IEnumerable<string> options) =>
+        OwnCommand.Of(command, ["--dir", directory, .. options]);
 }

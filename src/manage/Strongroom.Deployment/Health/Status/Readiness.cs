@@ -11,13 +11,13 @@ namespace Strongroom.Deployment.Health.Status;
 public sealed class Readiness(Layout layout, TimeProvider? time = null)
 {
     // An HSM with one million keys is ready within 30 s. A busy machine is given twice that time.
-    private static readonly TimeSpan Within = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(60);
 
     // If an HSM ends this often during the wait, waiting longer does not help. Starts before the wait don't count.
     private const int HopelessStarts = 3;
 
     // The servers for other clients need the HSMs, so they begin to serve after the HSMs.
-    private static readonly TimeSpan ServersWithin = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MaxWaitForServers = TimeSpan.FromSeconds(10);
 
     private readonly TimeProvider _time = time ?? TimeProvider.System;
 
@@ -30,18 +30,18 @@ public sealed class Readiness(Layout layout, TimeProvider? time = null)
         if (!await new SupervisorControl(layout, _time).IsNewerAsync(cancel))
         {
             InstalledPrograms.Link(layout);
-            new FolderMove(layout).FollowWithPrograms();
+            new FolderMove(layout).CorrectPathsForStart();
         }
 
-        WriteEnvironment();
+        TryWriteEnvironment();
         await new SupervisorControl(layout, _time).StartAsync(cancel);
         var reader = new StatusReader(layout, _time);
         var status = await WaitForHsmsAsync(reader, only: null, cancel);
-        new HsmAddresses(layout).Follow(status.Hsms.ToDictionary(hsm => hsm.Hsm, hsm => hsm.Address));
+        new HsmAddresses(layout).RecordAddresses(status.Hsms.ToDictionary(hsm => hsm.Hsm, hsm => hsm.Address));
 
         // Waits for the servers, unless the HSMs that they need don't serve.
-        using var deadline = new AnswerDeadline(ServersWithin, _time, cancel);
-        for (var poll = new PollTimer(Within, _time); ; await poll.PauseAsync(cancel))
+        using var deadline = new AnswerDeadline(MaxWaitForServers, _time, cancel);
+        for (var poll = new PollTimer(MaxWait, _time); ; await poll.PauseAsync(cancel))
         {
             status = await reader.AddServersAsync(status, cancel);
             if (status.ServersServe || !status.IsServing || deadline.IsOver || poll.IsOver)
@@ -64,7 +64,7 @@ public sealed class Readiness(Layout layout, TimeProvider? time = null)
     {
         var startsBefore = new Dictionary<string, int>();
         var pausedCluster = MachineList.Find(layout) is { Member.Transfer: not null } list ? list.Cluster.Cluster : null;
-        for (var poll = new PollTimer(Within, _time); ; await poll.PauseAsync(cancel))
+        for (var poll = new PollTimer(MaxWait, _time); ; await poll.PauseAsync(cancel))
         {
             var status = await reader.ReadHsmsAsync(only, cancel);
             foreach (var hsm in status.Hsms)
@@ -88,7 +88,7 @@ public sealed class Readiness(Layout layout, TimeProvider? time = null)
     }
 
     // The HSMs must start even if the endpoint's files can't be read. The status names these files.
-    private void WriteEnvironment()
+    private void TryWriteEnvironment()
     {
         try
         {

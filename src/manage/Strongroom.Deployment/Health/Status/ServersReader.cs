@@ -17,7 +17,7 @@ internal sealed class ServersReader(Layout layout)
     /// <summary>Returns the status with the states of the endpoint, the KMS and the other servers.</summary>
     /// <param name="status">Must have the supervisor's report.</param>
     /// <param name="answer">The reports of the servers' process. Null if it has not answered.</param>
-    public DeploymentStatus Add(DeploymentStatus status, ChildReport[]? answer)
+    public DeploymentStatus AddServerStates(DeploymentStatus status, ChildReport[]? answer)
     {
         var process = status.Processes?.GetValueOrDefault(ServersProgram.Name);
         if (process is null)

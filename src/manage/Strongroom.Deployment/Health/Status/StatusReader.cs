@@ -53,10 +53,10 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
         var etcd = AddEtcdAsync(hsmStatus, cancel);
         var settings = Task.Run(() => CheckSettings(hsmStatus), cancel);
         var backups = Task.WhenAll(BackupCheck.Run(layout, _time.GetUtcNow(), hsmStatus.Hsms).Select(WithGapAsync));
-        var withServers = _servers.Add(hsmStatus, await serversTask);
-        var etcdInTime = budget.OrAsync(etcd, hsmStatus, "etcd");
-        var settingsInTime = budget.OrAsync(settings, [], "the shared settings");
-        var elsewhereInTime = budget.OrAsync(elsewhereTask, [], machines is null ? "the HSMs of other machines" : null);
+        var withServers = _servers.AddServerStates(hsmStatus, await serversTask);
+        var etcdInTime = budget.WaitOrFallBackAsync(etcd, hsmStatus, "etcd");
+        var settingsInTime = budget.WaitOrFallBackAsync(settings, [], "the shared settings");
+        var elsewhereInTime = budget.WaitOrFallBackAsync(elsewhereTask, [], machines is null ? "the HSMs of other machines" : null);
         return withServers with
         {
             OtherServers = ReadOtherServers(withServers),
@@ -69,11 +69,11 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
             HasAskedOthers = machines is not null || elsewhereTask.IsCompleted,
         };
 
-        Task<BackupStatus> WithGapAsync(BackupStatus backup) => budget.OrAsync(AddGapAsync(backup, hsmStatus, cancel), backup);
+        Task<BackupStatus> WithGapAsync(BackupStatus backup) => budget.WaitOrFallBackAsync(AddBackupGapAsync(backup, hsmStatus, cancel), backup);
     }
 
     // Adds what the newest backup lacks. That needs an active HSM, and the time and store position of that backup.
-    private async Task<BackupStatus> AddGapAsync(BackupStatus backups, DeploymentStatus status, CancellationToken cancel)
+    private async Task<BackupStatus> AddBackupGapAsync(BackupStatus backups, DeploymentStatus status, CancellationToken cancel)
     {
         var hasActiveHsm = status.Hsms.Any(hsm => hsm.Cluster == backups.Cluster && hsm.State == HsmRunState.Active);
         var lastBackup = backups.LastOfAnyMachine ?? backups.Last;
@@ -93,7 +93,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
     internal async Task<DeploymentStatus> ReadHsmsAsync(string? only, CancellationToken cancel)
     {
         var deployment = DeploymentFile.Read(layout);
-        var supervisorPid = PidFile.Holder(layout);
+        var supervisorPid = PidFile.FindSupervisorPid(layout);
         var children = AskSupervisorAsync(supervisorPid, cancel);
         var clusters = deployment.Clusters.ToDictionary(cluster => cluster.Cluster);
         var asked = deployment.Hsms.Where(hsm => only is null || hsm.Hsm == only);
@@ -101,7 +101,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
         var completedRows = rows.Select(row =>
             row with
             {
-                JoinsHere = JoinsOneOf(rows, row),
+                JoinsHere = CanJoinLocalHsm(rows, row),
                 JoinsFromElsewhere = clusters.GetValueOrDefault(row.Cluster) is { Mode: DeployedCluster.UnknownMode },
             }
         );
@@ -115,11 +115,11 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
     internal async Task<HsmStatus> ReadHsmAsync(string id, CancellationToken cancel) => (await ReadHsmsAsync(id, cancel)).Hsms.Single();
 
     /// <summary>Asks only this machine's HSMs and servers.</summary>
-    internal async Task<DeploymentStatus> ReadOwnAsync(CancellationToken cancel)
+    internal async Task<DeploymentStatus> ReadThisMachineAsync(CancellationToken cancel)
     {
         var hsms = ReadHsmsAsync(cancel);
         var servers = _servers.AskAsync(cancel);
-        return _servers.Add(await hsms, await servers);
+        return _servers.AddServerStates(await hsms, await servers);
     }
 
     /// <summary>Adds the endpoint, the KMS, the other servers and the backups that they make.</summary>
@@ -140,17 +140,17 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
         if (ownEtcds.Length == 0)
         {
             var managed = deployment.Clusters.Where(cluster => cluster.Member is not null).Select(cluster => cluster.Cluster);
-            return status with { Etcd = [.. ListForeign(status.Hsms.Where(hsm => !managed.Contains(hsm.Cluster)))] };
+            return status with { Etcd = [.. ListForeignEtcdMembers(status.Hsms.Where(hsm => !managed.Contains(hsm.Cluster)))] };
         }
 
-        var children = await AskSupervisorAsync(PidFile.Holder(layout), cancel);
+        var children = await AskSupervisorAsync(PidFile.FindSupervisorPid(layout), cancel);
         var ownMembers = await Task.WhenAll(
             from etcd in ownEtcds
             from member in etcd.Members
             select ReadAsync(etcd, member, children?.GetValueOrDefault(member.Name), cancel)
         );
         var unmanaged = deployment.Clusters.Where(cluster => cluster is { Etcd: null, Member: null }).Select(cluster => cluster.Cluster);
-        return status with { Etcd = [.. ownMembers, .. ListForeign(status.Hsms.Where(hsm => unmanaged.Contains(hsm.Cluster)))] };
+        return status with { Etcd = [.. ownMembers, .. ListForeignEtcdMembers(status.Hsms.Where(hsm => unmanaged.Contains(hsm.Cluster)))] };
     }
 
     // Returns the versions of the enrolled KMS servers other than this machine's. Empty unless the KMS serves here.
@@ -161,7 +161,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
             return [];
         }
 
-        var enrolled = LaggingKmsServers.Enrolled(status).Select(server => server.Name);
+        var enrolled = LaggingKmsServers.ListEnrolled(status).Select(server => server.Name);
         var others = enrolled.Except([new KmsFiles(layout).Read()?.Server]).ToArray();
         if (others is [])
         {
@@ -176,12 +176,12 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
     public async Task<HsmDescription[]> ReadElsewhereAsync(CancellationToken cancel)
     {
         var clusters = new ClusterControl(layout);
-        var queries = DeploymentFile.Read(layout).Clusters.Select(cluster => clusters.DescribeElsewhereAsync(cluster, cancel));
+        var queries = DeploymentFile.Read(layout).Clusters.Select(cluster => clusters.DescribeRemoteHsmsAsync(cluster, cancel));
         return [.. (await Task.WhenAll(queries)).SelectMany(hsms => hsms)];
     }
 
     // The members of an etcd that `up` does not run, as the HSMs see them. If one HSM gets an answer from a member, that member runs.
-    private static IEnumerable<EtcdStatus> ListForeign(IEnumerable<HsmStatus> hsms) =>
+    private static IEnumerable<EtcdStatus> ListForeignEtcdMembers(IEnumerable<HsmStatus> hsms) =>
         from member in hsms.SelectMany(hsm => hsm.Report.Module.StoreMembers)
         group member.IsUp by (member.Name, member.Address) into views
         let isUp = views.Contains(true)
@@ -190,7 +190,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
         select new EtcdStatus(views.Key.Name, state, views.Key.Address, Pid: 0, Starts: 0, Cause: isUp ? "" : whyDown);
 
     /// <summary>Whether an HSM is blank, and another HSM of its cluster is already set up.</summary>
-    internal static bool JoinsOneOf(HsmStatus[] all, HsmStatus hsm) =>
+    internal static bool CanJoinLocalHsm(HsmStatus[] all, HsmStatus hsm) =>
         hsm.State == HsmRunState.Blank && Array.Exists(all, other => other.Cluster == hsm.Cluster && other.State != HsmRunState.Blank);
 
     // Returns null if no supervisor answers.
@@ -226,7 +226,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
 
     /// <summary>Reads only the state of the endpoint, without asking the HSMs.</summary>
     public async Task<EndpointStatus?> ReadEndpointAsync(CancellationToken cancel) =>
-        (await AskServersAsync(new(layout.Root, PidFile.Holder(layout) ?? 0, Hsms: []), cancel)).Endpoint;
+        (await AskServersAsync(new(layout.Root, PidFile.FindSupervisorPid(layout) ?? 0, Hsms: []), cancel)).Endpoint;
 
     // Adds the servers' states. If their process does not answer, the supervisor's report supplies the cause.
     private async Task<DeploymentStatus> AskServersAsync(DeploymentStatus status, CancellationToken cancel)
@@ -234,10 +234,10 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
         var answer = await _servers.AskAsync(cancel);
         if (answer is null)
         {
-            status = status with { Processes = await AskSupervisorAsync(PidFile.Holder(layout), cancel) };
+            status = status with { Processes = await AskSupervisorAsync(PidFile.FindSupervisorPid(layout), cancel) };
         }
 
-        return _servers.Add(status, answer);
+        return _servers.AddServerStates(status, answer);
     }
 
     // Asks one HSM for its state. If it does not answer, it counts as down, and the supervisor's report says why.
@@ -252,9 +252,9 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
             var state = isStarting ? HsmRunState.Starting : (HsmRunState)report.State;
 
             // strongroom.json may still contain the address that the HSM had before it started.
-            var address = HsmAddresses.Parse(report.Address) ?? hsm.Address;
+            var address = HsmAddresses.ParseAddress(report.Address) ?? hsm.Address;
             var nextAddress = HsmSettings.ReadAddress(layout, hsm.Id);
-            return Row(hsm with { Address = address, RootOfTrust = report.RootOfTrust }, child, state, report.Cause) with
+            return CreateHsmStatus(hsm with { Address = address, RootOfTrust = report.RootOfTrust }, child, state, report.Cause) with
             {
                 NextAddress = nextAddress == address ? null : nextAddress,
                 Epoch = report.Epoch,
@@ -267,12 +267,12 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
         {
             // Silent means that it runs but does not answer: it got the request, or the supervisor sees its process.
             var isSilent = unreachable.MayHaveTakenEffect || child is { State: ChildState.Running, Cause: "" };
-            var cause = isSilent && child is null ? unreachable.Message : DownCause(child, unreachable.Message);
-            return Row(hsm, child, HsmRunState.Down, cause) with { IsSilent = isSilent };
+            var cause = isSilent && child is null ? unreachable.Message : ExplainWhyDown(child, unreachable.Message);
+            return CreateHsmStatus(hsm, child, HsmRunState.Down, cause) with { IsSilent = isSilent };
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            return Row(hsm, child, HsmRunState.Down, $"it did not answer within {AnswerWithin.TotalSeconds:0} s") with { IsSilent = true };
+            return CreateHsmStatus(hsm, child, HsmRunState.Down, $"it did not answer within {AnswerWithin.TotalSeconds:0} s") with { IsSilent = true };
         }
     }
 
@@ -287,7 +287,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
         return await deadline.AskAsync<HsmReport, HsmUnreachableException>(limit => new ClusterControl(layout).ReportAsync(hsm, limit));
     }
 
-    private static HsmStatus Row(HsmRecord hsm, ChildReport? child, HsmRunState state, string cause) =>
+    private static HsmStatus CreateHsmStatus(HsmRecord hsm, ChildReport? child, HsmRunState state, string cause) =>
         new(
             hsm.Hsm,
             hsm.Cluster,
@@ -305,7 +305,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
             HsmReport.None
         );
 
-    private static string DownCause(ChildReport? child, string unreachable) =>
+    private static string ExplainWhyDown(ChildReport? child, string unreachable) =>
         child switch
         {
             null => "it is not started",

@@ -21,10 +21,10 @@ internal sealed class EarlierChoices(Layout layout, DeployedCluster cluster, Hsm
     // After `hsm set-address`, as in each new pod, only hsm.json has the address until the HSM serves.
     private string? Address => hsm is null ? cluster.Member?.Address : HsmSettings.ReadAddress(layout, hsm.Id) ?? hsm.Address;
 
-    private EtcdAccess? OperatorsEtcd => cluster.Member is null ? EtcdAccess.Parse(ClusterStore.StoreOf(StateFolder) ?? "") : null;
+    private EtcdAccess? OperatorsEtcd => cluster.Member is null ? EtcdAccess.Parse(ClusterStore.ReadStoreLocation(StateFolder) ?? "") : null;
 
     /// <summary>The way to begin again for a command that creates the first HSM of a deployment.</summary>
-    public static string InEmptyFolder(Layout layout) => $"To begin again, run `{OwnCommand.In(layout, "stop")}`, and use an empty --dir.";
+    public static string AdviseEmptyFolder(Layout layout) => $"To begin again, run `{OwnCommand.In(layout, "stop")}`, and use an empty --dir.";
 
     /// <summary>An HSM is certified only once, so a repeated run can't change its identity CAs.</summary>
     /// <param name="ceremony">This run's folder of the CAs, even if it is the default.</param>
@@ -40,12 +40,12 @@ internal sealed class EarlierChoices(Layout layout, DeployedCluster cluster, Hsm
     }
 
     /// <summary>Throws if a typed option (<see cref="NewHsm.Given"/>) differs from the earlier run's choice.</summary>
-    public void Require(IEnumerable<(string Name, string Value)> given, string howToBeginAgain)
+    public void RefuseConflicts(IEnumerable<(string Name, string Value)> given, string howToBeginAgain)
     {
         List<string> conflicts = [];
         foreach (var (name, value) in given)
         {
-            if (Compare(name, value) is { } values && values.Earlier != values.Wanted)
+            if (FindValuesToCompare(name, value) is { } values && values.Earlier != values.Wanted)
             {
                 conflicts.Add($"{name} {value} (earlier: {values.Earlier ?? None})");
             }
@@ -60,13 +60,13 @@ internal sealed class EarlierChoices(Layout layout, DeployedCluster cluster, Hsm
         }
     }
 
-    private static string Sorted(IEnumerable<string>? items) =>
+    private static string ToSortedList(IEnumerable<string>? items) =>
         string.Join(',', (items ?? []).Select(item => item.Trim()).Distinct().Order(StringComparer.Ordinal).DefaultIfEmpty(None));
 
     private static string? FullPath(string path) => path is "" ? null : Path.GetFullPath(path);
 
     // Returns an option's earlier and new value, normalized for comparison. Null if the option can still be applied.
-    private (string? Earlier, string? Wanted)? Compare(string name, string value)
+    private (string? Earlier, string? Wanted)? FindValuesToCompare(string name, string value)
     {
         if (name == "--mode")
         {
@@ -83,15 +83,15 @@ internal sealed class EarlierChoices(Layout layout, DeployedCluster cluster, Hsm
             "--store" => (cluster.Member is not null || new ClusterStore(layout, cluster).IsEtcd ? "etcd" : "sqlite", value),
             "--machine" => (cluster.Member?.Name, value),
             "--address" => (Address, IPAddress.Parse(value).ToString()),
-            "--etcd-endpoints" => (Sorted(OperatorsEtcd?.Endpoints), Sorted(EtcdAccess.ParseEndpoints(value))),
+            "--etcd-endpoints" => (ToSortedList(OperatorsEtcd?.Endpoints), ToSortedList(EtcdAccess.ParseEndpoints(value))),
             "--etcd-ca" => (OperatorsEtcd?.Ca, FullPath(value)),
             "--etcd-cert" => (OperatorsEtcd?.Certificate, FullPath(value)),
             "--etcd-key" => (OperatorsEtcd?.Key, FullPath(value)),
-            _ => hsm is null ? null : CompareWithHsm(hsm, name, value),
+            _ => hsm is null ? null : FindHsmValuesToCompare(hsm, name, value),
         };
     }
 
-    private (string? Earlier, string? Wanted)? CompareWithHsm(HsmRecord created, string name, string value) =>
+    private (string? Earlier, string? Wanted)? FindHsmValuesToCompare(HsmRecord created, string name, string value) =>
         name switch
         {
             "--hsm" => (created.Hsm, value),
@@ -99,9 +99,9 @@ internal sealed class EarlierChoices(Layout layout, DeployedCluster cluster, Hsm
             "--root-of-trust" => (created.RootOfTrust, value),
 
             // The set is compared only if it can be read, because its medium may be back in the safe by now.
-            "--share-set" when RootOfTrustFiles.ReadSetId(value) is { } id => (RootOfTrustFiles.SetOf(StateFolder), id),
-            "--tpm" => (RootOfTrustFiles.TpmOf(StateFolder), value),
-            "--pcrs" => (Sorted(RootOfTrustFiles.PcrsOf(StateFolder)?.Keys), Sorted(value.Split(','))),
+            "--share-set" when RootOfTrustFiles.ReadSetId(value) is { } id => (RootOfTrustFiles.ReadShareSetId(StateFolder), id),
+            "--tpm" => (RootOfTrustFiles.ReadTpmDevice(StateFolder), value),
+            "--pcrs" => (ToSortedList(RootOfTrustFiles.PcrsOf(StateFolder)?.Keys), ToSortedList(value.Split(','))),
             "--external-key" => (RootOfTrustFiles.ExternalKeyOf(StateFolder), value.Split('?')[0]),
             "--external-key-env" => (RootOfTrustFiles.VariablesFileOf(StateFolder), FullPath(value)),
             _ => null,

@@ -28,12 +28,12 @@ public sealed class HostAdmission(Layout layout, IProgress<ProgressReport> progr
         CancellationToken cancel
     )
     {
-        var admission = await AnswerAsync(application, ceremony, passphrase, credentials, cancel);
+        var admission = await CreateAdmissionAsync(application, ceremony, passphrase, credentials, cancel);
         return SentFile.Write(file, admission, SentJson.Default.SentAdmission);
     }
 
     /// <summary>Like <see cref="AdmitAsync"/>, but returns the admission instead of writing it.</summary>
-    internal async Task<SentAdmission> AnswerAsync(
+    internal async Task<SentAdmission> CreateAdmissionAsync(
         SentApplication application,
         string ceremony,
         ReadOnlyMemory<byte> passphrase,

@@ -32,7 +32,7 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
         var clusters = new ClusterControl(layout);
         var cluster = clusters.Find(clusterId);
         IdentityCaId.Require(wanted.Ceremony, IdentityCaId.OfCluster(layout, cluster.Cluster));
-        await new AdminPasswordCheck(layout, progress).BeforeChangeAsync(cluster, credentials, cancel);
+        await new AdminPasswordCheck(layout, progress).CheckForChangeAsync(cluster, credentials, cancel);
         if (wanted.RootOfTrust == RootsOfTrust.InFile && clusters.RootOfTrust(cluster) != RootsOfTrust.InFile)
         {
             progress.Warning(
@@ -87,7 +87,7 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
         var hsm = earlierHsm ?? await _provisioner.CreateAsync(cluster, wanted(), cancel);
         var deleteCluster = OwnCommand.In(layout, "cluster delete", id.Value);
         var undo = isNewHere ? deleteCluster : OwnCommand.In(layout, "hsm delete", "--cluster", id.Value, hsm.Hsm);
-        FipsFiles.Require(layout, hsm, options ?? [], undo);
+        FipsFiles.RequireSameOptions(layout, hsm, options ?? [], undo);
         if (root is not null && root != hsm.RootOfTrust)
         {
             throw new RefusalException($"{hsm.Hsm} already exists, and its root of trust is {hsm.RootOfTrust}. To create another one, first delete it:", undo);
@@ -96,7 +96,7 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
         if (earlierHsm is not null)
         {
             // A cluster with a known mode has other HSMs here, which must stay.
-            new EarlierChoices(layout, cluster, earlierHsm).Require(given ?? [], $"To begin again, first run: {undo}");
+            new EarlierChoices(layout, cluster, earlierHsm).RefuseConflicts(given ?? [], $"To begin again, first run: {undo}");
         }
 
         string[] rootOption = root is null ? [] : ["--root-of-trust", root];

@@ -103,7 +103,7 @@ public sealed class HsmAdmission(Layout layout, DeployedCluster cluster)
 
     // Admins see the application's plain values, but the admitting HSM stores the signed ones, so both must be equal.
     // That HSM verifies the signature. The format is [[1, cluster, HSM, wrapping key, address, …], signature].
-    private static bool IsAsSigned(SentApplication application)
+    private static bool MatchesSignedValues(SentApplication application)
     {
         try
         {
@@ -121,19 +121,19 @@ public sealed class HsmAdmission(Layout layout, DeployedCluster cluster)
         }
     }
 
-    private static bool IsWord(string text) => text.Length > 0 && text.All(letter => letter is > ' ' and <= '~');
+    private static bool IsOneAsciiWord(string text) => text.Length > 0 && text.All(letter => letter is > ' ' and <= '~');
 
     private string? FindInvalidPart(SentApplication application)
     {
         (string Part, bool IsValid)[] rules =
         [
             ("cluster", application.Cluster == cluster.Cluster),
-            ("id", ResourceName.IsOf(application.Hsm, "hsm-")),
-            ("address", IsWord(application.Address) && IPAddress.TryParse(application.Address, out _)),
+            ("id", ResourceName.IsValid(application.Hsm, "hsm-")),
+            ("address", IsOneAsciiWord(application.Address) && IPAddress.TryParse(application.Address, out _)),
             ("root of trust", application.RootOfTrust is null || RootsOfTrust.All.Contains(application.RootOfTrust)),
             ("identity", IsSigningRequest(application.IdentityRequest)),
-            ("KMS server", application.KmsServer is null || (IsWord(application.KmsServer) && application.KmsKey is [_, ..])),
-            ("address, id or cluster", IsAsSigned(application)),
+            ("KMS server", application.KmsServer is null || (IsOneAsciiWord(application.KmsServer) && application.KmsKey is [_, ..])),
+            ("address, id or cluster", MatchesSignedValues(application)),
         ];
         return Array.Find(rules, rule => !rule.IsValid).Part;
     }

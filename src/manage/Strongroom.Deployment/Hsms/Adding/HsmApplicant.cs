@@ -24,7 +24,7 @@ public sealed class HsmApplicant(Layout layout, TimeProvider time)
     /// <returns>The SHA-256 of the file.</returns>
     public async Task<string> ApplyAsync(HsmRecord hsm, bool isRootChosen, string file, CancellationToken cancel, bool withServers = false)
     {
-        var (server, key) = withServers ? new KmsFiles(layout).Prepare(hsm) : default;
+        var (server, key) = withServers ? new KmsFiles(layout).PrepareJoin(hsm) : default;
         var application = await ApplyAsync(hsm, cancel) with
         {
             UnchosenRootOfTrust = isRootChosen ? null : hsm.RootOfTrust,
@@ -69,8 +69,8 @@ public sealed class HsmApplicant(Layout layout, TimeProvider time)
         if (kms.Read() is null)
         {
             var setup = new EndpointSetup(layout, time);
-            setup.Run(address, model.Port, model.Region);
-            setup.AwaitCertificate();
+            setup.CreateIfMissing(address, model.Port, model.Region);
+            setup.MarkAwaitsCertificate();
             kms.Join(hsm);
         }
     }
@@ -86,7 +86,7 @@ public sealed class HsmApplicant(Layout layout, TimeProvider time)
                 await control.InstallIdentityAsync(admission.OwnerCertificate, admission.ManufacturerCertificate, cancel);
             }
 
-            admission.Settings?.GiveTo(layout, hsm.Id);
+            admission.Settings?.WriteToHsm(layout, hsm.Id);
             await control.JoinAsync(admission.Admission, cancel);
         }
 
@@ -99,7 +99,7 @@ public sealed class HsmApplicant(Layout layout, TimeProvider time)
     internal async Task FinishAsync(DeployedCluster cluster, HsmRecord hsm, CancellationToken cancel)
     {
         await using var control = new ControlClient(_clusters.ControlSocket(hsm));
-        _clusters.KeepTrust(cluster, (await control.GetCertificatesAsync(cancel)).TrustAnchor);
+        _clusters.SaveTrustAnchor(cluster, (await control.GetCertificatesAsync(cancel)).TrustAnchor);
         ClientFiles.FollowHsms(layout, cluster);
         await new KmsKeyArrival(layout, time).WaitAsync(hsm, cancel);
     }

@@ -14,7 +14,7 @@ internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
     /// </summary>
     public async Task<HsmRecord> RunAsync(DeployedCluster cluster, NewHsm wanted, CancellationToken cancel)
     {
-        DevelopmentMode.RequireSame(layout, cluster.Cluster);
+        DevelopmentMode.RequireSameMode(layout, cluster.Cluster);
         var hsm = wanted.Id ?? HsmId.New();
         var clusterId = cluster.Id;
         var takenAddresses = DeploymentFile.Read(layout).Hsms.Select(listed => listed.Address).ToHashSet();
@@ -32,7 +32,7 @@ internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
         };
         if (record.RootOfTrust != RootsOfTrust.InFile)
         {
-            DevelopmentMode.Refuse(layout);
+            DevelopmentMode.RequireOff(layout);
         }
 
         layout.Create();
@@ -54,7 +54,7 @@ internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
                 HsmStateFolders.Mark(draft.Path, mark);
             }
 
-            draft.Place(clusterId);
+            draft.MoveIntoPlace(clusterId);
             DeploymentFile.Change(layout, deployment =>
                 deployment with
                 {
@@ -77,9 +77,9 @@ internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
     {
         var store = wanted.Store ?? new ClusterStore(layout, cluster).Location;
         string[] required = ["--state", folder, "--hsm", record.Hsm, "--address", record.Address, "--store", store];
-        string[] development = DevelopmentMode.IsOf(cluster.Cluster) ? ["--development"] : [];
+        string[] development = DevelopmentMode.IsDevelopmentCluster(cluster.Cluster) ? ["--development"] : [];
         var namesFipsModule = wanted.Options.Any(option => option.StartsWith("--fips-", StringComparison.Ordinal));
-        var defaultFips = namesFipsModule ? null : UsualFipsModule(cluster);
+        var defaultFips = namesFipsModule ? null : FindDefaultFipsModule(cluster);
         string[] like = FindTemplate(cluster, record, wanted) is { } template ? ["--like", template] : [];
         string[] optional = [.. wanted.Options, .. development, .. defaultFips?.Options ?? [], .. like];
         return ["create", .. required, "--root-of-trust", record.RootOfTrust, .. optional, "--zone", record.Zone, .. StoreOptions(cluster)];
@@ -97,7 +97,7 @@ internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
         return cluster.Member.Peers is null ? ["--store-later"] : [];
     }
 
-    private FipsFiles? UsualFipsModule(DeployedCluster cluster) =>
+    private FipsFiles? FindDefaultFipsModule(DeployedCluster cluster) =>
         new ClusterControl(layout).Hsms(cluster).Select(other => FipsFiles.Of(layout, other.Id)).FirstOrDefault(fips => fips is not null)
         ?? (cluster.Mode == "FIPS" ? FipsFiles.OfMachine(layout) : null);
 
@@ -114,6 +114,6 @@ internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
                 .Hsms(cluster)
                 .OrderByDescending(other => other.RootOfTrust == record.RootOfTrust)
                 .Select(other => layout.Hsm(other.Id))
-                .FirstOrDefault(other => RootOfTrustFiles.SetOf(other) is not null);
+                .FirstOrDefault(other => RootOfTrustFiles.ReadShareSetId(other) is not null);
     }
 }

@@ -107,12 +107,12 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
         CancellationToken cancel
     )
     {
-        var hsm = await FindMarkedAsync(cluster, wanted, cancel) ?? await FindUnjoinedAsync(cluster, cancel);
+        var hsm = await FindInterruptedHsmAsync(cluster, wanted, cancel) ?? await FindUnjoinedAsync(cluster, cancel);
         if (hsm is not null)
         {
             var remove = OwnCommand.In(layout, "hsm delete", "--cluster", cluster.Cluster, hsm.Hsm);
-            new EarlierChoices(layout, cluster, hsm).Require(wanted.Given, $"To begin again, first run: {remove}");
-            FipsFiles.Require(layout, hsm, wanted.Options);
+            new EarlierChoices(layout, cluster, hsm).RefuseConflicts(wanted.Given, $"To begin again, first run: {remove}");
+            FipsFiles.RequireSameOptions(layout, hsm, wanted.Options);
             if (wanted.Mark is { } mark)
             {
                 HsmStateFolders.Mark(layout.Hsm(hsm.Id), mark); // Another command may have created the HSM.
@@ -173,7 +173,7 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
 
     // Finds the HSM that a recent, interrupted run of the same command has marked, and removes outdated marks.
     // Callers without a mark get null: they count the HSMs themselves, so they do want another one.
-    private async Task<HsmRecord?> FindMarkedAsync(DeployedCluster cluster, NewHsm wanted, CancellationToken cancel)
+    private async Task<HsmRecord?> FindInterruptedHsmAsync(DeployedCluster cluster, NewHsm wanted, CancellationToken cancel)
     {
         if (wanted.Mark is not { } mark)
         {

@@ -22,7 +22,7 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
     /// <param name="options">The options of <c>strongroom-hsm set-root-of-trust</c>.</param>
     public async Task RunAsync(string? clusterId, string? hsmId, string[] options, CancellationToken cancel)
     {
-        DevelopmentMode.Refuse(layout);
+        DevelopmentMode.RequireOff(layout);
         using var heldLock = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         var cluster = _clusters.Find(clusterId);
         var wantedId = hsmId is { } id ? HsmId.Parse(id).Value : null;
@@ -37,14 +37,14 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
 
         foreach (var hsm in hsms)
         {
-            await RequireReadyAsync(hsm, cancel);
+            await RequireUnsealedAsync(hsm, cancel);
         }
 
         await WarnOfSeededKeysAsync(cluster, cancel);
 
         // The change destroys root.key, which earlier backups need.
-        new RootKeyCopies(layout).KeepUsedIn(layout.Regions, hsms);
-        new RootKeyCopies(layout).KeepUsedIn(layout.Backups, hsms);
+        new RootKeyCopies(layout).CopyKeysUsedIn(layout.Regions, hsms);
+        new RootKeyCopies(layout).CopyKeysUsedIn(layout.Backups, hsms);
         var replacesClusterKey = false;
         foreach (var hsm in hsms)
         {
@@ -66,7 +66,7 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
             return;
         }
 
-        await ReportRemainingAsync(cluster, hsms, cancel);
+        await ReportRemainingStepsAsync(cluster, hsms, cancel);
         foreach (var hsm in hsms)
         {
             await RequireFinishedAsync(hsm, cancel);
@@ -104,7 +104,7 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
         }
     }
 
-    private async Task RequireReadyAsync(HsmRecord hsm, CancellationToken cancel)
+    private async Task RequireUnsealedAsync(HsmRecord hsm, CancellationToken cancel)
     {
         try
         {
@@ -141,7 +141,7 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
         }
     }
 
-    private async Task ReportRemainingAsync(DeployedCluster cluster, HsmRecord[] changed, CancellationToken cancel)
+    private async Task ReportRemainingStepsAsync(DeployedCluster cluster, HsmRecord[] changed, CancellationToken cancel)
     {
         var allIds = (await _clusters.DescribeAsync(cluster, cancel)).Hsms.Select(hsm => hsm.Hsm);
         var others = allIds.Except(changed.Select(hsm => hsm.Hsm)).ToArray();
@@ -169,7 +169,7 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
         var versionBefore = RootOfTrustFiles.VersionOf(layout.Hsm(hsm.Id));
         var keyRegions = hsm.RootOfTrust == RootsOfTrust.InFile ? new RegionFiles(layout).FindRegionsWith(hsm.Hsm) : [];
         var isChanged = await commands.RunAsync(arguments, takesPassphrase: true, cancel);
-        RootsOfTrust.Follow(layout, hsm); // Also after a refusal, because an earlier run may have been interrupted here.
+        RootsOfTrust.UpdateSettings(layout, hsm); // Also after a refusal, because an earlier run may have been interrupted here.
         if (!isChanged)
         {
             var outcome =

@@ -13,7 +13,7 @@ namespace Strongroom.Deployment.Hsms.Pool;
 /// <param name="EtcdKey">A file on that machine: the certificate's key.</param>
 public sealed record PoolHost(string Address, string Zone, string[] Reach, string Directory, string EtcdCa, string EtcdCertificate, string EtcdKey)
 {
-    private static readonly TimeSpan Within = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan CommandTimeout = TimeSpan.FromMinutes(2);
 
     /// <summary>Whether all values are equal. The operator == can't be used, because it does not compare the content of <c>Reach</c>.</summary>
     public bool IsSame(PoolHost other) => other is not null && Reach.SequenceEqual(other.Reach) && this == other with { Reach = Reach };
@@ -23,9 +23,9 @@ public sealed record PoolHost(string Address, string Zone, string[] Reach, strin
     /// <exception cref="RefusalException">The command failed, or the machine can't be reached.</exception>
     public async Task<string> RunAsync(string line, string input, CancellationToken cancel)
     {
-        var start = new ProcessStartInfo(Reach[0], [.. BatchMode(), .. Reach[1..], line]);
+        var start = new ProcessStartInfo(Reach[0], [.. SshBatchOptions(), .. Reach[1..], line]);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        deadline.CancelAfter(Within);
+        deadline.CancelAfter(CommandTimeout);
         try
         {
             var (exitCode, output, errors) = await ChildProcess.CaptureAsync(start, Encoding.UTF8.GetBytes(input), deadline.Token);
@@ -47,13 +47,13 @@ public sealed record PoolHost(string Address, string Zone, string[] Reach, strin
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            throw new RefusalException($"{Address} did not finish within {Within.TotalMinutes:0} minutes.");
+            throw new RefusalException($"{Address} did not finish within {CommandTimeout.TotalMinutes:0} minutes.");
         }
     }
 
     // Without this option, ssh asks at the terminal for a password or about an unknown host key. That would work for `host create`, but the
     // server that uses the machine later has no terminal.
-    private string[] BatchMode() =>
+    private string[] SshBatchOptions() =>
         Path.GetFileName(Reach[0]) == "ssh" && !Reach.Any(word => word.Contains("BatchMode", StringComparison.OrdinalIgnoreCase))
             ? ["-o", "BatchMode=yes"]
             : [];

@@ -21,7 +21,7 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
     /// <summary>Adds a machine, or changes the machine with the same address. The machine must answer first.</summary>
     public async Task AddAsync(PoolHost host, CancellationToken cancel)
     {
-        RequireUnattended(host);
+        RequireUsableCluster(host);
         await host.RunAsync("strongroom --version", input: "", cancel);
         _file.Change(record => record with { Hosts = [.. record.Hosts.Where(listed => listed.Address != host.Address), host] });
     }
@@ -92,8 +92,14 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
             cancel
         );
         var sent = SentFile.Parse(Encoding.UTF8.GetBytes(application), $"The application of {host.Address}", SentJson.Default.SentApplication);
-        var admission = await new HostAdmission(layout, ProgressReport.Ignored, time).AnswerAsync(sent, ceremony, passphrase: default, credentials: [], cancel);
-        var text = SentFile.TextOf(admission, SentJson.Default.SentAdmission);
+        var admission = await new HostAdmission(layout, ProgressReport.Ignored, time).CreateAdmissionAsync(
+            sent,
+            ceremony,
+            passphrase: default,
+            credentials: [],
+            cancel
+        );
+        var text = SentFile.Serialize(admission, SentJson.Default.SentAdmission);
         await host.RunAsync(
             $"f=$(mktemp) && cat >\"$f\" && {ShellLine("strongroom", "host", "join", "--dir", host.Directory, "--admission")} \"$f\" --sha256 $(sha256sum <\"$f\" | cut -c 1-64) >&2; s=$?; rm -f \"$f\"; exit $s",
             text,
@@ -118,16 +124,16 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
     }
 
     /// <summary>Clusters in etcd whose HSMs wait for a passphrase. The API can't type a passphrase, so it creates no HSMs for these clusters.</summary>
-    public DeployedCluster[] Attended => [.. InEtcd.Where(IsAttended)];
+    public DeployedCluster[] Attended => [.. ClustersInEtcd.Where(NeedsPassphrase)];
 
-    private IEnumerable<DeployedCluster> InEtcd => DeploymentFile.Read(layout).Clusters.Where(cluster => new ClusterStore(layout, cluster).IsEtcd);
+    private IEnumerable<DeployedCluster> ClustersInEtcd => DeploymentFile.Read(layout).Clusters.Where(cluster => new ClusterStore(layout, cluster).IsEtcd);
 
-    private bool IsAttended(DeployedCluster cluster) => new ClusterControl(layout).RootOfTrust(cluster) != RootsOfTrust.InFile;
+    private bool NeedsPassphrase(DeployedCluster cluster) => new ClusterControl(layout).RootOfTrust(cluster) != RootsOfTrust.InFile;
 
     // Refuses a new machine if there are clusters in etcd, but the API can create an HSM for none of them.
-    private void RequireUnattended(PoolHost host)
+    private void RequireUsableCluster(PoolHost host)
     {
-        if (Attended is [var cluster, ..] && InEtcd.All(IsAttended))
+        if (Attended is [var cluster, ..] && ClustersInEtcd.All(NeedsPassphrase))
         {
             throw new RefusalException(
                 $"The HSMs of {cluster.Cluster} wait for a passphrase after every start, which the CloudHSM API can't type on {host.Address}.",

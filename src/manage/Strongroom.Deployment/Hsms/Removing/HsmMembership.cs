@@ -36,7 +36,7 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
             return Removal.NeverJoined;
         }
 
-        new RootKeyCopies(layout).KeepUsed([hsm]);
+        new RootKeyCopies(layout).CopyUsedKeys([hsm]);
         var receipt = await EraseAsync(hsm, cancel);
         await remaining.WithdrawHsmAsync(hsm.Hsm, receipt, credentials, cancel);
         await ForgetAsync(cluster, hsm.Hsm, cancel);
@@ -89,7 +89,7 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
     public async Task ForgetAsync(DeployedCluster cluster, string hsm, CancellationToken cancel)
     {
         DeploymentFile.Change(layout, deployment => deployment with { Hsms = [.. deployment.Hsms.Where(record => record.Hsm != hsm)] });
-        await new SupervisorControl(layout, time).DropAsync([hsm], cancel);
+        await new SupervisorControl(layout, time).AwaitRemovedAsync([hsm], cancel);
         var id = HsmId.Parse(hsm);
         if (_folders.Contains(id))
         {

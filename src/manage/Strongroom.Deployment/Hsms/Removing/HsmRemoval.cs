@@ -55,12 +55,12 @@ public sealed class HsmRemoval(Layout layout, IProgress<ProgressReport> progress
 
     /// <summary>Says why an HSM would be removed as lost, and how to avoid that.</summary>
     /// <returns>Null if it would not be lost, or if the person has no other choice.</returns>
-    public async Task<string?> WarnOfLossAsync(DeployedCluster cluster, string id, bool hasReceipt, CancellationToken cancel)
+    public async Task<string?> FindLossWarningAsync(DeployedCluster cluster, string id, bool hasReceipt, CancellationToken cancel)
     {
         var clusters = new ClusterControl(layout);
         if (Array.Find(clusters.Hsms(cluster), listed => listed.Hsm == id) is { } hsm)
         {
-            return await WarnOfLocalLossAsync(hsm, cancel);
+            return await FindLocalLossWarningAsync(hsm, cancel);
         }
 
         if (hasReceipt || (await clusters.DescribeAsync(cluster, cancel)).Hsms.All(member => member.Hsm != id))
@@ -72,7 +72,7 @@ public sealed class HsmRemoval(Layout layout, IProgress<ProgressReport> progress
             + "To avoid that, run `strongroom hsm leave` there, and add --receipt here.";
     }
 
-    private async Task<string?> WarnOfLocalLossAsync(HsmRecord hsm, CancellationToken cancel)
+    private async Task<string?> FindLocalLossWarningAsync(HsmRecord hsm, CancellationToken cancel)
     {
         var hasReceipt = new ErasureReceiptFile(ErasureReceiptFile.PathOf(layout, hsm)).Exists;
         if (hasReceipt || !layout.HasJoined(hsm.Id) || RootOfTrustFiles.IsZeroized(layout.Hsm(hsm.Id)))

@@ -12,15 +12,15 @@ internal sealed class HsmHandOver(Layout layout, TimeProvider time)
 
     /// <summary>Returns why a restart would seal the HSM, or null.</summary>
     /// <exception cref="RefusalException">The HSM would not start again at all.</exception>
-    public Task<string?> FindObstacleAsync(HsmRecord hsm, CancellationToken cancel) => AskAsync(hsm, checkOnly: true, cancel);
+    public Task<string?> FindObstacleAsync(HsmRecord hsm, CancellationToken cancel) => RequestRestartAsync(hsm, checkOnly: true, cancel);
 
     /// <summary>Returns null when the installed program has begun to start. Otherwise returns why the HSM has not restarted.</summary>
     /// <inheritdoc cref="FindObstacleAsync" path="/exception"/>
-    public async Task<string?> TryAsync(HsmRecord hsm, CancellationToken cancel)
+    public async Task<string?> TryRestartAsync(HsmRecord hsm, CancellationToken cancel)
     {
         var files = new HsmClusterFiles(layout, hsm.Id);
         var previousStart = files.LastStart;
-        if (await AskAsync(hsm, checkOnly: false, cancel) is { } obstacle)
+        if (await RequestRestartAsync(hsm, checkOnly: false, cancel) is { } obstacle)
         {
             return obstacle;
         }
@@ -29,7 +29,7 @@ internal sealed class HsmHandOver(Layout layout, TimeProvider time)
         return hasStarted ? null : "it has not ended";
     }
 
-    private async Task<string?> AskAsync(HsmRecord hsm, bool checkOnly, CancellationToken cancel)
+    private async Task<string?> RequestRestartAsync(HsmRecord hsm, bool checkOnly, CancellationToken cancel)
     {
         try
         {

@@ -34,9 +34,9 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
 
         // Only one restart runs at a time. Otherwise two commands could each find that the other's HSM serves, and then stop both.
         using var heldLock = await HsmChanges.BeginAsync(layout, progress, time, cancel);
-        var hsm = Find(clusters.Hsms(cluster), cluster, id.Value, OwnCommand.In(layout, "hsm list"));
+        var hsm = RequireHsm(clusters.Hsms(cluster), cluster, id.Value, OwnCommand.In(layout, "hsm list"));
         await OwnService.RequireAsync(layout, time, cancel);
-        var hsmStatus = await ReadAsync(hsm, cancel);
+        var hsmStatus = await ReadStatusAsync(hsm, cancel);
         await RequireSafeToStopAsync(cluster, hsm, hsmStatus, cancel);
         if (await new SupervisorControl(layout, time).TakeOverAsync(cancel) is { } otherVersion)
         {
@@ -49,12 +49,12 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
     /// <summary>Refuses if an HSM would not serve again after <see cref="RestartAsync"/>.</summary>
     internal async Task RequireRestartableAsync(HsmRecord hsm, CancellationToken cancel)
     {
-        var hsmStatus = await ReadAsync(hsm, cancel);
+        var hsmStatus = await ReadStatusAsync(hsm, cancel);
         var needsPerson = RootsOfTrust.NeedsPerson(hsmStatus.RootOfTrust) || hsmStatus.Report.IsTpmUnused == true;
         var obstacle = await _handOver.FindObstacleAsync(hsm, cancel);
         if (obstacle is not null && needsPerson && !MaySeal)
         {
-            throw NeedsPerson(hsm, obstacle);
+            throw NeedsPersonRefusal(hsm, obstacle);
         }
 
         await RequireSafeToStopAsync(new ClusterControl(layout).Find(hsm.Cluster), hsm, hsmStatus, cancel);
@@ -65,7 +65,7 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
     {
         if (!await RestartAndUnsealAsync(new ClusterControl(layout).Find(hsm.Cluster), hsm, isSilent: false, cancel))
         {
-            var hsmStatus = await ReadAsync(hsm, cancel);
+            var hsmStatus = await ReadStatusAsync(hsm, cancel);
             throw new RefusalException(
                 $"{hsm.Hsm} is {hsmStatus.State.ToText()} after its restart: {hsmStatus.Cause}",
                 NextCommand.For(layout.Root, hsmStatus)
@@ -80,7 +80,7 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
         using var heldLock = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         var clusters = new ClusterControl(layout);
         var cluster = clusters.Find(clusterId);
-        var hsm = Find(clusters.Hsms(cluster), cluster, hsmId, OwnCommand.In(layout, "hsm list", "--cluster", cluster.Cluster));
+        var hsm = RequireHsm(clusters.Hsms(cluster), cluster, hsmId, OwnCommand.In(layout, "hsm list", "--cluster", cluster.Cluster));
         HsmAddress.RequireReachable(cluster, address);
         if (cluster.Member is { } machine && hsm.Address == machine.Address && hsm.Address != address.ToString())
         {
@@ -102,7 +102,7 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
         addresses.Set(hsm, address);
         if (!isRunning)
         {
-            addresses.Follow(new Dictionary<string, string> { [hsm.Hsm] = address.ToString() });
+            addresses.RecordAddresses(new Dictionary<string, string> { [hsm.Hsm] = address.ToString() });
             progress.Done($"{hsm.Hsm} will serve at {address}. Nothing runs in {layout.Root} now. To start it:");
             progress.Command(OwnCommand.In(layout, "up"));
             return true;
@@ -110,12 +110,12 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
 
         if (hsmStatus.State != HsmRunState.Down && hsmStatus.Address == address.ToString())
         {
-            addresses.Follow(new Dictionary<string, string> { [hsm.Hsm] = address.ToString() });
+            addresses.RecordAddresses(new Dictionary<string, string> { [hsm.Hsm] = address.ToString() });
             progress.Done($"{hsm.Hsm} serves at {address} already");
             return true;
         }
 
-        var isBack = await RestartAndUnsealAsync(cluster, hsm, hsmStatus.IsSilent, cancel, () => MakeServersFollowAsync(cluster, hsm, cancel));
+        var isBack = await RestartAndUnsealAsync(cluster, hsm, hsmStatus.IsSilent, cancel, () => RestartServersIfNeededAsync(cluster, hsm, cancel));
         if (isBack && !IPAddress.IsLoopback(address))
         {
             var allAddresses = string.Join(' ', (await clusters.DescribeAsync(cluster, cancel)).Hsms.Select(other => other.Address));
@@ -127,18 +127,18 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
         return isBack;
     }
 
-    private Task<HsmStatus> ReadAsync(HsmRecord hsm, CancellationToken cancel) => new StatusReader(layout, time).ReadHsmAsync(hsm.Hsm, cancel);
+    private Task<HsmStatus> ReadStatusAsync(HsmRecord hsm, CancellationToken cancel) => new StatusReader(layout, time).ReadHsmAsync(hsm.Hsm, cancel);
 
     // After an HSM has moved, restarts the servers that would look for its new address only after a call has failed:
     // the XKS proxy, and the KMS if it knows no other HSM.
-    private async Task MakeServersFollowAsync(DeployedCluster cluster, HsmRecord hsm, CancellationToken cancel)
+    private async Task RestartServersIfNeededAsync(DeployedCluster cluster, HsmRecord hsm, CancellationToken cancel)
     {
         var isOnlyHsm = new ClusterControl(layout).Hsms(cluster).Length == 1;
         var isOnlyHsmOfKms = isOnlyHsm && new KmsFiles(layout).Read()?.Cluster == cluster.Cluster;
         if (!DevelopmentMode.IsOn(layout) && (isOnlyHsmOfKms || XksSetup.IsOn(layout)))
         {
             var moved = await new Readiness(layout, time).StartOneAsync(hsm.Hsm, cancel);
-            new HsmAddresses(layout).Follow(new Dictionary<string, string> { [hsm.Hsm] = moved.Address });
+            new HsmAddresses(layout).RecordAddresses(new Dictionary<string, string> { [hsm.Hsm] = moved.Address });
             await new SupervisorControl(layout, time).RestartAsync(ServersProgram.Name, cancel);
         }
     }
@@ -214,7 +214,7 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
     // Lets the HSM restart itself and keep its root key. If it can't, the supervisor restarts it, which may seal it.
     private async Task RestartProcessAsync(HsmRecord hsm, bool isSilent, CancellationToken cancel)
     {
-        var obstacle = isSilent ? "it does not answer" : await _handOver.TryAsync(hsm, cancel);
+        var obstacle = isSilent ? "it does not answer" : await _handOver.TryRestartAsync(hsm, cancel);
         if (obstacle is null)
         {
             return;
@@ -224,7 +224,7 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
         {
             if (!MaySeal)
             {
-                throw NeedsPerson(hsm, obstacle);
+                throw NeedsPersonRefusal(hsm, obstacle);
             }
 
             progress.Note($"The restart seals {hsm.Id}, because {obstacle}.");
@@ -298,7 +298,7 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
             return true;
         }
 
-        var elsewhere = await clusters.DescribeElsewhereAsync(cluster, cancel);
+        var elsewhere = await clusters.DescribeRemoteHsmsAsync(cluster, cancel);
         if (elsewhere.Any(other => other.State == CloudHsmState.Active))
         {
             return true;
@@ -308,13 +308,13 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
         return isOnlyHsm && !WouldStaySealed(hsm);
     }
 
-    private static RefusalException NeedsPerson(HsmRecord hsm, string obstacle) =>
+    private static RefusalException NeedsPersonRefusal(HsmRecord hsm, string obstacle) =>
         new($"{hsm.Hsm} needs its passphrase or shares after a restart, because {obstacle}.", Problem.NeedsPerson, hsm.Hsm);
 
     private bool WouldStaySealed(HsmRecord hsm) => RootsOfTrust.NeedsPerson(hsm.RootOfTrust) && commands.Source == SecretSource.None;
 
     // Returns the HSM with this id. If the id is null, the cluster must have exactly one HSM here.
-    private static HsmRecord Find(HsmRecord[] hsms, DeployedCluster cluster, string? id, string listCommand)
+    private static HsmRecord RequireHsm(HsmRecord[] hsms, DeployedCluster cluster, string? id, string listCommand)
     {
         if (id is not null)
         {

@@ -39,7 +39,7 @@ public sealed record MachineClocks(IReadOnlyDictionary<string, TimeSpan> Offsets
 
     /// <summary>Says how a machine's clock differs from most others. Of two machines that differ, it names both.</summary>
     /// <returns>Null if the clock is right, or the machine has not answered.</returns>
-    public string? FaultOf(string machine)
+    public string? DescribeFault(string machine)
     {
         if (!Offsets.TryGetValue(machine, out var ownOffset))
         {
@@ -57,10 +57,10 @@ public sealed record MachineClocks(IReadOnlyDictionary<string, TimeSpan> Offsets
         return $"its clock is {(ownOffset - offset).Duration().TotalMinutes:0} minutes {(ownOffset > offset ? "ahead of" : "behind")} that of {name}";
     }
 
-    /// <summary>Like <see cref="FaultOf"/>, but only if most machines agree with each other.</summary>
-    public string? CertainFaultOf(string machine)
+    /// <summary>Like <see cref="DescribeFault"/>, but only if most machines agree with each other.</summary>
+    public string? DescribeCertainFault(string machine)
     {
-        var rightClocks = Offsets.Keys.Count(other => FaultOf(other) is null);
-        return 2 * rightClocks > Offsets.Count ? FaultOf(machine) : null;
+        var rightClocks = Offsets.Keys.Count(other => DescribeFault(other) is null);
+        return 2 * rightClocks > Offsets.Count ? DescribeFault(machine) : null;
     }
 }

@@ -19,14 +19,14 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ContactEvery = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan CheckEvery = TimeSpan.FromSeconds(15);
-    private static readonly TimeSpan MaxSilentJoin = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan MaxJoinTime = TimeSpan.FromMinutes(3);
 
     private static readonly TimeProvider Time = TimeProvider.System;
 
     // Only the loop uses the following fields.
     private readonly RepeatFilter _failures = new(log.MemberNotKept);
     private (MachineList List, IEtcdAdministrator Etcd)? _connection;
-    private (string Certificate, long Since)? _silentJoin;
+    private (string Certificate, long Since)? _pendingJoin;
     private long _lastCheck;
     private long _lastContact;
     private bool _isSettled;
@@ -39,13 +39,13 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
 
     public async Task RunAsync(CancellationToken stop)
     {
-        await Background.RepeatAsync(Interval, Time, TryKeepAsync, stop);
+        await Background.RepeatAsync(Interval, Time, TryRunRoundAsync, stop);
 
         // Hand the lead over. The member still runs, because the supervisor ends it after the servers.
         if (_connection is (var list, var etcd) && list.Own is { } own)
         {
             var view = await MemberView.ReadAsync(etcd, list.Known, CancellationToken.None);
-            await view.HandOverAsync(etcd, own, CancellationToken.None);
+            await view.HandOverLeadAsync(etcd, own, CancellationToken.None);
         }
     }
 
@@ -82,7 +82,7 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
         }
     }
 
-    private async Task TryKeepAsync(CancellationToken cancel)
+    private async Task TryRunRoundAsync(CancellationToken cancel)
     {
         try
         {
@@ -114,7 +114,7 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
         }
 
         var (list, etcd) = _connection!.Value;
-        await NoteContactAsync(list, etcd, cancel);
+        await RecordContactAsync(list, etcd, cancel);
         if (list.TryRead() is not { } machines)
         {
             return;
@@ -126,7 +126,7 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
             return;
         }
 
-        list.Keep(machines);
+        list.SaveAndTrust(machines);
         var areAllMembers = machines.All(machine => machine.Stage == MachineStage.Member);
         var isNothingPending = _isSettled && list.Files.IsTrustLoaded && areAllMembers;
         if (isNothingPending && Time.GetElapsedTime(_lastCheck) < CheckEvery)
@@ -145,7 +145,7 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
     }
 
     // Updates LastContact while there is a leader, and once more after its loss, to include the last commits.
-    private async Task NoteContactAsync(MachineList list, IEtcdAdministrator etcd, CancellationToken cancel)
+    private async Task RecordContactAsync(MachineList list, IEtcdAdministrator etcd, CancellationToken cancel)
     {
         if (Time.GetElapsedTime(_lastContact) < ContactEvery || list.Member is not { Peers: not null, IsRecovering: false })
         {
@@ -159,12 +159,12 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
         var provenAt = _hasLeader ? await ProveContactAsync(list, etcd, status!.IsLearner, cancel) : null;
         if (_hasLeader || hadLeader)
         {
-            await new LastContact(layout, list).NoteAsync(provenAt, cancel);
+            await new LastContact(layout, list).RecordAsync(provenAt, cancel);
         }
 
         if (status is { Leader: not 0, Version: { } version })
         {
-            new MemberUpgrade(list.Files, list.Member.Store).NoteRunning(version);
+            new MemberUpgrade(list.Files, list.Member.Store).RecordRunningVersion(version);
         }
     }
 
@@ -258,7 +258,7 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
             {
                 if (view.HasCaughtUp(own) && !await IsAnyRestartingAsync(machines, cancel))
                 {
-                    list.Files.NoteLearner(isLearner: false);
+                    list.Files.SetLearnerMarker(isLearner: false);
                     await etcd.PromoteAsync(voter, listed.Id, cancel);
                     keeper.BeginStep("this machine's member of etcd votes from now on");
                 }
@@ -271,12 +271,12 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
                 return true;
             }
 
-            if (status.IsLeader && !await LeadAsync(voter, cancel))
+            if (status.IsLeader && !await DoLeaderChoresAsync(voter, cancel))
             {
                 return false;
             }
 
-            await MakeRoomAsync(status, cancel);
+            await DefragmentInTurnAsync(status, cancel);
             return true;
         }
 
@@ -286,7 +286,7 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
             if (!await IsAnyRestartingAsync(earlierInOrder, cancel))
             {
                 keeper.BeginStep("the list of machines has changed, so this machine's member of etcd restarts");
-                await view.HandOverAsync(etcd, own, cancel);
+                await view.HandOverLeadAsync(etcd, own, cancel);
                 await keeper.MemberOf(list).RestartAsync(etcd, cancel);
             }
         }
@@ -303,7 +303,7 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
 
         // Removes stale learners and joins, which block later joins, and then returns false. Otherwise,
         // it ends the quota alarms if all members have room again.
-        private async Task<bool> LeadAsync(string voter, CancellationToken cancel)
+        private async Task<bool> DoLeaderChoresAsync(string voter, CancellationToken cancel)
         {
             if (Array.Find(view.Listed, member => member.IsLearner && machines.All(machine => machine.PeerUrl != member.PeerUrl)) is { } orphan)
             {
@@ -315,13 +315,13 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
             // Notes when a join is first seen, and undoes the join if it takes too long.
             if (Array.Find(machines, machine => machine.Stage == MachineStage.Joining) is not { } joining)
             {
-                keeper._silentJoin = null;
+                keeper._pendingJoin = null;
             }
-            else if (keeper._silentJoin?.Certificate != joining.Certificate)
+            else if (keeper._pendingJoin?.Certificate != joining.Certificate)
             {
-                keeper._silentJoin = (joining.Certificate, Time.GetTimestamp());
+                keeper._pendingJoin = (joining.Certificate, Time.GetTimestamp());
             }
-            else if (Time.GetElapsedTime(keeper._silentJoin.Value.Since) > MaxSilentJoin + view.CopyTime)
+            else if (Time.GetElapsedTime(keeper._pendingJoin.Value.Since) > MaxJoinTime + view.CopyTime)
             {
                 keeper.BeginStep($"{joining.Name} has not finished joining, so its join is undone");
                 list.Change(all => all.Where(machine => machine.Stage != MachineStage.Joining));
@@ -340,7 +340,7 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
 
         // Defragments this member if it is the next that needs it. It does not answer meanwhile, so members take turns.
         // A learner refuses defragmentation, so it joins again and copies the leader's database instead.
-        private async Task MakeRoomAsync(MemberStatus status, CancellationToken cancel)
+        private async Task DefragmentInTurnAsync(MemberStatus status, CancellationToken cancel)
         {
             var queue = view
                 .Answers.Where(answer => NeedsDefragmenting(answer.Value))
@@ -354,7 +354,7 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
             }
 
             keeper.BeginStep($"this machine's member of etcd uses {status.UsedBytes >> 20} of {status.Bytes >> 20} MiB, so it is defragmented");
-            await view.HandOverAsync(etcd, own, cancel);
+            await view.HandOverLeadAsync(etcd, own, cancel);
             await (status.IsLearner ? keeper.MemberOf(list).JoinAsync(etcd, own, machines, cancel) : DefragmentAsync(cancel));
         }
 

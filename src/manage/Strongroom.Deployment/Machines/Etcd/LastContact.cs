@@ -27,7 +27,7 @@ internal sealed class LastContact(Layout layout, MachineList list)
 
     /// <summary>Records the current positions. If the HSM or the KMS does not serve, its earlier position stays.</summary>
     /// <param name="reached">The start of a read that a majority has just answered; null if it has not.</param>
-    public async Task NoteAsync(DateTimeOffset? reached, CancellationToken cancel)
+    public async Task RecordAsync(DateTimeOffset? reached, CancellationToken cancel)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(AnswerWithin);

@@ -64,10 +64,10 @@ internal sealed record MemberView(string? Voter, ListedMember[] Listed, IReadOnl
 
     public ListedMember? Find(Machine machine) => Array.Find(Listed, member => member.PeerUrl == machine.PeerUrl);
 
-    public bool Votes(Machine machine) => Answers.GetValueOrDefault(machine.Name) is { } status && IsWorkingVoter(status);
+    public bool IsVoting(Machine machine) => Answers.GetValueOrDefault(machine.Name) is { } status && IsWorkingVoter(status);
 
     /// <summary>Whether the other voters that work are a majority.</summary>
-    public bool HasMajorityWithout(Machine machine) => Spare >= (Votes(machine) ? 1 : 0);
+    public bool HasMajorityWithout(Machine machine) => Spare >= (IsVoting(machine) ? 1 : 0);
 
     /// <summary>Whether a machine's member has answered, and is at most MaxEntriesBehind behind the leader.</summary>
     public bool HasCaughtUp(Machine machine) =>
@@ -76,11 +76,11 @@ internal sealed record MemberView(string? Voter, ListedMember[] Listed, IReadOnl
         && Answers.Values.Any(other => other.IsLeader && other.Applied <= status.Applied + MaxEntriesBehind);
 
     /// <summary>Returns the first of these machines that can lead at once.</summary>
-    public Machine? FindSuccessor(IEnumerable<Machine> candidates) => candidates.FirstOrDefault(machine => Votes(machine) && HasCaughtUp(machine));
+    public Machine? FindSuccessor(IEnumerable<Machine> candidates) => candidates.FirstOrDefault(machine => IsVoting(machine) && HasCaughtUp(machine));
 
     /// <summary>Lets another voter lead if this machine's member does. Without that, writes would wait for an election when the member ends.</summary>
     /// <param name="successor">Null stands for any voter.</param>
-    public async Task HandOverAsync(IEtcdAdministrator etcd, Machine machine, CancellationToken cancel, Machine? successor = null)
+    public async Task HandOverLeadAsync(IEtcdAdministrator etcd, Machine machine, CancellationToken cancel, Machine? successor = null)
     {
         var next = successor is null ? Answers.Values.FirstOrDefault(other => IsWorkingVoter(other) && !other.IsLeader) : Answers[successor.Name];
         if (Answers.GetValueOrDefault(machine.Name) is { IsLeader: true } && next is not null)
@@ -102,8 +102,8 @@ internal sealed record MemberView(string? Voter, ListedMember[] Listed, IReadOnl
         RequireVoter();
         if (Find(machine) is { } member)
         {
-            await HandOverAsync(etcd, machine, cancel);
-            var other = machines.FirstOrDefault(candidate => candidate.Name != machine.Name && Votes(candidate))
+            await HandOverLeadAsync(etcd, machine, cancel);
+            var other = machines.FirstOrDefault(candidate => candidate.Name != machine.Name && IsVoting(candidate))
                 ?? throw new StoreAwayException("no other voter of etcd answers");
             await etcd.RemoveAsync(other.EtcdAddress, member.Id, cancel);
         }

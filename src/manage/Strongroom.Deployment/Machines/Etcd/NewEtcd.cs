@@ -23,10 +23,10 @@ public sealed class NewEtcd(Layout layout, TimeProvider time)
     {
         if (cluster.Member is null)
         {
-            await CheckAsync(name, address, cancel);
+            await CheckPreconditionsAsync(name, address, cancel);
             HsmAddress.Check(address, DeploymentFile.Read(layout).Hsms.Select(hsm => hsm.Address).ToHashSet());
             layout.Create();
-            cluster = DeploymentFile.Change(layout, cluster, entry => entry with { Member = new(name, address.ToString(), ResourceName.Draw()) });
+            cluster = DeploymentFile.Change(layout, cluster, entry => entry with { Member = new(name, address.ToString(), ResourceName.Generate()) });
         }
 
         if (cluster.Member!.Peers is null)
@@ -35,10 +35,10 @@ public sealed class NewEtcd(Layout layout, TimeProvider time)
         }
 
         await new SupervisorControl(layout, time).StartAsync(cancel);
-        return (cluster, new MachineList(layout, cluster).LocationWith([]));
+        return (cluster, new MachineList(layout, cluster).StoreLocationWith([]));
     }
 
-    internal async Task CheckAsync(string name, IPAddress address, CancellationToken cancel)
+    internal async Task CheckPreconditionsAsync(string name, IPAddress address, CancellationToken cancel)
     {
         Machine.CheckName(name);
         await EtcdVersion.RequireAsync(cancel);
@@ -56,7 +56,7 @@ public sealed class NewEtcd(Layout layout, TimeProvider time)
     {
         cluster = DeploymentFile.Change(layout, cluster, entry => entry with { Member = member });
         var hsms = new ClusterControl(layout).Hsms(cluster).Select(hsm => hsm.Hsm);
-        await new SupervisorControl(layout, time).DropAsync([.. hsms, ServersProgram.Name, MemberProgram.Name], cancel);
+        await new SupervisorControl(layout, time).AwaitRemovedAsync([.. hsms, ServersProgram.Name, MemberProgram.Name], cancel);
         await new LeftProcesses(layout, time).StopAsync(name => name == MemberProgram.Name);
         return cluster;
     }
@@ -66,14 +66,14 @@ public sealed class NewEtcd(Layout layout, TimeProvider time)
     {
         var list = new MachineList(layout, cluster);
         var ownMember = new OwnMember(layout, list, time);
-        var nextMember = list.Member with { Store = ResourceName.Draw(), Peers = OwnMember.PeersOf(list.Member), Transfer = null };
+        var nextMember = list.Member with { Store = ResourceName.Generate(), Peers = OwnMember.PeersOf(list.Member), Transfer = null };
         await new LeftProcesses(layout, time).StopAsync(name => name == MemberProgram.Name);
         list.Files.DeleteData(except: list.Member.Store);
         list.Files.CreateIdentity(nextMember.Name, IPAddress.Parse(nextMember.Address));
-        await ownMember.RunAloneAsync(nextMember, () => fill(list.LocationWith([])), cancel);
+        await ownMember.RunAloneAsync(nextMember, () => fill(list.StoreLocationWith([])), cancel);
         foreach (var hsm in new ClusterControl(layout).Hsms(cluster).Select(hsm => hsm.Id))
         {
-            HsmSettings.WriteStore(layout, hsm, list.LocationWith([]));
+            HsmSettings.WriteStore(layout, hsm, list.StoreLocationWith([]));
             new HsmClusterFiles(layout, hsm).ForgetEtcdMembers();
         }
 
@@ -103,5 +103,5 @@ public sealed class NewEtcd(Layout layout, TimeProvider time)
         }
     }
 
-    internal static IStoreKind KindOf(string location) => new EtcdStoreKind().Takes(location) ? new EtcdStoreKind() : new SqliteStoreKind();
+    internal static IStoreKind KindOf(string location) => new EtcdStoreKind().Handles(location) ? new EtcdStoreKind() : new SqliteStoreKind();
 }

@@ -28,7 +28,7 @@ internal sealed class OwnMember(Layout layout, MachineList list, TimeProvider ti
     public async Task RunAloneAsync(ChildProgram program, string address, Func<Task> use, CancellationToken cancel)
     {
         using var stop = new CancellationTokenSource();
-        var process = new SupervisedProcess(EtcdUser.ApplyToTemporary(layout, program), time, NullLogger.Instance);
+        var process = new SupervisedProcess(EtcdUser.WithRightUserInCommand(layout, program), time, NullLogger.Instance);
         var processTask = process.RunAsync(stop.Token);
         try
         {
@@ -51,7 +51,7 @@ internal sealed class OwnMember(Layout layout, MachineList list, TimeProvider ti
         var view = await MemberView.ReadAsync(etcd, machines, cancel);
         await view.RemoveAsync(etcd, own, machines, cancel);
         SetPeers(peers: null); // The supervisor runs no member without peers.
-        await _supervisor.DropAsync([MemberProgram.Name], cancel);
+        await _supervisor.AwaitRemovedAsync([MemberProgram.Name], cancel);
         if (keepsData)
         {
             list.Data.SetAside(time.GetUtcNow());
@@ -62,8 +62,8 @@ internal sealed class OwnMember(Layout layout, MachineList list, TimeProvider ti
         await etcd.AddLearnerAsync(view.RequireVoter(), own.PeerUrl, cancel);
         view = await MemberView.ReadAsync(etcd, machines, cancel);
         view.RequireVoter();
-        list.Files.NoteLoaded(list.Files.ReadTrusted());
-        list.Files.NoteLearner(isLearner: true);
+        list.Files.SaveLoadedTrustHash(list.Files.ReadTrusted());
+        list.Files.SetLearnerMarker(isLearner: true);
         string NameOf(string peerUrl, string listedName) => peerUrl == own.PeerUrl ? own.Name : listedName;
         var peers = view.Listed.Select(member => $"{NameOf(member.PeerUrl, member.Name)}={member.PeerUrl}");
         SetPeers(string.Join(',', peers));
@@ -81,7 +81,7 @@ internal sealed class OwnMember(Layout layout, MachineList list, TimeProvider ti
         await new LeftProcesses(layout, time).StopAsync(program).WaitAsync(cancel);
 
         // The supervisor starts the member again. Any later start reads the certificates, so they count as loaded now.
-        list.Files.NoteLoaded(trusted);
+        list.Files.SaveLoadedTrustHash(trusted);
         await AwaitLeaderAsync(etcd, list.EtcdAddress, list.Files.Log, isHopeless: () => false, cancel);
     }
 

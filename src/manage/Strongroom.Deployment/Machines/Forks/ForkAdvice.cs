@@ -16,7 +16,7 @@ internal sealed class ForkAdvice(string directory, string cluster, ForkFacts fac
     {
         if (Array.Find(machines, machine => machine.IsAccepting) is { } deciding)
         {
-            return Status(
+            return CreateStatus(
                 $"admins have accepted the store of {cluster} on {deciding.Name}, but the command has not finished",
                 $"Unseal {deciding.Name} if it is sealed, and repeat the command with --as for each admin:",
                 CommandOn(deciding.Name, "store accept")
@@ -28,7 +28,7 @@ internal sealed class ForkAdvice(string directory, string cluster, ForkFacts fac
         var holder = machines.Where(machine => machine.Fork is { HasHistory: not false }).MaxBy(machine => RankOf(machine.Fork!));
         if (holder is not null)
         {
-            return ForHolder(holder.Name, holder.Fork!);
+            return AdviseForHolder(holder.Name, holder.Fork!);
         }
 
         var isExplainedByHsmState = machines is [] && facts.OfKms is [] && facts.OfHsms.All(head => head.IsOwn);
@@ -44,9 +44,9 @@ internal sealed class ForkAdvice(string directory, string cluster, ForkFacts fac
         string[] unasked = [.. withoutReport.Where(machine => machine.Hsm is not (MachineState.Active or "unaccepted")).Select(machine => machine.Name)];
         if (unasked is not [])
         {
-            return Status(
+            return CreateStatus(
                 text,
-                $"Another disk may have them. Start and unseal {Names(unasked)}, and repeat this command.",
+                $"Another disk may have them. Start and unseal {JoinWithAnd(unasked)}, and repeat this command.",
                 facts.Backup is { } newest
                     ? $"If that is not possible, restore {newest}: {Page}"
                     : $"If the cluster was recovered without this machine, erase this machine. Otherwise, see {Page}."
@@ -56,43 +56,43 @@ internal sealed class ForkAdvice(string directory, string cluster, ForkFacts fac
         var isReported = machines.Any(machine => machine.Fork is not null);
         if (machines is not [] && !isReported && (witness is not null || facts.Own is not []))
         {
-            return Status(text, $"The machines are comparing their databases. Repeat this command in a minute. If this stays, see {Page}.");
+            return CreateStatus(text, $"The machines are comparing their databases. Repeat this command in a minute. If this stays, see {Page}.");
         }
 
         if (witness is not null && !isReported)
         {
-            return Status(text, $"If {witness} uses another copy of the store, let all HSMs use that copy. Otherwise, see {Page}.");
+            return CreateStatus(text, $"If {witness} uses another copy of the store, let all HSMs use that copy. Otherwise, see {Page}.");
         }
 
         if (facts.Backup is { } backup)
         {
-            return ForBackup(text, backup);
+            return AdviseRestore(text, backup);
         }
 
-        return Status(
+        return CreateStatus(
             text,
             "No known database or backup has them. If you have no newer copy to put back, admins run:",
             $"    {OwnCommand.Of("store accept", "--dir", directory, "--cluster", cluster)}"
         );
     }
 
-    private static string Names(IEnumerable<string> names) => string.Join(" and ", names);
+    private static string JoinWithAnd(IEnumerable<string> names) => string.Join(" and ", names);
 
     private static string OrNothing(string counts) => counts is "" ? "nothing" : counts;
 
     // Advises on a fork in which the machine `holder` has commits that the cluster's store lacks.
-    private ForkStatus ForHolder(string holder, ForkReport report)
+    private ForkStatus AdviseForHolder(string holder, ForkReport report)
     {
         var text = $"the store of {cluster} is forked: the machine {holder} has commits that the cluster's store lacks";
         if (report.NewerBackup is { } backup)
         {
-            return ForBackup($"{text}, and {backup} is even newer", backup);
+            return AdviseRestore($"{text}, and {backup} is even newer", backup);
         }
 
         // A sealed machine does not know yet whether admins have decided.
         if (machines.Any(machine => machine.Name == holder && machine.Hsm == "sealed") && facts.OfHsms is [])
         {
-            return Status(
+            return CreateStatus(
                 text,
                 $"Unseal {holder}, so that it can compare and save both sides, and repeat this command:",
                 CommandOn(holder, "unseal"),
@@ -102,12 +102,12 @@ internal sealed class ForkAdvice(string directory, string cluster, ForkFacts fac
 
         if (report is { StoreBackup: null, HasFailed: false })
         {
-            return Status(text, $"{holder} is saving both sides as backups. Repeat this command in a minute.");
+            return CreateStatus(text, $"{holder} is saving both sides as backups. Repeat this command in a minute.");
         }
 
         if (report.Difference is not { } difference)
         {
-            return Status(
+            return CreateStatus(
                 text,
                 $"{holder} can't read both sides. To see the cause, run:",
                 CommandOn(holder, "logs", "--hsm", "servers"),
@@ -116,24 +116,24 @@ internal sealed class ForkAdvice(string directory, string cluster, ForkFacts fac
         }
 
         string[] others = [.. machines.Select(machine => machine.Name).Where(name => name != holder)];
-        return Status(
+        return CreateStatus(
             text,
             [
                 $"Only {holder} has: {OrNothing(difference.OnlyOnMachine)}. Only the cluster's store has: {OrNothing(difference.OnlyInStore)}. Different: {OrNothing(difference.Changed)}.",
                 report is { OwnBackup: { } own, StoreBackup: { } store }
-                    ? $"Both sides are saved in DIR/backups on {holder}, as {own} and {store}. {SideBackupFiles.ListOf(own)} lists the differences."
+                    ? $"Both sides are saved in DIR/backups on {holder}, as {own} and {store}. {SideBackupFiles.DifferencesFileOf(own)} lists the differences."
                     : $"{holder} has not saved both sides yet. First unseal all machines, so that each saves its side in its DIR/backups.\n"
                         + $"If {holder} can't decrypt the store, both sides have rotated the cluster key. Then run `strongroom backup create` on a machine that serves, keep that file, and go on.",
                 $"To lose least, continue from {holder}. Add --as for each admin of the quorum to the last command:",
                 .. others.Select(other => CommandOn(other, "stop")),
                 CommandOn(holder, "machine recover", others.SelectMany(other => new[] { "--off", other })),
-                $"Then let {Names(others)} join again, and copy their HSM keys from the backup. Their KMS keys work only in a restored copy of it: {Page}",
+                $"Then let {JoinWithAnd(others)} join again, and copy their HSM keys from the backup. Their KMS keys work only in a restored copy of it: {Page}",
             ]
         );
     }
 
-    private ForkStatus ForBackup(string text, string backup) =>
-        Status(
+    private ForkStatus AdviseRestore(string text, string backup) =>
+        CreateStatus(
             text,
             "To lose least, stop all machines, and restore that backup into a new folder. Add the options of docs/operate/restore.md:",
             $"    {OwnCommand.Of("restore", "--dir", $"{directory}-restored", "--repository", repository ?? "REPOSITORY", "--backup", backup)}",
@@ -143,5 +143,5 @@ internal sealed class ForkAdvice(string directory, string cluster, ForkFacts fac
     private string CommandOn(string machine, string command, params IEnumerable<string> options) =>
         $"    {machine}$ {OwnCommand.Elsewhere(directory, command, options)}";
 
-    private ForkStatus Status(string text, params string[] steps) => new(cluster, text, steps);
+    private ForkStatus CreateStatus(string text, params string[] steps) => new(cluster, text, steps);
 }

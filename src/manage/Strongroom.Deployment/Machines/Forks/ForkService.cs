@@ -33,9 +33,9 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
     /// <summary>The loops, for <see cref="Aws.Serving.WatchedLoops"/>.</summary>
     public (string Name, Func<CancellationToken, Task> Run)[] Loops =>
         [
-            Loop("comparing the store with the backups", StartsEvery, CheckRepositoryAsync),
-            Loop("keeping the sides of a fork", Interval, KeepSidesAsync),
-            Loop("repairing the member of etcd", Interval, RepairMemberAsync),
+            CreateLoop("comparing the store with the backups", StartsEvery, CheckRepositoryAsync),
+            CreateLoop("keeping the sides of a fork", Interval, KeepSidesAsync),
+            CreateLoop("repairing the member of etcd", Interval, RepairMemberAsync),
         ];
 
     /// <summary>Returns the heads that the KMS's records must contain: those of backups and other servers.</summary>
@@ -49,7 +49,7 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
         }
 
         var hsms = DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == kms.Cluster);
-        var backupHeads = await Task.WhenAll(hsms.Select(hsm => CheckOf(hsm).ListKmsHeadsAsync(cancel)));
+        var backupHeads = await Task.WhenAll(hsms.Select(hsm => GetRepositoryCheck(hsm).ListKmsHeadsAsync(cancel)));
         var serverHeads = kms.IsShared ? records.Read()?.Records.All(MissingKmsHead.Kind) : null;
         var otherServerHeads = (serverHeads ?? []).Where(missing => missing.Server != kms.Server);
         return [.. backupHeads.SelectMany(lines => lines), .. otherServerHeads.Select(missing => $"{missing.Head} {missing.Server}")];
@@ -75,14 +75,14 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
                 or UnauthorizedAccessException
                 or FormatException;
 
-    private (string, Func<CancellationToken, Task>) Loop(string name, TimeSpan interval, Func<CancellationToken, Task> step)
+    private (string, Func<CancellationToken, Task>) CreateLoop(string name, TimeSpan interval, Func<CancellationToken, Task> step)
     {
         var failures = new RepeatFilter(cause => log.ForkStepFailed(name, cause));
         Task StepAsync(CancellationToken cancel) => Task.Run(() => step(cancel), cancel);
         return (name, stop => Background.RepeatAsync(interval, Time, StepAsync, IsExpected, failures.Report, stop));
     }
 
-    private RepositoryCheck CheckOf(HsmRecord hsm) => _checks.GetOrAdd(hsm.Hsm, _ => new(layout, hsm));
+    private RepositoryCheck GetRepositoryCheck(HsmRecord hsm) => _checks.GetOrAdd(hsm.Hsm, _ => new(layout, hsm));
 
     private ClusterRecords RecordsOf(string cluster) => _records.GetOrAdd(cluster, _ => new(layout, cluster));
 
@@ -93,7 +93,7 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
             from hsm in deployment.Hsms
             join cluster in deployment.Clusters on hsm.Cluster equals cluster.Cluster
             where layout.HasJoined(hsm.Id)
-            select CheckOf(hsm).StepAsync(cluster, cancel)
+            select GetRepositoryCheck(hsm).StepAsync(cluster, cancel)
         );
     }
 
@@ -142,7 +142,7 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
         {
             var facts = await ForkFacts.ReadAsync(layout, cluster, cancel);
             var list = cluster.Member is null ? null : new MachineList(layout, cluster);
-            TellKmsServers(cluster, facts);
+            PublishMissingKmsHead(cluster, facts);
             if (list is not null && facts.Own is not [])
             {
                 await KeepBothAsync(list, facts, cancel);
@@ -190,7 +190,7 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
 
     // Publishes a head that this KMS server has seen and its store lacks. The record is never deleted.
     // It stops no server once the store contains that head, or admins have accepted the store.
-    private void TellKmsServers(DeployedCluster cluster, ForkFacts facts)
+    private void PublishMissingKmsHead(DeployedCluster cluster, ForkFacts facts)
     {
         var records = RecordsOf(cluster.Cluster);
         if (facts.OfKms is [{ IsOwn: true } own, ..] && new KmsFiles(layout).Read() is { IsShared: true } kms && records.Read() is not null)

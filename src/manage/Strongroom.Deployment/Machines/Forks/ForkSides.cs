@@ -14,7 +14,7 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
     private readonly SideBackup _backup = new(layout, list.Cluster);
 
     /// <summary>This machine's side. It exists while <see cref="ForkReport.HasHistory"/> is true and the fork is not decided.</summary>
-    public StorePair Own => StorePair.InFolder(_folder);
+    public StorePair OwnSide => StorePair.InFolder(_folder);
 
     /// <summary>Whether this machine's member has nothing that only it knows, so that its data may be replaced.</summary>
     public static bool AreSettled(MachineList list, ForkFacts facts) =>
@@ -26,19 +26,19 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
     public async Task KeepBothAsync(ForkFacts facts, CancellationToken cancel)
     {
         var report = ForkReport.FindOpen(list) ?? new ForkReport(IdOf(facts.Own)).Write(list);
-        var store = FindMajority();
+        var store = FindMajorityStores();
         if (report.HasHistory is null)
         {
-            var isExported = await ExportAsync(facts.Own, store, cancel);
-            var position = isExported ? await Own.ReadPositionAsync(cancel) : null;
+            var isExported = await ExportLostSideAsync(facts.Own, store, cancel);
+            var position = isExported ? await OwnSide.ReadPositionAsync(cancel) : null;
             var commits = (position?.Sequence + position?.KmsSequence) ?? 0;
             report = (report with { HasHistory = position is not null, Commits = commits }).Write(list);
         }
 
         if (report.HasHistory == true)
         {
-            var comparison = await SideComparison.RunAsync(Own, store, cancel);
-            var newerBackup = facts.FindBackupAfter(await Own.ReadHeadsAsync(cancel));
+            var comparison = await SideComparison.RunAsync(OwnSide, store, cancel);
+            var newerBackup = facts.FindBackupAfter(await OwnSide.ReadHeadsAsync(cancel));
             report = (report with { Difference = comparison.Counts, NewerBackup = newerBackup }).Write(list);
             report = (report with { OwnBackup = await BackUpOwnAsync(comparison, cancel) }).Write(list);
         }
@@ -60,7 +60,7 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
         var report = list.Notes.ReadFork();
         if (facts.Abandoned is [])
         {
-            Forget();
+            DeleteReportAndExport();
             return null;
         }
 
@@ -70,14 +70,14 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
         }
 
         var hasHistory = ForkReport.FindOpen(list)?.HasHistory ?? await ExportAbandonedAsync(facts.Abandoned, cancel);
-        var backup = hasHistory ? await BackUpOwnAsync(await SideComparison.RunAsync(Own, FindMajority(), cancel), cancel) : null;
+        var backup = hasHistory ? await BackUpOwnAsync(await SideComparison.RunAsync(OwnSide, FindMajorityStores(), cancel), cancel) : null;
         new ForkReport(IdOf(facts.Abandoned)) { IsAbandoned = true, OwnBackup = backup }.Write(list);
         ExportFolders.Delete(_folder);
         return backup;
     }
 
     /// <summary>Deletes the report and the exported side, for example after a recovery from that side.</summary>
-    public void Forget()
+    public void DeleteReportAndExport()
     {
         list.Notes.DeleteFork();
         ExportFolders.Delete(_folder);
@@ -87,17 +87,17 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
 
     private async Task<string> BackUpOwnAsync(SideComparison comparison, CancellationToken cancel)
     {
-        var name = await _backup.WriteAsync(Own, $"of-{list.Member.Name}", cancel);
-        new SideBackupFiles(layout).WriteDifferences(name, comparison.List(list.Member.Name));
+        var name = await _backup.WriteAsync(OwnSide, $"of-{list.Member.Name}", cancel);
+        new SideBackupFiles(layout).WriteDifferences(name, comparison.FormatDifferences(list.Member.Name));
         return name;
     }
 
     // Asks only the other members if there are any, because this machine's member may answer from its own side.
-    private StorePair FindMajority()
+    private StorePair FindMajorityStores()
     {
         string[] others = [.. list.Known.Where(machine => !list.IsOwn(machine)).Select(machine => machine.EtcdAddress)];
         var access = new EtcdAccess(others, list.Files.Trusted, list.Files.Certificate, list.Files.Key);
-        return StorePair.InEtcd(layout, list.Cluster, others is [] ? list.LocationWith([]) : access.StoreOf(list.Cluster.Id));
+        return StorePair.InEtcd(layout, list.Cluster, others is [] ? list.StoreLocationWith([]) : access.StoreOf(list.Cluster.Id));
     }
 
     // Exports the side that admins have given up. Returns false if no database has it, or there is no other machine.
@@ -105,7 +105,7 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
     {
         try
         {
-            return list.Known.Length > 1 && await ExportAsync(lost, FindMajority(), cancel);
+            return list.Known.Length > 1 && await ExportLostSideAsync(lost, FindMajorityStores(), cancel);
         }
         catch (RefusalException) when (list.Data.IsSuspended)
         {
@@ -116,9 +116,9 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
     // Exports the member's databases in turn, until one has the lost side. False if none has. Each test is weaker than
     // the one before, because the member may have been behind or ahead of its HSM. The present database comes first,
     // because it also has the last moments before a power cut.
-    private async Task<bool> ExportAsync(HeadId[] lost, StorePair store, CancellationToken cancel)
+    private async Task<bool> ExportLostSideAsync(HeadId[] lost, StorePair store, CancellationToken cancel)
     {
-        Func<Task<bool>>[] tests = [EndsWithAnchorAsync, () => Own.HasCommitsBesideAsync(store, cancel), HasOwnRecordsAsync];
+        Func<Task<bool>>[] tests = [EndsWithAnchorAsync, () => OwnSide.HasCommitsMissingInAsync(store, cancel), HasOwnRecordsAsync];
         RefusalException? lastFailure = null;
         foreach (var test in tests)
         {
@@ -144,10 +144,10 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
 
         async Task<bool> EndsWithAnchorAsync()
         {
-            var (cluster, kms) = await Own.ReadHeadsAsync(cancel);
+            var (cluster, kms) = await OwnSide.ReadHeadsAsync(cancel);
             return lost.Any(head => head.Hash == cluster.Hash || head.Hash == kms.Hash);
         }
 
-        async Task<bool> HasOwnRecordsAsync() => (await SideComparison.RunAsync(Own, store, cancel)).Counts.OnlyOnMachine != "";
+        async Task<bool> HasOwnRecordsAsync() => (await SideComparison.RunAsync(OwnSide, store, cancel)).Counts.OnlyOnMachine != "";
     }
 }

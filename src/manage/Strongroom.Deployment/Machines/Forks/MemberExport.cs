@@ -15,7 +15,7 @@ namespace Strongroom.Deployment.Machines.Forks;
 /// </summary>
 internal sealed class MemberExport(Layout layout, MachineList list, TimeProvider time)
 {
-    private readonly string _data = list.Files.DataOf("reader");
+    private readonly string _data = list.Files.DataFolderOf("reader");
 
     public static string RequireProgram() =>
         SystemPrograms.Find("etcdutl")
@@ -27,7 +27,7 @@ internal sealed class MemberExport(Layout layout, MachineList list, TimeProvider
     {
         using var heldLock = await Task.Run(() => ExportFolders.Lock(list.Files), cancel);
         var (clients, peers) = ChoosePorts();
-        var program = MemberProgram.Reader(list.Files, _data, clients, peers);
+        var program = MemberProgram.ForSnapshotReader(list.Files, _data, clients, peers);
         await new LeftProcesses(layout, time).StopAsync(program);
         ExportFolders.Delete(_data);
         ExportFolders.Delete(folder);

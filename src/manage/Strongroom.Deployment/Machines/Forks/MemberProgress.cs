@@ -28,12 +28,12 @@ internal sealed class MemberProgress(TimeProvider time)
     {
         var leader = view.Answers.Values.FirstOrDefault(member => member.IsLeader);
         var isUnreadDespiteLeader = leader is not null && view.Voter is null;
-        _unreadSince = Track(_unreadSince, isUnreadDespiteLeader);
+        _unreadSince = UpdateSince(_unreadSince, isUnreadDespiteLeader);
         var canRead = !HasLasted(_unreadSince, MaxStall);
         var behind = view.Answers.Where(answer => leader is not null && IsOutOfStep(answer.Value, leader, canRead));
         _behind = behind.ToDictionary(answer => answer.Key, answer => (answer.Value.Applied, FindStallStart(answer.Key, answer.Value, leader!)));
         var status = view.Answers.GetValueOrDefault(own);
-        _silentSince = Track(_silentSince, status is null or { Leader: 0 });
+        _silentSince = UpdateSince(_silentSince, status is null or { Leader: 0 });
 
         var votingAnswers = view.Answers.Where(answer => answer.Value is { IsLearner: false, Leader: not 0 });
         string[] otherVoters = [.. votingAnswers.Select(answer => answer.Key).Where(name => name != own)];
@@ -41,7 +41,7 @@ internal sealed class MemberProgress(TimeProvider time)
         // A voter whose log contradicts the others' never finishes its start, and so never answers. If it leads, its heartbeats still prevent an election.
         _hasAnswered = status is not null || (_hasAnswered && !isCrashing);
         var isMissedByMajority = !_hasAnswered && otherVoters.Length > voters / 2 && otherVoters.Length < voters;
-        _muteSince = Track(_muteSince, isMissedByMajority);
+        _muteSince = UpdateSince(_muteSince, isMissedByMajority);
         var isMute = HasLasted(_muteSince, StartWithin + view.CopyTime);
         if (isMute && leader is null)
         {
@@ -59,7 +59,7 @@ internal sealed class MemberProgress(TimeProvider time)
     }
 
     // Returns since when a condition has been true without a break; null if it is false now.
-    private long? Track(long? since, bool isTrue) => isTrue ? since ?? time.GetTimestamp() : null;
+    private long? UpdateSince(long? since, bool isTrue) => isTrue ? since ?? time.GetTimestamp() : null;
 
     private bool HasLasted(long? since, TimeSpan period) => since is { } start && time.GetElapsedTime(start) >= period;
 

@@ -58,7 +58,7 @@ internal sealed class MemberRepair(Layout layout, MachineList list, TimeProvider
         var isCrashing = !isAnswering && await IsCrashingAsync(cancel);
         var isUnfit = _progress.IsUnfit(view, Member.Name, voters, isCrashing);
 
-        var damagedId = await FindOwnAlarmAsync(view, machines, cancel);
+        var damagedId = await FindOwnDamagedIdAsync(view, machines, cancel);
         if (list.Data.IsSuspended)
         {
             await ContinueRepairAsync(view, damagedId, cancel);
@@ -67,7 +67,7 @@ internal sealed class MemberRepair(Layout layout, MachineList list, TimeProvider
         {
             log.MachineStep("this machine's member of etcd does not follow the others, so it is suspended");
             list.Data.Suspend();
-            await _supervisor.DropAsync([MemberProgram.Name], cancel);
+            await _supervisor.AwaitRemovedAsync([MemberProgram.Name], cancel);
             _lastMajority = time.GetTimestamp();
             _lastDoubt = _lastMajority;
         }
@@ -86,9 +86,9 @@ internal sealed class MemberRepair(Layout layout, MachineList list, TimeProvider
         && !new MemberUpgrade(list.Files, Member.Store).IsRefused;
 
     // Returns this member's id if etcd has found only it damaged, and the others are a majority without it.
-    private async Task<ulong?> FindOwnAlarmAsync(MemberView view, Machine[] machines, CancellationToken cancel)
+    private async Task<ulong?> FindOwnDamagedIdAsync(MemberView view, Machine[] machines, CancellationToken cancel)
     {
-        var others = machines.Where(machine => machine.Name != Member.Name && view.Votes(machine)).ToArray();
+        var others = machines.Where(machine => machine.Name != Member.Name && view.IsVoting(machine)).ToArray();
         if (!view.Answers.Values.Any(member => member.KnowsDamage) || others.Length <= view.Voters / 2)
         {
             return null;
@@ -103,7 +103,7 @@ internal sealed class MemberRepair(Layout layout, MachineList list, TimeProvider
     // Sets the suspended member's data aside once that loses nothing. If that takes too long, starts the member again.
     private async Task ContinueRepairAsync(MemberView view, ulong? damagedId, CancellationToken cancel)
     {
-        await _supervisor.DropAsync([MemberProgram.Name], cancel);
+        await _supervisor.AwaitRemovedAsync([MemberProgram.Name], cancel);
         if (damagedId is { } memberId)
         {
             log.MachineStep("the damaged member of etcd has stopped, so the others may serve again");

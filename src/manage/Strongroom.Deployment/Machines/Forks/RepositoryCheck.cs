@@ -42,7 +42,7 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
     public async Task StepAsync(DeployedCluster cluster, CancellationToken cancel)
     {
         var regions = new RegionFiles(layout);
-        if (regions.Stored is [])
+        if (regions.RegionsWithRepository is [])
         {
             _files.DeleteBackupWarning();
             return;
@@ -55,18 +55,18 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
             _isCompared = false;
             _listed = null;
             _retryTimer = new PollTimer(ListAgainAfter);
-            await ListAsync(() => regions.ReadTarget(regions.RegionOf(cluster))!, cancel);
+            await ListBackupsAsync(() => regions.ReadTarget(regions.RegionOf(cluster))!, cancel);
         }
 
-        if (!_isCompared && await CompareAsync(cancel) is { Epoch: > 0 } store)
+        if (!_isCompared && await AskHsmToCompareAsync(cancel) is { Epoch: > 0 } store)
         {
             _isCompared = true;
-            WarnOfUnproven(new(store.Epoch, store.Sequence));
+            WarnOfUnprovenBackup(new(store.Epoch, store.Sequence));
 
             // If no backup has a later epoch than the store, an unknown HSM was a former member, not a restore.
             if (_listed?.All(backup => backup.Entry!.Position!.Epoch <= store.Epoch) == true)
             {
-                _files.WriteStrangers([]);
+                _files.WriteUnknownHsms([]);
 
                 // A restore of an old backup raises its epoch later, so a lower epoch must not be saved.
                 _files.WriteReachedEpoch(store.Epoch);
@@ -76,7 +76,7 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
 
     /// <summary>Returns the KMS's heads in the backups that the HSM has authenticated. Any thread may call it.</summary>
     public async Task<string[]> ListKmsHeadsAsync(CancellationToken cancel) =>
-        _proofs is not [] && await CompareAsync(cancel) is { } reply ? reply.KmsHeads.Split('\n') : [];
+        _proofs is not [] && await AskHsmToCompareAsync(cancel) is { } reply ? reply.KmsHeads.Split('\n') : [];
 
     // Returns the signature of each HSM's newest backup, which has that HSM's latest epoch. Every HSM is needed,
     // because an old disk accepts only the signatures of HSMs that it knows.
@@ -97,7 +97,7 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
     private static bool IsProof(string? base64) => Base64.IsValid(base64, out var length) && length is > 0 and <= MaxProofBytes;
 
     // Lists the cluster's backups, and collects their proofs. After a failure, writes a warning and plans a retry.
-    private async Task ListAsync(Func<RegionRecord> readRepository, CancellationToken cancel)
+    private async Task ListBackupsAsync(Func<RegionRecord> readRepository, CancellationToken cancel)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(ListWithin);
@@ -108,7 +108,7 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
             _listed = Array.FindAll(all, backup => backup is { Fault: null, Entry: { Position: not null } entry } && entry.Content == hsm.Cluster);
             var signatures = SignaturesOf(_listed).Take(MaxSignatures);
             _proofs = [.. signatures.Concat(ProofsOf(_listed)).Take(MaxProofs)];
-            RestoredElsewhere.Note(layout, hsm, _listed);
+            RestoredElsewhere.RecordUnknownHsms(layout, hsm, _listed);
             cause = Array.Find(all, backup => backup.IsUnread)?.Fault;
         }
         catch (Exception failed)
@@ -123,7 +123,7 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
 
     // Warns if a backup claims a later position than the HSM's store. The backups were listed before the HSM reported
     // this position, so no backup of the same history can be ahead of it.
-    private void WarnOfUnproven(HeadPosition store)
+    private void WarnOfUnprovenBackup(HeadPosition store)
     {
         var newer = _listed?.FirstOrDefault(backup => new HeadPosition(backup.Entry!.Position!.Epoch, backup.Entry.Position.Sequence) > store);
         if (newer is not null)
@@ -134,7 +134,7 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
         }
     }
 
-    private async Task<CompareBackupsReply?> CompareAsync(CancellationToken cancel)
+    private async Task<CompareBackupsReply?> AskHsmToCompareAsync(CancellationToken cancel)
     {
         try
         {

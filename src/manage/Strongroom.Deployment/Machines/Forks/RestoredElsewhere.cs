@@ -18,7 +18,7 @@ public static class RestoredElsewhere
 
     public static IEnumerable<Finding> Find(Layout layout) =>
         from hsm in DeploymentFile.Read(layout).Hsms.DistinctBy(hsm => hsm.Cluster)
-        let strangers = new HsmClusterFiles(layout, hsm.Id).ReadStrangers() // a backup's id, then the unknown HSMs
+        let strangers = new HsmClusterFiles(layout, hsm.Id).ReadUnknownHsms() // a backup's id, then the unknown HSMs
         where strangers.Length >= 2
         let backup = strangers[0]
         let unknownHsms = strangers[1..]
@@ -33,10 +33,10 @@ public static class RestoredElsewhere
     /// and warns if they have not. Call this before asking for shares.</summary>
     public static async Task<Finding[]> AwaitAsync(Layout layout, IEnumerable<HsmId> sealedHsms, IProgress<ProgressReport> progress, CancellationToken cancel)
     {
-        var hasRepository = new RegionFiles(layout).Stored is not [];
+        var hasRepository = new RegionFiles(layout).RegionsWithRepository is not [];
         var joinedHsms = hasRepository ? sealedHsms.Where(layout.HasJoined) : [];
         var hsms = joinedHsms.Select(hsm => new HsmClusterFiles(layout, hsm)).ToArray();
-        await new PollTimer(ListedWithin).WaitUntilAsync(() => hsms.All(files => files.AreStrangersCurrent), cancel);
+        await new PollTimer(ListedWithin).WaitUntilAsync(() => hsms.All(files => files.AreUnknownHsmsCurrent), cancel);
 
         if (!hsms.All(files => files.HasReadRepository))
         {
@@ -52,7 +52,7 @@ public static class RestoredElsewhere
     /// <summary>Returns a backup of the newest epoch, and the HSMs that have made that epoch's backups. Empty unless all of them are new to this machine.</summary>
     /// <param name="backups">The cluster's backups, each with its id, its HSM and its epoch.</param>
     /// <param name="reached">See <see cref="HsmClusterFiles.ReadReachedEpoch"/>.</param>
-    internal static string[] FindStrangers((string Id, string Hsm, ulong Epoch)[] backups, string[] knownHsms, ulong? reached)
+    internal static string[] FindUnknownHsms((string Id, string Hsm, ulong Epoch)[] backups, string[] knownHsms, ulong? reached)
     {
         var newestEpoch = backups.Select(backup => backup.Epoch).DefaultIfEmpty().Max();
         var newest = Array.FindAll(backups, backup => backup.Epoch == newestEpoch);
@@ -64,16 +64,16 @@ public static class RestoredElsewhere
         return isOutranked ? [newest[0].Id, .. newest.Select(backup => backup.Hsm).Distinct()] : [];
     }
 
-    internal static void Note(Layout layout, HsmRecord hsm, ListedBackup[] backups)
+    internal static void RecordUnknownHsms(Layout layout, HsmRecord hsm, ListedBackup[] backups)
     {
         var files = new HsmClusterFiles(layout, hsm.Id);
         var listed = backups.Select(backup => (backup.Id, backup.Entry!.Hsm!, backup.Entry.Position!.Epoch));
-        files.WriteStrangers(FindStrangers([.. listed], ListKnownHsms(layout, hsm), files.ReadReachedEpoch()));
+        files.WriteUnknownHsms(FindUnknownHsms([.. listed], ListKnownHsms(layout, hsm), files.ReadReachedEpoch()));
     }
 
     private static string[] ListKnownHsms(Layout layout, HsmRecord hsm)
     {
         HsmRecord[] local = [.. DeploymentFile.Read(layout).Hsms.Where(record => record.Cluster == hsm.Cluster)];
-        return [.. local.Select(own => own.Hsm), .. KnownCluster.ElsewhereOf(layout, local).Select(place => place.Hsm)];
+        return [.. local.Select(own => own.Hsm), .. KnownCluster.FindRemoteHsms(layout, local).Select(place => place.Hsm)];
     }
 }

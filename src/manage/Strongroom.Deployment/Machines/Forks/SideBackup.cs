@@ -25,10 +25,10 @@ internal sealed class SideBackup(Layout layout, DeployedCluster cluster)
         var file = files.PathOf(backup);
         var clusters = new ClusterControl(layout);
         var hsm = clusters.Hsms(cluster)[0];
-        new RootKeyCopies(layout).Keep([hsm]);
+        new RootKeyCopies(layout).CopyKeys([hsm]);
         files.CreateFolder();
         await using var control = new ControlClient(clusters.ControlSocket(hsm));
-        var kmsLocation = (await side.ReadHeadsAsync(cancel)).Kms.IsOfCommit ? side.Kms : "";
+        var kmsLocation = (await side.ReadHeadsAsync(cancel)).Kms.IsRealCommit ? side.Kms : "";
         await new KmsInBackups(layout).WriteAsync(
             cluster,
             withKms: kmsLocation != "",

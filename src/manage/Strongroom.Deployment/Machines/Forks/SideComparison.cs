@@ -45,20 +45,24 @@ internal sealed class SideComparison
     public ForkDifference Counts => new(Summarize(_onlyOnMachine), Summarize(_onlyInStore), Summarize(_changed));
 
     public static async Task<SideComparison> RunAsync(StorePair machine, StorePair store, CancellationToken cancel) =>
-        new(await ReadAsync(machine, cancel), await ReadAsync(store, cancel));
+        new(await ReadRecordHashesAsync(machine, cancel), await ReadRecordHashesAsync(store, cancel));
 
     /// <summary>Identifies the content of one side. Bookkeeping does not change the result.</summary>
     public static async Task<uint> FingerprintAsync(StorePair side, CancellationToken cancel)
     {
-        var hashes = await ReadAsync(side, cancel);
+        var hashes = await ReadRecordHashesAsync(side, cancel);
         return hashes.Values.Aggregate(0u, (fingerprint, hash) => fingerprint ^ unchecked((uint)hash));
     }
 
     /// <summary>Returns a line for each difference. An HSM key is named by its reference.</summary>
-    public string List(string machine) =>
-        string.Concat([.. Lines($"only on {machine}", _onlyOnMachine), .. Lines("only in the cluster's store", _onlyInStore), .. Lines("different", _changed)]);
+    public string FormatDifferences(string machine) =>
+        string.Concat([
+            .. FormatLines($"only on {machine}", _onlyOnMachine),
+            .. FormatLines("only in the cluster's store", _onlyInStore),
+            .. FormatLines("different", _changed),
+        ]);
 
-    private static IEnumerable<string> Lines(string place, Item[] items) => items.Select(item => $"{place}: {Kinds[item.Kind].One} {item.Name}\n");
+    private static IEnumerable<string> FormatLines(string place, Item[] items) => items.Select(item => $"{place}: {Kinds[item.Kind].One} {item.Name}\n");
 
     private static string Summarize(Item[] items)
     {
@@ -75,7 +79,7 @@ internal sealed class SideComparison
             _ => path,
         };
 
-    private static async Task<Dictionary<Item, ulong>> ReadAsync(StorePair side, CancellationToken cancel)
+    private static async Task<Dictionary<Item, ulong>> ReadRecordHashesAsync(StorePair side, CancellationToken cancel)
     {
         Dictionary<Item, ulong> hashes = [];
         foreach (var (location, isOfKms) in new[] { (side.Cluster, false), (side.Kms, true) })

@@ -13,7 +13,8 @@ internal sealed record StorePair(string Cluster, string Kms)
 {
     public static StorePair InFolder(string folder) => new(Path.Combine(folder, "store.db"), Path.Combine(folder, "kms.db"));
 
-    public static StorePair InEtcd(Layout layout, DeployedCluster cluster, string location) => new(location, new ClusterStore(layout, cluster).OfKms(location));
+    public static StorePair InEtcd(Layout layout, DeployedCluster cluster, string location) =>
+        new(location, new ClusterStore(layout, cluster).ToKmsLocation(location));
 
     public async Task CopyToAsync(StorePair target, CancellationToken cancel)
     {
@@ -29,7 +30,7 @@ internal sealed record StorePair(string Cluster, string Kms)
     /// Whether this copy has commits that the other lacks. If it has none, each record that the other copy wrote before this one's end
     /// is the same in both. The check can miss a fork whose records were all replaced since.
     /// </summary>
-    public async Task<bool> HasCommitsBesideAsync(StorePair other, CancellationToken cancel) =>
+    public async Task<bool> HasCommitsMissingInAsync(StorePair other, CancellationToken cancel) =>
         await DiffersAsync(Cluster, other.Cluster, cancel) || await DiffersAsync(Kms, other.Kms, cancel);
 
     public async Task<BackupPosition> ReadPositionAsync(CancellationToken cancel)
@@ -42,7 +43,7 @@ internal sealed record StorePair(string Cluster, string Kms)
     public static async Task<Dictionary<string, (ulong Sequence, ulong Hash)>> ListAsync(string location, CancellationToken cancel)
     {
         Dictionary<string, (ulong, ulong)> records = [];
-        await using var store = await OpenAsync(location, cancel);
+        await using var store = await OpenIfExistsAsync(location, cancel);
         if (store is not null)
         {
             await StoreCopy.ReadAsync(store, AddAsync, cancel);
@@ -72,11 +73,11 @@ internal sealed record StorePair(string Cluster, string Kms)
 
     private static async Task<HeadId> ReadHeadAsync(string location, CancellationToken cancel)
     {
-        await using var store = await OpenAsync(location, cancel);
+        await using var store = await OpenIfExistsAsync(location, cancel);
         return store is null ? default : await SealedStore.PeekHeadAsync(store, cancel);
     }
 
-    private static async Task<IStore?> OpenAsync(string location, CancellationToken cancel)
+    private static async Task<IStore?> OpenIfExistsAsync(string location, CancellationToken cancel)
     {
         var kind = NewEtcd.KindOf(location);
         var isNamed = location != ""; // Kms is empty for a cluster without a KMS.

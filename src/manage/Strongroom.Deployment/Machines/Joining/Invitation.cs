@@ -47,7 +47,7 @@ public sealed class Invitation(Layout layout, MachineList list, TimeProvider tim
     }
 
     /// <summary>Refuses a name or an address that another machine has.</summary>
-    internal static void RequireRoom(Machine[] machines, string name, string address)
+    internal static void RequireFreeNameAndAddress(Machine[] machines, string name, string address)
     {
         if (Array.Find(machines, machine => machine.Name == name || machine.Address == address) is { } other)
         {
@@ -64,10 +64,10 @@ public sealed class Invitation(Layout layout, MachineList list, TimeProvider tim
     }
 
     /// <summary>Refuses a token that this machine has not created. Returns false if it has expired.</summary>
-    internal bool Check(string text)
+    internal bool VerifyTokenIsCurrent(string text)
     {
         var token = JoinToken.Parse(text);
-        if (!token.IsOf(_cluster, list.Files))
+        if (!token.IsIssuedFor(_cluster, list.Files))
         {
             throw new RefusalException("The token is mistyped.", "Copy the whole line that `strongroom machine invite` has printed.");
         }
@@ -81,7 +81,7 @@ public sealed class Invitation(Layout layout, MachineList list, TimeProvider tim
     /// <param name="caller">The address from which the question came.</param>
     internal async Task<JoinOffer> OfferAsync(JoinQuestion question, IPAddress caller, CancellationToken cancel)
     {
-        if (!Check(question.Token))
+        if (!VerifyTokenIsCurrent(question.Token))
         {
             throw Expired();
         }
@@ -115,9 +115,9 @@ public sealed class Invitation(Layout layout, MachineList list, TimeProvider tim
         }
 
         var machines = list.Read();
-        RequireRoom(machines, question.Name, question.Address);
+        RequireFreeNameAndAddress(machines, question.Name, question.Address);
         var portsToTest = question.Listens.Intersect(MachinePort.AllPorts);
-        if (await MachinePort.FindClosedAsync(question.Address, portsToTest, cancel) is [_, ..] closed)
+        if (await MachinePort.FindClosedPortsAsync(question.Address, portsToTest, cancel) is [_, ..] closed)
         {
             throw new RefusalException(
                 $"{inviter} can't reach this machine on port {string.Join(", ", closed)}.",
@@ -126,7 +126,7 @@ public sealed class Invitation(Layout layout, MachineList list, TimeProvider tim
         }
 
         var hsm = await new ClusterControl(layout).ServingHsmAsync(list.Cluster, except: null, cancel);
-        var shareSet = RootOfTrustFiles.SetFileOf(layout.Hsm(hsm.Id));
+        var shareSet = RootOfTrustFiles.ReadShareSetJson(layout.Hsm(hsm.Id));
         var hasKms = new KmsFiles(layout).Read()?.Cluster == list.Cluster.Cluster;
         var endpoint = hasKms ? new EndpointFiles(layout).Read() : null;
         var etcdVersion = (await EtcdVersion.FindAsync(cancel))?.ToString() ?? "";

@@ -30,14 +30,14 @@ internal sealed class JoinDialogue(Layout layout, MachinePort inviter, IProgress
 
             if (answer.NeedsAdmins && !waits)
             {
-                throw PendingRequests.Waiting(answer.WaitsFor);
+                throw PendingRequests.WaitingError(answer.WaitsFor);
             }
 
             waitsForMember = answer.Machines is not null;
             var isNewWait = answer.WaitsFor != lastWaitsFor;
             if (isNewWait)
             {
-                Show(answer, isFirst: lastWaitsFor is "");
+                ShowWait(answer, isFirst: lastWaitsFor is "");
                 lastWaitsFor = answer.WaitsFor;
             }
 
@@ -60,7 +60,7 @@ internal sealed class JoinDialogue(Layout layout, MachinePort inviter, IProgress
         );
     }
 
-    private void Show(JoinAnswer answer, bool isFirst)
+    private void ShowWait(JoinAnswer answer, bool isFirst)
     {
         var advice = isFirst ? $" {PendingRequests.HowToApprove}" : "";
         progress.Line(answer.NeedsAdmins ? $"The {answer.WaitsFor}.{advice}" : $"Waiting: {answer.WaitsFor.TrimEnd('.')}.");
@@ -76,7 +76,7 @@ internal sealed class JoinDialogue(Layout layout, MachinePort inviter, IProgress
             if (answer.Machines is { } machines)
             {
                 var list = MachineList.Require(layout);
-                list.Keep(machines);
+                list.SaveAndTrust(machines);
                 using var etcd = MemberView.Connect(list.Files);
                 var view = await MemberView.ReadAsync(etcd, machines, cancel);
                 bool IsConfigured() => list.Member.Peers is not null && list.Files.IsTrustLoaded;

@@ -27,7 +27,7 @@ public sealed record JoinToken(ClusterId Cluster, DateTimeOffset Expires, byte[]
 
     public static JoinToken Parse(string text)
     {
-        if (text.Split('-', 3) is not ["SR1", var cluster, var data] || !ResourceName.IsOf($"cluster-{cluster}", "cluster-"))
+        if (text.Split('-', 3) is not ["SR1", var cluster, var data] || !ResourceName.IsValid($"cluster-{cluster}", "cluster-"))
         {
             throw Mistyped();
         }
@@ -48,7 +48,7 @@ public sealed record JoinToken(ClusterId Cluster, DateTimeOffset Expires, byte[]
     }
 
     /// <summary>Whether this machine has created it for this cluster. It may have expired.</summary>
-    public bool IsOf(ClusterId cluster, MemberFiles files)
+    public bool IsIssuedFor(ClusterId cluster, MemberFiles files)
     {
         var expected = Create(cluster, files, Expires).Text;
         return CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(Text), Encoding.UTF8.GetBytes(expected));

@@ -23,13 +23,13 @@ internal sealed class MachineAdmission(Layout layout, MachineList list, TimeProv
     /// <summary>Advances the join. Returns the admission, or what the new machine must wait for.</summary>
     public async Task<JoinAnswer> ContinueAsync(JoinRequest request, CancellationToken cancel)
     {
-        var isTokenCurrent = new Invitation(layout, list, time).Check(request.Token);
-        var joining = Check(request);
+        var isTokenCurrent = new Invitation(layout, list, time).VerifyTokenIsCurrent(request.Token);
+        var joining = BuildCheckedRecord(request);
         var machines = list.Read();
         var listed = Array.Find(machines, machine => machine.Certificate == joining.Certificate);
         if (listed is null)
         {
-            Invitation.RequireRoom(machines, joining.Name, joining.Address);
+            Invitation.RequireFreeNameAndAddress(machines, joining.Name, joining.Address);
         }
 
         var openRequest = await _requests.FindAsync(request.Acts, cancel);
@@ -50,7 +50,7 @@ internal sealed class MachineAdmission(Layout layout, MachineList list, TimeProv
             throw new RefusalException($"{joining.Name} was removed from the cluster.", MachineList.HowToBeginAgain);
         }
 
-        if (PendingRequests.WaitOf(pending) is { } waitForAdmins)
+        if (PendingRequests.DescribeWait(pending) is { } waitForAdmins)
         {
             return new(waitForAdmins) { NeedsAdmins = true };
         }
@@ -66,7 +66,7 @@ internal sealed class MachineAdmission(Layout layout, MachineList list, TimeProv
                 );
             }
 
-            var obstacle = await AddAsync(joining, machines, cancel);
+            var obstacle = await TryAddToListAsync(joining, machines, cancel);
             if (obstacle is not null)
             {
                 return new(obstacle);
@@ -78,7 +78,7 @@ internal sealed class MachineAdmission(Layout layout, MachineList list, TimeProv
         {
             var trust = MemberFiles.HashOf(MachineList.CertificatesOf(machines));
             bool HasRestarted(MachineState? state) => state is { IsBusy: false } && state.Trust == trust;
-            if (await FindUnfitAsync(machines, (_, state) => HasRestarted(state), cancel) is { } notRestarted)
+            if (await FindFailingMemberAsync(machines, (_, state) => HasRestarted(state), cancel) is { } notRestarted)
             {
                 return new($"{notRestarted.Name} restarts its member of etcd");
             }
@@ -98,7 +98,7 @@ internal sealed class MachineAdmission(Layout layout, MachineList list, TimeProv
     public async Task<JoinAnswer> UndoAsync(JoinRequest request, CancellationToken cancel)
     {
         // An expired token is accepted here, because it may have expired since the admins approved.
-        new Invitation(layout, list, time).Check(request.Token);
+        new Invitation(layout, list, time).VerifyTokenIsCurrent(request.Token);
         _ = await _requests.FindAsync(request.Acts, cancel) ?? throw new RefusalException("There is no such request to join.");
         var certificate = request.Machine.Certificate;
         bool IsGivingUp(Machine machine) => machine.Stage == MachineStage.Joining && machine.Certificate == certificate;
@@ -112,7 +112,7 @@ internal sealed class MachineAdmission(Layout layout, MachineList list, TimeProv
         known is null ? isRequestUsed || readFormer().Any(former => former.Certificate == wanted.Certificate) : known.Stage == MachineStage.Leaving;
 
     // Asks all members for their state, and returns the first that fails the test. Null if all pass.
-    private static async Task<Machine?> FindUnfitAsync(Machine[] machines, Func<Machine, MachineState?, bool> passes, CancellationToken cancel)
+    private static async Task<Machine?> FindFailingMemberAsync(Machine[] machines, Func<Machine, MachineState?, bool> passes, CancellationToken cancel)
     {
         var members = Array.FindAll(machines, machine => machine.Stage == MachineStage.Member);
         var states = await Task.WhenAll(members.Select(machine => MachinePort.FindStateAsync(machine, cancel)));
@@ -120,7 +120,7 @@ internal sealed class MachineAdmission(Layout layout, MachineList list, TimeProv
     }
 
     // The record is built from checked parts only. A text with a second certificate would make the machines trust one that admins have not seen.
-    internal Machine Check(JoinRequest request)
+    internal Machine BuildCheckedRecord(JoinRequest request)
     {
         new HsmAdmission(layout, list.Cluster).Check(request.Application);
         var given = request.Machine;
@@ -142,7 +142,7 @@ internal sealed class MachineAdmission(Layout layout, MachineList list, TimeProv
     }
 
     // Adds the machine to the list. Returns null on success, or else what the machine must wait for.
-    private async Task<string?> AddAsync(Machine wanted, Machine[] machines, CancellationToken cancel)
+    private async Task<string?> TryAddToListAsync(Machine wanted, Machine[] machines, CancellationToken cancel)
     {
         using var etcd = MemberView.Connect(list.Files);
         var view = await MemberView.ReadAsync(etcd, machines, cancel);
@@ -155,7 +155,7 @@ internal sealed class MachineAdmission(Layout layout, MachineList list, TimeProv
 
         // A join restarts the members in turn, which could stop etcd while one is away.
         static bool IsReady(MachineState? state) => state is { Hsm: MachineState.Active, IsBusy: false };
-        var away = await FindUnfitAsync(machines, (peer, state) => IsReady(state) && view.HasCaughtUp(peer), cancel);
+        var away = await FindFailingMemberAsync(machines, (peer, state) => IsReady(state) && view.HasCaughtUp(peer), cancel);
         if (away is not null)
         {
             return $"{away.Name} does not work. Start and unseal it, or remove it with `strongroom machine delete {away.Name}`";

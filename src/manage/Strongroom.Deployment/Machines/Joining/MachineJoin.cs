@@ -74,7 +74,7 @@ public sealed class MachineJoin(
         )
         {
             Cluster = token.Cluster.Value,
-            KeptOptions = [.. KeptOption.Of(HasIdentity, "--machine", "--address"), .. KeptOption.OfNewHsm(() => HasIdentity() && Hsms is not [])],
+            KeptOptions = [.. KeptOption.ForNames(HasIdentity, "--machine", "--address"), .. KeptOption.OfNewHsm(() => HasIdentity() && Hsms is not [])],
 
             // `status` and the log print these options, so the token is left out.
             OptionsToContinue = [$"{inviter}", .. PlaceOptions, .. RootOption, .. wanted.Options, "--token", "TOKEN"],
@@ -142,7 +142,7 @@ public sealed class MachineJoin(
             options.AddRange("--share-set", _files.WriteShareSet(offer.ShareSet));
         }
 
-        var store = Machines.LocationWith(offer.Machines.Where(machine => machine.Stage != MachineStage.Leaving));
+        var store = Machines.StoreLocationWith(offer.Machines.Where(machine => machine.Stage != MachineStage.Leaving));
         await _provisioner.CreateAsync(Machines.Cluster, wanted with { RootOfTrust = root, Address = Address, Store = store, Options = options }, cancel);
     }
 
@@ -153,7 +153,7 @@ public sealed class MachineJoin(
     {
         var hsm = Hsms[0];
         var member = Machines.Member;
-        var (server, serverKey) = _files.ReadOffer().Endpoint is null ? (null, []) : new KmsFiles(layout).Prepare(hsm);
+        var (server, serverKey) = _files.ReadOffer().Endpoint is null ? (null, []) : new KmsFiles(layout).PrepareJoin(hsm);
         var own = new Machine(name, hsm.Zone, member.Address, Machines.Files.ReadCertificate(), member.Store) { KmsServer = server };
         var request = new JoinRequest(token.Text, own, await _applicant.ApplyAsync(hsm, cancel), hsm.RootOfTrust, serverKey);
         var dialogue = new JoinDialogue(layout, new MachinePort(inviter, token.Pin), progress, time);
@@ -172,7 +172,7 @@ public sealed class MachineJoin(
             throw new RefusalException($"{name} is admitted, but does not serve yet: {obstacle}.", OwnCommand.In(layout, "status"));
         }
 
-        new EndpointSetup(layout, time).Follow();
+        new EndpointSetup(layout, time).SyncWithRecords();
     }
 
     // Returns why this machine does not serve yet, or null if it does.

@@ -65,8 +65,8 @@ internal sealed class NewMachineChecks(Layout layout, IPAddress inviter, JoinTok
         if (new ClusterControl(layout).Hsms(cluster) is [var hsm, ..])
         {
             var removal = $"To begin again, first run `strongroom machine delete {name}` on another machine if its status lists {name}.";
-            new EarlierChoices(layout, cluster, hsm).Require(wanted.Given, $"{removal} Then continue on this machine. {MachineList.HowToBeginAgain}");
-            FipsFiles.Require(layout, hsm, wanted.Options);
+            new EarlierChoices(layout, cluster, hsm).RefuseConflicts(wanted.Given, $"{removal} Then continue on this machine. {MachineList.HowToBeginAgain}");
+            FipsFiles.RequireSameOptions(layout, hsm, wanted.Options);
         }
     }
 
@@ -88,7 +88,7 @@ internal sealed class NewMachineChecks(Layout layout, IPAddress inviter, JoinTok
 
         foreach (var machine in offer.Machines.Where(machine => machine.Stage == MachineStage.Member))
         {
-            if (await MachinePort.FindClosedAsync(machine.Address, MachinePort.AllPorts.Except([HsmAddress.Port]), cancel) is [_, ..] closed)
+            if (await MachinePort.FindClosedPortsAsync(machine.Address, MachinePort.AllPorts.Except([HsmAddress.Port]), cancel) is [_, ..] closed)
             {
                 throw new RefusalException(
                     $"This machine can't reach {machine.Name} at {machine.Address} on port {string.Join(", ", closed)}.",

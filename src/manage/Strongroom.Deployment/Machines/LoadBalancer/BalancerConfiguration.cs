@@ -36,11 +36,11 @@ public sealed class BalancerConfiguration(Layout layout, Machine[] machines)
     /// than an election in etcd takes, so that one failure does not take all servers out.
     /// </summary>
     /// <param name="bind">The address on which HAProxy listens; null for all.</param>
-    public string OfHaproxy(IPAddress? bind)
+    public string FormatForHaproxy(IPAddress? bind)
     {
         var files = new EndpointFiles(layout);
-        var endpoint = files.Read() ?? throw EndpointFiles.Missing(layout);
-        var proxy = ListedProxies.In(files.Records.ReadNewest()) is [] ? "" : " send-proxy-v2";
+        var endpoint = files.Read() ?? throw EndpointFiles.NoEndpointRefusal(layout);
+        var proxy = ListedProxies.ReadNetworks(files.Records.ReadNewest()) is [] ? "" : " send-proxy-v2";
         var text = new StringBuilder(
             $"""
             global
@@ -84,7 +84,7 @@ public sealed class BalancerConfiguration(Layout layout, Machine[] machines)
         return text.ToString();
     }
 
-    public string OfPrometheus()
+    public string FormatForPrometheus()
     {
         return $"scrape_configs:\n{Job("strongroom", HsmAddress.MetricsPort)}{Job("strongroom-servers", EndpointRecord.MetricsPort)}";
 

@@ -10,7 +10,7 @@ namespace Strongroom.Deployment.Machines.LoadBalancer;
 public sealed class PrometheusTargets(Layout layout)
 {
     public async Task<string> ReadAsync(CancellationToken cancel) =>
-        MachineList.Find(layout) is null ? ReadWithoutMachineList() : (await BalancerConfiguration.ReadAsync(layout, cancel)).OfPrometheus();
+        MachineList.Find(layout) is null ? ReadWithoutMachineList() : (await BalancerConfiguration.ReadAsync(layout, cancel)).FormatForPrometheus();
 
     private static string FormatScrapeJob(string name, int port, IEnumerable<IPAddress> addresses) =>
         $"  - job_name: {name}\n    static_configs:\n"
@@ -26,7 +26,7 @@ public sealed class PrometheusTargets(Layout layout)
         }
 
         var elsewhere = hsms.GroupBy(hsm => hsm.Cluster)
-            .SelectMany(ofCluster => KnownCluster.ElsewhereOf(layout, [.. ofCluster]))
+            .SelectMany(ofCluster => KnownCluster.FindRemoteHsms(layout, [.. ofCluster]))
             .Select(place => IPAddress.Parse(place.Address))
             .ToArray();
         var local = Array.ConvertAll(hsms, hsm => IPAddress.Parse(hsm.Address));

@@ -52,20 +52,20 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         ProcedureStep[] soleMachineSteps =
         [
             Change("move the member of etcd", member.MoveSoleAsync, id: "move-member"),
-            .. MoveServices(),
+            .. CreateServiceMoveSteps(),
             awaitAdmins.Unless(IsCommittedAsync).WithoutLock(),
             Change("store the new address", CommitAsync, id: "store-address"),
         ];
         ProcedureStep[] clusterSteps =
         [
-            .. MoveServices("-first").Select(step => step.Unless(async stop => ServesAtOldAddress() || await IsCommittedAsync(stop))),
+            .. CreateServiceMoveSteps("-first").Select(step => step.Unless(async stop => ServesAtOldAddress() || await IsCommittedAsync(stop))),
             // A repetition needs the HSM to read the approvals.
             Ensure("wait for the HSM", UnsealAsync, id: "unseal-first").Unless(async stop => !_next.IsInUse || await IsCommittedAsync(stop)),
             awaitAdmins.Unless(IsCommittedAsync).WithoutLock(),
-            Ensure("check the other machines", RequireOthersAsync, id: "check-others").Unless(() => _next.IsInUse),
+            Ensure("check the other machines", RequireOthersReadyAsync, id: "check-others").Unless(() => _next.IsInUse),
             Change("take the member out of etcd", member.LeaveAsync, id: "leave").Unless(IsCommittedAsync),
             // After the commit, the HSM can't serve before it has the new certificate.
-            .. MoveServices().Select(step => step.Unless(IsCommittedAsync)),
+            .. CreateServiceMoveSteps().Select(step => step.Unless(IsCommittedAsync)),
             Change("store the new address", CommitAsync, id: "store-address").Unless(IsCommittedAsync),
             Change("install the new certificate", member.SwitchAsync, id: "install-certificate"),
         ];
@@ -80,7 +80,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         ProcedureStep[] steps =
         [
             Check("check the address", CheckAsync),
-            Change("undo an earlier change of the address", UndoEarlierAsync, id: "undo")
+            Change("undo an earlier change of the address", UndoEarlierMoveAsync, id: "undo")
                 .Unless(() => _next.Addresses?.To is not { } earlier || earlier == address.ToString()),
             .. changes.Select(UnlessMoved),
             Change("finish the change", _next.Delete, id: "finish").Unless(() => _next.Addresses is null),
@@ -113,14 +113,14 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
     private bool ServesAtOldAddress() =>
         ListenAddress.IsOwn(IPAddress.Parse(FormerAddress)) && ListHsmsAt(FormerAddress).All(hsm => HsmSettings.ReadAddress(layout, hsm.Id) == FormerAddress);
 
-    private ProcedureStep[] MoveServices(string idEnding = "") =>
+    private ProcedureStep[] CreateServiceMoveSteps(string idEnding = "") =>
         [
             Change("move the endpoint", () => MoveEndpoint(FormerAddress, address), id: $"move-endpoint{idEnding}"),
             Change("move the HSM", cancel => MoveHsmsAsync(FormerAddress, address, cancel), id: $"move-hsm{idEnding}"),
         ];
 
     // Moves the endpoint and the HSMs back from the target of an earlier run. Admins may have rejected that address.
-    private async Task UndoEarlierAsync(CancellationToken cancel)
+    private async Task UndoEarlierMoveAsync(CancellationToken cancel)
     {
         var (former, earlierTarget) = _next.Addresses!.Value;
 
@@ -166,7 +166,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
                 HsmAddress.Check(address, DeploymentFile.Read(layout).Hsms.Select(other => other.Address).ToHashSet());
             }
 
-            await RequireOthersAsync(cancel);
+            await RequireOthersReadyAsync(cancel);
         }
     }
 
@@ -181,18 +181,18 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         if (!HasLeftOldAddress())
         {
             ListenAddress.RequireOwn(address);
-            await RequireOthersAsync(cancel);
+            await RequireOthersReadyAsync(cancel);
         }
     }
 
     // Each other machine must restart its member to trust the new certificate, and etcd must keep its majority without this one.
-    private async Task RequireOthersAsync(CancellationToken cancel)
+    private async Task RequireOthersReadyAsync(CancellationToken cancel)
     {
         using var etcd = MemberView.Connect(List.Files);
         var view = await MemberView.ReadAsync(etcd, List.Known, cancel);
         foreach (var other in Others)
         {
-            if (await MachinePort.FindStateWithRetryAsync(other, cancel) is not { CanServe: true } state || !view.Votes(other))
+            if (await MachinePort.FindStateWithRetryAsync(other, cancel) is not { CanServe: true } state || !view.IsVoting(other))
             {
                 throw new RefusalException(
                     $"The address can change only while all other machines serve and vote in etcd, and {other.Name} does not.",
@@ -231,7 +231,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
     private async Task MoveHsmsAsync(string from, IPAddress to, CancellationToken cancel, bool onlyWrites = false)
     {
         var movedCluster = List.Cluster with { Member = List.Member with { Address = to.ToString() } };
-        var store = new MachineList(layout, movedCluster).LocationWith(Others);
+        var store = new MachineList(layout, movedCluster).StoreLocationWith(Others);
         foreach (var hsm in new ClusterControl(layout).Hsms(List.Cluster))
         {
             HsmSettings.WriteStore(layout, hsm.Id, store);
@@ -327,7 +327,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         async Task<bool> ServesAsync()
         {
             var view = await MemberView.ReadAsync(etcd, List.Known, cancel);
-            var isMemberReady = view.Votes(Own) || (Own.IsSecond && view.HasCaughtUp(Own));
+            var isMemberReady = view.IsVoting(Own) || (Own.IsSecond && view.HasCaughtUp(Own));
             return isMemberReady && await MachinePort.FindStateAsync(Own, cancel) is { CanServe: true };
         }
     }

@@ -12,7 +12,7 @@ namespace Strongroom.Deployment.Machines.Moving;
 /// <summary>Moves this machine's member of etcd to another address. Each step can be repeated.</summary>
 internal sealed class MemberMove(Layout layout, NextIdentity next, IPAddress address, TimeProvider time)
 {
-    private static readonly TimeSpan Within = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan RetryFor = TimeSpan.FromMinutes(1);
 
     private readonly SupervisorControl _supervisor = new(layout, time);
 
@@ -24,8 +24,8 @@ internal sealed class MemberMove(Layout layout, NextIdentity next, IPAddress add
         next.BeginUse();
         var machines = List.Known;
         using var etcd = MemberView.Connect(List.Files);
-        await RepeatAsync(RemoveAsync, cancel);
-        await StopAsync(cancel);
+        await RetryChangeAsync(RemoveAsync, cancel);
+        await StopMemberAsync(cancel);
 
         async Task RemoveAsync()
         {
@@ -37,26 +37,26 @@ internal sealed class MemberMove(Layout layout, NextIdentity next, IPAddress add
     /// <summary>Installs the new identity. Call it after <see cref="LeaveAsync"/>, when the list has it.</summary>
     public async Task SwitchAsync(CancellationToken cancel)
     {
-        await StopAsync(cancel);
+        await StopMemberAsync(cancel);
 
         // The HSM has committed to the majority's store since the member left, so that store has everything that this machine has seen.
         List.Files.DeleteData(except: null);
-        Install();
+        InstallNextIdentity();
     }
 
     /// <summary>Moves the only member of an etcd. It keeps its data, and gets a new peer URL.</summary>
     public async Task MoveSoleAsync(CancellationToken cancel)
     {
         next.BeginUse();
-        await StopAsync(cancel);
-        Install();
-        List.Files.NoteLoaded(List.Files.ReadTrusted());
+        await StopMemberAsync(cancel);
+        InstallNextIdentity();
+        List.Files.SaveLoadedTrustHash(List.Files.ReadTrusted());
         List.ChangeMember(member => member with { Peers = OwnMember.PeersOf(member) });
         await _supervisor.ReloadAsync(cancel);
 
         using var etcd = MemberView.Connect(List.Files);
         var own = List.Known.Single(List.IsOwn);
-        await RepeatAsync(ChangePeerUrlAsync, cancel);
+        await RetryChangeAsync(ChangePeerUrlAsync, cancel);
         foreach (var hsm in new ClusterControl(layout).Hsms(List.Cluster))
         {
             new HsmClusterFiles(layout, hsm.Id).ForgetEtcdMembers();
@@ -69,24 +69,24 @@ internal sealed class MemberMove(Layout layout, NextIdentity next, IPAddress add
         }
     }
 
-    private Task StopAsync(CancellationToken cancel)
+    private Task StopMemberAsync(CancellationToken cancel)
     {
         List.ChangeMember(member => member with { Peers = null });
-        return _supervisor.DropAsync([MemberProgram.Name], cancel);
+        return _supervisor.AwaitRemovedAsync([MemberProgram.Name], cancel);
     }
 
-    private void Install()
+    private void InstallNextIdentity()
     {
         next.Install();
         Machine Move(Machine own) => own with { Address = address.ToString(), Certificate = next.Certificate };
-        List.Keep([.. List.Known.Select(machine => List.IsOwn(machine) ? Move(machine) : machine)]);
+        List.SaveAndTrust([.. List.Known.Select(machine => List.IsOwn(machine) ? Move(machine) : machine)]);
         List.ChangeMember(member => member with { Address = address.ToString() });
     }
 
     // etcd refuses changes of its members for some seconds after one has started.
-    private async Task RepeatAsync(Func<Task> change, CancellationToken cancel)
+    private async Task RetryChangeAsync(Func<Task> change, CancellationToken cancel)
     {
-        for (var poll = new PollTimer(Within, time) { Interval = TimeSpan.FromSeconds(1) }; ; await poll.PauseAsync(cancel))
+        for (var poll = new PollTimer(RetryFor, time) { Interval = TimeSpan.FromSeconds(1) }; ; await poll.PauseAsync(cancel))
         {
             try
             {

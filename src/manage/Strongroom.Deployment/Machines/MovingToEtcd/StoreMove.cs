@@ -58,7 +58,7 @@ public sealed class StoreMove(Layout layout, string? clusterId, string name, IHs
     {
         Machine.CheckName(name);
         const string Remedy = "For another name, finish the move, and restore a backup into an empty --dir.";
-        new EarlierChoices(layout, Cluster, hsm: null).Require([("--machine", name)], Remedy);
+        new EarlierChoices(layout, Cluster, hsm: null).RefuseConflicts([("--machine", name)], Remedy);
         await new ProcedureRunner(layout, progress, time).RunAsync(Procedure, cancel);
         progress.Done($"{Cluster.Cluster} serves from etcd. To add machines:");
         progress.Command(OwnCommand.In(layout, "machine invite"));
@@ -90,7 +90,7 @@ public sealed class StoreMove(Layout layout, string? clusterId, string name, IHs
             throw new RefusalException($"The records of {Cluster.Cluster} are not in {Database}, so there is nothing to move.");
         }
 
-        await _etcd.CheckAsync(name, Address, cancel);
+        await _etcd.CheckPreconditionsAsync(name, Address, cancel);
         if (IPAddress.IsLoopback(Address))
         {
             throw new RefusalException(
@@ -103,7 +103,7 @@ public sealed class StoreMove(Layout layout, string? clusterId, string name, IHs
     private async Task PauseAsync(CancellationToken cancel)
     {
         progress.Note("The HSMs and the servers stop now. They serve again when the records are copied, and the HSMs are unsealed.");
-        var member = Cluster.Member ?? new(name, Address.ToString(), ResourceName.Draw()) { Transfer = Command };
+        var member = Cluster.Member ?? new(name, Address.ToString(), ResourceName.Generate()) { Transfer = Command };
         await _etcd.PauseAsync(Cluster, member, cancel);
     }
 
@@ -121,7 +121,7 @@ public sealed class StoreMove(Layout layout, string? clusterId, string name, IHs
             await NewEtcd.CopyAsync(Database, location, cancel);
             if (HasKms)
             {
-                await NewEtcd.CopyAsync(_kms.Store, new ClusterStore(layout, Cluster).OfKms(location), cancel);
+                await NewEtcd.CopyAsync(_kms.Store, new ClusterStore(layout, Cluster).ToKmsLocation(location), cancel);
                 _kms.SetShared(isShared: true);
             }
         }
@@ -133,7 +133,7 @@ public sealed class StoreMove(Layout layout, string? clusterId, string name, IHs
         var address = IPAddress.Parse(Cluster.Member!.Address);
         var endpoint = files.Read()!;
         var hasOwnCertificate = new EndpointCertificateFiles(files).AreOperatorsOwn;
-        if (!endpoint.PlainHttp && !hasOwnCertificate && HsmAddress.TryBind(address, endpoint.Port) is null)
+        if (!endpoint.PlainHttp && !hasOwnCertificate && HsmAddress.FindBindError(address, endpoint.Port) is null)
         {
             var moved = new EndpointSetup(layout, time).Move(address);
             progress.Done($"the endpoint has moved to {moved.Url}, so that a load balancer can reach it");

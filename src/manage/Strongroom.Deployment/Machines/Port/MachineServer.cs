@@ -58,10 +58,11 @@ public sealed class MachineServer(
 
     public Task RunAsync(CancellationToken stop) => LastingServer.RunAsync("the port for other machines", ServeAsync, _log, stop);
 
-    private static T Read<T>(PortCall call, JsonTypeInfo<T> type) =>
+    private static T ParseBody<T>(PortCall call, JsonTypeInfo<T> type) =>
         call.Body is [_, ..] && JsonSerializer.Deserialize(call.Body, type) is { } question ? question : throw new JsonException("it is empty or too long");
 
-    private static PortReply Reply<T>(T answer, JsonTypeInfo<T> type) => new(StatusCodes.Status200OK, JsonSerializer.SerializeToUtf8Bytes(answer, type));
+    private static PortReply ReplyWithJson<T>(T answer, JsonTypeInfo<T> type) =>
+        new(StatusCodes.Status200OK, JsonSerializer.SerializeToUtf8Bytes(answer, type));
 
     // Returns the named machine's ports that this one can't reach. Anybody can ask, so only known machines are tried.
     private async Task<int[]> FindClosedPortsAsync(MachineList list, string? name, CancellationToken cancel)
@@ -74,7 +75,7 @@ public sealed class MachineServer(
         await Task.WhenAny(memberStatus, Task.Delay(MemberWithin, cancel));
         var isMemberWorking = memberStatus.IsCompletedSuccessfully && await memberStatus is { Leader: not 0 };
         int[] workingPorts = isMemberWorking ? [MemberProgram.ClientPort, MemberProgram.PeerPort] : [];
-        return await MachinePort.FindClosedAsync(machine.Address, MachinePort.ListServed(layout).Except(workingPorts), cancel);
+        return await MachinePort.FindClosedPortsAsync(machine.Address, MachinePort.ListServedPorts(layout).Except(workingPorts), cancel);
     }
 
     // Serves the port until its listener ends or the member's etcd changes. Returns false if no member runs here.
@@ -123,18 +124,18 @@ public sealed class MachineServer(
         {
             var list = MachineList.Require(layout);
             MachineAdmission Admission() => new(layout, list, time);
-            JoinRequest Request() => Read(call, JoinJson.Default.JoinRequest);
-            JoinQuestion Question() => Read(call, JoinJson.Default.JoinQuestion);
+            JoinRequest Request() => ParseBody(call, JoinJson.Default.JoinRequest);
+            JoinQuestion Question() => ParseBody(call, JoinJson.Default.JoinQuestion);
             Task<JoinOffer> OfferAsync() => new Invitation(layout, list, time).OfferAsync(Question(), IPAddress.Parse(call.From), cancel);
             return call.Path switch
             {
-                "/state" => Reply(await CompleteStateAsync(list, state), MachineJson.Default.MachineState),
-                "/time" => Reply($"{DateTimeOffset.UtcNow:O}", MachineJson.Default.String),
-                "/closed-ports" => Reply(await FindClosedPortsAsync(list, call.MachineName, cancel), MachineJson.Default.Int32Array),
-                "/offer" => Reply(await OfferAsync(), JoinJson.Default.JoinOffer),
-                "/join" => Reply(await Admission().ContinueAsync(Request(), cancel), JoinJson.Default.JoinAnswer),
-                "/undo" => Reply(await Admission().UndoAsync(Request(), cancel), JoinJson.Default.JoinAnswer),
-                "/erase" => Reply(await EraseAsync(list, Read(call, MachineJson.Default.String), cancel), MachineJson.Default.ByteArray),
+                "/state" => ReplyWithJson(await CompleteStateAsync(list, state), MachineJson.Default.MachineState),
+                "/time" => ReplyWithJson($"{DateTimeOffset.UtcNow:O}", MachineJson.Default.String),
+                "/closed-ports" => ReplyWithJson(await FindClosedPortsAsync(list, call.MachineName, cancel), MachineJson.Default.Int32Array),
+                "/offer" => ReplyWithJson(await OfferAsync(), JoinJson.Default.JoinOffer),
+                "/join" => ReplyWithJson(await Admission().ContinueAsync(Request(), cancel), JoinJson.Default.JoinAnswer),
+                "/undo" => ReplyWithJson(await Admission().UndoAsync(Request(), cancel), JoinJson.Default.JoinAnswer),
+                "/erase" => ReplyWithJson(await EraseAsync(list, ParseBody(call, MachineJson.Default.String), cancel), MachineJson.Default.ByteArray),
                 _ => throw new RefusalException("There is no such function."),
             };
         }
@@ -166,10 +167,10 @@ public sealed class MachineServer(
     // Returns the cached state, completed with the fields that are read for each call.
     private async Task<MachineState> CompleteStateAsync(MachineList list, CachedCheck<MachineState?> cache)
     {
-        var state = await cache.AskAsync() ?? throw new RefusalException("This machine does not find its state in time.", Problem.Unavailable);
+        var state = await cache.GetResultAsync() ?? throw new RefusalException("This machine does not find its state in time.", Problem.Unavailable);
         return state with
         {
-            Trust = list.Files.LoadedTrust,
+            Trust = list.Files.LoadedTrustHash,
             IsBusy = keeper.IsBusy,
             Speed = ReadSpeed(),
             IsMemberSuspended = list.Data.IsSuspended,
@@ -209,7 +210,7 @@ public sealed class MachineServer(
         }
 
         var poll = new PollTimer(TrailClosesWithin, time);
-        await poll.WaitUntilAsync(() => TrailClosure.IsClosed(new(new TrailFolders(layout).Own)), cancel);
+        await poll.WaitUntilAsync(() => TrailClosure.IsClosed(new(new TrailFolders(layout).LocalLog)), cancel);
     }
 
     private async Task<bool> IsRemovalApprovedAsync(MachineList list, Machine own, HsmRecord hsm, CancellationToken cancel)
@@ -251,13 +252,13 @@ public sealed class MachineServer(
         if (!hsmsTask.IsCompletedSuccessfully)
         {
             // The servers may use the HSMs of other machines.
-            var withoutHsms = serversReader.Add(new(layout.Root, SupervisorPid: 0, Hsms: []), serversReport);
+            var withoutHsms = serversReader.AddServerStates(new(layout.Root, SupervisorPid: 0, Hsms: []), serversReport);
             return hasApis && withoutHsms.ServersServe ? state with { Apis = MachineState.Ok } : state;
         }
 
         var status = await hsmsTask;
         status = status with { Hsms = Array.FindAll(status.Hsms, hsm => hsm.Cluster == cluster), Backups = backups is null ? [] : [backups] };
-        var findings = diagnose(serversReader.Add(status, serversReport));
-        return OwnState.Of(state, status.Hsms, findings);
+        var findings = diagnose(serversReader.AddServerStates(status, serversReport));
+        return OwnState.ApplyFindings(state, status.Hsms, findings);
     }
 }

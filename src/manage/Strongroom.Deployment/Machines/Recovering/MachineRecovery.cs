@@ -58,16 +58,16 @@ public sealed class MachineRecovery(
         new(
             Command,
             [
-                Check("check that the other machines are off", RequireAloneAsync).Unless(HasBegun),
+                Check("check that the other machines are off", RequireOthersOffAsync).Unless(HasBegun),
                 Check("check that no backup is newer than this copy", CheckLossAsync).Unless(HasBegun),
                 Check("check the admins' passwords", CheckAdminsAsync).Unless(HasBegun),
                 Change("stop the HSM, the servers and the member of etcd", PauseAsync, id: "stop").Unless(IsRebuilt),
-                Change("copy the records into a new etcd", RebuildAsync, id: "copy")
+                Change("copy the records into a new etcd", CopyIntoNewEtcdAsync, id: "copy")
                     .Unless(IsRebuilt)
                     .Reporting(() => "the records are in a new etcd, which trusts only this machine"),
-                Change("let the admins accept the records", AcceptAsync, id: "accept").Unless(IsFinished),
+                Change("let the admins accept the records", AcceptStoreAsync, id: "accept").Unless(IsFinished),
                 Change("withdraw the lost KMS servers, and replace their keys", ReplaceKmsKeysAsync, id: "replace-kms-keys").Unless(IsFinished),
-                Change("delete the old etcd", Finish, id: "delete-etcd").Unless(IsFinished),
+                Change("delete the old etcd", DeleteOldEtcd, id: "delete-etcd").Unless(IsFinished),
                 Ensure("start and unseal the HSM again", RestartAsync, id: "restart").Unless(() => _hasAccepted),
                 Ensure("make a backup", BackUpAsync, id: "backup"),
                 Ensure("confirm that the HSM serves", RequireServiceAsync, id: "confirm"),
@@ -76,7 +76,7 @@ public sealed class MachineRecovery(
         {
             Cluster = Machines.Cluster.Cluster,
             OptionsToContinue = [.. lost.SelectMany(name => new[] { "--off", name }), .. AdminOptions],
-            KeptOptions = KeptOption.Of(HasBegun, "--off"),
+            KeptOptions = KeptOption.ForNames(HasBegun, "--off"),
             HasBegun = () => Machines.Member.IsRecovering,
         };
 
@@ -114,11 +114,11 @@ public sealed class MachineRecovery(
     private bool IsFinished() =>
         Machines is { Member.IsRecovering: false, Known.Length: <= 1 } && new Journal(layout).Find(Command, Machines.Cluster.Cluster) is not null;
 
-    private async Task RequireAloneAsync(CancellationToken cancel)
+    private async Task RequireOthersOffAsync(CancellationToken cancel)
     {
         var list = Machines;
         MemberExport.RequireProgram();
-        if (HsmAddress.TryBind(IPAddress.Parse(list.Member.Address), port: 0) is not null)
+        if (HsmAddress.FindBindError(IPAddress.Parse(list.Member.Address), port: 0) is not null)
         {
             throw new RefusalException(
                 $"This machine no longer has its address {list.Member.Address}. Nothing was changed.",
@@ -174,7 +174,7 @@ public sealed class MachineRecovery(
     private async Task<StorePair> ExportAsync(MachineList list, CancellationToken cancel)
     {
         var copy = ForkReport.FindOpen(list) is { HasHistory: true }
-            ? new ForkSides(layout, list, time).Own
+            ? new ForkSides(layout, list, time).OwnSide
             : await new MemberExport(layout, list, time).RunAsync(list.Data.Database, RecoveryFiles.ExportFolder(list), cancel);
         if (!RecoveryFiles.HasClusterRecords(copy))
         {
@@ -205,7 +205,7 @@ public sealed class MachineRecovery(
         try
         {
             var copy = await ExportAsync(Machines, cancel);
-            await new AdminPasswordCheck(layout, progress).BeforeAcceptanceAsync(_clusters.Hsms(Machines.Cluster)[0], credentials, copy.Cluster, cancel);
+            await new AdminPasswordCheck(layout, progress).CheckForAcceptanceAsync(_clusters.Hsms(Machines.Cluster)[0], credentials, copy.Cluster, cancel);
         }
         finally
         {
@@ -216,7 +216,7 @@ public sealed class MachineRecovery(
     private async Task PauseAsync(CancellationToken cancel) =>
         await _etcd.PauseAsync(Machines.Cluster, Machines.Member with { Transfer = Command, IsRecovering = true }, cancel);
 
-    private async Task RebuildAsync(CancellationToken cancel)
+    private async Task CopyIntoNewEtcdAsync(CancellationToken cancel)
     {
         var list = Machines;
         var cluster = list.Cluster;
@@ -224,7 +224,7 @@ public sealed class MachineRecovery(
         // An interrupted attempt may have left half an identity.
         list.Files.CreateIdentity(list.Member.Name, IPAddress.Parse(list.Member.Address));
         var copy = await ExportAsync(list, cancel);
-        MarkHsm(cluster);
+        KeepOnlyFirstHsm(cluster);
         await _etcd.FillAsync(cluster, location => copy.CopyToAsync(StorePair.InEtcd(layout, cluster, location), cancel), cancel);
         ExportFolders.Delete(RecoveryFiles.ExportFolder(list));
         if (ForkReport.FindOpen(list) is not null)
@@ -234,7 +234,7 @@ public sealed class MachineRecovery(
     }
 
     // As after a restore, only one HSM continues.
-    private void MarkHsm(DeployedCluster cluster)
+    private void KeepOnlyFirstHsm(DeployedCluster cluster)
     {
         var hsms = _clusters.Hsms(cluster);
         RecoveryFiles.MarkHsm(layout, hsms[0]);
@@ -250,7 +250,7 @@ public sealed class MachineRecovery(
     {
         try
         {
-            var stores = StorePair.InEtcd(layout, cluster, new MachineList(layout, cluster).LocationWith([]));
+            var stores = StorePair.InEtcd(layout, cluster, new MachineList(layout, cluster).StoreLocationWith([]));
             return (await stores.ReadPositionAsync(cancel)).Epoch;
         }
         catch (StoreException failed)
@@ -259,7 +259,7 @@ public sealed class MachineRecovery(
         }
     }
 
-    private async Task AcceptAsync(CancellationToken cancel)
+    private async Task AcceptStoreAsync(CancellationToken cancel)
     {
         var cluster = Machines.Cluster;
         var hsm = _clusters.Hsms(cluster)[0];
@@ -289,10 +289,10 @@ public sealed class MachineRecovery(
         return new KmsKeyChange(layout, Machines.Cluster, progress, time).RunAsync(former.Select(machine => machine.KmsServer), askAdmins(), cancel);
     }
 
-    private void Finish()
+    private void DeleteOldEtcd()
     {
         Machines.Files.DeleteData(except: Machines.Member.Store);
-        new ForkSides(layout, Machines, time).Forget();
+        new ForkSides(layout, Machines, time).DeleteReportAndExport();
         Machines.ChangeMember(member => member with { IsRecovering = false });
     }
 

@@ -57,11 +57,11 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         new(
             Command,
             [
-                Check("find the machines", FindAsync).WithoutLock(),
+                Check("find the machines", FindMachinesAsync).WithoutLock(),
                 Check("check that the others have a majority", RequireMajorityAsync).Unless(AreUntrusted).WithoutLock(),
                 Check("get the admins' approvals", AwaitApprovalsAsync).Unless(AreUntrusted).WithoutLock(),
                 Check("check the majority again", RequireMajorityAsync).Unless(AreUntrusted),
-                Change("mark the machines", MarkAsync).Unless(AreUntrusted),
+                Change("mark the machines", MarkAsBeingRemovedAsync).Unless(AreUntrusted),
                 // The HSMs go first. Without them, a machine can't read the list of machines, so it does not add its member again.
                 Change("remove their HSMs, and replace the cluster key", WithdrawHsmsAsync).Unless(AreUntrusted),
                 Change("withdraw their KMS servers", WithdrawKmsServersAsync).Unless(AreUntrusted),
@@ -137,7 +137,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
             _ => $"The HSM of {name} is not active, and the removal finishes only when it serves. On {name}, run: strongroom status",
         };
 
-    private static bool HasHsm(Machine machine, string[] hsms) => machine.Hsms.Intersect(hsms).Any();
+    private static bool HasAnyOfHsms(Machine machine, string[] hsms) => machine.Hsms.Intersect(hsms).Any();
 
     private bool AreUntrusted() => StillTrusted is [];
 
@@ -148,7 +148,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
 
     private bool CanErase(Machine machine) => !CountsAsStolen(machine) && _states[machine.Name] is { Hsm: MachineState.Active };
 
-    private async Task FindAsync(CancellationToken cancel)
+    private async Task FindMachinesAsync(CancellationToken cancel)
     {
         _list = MachineList.Require(layout);
         var machines = _list.Read();
@@ -185,7 +185,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         using var etcd = MemberView.Connect(_list.Files);
         var view = await MemberView.ReadAsync(etcd, machines, cancel);
         var voters = Array.FindAll(staying, machine => view.Find(machine) is { IsLearner: false });
-        var keepsMajority = view.Voter is not null && voters.Count(view.Votes) > voters.Length / 2;
+        var keepsMajority = view.Voter is not null && voters.Count(view.IsVoting) > voters.Length / 2;
         if (!keepsMajority)
         {
             throw new RefusalException(
@@ -205,7 +205,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         var hsms = await ListHsmsAsync(cancel);
 
         // Until the machine is marked, only the request records the theft.
-        foreach (var machine in StillTrusted.Where(machine => !CountsAsStolen(machine) && HasHsm(machine, hsms)))
+        foreach (var machine in StillTrusted.Where(machine => !CountsAsStolen(machine) && HasAnyOfHsms(machine, hsms)))
         {
             if (await requests.FindAsync(OperationsOf(machine, _list.Cluster, isStolen: true), cancel) is { } request)
             {
@@ -223,14 +223,14 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         }
 
         // If a plain removal has withdrawn the HSMs, its request still applies, because this run can't end the tickets.
-        bool CanEndTickets(Machine machine) => !machine.IsBeingRemoved || HasHsm(machine, hsms);
+        bool CanEndTickets(Machine machine) => !machine.IsBeingRemoved || HasAnyOfHsms(machine, hsms);
         var operations = Array.ConvertAll(StillTrusted, machine =>
             OperationsOf(machine, _list.Cluster, isStolen: machine.IsStolen || (IsStolen && CanEndTickets(machine)))
         );
         foreach (var laterOperation in operations[1..])
         {
             var opened = await requests.OpenAsync(laterOperation, question: "", QuorumService.Cluster, cancel);
-            if (PendingRequests.WaitOf(opened) is { } text)
+            if (PendingRequests.DescribeWait(opened) is { } text)
             {
                 progress.Line($"The {text}.");
             }
@@ -244,7 +244,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
 
     private void WarnOfEffects(string[] hsms)
     {
-        foreach (var machine in StillTrusted.Where(machine => !CanErase(machine) && HasHsm(machine, hsms)))
+        foreach (var machine in StillTrusted.Where(machine => !CanErase(machine) && HasAnyOfHsms(machine, hsms)))
         {
             progress.Warning(
                 $"{machine.Name} can't prove that its keys are destroyed, so all login tickets end. Programs get a new ticket with their next calls. An idle program that loses its connection before that must log in again."
@@ -265,13 +265,13 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
 
     // Marks each machine as being removed. The same transaction checks that this machine is not marked itself, so two
     // machines can't remove each other.
-    private async Task MarkAsync(CancellationToken cancel)
+    private async Task MarkAsBeingRemovedAsync(CancellationToken cancel)
     {
         var hsms = await ListHsmsAsync(cancel);
         foreach (var leaving in StillTrusted)
         {
             // Later runs conclude from the mark that the tickets end. So only a machine that still has an HSM is marked as stolen.
-            var marksTheft = IsStolen && HasHsm(leaving, hsms);
+            var marksTheft = IsStolen && HasAnyOfHsms(leaving, hsms);
             var isTheftMarkedInTime = false; // The transaction sets it.
             var marked = _list.Change(all =>
             {
@@ -380,7 +380,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
     {
         HashSet<string> shownObstacles = [];
         var poll = new PollTimer(StepWithin, time);
-        while (await FindLateAsync(cancel) is [_, ..] late)
+        while (await FindNotRestartedAsync(cancel) is [_, ..] late)
         {
             // Don't wait for machines that have answered neither at the start nor now.
             var areAway = late.All(machine => machine.State is null && _states.GetValueOrDefault(machine.Name) is null);
@@ -409,7 +409,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
     }
 
     // Returns the machines that have not restarted their members with the present list.
-    private async Task<(string Name, MachineState? State)[]> FindLateAsync(CancellationToken cancel)
+    private async Task<(string Name, MachineState? State)[]> FindNotRestartedAsync(CancellationToken cancel)
     {
         var machines = _list.TryRead();
         var trust = machines is null ? null : MemberFiles.HashOf(MachineList.CertificatesOf(machines));
@@ -426,7 +426,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
     {
         foreach (var machine in _leaving)
         {
-            _list.Keep(_list.Change(machine, listed => listed with { Store = Machine.RemovedStore, Hsms = [], KmsServer = null }));
+            _list.SaveAndTrust(_list.Change(machine, listed => listed with { Store = Machine.RemovedStore, Hsms = [], KmsServer = null }));
         }
     }
 }

@@ -63,7 +63,7 @@ internal sealed class LinkHistory
     {
         if (!_isLossy)
         {
-            return $"a round trip to {machine} takes {RoundTrip.TextOf(Time ?? default)}";
+            return $"a round trip to {machine} takes {RoundTrip.FormatTime(Time ?? default)}";
         }
 
         return $"{_rounds.Sum(round => round.Lost)} of {_rounds.Sum(round => round.Answered)} connections to {machine} have lost a packet";

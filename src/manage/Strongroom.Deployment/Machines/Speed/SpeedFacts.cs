@@ -7,12 +7,12 @@ namespace Strongroom.Deployment.Machines.Speed;
 internal sealed record SpeedFacts(TimeSpan Sync, bool IsDiskSlow, SpeedFacts.Link[] Links)
 {
     // Changes time out at this speed, so it is a fault even if all machines have it.
-    private static readonly TimeSpan Stuck = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan StuckSyncTime = TimeSpan.FromSeconds(1);
 
     // Speed changes slowly, but a machine stops serving at once. A slow link also delays and loses reports.
-    private static readonly TimeSpan SpeedLasts = TimeSpan.FromSeconds(20);
-    private static readonly TimeSpan ServingLasts = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan ServingLastsOnSlowLinks = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan MaxSpeedAge = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan MaxServingAge = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan MaxServingAgeOnSlowLinks = TimeSpan.FromSeconds(8);
 
     public Report[] Others { get; init; } = [];
 
@@ -25,19 +25,19 @@ internal sealed record SpeedFacts(TimeSpan Sync, bool IsDiskSlow, SpeedFacts.Lin
     public MachineSpeed Speed => new(Sync, IsDiskSlow || AreLinksSlow);
 
     /// <summary>The machines that are clearly faster than this slow one, the fastest first. They never call this one faster, so no decision flaps.</summary>
-    public IEnumerable<Report> Faster =>
+    public IEnumerable<Report> FasterMachines =>
         from other in Others
-        where Speed.IsSlow && other.Age < SpeedLasts
+        where Speed.IsSlow && other.Age < MaxSpeedAge
         where other.State.Speed is { IsSlow: false } speed && (AreLinksSlow || 2 * speed.Sync < Sync)
         orderby other.State.Speed!.Sync
         select other;
 
     public IEnumerable<Finding> Diagnose()
     {
-        var hasFasterPeer = Faster.Any();
+        var hasFasterPeer = FasterMachines.Any();
         if (IsDiskSlow)
         {
-            var kind = hasFasterPeer || Sync >= Stuck ? FindingKind.DiskSlow : FindingKind.ClusterSlow;
+            var kind = hasFasterPeer || Sync >= StuckSyncTime ? FindingKind.DiskSlow : FindingKind.ClusterSlow;
             yield return new(kind, "disk", DescribeDisk());
         }
 
@@ -55,8 +55,8 @@ internal sealed record SpeedFacts(TimeSpan Sync, bool IsDiskSlow, SpeedFacts.Lin
             yield return new(FindingKind.OneLinkSlow, "network", $"a link of this machine is slow: {troubles}");
         }
 
-        var maxAge = AreLinksSlow ? ServingLastsOnSlowLinks : ServingLasts;
-        if (Faster.FirstOrDefault(other => other.State.Serves && other.Age < maxAge) is { } serving)
+        var maxAge = AreLinksSlow ? MaxServingAgeOnSlowLinks : MaxServingAge;
+        if (FasterMachines.FirstOrDefault(other => other.State.Serves && other.Age < maxAge) is { } serving)
         {
             yield return new(FindingKind.TooSlow, "health", $"this machine is slow, so it leaves the calls to {serving.Machine}");
         }
@@ -69,7 +69,7 @@ internal sealed record SpeedFacts(TimeSpan Sync, bool IsDiskSlow, SpeedFacts.Lin
             return "this machine's disk was slow. It must stay quick for about half a minute";
         }
 
-        var time = Sync >= Stuck ? $"at least {RoundTrip.TextOf(Sync)}" : RoundTrip.TextOf(Sync);
+        var time = Sync >= StuckSyncTime ? $"at least {RoundTrip.FormatTime(Sync)}" : RoundTrip.FormatTime(Sync);
         return $"this machine's disk needs {time} for each sync";
     }
 

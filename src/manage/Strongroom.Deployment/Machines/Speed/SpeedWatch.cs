@@ -39,7 +39,7 @@ public sealed class SpeedWatch(Layout layout, ILogger log)
         [
             ("measuring the disk and the links", stop => Background.RepeatAsync(Interval, Time, MeasureAsync, IsUnreadable, _ => _measured = null, stop)),
             ("asking for faster machines", stop => Background.RepeatAsync(AskEvery, Time, AskOthersAsync, IsUnreadable, _ => { }, stop)),
-            ("handing the lead to a faster machine", stop => Background.RepeatAsync(Interval, Time, HandOverAsync, IsUnreadable, _ => { }, stop)),
+            ("handing the lead to a faster machine", stop => Background.RepeatAsync(Interval, Time, HandOverLeadIfSlowAsync, IsUnreadable, _ => { }, stop)),
         ];
 
     /// <summary>Null unless the deployment has a list of machines.</summary>
@@ -82,7 +82,7 @@ public sealed class SpeedWatch(Layout layout, ILogger log)
             return;
         }
 
-        if (_probe.Next() is { } sync)
+        if (_probe.CollectAndRestart() is { } sync)
         {
             _disk.Add(sync);
         }
@@ -111,12 +111,12 @@ public sealed class SpeedWatch(Layout layout, ILogger log)
     {
         if (_measured is { Speed.IsSlow: true } && MachineList.Find(layout) is { } list)
         {
-            var questions = Task.WhenAll(list.OtherMembers.Select(other => AskAsync(other, cancel)));
+            var questions = Task.WhenAll(list.OtherMembers.Select(other => RefreshReportAsync(other, cancel)));
             await questions.WaitAsync(AskEvery / 4, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
-    private async Task AskAsync(Machine other, CancellationToken cancel)
+    private async Task RefreshReportAsync(Machine other, CancellationToken cancel)
     {
         if (await MachinePort.FindStateAsync(other, cancel) is { } state)
         {
@@ -124,9 +124,9 @@ public sealed class SpeedWatch(Layout layout, ILogger log)
         }
     }
 
-    private async Task HandOverAsync(CancellationToken cancel)
+    private async Task HandOverLeadIfSlowAsync(CancellationToken cancel)
     {
-        var faster = Facts?.Faster.Select(other => other.Machine).ToArray() ?? [];
+        var faster = Facts?.FasterMachines.Select(other => other.Machine).ToArray() ?? [];
         if (faster is [] || MachineList.Find(layout) is not { } list)
         {
             return;
@@ -143,7 +143,7 @@ public sealed class SpeedWatch(Layout layout, ILogger log)
         if (ChooseSuccessor(view, machines, faster) is { } next)
         {
             log.MachineStep($"this machine is slow, so it hands the lead of etcd to {next.Name}");
-            await view.HandOverAsync(etcd, machines.First(list.IsOwn), cancel, next);
+            await view.HandOverLeadAsync(etcd, machines.First(list.IsOwn), cancel, next);
         }
     }
 }

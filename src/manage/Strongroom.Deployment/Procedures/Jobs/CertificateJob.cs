@@ -28,7 +28,7 @@ public sealed class CertificateJob(JobRun run, bool withCluster)
     public async Task<string> AnswerAsync(CeremonyRoots roots, CustomerAuthority customer, byte[] passphrase, CancellationToken cancel)
     {
         var question = await ReadQuestionAsync(cancel);
-        var (_, key) = await new ClusterControl(run.Layout).ReachAsync(run.Cluster, cancel);
+        var (_, key) = await new ClusterControl(run.Layout).RefreshTrustAsync(run.Cluster, cancel);
         return _request.Answer(question, key, roots, customer, passphrase, DateTimeOffset.UtcNow);
     }
 
@@ -38,7 +38,7 @@ public sealed class CertificateJob(JobRun run, bool withCluster)
         await run.RequireUpgradedAsync(cancel);
         var records = run.Records.Read();
         string[] clusterCertificate = withCluster ? [(await new ClusterControl(run.Layout).GetCertificatesAsync(run.Cluster, cancel)).ClusterCertificate] : [];
-        return RenewalRequest.QuestionOf([.. _request.Hsms.Select(CertificateOf), .. clusterCertificate]);
+        return RenewalRequest.BuildQuestion([.. _request.Hsms.Select(CertificateOf), .. clusterCertificate]);
 
         string CertificateOf(string hsm) =>
             FindCertificate(hsm, records)
@@ -54,7 +54,7 @@ public sealed class CertificateJob(JobRun run, bool withCluster)
     public async Task RunAsync(CancellationToken cancel)
     {
         List<string> unchanged = [];
-        foreach (var group in await ListRemainingAsync(cancel))
+        foreach (var group in await ListRemainingGroupsAsync(cancel))
         {
             _request = group;
             var job = await run.RunAsync(JobNames.Certificates, () => ReadApprovedAsync(cancel), open => _request.IsFor(open.ParseArguments()), cancel);
@@ -107,7 +107,7 @@ public sealed class CertificateJob(JobRun run, bool withCluster)
 
     // A group gets its request only when the earlier groups are done. So a repeated command continues at the group
     // that has an open job or request. Without either, it begins again, which does no harm.
-    private async Task<RenewalRequest[]> ListRemainingAsync(CancellationToken cancel)
+    private async Task<RenewalRequest[]> ListRemainingGroupsAsync(CancellationToken cancel)
     {
         var openJob = run.FindOpen(JobNames.Certificates)?.ParseArguments();
         var groups = RenewalRequest.ForGroups(run.Records.ListMembers().Select(member => member.Hsm), withCluster);
@@ -147,14 +147,14 @@ public sealed class CertificateJob(JobRun run, bool withCluster)
         return Task.CompletedTask;
     }
 
-    internal static ProcedureStep[] Install(JobTurn turn) =>
+    internal static ProcedureStep[] ListInstallSteps(JobTurn turn) =>
         [
             Change("install the HSM's certificates", turn.RunInHsmAsync),
-            Ensure("give this machine's clients the CA", cancel => FollowAsync(turn, turn.Job.ParseArguments(), cancel)),
+            Ensure("give this machine's clients the CA", cancel => SaveAuthoritiesAsync(turn, turn.Job.ParseArguments(), cancel)),
             Ensure("renew the endpoint's certificate", cancel => RenewEndpointAsync(turn.Layout, cancel)),
         ];
 
-    private static async Task FollowAsync(JobTurn turn, JsonNode arguments, CancellationToken cancel)
+    private static async Task SaveAuthoritiesAsync(JobTurn turn, JsonNode arguments, CancellationToken cancel)
     {
         // Save the job's roots only if it has this HSM's two certificates. Only then has the HSM checked the roots.
         var isInJob = arguments["hsms"]!.AsArray().Any(named => (string?)named == turn.Hsm.Hsm);

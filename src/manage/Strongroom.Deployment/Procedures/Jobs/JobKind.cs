@@ -9,20 +9,20 @@ internal sealed record JobKind(string Name, string Command, params Func<JobTurn,
 {
     public static JobKind[] All { get; } =
     [
-        new(JobNames.Restart, "upgrade", RestartJob.Restart),
-        new(JobNames.Shares, "shares rotate", SharesJob.Replace)
+        new(JobNames.Restart, "upgrade", RestartJob.ListRestartSteps),
+        new(JobNames.Shares, "shares rotate", SharesJob.ListReplaceSteps)
         {
             UntilDone = "Keep the old shares until every HSM has changed.",
             CloseAsync = (run, _, cancel) => SharesJob.CloseAsync(run, cancel),
         },
-        new(JobNames.Certificates, "certificate renew", CertificateJob.Install) { CloseAsync = (run, job, _) => CertificateJob.CloseAsync(run, job) },
-        new(JobNames.Repository, "backup repository move", RepositoryJob.Probe, RepositoryJob.Move)
+        new(JobNames.Certificates, "certificate renew", CertificateJob.ListInstallSteps) { CloseAsync = (run, job, _) => CertificateJob.CloseAsync(run, job) },
+        new(JobNames.Repository, "backup repository move", RepositoryJob.ListProbeSteps, RepositoryJob.ListMoveSteps)
         {
             UntilDone = "Once one machine uses the new repository, all follow it. Keep the former one until every machine has copied its backups.",
             CloseAsync = RepositoryJob.CloseAsync,
             ToUndo = arguments => ("backup repository move", ["FORMER-LOCATION", "--region", (string)arguments["region"]!]),
         },
-        new(JobNames.Receiver, "audit receiver create", ReceiverJob.Probe, ReceiverJob.Add)
+        new(JobNames.Receiver, "audit receiver create", ReceiverJob.ListProbeSteps, ReceiverJob.ListAddSteps)
         {
             UntilDone = "An HSM sends nothing to the receiver before its part or its next start.",
             ToUndo = arguments => ("audit receiver delete", [(string)arguments["name"]!]),

@@ -73,5 +73,5 @@ internal sealed record JobProgress(Job Job, JobMember[] Members)
         return failed is [] ? [] : [.. tried, .. failed];
     }
 
-    public static string TitlesOf(IEnumerable<JobMember> members) => string.Join(", ", members.Select(member => member.Title).Distinct());
+    public static string JoinTitles(IEnumerable<JobMember> members) => string.Join(", ", members.Select(member => member.Title).Distinct());
 }

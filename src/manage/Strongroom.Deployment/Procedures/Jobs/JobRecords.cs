@@ -15,9 +15,9 @@ internal sealed class JobRecords(Layout layout, DeployedCluster cluster)
     public HsmRecord[] OwnHsms => [.. new ClusterControl(layout).Hsms(cluster).Where(hsm => layout.HasJoined(hsm.Id))];
 
     /// <summary>Returns the open jobs without asking other machines. Empty while no HSM of this machine can read the store.</summary>
-    public JobProgress[] ListOpen() => Shared.Read()?.Records is { } records ? [.. OpenIn(records).Select(job => ProgressOf(job, records))] : [];
+    public JobProgress[] ListOpen() => Shared.Read()?.Records is { } records ? [.. ListOpenIn(records).Select(job => ProgressOf(job, records))] : [];
 
-    public static IEnumerable<Job> OpenIn(RecordSet records) =>
+    public static IEnumerable<Job> ListOpenIn(RecordSet records) =>
         JobKind.All.Select(kind => Find(records, Job.Kind, kind.Name)).OfType<Job>().Where(job => !job.IsDone);
 
     /// <summary>Null if the record is missing or damaged. A machine must not block jobs with a bad record.</summary>
@@ -48,7 +48,7 @@ internal sealed class JobRecords(Layout layout, DeployedCluster cluster)
         string[] ownIds = [.. own.Select(hsm => hsm.Hsm)];
         return
         [
-            .. from hsm in ownIds.Concat(KnownCluster.ElsewhereOf(layout, own).Select(place => place.Hsm))
+            .. from hsm in ownIds.Concat(KnownCluster.FindRemoteHsms(layout, own).Select(place => place.Hsm))
             let machine = Array.Find(machines, candidate => candidate.Hsms.Contains(hsm))
             let title = machine is { Hsms: [_] } ? machine.Name : hsm
             select new JobMember(hsm, title, IsHere: ownIds.Contains(hsm), new JobPart(Name: "", hsm, JobId: "")),
@@ -61,9 +61,9 @@ internal sealed class JobRecords(Layout layout, DeployedCluster cluster)
         var stateTasks = Machines
             .Where(machine => machine.Name != cluster.Member!.Name)
             .ToDictionary(machine => machine, machine => MachinePort.FindStateAsync(machine, cancel));
-        var etcdView = ReadVotersAsync(cancel);
+        var etcdView = ReadEtcdViewAsync(cancel);
         var clusters = new ClusterControl(layout);
-        var elsewhere = await clusters.DescribeElsewhereAsync(cluster, cancel);
+        var elsewhere = await clusters.DescribeRemoteHsmsAsync(cluster, cancel);
         var observed = await Task.WhenAll(members.Select(ObserveOneAsync));
         return await etcdView is { } view ? AddVotes(observed, Machines, view) : observed;
 
@@ -89,7 +89,7 @@ internal sealed class JobRecords(Layout layout, DeployedCluster cluster)
     internal static JobMember[] AddVotes(JobMember[] members, Machine[] machines, MemberView view) => Array.ConvertAll(members, member =>
         {
             var machine = Array.Find(machines, candidate => candidate.Hsms.Contains(member.Hsm));
-            return machine is null ? member : member with { IsOutsideEtcd = !view.Votes(machine), IsNeededByEtcd = !view.HasMajorityWithout(machine) };
+            return machine is null ? member : member with { IsOutsideEtcd = !view.IsVoting(machine), IsNeededByEtcd = !view.HasMajorityWithout(machine) };
         });
 
     /// <summary>Opens a job and returns it. If one with this name is still open, returns that instead.</summary>
@@ -137,7 +137,7 @@ internal sealed class JobRecords(Layout layout, DeployedCluster cluster)
 
     private Machine[] Machines => cluster.Member is null ? [] : new MachineList(layout, cluster).Known;
 
-    private async Task<MemberView?> ReadVotersAsync(CancellationToken cancel)
+    private async Task<MemberView?> ReadEtcdViewAsync(CancellationToken cancel)
     {
         if (cluster.Member is null || new MachineList(layout, cluster) is not { HasThreeMachines: true } list)
         {

@@ -30,8 +30,8 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
     /// <param name="name">Null for the only open job.</param>
     public async Task ContinueAsync(string? name, CancellationToken cancel)
     {
-        var job = Require(name);
-        await (job.Name == JobNames.Restart ? RestartJob.RunAsync(this, cancel) : FollowAsync(job, mayAsk: true, cancel));
+        var job = RequireOpenJob(name);
+        await (job.Name == JobNames.Restart ? RestartJob.RunAsync(this, cancel) : WorkUntilDoneAsync(job, mayAsk: true, cancel));
         progress.Done($"the job {job.Name} is done");
         await JobKind.Find(job.Name)!.CloseAsync(this, job, cancel);
     }
@@ -40,13 +40,13 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
     /// <inheritdoc cref="ContinueAsync" path="/param[@name='name']"/>
     public void Cancel(string? name)
     {
-        var job = Require(name);
+        var job = RequireOpenJob(name);
         var unfinished = Records.ProgressOf(job, Records.Read()).Unfinished;
         Records.Cancel(job);
         progress.Done($"the job {job.Name} is cancelled");
         if (unfinished is not [])
         {
-            progress.Line($"These have not done their parts: {JobProgress.TitlesOf(unfinished)}. {JobKind.Find(job.Name)?.UntilDone}".TrimEnd());
+            progress.Line($"These have not done their parts: {JobProgress.JoinTitles(unfinished)}. {JobKind.Find(job.Name)?.UntilDone}".TrimEnd());
         }
 
         // The records can't show that nothing will spread, because a part that runs now may still change the setting.
@@ -88,7 +88,7 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
 
             var firstHsm = Records.OwnHsms[0].Hsm;
             var arguments = (await prepare()).ToJsonString();
-            job = Records.Open(new Job(name, ResourceName.Draw(), firstHsm, arguments));
+            job = Records.Open(new Job(name, ResourceName.Generate(), firstHsm, arguments));
         }
 
         if (!isWanted(job))
@@ -99,7 +99,7 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
             );
         }
 
-        await FollowAsync(job, mayAsk, cancel);
+        await WorkUntilDoneAsync(job, mayAsk, cancel);
         return job;
     }
 
@@ -109,14 +109,14 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
         if (Array.FindAll(members, member => member.IsTooOld) is [_, ..] old)
         {
             throw new RefusalException(
-                $"Nothing was changed, because this needs version 0.11.0 on {JobProgress.TitlesOf(old)}.",
+                $"Nothing was changed, because this needs version 0.11.0 on {JobProgress.JoinTitles(old)}.",
                 OwnCommand.In(layout, "upgrade")
             );
         }
     }
 
     // Does this machine's parts and shows the others' progress, until the job is done or can't continue.
-    private async Task FollowAsync(Job job, bool mayAsk, CancellationToken cancel)
+    private async Task WorkUntilDoneAsync(Job job, bool mayAsk, CancellationToken cancel)
     {
         Records.Resume(job);
         var worker = new JobWorker(layout, cluster, Records, commands, progress);
@@ -183,8 +183,8 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
         JobMember WithObservation(JobMember member) => (Array.Find(members, observed => observed.Hsm == member.Hsm) ?? member) with { Part = member.Part };
     }
 
-    private Job Require(string? name) =>
-        JobRecords.OpenIn(Records.Read()).Where(job => name is null || job.Name == name).ToArray() switch
+    private Job RequireOpenJob(string? name) =>
+        JobRecords.ListOpenIn(Records.Read()).Where(job => name is null || job.Name == name).ToArray() switch
         {
             [var only] => only,
             [] => throw new RefusalException($"{cluster.Cluster} has no open job{(name is null ? "" : $" {name}")}."),

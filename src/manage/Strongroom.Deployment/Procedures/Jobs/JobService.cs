@@ -36,12 +36,12 @@ public sealed class JobService(Layout layout, ILogger log) : IProgress<ProgressR
             if (cached.Records.Shared.HasOtherMachines)
             {
                 HsmIdentity.Publish(layout, cached.Records);
-                await WorkAsync(cluster, cached.Records, cancel);
+                await WorkOnOpenJobsAsync(cluster, cached.Records, cancel);
             }
         }
     }
 
-    private async Task WorkAsync(DeployedCluster cluster, JobRecords records, CancellationToken cancel)
+    private async Task WorkOnOpenJobsAsync(DeployedCluster cluster, JobRecords records, CancellationToken cancel)
     {
         static bool MayHaveWorkHere(JobProgress job) => job.Unfinished is [] || job.Unfinished.Any(member => member.IsHere);
         foreach (var open in records.ListOpen().Where(job => job.Failed is null && MayHaveWorkHere(job)))

@@ -25,7 +25,7 @@ internal sealed class JobView(Layout layout, IProgress<ProgressReport> progress)
             }
         }
 
-        if (Describe(state) is { } text)
+        if (DescribeNextTurn(state) is { } text)
         {
             _notes.Report(text);
         }
@@ -55,10 +55,10 @@ internal sealed class JobView(Layout layout, IProgress<ProgressReport> progress)
 
         if (!isRestart && state.Unfinished is not [] && state.Next is not { Serves: true })
         {
-            var away = JobProgress.TitlesOf(state.Unfinished.Where(member => !member.Serves));
+            var away = JobProgress.JoinTitles(state.Unfinished.Where(member => !member.Serves));
             throw new RefusalException(
                 $"The job {state.Job.Name} stays open, because {away} does not serve.",
-                $"Each machine does its part when it returns. {UntilDone(state)}`strongroom status` shows the job until then."
+                $"Each machine does its part when it returns. {DescribeUntilDone(state)}`strongroom status` shows the job until then."
             );
         }
     }
@@ -72,12 +72,12 @@ internal sealed class JobView(Layout layout, IProgress<ProgressReport> progress)
             return new(state.Failed is null ? FindingKind.JobOpen : FindingKind.JobFailed, name, clause, stop.Remedy!);
         }
 
-        var text = $"the job {name} is open, and waits for {JobProgress.TitlesOf(state.Unfinished)}";
+        var text = $"the job {name} is open, and waits for {JobProgress.JoinTitles(state.Unfinished)}";
         var command = OwnCommand.In(layout, "job resume", name);
-        return new(FindingKind.JobOpen, name, text, $"{UntilDone(state)}To see its progress, run:\n{command}");
+        return new(FindingKind.JobOpen, name, text, $"{DescribeUntilDone(state)}To see its progress, run:\n{command}");
     }
 
-    private static string? Describe(JobProgress state)
+    private static string? DescribeNextTurn(JobProgress state)
     {
         if (state.Next is not { } next)
         {
@@ -87,11 +87,11 @@ internal sealed class JobView(Layout layout, IProgress<ProgressReport> progress)
         var isBeforeRestart = state.Job.Name == JobNames.Restart && next.Part.State != PartState.Working;
         if (isBeforeRestart && state.Away is not [])
         {
-            return $"{next.Title} restarts when {JobProgress.TitlesOf(state.Away)} serves. Ctrl-C leaves the job open.";
+            return $"{next.Title} restarts when {JobProgress.JoinTitles(state.Away)} serves. Ctrl-C leaves the job open.";
         }
 
         return isBeforeRestart && state.ListMissingVoters(next) is [_, ..] missing
-            ? $"{next.Title} restarts when {JobProgress.TitlesOf(missing)} votes in etcd. Ctrl-C leaves the job open."
+            ? $"{next.Title} restarts when {JobProgress.JoinTitles(missing)} votes in etcd. Ctrl-C leaves the job open."
             : $"{next.Title} does its part";
     }
 
@@ -104,7 +104,7 @@ internal sealed class JobView(Layout layout, IProgress<ProgressReport> progress)
         {
             return new(
                 $"The job {name} has stopped at {failed.Title}: {Printable.Text(failed.Part.Cause.ReplaceLineEndings(" "))}",
-                $"{UntilDone(state)}Correct that, and continue it on any machine. Or cancel it:\n{continueCommand}\n{OwnCommand.In(layout, "job cancel", name)}"
+                $"{DescribeUntilDone(state)}Correct that, and continue it on any machine. Or cancel it:\n{continueCommand}\n{OwnCommand.In(layout, "job cancel", name)}"
             );
         }
 
@@ -131,5 +131,5 @@ internal sealed class JobView(Layout layout, IProgress<ProgressReport> progress)
             : null;
     }
 
-    private static string UntilDone(JobProgress state) => JobKind.Find(state.Job.Name) is { UntilDone: not "" } kind ? kind.UntilDone + " " : "";
+    private static string DescribeUntilDone(JobProgress state) => JobKind.Find(state.Job.Name) is { UntilDone: not "" } kind ? kind.UntilDone + " " : "";
 }

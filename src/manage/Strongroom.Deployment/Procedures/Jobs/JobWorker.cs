@@ -32,7 +32,7 @@ internal sealed class JobWorker(Layout layout, DeployedCluster cluster, JobRecor
             return false;
         }
 
-        using var workLock = JobLock.TryWork(layout);
+        using var workLock = JobLock.TryLockExecution(layout);
         var part = member.Part with { State = PartState.Working, Attempts = member.Part.Attempts + 1, Cause = "" };
 
         // Record the start of the round, unless a part has changed since the state was read.
@@ -44,7 +44,7 @@ internal sealed class JobWorker(Layout layout, DeployedCluster cluster, JobRecor
 
         try
         {
-            await RunAsync(kind, TurnOf(state.Job, member), part, cancel);
+            await RunRoundAsync(kind, CreateTurn(state.Job, member), part, cancel);
             var nextState = part.Rounds + 1 == kind.Rounds.Length ? PartState.Finished : PartState.Waiting;
             part = part with { Rounds = part.Rounds + 1, Attempts = 0, State = nextState };
         }
@@ -79,7 +79,7 @@ internal sealed class JobWorker(Layout layout, DeployedCluster cluster, JobRecor
 
     // The turn may ask a person for secrets only if that person was warned. For HSMs before 0.11.0, `upgrade --check`
     // and the manual give that warning. For other HSMs, the job first stops once with NeedsPerson.
-    private JobTurn TurnOf(Job job, JobMember member)
+    private JobTurn CreateTurn(Job job, JobMember member)
     {
         var commands = person ?? new UnattendedHsmCommands();
         var wasWarned = member.IsTooOld || member.Part.State == PartState.NeedsPerson;
@@ -89,7 +89,7 @@ internal sealed class JobWorker(Layout layout, DeployedCluster cluster, JobRecor
         };
     }
 
-    private Task RunAsync(JobKind kind, JobTurn turn, JobPart part, CancellationToken cancel)
+    private Task RunRoundAsync(JobKind kind, JobTurn turn, JobPart part, CancellationToken cancel)
     {
         if (part.Attempts > MaxAttempts)
         {

@@ -33,7 +33,7 @@ public sealed class MachineRestart(Layout layout, IHsmCommands commands, IProgre
     /// <summary>Restarts only this machine, without a job.</summary>
     public async Task RunAsync(CancellationToken cancel)
     {
-        DevelopmentMode.Refuse(layout);
+        DevelopmentMode.RequireOff(layout);
         var hsms = DeploymentFile.Read(layout).Hsms;
         try
         {
@@ -56,7 +56,7 @@ public sealed class MachineRestart(Layout layout, IHsmCommands commands, IProgre
             .. hsms.Select(hsm =>
                 Check($"check that {hsm.Hsm} can restart", cancel => _hsms.RequireRestartableAsync(hsm, cancel)).Unless(cancel => IsCurrentAsync(hsm, cancel))
             ),
-            Ensure("restart the supervisor, the servers and etcd", RestartOthersAsync),
+            Ensure("restart the supervisor, the servers and etcd", RestartAllButHsmsAsync),
             .. hsms.Select(hsm => Ensure($"restart {hsm.Hsm}", cancel => _hsms.RestartAsync(hsm, cancel)).Unless(cancel => IsCurrentAsync(hsm, cancel))),
             Ensure("wait until this machine serves", AwaitServingAsync),
         ];
@@ -86,7 +86,7 @@ public sealed class MachineRestart(Layout layout, IHsmCommands commands, IProgre
         return !RestartsAll && report.Version == InstalledPrograms.Version && report.ReplacedFiles is [];
     }
 
-    private async Task RestartOthersAsync(CancellationToken cancel)
+    private async Task RestartAllButHsmsAsync(CancellationToken cancel)
     {
         if (await new SupervisorControl(layout, Time).TakeOverAsync(cancel) is { } versionRefusal)
         {
@@ -104,7 +104,7 @@ public sealed class MachineRestart(Layout layout, IHsmCommands commands, IProgre
     {
         var reader = new StatusReader(layout, Time);
         var poll = new PollTimer(ServesWithin, Time);
-        if (!await poll.WaitUntilAsync(async () => await reader.ReadOwnAsync(cancel) is { IsServing: true, ServersServe: true }, cancel))
+        if (!await poll.WaitUntilAsync(async () => await reader.ReadThisMachineAsync(cancel) is { IsServing: true, ServersServe: true }, cancel))
         {
             throw new RefusalException("This machine does not serve after its restart.", OwnCommand.In(layout, "status"));
         }
@@ -117,7 +117,7 @@ public sealed class MachineRestart(Layout layout, IHsmCommands commands, IProgre
             );
         }
 
-        var hasOtherMachines = KnownCluster.ElsewhereOf(layout, DeploymentFile.Read(layout).Hsms) is not [];
+        var hasOtherMachines = KnownCluster.FindRemoteHsms(layout, DeploymentFile.Read(layout).Hsms) is not [];
         await Background.PauseAsync(hasOtherMachines ? BalancerFollowsWithin : TimeSpan.Zero, Time, cancel);
     }
 }

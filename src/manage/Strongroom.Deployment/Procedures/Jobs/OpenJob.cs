@@ -12,7 +12,7 @@ public sealed record OpenJob(string Name, string[] WaitsFor, string Failure)
     {
         var jobs = new JobRecords(layout, cluster);
         var records = jobs.Read();
-        return [.. JobRecords.OpenIn(records).Select(job => Describe(jobs.ProgressOf(job, records)))];
+        return [.. JobRecords.ListOpenIn(records).Select(job => Describe(jobs.ProgressOf(job, records)))];
     }
 
     private static OpenJob Describe(JobProgress state)

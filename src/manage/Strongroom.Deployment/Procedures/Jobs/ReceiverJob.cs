@@ -76,7 +76,7 @@ public static class ReceiverJob
         run.Progress.Done($"deleted the receiver {name}. The HSMs stop sending to it within a minute");
     }
 
-    internal static ProcedureStep[] Probe(JobTurn turn)
+    internal static ProcedureStep[] ListProbeSteps(JobTurn turn)
     {
         var arguments = turn.Job.ParseArguments();
         var receiver = new ForwardSettings
@@ -91,7 +91,7 @@ public static class ReceiverJob
         string? WriteAuthority() => (string?)arguments["ca"] is { } pem ? SettingFile.WriteAuthorities(pem, [], turn.Layout.Hsm(turn.Hsm.Id)) : null;
     }
 
-    internal static ProcedureStep[] Add(JobTurn turn) =>
+    internal static ProcedureStep[] ListAddSteps(JobTurn turn) =>
         [
             Change("add the receiver to the cluster's settings", () => AddToSettings(turn)),
             Change("start to send", turn.RunInHsmAsync).Unless(() => IsWithdrawn(turn)),
@@ -140,7 +140,7 @@ public static class ReceiverJob
         }
 
         receivers.Add(receiver.DeepClone());
-        return SharedValue.After(stored, known: 0, isNew: true, Setting, SharedValue.JsonOf(audit));
+        return SharedValue.CreateSuccessor(stored, known: 0, isNew: true, Setting, SharedValue.JsonOf(audit));
     }
 
     private static SharedValue WithoutReceiver(SharedValue? stored, string name)
@@ -153,7 +153,7 @@ public static class ReceiverJob
         }
 
         var json = SharedValue.JsonOf(new ReceiverChanges(Deleted: [receiver], Added: []).ApplyTo(stored!.Json));
-        return SharedValue.After(stored, known: 0, isNew: true, Setting, json);
+        return SharedValue.CreateSuccessor(stored, known: 0, isNew: true, Setting, json);
     }
 
     private static async Task ProbeAsync(ForwardSettings settings, CancellationToken cancel)

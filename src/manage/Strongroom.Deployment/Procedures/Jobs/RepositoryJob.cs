@@ -48,7 +48,7 @@ public static class RepositoryJob
         var isJobDone = usesItAlready && run.IsDone(JobNames.Repository, arguments);
         if (!isJobDone && usesItAlready && IsSettled(run, region, withCredentials))
         {
-            run.Progress.Done($"there is nothing to do: {region} already has its backups in {PlaceOf(repository)}, with these settings");
+            run.Progress.Done($"there is nothing to do: {region} already has its backups in {FormatLocation(repository)}, with these settings");
             return;
         }
 
@@ -65,7 +65,7 @@ public static class RepositoryJob
             return;
         }
 
-        if (PlaceOf(former) == PlaceOf(repository))
+        if (FormatLocation(former) == FormatLocation(repository))
         {
             return;
         }
@@ -73,7 +73,7 @@ public static class RepositoryJob
         AdviseChecklist(run, repository);
         if (!IsSameFolder(run, former))
         {
-            run.Progress.Line($"{PlaceOf(former)} gets no new backups. Those of lost or removed machines are not copied. Keep it while you need them.");
+            run.Progress.Line($"{FormatLocation(former)} gets no new backups. Those of lost or removed machines are not copied. Keep it while you need them.");
         }
     }
 
@@ -83,19 +83,19 @@ public static class RepositoryJob
         AdviseAfterSwitch(run, ArgumentsOf(job).Store);
     }
 
-    internal static ProcedureStep[] Probe(JobTurn turn)
+    internal static ProcedureStep[] ListProbeSteps(JobTurn turn)
     {
         var (region, repository) = ArgumentsOf(turn.Job);
-        return [RequireSameFolder(turn, repository), Check("try the new repository", cancel => ProbeAsync(turn.Layout, region, repository, cancel))];
+        return [SameFolderCheck(turn, repository), Check("try the new repository", cancel => ProbeAsync(turn.Layout, region, repository, cancel))];
     }
 
-    internal static ProcedureStep[] Move(JobTurn turn)
+    internal static ProcedureStep[] ListMoveSteps(JobTurn turn)
     {
         var (region, repository) = ArgumentsOf(turn.Job);
         var files = new RegionFiles(turn.Layout);
         return
         [
-            RequireSameFolder(turn, repository),
+            SameFolderCheck(turn, repository),
             Change("mark the folder", () => FolderRepository.Mark(repository.Store)).Unless(() => !repository.IsMarked),
             Change("copy the backups", CopyAsync).WithoutLock(),
             Ensure("wait until the servers have copied the logs", AwaitLogsAsync).WithoutLock(),
@@ -104,11 +104,11 @@ public static class RepositoryJob
         // Leaves a notice of the move in the former repository. ApplyAsync removes it if both turn out to be the same.
         async Task CopyAsync(CancellationToken cancel)
         {
-            if (files.Read(region) is { } former && PlaceOf(former) != PlaceOf(repository))
+            if (files.Read(region) is { } former && FormatLocation(former) != FormatLocation(repository))
             {
                 foreach (var cluster in files.ListClustersOf(region))
                 {
-                    await MoveNotice.LeaveAsync(former, cluster, PlaceOf(repository), cancel);
+                    await MoveNotice.WriteAsync(former, cluster, FormatLocation(repository), cancel);
                 }
             }
 
@@ -151,7 +151,7 @@ public static class RepositoryJob
     // Fails if a former repository can't be listed. The servers would retry it forever, so the wait would not end.
     private static async Task RequireFormerLogsAsync(Layout layout, string region, CancellationToken cancel)
     {
-        foreach (var logs in FormerLogFiles.In(layout, region))
+        foreach (var logs in FormerLogFiles.ListComplete(layout, region))
         {
             if (logs.TryRead()?.Record is not { } former)
             {
@@ -182,30 +182,30 @@ public static class RepositoryJob
     }
 
     private static void AdviseChecklist(JobRun run, RegionRecord repository) =>
-        run.Progress.Line($"Correct your checklist: a restore now needs --repository {PlaceOf(repository)}.");
+        run.Progress.Line($"Correct your checklist: a restore now needs --repository {FormatLocation(repository)}.");
 
-    internal static string PlaceOf(RegionRecord repository) =>
+    internal static string FormatLocation(RegionRecord repository) =>
         repository.S3Endpoint is { } endpoint ? $"{repository.Store} --s3-endpoint {endpoint}" : repository.Store;
 
     // The former folder may be the new one behind a link or a second mount. Then it has this job's marker file too.
     internal static bool IsSameFolder(JobRun run, RegionRecord former) =>
         former.Bucket is null
         && JobRecords.Find(run.Records.Read(), Job.Kind, JobNames.Repository) is { } job
-        && new FolderRepository(former.Store).HasSign(job.Id);
+        && new FolderRepository(former.Store).HasJobMarker(job.Id);
 
     // An empty mount point passes the probe. So the first machine leaves a marker file, which each machine must find.
-    private static ProcedureStep RequireSameFolder(JobTurn turn, RegionRecord repository) =>
-        Check("check that all machines have the same folder", () => RequireSign(turn, repository));
+    private static ProcedureStep SameFolderCheck(JobTurn turn, RegionRecord repository) =>
+        Check("check that all machines have the same folder", () => RequireMarkerFile(turn, repository));
 
-    private static void RequireSign(JobTurn turn, RegionRecord repository)
+    private static void RequireMarkerFile(JobTurn turn, RegionRecord repository)
     {
         var folder = new FolderRepository(repository.Store);
         if (repository.Bucket is null && turn.Hsm.Hsm == turn.Job.First)
         {
-            folder.LeaveSign(turn.Job.Id);
+            folder.WriteJobMarker(turn.Job.Id);
         }
 
-        if (repository.Bucket is null && !folder.HasSign(turn.Job.Id))
+        if (repository.Bucket is null && !folder.HasJobMarker(turn.Job.Id))
         {
             throw new RefusalException(
                 $"{repository.Store} is not the same folder here as on the machine that has begun the job, or that machine has not done its part yet.",

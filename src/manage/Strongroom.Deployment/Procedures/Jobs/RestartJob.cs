@@ -10,10 +10,10 @@ public static class RestartJob
 {
     public static async Task RunAsync(JobRun run, CancellationToken cancel)
     {
-        DevelopmentMode.Refuse(run.Layout);
+        DevelopmentMode.RequireOff(run.Layout);
         // Back up before a new job, and also if an open job for a patch is continued with a later release.
         var open = run.FindOpen(JobNames.Restart);
-        if (open is null || IsNewVersion(await run.Records.ObserveAsync(run.Records.ListMembers(), cancel)))
+        if (open is null || DoAllServeOlderVersion(await run.Records.ObserveAsync(run.Records.ListMembers(), cancel)))
         {
             await BackUpAsync(run, cancel);
         }
@@ -34,14 +34,14 @@ public static class RestartJob
     {
         if (Array.FindAll(members, member => member.Version is null) is [_, ..] unreachable)
         {
-            throw new RefusalException($"{JobProgress.TitlesOf(unreachable)} has done its part, but does not answer now.", OwnCommand.In(layout, "status"));
+            throw new RefusalException($"{JobProgress.JoinTitles(unreachable)} has done its part, but does not answer now.", OwnCommand.In(layout, "status"));
         }
 
         var newest = members.Max(member => member.Version);
         if (Array.FindAll(members, member => member.Version < newest) is [_, ..] older)
         {
             throw new RefusalException(
-                $"{JobProgress.TitlesOf(older)} still runs {older[0].Version}, because {newest} is not installed there.",
+                $"{JobProgress.JoinTitles(older)} still runs {older[0].Version}, because {newest} is not installed there.",
                 "Install it there, and repeat the command on that machine."
             );
         }
@@ -49,10 +49,11 @@ public static class RestartJob
         return newest;
     }
 
-    internal static ProcedureStep[] Restart(JobTurn turn) =>
+    internal static ProcedureStep[] ListRestartSteps(JobTurn turn) =>
         new MachineRestart(turn.Layout, turn.Commands, turn.Progress, maySeal: turn.IsPersonReady).ListSteps([turn.Hsm]);
 
-    internal static bool IsNewVersion(JobMember[] members) => members.All(member => member.Serves && member.Version < Version.Parse(InstalledPrograms.Version));
+    internal static bool DoAllServeOlderVersion(JobMember[] members) =>
+        members.All(member => member.Serves && member.Version < Version.Parse(InstalledPrograms.Version));
 
     // A repository that fails must not hold up a security update.
     private static async Task BackUpAsync(JobRun run, CancellationToken cancel)

@@ -23,22 +23,22 @@ public static class SharesJob
     {
         var (setJson, setId) = RootOfTrustFiles.ReadSet(setFile);
         var unsupported = run.Records.OwnHsms.FirstOrDefault(hsm =>
-            RootOfTrustFiles.SetOf(run.Layout.Hsm(hsm.Id)) is not { } present || NeedsPassphrase(hsm.RootOfTrust, present, setId)
+            RootOfTrustFiles.ReadShareSetId(run.Layout.Hsm(hsm.Id)) is not { } present || NeedsPassphrase(hsm.RootOfTrust, present, setId)
         );
         if (unsupported is not null)
         {
             throw new RefusalException(
-                OnlyOwnMachine(unsupported.Hsm, unsupported.RootOfTrust),
+                FormatOwnMachineOnly(unsupported.Hsm, unsupported.RootOfTrust),
                 OwnCommand.In(run.Layout, "root-of-trust set", "--hsm", unsupported.Hsm, "--share-set", setFile)
             );
         }
 
-        var elsewhere = await ReadElsewhereAsync(run, cancel);
+        var elsewhere = await ReadRemoteHsmsAsync(run, cancel);
         if (Array.Find(elsewhere, hsm => NeedsPassphrase(hsm.RootOfTrust, hsm.Probe?.ShareSet, setId)) is { } other)
         {
             throw new RefusalException(
-                OnlyOwnMachine(other.Hsm, other.RootOfTrust!),
-                $"Copy share-set.json to {other.Address}, and run this there. Then repeat this command.\n{SetElsewhere(run.Layout, other.Hsm)}"
+                FormatOwnMachineOnly(other.Hsm, other.RootOfTrust!),
+                $"Copy share-set.json to {other.Address}, and run this there. Then repeat this command.\n{FormatRemoteSetCommand(run.Layout, other.Hsm)}"
             );
         }
 
@@ -52,8 +52,8 @@ public static class SharesJob
         }
 
         await run.RunAsync(JobNames.Shares, new JsonObject { [SetMember] = setJson }, cancel);
-        var skipped = (await ReadElsewhereAsync(run, cancel)).Where(HasNoShares).ToList();
-        skipped.ForEach(hsm => run.Progress.Line(WithoutShares(hsm.Hsm)));
+        var skipped = (await ReadRemoteHsmsAsync(run, cancel)).Where(HasNoShares).ToList();
+        skipped.ForEach(hsm => run.Progress.Line(FormatNoSharesNote(hsm.Hsm)));
         var subject = skipped is [] ? "every HSM" : "every other HSM";
         run.Progress.Done($"{subject} of {run.Cluster.Cluster} has set {setId}, and the cluster key is replaced");
         await CloseAsync(run, cancel);
@@ -65,14 +65,14 @@ public static class SharesJob
         run.Progress.Line("Earlier backups open only with the old shares. If those have leaked, see docs/operate/roots-of-trust.md.");
     }
 
-    internal static ProcedureStep[] Replace(JobTurn turn)
+    internal static ProcedureStep[] ListReplaceSteps(JobTurn turn)
     {
         var setJson = (string)turn.Job.ParseArguments()[SetMember]!;
         var stateFolder = turn.Layout.Hsm(turn.Hsm.Id);
         var rootOfTrust = turn.Hsm.RootOfTrust;
-        if (rootOfTrust is (RootsOfTrust.InFile or RootsOfTrust.Passphrase) && RootOfTrustFiles.SetOf(stateFolder) is null)
+        if (rootOfTrust is (RootsOfTrust.InFile or RootsOfTrust.Passphrase) && RootOfTrustFiles.ReadShareSetId(stateFolder) is null)
         {
-            return [Check("keep the root of trust", () => turn.Progress.Line(WithoutShares(turn.Hsm.Hsm)))];
+            return [Check("keep the root of trust", () => turn.Progress.Line(FormatNoSharesNote(turn.Hsm.Hsm)))];
         }
 
         if (RootsOfTrust.HasPassphrase(rootOfTrust))
@@ -89,14 +89,14 @@ public static class SharesJob
             ),
         ];
 
-        bool HasSet() => RootOfTrustFiles.SetOf(stateFolder) == (string?)JsonNode.Parse(setJson)!["id"];
+        bool HasSet() => RootOfTrustFiles.ReadShareSetId(stateFolder) == (string?)JsonNode.Parse(setJson)!["id"];
 
         // RunAsync checks this too, but it can't check an HSM whose machine is down.
         void RequireSet()
         {
             if (!HasSet())
             {
-                throw new RefusalException(OnlyOwnMachine(turn.Hsm.Hsm, rootOfTrust), $"Run there: {SetElsewhere(turn.Layout, turn.Hsm.Hsm)}");
+                throw new RefusalException(FormatOwnMachineOnly(turn.Hsm.Hsm, rootOfTrust), $"Run there: {FormatRemoteSetCommand(turn.Layout, turn.Hsm.Hsm)}");
             }
         }
 
@@ -133,19 +133,19 @@ public static class SharesJob
     private static bool NeedsPassphrase(string? root, string? presentSet, string newSet) =>
         root is not null && RootsOfTrust.HasPassphrase(root) && presentSet is { Length: > 0 } && presentSet != newSet;
 
-    private static string OnlyOwnMachine(string hsm, string root) => $"The root of trust of {hsm} is {root}, so only its own machine can change it.";
+    private static string FormatOwnMachineOnly(string hsm, string root) => $"The root of trust of {hsm} is {root}, so only its own machine can change it.";
 
-    private static string SetElsewhere(Layout layout, string hsm) =>
+    private static string FormatRemoteSetCommand(Layout layout, string hsm) =>
         OwnCommand.Elsewhere(layout.Root, "root-of-trust set", "--hsm", hsm, "--share-set", "share-set.json");
 
     private static bool DoAllHsmsHaveSet(JobRun run, HsmDescription[] elsewhere, string id)
     {
-        var ownSets = run.Records.OwnHsms.Select(hsm => RootOfTrustFiles.SetOf(run.Layout.Hsm(hsm.Id)));
+        var ownSets = run.Records.OwnHsms.Select(hsm => RootOfTrustFiles.ReadShareSetId(run.Layout.Hsm(hsm.Id)));
         return ownSets.All(set => set == id) && elsewhere.All(hsm => hsm.Probe?.ShareSet == id || HasNoShares(hsm));
     }
 
     // Includes the HSMs that don't answer, because they may be of this cluster.
-    private static async Task<HsmDescription[]> ReadElsewhereAsync(JobRun run, CancellationToken cancel)
+    private static async Task<HsmDescription[]> ReadRemoteHsmsAsync(JobRun run, CancellationToken cancel)
     {
         var elsewhere = (await new StatusReader(run.Layout, TimeProvider.System).ReadAsync(cancel)).Elsewhere;
         return Array.FindAll(elsewhere, hsm => hsm.Probe is null || hsm.Probe.Cluster == run.Cluster.Cluster);
@@ -153,5 +153,5 @@ public static class SharesJob
 
     private static bool HasNoShares(HsmDescription hsm) => hsm.Probe is { Failure: "", ShareSet: "" };
 
-    private static string WithoutShares(string hsm) => $"{hsm} has no shares to replace, and keeps its root of trust.";
+    private static string FormatNoSharesNote(string hsm) => $"{hsm} has no shares to replace, and keeps its root of trust.";
 }

@@ -14,55 +14,55 @@ public static class UpgradeCheck
     [
         ("0.11.0", facts => facts.UnusedCredential is { } file ? $"The service will read its passphrase from {file}. If it must not, delete that file." : null),
         ("0.11.0", facts =>
-            For(facts.FragileDropIns, files =>
+            StepIfAny(facts.FragileDropIns, files =>
                 $"With {files}, the service fails if systemd can't decrypt the passphrase. Delete that, and store the passphrase again: docs/start/installing.md"
             )
         ),
         ("0.11.0", facts =>
-            For(facts.CopiedUnits, files =>
+            StepIfAny(facts.CopiedUnits, files =>
                 $"You have copied {files}. Copy the new units again, together with run-strongroom.secrets.mount. Then delete your drop-in for the passphrase."
             )
         ),
         (AnyVersion, facts =>
-            If(
+            StepIf(
                 facts.NeedsPerson && !facts.Settings.Contains("restart-unsealed"),
                 "The running HSMs can't hand their keys over. Run the upgrade on each machine, and have the passphrase or shares ready."
             )
         ),
         ("0.11.0", facts =>
-            For(facts.TagTesters, names =>
+            StepIfAny(facts.TagTesters, names =>
                 $"The tags of a new KMS key will no longer count as aws:ResourceTag. Check whether the policies of {names} rely on that: {Steps}"
             )
         ),
         ("0.10.0", facts =>
-            For(facts.WithoutRoom, hsms =>
+            StepIfAny(facts.WithoutRoom, hsms =>
                 $"The disk of {hsms} has no room for the whole audit log, and a full disk will stop the use of keys. Free some space, or lower capacityMiB."
             )
         ),
         ("0.10.0", facts =>
-            For(facts.SyslogReceivers, names => $"Records for syslog will be cut to 7,680 bytes. If {names} needs complete records, change it to OTLP.")
+            StepIfAny(facts.SyslogReceivers, names => $"Records for syslog will be cut to 7,680 bytes. If {names} needs complete records, change it to OTLP.")
         ),
         ("0.10.0", facts =>
-            If(
+            StepIf(
                 facts.Settings.Contains("wrap-with-trusted"),
                 $"wrap-with-trusted will refuse AES-GCM, some uses of rsa-oaep, and exports without a quorum value. Check your programs: {Steps}"
             )
         ),
         ("0.10.0", facts =>
-            If(
+            StepIf(
                 facts.Settings.Contains("require-fips-provider"),
                 "Run `strongroom fips enable` on each machine that has a KMS server but no HSM. Otherwise that server stops."
             )
         ),
-        ("0.10.0", facts => If(facts.IsInFipsMode, "FIPS mode will refuse to derive triple DES keys. Check that no program does that.")),
+        ("0.10.0", facts => StepIf(facts.IsInFipsMode, "FIPS mode will refuse to derive triple DES keys. Check that no program does that.")),
         ("0.10.0", facts =>
-            If(
+            StepIf(
                 facts.HasRepository,
                 "The backup repository will also keep the logs. Give it space for them, and protect it against deletion: docs/reference/log-retention.md"
             )
         ),
         ("0.8.0", facts =>
-            For(facts.SetAsideObjects, paths => $"These KMIP objects are set aside: {paths}. Restore or discard them first: docs/operate/repair.md")
+            StepIfAny(facts.SetAsideObjects, paths => $"These KMIP objects are set aside: {paths}. Restore or discard them first: docs/operate/repair.md")
         ),
         ("0.10.0", facts => $"Only a person can check the other steps for the versions above {facts.Oldest}: {Steps}"),
     ];
@@ -116,7 +116,7 @@ public static class UpgradeCheck
             : $"You can go back to {from} without a restore.";
     }
 
-    private static string? If(bool applies, string step) => applies ? step : null;
+    private static string? StepIf(bool applies, string step) => applies ? step : null;
 
-    private static string? For(string[] names, Func<string, string> step) => names is [] ? null : step(string.Join(", ", names));
+    private static string? StepIfAny(string[] names, Func<string, string> step) => names is [] ? null : step(string.Join(", ", names));
 }

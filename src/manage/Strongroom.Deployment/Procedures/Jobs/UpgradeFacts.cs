@@ -73,21 +73,21 @@ internal sealed record UpgradeFacts(Version Oldest)
         var facts = new UpgradeFacts(members.Min(member => member.Version)!)
         {
             Newest = members.Max(member => member.Version)!,
-            Away = JobProgress.TitlesOf(members.Where(member => !member.Serves)),
-            MissingVoters = members.Any(member => member.IsNeededByEtcd) ? JobProgress.TitlesOf(members.Where(member => member.IsOutsideEtcd)) : "",
+            Away = JobProgress.JoinTitles(members.Where(member => !member.Serves)),
+            MissingVoters = members.Any(member => member.IsNeededByEtcd) ? JobProgress.JoinTitles(members.Where(member => member.IsOutsideEtcd)) : "",
             NeedsPerson = ownHsms.Any(hsm => RootsOfTrust.NeedsPerson(hsm.RootOfTrust)),
             IsInFipsMode = cluster.Mode == "FIPS",
-            HasRepository = new RegionFiles(layout).Stored is not [],
+            HasRepository = new RegionFiles(layout).RegionsWithRepository is not [],
             SyslogReceivers = [.. receivers.Where(receiver => receiver.Kind == ForwardKind.Syslog).Select(receiver => receiver.Name).Distinct()],
-            TagTesters = endpoint.Exist && endpoint.Records.Read().Identities() is { } iam ? FindTagTesters(iam) : [],
+            TagTesters = endpoint.Exist && endpoint.Records.Read().Identities() is { } iam ? FindPoliciesTestingTags(iam) : [],
             SetAsideObjects = [.. setAside.Read().Where(KmsRepair.IsKmipObject)],
             WithoutRoom = [.. ownHsms.Where(hsm => !HsmSettings.HasRoomForLog(layout, hsm.Id)).Select(hsm => hsm.Hsm)],
             Settings = [.. (await client.ListSettingsAsync(cancel)).Where(setting => setting.Value == "on").Select(setting => setting.Name)],
         };
-        return ServiceUnit.Installed(layout) is { } service ? facts.With(new UnitOverrides(service)) : facts;
+        return ServiceUnit.FindInstalled(layout) is { } service ? facts.WithUnitOverrides(new UnitOverrides(service)) : facts;
     }
 
-    private static string[] FindTagTesters(IdentityRecord iam)
+    private static string[] FindPoliciesTestingTags(IdentityRecord iam)
     {
         var holders = iam.Users.Concat<IPolicyHolder>(iam.AllGroups()).Concat(iam.AllRoles());
         var inline = holders.SelectMany(holder => holder.Policies, (holder, policy) => (holder.Name, policy.Document));
@@ -96,7 +96,7 @@ internal sealed record UpgradeFacts(Version Oldest)
         return [.. testingTags.Select(policy => policy.Name).Distinct()];
     }
 
-    public UpgradeFacts With(UnitOverrides units)
+    public UpgradeFacts WithUnitOverrides(UnitOverrides units)
     {
         var settings = units.ReadDropIns();
         bool IsUsed(string path) => settings.Any(setting => setting.Value.EndsWith(path, StringComparison.Ordinal));

@@ -31,8 +31,9 @@ public static class OwnCommand
     /// </summary>
     /// <param name="here">The path of DIR on this machine.</param>
     public static string Elsewhere(string here, string command, params IEnumerable<string> options) =>
-        string.Join(' ', ["strongroom", command, "--dir", ThereOrSame(here), .. options.Select(ShellWord.Quote)]);
+        string.Join(' ', ["strongroom", command, "--dir", FormatRemoteDirectory(here), .. options.Select(ShellWord.Quote)]);
 
     // Returns "${STRONGROOM_DIR:-here}". If the path has a character that would break this, returns the quoted path.
-    private static string ThereOrSame(string here) => here.AsSpan().ContainsAny("\"$`\\}") ? ShellWord.Quote(here) : $"\"${{{DirectoryVariable}:-{here}}}\"";
+    private static string FormatRemoteDirectory(string here) =>
+        here.AsSpan().ContainsAny("\"$`\\}") ? ShellWord.Quote(here) : $"\"${{{DirectoryVariable}:-{here}}}\"";
 }

@@ -7,7 +7,7 @@ namespace Strongroom.Deployment.Processes.Logs;
 /// <param name="isJournal">Whether each line needs its <see cref="JournalPriority"/>.</param>
 public sealed class PrintedLogs(Stream output, bool isJournal = false)
 {
-    private static readonly TimeSpan RestWithin = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LastLinesWithin = TimeSpan.FromSeconds(1);
 
     private readonly Lock _writing = new();
 
@@ -25,7 +25,7 @@ public sealed class PrintedLogs(Stream output, bool isJournal = false)
         }
         finally
         {
-            var lastLines = Task.WhenAll(ended.CancelAsync(), copying).WaitAsync(RestWithin, CancellationToken.None);
+            var lastLines = Task.WhenAll(ended.CancelAsync(), copying).WaitAsync(LastLinesWithin, CancellationToken.None);
             await lastLines.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }

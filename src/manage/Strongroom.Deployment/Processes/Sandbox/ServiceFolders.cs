@@ -22,12 +22,12 @@ public static class ServiceFolders
     public static IEnumerable<Finding> Check(Layout layout)
     {
         var regions = new RegionFiles(layout);
-        return regions.Stored.Select(region => FindFault(layout, regions.Read(region)!)).OfType<Finding>();
+        return regions.RegionsWithRepository.Select(region => FindFault(layout, regions.Read(region)!)).OfType<Finding>();
     }
 
     private static Finding? FindFault(Layout layout, RegionRecord record)
     {
-        if (ServiceUnit.Running(layout) is not { } service)
+        if (ServiceUnit.FindRunning(layout) is not { } service)
         {
             return null;
         }

@@ -13,7 +13,7 @@ public sealed class BackOff
     private RetryPause? _next;
 
     /// <summary>Returns the wait after the end of a program that has run for <paramref name="lifetime"/>.</summary>
-    public TimeSpan After(TimeSpan lifetime)
+    public TimeSpan NextPauseAfter(TimeSpan lifetime)
     {
         if (lifetime >= Healthy || _next is not { } pause)
         {

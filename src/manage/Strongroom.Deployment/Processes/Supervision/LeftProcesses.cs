@@ -18,7 +18,7 @@ internal sealed class LeftProcesses(Layout layout, TimeProvider time)
         anyRan |= await StopSelectedAsync(hsms.Select(FindHsmProgram).OfType<ChildProgram>());
 
         // HSMs and servers write until they end, so their etcd must end after them.
-        anyRan |= await StopSelectedAsync(OwnEtcd.ProgramsIn(layout).Concat(MemberProgram.In(layout)));
+        anyRan |= await StopSelectedAsync(OwnEtcd.ProgramsIn(layout).Concat(MemberProgram.ListWithData(layout)));
         return anyRan;
 
         async Task<bool> StopSelectedAsync(IEnumerable<ChildProgram> programs) =>

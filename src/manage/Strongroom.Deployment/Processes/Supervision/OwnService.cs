@@ -10,13 +10,13 @@ public static class OwnService
 
     /// <summary>Returns the command that starts all HSMs of a deployment.</summary>
     public static string StartCommand(string directory) =>
-        ServiceUnit.Enabled(new Layout(directory)) is { } service ? $"systemctl start {service}" : OwnCommand.Of("up", "--dir", directory);
+        ServiceUnit.FindEnabled(new Layout(directory)) is { } service ? $"systemctl start {service}" : OwnCommand.Of("up", "--dir", directory);
 
     /// <summary>Call this before HSMs start, or they would run without the service's limits and sandbox.</summary>
     /// <exception cref="RefusalException">The deployment has a service that is not running.</exception>
     public static async Task RequireAsync(Layout layout, TimeProvider time, CancellationToken cancel)
     {
-        if (ServiceUnit.Enabled(layout) is { } service && !await new SupervisorControl(layout, time).AnswersAsync(StartsWithin, cancel))
+        if (ServiceUnit.FindEnabled(layout) is { } service && !await new SupervisorControl(layout, time).AnswersAsync(StartsWithin, cancel))
         {
             throw new RefusalException($"The service {service} runs {layout.Root}, and it is not started. As root, run:", StartCommand(layout.Root));
         }

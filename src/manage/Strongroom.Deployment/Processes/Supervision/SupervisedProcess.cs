@@ -55,7 +55,7 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
             }
 
             var staysEnded = program.StaysEndedAfterSuccess && _hasSucceeded;
-            var wait = staysEnded ? Timeout.InfiniteTimeSpan : _backOff.After(time.GetElapsedTime(began));
+            var wait = staysEnded ? Timeout.InfiniteTimeSpan : _backOff.NextPauseAfter(time.GetElapsedTime(began));
             _report = _report with { State = ChildState.Waiting, Pid = 0, Cause = cause };
             if (staysEnded)
             {
@@ -112,7 +112,7 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
         using var running = program.Find();
         if (running is null)
         {
-            return await StartAsync(stop);
+            return await StartAndWaitAsync(stop);
         }
 
         // A command or an earlier release may have started the program as the wrong user.
@@ -121,7 +121,7 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
         {
             await EndAsync(program, running, time, log);
             ReapIfInherited(running);
-            return stop.IsCancellationRequested ? Describe("ended") : await StartAsync(stop);
+            return stop.IsCancellationRequested ? WithLastLogLine("ended") : await StartAndWaitAsync(stop);
         }
 
         _report = _report with { State = ChildState.Running, Pid = running.Id };
@@ -132,11 +132,11 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
         }
 
         ReapIfInherited(running);
-        return Describe("ended");
+        return WithLastLogLine("ended");
     }
 
     // Returns a text that says how the program ended, or why it did not start.
-    private async Task<string> StartAsync(CancellationToken stop)
+    private async Task<string> StartAndWaitAsync(CancellationToken stop)
     {
         if (program.FindObstacle() is { } obstacle)
         {
@@ -144,11 +144,11 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
         }
 
         await program.Prepare(stop);
-        _log.Begin();
+        _log.MarkProcessStart();
         Process started;
         try
         {
-            started = ChildProcess.Start(StartInfo());
+            started = ChildProcess.Start(CreateStartInfo());
         }
         catch (Win32Exception error)
         {
@@ -176,7 +176,7 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
 
         _hasSucceeded = process.ExitCode == 0;
         var exitCode = process.ExitCode; // 128 + N stands for the signal N.
-        return Describe(exitCode > 128 ? $"ended by signal {exitCode - 128}" : $"ended with exit code {exitCode}");
+        return WithLastLogLine(exitCode > 128 ? $"ended by signal {exitCode - 128}" : $"ended with exit code {exitCode}");
     }
 
     private void ReapIfInherited(ProcessHandle ended)
@@ -187,9 +187,9 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
         }
     }
 
-    private string Describe(string how) => _log.LastLine() is { Length: > 0 } line ? $"{how}; last line: {line}" : how;
+    private string WithLastLogLine(string how) => _log.ReadLastLine() is { Length: > 0 } line ? $"{how}; last line: {line}" : how;
 
-    private ProcessStartInfo StartInfo()
+    private ProcessStartInfo CreateStartInfo()
     {
         // A program that ends with the supervisor watches its standard input. setsid keeps Ctrl-C from reaching it.
         var redirection = program.EndsWithParent ? "" : "exec </dev/null; ";

@@ -81,19 +81,19 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
         var stops = new StopTokens(stop.Token, stopHsms.Token, stopEtcd.Token);
 
         log.SupervisorStarted(Environment.ProcessId, layout.Root);
-        FollowMove();
+        TryFollowFolderMove();
         Reload(stops);
         using var socket = new SupervisorSocket(layout.SupervisorSocket, (verb, _) => Task.FromResult(Answer(verb, stops)), log);
         var serving = socket.ServeAsync(stop.Token);
         var sideWork = beside is null ? Task.CompletedTask : Task.Run(() => beside(stop.Token), CancellationToken.None);
-        int[] ListPids() => [.. Children().Select(child => child.Process.Report.Pid)];
+        int[] ListPids() => [.. ListChildren().Select(child => child.Process.Report.Pid)];
         var monitor = new StalledWriterMonitor(layout, time, log);
         var monitoring = monitor.RunAsync(() => _sharedClusters, ListPids, stop.Token);
         await Background.RepeatAfterPauseAsync(Interval, time, MaintainAsync, stop.Token);
         log.SupervisorStops(_stopCause);
 
         // The servers need an HSM to finish their calls, and to sign the end of the trail.
-        var servers = Task.WhenAll(Children().Where(child => child.Process.Report.Name == ServersProgram.Name).Select(child => child.Run));
+        var servers = Task.WhenAll(ListChildren().Where(child => child.Process.Report.Name == ServersProgram.Name).Select(child => child.Run));
         await servers.WaitAsync(ServersEndWithin, time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (_isRenewalAsked && !cancellation.IsCancellationRequested)
         {
@@ -106,11 +106,11 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
         }
 
         await stopHsms.CancelAsync();
-        await Task.WhenAll([serving, monitoring, sideWork, .. Children().Where(child => !child.IsEtcd).Select(child => child.Run)]);
+        await Task.WhenAll([serving, monitoring, sideWork, .. ListChildren().Where(child => !child.IsEtcd).Select(child => child.Run)]);
 
         // HSMs write until they end, so their etcd must end after them.
         await stopEtcd.CancelAsync();
-        await Task.WhenAll(Children().Select(child => child.Run));
+        await Task.WhenAll(ListChildren().Select(child => child.Run));
         return true;
 
         async Task MaintainAsync(CancellationToken cancel)
@@ -124,7 +124,7 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
             }
 
             _ownLog.Rotate();
-            foreach (var child in Children())
+            foreach (var child in ListChildren())
             {
                 child.Process.RotateLog();
             }
@@ -136,11 +136,11 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
         }
     }
 
-    private void FollowMove()
+    private void TryFollowFolderMove()
     {
         try
         {
-            new FolderMove(layout).Follow();
+            new FolderMove(layout).CorrectPaths();
         }
         catch (Exception error)
         {
@@ -151,11 +151,11 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
 
     private bool IsServedByAnother()
     {
-        using var other = ProcessHandle.Listening(layout.SupervisorSocket);
+        using var other = ProcessHandle.FindListeningOn(layout.SupervisorSocket);
         return other is not null;
     }
 
-    private Child[] Children()
+    private Child[] ListChildren()
     {
         lock (_lock)
         {
@@ -172,7 +172,7 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
         }
 
         var haveUnitsChanged = verb == SupervisorVerb.Reload && HaveUnitsChanged();
-        return [.. Children().Select(child => Complete(child.Process.Report))];
+        return [.. ListChildren().Select(child => Complete(child.Process.Report))];
 
         ChildReport Complete(ChildReport report) => report with { PassphraseFault = FindPassphraseFault(report.Name), HaveUnitsChanged = haveUnitsChanged };
     }
@@ -184,7 +184,7 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
         {
             try
             {
-                Follow(DeploymentFile.Read(layout), stops);
+                StartAndStopChildren(DeploymentFile.Read(layout), stops);
                 _reloadFailure = null;
             }
             catch (Exception error)
@@ -201,16 +201,16 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
     }
 
     // Call this under _lock. Everything that can fail is done first, so that an invalid file changes nothing.
-    private void Follow(DeploymentRecord record, StopTokens stops)
+    private void StartAndStopChildren(DeploymentRecord record, StopTokens stops)
     {
         if (!IsEmbedded)
         {
-            DevelopmentMode.Refuse(layout);
+            DevelopmentMode.RequireOff(layout);
         }
 
         var withSeveralHsms = record.Hsms.GroupBy(hsm => hsm.Cluster).Where(cluster => cluster.Count() > 1);
         ClusterId[] sharedClusters = [.. withSeveralHsms.Select(cluster => ClusterId.Parse(cluster.Key))];
-        ChildProgram[] etcdPrograms = [.. OwnEtcd.Of(layout, record).SelectMany(own => own.Programs()), .. MemberProgram.Wanted(layout, record)];
+        ChildProgram[] etcdPrograms = [.. OwnEtcd.Of(layout, record).SelectMany(own => own.Programs()), .. MemberProgram.ListWanted(layout, record)];
         var pausedClusters = record.Clusters.Where(cluster => cluster.Member?.Transfer is not null).Select(cluster => cluster.Cluster).ToArray();
         ChildProgram[] servers = !IsEmbedded && pausedClusters is [] ? [ServersProgram.Program(layout)] : [];
         ChildProgram[] programs =
@@ -218,15 +218,15 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
             .. etcdPrograms,
             .. record.Hsms.Where(hsm => !pausedClusters.Contains(hsm.Cluster)).Select(hsm => HsmLauncher.Program(layout, hsm.Id, endsWithParent: IsEmbedded)),
             .. servers,
-            .. ConsoleProgram.IfWanted(layout),
+            .. ConsoleProgram.ListIfEnabled(layout),
         ];
         var wantedNames = programs.Select(program => program.Name).ToHashSet();
         _sharedClusters = sharedClusters;
         foreach (var program in programs.Where(program => !_children.ContainsKey(program.Name)))
         {
             var isEtcd = etcdPrograms.Contains(program);
-            var process = new SupervisedProcess(isEtcd ? EtcdUser.Apply(layout, program) : program, time, log) { MayBeInherited = IsRenewed };
-            var stop = CancellationTokenSource.CreateLinkedTokenSource(isEtcd ? stops.Etcd : stops.Of(program));
+            var process = new SupervisedProcess(isEtcd ? EtcdUser.WithRightUser(layout, program) : program, time, log) { MayBeInherited = IsRenewed };
+            var stop = CancellationTokenSource.CreateLinkedTokenSource(isEtcd ? stops.Etcd : stops.TokenFor(program));
             var run = Task.Run(() => PrintedLogs.CopyWhileAsync(program.Name, program.LogFile, () => process.RunAsync(stop.Token)), CancellationToken.None);
             _children.Add(program.Name, new Child(process, run, stop, isEtcd));
         }
@@ -250,6 +250,6 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
     // When the programs must end, in this order.
     private sealed record StopTokens(CancellationToken Servers, CancellationToken Hsms, CancellationToken Etcd)
     {
-        public CancellationToken Of(ChildProgram program) => program.Name is ServersProgram.Name or ConsoleProgram.Name ? Servers : Hsms;
+        public CancellationToken TokenFor(ChildProgram program) => program.Name is ServersProgram.Name or ConsoleProgram.Name ? Servers : Hsms;
     }
 }

@@ -30,7 +30,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         await TakeOverIfGoneAsync(cancel);
 
         // HSMs that a command starts would run outside the service's sandbox.
-        if (RootCaller.StartsService && DeploymentFile.Exists(layout) && ServiceUnit.Running(layout) is null)
+        if (RootCaller.StartsService && DeploymentFile.Exists(layout) && ServiceUnit.FindRunning(layout) is null)
         {
             await RootCaller.AskAsync(RootRequest.StartService, cancel);
         }
@@ -47,14 +47,14 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
 
                 // A supervisor that was just killed still holds DIR for some time, so wait until DIR is free. If the process that was started here has ended
                 // but DIR is held, another supervisor was started at the same time. That one will answer.
-                if (PidFile.Holder(layout) is null)
+                if (PidFile.FindSupervisorPid(layout) is null)
                 {
                     if (started is { HasExited: true })
                     {
                         break;
                     }
 
-                    started ??= Launch();
+                    started ??= LaunchSupervisor();
                 }
             }
         }
@@ -70,7 +70,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
     public async Task RenewIfOutdatedAsync(CancellationToken cancel)
     {
         await TakeOverIfGoneAsync(cancel);
-        if (PidFile.Holder(layout) is { } supervisor && ReplacedCode.Of(supervisor) is not [])
+        if (PidFile.FindSupervisorPid(layout) is { } supervisor && ReplacedCode.Of(supervisor) is not [])
         {
             await ReplaceServersAsync(() => RenewAsync(cancel), cancel);
         }
@@ -80,7 +80,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
     public async Task RenewAsync(CancellationToken cancel)
     {
         await TakeOverIfGoneAsync(cancel);
-        using var supervisor = ProcessHandle.Listening(layout.SupervisorSocket);
+        using var supervisor = ProcessHandle.FindListeningOn(layout.SupervisorSocket);
         var children = await SupervisorSocket.AskAsync(layout, SupervisorVerb.Renew, cancel) ?? [];
         if (Array.Find(children, child => child.Name == ServersProgram.Name) is not { } servers || supervisor is null)
         {
@@ -99,7 +99,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
             return;
         }
 
-        var awaitsSystemd = ServiceUnit.Of(supervisor.Id) is not null;
+        var awaitsSystemd = ServiceUnit.FindByMainProcess(supervisor.Id) is not null;
         supervisor.End();
         await supervisor.WaitAsync(_time, cancel);
 
@@ -114,7 +114,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
     /// folder's programs. The HSMs continue. Returns a refusal if another version keeps running, else null.</summary>
     public async Task<RefusalException?> TakeOverAsync(CancellationToken cancel)
     {
-        using var supervisor = ProcessHandle.Listening(layout.SupervisorSocket);
+        using var supervisor = ProcessHandle.FindListeningOn(layout.SupervisorSocket);
         if (supervisor is null || supervisor.Id == Environment.ProcessId || Path.GetDirectoryName(ProcFiles.FindProgram(supervisor.Id)) is not { } folder)
         {
             return null;
@@ -147,8 +147,8 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
     /// <returns>False if no supervisor runs, if a service has started it, or if its HSMs would end with it.</returns>
     public async Task<bool> YieldToServiceAsync(CancellationToken cancel)
     {
-        using var supervisor = ProcessHandle.Listening(layout.SupervisorSocket);
-        if (supervisor is null || ServiceUnit.Of(supervisor.Id) is not null || !await LeavesItsHsmsAsync(cancel))
+        using var supervisor = ProcessHandle.FindListeningOn(layout.SupervisorSocket);
+        if (supervisor is null || ServiceUnit.FindByMainProcess(supervisor.Id) is not null || !await DoHsmsOutliveItAsync(cancel))
         {
             return false;
         }
@@ -169,7 +169,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
     /// <summary>Stops the supervisor and everything that it runs, and processes that a killed supervisor has left. Returns false if nothing ran.</summary>
     public async Task<bool> StopAsync(CancellationToken cancel)
     {
-        using var supervisor = await FindAsync(cancel);
+        using var supervisor = await FindSupervisorAsync(cancel);
         if (supervisor is not null)
         {
             supervisor.AskToEnd();
@@ -222,12 +222,12 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
     }
 
     /// <summary>Waits until HSMs or members of etcd that strongroom.json no longer lists have stopped.</summary>
-    public async Task DropAsync(IReadOnlyCollection<string> hsms, CancellationToken cancel)
+    public async Task AwaitRemovedAsync(IReadOnlyCollection<string> hsms, CancellationToken cancel)
     {
         ChildReport[]? children = null;
         for (var poll = new PollTimer(StopWithin, _time); !poll.IsOver; await poll.PauseAsync(cancel))
         {
-            if (PidFile.Holder(layout) is null)
+            if (PidFile.FindSupervisorPid(layout) is null)
             {
                 await new LeftProcesses(layout, _time).StopAsync(hsms.Contains);
                 return;
@@ -263,7 +263,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
     // Replaces a supervisor whose program was deleted or moved. It could only stop programs, but start none.
     private async Task TakeOverIfGoneAsync(CancellationToken cancel)
     {
-        if (PidFile.Holder(layout) is { } supervisor && ProcFiles.IsProgramGone(supervisor))
+        if (PidFile.FindSupervisorPid(layout) is { } supervisor && ProcFiles.IsProgramGone(supervisor))
         {
             await ReplaceServersAsync(() => TakeOverAsync(cancel), cancel);
         }
@@ -337,7 +337,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
             return "Start the container with this version's image.";
         }
 
-        if (ServiceUnit.Of(supervisor) is { } service)
+        if (ServiceUnit.FindByMainProcess(supervisor) is { } service)
         {
             return $"Install this version into that folder, or change the path in the service {service}.";
         }
@@ -347,11 +347,11 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
             return "Use the programs in that folder.";
         }
 
-        return await LeavesItsHsmsAsync(cancel) ? null : $"Stop it first: {Procedures.Reporting.OwnCommand.In(layout, "stop")}";
+        return await DoHsmsOutliveItAsync(cancel) ? null : $"Stop it first: {Procedures.Reporting.OwnCommand.In(layout, "stop")}";
     }
 
     // Whether the HSMs continue when the supervisor ends. They don't in the early releases without a servers' process.
-    private async Task<bool> LeavesItsHsmsAsync(CancellationToken cancel) =>
+    private async Task<bool> DoHsmsOutliveItAsync(CancellationToken cancel) =>
         await AskForReportAsync(cancel) is { } children && children.Any(child => child.Name == ServersProgram.Name);
 
     // Asks the supervisor and then the servers to reload. Servers that don't answer are starting, and read the files then.
@@ -368,18 +368,18 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
 
     // Finds the supervisor's process. The pid file is not used, because after a crash its id may belong to another program. A supervisor that has just started
     // has no socket yet, so it is found by its command line.
-    private async Task<ProcessHandle?> FindAsync(CancellationToken cancel)
+    private async Task<ProcessHandle?> FindSupervisorAsync(CancellationToken cancel)
     {
         for (var poll = new PollTimer(StartWithin, _time); ; await poll.PauseAsync(cancel))
         {
-            var supervisor = ProcessHandle.Listening(layout.SupervisorSocket)
-                ?? ProcessHandle.Running(Path.GetFileName(InstalledPrograms.Strongroom), ["supervise", "--dir", layout.Root]);
+            var supervisor = ProcessHandle.FindListeningOn(layout.SupervisorSocket)
+                ?? ProcessHandle.FindByCommandLine(Path.GetFileName(InstalledPrograms.Strongroom), ["supervise", "--dir", layout.Root]);
             if (supervisor is not null)
             {
                 return supervisor;
             }
 
-            if (PidFile.Holder(layout) is not { } holder)
+            if (PidFile.FindSupervisorPid(layout) is not { } holder)
             {
                 return null;
             }
@@ -394,9 +394,9 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
     // The supervisor must not keep descriptors of this process. Otherwise it would keep the pipe of `strongroom up | less` open for ever. The .NET runtime
     // duplicates its standard descriptors before any of this program's code runs, and a shell may have passed on others. So a shell closes them all between
     // fork and exec.
-    private Process Launch()
+    private Process LaunchSupervisor()
     {
-        DevelopmentMode.Refuse(layout);
+        DevelopmentMode.RequireOff(layout);
         const string Script =
             """exec </dev/null >>"$1" 2>&1; for f in /proc/self/fd/*; do f=${f##*/}; [ "$f" -gt 2 ] && eval "exec $f>&-"; done; shift; exec "$0" "$@" """;
         string[] command = [InstalledPrograms.Strongroom, layout.SupervisorLog, "supervise", "--dir", layout.Root];

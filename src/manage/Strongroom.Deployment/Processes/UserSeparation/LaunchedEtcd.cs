@@ -34,8 +34,8 @@ public static class LaunchedEtcd
         return false;
     }
 
-    internal static string DataIn(string[] arguments) =>
-        ValuesOf("--data-dir", arguments).FirstOrDefault() ?? throw new ArgumentException("etcd needs the option --data-dir.");
+    internal static string FindDataFolder(string[] arguments) =>
+        ListOptionValues("--data-dir", arguments).FirstOrDefault() ?? throw new ArgumentException("etcd needs the option --data-dir.");
 
     /// <summary>Shares files repeatedly while etcd runs, and once more after its end. A failure does not stop etcd.</summary>
     internal static async Task KeepSharedAsync(Action share, TimeSpan interval, Task etcd, ILogger log)
@@ -59,7 +59,7 @@ public static class LaunchedEtcd
     /// <summary>Warns if a service's member of etcd runs as DIR's owner, or waits for its unit.</summary>
     internal static IEnumerable<Finding> Check(Layout layout, bool isMemberRunning)
     {
-        if (ServiceUnit.Running(layout) is null || MemberProgram.Wanted(layout, DeploymentFile.Read(layout)).FirstOrDefault() is not { } member)
+        if (ServiceUnit.FindRunning(layout) is null || MemberProgram.ListWanted(layout, DeploymentFile.Read(layout)).FirstOrDefault() is not { } member)
         {
             return [];
         }
@@ -77,7 +77,7 @@ public static class LaunchedEtcd
             return [new(FindingKind.HostAdvice, "etcd", Text, $"{step}, and restart the service.")];
         }
 
-        return CheckUnit(layout, UnixUser.Listening(LauncherUnit.OfEtcd(layout).SocketPath), isMemberRunning);
+        return CheckUnit(layout, UnixUser.FindListeningOn(LauncherUnit.OfEtcd(layout).SocketPath), isMemberRunning);
     }
 
     /// <param name="listener">The user who listens on the unit's socket. Null if nobody does.</param>
@@ -110,22 +110,22 @@ public static class LaunchedEtcd
         // The unit gives all files back to the owner when it starts, so they are shared after that.
         KeyValuePair<string, string>[] Prepare()
         {
-            folders.ShareData(DataIn(arguments));
+            folders.ShareData(FindDataFolder(arguments));
             ShareCertificates();
-            return [LaunchedProgram.WithArguments(arguments)];
+            return [LaunchedProgram.ToArgumentsVariable(arguments)];
         }
 
         void ShareCertificates()
         {
-            foreach (var file in ValuesOf("-file", arguments).Distinct())
+            foreach (var file in ListOptionValues("-file", arguments).Distinct())
             {
-                folders.Admit(file);
+                folders.AllowReading(file);
             }
         }
     }
 
     // Returns the values of all options with this ending. A value follows after "=", or is the next argument.
-    private static IEnumerable<string> ValuesOf(string optionEnding, string[] arguments)
+    private static IEnumerable<string> ListOptionValues(string optionEnding, string[] arguments)
     {
         string[] words = [.. arguments.SelectMany(argument => argument.StartsWith('-') ? argument.Split('=', 2) : [argument])];
         bool IsWanted(string word) => word.StartsWith('-') && word.EndsWith(optionEnding, StringComparison.Ordinal);

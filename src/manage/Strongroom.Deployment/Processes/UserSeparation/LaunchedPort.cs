@@ -35,7 +35,7 @@ public sealed class LaunchedPort(Layout layout, KeyValuePair<string, string> fip
             await answering; // Throws, because the socket could not be opened.
         }
 
-        KeyValuePair<string, string>[] Variables() => [fips, LaunchedProgram.WithArguments(arguments)];
+        KeyValuePair<string, string>[] Variables() => [fips, LaunchedProgram.ToArgumentsVariable(arguments)];
         var unit = LauncherUnit.OfEtcd(layout);
         var running = LaunchedProgram.RunAsync(layout, unit, LauncherUnit.PortPart, Variables, output, stop);
         await LaunchedEtcd.KeepSharedAsync(ShareCertificate, Interval, running, log);
@@ -48,8 +48,8 @@ public sealed class LaunchedPort(Layout layout, KeyValuePair<string, string> fip
 
         void ShareCertificate()
         {
-            folders.Admit(files.Certificate);
-            folders.Admit(files.Key);
+            folders.AllowReading(files.Certificate);
+            folders.AllowReading(files.Key);
         }
     }
 }

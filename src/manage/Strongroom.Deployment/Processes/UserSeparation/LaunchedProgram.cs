@@ -42,7 +42,7 @@ public static class LaunchedProgram
     }
 
     /// <summary>Returns the variable that gives a program further arguments.</summary>
-    internal static KeyValuePair<string, string> WithArguments(string[] arguments) =>
+    internal static KeyValuePair<string, string> ToArgumentsVariable(string[] arguments) =>
         new(Launcher.ArgumentsVariable, JsonSerializer.Serialize(arguments, ControlJson.Default.StringArray));
 
     /// <param name="prepare">Called when the launcher has answered. Returns further variables.</param>
@@ -62,19 +62,19 @@ public static class LaunchedProgram
             return false;
         }
 
-        var variables = ServersProgram.Program(layout).Environment.Where(variable => unit.Gets(variable.Key)).Concat(prepare()).ToDictionary();
+        var variables = ServersProgram.Program(layout).Environment.Where(variable => unit.ReceivesVariable(variable.Key)).Concat(prepare()).ToDictionary();
 
         using var stream = new NetworkStream(socket);
         var json = JsonSerializer.Serialize(variables, ControlJson.Default.DictionaryStringString);
         await stream.WriteAsync(Encoding.UTF8.GetBytes($"{name}\n{json}\n"), CancellationToken.None);
         await using (stop.Register(() => socket.Shutdown(SocketShutdown.Send)))
         {
-            return await CopyAsync(stream, output);
+            return await CopyOutputAsync(stream, output);
         }
     }
 
     // Returns whether the output ends with Launcher.Success. Ignores write errors: a full disk must not stop a program.
-    private static async Task<bool> CopyAsync(NetworkStream program, Stream output)
+    private static async Task<bool> CopyOutputAsync(NetworkStream program, Stream output)
     {
         var piece = new byte[4096];
         var hasSucceeded = false;

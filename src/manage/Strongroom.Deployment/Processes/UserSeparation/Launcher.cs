@@ -33,9 +33,9 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
     private readonly ConcurrentDictionary<int, string> _running = new() { [Environment.ProcessId] = "launcher" };
 
     // For each name, a task that ends with the newest program. The next program waits for it, even if its caller died.
-    private readonly Dictionary<string, Task> _newest = [];
+    private readonly Dictionary<string, Task> _endOfNewestByName = [];
 
-    private Action _end = () => { };
+    private Action _stopLauncher = () => { };
 
     // Less than the supervisor waits for the caller.
     private static readonly TimeSpan StopWithin = SupervisedProcess.StopWithin - TimeSpan.FromSeconds(2);
@@ -48,7 +48,7 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
     public async Task RunAsync(CancellationToken stop)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        _end = ending.Cancel;
+        _stopLauncher = ending.Cancel;
         static bool IsIo(Exception failed) => failed is IOException or SocketException or UnauthorizedAccessException;
         await Background.RepeatAsync(Interval, TimeProvider.System, ServeAsync, IsIo, log.LaunchFailed, ending.Token);
     }
@@ -57,9 +57,9 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
     private void EndIfOutdated()
     {
         var isIdle = _running.Values.All(part => part is "launcher" or LauncherUnit.PortPart or ConsoleProgram.Name);
-        if (isIdle && ServiceUnit.Of(Environment.ProcessId) is not null && ReplacedCode.Of(pid: null) is not [])
+        if (isIdle && ServiceUnit.FindByMainProcess(Environment.ProcessId) is not null && ReplacedCode.Of(pid: null) is not [])
         {
-            _end();
+            _stopLauncher();
         }
     }
 
@@ -104,14 +104,14 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
 
         var variables = JsonSerializer.Deserialize(variablesJson, ControlJson.Default.DictionaryStringString)!;
         var arguments = variables.Remove(ArgumentsVariable, out var json) ? JsonSerializer.Deserialize(json, ControlJson.Default.StringArray)! : [];
-        var name = part == LauncherUnit.EtcdPart ? LaunchedEtcd.DataIn(arguments) : part;
+        var name = part == LauncherUnit.EtcdPart ? LaunchedEtcd.FindDataFolder(arguments) : part;
 
         Task predecessor; // the previous program with this name, which must end first
         var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        lock (_newest)
+        lock (_endOfNewestByName)
         {
-            predecessor = _newest.GetValueOrDefault(name, Task.CompletedTask);
-            _newest[name] = ended.Task;
+            predecessor = _endOfNewestByName.GetValueOrDefault(name, Task.CompletedTask);
+            _endOfNewestByName[name] = ended.Task;
         }
 
         try
@@ -125,7 +125,7 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
             else
             {
                 string[] command = [InstalledPrograms.Strongroom, "serve", "--part", part, "--dir", layout.Root, .. arguments];
-                await RunAsync(part, StartInfo(command, variables), stream, callerLeft);
+                await RunAsync(part, CreateStartInfo(command, variables), stream, callerLeft);
             }
         }
         finally
@@ -143,9 +143,9 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
     // them with the mode 0600, which turns the inherited ACL off.
     private async Task RunEtcdAsync(string[] arguments, NetworkStream caller, Task callerLeft)
     {
-        var data = LaunchedEtcd.DataIn(arguments);
+        var data = LaunchedEtcd.FindDataFolder(arguments);
         var owner = UnixUser.OfPeer(caller.Socket);
-        var start = StartInfo([EtcdProgram, .. arguments], OwnEtcd.Environment);
+        var start = CreateStartInfo([EtcdProgram, .. arguments], OwnEtcd.Environment);
         var running = RunAsync(LauncherUnit.EtcdPart, start, caller, callerLeft);
         await LaunchedEtcd.KeepSharedAsync(() => SharedFolder.Share(data, owner, UnixUser.Own, canWrite: true), Interval, running, log);
         if (await running == 0)
@@ -154,7 +154,7 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
         }
     }
 
-    internal static ProcessStartInfo StartInfo(string[] command, Dictionary<string, string> variables)
+    internal static ProcessStartInfo CreateStartInfo(string[] command, Dictionary<string, string> variables)
     {
         var start = new ProcessStartInfo("/bin/sh", ["-c", """exec "$0" "$@" </dev/null 2>&1""", .. command]) { RedirectStandardOutput = true };
         foreach (var (name, value) in variables)

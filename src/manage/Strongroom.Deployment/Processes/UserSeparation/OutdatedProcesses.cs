@@ -12,18 +12,18 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
 {
     public async Task<OutdatedProcess[]> FindAsync(CancellationToken cancel)
     {
-        var children = FindChildrenAsync(cancel);
-        var inUnits = FindInUnitsAsync(cancel);
-        OutdatedProcess[] supervisors = PidFile.Holder(layout) is { } supervisor ? [new("supervisor", ReplacedCode.Of(supervisor))] : [];
+        var children = FindOutdatedChildrenAsync(cancel);
+        var inUnits = FindOutdatedInUnitsAsync(cancel);
+        OutdatedProcess[] supervisors = PidFile.FindSupervisorPid(layout) is { } supervisor ? [new("supervisor", ReplacedCode.Of(supervisor))] : [];
         return [.. supervisors.Where(process => process.Files is not []), .. await children, .. await inUnits];
     }
 
     private bool RunsEtcd(string unit) => unit == LauncherUnit.OfEtcd(layout).NameIn(layout);
 
     /// <summary>Asks the launchers, because only a process's own user can inspect it.</summary>
-    private async Task<OutdatedProcess[]> FindInUnitsAsync(CancellationToken cancel)
+    private async Task<OutdatedProcess[]> FindOutdatedInUnitsAsync(CancellationToken cancel)
     {
-        LauncherUnit[] units = ServiceUnit.Installed(layout) is null ? [] : [LauncherUnit.OfServers(layout), LauncherUnit.OfEtcd(layout)];
+        LauncherUnit[] units = ServiceUnit.FindInstalled(layout) is null ? [] : [LauncherUnit.OfServers(layout), LauncherUnit.OfEtcd(layout)];
         var answers = await Task.WhenAll(units.Select(unit => LaunchedProgram.FindOutdatedAsync(unit, cancel)));
         return [.. units.Zip(answers).SelectMany(pair => pair.Second.Select(process => process with { Unit = pair.First.NameIn(layout) }))];
     }
@@ -51,12 +51,12 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
         await poll.WaitUntilAsync(async () => !await IsSupervisorSearchingAsync(cancel), cancel);
         await RestartChildrenAsync(supervisor, cancel);
 
-        bool RestartsWithSupervisor(OutdatedProcess process) => !IsOfEtcd(process) || process.Name == LauncherUnit.PortPart;
+        bool RestartsWithSupervisor(OutdatedProcess process) => !BelongsToEtcd(process) || process.Name == LauncherUnit.PortPart;
     }
 
     /// <summary>Whether this machine's member of etcd must restart, but can't now.</summary>
     public async Task<bool> IsOutdatedMemberNeededAsync(CancellationToken cancel) =>
-        (await FindAsync(cancel)).Any(IsOfEtcd) && await IsMemberNeededAsync(cancel);
+        (await FindAsync(cancel)).Any(BelongsToEtcd) && await IsMemberNeededAsync(cancel);
 
     /// <summary>Whether etcd would stop without this machine's member. Always false with fewer than three machines,
     /// because waiting could not help there.</summary>
@@ -69,16 +69,16 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
 
         using var etcd = MemberView.Connect(list.Files);
         var view = await MemberView.ReadAsync(etcd, list.Known, cancel);
-        return (view.Voters >= 3 || list.HasThreeMachines) && view.Spare == 0 && view.Votes(own);
+        return (view.Voters >= 3 || list.HasThreeMachines) && view.Spare == 0 && view.IsVoting(own);
     }
 
-    private bool IsOfEtcd(OutdatedProcess process) =>
+    private bool BelongsToEtcd(OutdatedProcess process) =>
         process.Unit is { } unit ? RunsEtcd(unit) : process.Name.StartsWith(MemberProgram.Name, StringComparison.Ordinal);
 
     private async Task RestartChildrenAsync(SupervisorControl supervisor, CancellationToken cancel)
     {
         // The launchers of release 0.10.0 don't end by themselves, so only root can restart them.
-        var outdatedUnits = (await FindInUnitsAsync(cancel)).Select(process => process.Unit!).Distinct();
+        var outdatedUnits = (await FindOutdatedInUnitsAsync(cancel)).Select(process => process.Unit!).Distinct();
         foreach (var unit in outdatedUnits.Where(_ => RootCaller.IsWaiting))
         {
             var isEtcd = RunsEtcd(unit);
@@ -90,9 +90,9 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
         }
 
         // etcd's launcher ends with etcd if it is outdated.
-        var isEtcdOutdated = MachineList.Find(layout) is not null && (await FindInUnitsAsync(cancel)).Any(IsOfEtcd);
+        var isEtcdOutdated = MachineList.Find(layout) is not null && (await FindOutdatedInUnitsAsync(cancel)).Any(BelongsToEtcd);
         string[] memberInUnit = isEtcdOutdated ? [MemberProgram.Name] : [];
-        var outdatedChildren = (await FindChildrenAsync(cancel)).Select(child => child.Name);
+        var outdatedChildren = (await FindOutdatedChildrenAsync(cancel)).Select(child => child.Name);
         foreach (var name in outdatedChildren.Union(memberInUnit))
         {
             var isMember = name == MemberProgram.Name;
@@ -127,7 +127,7 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
 
         using var etcd = MemberView.Connect(list.Files);
         var before = await MemberView.ReadAsync(etcd, list.Known, cancel);
-        await before.HandOverAsync(etcd, own, cancel);
+        await before.HandOverLeadAsync(etcd, own, cancel);
         await restart();
         var poll = new PollTimer(TimeSpan.FromMinutes(2), time);
         if (before.HasCaughtUp(own) && !await poll.WaitUntilAsync(HasCaughtUpAsync, cancel))
@@ -141,7 +141,7 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
     private async Task<bool> IsSupervisorSearchingAsync(CancellationToken cancel) =>
         (await ListChildrenAsync(cancel)).Any(child => child is { Pid: 0, Cause: "" }); // neither running nor ended
 
-    private async Task<OutdatedProcess[]> FindChildrenAsync(CancellationToken cancel)
+    private async Task<OutdatedProcess[]> FindOutdatedChildrenAsync(CancellationToken cancel)
     {
         var hsms = DeploymentFile.Read(layout).Hsms.Select(hsm => hsm.Hsm).ToHashSet();
         var outdated =

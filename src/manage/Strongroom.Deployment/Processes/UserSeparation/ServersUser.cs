@@ -17,7 +17,7 @@ public static class ServersUser
     public static uint? Find(Layout layout, string? name)
     {
         var runAsOwner = string.IsNullOrEmpty(name) || FindObstacle(layout) is not null;
-        return runAsOwner ? null : UnixUser.RequireOther(layout, Variable, name!);
+        return runAsOwner ? null : UnixUser.RequireOtherUser(layout, Variable, name!);
     }
 
     /// <summary>Warns if the servers of a production deployment run as DIR's owner.</summary>
@@ -25,7 +25,7 @@ public static class ServersUser
     {
         var isProduction = DeploymentFile.Read(layout).Hsms.Any(hsm => hsm.RootOfTrust != RootsOfTrust.InFile);
         var hasServers = ServersFolders.HasServers(layout);
-        if (!isProduction || !hasServers || UnixUser.Listening(layout.ServersSocket) is not { } serversUser)
+        if (!isProduction || !hasServers || UnixUser.FindListeningOn(layout.ServersSocket) is not { } serversUser)
         {
             return [];
         }

@@ -36,7 +36,7 @@ public sealed record ClusterAccess(string Cluster, string[] Hsms, string TrustAn
     {
         var clusters = new ClusterControl(layout);
         var cluster = clusters.Find(id);
-        var (hsms, key) = await clusters.ReachAsync(cluster, cancel);
+        var (hsms, key) = await clusters.RefreshTrustAsync(cluster, cancel);
         return new(id, [.. hsms.Select(hsm => hsm.ToString())], new ClusterFolder(layout, cluster.Id).ReadTrustAnchor(), key);
     }
 

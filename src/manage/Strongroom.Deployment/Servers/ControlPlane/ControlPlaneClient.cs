@@ -11,7 +11,7 @@ public sealed class ControlPlaneClient(Layout layout, ControlAnswers? answers = 
     private string SocketPath => OtherSocket ?? layout.ControlPlaneSocket;
 
     public async Task<TOutput> AskAsync<TInput, TOutput>(ControlRequest<TInput, TOutput> request, TInput input, CancellationToken cancel) =>
-        Read(request, await SendAsync(request.Name, JsonSerializer.SerializeToUtf8Bytes(input, request.Input), cancel));
+        ParseAnswer(request, await SendAsync(request.Name, JsonSerializer.SerializeToUtf8Bytes(input, request.Input), cancel));
 
     public Task<TOutput> AskAsync<TOutput>(ControlRequest<string, TOutput> request, CancellationToken cancel) => AskAsync(request, "", cancel);
 
@@ -20,7 +20,7 @@ public sealed class ControlPlaneClient(Layout layout, ControlAnswers? answers = 
     {
         var json = JsonSerializer.SerializeToUtf8Bytes(input, request.Input);
         var localAnswer = answers?.RunAsync(request.Name, json, CancellationToken.None).GetAwaiter().GetResult();
-        return Read(request, localAnswer ?? ControlPlaneSocket.Ask(SocketPath, request.Name, json));
+        return ParseAnswer(request, localAnswer ?? ControlPlaneSocket.Ask(SocketPath, request.Name, json));
     }
 
     public TOutput Ask<TOutput>(ControlRequest<string, TOutput> request) => Ask(request, "");
@@ -28,7 +28,7 @@ public sealed class ControlPlaneClient(Layout layout, ControlAnswers? answers = 
     private Task<byte[]> SendAsync(string name, byte[] input, CancellationToken cancel) =>
         answers?.RunAsync(name, input, cancel) ?? ControlPlaneSocket.AskAsync(SocketPath, name, input, cancel);
 
-    private static TOutput Read<TInput, TOutput>(ControlRequest<TInput, TOutput> request, byte[] json)
+    private static TOutput ParseAnswer<TInput, TOutput>(ControlRequest<TInput, TOutput> request, byte[] json)
     {
         try
         {
@@ -36,7 +36,7 @@ public sealed class ControlPlaneClient(Layout layout, ControlAnswers? answers = 
         }
         catch (JsonException truncated)
         {
-            throw ControlPlaneSocket.Silent(truncated);
+            throw ControlPlaneSocket.NoAnswerError(truncated);
         }
     }
 }

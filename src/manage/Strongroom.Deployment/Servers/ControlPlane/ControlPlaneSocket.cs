@@ -40,14 +40,14 @@ public static class ControlPlaneSocket
         byte[] answer;
         try
         {
-            answer = await UnixSocketClient.AskAsync(socket, LineOf(name, input), cancel);
+            answer = await UnixSocketClient.AskAsync(socket, EncodeRequest(name, input), cancel);
         }
         catch (Exception lost) when (lost is SocketException or IOException)
         {
-            throw Silent(lost);
+            throw NoAnswerError(lost);
         }
 
-        return Unwrap(answer);
+        return ReadOutputOrThrow(answer);
     }
 
     internal static byte[] Ask(string socket, string name, byte[] input)
@@ -55,28 +55,28 @@ public static class ControlPlaneSocket
         byte[] answer;
         try
         {
-            answer = UnixSocketClient.Ask(socket, LineOf(name, input), BlocksAtMost);
+            answer = UnixSocketClient.Ask(socket, EncodeRequest(name, input), BlocksAtMost);
         }
         catch (Exception lost) when (lost is SocketException or IOException)
         {
-            throw Silent(lost);
+            throw NoAnswerError(lost);
         }
 
-        return Unwrap(answer);
+        return ReadOutputOrThrow(answer);
     }
 
-    internal static RefusalException Silent(Exception? cause) =>
+    internal static RefusalException NoAnswerError(Exception? cause) =>
         new("The control plane of this machine does not answer. Try again, or run: strongroom status", inner: cause);
 
-    private static byte[] LineOf(string name, byte[] input) => [.. Encoding.ASCII.GetBytes(name), (byte)' ', .. input, (byte)'\n'];
+    private static byte[] EncodeRequest(string name, byte[] input) => [.. Encoding.ASCII.GetBytes(name), (byte)' ', .. input, (byte)'\n'];
 
     // The first line is empty after a success. Otherwise it names the kind of failure, and the message follows.
-    private static byte[] Unwrap(byte[] answer)
+    private static byte[] ReadOutputOrThrow(byte[] answer)
     {
         var endOfKind = Array.IndexOf(answer, (byte)'\n');
         if (endOfKind < 0)
         {
-            throw Silent(cause: null);
+            throw NoAnswerError(cause: null);
         }
 
         if (endOfKind == 0)
@@ -109,7 +109,7 @@ public static class ControlPlaneSocket
 
             callDeadline.CancelAfter(Timeout.InfiniteTimeSpan);
             var callerLeft = stream.ReadAsync(new byte[1], stop).AsTask();
-            var answering = RunAsync(answers, line, callDeadline.Token);
+            var answering = RunAndEncodeAsync(answers, line, callDeadline.Token);
             if (await Task.WhenAny(answering, callerLeft) == callerLeft)
             {
                 await callDeadline.CancelAsync();
@@ -143,7 +143,7 @@ public static class ControlPlaneSocket
         return null;
     }
 
-    private static async Task<byte[]> RunAsync(ControlAnswers answers, byte[] line, CancellationToken cancel)
+    private static async Task<byte[]> RunAndEncodeAsync(ControlAnswers answers, byte[] line, CancellationToken cancel)
     {
         try
         {

@@ -19,7 +19,7 @@ internal sealed class ServingZones(Layout layout, DeployedCluster cluster)
         {
             var askingAll = AskAllAsync(asking.Token);
             var isSlow = await Task.WhenAny(askingAll, Task.Delay(AllWithin, asking.Token)) != askingAll;
-            if (isSlow && await FindEnoughAsync(asking.Token) is { } zones)
+            if (isSlow && await FindEnoughZonesAsync(asking.Token) is { } zones)
             {
                 return new(IsActive: true, zones);
             }
@@ -36,19 +36,19 @@ internal sealed class ServingZones(Layout layout, DeployedCluster cluster)
     {
         var described = await _clusters.DescribeAsync(cluster, cancel);
         var hsmsHere = described.Hsms.Where(hsm => hsm.State == CloudHsmState.Active).ToArray();
-        var serving = hsmsHere.Length > 0 ? hsmsHere : await _clusters.DescribeElsewhereAsync(cluster, cancel);
+        var serving = hsmsHere.Length > 0 ? hsmsHere : await _clusters.DescribeRemoteHsmsAsync(cluster, cancel);
         string[] zones = [.. serving.Where(hsm => hsm.State == CloudHsmState.Active).Select(hsm => hsm.Zone)];
         var isActive = zones.Length > 0 && described.State is CloudHsmState.Active or CloudHsmState.Degraded;
         return new(isActive, zones);
     }
 
     // Returns the first two zones in which an HSM answers as active. Null if there are fewer.
-    private async Task<string[]?> FindEnoughAsync(CancellationToken cancel)
+    private async Task<string[]?> FindEnoughZonesAsync(CancellationToken cancel)
     {
         var here = _clusters.Hsms(cluster);
         HashSet<string> zones = [];
         var askedHere = here.Select(AskHereAsync).ToArray();
-        var askedElsewhere = KnownCluster.ElsewhereOf(layout, here).Select(AskElsewhereAsync);
+        var askedElsewhere = KnownCluster.FindRemoteHsms(layout, here).Select(AskElsewhereAsync);
         await foreach (var answer in Task.WhenEach([.. askedHere, .. askedElsewhere]))
         {
             if (answer is { IsCompletedSuccessfully: true, Result: { } zone } && zones.Add(zone) && zones.Count == EnoughZones)

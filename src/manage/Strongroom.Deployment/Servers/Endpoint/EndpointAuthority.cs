@@ -14,14 +14,14 @@ internal sealed class EndpointAuthority(EndpointFiles files)
     private const int Years = 10;
 
     /// <summary>The certificate and the private key in PEM. Null if there is no CA yet.</summary>
-    public string? Text => Setting.Read(files.Records.Read(), Setting.EndpointAuthority);
+    public string? Pem => Setting.Read(files.Records.Read(), Setting.EndpointAuthority);
 
     /// <summary>Whether this CA has signed the endpoint's present certificate.</summary>
     public bool IsInUse
     {
         get
         {
-            using var own = X509Certificate2.CreateFromPem(Text);
+            using var own = X509Certificate2.CreateFromPem(Pem);
             using var trusted = X509Certificate2.CreateFromPem(files.ReadAuthority());
             return own.GetPublicKey().AsSpan().SequenceEqual(trusted.GetPublicKey());
         }
@@ -37,19 +37,21 @@ internal sealed class EndpointAuthority(EndpointFiles files)
     /// <summary>Creates the CA if there is none, and renews one that ends within a year. The endpoint's certificate can't outlast its CA.</summary>
     public void Prepare(DateTimeOffset now)
     {
-        var isCurrent = IfUsable(Text) is { } present && RenewIfDue(present, now) == present;
+        var isCurrent = KeepIfUsable(Pem) is { } present && RenewIfDue(present, now) == present;
         if (!isCurrent)
         {
-            Change(stored => RenewIfDue(ChooseCa(stored), now));
+            ChangeStoredCa(stored => RenewIfDue(ChooseCa(stored), now));
         }
 
-        string ChooseCa(string? stored) => IfUsable(stored) ?? IfUsable(files.ReadCustomerAuthority()) ?? NewCa(AuthorityGeneration.FirstName, now);
+        string ChooseCa(string? stored) =>
+            KeepIfUsable(stored) ?? KeepIfUsable(files.ReadCustomerAuthority()) ?? GenerateCa(AuthorityGeneration.FirstName, now);
     }
 
     /// <summary>Creates a CA with a new key. It replaces the present one, also on the other servers of the KMS.</summary>
-    public void Create(DateTimeOffset now) => Change(text => NewCa(text is null ? AuthorityGeneration.FirstName : AuthorityGeneration.NameAfter(text), now));
+    public void Create(DateTimeOffset now) =>
+        ChangeStoredCa(text => GenerateCa(text is null ? AuthorityGeneration.FirstName : AuthorityGeneration.NameAfter(text), now));
 
-    private static string NewCa(string name, DateTimeOffset now)
+    private static string GenerateCa(string name, DateTimeOffset now)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP384);
         var request = new CertificateRequest(name, key, HashAlgorithmName.SHA384);
@@ -65,9 +67,9 @@ internal sealed class EndpointAuthority(EndpointFiles files)
     public void Issue(IPAddress address, IReadOnlyList<string> names, DateTimeOffset now)
     {
         // A restored endpoint needs a certificate before its KMS has read the CA. A throwaway CA signs that one.
-        var caPem = Text ?? NewCa(AuthorityGeneration.FirstName, now);
+        var caPem = Pem ?? GenerateCa(AuthorityGeneration.FirstName, now);
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var certificate = Sign(caPem, key, address, names, now);
+        var certificate = SignCertificate(caPem, key, address, names, now);
         files.WriteIssued(caPem[..StartOfKey(caPem)], key.ExportPkcs8PrivateKeyPem() + "\n", certificate);
         if (files.HasRsaCertificate || ServiceSettings.Find(files.Records, ServiceSettings.Kmip) is not null)
         {
@@ -81,10 +83,10 @@ internal sealed class EndpointAuthority(EndpointFiles files)
         var lacksCertificate = !files.HasRsaCertificate && !files.HasInstalledCertificate;
         if (lacksCertificate && files.AddressOf(ServiceSettings.Kmip) is not null && files.HasAuthority && IsInUse)
         {
-            using var authority = X509Certificate2.CreateFromPem(Text);
+            using var authority = X509Certificate2.CreateFromPem(Pem);
             if (authority.NotBefore <= now && now < authority.NotAfter)
             {
-                IssueRsa(Text!, endpoint.Listens.Address, endpoint.AllNames, now);
+                IssueRsa(Pem!, endpoint.Listens.Address, endpoint.AllNames, now);
             }
         }
     }
@@ -98,15 +100,15 @@ internal sealed class EndpointAuthority(EndpointFiles files)
 
     /// <summary>Replaces the endpoint's certificate with one from another CA. Clients keep trusting the built-in CA
     /// too, because other machines may still have its certificates.</summary>
-    public void Install(OwnCertificate own) => files.WriteInstalled(own, alsoTrusted: Text is { } caPem ? caPem[..StartOfKey(caPem)] : "");
+    public void Install(OwnCertificate own) => files.WriteInstalled(own, alsoTrusted: Pem is { } caPem ? caPem[..StartOfKey(caPem)] : "");
 
     private void IssueRsa(string caPem, IPAddress address, IEnumerable<string> names, DateTimeOffset now)
     {
         using var key = RSA.Create(2048);
-        files.WriteRsaCertificate(Sign(caPem, key, address, names, now) + key.ExportPkcs8PrivateKeyPem() + "\n");
+        files.WriteRsaCertificate(SignCertificate(caPem, key, address, names, now) + key.ExportPkcs8PrivateKeyPem() + "\n");
     }
 
-    private static string Sign(string caPem, AsymmetricAlgorithm key, IPAddress address, IEnumerable<string> names, DateTimeOffset now)
+    private static string SignCertificate(string caPem, AsymmetricAlgorithm key, IPAddress address, IEnumerable<string> names, DateTimeOffset now)
     {
         using var authority = X509Certificate2.CreateFromPem(caPem, caPem);
         using var ec = authority.GetECDsaPrivateKey();
@@ -122,12 +124,12 @@ internal sealed class EndpointAuthority(EndpointFiles files)
         var ends = now.AddYears(Years) < authority.NotAfter ? now.AddYears(Years) : authority.NotAfter;
         var begins = now.AddMinutes(-5) > authority.NotBefore ? now.AddMinutes(-5) : authority.NotBefore;
         var signer = ec is null ? X509SignatureGenerator.CreateForRSA(rsa!, RSASignaturePadding.Pkcs1) : X509SignatureGenerator.CreateForECDsa(ec);
-        using var certificate = request.Create(authority.SubjectName, signer, begins, ends, CertificateSerial.Draw());
+        using var certificate = request.Create(authority.SubjectName, signer, begins, ends, CertificateSerial.Generate());
         return certificate.ExportCertificatePem() + "\n";
     }
 
     // Null if the CA lacks an extension that Issue needs. No client can depend on such a CA, so it may be replaced.
-    private static string? IfUsable(string? caPem)
+    private static string? KeepIfUsable(string? caPem)
     {
         using var authority = caPem is null ? null : X509Certificate2.CreateFromPem(caPem);
         var isCa = authority?.Extensions.Any(extension => extension is X509BasicConstraintsExtension { CertificateAuthority: true }) == true;
@@ -148,7 +150,7 @@ internal sealed class EndpointAuthority(EndpointFiles files)
         return RootRenewal.Extend(authority, now.AddYears(Years)).Trim() + "\n" + caPem[StartOfKey(caPem)..];
     }
 
-    private void Change(Func<string?, string> change) =>
+    private void ChangeStoredCa(Func<string?, string> change) =>
         files.Records.Change(all => Setting.Write(all, Setting.EndpointAuthority, change(Setting.Read(all, Setting.EndpointAuthority))));
 
     private static X509Extension AlternativeNames(IEnumerable<string> names)

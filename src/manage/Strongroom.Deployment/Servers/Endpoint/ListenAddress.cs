@@ -34,7 +34,7 @@ public static class ListenAddress
 
         // The server itself may use the port, even at another address: a server at 0.0.0.0 uses the port at all addresses.
         var isOwnPort = present is not null && IPEndPoint.Parse(present).Port == wanted.Port;
-        if (!isOwnPort && HsmAddress.TryBind(wanted.Address, wanted.Port)?.SocketErrorCode == SocketError.AddressAlreadyInUse)
+        if (!isOwnPort && HsmAddress.FindBindError(wanted.Address, wanted.Port)?.SocketErrorCode == SocketError.AddressAlreadyInUse)
         {
             throw new RefusalException($"Another program already listens at {wanted}.");
         }
@@ -49,5 +49,5 @@ public static class ListenAddress
         }
     }
 
-    internal static bool IsOwn(IPAddress address) => HsmAddress.TryBind(address, 0)?.SocketErrorCode != SocketError.AddressNotAvailable;
+    internal static bool IsOwn(IPAddress address) => HsmAddress.FindBindError(address, 0)?.SocketErrorCode != SocketError.AddressNotAvailable;
 }

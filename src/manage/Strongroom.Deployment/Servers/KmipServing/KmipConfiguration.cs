@@ -33,20 +33,20 @@ public sealed record KmipConfiguration(string Host, int Port, string Authority, 
                 security:
                   enableEncryption: true
                   kmip:
-                    serverName: {Json(one.Host)}
+                    serverName: {QuoteJson(one.Host)}
                     port: {one.Port}
-                    serverCAFile: {Json(one.Authority)}
-                    clientCertificateFile: {Json(one.Both)}
+                    serverCAFile: {QuoteJson(one.Authority)}
+                    clientCertificateFile: {QuoteJson(one.Both)}
                 """),
 
         // Percona calls the client's certificate client_ca.
         ["percona-mysql"] = ("component_keyring_kmip.cnf", one => $$"""
                 {
-                  "server_addr": {{Json(one.Host)}},
+                  "server_addr": {{QuoteJson(one.Host)}},
                   "server_port": "{{one.Port}}",
-                  "client_ca": {{Json(one.Certificate)}},
-                  "client_key": {{Json(one.Key)}},
-                  "server_ca": {{Json(one.Authority)}}
+                  "client_ca": {{QuoteJson(one.Certificate)}},
+                  "client_key": {{QuoteJson(one.Key)}},
+                  "server_ca": {{QuoteJson(one.Authority)}}
                 }
                 """),
 
@@ -54,11 +54,11 @@ public sealed record KmipConfiguration(string Host, int Port, string Authority, 
         ["pg_tde"] = ("psql", one => $"""
                 SELECT pg_tde_add_global_key_provider_kmip(
                   provider_name => 'strongroom',
-                  kmip_host => {Sql(one.Host)},
+                  kmip_host => {QuoteSql(one.Host)},
                   kmip_port => {one.Port},
-                  kmip_cert_path => {Sql(one.Certificate)},
-                  kmip_key_path => {Sql(one.Key)},
-                  kmip_ca_path => {Sql(one.Authority)});
+                  kmip_cert_path => {QuoteSql(one.Certificate)},
+                  kmip_key_path => {QuoteSql(one.Key)},
+                  kmip_ca_path => {QuoteSql(one.Authority)});
                 """),
         ["ceph"] = ("the gateway's section of ceph.conf", one => $"""
                 rgw crypt s3 kms backend = kmip
@@ -76,7 +76,7 @@ public sealed record KmipConfiguration(string Host, int Port, string Authority, 
 
     public string LinesFor(string product) => Table[product].Lines(this);
 
-    private static string Json(string text) => $"\"{JsonEncodedText.Encode(text, JavaScriptEncoder.UnsafeRelaxedJsonEscaping)}\"";
+    private static string QuoteJson(string text) => $"\"{JsonEncodedText.Encode(text, JavaScriptEncoder.UnsafeRelaxedJsonEscaping)}\"";
 
-    private static string Sql(string text) => $"'{text.Replace("'", "''", StringComparison.Ordinal)}'";
+    private static string QuoteSql(string text) => $"'{text.Replace("'", "''", StringComparison.Ordinal)}'";
 }

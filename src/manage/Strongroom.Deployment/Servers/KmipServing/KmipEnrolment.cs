@@ -28,7 +28,7 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
     public async Task<EnrolledKmipClient> CreateAsync(string user, string? scope, string? key, CancellationToken cancel)
     {
         var folder = new KmipClientFolder(Folder ?? $"kmip-{name}");
-        var existing = await FindAsync(cancel);
+        var existing = await FindClientAsync(cancel);
         if (existing is not null && OwnCertificate is null && !folder.HasKey)
         {
             throw new RefusalException(
@@ -55,7 +55,7 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
 
     public async Task<EnrolledKmipClient> RenewAsync(CancellationToken cancel)
     {
-        if (await FindAsync(cancel) is null)
+        if (await FindClientAsync(cancel) is null)
         {
             throw new RefusalException($"There is no KMIP client {name}.", OwnCommand.In(layout, "kmip client list"));
         }
@@ -73,10 +73,10 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
         return certificate.RawData;
     }
 
-    private static string[] Fingerprints(JsonObject? client) =>
+    private static string[] ListFingerprints(JsonObject? client) =>
         [.. client?["Certificates"]!.AsArray().Select(certificate => $"{certificate!["Fingerprint"]}") ?? []];
 
-    private async Task<JsonObject?> FindAsync(CancellationToken cancel) =>
+    private async Task<JsonObject?> FindClientAsync(CancellationToken cancel) =>
         (await kms.ListAsync("ListKmipClients", "Clients", [], cancel)).Find(client => client.Text("ClientName") == name);
 
     private async Task<EnrolledKmipClient> RegisterAsync(JsonObject request, KmipClientFolder folder, bool isRenewal, CancellationToken cancel)
@@ -96,14 +96,14 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
         using var folderLock = folder.Lock();
         folder.WriteAuthority(endpoint.ReadAuthority());
         using var certificate = OwnCertificate is null
-            ? folder.Prepare(name, Days ?? DefaultDays, time.GetUtcNow())
+            ? folder.LoadOrGenerate(name, Days ?? DefaultDays, time.GetUtcNow())
             : X509CertificateLoader.LoadCertificate(RepeatedInput.Read("certificate", OwnCertificate, ReadCertificate));
         if (OwnCertificate is null && !folder.IsPending)
         {
-            RequireRepetition(folder, certificate, Fingerprints(await FindAsync(cancel)), isRenewal);
+            RequireRepetition(folder, certificate, ListFingerprints(await FindClientAsync(cancel)), isRenewal);
         }
 
-        if (isRenewal && OwnCertificate is not null && Fingerprints(await FindAsync(cancel)).Contains(KmipPeer.FingerprintOf(certificate.RawData)))
+        if (isRenewal && OwnCertificate is not null && ListFingerprints(await FindClientAsync(cancel)).Contains(KmipPeer.FingerprintOf(certificate.RawData)))
         {
             throw new RefusalException($"The client {name} already has this certificate, so nothing was renewed.", "Name a new one with --client-cert.");
         }
@@ -127,19 +127,19 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
             client.Text("Scope"),
             fingerprint,
             certificate.NotAfter.ToUniversalTime(),
-            [.. Fingerprints(client).TakeWhile(other => other != fingerprint)],
+            [.. ListFingerprints(client).TakeWhile(other => other != fingerprint)],
             new KmipConfiguration(host, listens.Port, folder.Authority, certificateFile, keyFile, bothFile),
-            PolicyCommand(client, folder)
+            SuggestPolicyCommand(client, folder)
         );
     }
 
     private (string Certificate, string Key, string Both) ListFiles(KmipClientFolder folder) =>
         OwnCertificate is null
-            ? (folder.Certificate, folder.Key, folder.Both)
+            ? (folder.Certificate, folder.Key, folder.CombinedFile)
             : (Path.GetFullPath(OwnCertificate), "YOUR_KEY_FILE", "YOUR_FILE_WITH_CERTIFICATE_AND_KEY");
 
     // Only these errors discard the client's new key. After others, the KMS may have it, or admins may approve it.
-    private static bool IsOfBadValue(KmsClientException refused) =>
+    private static bool IsInvalidRequest(KmsClientException refused) =>
         refused.Code
             is "ValidationException"
                 or "NotFoundException"
@@ -155,7 +155,7 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
         {
             return await kms.CallJsonAsync(operation, request, cancel);
         }
-        catch (KmsClientException refused) when (IsOfBadValue(refused))
+        catch (KmsClientException refused) when (IsInvalidRequest(refused))
         {
             folder.Discard();
             throw;
@@ -182,7 +182,7 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
     }
 
     // Writes a policy that allows KMIP, and returns the command that attaches it. Null if any such use is allowed already.
-    private string? PolicyCommand(JsonObject client, KmipClientFolder folder)
+    private string? SuggestPolicyCommand(JsonObject client, KmipClientFolder folder)
     {
         var keyArn = client.Text("KeyId").Split(':');
         var scope = client.Text("Scope");
@@ -190,7 +190,7 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
         var account = keyArn[4];
         var objects = $"arn:{keyArn[1]}:kmip:{region}:{account}:object/{scope}/*";
         var identities = new EndpointFiles(layout).Identities.Read();
-        var user = identities.Record.Find(account, client.Text("UserName"));
+        var user = identities.Record.FindUser(account, client.Text("UserName"));
         if (Array.Exists(["kmip:Get", "kmip:Encrypt", "kmip:Decrypt"], action => identities.MayAllow(user, action, objects, region, time.GetUtcNow())))
         {
             return null;

@@ -17,21 +17,21 @@ public sealed class KmipSetup(Layout layout, TimeProvider time)
 {
     public const int DefaultPort = Ports.Kmip;
     public const string DefaultKey = "alias/kmip";
-    private static readonly TimeSpan Within = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan ReadyWithin = TimeSpan.FromSeconds(20);
 
     private readonly EndpointFiles _endpoint = new(layout);
 
     /// <summary>Returns this machine's address for clients, and the KMS key for new scopes.</summary>
     public (IPEndPoint Listens, string Key) Read() =>
-        Find() ?? throw new RefusalException($"{layout.Root} does not serve KMIP yet.", OwnCommand.In(layout, "kmip enable"));
+        FindSettings() ?? throw new RefusalException($"{layout.Root} does not serve KMIP yet.", OwnCommand.In(layout, "kmip enable"));
 
     /// <summary>Starts KMIP on all machines, and waits for this one. A null port or key stays as it is.</summary>
     public async Task<(IPEndPoint Listens, string Key)> ServeAsync(KmsConnection kms, int? port, string? key, CancellationToken cancel)
     {
-        var endpoint = _endpoint.Read() ?? throw EndpointFiles.Missing(layout);
+        var endpoint = _endpoint.Read() ?? throw EndpointFiles.NoEndpointRefusal(layout);
         new KmsFiles(layout).Require();
         using var heldLock = await ChangeLock.TakeAsync(layout, time, cancel);
-        var earlier = Find();
+        var earlier = FindSettings();
         port ??= earlier?.Listens.Port ?? DefaultPort;
         if (port is < 1 or > ushort.MaxValue || port == endpoint.Port)
         {
@@ -39,8 +39,8 @@ public sealed class KmipSetup(Layout layout, TimeProvider time)
         }
 
         await new SupervisorControl(layout, time).StartAsync(cancel);
-        await WaitAsync(ChildReport.EndpointName, address: null, cancel);
-        await WaitAsync(ChildReport.KmsName, address: null, cancel);
+        await AwaitRunningAsync(ChildReport.EndpointName, address: null, cancel);
+        await AwaitRunningAsync(ChildReport.KmsName, address: null, cancel);
         var listens = new IPEndPoint(endpoint.Listens.Address, port.Value);
         ListenAddress.RequireFree(listens, earlier?.Listens.ToString());
         key ??= earlier?.Key ?? await CreateDefaultKeyAsync(kms, cancel);
@@ -67,14 +67,14 @@ public sealed class KmipSetup(Layout layout, TimeProvider time)
             new EndpointAuthority(_endpoint).AddRsa(endpoint, time.GetUtcNow());
         }
 
-        await WaitAsync(ChildReport.KmipName, listens.ToString(), cancel);
+        await AwaitRunningAsync(ChildReport.KmipName, listens.ToString(), cancel);
         return (listens, key);
     }
 
     /// <summary>Turns the server off on all machines.</summary>
     public void Disable() => _endpoint.Records.Change(all => all.Without(ServiceSettings.Kind, service => service.Service == ServiceSettings.Kmip));
 
-    private (IPEndPoint Listens, string Key)? Find() =>
+    private (IPEndPoint Listens, string Key)? FindSettings() =>
         _endpoint.AddressOf(ServiceSettings.Kmip) is { } listens ? (listens, ServiceSettings.Find(_endpoint.Records, ServiceSettings.Kmip)!.Key!) : null;
 
     private static async Task<string> CreateDefaultKeyAsync(KmsConnection kms, CancellationToken cancel)
@@ -90,9 +90,9 @@ public sealed class KmipSetup(Layout layout, TimeProvider time)
 
     // Waits until the server runs at this address (null: at any). After a change of its port, a server still reports
     // its old address for a moment.
-    private async Task WaitAsync(string server, string? address, CancellationToken cancel)
+    private async Task AwaitRunningAsync(string server, string? address, CancellationToken cancel)
     {
-        for (var poll = new PollTimer(Within, time); ; await poll.PauseAsync(cancel))
+        for (var poll = new PollTimer(ReadyWithin, time); ; await poll.PauseAsync(cancel))
         {
             var parts = await SupervisorSocket.AskAsync(layout.ServersSocket, SupervisorVerb.Report, cancel) ?? [];
             var report = Array.Find(parts, part => part.Name == server);

@@ -19,7 +19,7 @@ public static class KmsRegistration
         }
 
         var publicKey = files.PrepareIdentity();
-        var name = await files.ServerNameAsync(cluster, admin, cancel);
+        var name = await files.ChooseServerNameAsync(cluster, admin, cancel);
         var record = new KmsRecord(KmsRecord.CurrentFormat, cluster.Cluster, name) { IsShared = new ClusterStore(files.Layout, cluster).IsEtcd };
         await admin.EnrolKmsServerAsync(record.Server, publicKey, cancel);
         files.Write(record);
@@ -29,7 +29,7 @@ public static class KmsRegistration
     /// <summary>Enrols a withdrawn server with a new identity. Its records and settings stay. Continues an interrupted run.</summary>
     public static async Task ReplaceIdentityAsync(this KmsFiles files, DeployedCluster cluster, HsmClient admin, CancellationToken cancel)
     {
-        var name = await files.ServerNameAsync(cluster, admin, cancel);
+        var name = await files.ChooseServerNameAsync(cluster, admin, cancel);
         await admin.EnrolKmsServerAsync(name, files.PrepareNextIdentity(), cancel);
         files.Write(files.Read()! with { Server = name });
         await files.UseNextIdentityAsync(cancel);
@@ -37,9 +37,9 @@ public static class KmsRegistration
 
     /// <summary>Returns the name of the identity to enrol (the next one, if a KMS exists), and creates that identity
     /// if needed. If several machines can have a server, the name ends with the id of an HSM of this machine.</summary>
-    public static async Task<string> ServerNameAsync(this KmsFiles files, DeployedCluster cluster, HsmClient admin, CancellationToken cancel)
+    public static async Task<string> ChooseServerNameAsync(this KmsFiles files, DeployedCluster cluster, HsmClient admin, CancellationToken cancel)
     {
-        var publicKey = KeyToEnrol(files);
+        var publicKey = PrepareKeyToEnrol(files);
         var enrolled = await admin.ListKmsServersAsync(cancel); // An interrupted run may have enrolled this key.
         if (enrolled.FirstOrDefault(server => server.PublicKey.Span.SequenceEqual(publicKey)) is { Name: { } existing })
         {
@@ -52,8 +52,9 @@ public static class KmsRegistration
         return hsm is null ? name : $"{name}.{hsm.Hsm}";
     }
 
-    /// <summary>Returns the change that admins approve, for a name from <see cref="ServerNameAsync"/>.</summary>
-    internal static ApprovedChange EnrolmentAs(this KmsFiles files, string name) => new(ApprovedOperation.EnrolKmsServer, name) { Key = KeyToEnrol(files) };
+    /// <summary>Returns the change that admins approve, for a name from <see cref="ChooseServerNameAsync"/>.</summary>
+    internal static ApprovedChange EnrolmentAs(this KmsFiles files, string name) =>
+        new(ApprovedOperation.EnrolKmsServer, name) { Key = PrepareKeyToEnrol(files) };
 
-    private static byte[] KeyToEnrol(KmsFiles files) => files.Read() is null ? files.PrepareIdentity() : files.PrepareNextIdentity();
+    private static byte[] PrepareKeyToEnrol(KmsFiles files) => files.Read() is null ? files.PrepareIdentity() : files.PrepareNextIdentity();
 }

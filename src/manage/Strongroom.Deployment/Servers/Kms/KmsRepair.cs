@@ -20,7 +20,7 @@ public sealed class KmsRepair(
     TimeProvider time
 )
 {
-    private static readonly TimeSpan Within = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan ServesWithin = TimeSpan.FromSeconds(60);
     private readonly KmsFiles _files = new(layout);
     private readonly KmsMaintenance _kms = new(layout, time);
 
@@ -49,7 +49,7 @@ public sealed class KmsRepair(
         var statement = DamagedRecords.StatementOf(damaged, isShort: !report.AcceptsLongStatements);
         var approval = await approve(kmsRecord, statement);
         await _kms.AskAsync(new() { AcceptDamage = approval.ToArray() }, cancel);
-        var poll = new PollTimer(Within, time);
+        var poll = new PollTimer(ServesWithin, time);
         report = await poll.ReadUntilAsync(() => _kms.ReadAsync(cancel), next => next.Damaged != damaged, cancel);
         if (report.Damaged == damaged)
         {
@@ -112,7 +112,7 @@ public sealed class KmsRepair(
             return;
         }
 
-        var found = await ReadAsync(folder, setAside, cancel);
+        var found = await ReadFromBackupAsync(folder, setAside, cancel);
         foreach (var missing in setAside.Except(found.Select(record => record.Path)))
         {
             progress.Warning($"{missing} is not in this backup.");
@@ -130,7 +130,7 @@ public sealed class KmsRepair(
     /// <summary>Copies one KMIP object that no longer exists from a folder into which a backup was restored.</summary>
     public async Task RestoreObjectAsync(string folder, string id, CancellationToken cancel)
     {
-        var found = await ReadAsync(folder, [$"kmip-objects/{id}"], cancel);
+        var found = await ReadFromBackupAsync(folder, [$"kmip-objects/{id}"], cancel);
         if (found is [])
         {
             throw new RefusalException($"{folder} has no KMIP object {id}.", "Restore another backup, and try again.");
@@ -212,7 +212,7 @@ public sealed class KmsRepair(
     }
 
     // The records stay encrypted, because only the KMS can decrypt them.
-    private static async Task<List<StoredRecord>> ReadAsync(string folder, string[] paths, CancellationToken cancel)
+    private static async Task<List<StoredRecord>> ReadFromBackupAsync(string folder, string[] paths, CancellationToken cancel)
     {
         var rescue = new Layout(Path.GetFullPath(folder));
         var files = new KmsFiles(rescue);

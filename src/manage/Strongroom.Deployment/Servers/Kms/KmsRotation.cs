@@ -101,7 +101,7 @@ public sealed class KmsRotation(
         var serverProgress = (await _kms.ReadAsync(cancel)).Rotation;
         if (UsesNewKey(rotation, serverProgress))
         {
-            return DescribeLeft(serverProgress);
+            return DescribeRecordsLeft(serverProgress);
         }
 
         return await admin.ListTokenEpochsAsync(cancel) is [.., { Begun: 0, WaitsFor: { Length: > 0 } hsms }]
@@ -126,7 +126,7 @@ public sealed class KmsRotation(
     internal static bool UsesNewKey(GetKmsRotationReply rotation, RotationProgress done) =>
         rotation.Reached >= rotation.Wanted && done.Epoch >= rotation.Wanted;
 
-    internal static string? DescribeLeft(RotationProgress done) => done.Left == 0 ? null : $"the KMS to re-encrypt {Plural.Of(done.Left, "record")}";
+    internal static string? DescribeRecordsLeft(RotationProgress done) => done.Left == 0 ? null : $"the KMS to re-encrypt {Plural.Of(done.Left, "record")}";
 
     private async Task RequireEnrolledAsync(CancellationToken cancel)
     {

@@ -23,7 +23,7 @@ public static class LeftKmsServers
         WireAdminWord admin,
         IProgress<ProgressReport> progress,
         CancellationToken cancel
-    ) => Report(layout, cluster, hsm, await FindAsync(layout, cluster, admin, cancel), progress);
+    ) => Report(layout, cluster, hsm, await TryListOtherServersAsync(layout, cluster, admin, cancel), progress);
 
     /// <param name="others">The KMS servers of other machines. Null if they are not known.</param>
     internal static void Report(Layout layout, DeployedCluster cluster, string hsm, string[]? others, IProgress<ProgressReport> progress)
@@ -57,7 +57,7 @@ public static class LeftKmsServers
     }
 
     // Returns the KMS servers of other machines. Returns null if the admin can't log in with only a password.
-    private static async Task<string[]?> FindAsync(Layout layout, DeployedCluster cluster, WireAdminWord admin, CancellationToken cancel)
+    private static async Task<string[]?> TryListOtherServersAsync(Layout layout, DeployedCluster cluster, WireAdminWord admin, CancellationToken cancel)
     {
         try
         {

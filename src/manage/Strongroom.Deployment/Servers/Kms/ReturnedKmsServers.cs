@@ -8,13 +8,13 @@ namespace Strongroom.Deployment.Servers.Kms;
 internal static class ReturnedKmsServers
 {
     /// <summary>Remembers the servers that this machine's HSMs list now, to notice withdrawals.</summary>
-    public static void NoteEnrolled(Layout layout, HsmStatus[] hsms)
+    public static void RememberEnrolled(Layout layout, HsmStatus[] hsms)
     {
-        foreach (var ofCluster in hsms.Where(ListsServers).GroupBy(hsm => hsm.Cluster))
+        foreach (var ofCluster in hsms.Where(HasReliableServerList).GroupBy(hsm => hsm.Cluster))
         {
             try
             {
-                new SeenKmsServers(layout, ClusterId.Parse(ofCluster.Key)).Update(EnrolledAt(ofCluster));
+                new SeenKmsServers(layout, ClusterId.Parse(ofCluster.Key)).Update(ListEnrolledServers(ofCluster));
             }
             catch (Exception unwritten) when (unwritten is IOException or UnauthorizedAccessException)
             {
@@ -28,7 +28,7 @@ internal static class ReturnedKmsServers
     public static void Warn(Layout layout, DeployedCluster cluster, HsmStatus[] hsms, IProgress<ProgressReport> output)
     {
         var withdrawn = new SeenKmsServers(layout, cluster.Id).ReadWithdrawn();
-        foreach (var name in withdrawn.Intersect(EnrolledAt(hsms.Where(ListsServers))))
+        foreach (var name in withdrawn.Intersect(ListEnrolledServers(hsms.Where(HasReliableServerList))))
         {
             // The server may also have vanished in an earlier rollback. So the admin decides.
             output.Warning($"The KMS server {name} had lost its enrolment, but can use all KMS keys again.");
@@ -38,8 +38,8 @@ internal static class ReturnedKmsServers
     }
 
     // An active cluster always has an admin. A report without users comes from an HSM that is just closing its store.
-    private static bool ListsServers(HsmStatus hsm) => hsm.IsServing && hsm.Report.Module.Users > 0;
+    private static bool HasReliableServerList(HsmStatus hsm) => hsm.IsServing && hsm.Report.Module.Users > 0;
 
     // Uses the servers of all HSMs, because one HSM may not have read a new enrolment yet.
-    private static string[] EnrolledAt(IEnumerable<HsmStatus> hsms) => [.. hsms.SelectMany(hsm => hsm.Report.Module.KmsLagSeconds.Keys).Distinct()];
+    private static string[] ListEnrolledServers(IEnumerable<HsmStatus> hsms) => [.. hsms.SelectMany(hsm => hsm.Report.Module.KmsLagSeconds.Keys).Distinct()];
 }

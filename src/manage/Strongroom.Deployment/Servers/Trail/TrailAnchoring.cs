@@ -29,7 +29,7 @@ internal sealed class TrailAnchoring(Layout layout)
 
     public TrailCertificates Certificates => new(layout, Hsms);
 
-    public bool HasOtherMachines => KnownCluster.ElsewhereOf(layout, Hsms) is not [];
+    public bool HasOtherMachines => KnownCluster.FindRemoteHsms(layout, Hsms) is not [];
 
     /// <summary>Empty unless Strongroom runs the cluster's etcd.</summary>
     public Machine[] OtherMachines =>
@@ -39,9 +39,9 @@ internal sealed class TrailAnchoring(Layout layout)
 
     /// <summary>Returns all HSMs on other machines if none of them has signed a log, and otherwise none. One signer
     /// is enough, because it is unknown which HSMs share a machine, and so a log.</summary>
-    public IEnumerable<string> FindSilent(WireTrailAnchor[]? anchors)
+    public IEnumerable<string> FindHsmsWithoutAnchor(WireTrailAnchor[]? anchors)
     {
-        var others = KnownCluster.ElsewhereOf(layout, Hsms).Select(place => place.Hsm).ToArray();
+        var others = KnownCluster.FindRemoteHsms(layout, Hsms).Select(place => place.Hsm).ToArray();
         return anchors is null || anchors.Any(anchor => others.Contains(anchor.Hsm)) ? [] : others;
     }
 
@@ -50,7 +50,7 @@ internal sealed class TrailAnchoring(Layout layout)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         limit.CancelAfter(patience);
-        var places = KnownCluster.ElsewhereOf(layout, Hsms);
+        var places = KnownCluster.FindRemoteHsms(layout, Hsms);
         var hsmsWithoutServers = Task.WhenAll(OtherMachines.Select(machine => FindWithoutServersAsync(machine, limit.Token)));
         var serves = await Task.WhenAll(places.Select(AnswersAsync));
         var silentHsms = places.Where((_, index) => !serves[index]).Select(place => place.Hsm);
@@ -88,7 +88,7 @@ internal sealed class TrailAnchoring(Layout layout)
         );
 
     /// <returns>Null if no HSM can tell.</returns>
-    public Task<WireTrailAnchor[]?> ListAsync(CancellationToken cancel) =>
+    public Task<WireTrailAnchor[]?> ListAnchorsAsync(CancellationToken cancel) =>
         AskAnyHsmAsync(
             async (_, control, limit) =>
             {

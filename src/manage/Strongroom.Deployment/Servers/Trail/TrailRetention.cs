@@ -17,7 +17,7 @@ internal sealed class TrailRetention(Layout layout)
     private readonly SharedSettings _settings = new(layout);
 
     /// <returns>Null while the approved limits can't be read. Nothing may be deleted then.</returns>
-    public (TimeSpan Age, long Bytes)? Find()
+    public (TimeSpan Age, long Bytes)? FindTrailLimits()
     {
         var own = (Age: _folders.Retention, Bytes: _folders.MaxBytes);
         if (_settings.FindMainCluster() is not { } cluster)
@@ -31,11 +31,11 @@ internal sealed class TrailRetention(Layout layout)
             return needsApproval ? null : own;
         }
 
-        return LimitsUnder(records, own);
+        return RaiseToApproved(records, own);
     }
 
     /// <summary>Returns this machine's limits, raised to the approved ones if the cluster has a quorum.</summary>
-    internal static (TimeSpan Age, long Bytes) LimitsUnder(RecordSet records, (TimeSpan Age, long Bytes) own)
+    internal static (TimeSpan Age, long Bytes) RaiseToApproved(RecordSet records, (TimeSpan Age, long Bytes) own)
     {
         if (!ClusterRecords.HasQuorum(records))
         {

@@ -31,7 +31,7 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
     {
         var all = Records.ReadNewest();
         return (
-            _endpoint.AddressOf(ServiceSettings.Vault) ?? throw NotServed(),
+            _endpoint.AddressOf(ServiceSettings.Vault) ?? throw NotServedError(),
             [.. all.All(VaultToken.Kind).OrderBy(token => token.Created)],
             [.. all.All(VaultSecret.Kind).OrderBy(secret => secret.Created)]
         );
@@ -40,7 +40,7 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
     /// <summary>Starts the server on the address of each endpoint, and returns this machine's with the port. Existing tokens and secrets are kept.</summary>
     public async Task<string> ServeAsync(int port, CancellationToken cancel)
     {
-        var endpoint = _endpoint.Read() ?? throw EndpointFiles.Missing(layout);
+        var endpoint = _endpoint.Read() ?? throw EndpointFiles.NoEndpointRefusal(layout);
         if (endpoint.PlainHttp)
         {
             throw new RefusalException(
@@ -121,8 +121,8 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
         Change(all =>
         {
             var secret = new VaultSecret(mount, id, kmsKey, Ciphertext: null, time.GetUtcNow(), Records.Machine);
-            var isRepetition = VaultSecret.At(all, secret.Path).Any(other => HasDataKeyUnder(other, kmsKey));
-            return isRepetition ? all : Add(all, secret);
+            var isRepetition = VaultSecret.FindAtPath(all, secret.Path).Any(other => HasDataKeyUnder(other, kmsKey));
+            return isRepetition ? all : WithSecret(all, secret);
         });
     }
 
@@ -132,7 +132,7 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
     public async Task<string?> TryGenerateKeyAsync(string path, Func<KmsAccess> findAccess, CancellationToken cancel)
     {
         var records = Records.ReadNewest();
-        if (VaultSecret.At(records, path) is not [{ Ciphertext: null } secret])
+        if (VaultSecret.FindAtPath(records, path) is not [{ Ciphertext: null } secret])
         {
             return null;
         }
@@ -150,7 +150,7 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
             var generated = secret with { Ciphertext = ciphertext, IsUnread = true };
 
             // If a read has generated a data key meanwhile, that one stays.
-            Change(all => VaultSecret.At(all, path).Contains(secret) ? all.With(VaultSecret.Kind, generated) : all);
+            Change(all => VaultSecret.FindAtPath(all, path).Contains(secret) ? all.With(VaultSecret.Kind, generated) : all);
             return null;
         }
         catch (KmsClientException failed)
@@ -164,7 +164,7 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
     public void RenameSecret(string mount, string id, string? machine, string newMount, string newId) =>
         Change(all =>
         {
-            var atPath = VaultSecret.At(all, $"{mount}/{id}");
+            var atPath = VaultSecret.FindAtPath(all, $"{mount}/{id}");
             var chosen = atPath is [var only] && machine is null ? only : Array.Find(atPath, other => other.Machine == (machine ?? Records.Machine));
             if (chosen is not { } secret)
             {
@@ -175,11 +175,11 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
             var others = all.Without(VaultSecret.Kind, other =>
                 other.Path == secret.Path && (other.Ciphertext is null || other.Ciphertext == secret.Ciphertext)
             );
-            var separated = secret.Separated ?? (VaultSecret.AreDifferent(atPath) ? time.GetUtcNow() : null);
+            var separated = secret.Separated ?? (VaultSecret.HaveDifferentDataKeys(atPath) ? time.GetUtcNow() : null);
             var moved = secret with { Mount = newMount, Id = newId, FirstPath = secret.FirstPath ?? secret.Path, Separated = separated };
 
             // Other machines may have had the same data key. Their tokens must keep it too.
-            var renamed = Add(others, moved);
+            var renamed = WithSecret(others, moved);
             foreach (var copy in atPath.Where(other => other.Ciphertext == secret.Ciphertext))
             {
                 renamed = renamed.With(VaultSecret.Kind, moved with { Machine = copy.Machine });
@@ -208,10 +208,10 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
         }
     }
 
-    private static RecordSet Add(RecordSet all, VaultSecret secret)
+    private static RecordSet WithSecret(RecordSet all, VaultSecret secret)
     {
         RequirePath(secret.Mount, secret.Id);
-        var atPath = VaultSecret.At(all, secret.Path);
+        var atPath = VaultSecret.FindAtPath(all, secret.Path);
         if (atPath is [{ IsUnread: true } unread])
         {
             // Retire the data key instead of deleting it, because a client may have read it without that being recorded.
@@ -235,15 +235,15 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
     {
         if (!_endpoint.Exist)
         {
-            throw NotServed();
+            throw NotServedError();
         }
 
         return Records.Change(all =>
-            all.All(ServiceSettings.Kind).Any(settings => settings.Service == ServiceSettings.Vault) ? change(all) : throw NotServed()
+            all.All(ServiceSettings.Kind).Any(settings => settings.Service == ServiceSettings.Vault) ? change(all) : throw NotServedError()
         );
     }
 
-    private RefusalException NotServed() => new($"{layout.Root} does not serve Vault's clients yet.", OwnCommand.In(layout, "vault enable"));
+    private RefusalException NotServedError() => new($"{layout.Root} does not serve Vault's clients yet.", OwnCommand.In(layout, "vault enable"));
 
     [GeneratedRegex(@"\A[A-Za-z0-9_-]{1,64}\z")]
     private static partial Regex PathPart();

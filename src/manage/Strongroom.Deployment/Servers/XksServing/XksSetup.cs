@@ -30,7 +30,7 @@ public sealed class XksSetup(Layout layout, TimeProvider time)
 
         var certificate = Path.GetFullPath(wanted.Certificate);
         var key = Path.GetFullPath(wanted.Key);
-        var (authority, _) = ClientsOf(FileOf(layout).Read(), wanted.ClientAuthority, wanted.ClientName);
+        var (authority, _) = MergeClientSettings(FileOf(layout).Read(), wanted.ClientAuthority, wanted.ClientName);
         ServerInputs.CheckProxyCertificates(certificate, key, authority);
         ListenAddress.RequireFree(listens, FileOf(layout).Read()?.Listens);
         var password = askPassword();
@@ -39,10 +39,10 @@ public sealed class XksSetup(Layout layout, TimeProvider time)
             await client.LoginAsync(UserType.User, wanted.User, password, cancel); // Only checks the password.
         }
 
-        ServiceUnit.Lend(layout, wanted.ClientAuthority is { Length: > 0 } ? [certificate, key, authority!] : [certificate, key]);
+        ServiceUnit.LendToServers(layout, wanted.ClientAuthority is { Length: > 0 } ? [certificate, key, authority!] : [certificate, key]);
         var served = Change(old =>
         {
-            var clients = ClientsOf(old, wanted.ClientAuthority, wanted.ClientName);
+            var clients = MergeClientSettings(old, wanted.ClientAuthority, wanted.ClientName);
             return new XksRecord(XksRecord.CurrentFormat, cluster.Cluster, listens.ToString(), certificate, key, wanted.User, Encoding.UTF8.GetString(password))
             {
                 ClientAuthority = clients.Authority,
@@ -68,7 +68,7 @@ public sealed class XksSetup(Layout layout, TimeProvider time)
 
     /// <summary>Returns the CA and the name that client certificates must have. "" removes a value. Null keeps it,
     /// or a command that only sets a new password would open the proxy to everybody.</summary>
-    internal static (string? Authority, string? Name) ClientsOf(XksRecord? old, string? authority, string? name)
+    internal static (string? Authority, string? Name) MergeClientSettings(XksRecord? old, string? authority, string? name)
     {
         var newAuthority = authority switch
         {

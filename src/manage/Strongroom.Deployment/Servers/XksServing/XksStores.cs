@@ -36,7 +36,7 @@ public sealed partial class XksStores(Layout layout, TimeProvider time)
         var changed = Records.Change(all =>
         {
             var stores = StoresAt(all, path) is [_, ..] existing ? existing : [new XksStore(path, [], [], [], Records.Machine)];
-            return stores.Aggregate(all, (next, store) => next.With(XksStore.Kind, With(store, keys, principals)));
+            return stores.Aggregate(all, (next, store) => next.With(XksStore.Kind, WithKeysAndCallers(store, keys, principals)));
         });
         return StoresAt(changed, path)[0];
     }
@@ -109,7 +109,7 @@ public sealed partial class XksStores(Layout layout, TimeProvider time)
     }
 
     /// <summary>Returns the key store with other keys or callers. If it has no credential, it gets one.</summary>
-    internal XksStore With(XksStore store, string[] keys, string[] principals)
+    internal XksStore WithKeysAndCallers(XksStore store, string[] keys, string[] principals)
     {
         if (keys.FirstOrDefault(key => !LabelPattern().IsMatch(key)) is { } invalidLabel)
         {

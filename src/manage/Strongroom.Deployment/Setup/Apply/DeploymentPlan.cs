@@ -38,19 +38,19 @@ public sealed class DeploymentPlan(
     public async Task<IReadOnlyList<PlannedStep>> ReadAsync(WantedDeployment wanted, CancellationToken cancel)
     {
         var status = await new StatusReader(layout, time).ReadHsmsAsync(cancel);
-        return Of(wanted, [.. status.Hsms.Where(hsm => hsm.State == HsmRunState.Blank).Select(hsm => hsm.Hsm)]);
+        return Plan(wanted, [.. status.Hsms.Where(hsm => hsm.State == HsmRunState.Blank).Select(hsm => hsm.Hsm)]);
     }
 
-    internal PlannedStep[] Of(WantedDeployment wanted, HashSet<string> blankHsms) =>
+    internal PlannedStep[] Plan(WantedDeployment wanted, HashSet<string> blankHsms) =>
         [
-            .. wanted.Endpoint is null ? [] : Endpoint(wanted.Endpoint),
-            .. wanted.Regions.OrderBy(region => region.Key, StringComparer.Ordinal).SelectMany(region => Region(region.Key, region.Value)),
-            .. wanted.Hosts.SelectMany(Host),
-            .. wanted.Prices is null ? [] : Prices(wanted.Prices),
-            .. wanted.Cluster is null ? [] : Cluster(wanted.Cluster, unjoined: blankHsms),
+            .. wanted.Endpoint is null ? [] : PlanEndpoint(wanted.Endpoint),
+            .. wanted.Regions.OrderBy(region => region.Key, StringComparer.Ordinal).SelectMany(region => PlanRegion(region.Key, region.Value)),
+            .. wanted.Hosts.SelectMany(PlanHost),
+            .. wanted.Prices is null ? [] : PlanPrices(wanted.Prices),
+            .. wanted.Cluster is null ? [] : PlanCluster(wanted.Cluster, unjoined: blankHsms),
         ];
 
-    private IEnumerable<PlannedStep> Endpoint(WantedEndpoint wanted)
+    private IEnumerable<PlannedStep> PlanEndpoint(WantedEndpoint wanted)
     {
         var files = new EndpointFiles(layout);
         var current = files.Read();
@@ -67,13 +67,13 @@ public sealed class DeploymentPlan(
             async cancel =>
             {
                 files.Delete();
-                new EndpointSetup(layout, time).Run(address, wanted.Port, wanted.Region, names: current?.Names);
+                new EndpointSetup(layout, time).CreateIfMissing(address, wanted.Port, wanted.Region, names: current?.Names);
                 await new SupervisorControl(layout, time).StartAsync(cancel);
             }
         );
     }
 
-    private IEnumerable<PlannedStep> Region(string region, WantedRegion wanted)
+    private IEnumerable<PlannedStep> PlanRegion(string region, WantedRegion wanted)
     {
         var record = RegionRecord
             .Parse(region, wanted.Store, wanted.S3Endpoint, wanted.S3Region, wanted.S3Credentials, folder)
@@ -88,7 +88,7 @@ public sealed class DeploymentPlan(
         }
     }
 
-    private IEnumerable<PlannedStep> Host(WantedHost wanted)
+    private IEnumerable<PlannedStep> PlanHost(WantedHost wanted)
     {
         var address = ParseAddress(wanted.Address).ToString();
         var host = new PoolHost(address, wanted.Zone, wanted.Reach, wanted.Directory, wanted.EtcdCa, wanted.EtcdCert, wanted.EtcdKey);
@@ -101,7 +101,7 @@ public sealed class DeploymentPlan(
         }
     }
 
-    private IEnumerable<PlannedStep> Prices(PriceList wanted)
+    private IEnumerable<PlannedStep> PlanPrices(PriceList wanted)
     {
         if (PriceList.ReadOwn(layout) != wanted)
         {
@@ -113,7 +113,7 @@ public sealed class DeploymentPlan(
         }
     }
 
-    private IEnumerable<PlannedStep> Cluster(WantedCluster wanted, HashSet<string> unjoined)
+    private IEnumerable<PlannedStep> PlanCluster(WantedCluster wanted, HashSet<string> unjoined)
     {
         if (wanted.Hsms is not { Length: >= 1 and <= ClusterLimits.MaxHsms })
         {

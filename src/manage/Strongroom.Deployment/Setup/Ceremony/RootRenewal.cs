@@ -30,7 +30,7 @@ internal static class RootRenewal
             request.CertificateExtensions.Add(extension);
         }
 
-        using var renewed = request.Create(root.SubjectName, signer, root.NotBefore, end, CertificateSerial.Draw());
+        using var renewed = request.Create(root.SubjectName, signer, root.NotBefore, end, CertificateSerial.Generate());
         return renewed.ExportCertificatePem() + "\n";
     }
 

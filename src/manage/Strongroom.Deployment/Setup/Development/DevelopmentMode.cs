@@ -11,15 +11,16 @@ public static class DevelopmentMode
 {
     public const string Warning = "DEVELOPMENT MODE: every unknown access key is the admin. Use it only for tests.";
 
-    public static bool IsOn(Layout layout) => DeploymentFile.Read(layout).Clusters is [var first, ..] ? IsOf(first.Cluster) : DevelopmentRecord.Exists(layout);
+    public static bool IsOn(Layout layout) =>
+        DeploymentFile.Read(layout).Clusters is [var first, ..] ? IsDevelopmentCluster(first.Cluster) : DevelopmentRecord.Exists(layout);
 
-    public static bool IsOf(string cluster) => DevelopmentCluster.HasId(cluster);
+    public static bool IsDevelopmentCluster(string cluster) => DevelopmentCluster.HasId(cluster);
 
     public static string NewClusterId(Layout layout) =>
-        IsOn(layout) ? (DevelopmentCluster.Prefix + ResourceName.Draw())[..DevelopmentCluster.IdLength] : ClusterId.New().Value;
+        IsOn(layout) ? (DevelopmentCluster.Prefix + ResourceName.Generate())[..DevelopmentCluster.IdLength] : ClusterId.New().Value;
 
     /// <summary>Throws in development mode, so that no command runs it in another way or makes it look secure.</summary>
-    public static void Refuse(Layout layout)
+    public static void RequireOff(Layout layout)
     {
         if (IsOn(layout))
         {
@@ -31,12 +32,12 @@ public static class DevelopmentMode
     }
 
     /// <summary>Keeps a backup or a new HSM from moving a cluster between the modes.</summary>
-    public static void RequireSame(Layout layout, string cluster)
+    public static void RequireSameMode(Layout layout, string cluster)
     {
-        if (IsOn(layout) != IsOf(cluster))
+        if (IsOn(layout) != IsDevelopmentCluster(cluster))
         {
             throw new RefusalException(
-                IsOf(cluster)
+                IsDevelopmentCluster(cluster)
                     ? $"{cluster} was made in development mode, so {layout.Root} can't have it. Create a new cluster."
                     : $"{layout.Root} is in development mode, so it takes only clusters that its own CloudHSM API has created. Choose another --dir."
             );

@@ -25,7 +25,7 @@ internal sealed class ApplicationAccess(Layout layout, IProgress<ProgressReport>
         if (ApplicationPolicy.FindUser(identities.Read().Record, name) is not { Policies: [{ Name: ApplicationPolicy.Name }], Keys: [var key] })
         {
             progress.Warning(
-                $"The IAM user {name} exists already, so {applications.EnvironmentOf(name)} gets no access key. `strongroom iam` can create another user."
+                $"The IAM user {name} exists already, so {applications.EnvironmentFileOf(name)} gets no access key. `strongroom iam` can create another user."
             );
             return;
         }
@@ -37,6 +37,6 @@ internal sealed class ApplicationAccess(Layout layout, IProgress<ProgressReport>
     private IdentityRecord WithApplication(IdentityRecord record, string name)
     {
         record = ApplicationPolicy.WithUser(record, name, time.GetUtcNow());
-        return record.WithKey(ApplicationPolicy.FindUser(record, name)!, UniqueId.AccessKey(time.GetUtcNow()));
+        return record.WithKey(ApplicationPolicy.FindUser(record, name)!, UniqueId.NewAccessKey(time.GetUtcNow()));
     }
 }

@@ -31,7 +31,7 @@ internal sealed class ClusterAdmins(
     public string KeyFileOf(string admin) => new AdminKeysFolder(answers.AdminKeys!).KeyFileOf(admin);
 
     /// <param name="isNew">Whether the admin does not exist in the cluster yet.</param>
-    public byte[] Password(string admin, bool isNew) => Passwords(admin, isNew)[0];
+    public byte[] GetPassword(string admin, bool isNew) => GetPasswordForms(admin, isNew)[0];
 
     public Task<HsmClient> LoginAsync(string admin, CancellationToken cancel) =>
         UserLogin.LoginAsync(
@@ -39,16 +39,16 @@ internal sealed class ClusterAdmins(
             cluster,
             Role.Admin,
             admin,
-            Passwords(admin, isNew: false),
-            challenge => Task.FromResult<ReadOnlyMemory<byte>>(Key(admin).Sign(challenge.ToArray())),
+            GetPasswordForms(admin, isNew: false),
+            challenge => Task.FromResult<ReadOnlyMemory<byte>>(GetOrOpenKey(admin).Sign(challenge.ToArray())),
             cancel
         );
 
     /// <summary>Returns the names and passwords of as many admins as must approve a new HSM.</summary>
-    public async Task<WireAdminWord[]> CredentialsAsync(HsmClient client, CancellationToken cancel)
+    public async Task<WireAdminWord[]> GetCredentialsAsync(HsmClient client, CancellationToken cancel)
     {
         var needed = (int)Math.Max(1, (await client.GetQuorumSettingsAsync(cancel)).Cluster);
-        return [.. answers.Admins!.Take(needed).Select(admin => new WireAdminWord(admin, Password(admin, isNew: false), Signature: null))];
+        return [.. answers.Admins!.Take(needed).Select(admin => new WireAdminWord(admin, GetPassword(admin, isNew: false), Signature: null))];
     }
 
     /// <summary>Runs an operation. If the HSM demands approvals, the admins give them, and it runs again.</summary>
@@ -64,7 +64,7 @@ internal sealed class ClusterAdmins(
             var request = openRequests.Single(candidate => OperationTexts.Code(candidate.Acts) == HsmCauses.RequestCodeOf(refused.Cause));
             foreach (var admin in answers.Admins!.TakeWhile(_ => request.Missing > 0))
             {
-                request = await RequestApproval.ApproveAsync(client, cluster.Cluster, request, admin, Key(admin), answer: "", cancel);
+                request = await RequestApproval.ApproveAsync(client, cluster.Cluster, request, admin, GetOrOpenKey(admin), answer: "", cancel);
             }
 
             await operation();
@@ -84,12 +84,12 @@ internal sealed class ClusterAdmins(
 
             if (!new AdminKeysFolder(answers.AdminKeys!).HasKey(user.Name))
             {
-                ApprovalKeyFile.Create(KeyFileOf(user.Name), Password(user.Name, isNew: false));
+                ApprovalKeyFile.Create(KeyFileOf(user.Name), GetPassword(user.Name, isNew: false));
             }
 
             await using var admin = await LoginAsync(user.Name, cancel);
             var challenge = await admin.BeginQuorumRegistrationAsync(cancel);
-            var key = Key(user.Name);
+            var key = GetOrOpenKey(user.Name);
             await admin.RegisterQuorumKeyAsync(key.PublicKey, challenge, key.Sign(SHA256.HashData(challenge.Span)), cancel);
             progress.Done($"{user.Name} signs approvals with {KeyFileOf(user.Name)}");
         }
@@ -119,14 +119,14 @@ internal sealed class ClusterAdmins(
         }
     }
 
-    private ApprovalKey Key(string admin)
+    private ApprovalKey GetOrOpenKey(string admin)
     {
         if (!_keys.TryGetValue(admin, out var key))
         {
             // If a key was created here, its passphrase is the admin's password. ApprovalKeyFile clears the arrays that it gets, so it gets copies.
             key = ApprovalKeyFile.Open(
                 KeyFileOf(admin),
-                () => [.. Passwords(admin, isNew: false).Select(form => form.ToArray())],
+                () => [.. GetPasswordForms(admin, isNew: false).Select(form => form.ToArray())],
                 () => readSecret(null, $"Passphrase of {KeyFileOf(admin)}", isNew: false)
             );
             _keys.Add(admin, key);
@@ -136,7 +136,7 @@ internal sealed class ClusterAdmins(
     }
 
     // Asks only once. Returns the forms in which earlier releases may have stored the password. A new password has one form.
-    private byte[][] Passwords(string admin, bool isNew)
+    private byte[][] GetPasswordForms(string admin, bool isNew)
     {
         if (!_passwords.TryGetValue(admin, out var forms))
         {

@@ -60,7 +60,7 @@ public sealed class ProductionSetup(
         [
             Check("check the answers", CheckAnswers),
             Ensure("create the identity CAs", CreateRoots).Unless(() => Roots.Exist || DeploymentFile.Read(Layout).Hsms is not []),
-            Ensure("try the backup repository", StoreBackupsAsync),
+            Ensure("try the backup repository", SetUpRepositoryAsync),
         ];
 
     public override ProcedureStep[] LastSteps =>
@@ -71,7 +71,7 @@ public sealed class ProductionSetup(
             // The first backup can't copy the KMS's records while the KMS creates them.
             Ensure("wait for the servers", cancel => new Readiness(Layout, time).StartAsync(cancel), id: "await-servers"),
             // The applications' credentials would need approvals after this.
-            Ensure("turn the chosen protections on", ProtectAsync, id: "protect"),
+            Ensure("turn the chosen protections on", EnableProtectionsAsync, id: "protect"),
         ];
 
     private ClusterAdmins Admins => _admins ??= new(_clusters, Cluster, answers, readSecret, progress);
@@ -149,16 +149,16 @@ public sealed class ProductionSetup(
     }
 
     public override Task<(string Certificate, string Authority)> SignAsync(GetCertificatesReply certificates, CancellationToken cancel) =>
-        Task.FromResult(answers.Ca == InitAnswers.Elsewhere ? SignedElsewhere(certificates.ClusterCsr) : SignHere(certificates.ClusterCsr));
+        Task.FromResult(answers.Ca == InitAnswers.Elsewhere ? RequireSignedElsewhere(certificates.ClusterCsr) : SignHere(certificates.ClusterCsr));
 
     public override byte[] ChoosePassword(string user, Role role) =>
-        role == Role.Admin ? Admins.Password(user, isNew: true) : new Applications(Layout).NewPassword(user);
+        role == Role.Admin ? Admins.GetPassword(user, isNew: true) : new Applications(Layout).CreatePassword(user);
 
     public override void CreateEndpoint()
     {
         if (WantsKms && new KmsFiles(Layout).Read() is null)
         {
-            new EndpointSetup(Layout, time).Run(ParseAddress(answers.Kms!), names: answers.Name);
+            new EndpointSetup(Layout, time).CreateIfMissing(ParseAddress(answers.Kms!), names: answers.Name);
         }
     }
 
@@ -166,10 +166,10 @@ public sealed class ProductionSetup(
         await Admins.ChangeAsync(await AsAdminAsync(cancel), operation, cancel);
 
     public override async Task<WireAdminWord[]> PermitJoiningAsync(CancellationToken cancel) =>
-        await Admins.CredentialsAsync(await AsAdminAsync(cancel), cancel);
+        await Admins.GetCredentialsAsync(await AsAdminAsync(cancel), cancel);
 
     public override string DescribeUser(string user, Role role) =>
-        base.DescribeUser(user, role) + (role == Role.Admin ? "" : $"; {new Applications(Layout).EnvironmentOf(user)} has its PIN");
+        base.DescribeUser(user, role) + (role == Role.Admin ? "" : $"; {new Applications(Layout).EnvironmentFileOf(user)} has its PIN");
 
     public override async ValueTask DisposeAsync()
     {
@@ -221,16 +221,16 @@ public sealed class ProductionSetup(
             ("--etcd-cert", answers.Etcd?.Certificate),
             ("--etcd-key", answers.Etcd?.Key),
         ];
-        new EarlierChoices(Layout, cluster, first).Require(
+        new EarlierChoices(Layout, cluster, first).RefuseConflicts(
             given.Where(answer => answer.Value is not (null or InitAnswers.None)).Select(answer => (answer.Name, answer.Value!)),
-            $"Set them in the file of --answers, or in {InitAnswers.FileOf(Layout)}. {EarlierChoices.InEmptyFolder(Layout)}"
+            $"Set them in the file of --answers, or in {InitAnswers.FileOf(Layout)}. {EarlierChoices.AdviseEmptyFolder(Layout)}"
         );
         var conflicts = first is null ? "" : string.Join("; ", ListLaterConflicts(cluster));
         if (conflicts is not "")
         {
             throw new RefusalException(
                 $"An earlier run has made other choices in {Layout.Root}, so this run can't apply these answers: {conflicts}.",
-                $"To continue, set the earlier values in the file of --answers, or in {InitAnswers.FileOf(Layout)}. {EarlierChoices.InEmptyFolder(Layout)}"
+                $"To continue, set the earlier values in the file of --answers, or in {InitAnswers.FileOf(Layout)}. {EarlierChoices.AdviseEmptyFolder(Layout)}"
             );
         }
     }
@@ -280,7 +280,7 @@ public sealed class ProductionSetup(
         progress.Done($"made two identity CAs in {answers.Ceremony}");
     }
 
-    private async Task StoreBackupsAsync(CancellationToken cancel)
+    private async Task SetUpRepositoryAsync(CancellationToken cancel)
     {
         var region = new RegionFiles(Layout).HomeRegion;
         var current = new RegionFiles(Layout).Read(region);
@@ -304,7 +304,7 @@ public sealed class ProductionSetup(
         return (authority.SignCluster(request, ReadRootsPassphrase(), now), authority.ReadCertificate());
     }
 
-    private (string Certificate, string Authority) SignedElsewhere(string request)
+    private (string Certificate, string Authority) RequireSignedElsewhere(string request)
     {
         var folder = new CustomerFolder(Layout);
         if (folder.ReadSignedCertificate() is { } signed)
@@ -351,7 +351,7 @@ public sealed class ProductionSetup(
     // Writes the cluster's bundle for each application, and beside the admins' keys, where their commands find it.
     private async Task WriteBundlesAsync(CancellationToken cancel)
     {
-        var bundle = await Bundle.OfAsync(Layout, DeploymentFile.Read(Layout).Clusters[0], cancel);
+        var bundle = await Bundle.CreateAsync(Layout, DeploymentFile.Read(Layout).Clusters[0], cancel);
         if (answers.AdminKeys is not null)
         {
             new AdminKeysFolder(answers.AdminKeys).WriteMissing(bundle);
@@ -363,7 +363,7 @@ public sealed class ProductionSetup(
         }
     }
 
-    private async Task ProtectAsync(CancellationToken cancel)
+    private async Task EnableProtectionsAsync(CancellationToken cancel)
     {
         (string Name, bool? IsWanted)[] offers =
         [

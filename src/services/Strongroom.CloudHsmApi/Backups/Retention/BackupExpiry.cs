@@ -14,7 +14,7 @@ internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSt
     private const int KeptExtras = 6;
 
     /// <param name="isWriting">Whether this process is writing the backup with this id.</param>
-    public Func<CancellationToken, Task>? Next(BackupEntry backup, Func<string, bool> isWriting)
+    public Func<CancellationToken, Task>? FindNextStep(BackupEntry backup, Func<string, bool> isWriting)
     {
         if (CauseOfDeletion(records.Current, backup, isWriting) is not null)
         {
@@ -68,7 +68,7 @@ internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSt
         if (isExpired)
         {
             log.BackupExpired(backup.Backup, backup.Content);
-            regions.Hurry(backup);
+            regions.ScheduleRepositorySync(backup);
         }
 
         return Task.CompletedTask;
@@ -112,12 +112,12 @@ internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSt
                 when passed.IsOver(at, DeletionNotices.Period) && (backup.DeletionCause != DeletionCause.Expired || IsReplaced(record, backup)) =>
                 "it was pending deletion for 7 days",
             { State: BackupState.Ready, IsExtra: true, IsForeign: false, NeverExpires: false, Restored: null, Tags: [], Policy: null }
-                when IsSpare(record, backup) => "it was an extra backup, and newer ones replace it",
+                when IsUnneededExtra(record, backup) => "it was an extra backup, and newer ones replace it",
             _ => null,
         };
 
     // Whether enough newer backups replace an extra one, and neither a cluster nor a running copy uses it as source.
-    private bool IsSpare(ApiRecord record, BackupEntry backup) =>
+    private bool IsUnneededExtra(ApiRecord record, BackupEntry backup) =>
         NewerThan(record, backup).Count(newer => newer is { State: BackupState.Ready, IsDeleted: false }) >= KeptExtras
         && IsReplaced(record, backup)
         && !record.Clusters.Any(cluster => cluster.Deleted is null && cluster.SourceBackup == backup.Backup)
@@ -149,14 +149,14 @@ internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSt
         }
 
         // A backup that waits for its upload replaces only one that also waits.
-        return files.IsWaiting(newer) ? files.IsWaiting(backup) : IsReadBack(newer);
+        return files.IsWaiting(newer) ? files.IsWaiting(backup) : WasReadBackRecently(newer);
     }
 
     // Earlier releases did not record HasKms. Then assume yes if the cluster has a KMS, or `newer` failed to copy one.
     private bool MayHaveKms(BackupEntry backup, BackupEntry newer) => backup.HasKms ?? (newer.KmsFault is not null || files.HasKms(backup.Content));
 
     // Whether it was read back from the repository in the last two days. The servers read the newest backup daily.
-    private bool IsReadBack(BackupEntry backup) => backup.Sha256 is not null && (time.GetUtcNow() - backup.Checked)?.Duration() < TimeSpan.FromDays(2);
+    private bool WasReadBackRecently(BackupEntry backup) => backup.Sha256 is not null && (time.GetUtcNow() - backup.Checked)?.Duration() < TimeSpan.FromDays(2);
 
     private bool IsOlderThan(BackupEntry backup, TimeSpan age) => passed.IsOver((backup.Restored ?? backup.Created) + age, age);
 }

@@ -39,7 +39,7 @@ internal sealed class BackupSteps(
     private readonly BackupExpiry _expiry = new(records, files, regions, time, passed, log);
 
     // When each cluster was last checked for changes.
-    private readonly ConcurrentDictionary<string, long> _checked = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, long> _lastChangeChecks = new(StringComparer.Ordinal);
 
     // The backups that this process is writing. If the record lists another backup as being written, that backup was interrupted.
     private readonly ConcurrentDictionary<string, bool> _writing = new(StringComparer.Ordinal);
@@ -60,39 +60,39 @@ internal sealed class BackupSteps(
             // A cluster that a command created gets time to be set up, unless it was restored and has a repository.
             // Only a backup there tells the original site, if it returns, that its cluster was restored elsewhere.
             bool HasRepository() => files.TargetOf(cluster.Region) != "";
-            var needsNoDelay = !cluster.IsAdopted || IsPast(cluster.Created, FirstAfter);
+            var needsNoDelay = !cluster.IsAdopted || HasElapsedSince(cluster.Created, FirstAfter);
             return needsNoDelay || (HasRepository() && files.IsRestored(cluster.Cluster));
         }
 
         var regular = records.Current.BackupsOf(cluster).LastOrDefault(backup => !backup.IsExtra) ?? last;
         bool HasOtherHsms() => last.Hsms is { } known && !known.Order().SequenceEqual(HsmsOf(cluster));
-        return IsPast(regular.Created, MakeEvery)
-            || (last.Damage is not null && IsPast(last.Created, ReplaceDamagedAfter))
+        return HasElapsedSince(regular.Created, MakeEvery)
+            || (last.Damage is not null && HasElapsedSince(last.Created, ReplaceDamagedAfter))
             || HasOtherHsms()
             || HasNewRoot(cluster)
             || HasNewRepository(cluster)
-            || NeedsKms(cluster, last)
+            || NeedsBackupWithKms(cluster, last)
             || MayHaveLostKms(cluster, last);
     }
 
     /// <summary>Returns the step that makes an extra backup if the cluster has changed. Returns null if it is too early, or if backups stay in DIR.</summary>
-    public Func<CancellationToken, Task>? NextExtra(ClusterEntry cluster)
+    public Func<CancellationToken, Task>? FindExtraBackupStep(ClusterEntry cluster)
     {
-        bool WasJustChecked() => _checked.TryGetValue(cluster.Cluster, out var lastCheck) && time.GetElapsedTime(lastCheck) < CheckEvery;
+        bool WasJustChecked() => _lastChangeChecks.TryGetValue(cluster.Cluster, out var lastCheck) && time.GetElapsedTime(lastCheck) < CheckEvery;
         if (cluster is not { IsDeployed: true, Stage: ClusterStage.Active } || WasJustChecked())
         {
             return null;
         }
 
         var last = records.Current.LastBackupOf(cluster);
-        if (last is null || !IsPast(last.Created, ExtraAfter) || files.RepositoryOf(last) is null || files.IsWaiting(last))
+        if (last is null || !HasElapsedSince(last.Created, ExtraAfter) || files.RepositoryOf(last) is null || files.IsWaiting(last))
         {
             return null;
         }
 
         return async cancel =>
         {
-            _checked[cluster.Cluster] = time.GetTimestamp();
+            _lastChangeChecks[cluster.Cluster] = time.GetTimestamp();
             var intact = records
                 .Current.BackupsOf(cluster)
                 .LastOrDefault(backup => backup is { State: BackupState.Ready, IsDeleted: false, IsMissing: false, Damage: null });
@@ -113,13 +113,13 @@ internal sealed class BackupSteps(
             throw new RefusalException("there is no new backup until an admin has accepted the restored users and keys (strongroom store accept)");
         }
 
-        var id = "backup-" + ResourceName.Draw();
+        var id = "backup-" + ResourceName.Generate();
         var backup = new BackupEntry(id, cluster.Account, cluster.Region, cluster.Cluster, cluster.HsmType, cluster.Mode, BackupState.Creating, Now)
         {
             IsExtra = isExtra,
             ClusterMade = cluster.Created,
             Hsms = HsmsOf(cluster),
-            RootVersions = files.RootVersions(HsmsOf(cluster)),
+            RootVersions = files.ReadRootVersions(HsmsOf(cluster)),
             NamedStore = files.TargetOf(cluster.Region),
             NamedKey = files.KeyIdOf(cluster.Region),
         };
@@ -144,7 +144,7 @@ internal sealed class BackupSteps(
     }
 
     /// <summary>Finds backups that commands have written to the regions' folders, and adds them to the API's records.</summary>
-    public void FollowFiles()
+    public void ImportFoundBackups()
     {
         var knownIds = records.Current.Backups.Select(backup => backup.Backup).ToHashSet();
         if (files.FindBackups(knownIds) is not { Count: > 0 } foundFiles)
@@ -160,7 +160,7 @@ internal sealed class BackupSteps(
         );
         foreach (var backup in records.Current.Backups.Where(backup => foundFiles.Any(file => file.Backup == backup.Backup)))
         {
-            regions.Hurry(backup);
+            regions.ScheduleRepositorySync(backup);
         }
     }
 
@@ -189,10 +189,10 @@ internal sealed class BackupSteps(
         };
     }
 
-    public Func<CancellationToken, Task>? Next(BackupEntry backup) =>
+    public Func<CancellationToken, Task>? FindNextStep(BackupEntry backup) =>
         backup is { State: BackupState.Creating, IsDeleted: false, Origin: { } origin }
             ? cancel => CopyAsync(backup, origin, cancel)
-            : _expiry.Next(backup, _writing.ContainsKey);
+            : _expiry.FindNextStep(backup, _writing.ContainsKey);
 
     private async Task CopyAsync(BackupEntry copy, BackupOrigin origin, CancellationToken cancel)
     {
@@ -219,13 +219,13 @@ internal sealed class BackupSteps(
                 IsMissing = false,
             }
         );
-        regions.Hurry(backup);
+        regions.ScheduleRepositorySync(backup);
     }
 
     // Whether a root of trust changed since the last automatic backup. People then discard the secret that opens it.
     private bool HasNewRoot(ClusterEntry cluster)
     {
-        var currentRoots = files.RootVersions(HsmsOf(cluster));
+        var currentRoots = files.ReadRootVersions(HsmsOf(cluster));
         var lastAutomatic = records.Current.BackupsOf(cluster).LastOrDefault(backup => !backup.IsFound);
         return currentRoots.Except(lastAutomatic?.RootVersions ?? []).Any();
     }
@@ -246,12 +246,12 @@ internal sealed class BackupSteps(
     }
 
     // The last backup lacks the KMS. A failure is retried only once, or a damaged KMS would fill the repository.
-    private bool NeedsKms(ClusterEntry cluster, BackupEntry last) =>
+    private bool NeedsBackupWithKms(ClusterEntry cluster, BackupEntry last) =>
         last switch
         {
             { HasKms: true or null } => false, // Null: an earlier release did not record it.
             { KmsFault: null } => files.HasKms(cluster.Cluster),
-            _ => IsPast(last.Created, RetryKmsAfter) && records.Current.BackupsOf(cluster).SkipLast(1).LastOrDefault()?.KmsFault is null,
+            _ => HasElapsedSince(last.Created, RetryKmsAfter) && records.Current.BackupsOf(cluster).SkipLast(1).LastOrDefault()?.KmsFault is null,
         };
 
     // Whether the last backup is a found file without the KMS, and the last automatic one failed to include the KMS.
@@ -262,7 +262,7 @@ internal sealed class BackupSteps(
         && records.Current.BackupsOf(cluster).LastOrDefault(backup => !backup.IsFound) is { KmsFault: not null };
 
     // Also true if the time is that far in the future, which happens after the clock was set back.
-    private bool IsPast(DateTimeOffset then, TimeSpan wait) => (Now - then).Duration() >= wait;
+    private bool HasElapsedSince(DateTimeOffset then, TimeSpan wait) => (Now - then).Duration() >= wait;
 
     private string[] HsmsOf(ClusterEntry cluster)
     {

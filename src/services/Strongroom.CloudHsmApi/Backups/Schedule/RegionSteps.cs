@@ -20,23 +20,23 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
     // Separate from the troubles of other steps, because a new backup or a new repository ends the pause after a failure.
     private readonly Troubles _troubles = new(time);
 
-    public Func<CancellationToken, Task>? Next(string region) => IsDue(region) ? cancel => StoreAsync(region, cancel) : null;
+    public Func<CancellationToken, Task>? FindNextStep(string region) => IsDue(region) ? cancel => SyncRepositoryAsync(region, cancel) : null;
 
-    public void Hurry(BackupEntry backup) => _lastUsed.TryRemove(files.RepositoryOf(backup) ?? "", out _);
+    public void ScheduleRepositorySync(BackupEntry backup) => _lastUsed.TryRemove(files.RepositoryOf(backup) ?? "", out _);
 
     private bool IsDue(string region)
     {
-        if (!_lastUsed.TryGetValue(region, out var last) || _versions.GetValueOrDefault(region) != files.RepositoryVersion(region))
+        if (!_lastUsed.TryGetValue(region, out var last) || _versions.GetValueOrDefault(region) != files.ReadRepositoryVersion(region))
         {
             return true;
         }
 
-        return _troubles.Of(region) is null ? time.GetElapsedTime(last) >= Interval : _troubles.MayTry(region);
+        return _troubles.FindLastFailure(region) is null ? time.GetElapsedTime(last) >= Interval : _troubles.MayTry(region);
     }
 
-    private async Task StoreAsync(string region, CancellationToken cancel)
+    private async Task SyncRepositoryAsync(string region, CancellationToken cancel)
     {
-        var version = files.RepositoryVersion(region);
+        var version = files.ReadRepositoryVersion(region);
         var hasRepositoryChanged = _versions.GetOrAdd(region, version) != version;
         if (hasRepositoryChanged)
         {
@@ -56,12 +56,12 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
             log.StepFailed(region, error.Message);
             _troubles.Add(region, error.Message);
             var waitingForUpload = inRepository.Where(files.IsWaiting).Select(backup => backup.Backup);
-            StoreFault(region, new RepositoryFault(region, error.Message, [.. waitingForUpload]));
+            RecordFault(region, new RepositoryFault(region, error.Message, [.. waitingForUpload]));
             return;
         }
 
         _troubles.Forget(region);
-        StoreFault(region, fault: null);
+        RecordFault(region, fault: null);
         if (snapshot.Found.Length > 0 || snapshot.Gone.Length > 0)
         {
             var found = snapshot.Found.Select(backup => backup with { Account = account });
@@ -94,7 +94,7 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
         );
 
     // Stores the region's fault in the API's record, where commands read it. Null removes it.
-    private void StoreFault(string region, RepositoryFault? fault) =>
+    private void RecordFault(string region, RepositoryFault? fault) =>
         records.Change(record =>
         {
             var others = (record.StoreFaults ?? []).Where(known => known.Region != region).ToArray();

@@ -27,7 +27,7 @@ public sealed class AuditRetentionTests
     [Fact]
     public void Record_with_empty_segments_leaves_the_log_usable()
     {
-        var approved = AuditRetention.Of(new JsonObject { ["whenFull"] = "refuse", ["segmentMiB"] = 0 });
+        var approved = AuditRetention.Parse(new JsonObject { ["whenFull"] = "refuse", ["segmentMiB"] = 0 });
 
         Assert.Equal(1L << 20, AuditRetention.Default.AtLeast(approved).SegmentBytes);
     }

@@ -76,7 +76,7 @@ public sealed class ExplainedChangesTests
         };
 
         Assert.Equal(Rv.PinIncorrect, done.Rv);
-        Assert.Single(await world.Hsm.ReadLogAsync(), new EntryFilter("admin", Operation: AuditOperation.Login, Failures: true).Takes);
+        Assert.Single(await world.Hsm.ReadLogAsync(), new EntryFilter("admin", Operation: AuditOperation.Login, Failures: true).Matches);
     }
 
     [Fact]
@@ -97,10 +97,10 @@ public sealed class ExplainedChangesTests
 
         Assert.Equal(
             [true, false, true],
-            log.Where(new EntryFilter("admin2", world.FreeKey.Value, AuditOperation.ApproveRequest).Takes).Select(entry => entry.Event.Result == 0)
+            log.Where(new EntryFilter("admin2", world.FreeKey.Value, AuditOperation.ApproveRequest).Matches).Select(entry => entry.Event.Result == 0)
         );
-        Assert.Single(log, new EntryFilter("bob", world.Key.Value, AuditOperation.ApproveToken).Takes);
-        Assert.Contains(log, new EntryFilter("admin", world.FreeKey.Value, AuditOperation.OpenRequest).Takes);
+        Assert.Single(log, new EntryFilter("bob", world.Key.Value, AuditOperation.ApproveToken).Matches);
+        Assert.Contains(log, new EntryFilter("admin", world.FreeKey.Value, AuditOperation.OpenRequest).Matches);
     }
 
     [Fact]
@@ -118,7 +118,7 @@ public sealed class ExplainedChangesTests
         }
 
         AuditEntry[] log = await world.Hsm.ReadLogAsync();
-        Assert.All(keys, label => Assert.Equal(label.Value, log.Where(new EntryFilter { LostLabel = label.Key }.Takes).Select(entry => entry.Event.Key)));
+        Assert.All(keys, label => Assert.Equal(label.Value, log.Where(new EntryFilter { LostLabel = label.Key }.Matches).Select(entry => entry.Event.Key)));
     }
 
     private static Dictionary<string, Func<ValueTask<Outcome>>> Functions(QuorumWorld world, Random random)

@@ -35,7 +35,7 @@ internal sealed partial class LoggedState
                 read._facts[$"key {handle.Value} owner"] = state.Users.Find(key.Owner)!.Name;
                 read._facts[$"key {handle.Value} label"] = KeyLabel.Of(key.Attributes.Get(AttributeType.Label));
                 read.Set($"key {handle.Value} trusted", key.Has(ObjectFlags.Trusted));
-                read.Set($"key {handle.Value} use quorum {key.UseQuorum}, management quorum {key.HighestQuorum}", key.TakesApprovals);
+                read.Set($"key {handle.Value} use quorum {key.UseQuorum}, management quorum {key.HighestQuorum}", key.NeedsApprovals);
                 foreach (var user in key.SharedWith.Select(state.Users.Find).Where(user => user is not null))
                 {
                     read.Set($"key {handle.Value} shared with {user!.Name}", true);
@@ -50,7 +50,7 @@ internal sealed partial class LoggedState
 
         foreach (QuorumService service in (QuorumService[])[QuorumService.User, QuorumService.Quorum, QuorumService.Cluster])
         {
-            read._facts[$"quorum {service}"] = $"{state.Quorum.Of(service)}";
+            read._facts[$"quorum {service}"] = $"{state.Quorum.ApprovalsFor(service)}";
         }
 
         return read;

@@ -80,7 +80,7 @@ public sealed class LoginThrottleTests
     public async Task Login_does_not_wait_for_the_check_of_another_workers_password()
     {
         var check = new TaskCompletionSource<Outcome<UserRecord>>();
-        var slow = _throttle.TryAsync(Guesser, "web", tag: 7, () => new(check.Task), TestContext.Current.CancellationToken).AsTask();
+        var slow = _throttle.RunAttemptAsync(Guesser, "web", tag: 7, () => new(check.Task), TestContext.Current.CancellationToken).AsTask();
 
         Assert.True(LogInAsync(Guesser, "web").IsCompleted);
 
@@ -104,5 +104,5 @@ public sealed class LoginThrottleTests
         TryAsync(address, user, new UserRecord(new UserId(1), user, Role.CryptoUser, default, 1));
 
     private Task<Outcome<UserRecord>> TryAsync(string address, string user, Outcome<UserRecord> result, ulong tag = 0) =>
-        _throttle.TryAsync(address, user, tag, () => ValueTask.FromResult(result), TestContext.Current.CancellationToken).AsTask();
+        _throttle.RunAttemptAsync(address, user, tag, () => ValueTask.FromResult(result), TestContext.Current.CancellationToken).AsTask();
 }

@@ -32,7 +32,7 @@ public sealed class ExportTableTests
         Assert.Equal(Refusals.PublicNotWrapped, Export(world.AddKey(ObjectClass.PublicKey, (ObjectFlags)uint.MaxValue), trusted, "owner"));
         Assert.Equal(Refusals.NotAKey, Export(world.AddCertificate((ObjectFlags)uint.MaxValue), trusted, "owner"));
 
-        Cause? Export(HsmObject key, HsmObject under, string caller) => Release(world.Ring.Export(key.Handle, under, world[caller]));
+        Cause? Export(HsmObject key, HsmObject under, string caller) => Release(world.Ring.LeaseForExport(key.Handle, under, world[caller]));
     }
 
     [Fact]
@@ -47,9 +47,9 @@ public sealed class ExportTableTests
         HsmObject fits = world.AddKey(ObjectClass.SecretKey, ObjectFlags.Extractable | ObjectFlags.Sign, AttributeType.Label.Is("out"));
         HsmObject otherLabel = world.AddKey(ObjectClass.SecretKey, ObjectFlags.Extractable | ObjectFlags.Sign, AttributeType.Label.Is("in"));
         HsmObject otherFlag = world.AddKey(ObjectClass.SecretKey, ObjectFlags.Extractable, AttributeType.Label.Is("out"));
-        Assert.Null(Release(world.Ring.Export(fits.Handle, wrapping, world["owner"])));
-        Assert.Equal(Refusals.WrapTemplateRefuses, Release(world.Ring.Export(otherLabel.Handle, wrapping, world["owner"])));
-        Assert.Equal(Refusals.WrapTemplateRefuses, Release(world.Ring.Export(otherFlag.Handle, wrapping, world["owner"])));
+        Assert.Null(Release(world.Ring.LeaseForExport(fits.Handle, wrapping, world["owner"])));
+        Assert.Equal(Refusals.WrapTemplateRefuses, Release(world.Ring.LeaseForExport(otherLabel.Handle, wrapping, world["owner"])));
+        Assert.Equal(Refusals.WrapTemplateRefuses, Release(world.Ring.LeaseForExport(otherFlag.Handle, wrapping, world["owner"])));
     }
 
     [Fact]
@@ -57,12 +57,12 @@ public sealed class ExportTableTests
     {
         using var world = new PolicyWorld();
         HsmObject open = world.AddKey(ObjectClass.SecretKey, ObjectFlags.Extractable);
-        Assert.Equal(["owner"], Callers.Where(caller => Release(world.Ring.Reveal(open, world[caller])) is null));
+        Assert.Equal(["owner"], Callers.Where(caller => Release(world.Ring.LeaseForReading(open, world[caller])) is null));
         Assert.Equal(
             Refusals.Secret,
-            Release(world.Ring.Reveal(world.AddKey(ObjectClass.SecretKey, ObjectFlags.Extractable | ObjectFlags.Sensitive), world["owner"]))
+            Release(world.Ring.LeaseForReading(world.AddKey(ObjectClass.SecretKey, ObjectFlags.Extractable | ObjectFlags.Sensitive), world["owner"]))
         );
-        Assert.Equal(Refusals.Secret, Release(world.Ring.Reveal(world.AddKey(ObjectClass.SecretKey, ObjectFlags.None), world["owner"])));
+        Assert.Equal(Refusals.Secret, Release(world.Ring.LeaseForReading(world.AddKey(ObjectClass.SecretKey, ObjectFlags.None), world["owner"])));
     }
 
     [Fact]
@@ -82,7 +82,7 @@ public sealed class ExportTableTests
         Assert.Equal(Callers.Except(["unactivated"]), Seers(world.AddCertificate(ObjectFlags.None)));
         Assert.Equal(["admin", "owner"], Seers(world.AddCertificate(ObjectFlags.Private)));
 
-        IEnumerable<string> Seers(HsmObject item) => Callers.Where(caller => world.Ring.See(item.Handle, world[caller]).IsOk);
+        IEnumerable<string> Seers(HsmObject item) => Callers.Where(caller => world.Ring.FindVisible(item.Handle, world[caller]).IsOk);
     }
 
     [Fact]
@@ -123,14 +123,14 @@ public sealed class ExportTableTests
         ];
         foreach (Permission permission in (Permission[])[Permission.SetAttributes, Permission.DestroyObjects])
         {
-            Assert.Equal(expected, Callers.Select(caller => world.Ring.Own(key.Handle, world[caller], permission).Cause));
+            Assert.Equal(expected, Callers.Select(caller => world.Ring.FindOwned(key.Handle, world[caller], permission).Cause));
         }
 
-        Assert.Equal(expected, Callers.Select(caller => Release(world.Ring.Copy(key.Handle, world[caller]))));
-        Assert.Equal(Refusals.NotCopyable, Release(world.Ring.Copy(world.AddKey(ObjectClass.SecretKey, ObjectFlags.None).Handle, world["owner"])));
-        Assert.Equal(["admin"], Callers.Where(caller => world.Ring.Trust(key.Handle, world[caller]).IsOk));
+        Assert.Equal(expected, Callers.Select(caller => Release(world.Ring.LeaseForCopy(key.Handle, world[caller]))));
+        Assert.Equal(Refusals.NotCopyable, Release(world.Ring.LeaseForCopy(world.AddKey(ObjectClass.SecretKey, ObjectFlags.None).Handle, world["owner"])));
+        Assert.Equal(["admin"], Callers.Where(caller => world.Ring.FindForTrusting(key.Handle, world[caller]).IsOk));
         HsmObject open = world.AddKey(ObjectClass.PublicKey, ObjectFlags.None);
-        Assert.Equal(Refusals.NotOwner, world.Ring.Own(open.Handle, world["other"], Permission.DestroyObjects).Cause);
+        Assert.Equal(Refusals.NotOwner, world.Ring.FindOwned(open.Handle, world["other"], Permission.DestroyObjects).Cause);
     }
 
     [Fact]
@@ -142,19 +142,19 @@ public sealed class ExportTableTests
         ObjectHandle certificate = world.AddCertificate(ObjectFlags.None).Handle;
         Assert.Equal(
             [Refusals.NotLoggedIn, Refusals.RoleMayNot, Refusals.RoleMayNot, Refusals.RoleMayNot, null, Refusals.NotOwner, Refusals.ObjectUnknown],
-            Callers.Select(caller => world.Ring.Share(key, world[caller]).Cause)
+            Callers.Select(caller => world.Ring.FindForSharing(key, world[caller]).Cause)
         );
         Assert.Equal(
             [Refusals.NotLoggedIn, Refusals.RoleMayNot, Refusals.RoleMayNot, Refusals.RoleMayNot, null, null, Refusals.ObjectUnknown],
-            Callers.Select(caller => world.Ring.Approvable(key, world[caller]).Cause)
+            Callers.Select(caller => world.Ring.FindForApproval(key, world[caller]).Cause)
         );
         Assert.Equal(
             [Refusals.NotLoggedIn, Refusals.RoleMayNot, null, Refusals.RoleMayNot, null, null, Refusals.ObjectUnknown],
-            Callers.Select(caller => world.Ring.Describe(key, world[caller]).Cause)
+            Callers.Select(caller => world.Ring.FindForKeyInfo(key, world[caller]).Cause)
         );
-        Assert.Equal(Refusals.NotAKey, world.Ring.Share(certificate, world["owner"]).Cause);
-        Assert.Equal(Refusals.NotAKey, world.Ring.Describe(certificate, world["owner"]).Cause);
-        Assert.Equal(Refusals.KeyUnknown, world.Ring.Approvable(open, world["other"]).Cause);
+        Assert.Equal(Refusals.NotAKey, world.Ring.FindForSharing(certificate, world["owner"]).Cause);
+        Assert.Equal(Refusals.NotAKey, world.Ring.FindForKeyInfo(certificate, world["owner"]).Cause);
+        Assert.Equal(Refusals.KeyUnknown, world.Ring.FindForApproval(open, world["other"]).Cause);
     }
 
     [Fact]

@@ -96,7 +96,7 @@ public sealed class KeyHistoryTests : IAsyncLifetime
             Templates.OnlyKeyWrap,
             AttributeType.KeyGenMechanism.Is(Ckm.Pkcs5Pbkd2)
         );
-        Assert.Equal(Refusals.TrustNeedsRandomKey, world.Ring.Marked(key, key with { Flags = key.Flags | ObjectFlags.Trusted }).Cause);
+        Assert.Equal(Refusals.TrustNeedsRandomKey, world.Ring.CheckTrustChange(key, key with { Flags = key.Flags | ObjectFlags.Trusted }).Cause);
     }
 
     [Fact]

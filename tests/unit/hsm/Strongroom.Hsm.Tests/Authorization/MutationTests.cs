@@ -37,7 +37,7 @@ public sealed class MutationTests
     // Mutants that no caller can tell from the original. Each entry must match exactly one mutant.
     private static readonly (string Piece, string Line)[] Equivalents =
     [
-        // QuorumGate.Refuse has just refused the login of a deleted user. Both run on the thread that applies commits, so the user still exists.
+        // QuorumGate.RefuseAtCommit has just refused the login of a deleted user. Both run on the thread that applies commits, so the user still exists.
         ("user is not null", "Cause? replaced = user is not null && proven.IsOf(user) ? null : Refusals.PasswordReplaced;"),
     ];
 

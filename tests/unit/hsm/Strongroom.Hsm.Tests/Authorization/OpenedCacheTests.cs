@@ -12,7 +12,7 @@ public sealed class OpenedCacheTests
         {
             Parallel.For(0, keys.Length, index =>
             {
-                cache.Keep(0, keys[index]);
+                cache.AddOrReplace(0, keys[index]);
                 if (index % 2 == 0)
                 {
                     cache.Forget(0);

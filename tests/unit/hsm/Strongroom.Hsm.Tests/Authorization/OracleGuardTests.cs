@@ -80,15 +80,15 @@ public sealed class OracleGuardTests
             cbcPad = MechanismCatalog.Find(TestCalls.AesCbcPad.Number, Use.Decrypt)!;
         for (int failure = 0; failure <= OracleGuard.Burst; failure++)
         {
-            guard.Note(cbcPad, Use.Decrypt, "alice", Rv.EncryptedDataInvalid);
-            guard.Note(pkcs1, Use.Encrypt, "alice", Rv.EncryptedDataInvalid);
-            guard.Note(pkcs1, Use.Decrypt, "alice", Rv.DataLenRange);
+            guard.CountIfFailed(cbcPad, Use.Decrypt, "alice", Rv.EncryptedDataInvalid);
+            guard.CountIfFailed(pkcs1, Use.Encrypt, "alice", Rv.EncryptedDataInvalid);
+            guard.CountIfFailed(pkcs1, Use.Decrypt, "alice", Rv.DataLenRange);
         }
 
         Assert.Equal(Outcome.Ok, guard.Admit(pkcs1, Use.Decrypt, "alice"));
         for (int failure = 0; failure < OracleGuard.Burst; failure++)
         {
-            guard.Note(pkcs1, Use.Decrypt, "alice", Rv.EncryptedDataInvalid);
+            guard.CountIfFailed(pkcs1, Use.Decrypt, "alice", Rv.EncryptedDataInvalid);
         }
 
         Assert.Equal(Refusals.TooManyFailures, guard.Admit(pkcs1, Use.Decrypt, "alice").Cause);

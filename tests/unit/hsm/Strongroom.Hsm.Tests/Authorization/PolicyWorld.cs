@@ -167,7 +167,7 @@ internal sealed class PolicyWorld : IDisposable
     {
         _users.Put(new UserRecord(new UserId(id), name, role, default, id));
         var caller = new CallingInstance(default, new Budget());
-        Logins.Begin(caller, new Login(new UserId(id), name, role, id, default));
+        Logins.TryLogIn(caller, new Login(new UserId(id), name, role, id, default));
         _callers[name] = caller;
     }
 }

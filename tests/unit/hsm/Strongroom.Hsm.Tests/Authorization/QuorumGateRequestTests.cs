@@ -40,9 +40,9 @@ public sealed class QuorumGateRequestTests
         }
 
         // An approved request is valid only as long as the login that uses it.
-        Assert.All(mandates, mandate => Assert.Null(mandate.Refuse(new RecordingView())));
+        Assert.All(mandates, mandate => Assert.Null(mandate.FindRefusal(new RecordingView())));
         UserRecord user = world.Module.Parts.State.Users.Find(Role.Admin, "admin")!;
         world.Module.Parts.State.Users.Put(user with { Generation = user.Generation + 1 });
-        Assert.All(mandates, mandate => Assert.Equal(Refusals.LoginEnded, mandate.Refuse(new RecordingView())));
+        Assert.All(mandates, mandate => Assert.Equal(Refusals.LoginEnded, mandate.FindRefusal(new RecordingView())));
     }
 }

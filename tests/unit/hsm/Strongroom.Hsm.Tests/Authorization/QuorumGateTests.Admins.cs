@@ -38,7 +38,7 @@ public sealed partial class QuorumGateTests
         ApproveAsAdmins(world, named);
         world.Settings = ClusterSettings.Default with { NamedApprovals = true };
         Assert.Equal(isAccepted ? null : Refusals.QuorumNeeded, world.Gate.Admit(world["admin"], Permission.ManageKmsServers, named).Cause);
-        Assert.Equal(isAccepted ? null : Refusals.UnnamedToken, world.Gate.Generate(world["admin2"], QuorumService.Cluster, null, named).Cause);
+        Assert.Equal(isAccepted ? null : Refusals.UnnamedToken, world.Gate.GenerateToken(world["admin2"], QuorumService.Cluster, null, named).Cause);
     }
 
     [Fact]
@@ -77,7 +77,7 @@ public sealed partial class QuorumGateTests
         CallingInstance caller = world["owner"];
         Login admin = world["admin"].Login!;
         world.Change("owner", user => user with { Generation = user.Generation + 1 });
-        world.AfterLoginEnded = () => Logins.Begin(caller, admin);
+        world.AfterLoginEnded = () => Logins.TryLogIn(caller, admin);
 
         Outcome<Mandate> admitted = isReplication
             ? await world.Gate.AdmitOrRequestAsync(caller, Permission.Replicate, "send a key", isFinal: true, TestHsm.Cancel)
@@ -90,7 +90,7 @@ public sealed partial class QuorumGateTests
     private static void ApproveAsAdmins(PolicyWorld world, NamedOperation? operation = null)
     {
         Dictionary<string, TestSigner> signers = Register(world, "admin", "admin2");
-        ReadOnlyMemory<byte> token = world.Gate.Generate(world["admin"], QuorumService.Cluster, null, operation).Value;
+        ReadOnlyMemory<byte> token = world.Gate.GenerateToken(world["admin"], QuorumService.Cluster, null, operation).Value;
         ApprovalSignature[] signatures = [.. signers.Select(one => new ApprovalSignature(one.Key, Role.Admin, one.Value.Approve(token)))];
         Assert.Null(world.Gate.Approve(world["admin"], token, signatures).Cause);
     }

@@ -28,7 +28,7 @@ public sealed partial class QuorumGateTests
             ApproveAsAdmins(world);
             Mandate mandate = world.Gate.Admit(world["admin"], Permission.ChangeSettings).Value;
             meanwhile(world);
-            Assert.Equal(expected, mandate.Refuse(new RecordingView()));
+            Assert.Equal(expected, mandate.FindRefusal(new RecordingView()));
         }
     }
 
@@ -38,7 +38,7 @@ public sealed partial class QuorumGateTests
         using var world = new PolicyWorld();
         Mandate mandate = world.Gate.Admit(world["admin"], Permission.ChangeSettings).Value;
         world.Quorum = TwoAdmins;
-        Assert.Equal(Refusals.QuorumNeeded, mandate.Refuse(new RecordingView()));
+        Assert.Equal(Refusals.QuorumNeeded, mandate.FindRefusal(new RecordingView()));
     }
 
     [Fact]
@@ -48,10 +48,10 @@ public sealed partial class QuorumGateTests
         HsmObject key = world.AddKey(ObjectClass.SecretKey, ObjectFlags.Sign);
         Mandate mandate = world.Gate.Admit(world["owner"], world["owner"].Login!, key).Value;
         world.Put(key with { ManageQuorum = 2 });
-        Assert.Equal(Refusals.QuorumNeeded, mandate.Refuse(new RecordingView()));
+        Assert.Equal(Refusals.QuorumNeeded, mandate.FindRefusal(new RecordingView()));
 
         // The change itself then reports that the key is unknown.
-        Assert.Null(mandate.Refuse(new RecordingView(deleted: ObjectRecord.PathOf(key.Handle))));
+        Assert.Null(mandate.FindRefusal(new RecordingView(deleted: ObjectRecord.PathOf(key.Handle))));
     }
 
     [Fact]
@@ -65,7 +65,7 @@ public sealed partial class QuorumGateTests
         List<string> DependenciesOf(Permission permission)
         {
             var view = new RecordingView();
-            Assert.Null(world.Gate.Admit(world["admin"], permission).Value.Refuse(view));
+            Assert.Null(world.Gate.Admit(world["admin"], permission).Value.FindRefusal(view));
             return view.Paths;
         }
     }
@@ -75,8 +75,8 @@ public sealed partial class QuorumGateTests
     {
         using var world = new PolicyWorld();
         Mandate mandate = world.Gate.Admit(world["owner"], Permission.ChangeOwnPassword).Value;
-        Assert.Null(mandate.Refuse(new RecordingView()));
+        Assert.Null(mandate.FindRefusal(new RecordingView()));
         world.Change("owner", user => user with { Locked = true });
-        Assert.Equal(Refusals.UserLocked, mandate.Refuse(new RecordingView()));
+        Assert.Equal(Refusals.UserLocked, mandate.FindRefusal(new RecordingView()));
     }
 }

@@ -55,12 +55,12 @@ public sealed partial class QuorumGateTests
     {
         using var world = new PolicyWorld();
         HsmObject key = Key(world);
-        Assert.Equal(Refusals.NotLoggedIn, world.Gate.Generate(world["nobody"], QuorumService.KeyUsage, key).Cause);
-        Assert.Equal(Refusals.RoleMayNot, world.Gate.Generate(world["admin"], QuorumService.KeyUsage, key).Cause);
-        Assert.Equal(Refusals.RoleMayNot, world.Gate.Generate(world["owner"], QuorumService.User, null).Cause);
-        Assert.Equal(Refusals.QuorumOff, world.Gate.Generate(world["owner"], QuorumService.KeyManagement, key with { UseQuorum = 0 }).Cause);
+        Assert.Equal(Refusals.NotLoggedIn, world.Gate.GenerateToken(world["nobody"], QuorumService.KeyUsage, key).Cause);
+        Assert.Equal(Refusals.RoleMayNot, world.Gate.GenerateToken(world["admin"], QuorumService.KeyUsage, key).Cause);
+        Assert.Equal(Refusals.RoleMayNot, world.Gate.GenerateToken(world["owner"], QuorumService.User, null).Cause);
+        Assert.Equal(Refusals.QuorumOff, world.Gate.GenerateToken(world["owner"], QuorumService.KeyManagement, key with { UseQuorum = 0 }).Cause);
         Assert.Equal(Refusals.NotLoggedIn, world.Gate.Approve(world["nobody"], default, []).Cause);
-        ReadOnlyMemory<byte> token = world.Gate.Generate(world["owner"], QuorumService.KeyUsage, key).Value;
+        ReadOnlyMemory<byte> token = world.Gate.GenerateToken(world["owner"], QuorumService.KeyUsage, key).Value;
         Assert.Equal(Refusals.QuorumTokenUnknown, world.Gate.Approve(world["shared"], token, []).Cause);
         world.Destroy(key);
         Assert.Equal(Refusals.KeyUnknown, world.Gate.Approve(world["owner"], token, []).Cause);
@@ -76,12 +76,12 @@ public sealed partial class QuorumGateTests
         using var world = new PolicyWorld();
         Dictionary<string, TestSigner> signers = Register(world, "owner", "shared");
         HsmObject key = world.Put(world.AddKey(ObjectClass.PrivateKey, ObjectFlags.Extractable) with { ManageQuorum = manage, UseQuorum = use });
-        Assert.Equal(Refusals.QuorumNeeded, world.Ring.Export(key.Handle, world.AddKey(ObjectClass.SecretKey, ObjectFlags.Wrap), world["owner"]).Cause);
-        Assert.Equal(Refusals.QuorumNeeded, world.Ring.Manage(key, world["owner"]).Cause);
+        Assert.Equal(Refusals.QuorumNeeded, world.Ring.LeaseForExport(key.Handle, world.AddKey(ObjectClass.SecretKey, ObjectFlags.Wrap), world["owner"]).Cause);
+        Assert.Equal(Refusals.QuorumNeeded, world.Ring.AdmitChange(key, world["owner"]).Cause);
 
-        ReadOnlyMemory<byte> token = world.Gate.Generate(world["owner"], QuorumService.KeyManagement, key).Value;
+        ReadOnlyMemory<byte> token = world.Gate.GenerateToken(world["owner"], QuorumService.KeyManagement, key).Value;
         world.Gate.Approve(world["owner"], token, [.. signers.Select(one => new ApprovalSignature(one.Key, Role.CryptoUser, one.Value.Approve(token)))]);
-        Assert.Equal(areTwoEnough, world.Ring.Manage(key, world["owner"]).IsOk);
+        Assert.Equal(areTwoEnough, world.Ring.AdmitChange(key, world["owner"]).IsOk);
     }
 
     private static HsmObject Key(PolicyWorld world) => world.Put(world.AddKey(ObjectClass.SecretKey, ObjectFlags.Sign) with { UseQuorum = 2 });
@@ -99,7 +99,7 @@ public sealed partial class QuorumGateTests
 
     private static Cause? Approve(PolicyWorld world, Dictionary<string, TestSigner> signers, HsmObject key, params string[] names)
     {
-        ReadOnlyMemory<byte> token = world.Gate.Generate(world["owner"], QuorumService.KeyUsage, key).Value;
+        ReadOnlyMemory<byte> token = world.Gate.GenerateToken(world["owner"], QuorumService.KeyUsage, key).Value;
         return world
             .Gate.Approve(world["owner"], token, [.. names.Select(name => new ApprovalSignature(name, world[name].Login!.Role, signers[name].Approve(token)))])
             .Cause;

@@ -80,7 +80,7 @@ public sealed class TrustedWrappingTests
         {
             HsmObject key = world.AddKey(objectClass, flags);
             HsmObject wrapping = world.AddKey(ObjectClass.SecretKey, under);
-            Assert.Equal([null, on], OffAndOn(world, () => Release(world.Ring.Export(key.Handle, wrapping, world["owner"]))));
+            Assert.Equal([null, on], OffAndOn(world, () => Release(world.Ring.LeaseForExport(key.Handle, wrapping, world["owner"]))));
         }
     }
 
@@ -95,7 +95,7 @@ public sealed class TrustedWrappingTests
             if (mechanism is { } number)
             {
                 using HeldKey held = world.Ring.Hold(key.Handle, world["owner"]);
-                Assert.Equal([null, on], OffAndOn(world, () => world.Ring.GoOn(held, use, world["owner"], number).Cause));
+                Assert.Equal([null, on], OffAndOn(world, () => world.Ring.CheckStillUsable(held, use, world["owner"], number).Cause));
             }
         }
     }
@@ -148,7 +148,7 @@ public sealed class TrustedWrappingTests
     {
         using var world = new PolicyWorld();
         HsmObject half = AddPrivateHalf(world, ObjectFlags.Destroyable | (isToken ? ObjectFlags.Token : ObjectFlags.None));
-        Assert.Equal([null, isToken ? Refusals.TrustedKeyNotDestroyed : null], OffAndOn(world, () => world.Ring.Destroyed(half).Cause));
+        Assert.Equal([null, isToken ? Refusals.TrustedKeyNotDestroyed : null], OffAndOn(world, () => world.Ring.CheckDestruction(half).Cause));
     }
 
     [Fact]
@@ -158,13 +158,13 @@ public sealed class TrustedWrappingTests
         Assert.Equal([null, Refusals.TrustedKeyOnlyWraps], Copy(ObjectClass.SecretKey, Everything));
         Assert.Equal([null, null], Copy(ObjectClass.SecretKey, Untrusted));
         Assert.Equal([null, null], Copy(ObjectClass.PublicKey, Everything));
-        Assert.Equal([null, Refusals.UnwrappedIsSensitive], OffAndOn(world, () => world.Ring.Unwrapped(Free).Cause));
-        Assert.Equal([null, null], OffAndOn(world, () => world.Ring.Unwrapped(Hidden).Cause));
+        Assert.Equal([null, Refusals.UnwrappedIsSensitive], OffAndOn(world, () => world.Ring.CheckUnwrappedFlags(Free).Cause));
+        Assert.Equal([null, null], OffAndOn(world, () => world.Ring.CheckUnwrappedFlags(Hidden).Cause));
 
         Cause?[] Copy(ObjectClass objectClass, ObjectFlags flags)
         {
             HsmObject key = world.AddKey(objectClass, flags);
-            return OffAndOn(world, () => Release(world.Ring.Copy(key.Handle, world["owner"])));
+            return OffAndOn(world, () => Release(world.Ring.LeaseForCopy(key.Handle, world["owner"])));
         }
     }
 
@@ -182,9 +182,9 @@ public sealed class TrustedWrappingTests
             .. from row in Uses
             where row is { Class: ObjectClass.SecretKey, Flags: Everything }
             select ((Func<Outcome<KeyLease>>)(() => world.Ring.Use(copy.Handle, row.Use, world["owner"], row.Mechanism)), row.On),
-            (() => world.Ring.Export(copy.Handle, another, world["owner"]), Refusals.TrustedKeyOnlyWraps),
-            (() => world.Ring.Copy(copy.Handle, world["owner"]), Refusals.TrustedKeyOnlyWraps),
-            (() => world.Ring.Reveal(copy, world["owner"]), Refusals.Secret),
+            (() => world.Ring.LeaseForExport(copy.Handle, another, world["owner"]), Refusals.TrustedKeyOnlyWraps),
+            (() => world.Ring.LeaseForCopy(copy.Handle, world["owner"]), Refusals.TrustedKeyOnlyWraps),
+            (() => world.Ring.LeaseForReading(copy, world["owner"]), Refusals.Secret),
         ];
         Assert.All(table, row => Assert.Equal([null, row.On], OffAndOn(world, () => Release(row.Ask()))));
 
@@ -207,9 +207,9 @@ public sealed class TrustedWrappingTests
         foreach ((ObjectClass objectClass, ObjectFlags flags, Cause? clearing, Cause? destroying) in table)
         {
             HsmObject key = world.AddKey(objectClass, flags);
-            Assert.Equal([null, null], OffAndOn(world, () => world.Ring.Changed(key, key with { Flags = flags & ~ObjectFlags.Sign }).Cause));
-            Assert.Equal([null, clearing], OffAndOn(world, () => world.Ring.Changed(key, key with { Flags = Untrusted }).Cause));
-            Assert.Equal([null, destroying], OffAndOn(world, () => world.Ring.Destroyed(key).Cause));
+            Assert.Equal([null, null], OffAndOn(world, () => world.Ring.CheckChange(key, key with { Flags = flags & ~ObjectFlags.Sign }).Cause));
+            Assert.Equal([null, clearing], OffAndOn(world, () => world.Ring.CheckChange(key, key with { Flags = Untrusted }).Cause));
+            Assert.Equal([null, destroying], OffAndOn(world, () => world.Ring.CheckDestruction(key).Cause));
         }
     }
 

@@ -156,9 +156,9 @@ public sealed class UseTableTests
         Assert.Equal([UKey, UKey, UKey, UKey, Ok, UKey, UKey], Callers.Select(GoOn));
         world.Put(key with { Flags = ObjectFlags.None });
         Assert.Equal(May, GoOn("owner"));
-        Assert.Equal(Refusals.UseUnknown, world.Ring.GoOn(held, Use.None, world["owner"], 1).Cause);
+        Assert.Equal(Refusals.UseUnknown, world.Ring.CheckStillUsable(held, Use.None, world["owner"], 1).Cause);
 
-        Rv GoOn(string caller) => world.Ring.GoOn(held, Use.Unwrap, world[caller], 1).Rv;
+        Rv GoOn(string caller) => world.Ring.CheckStillUsable(held, Use.Unwrap, world[caller], 1).Rv;
     }
 
     [Fact]
@@ -181,7 +181,7 @@ public sealed class UseTableTests
         using HeldKey late = world.Ring.Hold(shared.Handle, world["owner"]);
         Assert.Equal(UKey, GoOn(late, "owner"));
 
-        Rv GoOn(HeldKey key, string caller) => world.Ring.GoOn(key, Use.Unwrap, world[caller], 1).Rv;
+        Rv GoOn(HeldKey key, string caller) => world.Ring.CheckStillUsable(key, Use.Unwrap, world[caller], 1).Rv;
     }
 
     [Fact]

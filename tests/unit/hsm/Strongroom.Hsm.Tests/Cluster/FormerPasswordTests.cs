@@ -22,7 +22,7 @@ public sealed class FormerPasswordTests : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         _hsm = await TestHsm.StartAsync("alice", "bob");
-        await _hsm.Module.Membership.FoundAsync(KmsHsm.Member(TestHsm.HsmName), KmsHsm.Certificate);
+        await _hsm.Module.Membership.WriteFirstMemberAsync(KmsHsm.Member(TestHsm.HsmName), KmsHsm.Certificate);
         (_admin, _earlier) = (await _hsm.AdminAsync(), await _hsm.UserAsync("alice"));
         Assert.Equal(Outcome.Ok, await ReplaceAsync(_admin, Present));
     }

@@ -11,7 +11,7 @@ public sealed class ModuleRecordTests
     public async Task Requests_and_overlaps_are_refused_while_an_hsm_is_too_old_for_them()
     {
         await using TestHsm hsm = await TestHsm.StartAsync("alice");
-        await hsm.Module.Membership.FoundAsync(KmsHsm.Member(TestHsm.HsmName) with { RecordForm = SharedRecord.Form }, KmsHsm.Certificate);
+        await hsm.Module.Membership.WriteFirstMemberAsync(KmsHsm.Member(TestHsm.HsmName) with { RecordForm = SharedRecord.Form }, KmsHsm.Certificate);
         TestInstance admin = await hsm.AdminAsync();
 
         Assert.Equal(Rv.FunctionNotSupported, (await hsm.Module.Approvals.OpenAsync("an act", "", QuorumService.Cluster, TestHsm.Cancel)).Rv);

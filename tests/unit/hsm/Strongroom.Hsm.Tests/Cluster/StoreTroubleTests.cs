@@ -11,7 +11,7 @@ public sealed class StoreTroubleTests
     public async Task Right_and_wrong_passwords_fail_alike_while_the_store_of_several_HSMs_is_away()
     {
         await using TestHsm hsm = await TestHsm.StartAsync("alice");
-        await hsm.Module.Membership.FoundAsync(KmsHsm.Member(TestHsm.HsmName), KmsHsm.Certificate);
+        await hsm.Module.Membership.WriteFirstMemberAsync(KmsHsm.Member(TestHsm.HsmName), KmsHsm.Certificate);
         await hsm.WriteElsewhereAsync(Change.Put(MemberRecord.PathOf("hsm-otherothero"), MemberRecord.Write(KmsHsm.Member("hsm-otherothero"))));
         Assert.Null(await hsm.Module.FindStoreTroubleAsync(TestHsm.Cancel));
 

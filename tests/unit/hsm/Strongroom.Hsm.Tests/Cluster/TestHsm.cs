@@ -158,7 +158,7 @@ internal sealed class TestHsm : IAsyncDisposable
         var user = new UserRecord(new UserId(0xA0), "app_user", Role.ApplianceUser, default, 1);
         await _store!.Committer.CommitAsync(_ => Proposal.Write(true, Change.Put(user.Path, user.Write())), Cancel);
         TestInstance instance = Nobody();
-        Logins.Begin(instance.Caller, new Login(user.Id, user.Name, user.Role, user.Generation, default));
+        Logins.TryLogIn(instance.Caller, new Login(user.Id, user.Name, user.Role, user.Generation, default));
         Assert.True(Module.Quorum.ListTokens(instance.Caller).IsOk);
         return instance;
     }

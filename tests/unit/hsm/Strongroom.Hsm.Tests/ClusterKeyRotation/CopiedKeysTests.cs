@@ -23,7 +23,7 @@ public sealed class CopiedKeysTests
         HsmObject key = world.AddKey(ObjectClass.SecretKey, default);
         key = key with { Sealed = sealer.Seal($"keys/{key.Handle.Value:x16}", 0, new byte[32]) };
 
-        Assert.Equal(opens, copied.Opens(ObjectRecord.PathOf(key.Handle), ObjectRecord.Write(key)));
+        Assert.Equal(opens, copied.CanDecryptSecret(ObjectRecord.PathOf(key.Handle), ObjectRecord.Write(key)));
     }
 
     private static ClusterKeys Keys(ulong epoch)

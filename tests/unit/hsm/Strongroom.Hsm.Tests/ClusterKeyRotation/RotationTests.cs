@@ -23,7 +23,7 @@ public sealed class RotationTests
         await using TestHsm hsm = await TestHsm.StartAsync("alice");
         using var tls = new Sealer(hsm.Keys, ClusterCertificate.SealingPurpose);
         byte[] tlsKey = tls.Seal(ClusterCertificate.SealedName, 0, "tls"u8);
-        await hsm.Module.Membership.FoundAsync(KmsHsm.Member(TestHsm.HsmName), new(tlsKey, "", ""));
+        await hsm.Module.Membership.WriteFirstMemberAsync(KmsHsm.Member(TestHsm.HsmName), new(tlsKey, "", ""));
         await hsm.Module.Membership.KeepNextKeyAsync(new Mandate(_ => null), tlsKey, Cancel);
         TestInstance server = await KmsHsm.EnrolAsync(hsm, "kms");
         (TestInstance alice, TestInstance admin) = (await hsm.UserAsync("alice"), await hsm.AdminAsync());
@@ -164,12 +164,12 @@ public sealed class RotationTests
     public async Task Rotation_is_refused_until_every_HSM_is_upgraded()
     {
         await using TestHsm hsm = await TestHsm.StartAsync();
-        await hsm.Module.Membership.FoundAsync(KmsHsm.Member(TestHsm.HsmName) with { RecordForm = RotationRecord.Form - 1 }, KmsHsm.Certificate);
+        await hsm.Module.Membership.WriteFirstMemberAsync(KmsHsm.Member(TestHsm.HsmName) with { RecordForm = RotationRecord.Form - 1 }, KmsHsm.Certificate);
         TestInstance admin = await hsm.AdminAsync();
         Assert.Equal(Refusals.RotationTooNew, (await hsm.Module.Rotation.RotateAsync(admin.Caller, Cancel)).Cause);
         Assert.Equal(Refusals.RotationTooNew, (await hsm.Module.Rotation.ScheduleAsync(admin.Caller, 1, Cancel)).Cause);
 
-        await hsm.Module.Membership.MoveAsync(TestHsm.HsmName, "127.0.0.1", 2223);
+        await hsm.Module.Membership.UpdateMemberAsync(TestHsm.HsmName, "127.0.0.1", 2223);
         await RotateAsync(hsm);
     }
 
@@ -207,7 +207,7 @@ public sealed class RotationTests
     private static async Task<TestHsm> StartAsync()
     {
         TestHsm hsm = await TestHsm.StartAsync("alice");
-        await hsm.Module.Membership.FoundAsync(KmsHsm.Member(TestHsm.HsmName), KmsHsm.Certificate);
+        await hsm.Module.Membership.WriteFirstMemberAsync(KmsHsm.Member(TestHsm.HsmName), KmsHsm.Certificate);
         return hsm;
     }
 

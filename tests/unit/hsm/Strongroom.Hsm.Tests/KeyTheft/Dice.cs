@@ -40,7 +40,7 @@ internal sealed class Dice(int seed)
         List<RawAttribute> template = [AttributeType.Class.Is(objectClass), AttributeType.KeyType.Is(type)];
         foreach (AttributeRule rule in RulesOf(objectClass, type))
         {
-            bool isAllowed = rule.For(origin) == Given.May && rule.Later != Mutability.ByAdmin;
+            bool isAllowed = rule.RequirementFor(origin) == Given.May && rule.Later != Mutability.ByAdmin;
             if (IsFlag(rule) && (isAllowed ? !OneIn(8) : OneIn(100)))
             {
                 template.Add(rule.Type.Is(!OneIn(3)));
@@ -76,7 +76,7 @@ internal sealed class Dice(int seed)
     }
 
     private static IEnumerable<AttributeRule> RulesOf(ObjectClass objectClass, KeyType? type) =>
-        ObjectRules.Of(objectClass, type)!.Values.OrderBy(rule => rule.Type);
+        ObjectRules.Find(objectClass, type)!.Values.OrderBy(rule => rule.Type);
 
     private static bool IsFlag(AttributeRule rule) => AttributeKinds.FlagOf(rule.Type) != ObjectFlags.None;
 

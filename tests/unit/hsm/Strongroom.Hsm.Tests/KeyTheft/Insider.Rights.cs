@@ -57,7 +57,7 @@ internal sealed partial class Insider
         Outcome<ReadOnlyMemory<byte>> token = Module.Quorum.GenerateToken(
             Caller,
             service,
-            isOfKey ? dice.Prefer(round.Keys, one => one.Item.TakesApprovals).Handle : ObjectHandle.None
+            isOfKey ? dice.Prefer(round.Keys, one => one.Item.NeedsApprovals).Handle : ObjectHandle.None
         );
         if (!token.IsOk)
         {

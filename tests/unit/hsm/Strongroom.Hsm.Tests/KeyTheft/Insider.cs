@@ -63,7 +63,9 @@ internal sealed partial class Insider(QuorumWorld world, Round round, Dice dice,
         }
 
         Mechanism mechanism = dice.Prefer(MechanismCatalog.All, one =>
-            one.Supports(Mechanism.FlagOf(use)) && key.Item.Allows(one.Number) && one.Accepts(use, key.Item.Class, key.Item.KeyType!.Value, key.Bits).IsOk
+            one.Supports(Mechanism.FlagOf(use))
+            && key.Item.AllowsMechanism(one.Number)
+            && one.CheckKeyTypeAndSize(use, key.Item.Class, key.Item.KeyType!.Value, key.Bits).IsOk
         );
         MechanismCall call = TestKeys.Call(mechanism);
         return (

@@ -125,8 +125,8 @@ public sealed partial class KeyMaterialTests
             var mechanism in MechanismCatalog.All.Where(mechanism => mechanism.Supports(MechanismFlags.Encrypt) || mechanism.Supports(MechanismFlags.Wrap))
         )
         {
-            Assert.False(mechanism.Accepts(Use.Encrypt, key.Class, key.Type, key.Bits).IsOk);
-            Assert.False(mechanism.Accepts(Use.Wrap, key.Class, key.Type, key.Bits).IsOk);
+            Assert.False(mechanism.CheckKeyTypeAndSize(Use.Encrypt, key.Class, key.Type, key.Bits).IsOk);
+            Assert.False(mechanism.CheckKeyTypeAndSize(Use.Wrap, key.Class, key.Type, key.Bits).IsOk);
         }
     }
 

@@ -50,7 +50,7 @@ internal sealed class EpochCluster : IAsyncDisposable
         var nobody = new TestInstance();
         nobody.Attach(first.Module);
         Assert.True((await first.Module.Users.ActivateAsync(nobody.Caller, TestHsm.Bytes(birth.Code), TestHsm.Bytes(TestHsm.AdminPassword), Cancel)).IsOk);
-        await first.Module.Membership.FoundAsync(KmsHsm.Member(first.Name), KmsHsm.Certificate);
+        await first.Module.Membership.WriteFirstMemberAsync(KmsHsm.Member(first.Name), KmsHsm.Certificate);
         return cluster;
     }
 
@@ -114,7 +114,7 @@ internal sealed class EpochCluster : IAsyncDisposable
             before = Running.Max(node => node.Module.Position.Sequence);
             foreach (Node node in Running)
             {
-                await node.Module.Parts.TokenEpochs.FollowAsync(Cancel);
+                await node.Module.Parts.TokenEpochs.RunDueStepsAsync(Cancel);
             }
         }
     }

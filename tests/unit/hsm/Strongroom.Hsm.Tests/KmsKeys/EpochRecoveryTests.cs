@@ -139,9 +139,9 @@ public sealed class EpochRecoveryTests
     {
         await using EpochCluster cluster = await EpochCluster.StartAsync();
         var kms = new Kms(cluster, await cluster.EnrolAsync("kms-1"));
-        Assert.True((await cluster.Any.KeyTokens.SetEndAsync(kms.Server.Caller, kms.Call, 7, 1, Cancel)).IsOk);
+        Assert.True((await cluster.Any.KeyTokens.SetDeletionAsync(kms.Server.Caller, kms.Call, 7, 1, Cancel)).IsOk);
         string copy = cluster.CopyStore();
-        Assert.True((await cluster.Any.KeyTokens.SetEndAsync(kms.Server.Caller, kms.Call, 0, 2, Cancel)).IsOk);
+        Assert.True((await cluster.Any.KeyTokens.SetDeletionAsync(kms.Server.Caller, kms.Call, 0, 2, Cancel)).IsOk);
         await cluster.PassAsync(20);
         await cluster.StopAsync();
         cluster.PutBack(copy);
@@ -149,7 +149,7 @@ public sealed class EpochRecoveryTests
         await cluster.PassAsync(29);
 
         kms.Server.Attach(cluster.Any);
-        Assert.Equal(Outcome.Ok, await cluster.Any.KeyTokens.SetEndAsync(kms.Server.Caller, kms.Call, 0, 3, Cancel));
+        Assert.Equal(Outcome.Ok, await cluster.Any.KeyTokens.SetDeletionAsync(kms.Server.Caller, kms.Call, 0, 3, Cancel));
         Assert.True(kms.Decrypts(cluster.Members[0]));
     }
 
@@ -170,7 +170,7 @@ public sealed class EpochRecoveryTests
         hsm.Keys = older;
         await cluster.StartAsync(hsm);
         await cluster.PassAsync(31);
-        Assert.Equal([1UL], hsm.Module.Parts.KeyTokenSecrets.Epochs.Kept);
+        Assert.Equal([1UL], hsm.Module.Parts.KeyTokenSecrets.Epochs.EpochsInFile);
         Assert.Equal(0UL, hsm.Module.Parts.State.Kms.Holders[hsm.Name].Newest);
     }
 
@@ -237,7 +237,7 @@ public sealed class EpochRecoveryTests
         {
             Module hsm = _cluster.Any;
             Server.Attach(hsm);
-            await hsm.KeyTokens.KeepFromAsync(Server.Caller, Math.Min(Sealer.EpochOf(Token), hsm.Parts.State.Kms.SealingEpoch), Cancel);
+            await hsm.KeyTokens.ReportOldestEpochAsync(Server.Caller, Math.Min(Sealer.EpochOf(Token), hsm.Parts.State.Kms.SealingEpoch), Cancel);
         }
     }
 }

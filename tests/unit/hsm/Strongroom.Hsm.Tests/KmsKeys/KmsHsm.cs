@@ -16,7 +16,7 @@ internal static class KmsHsm
     public static async Task<TestHsm> FoundAsync()
     {
         TestHsm hsm = await TestHsm.StartAsync();
-        await hsm.Module.Membership.FoundAsync(Member(TestHsm.HsmName), Certificate);
+        await hsm.Module.Membership.WriteFirstMemberAsync(Member(TestHsm.HsmName), Certificate);
         return hsm;
     }
 
@@ -40,6 +40,6 @@ internal static class KmsHsm
     public static async Task PassAsync(TestHsm hsm, TimeSpan time)
     {
         hsm.Clock.Suspend(time);
-        await hsm.Module.Parts.TokenEpochs.FollowAsync(TestHsm.Cancel);
+        await hsm.Module.Parts.TokenEpochs.RunDueStepsAsync(TestHsm.Cancel);
     }
 }

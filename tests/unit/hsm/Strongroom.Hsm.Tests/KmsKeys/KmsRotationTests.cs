@@ -22,11 +22,11 @@ public sealed class KmsRotationTests
 
         await hsm.Module.KmsRotation.ReplaceIdentityAsync(old.Caller, old.Key, Cancel);
         await hsm.Module.KmsRotation.ReplaceIdentityAsync(old.Caller, next.Key, Cancel);
-        Assert.Equal(1UL, (await hsm.Module.KmsRotation.FollowAsync(old.Caller, 1, Cancel)).Value.Epoch);
+        Assert.Equal(1UL, (await hsm.Module.KmsRotation.ReportEpochAsync(old.Caller, 1, Cancel)).Value.Epoch);
 
         await hsm.Module.KmsRotation.ReplaceIdentityAsync(next.Caller, next.Key, Cancel);
         await hsm.Module.KmsRotation.ReplaceIdentityAsync(next.Caller, next.Key, Cancel);
-        Assert.Equal(3UL, (await hsm.Module.KmsRotation.FollowAsync(next.Caller, 1, Cancel)).Value.Epoch);
+        Assert.Equal(3UL, (await hsm.Module.KmsRotation.ReportEpochAsync(next.Caller, 1, Cancel)).Value.Epoch);
         Assert.Equal(Refusals.NotAKmsServer, hsm.Module.KeyTokens.GetMetadataKeys(old.Caller, 3, new ArrayBufferWriter<byte>()).Cause);
     }
 
@@ -53,7 +53,7 @@ public sealed class KmsRotationTests
 
         Assert.Equal(Outcome.Ok, await hsm.Module.KmsServers.WithdrawAsync(admin.Caller, "lost", Cancel));
         await KmsHsm.PassAsync(hsm, TimeSpan.Zero);
-        Assert.Equal(2UL, (await hsm.Module.KmsRotation.FollowAsync(remaining.Caller, 1, Cancel)).Value.Epoch);
+        Assert.Equal(2UL, (await hsm.Module.KmsRotation.ReportEpochAsync(remaining.Caller, 1, Cancel)).Value.Epoch);
 
         Assert.Equal(Outcome.Ok, await hsm.Module.KmsServers.WithdrawAsync(admin.Caller, "remaining", Cancel));
         Assert.Equal(2UL, hsm.Module.KmsRotation.Current.Wanted);
@@ -63,7 +63,7 @@ public sealed class KmsRotationTests
     public async Task Approvals_are_valid_only_for_the_interval_or_server_that_they_name()
     {
         await using QuorumWorld world = await QuorumWorld.StartAsync();
-        await world.Module.Membership.FoundAsync(KmsHsm.Member(TestHsm.HsmName), KmsHsm.Certificate);
+        await world.Module.Membership.WriteFirstMemberAsync(KmsHsm.Member(TestHsm.HsmName), KmsHsm.Certificate);
         await KmsHsm.EnrolAsync(world.Hsm, "kms");
         await world.TurnOnAsync();
 
@@ -108,14 +108,14 @@ public sealed class KmsRotationTests
         for (ulong epoch = 2; epoch <= 4; epoch++)
         {
             await KmsHsm.PassAsync(hsm, TimeSpan.FromDays(31));
-            await hsm.Module.KeyTokens.KeepFromAsync(live.Caller, epoch, Cancel);
+            await hsm.Module.KeyTokens.ReportOldestEpochAsync(live.Caller, epoch, Cancel);
         }
 
         Assert.Equal((0, 62), (hsm.Module.Parts.TokenEpochs.LagOf("live").Days, hsm.Module.Parts.TokenEpochs.LagOf("dead").Days));
-        using ClusterKeys kept = hsm.Module.KeyTokens.OwnRecordKeys()!;
+        using ClusterKeys kept = hsm.Module.KeyTokens.DeriveRecordKeys()!;
         await hsm.Module.KmsServers.WithdrawAsync((await hsm.AdminAsync()).Caller, "dead", Cancel);
         await KmsHsm.PassAsync(hsm, TimeSpan.Zero);
-        using ClusterKeys left = hsm.Module.KeyTokens.OwnRecordKeys()!;
+        using ClusterKeys left = hsm.Module.KeyTokens.DeriveRecordKeys()!;
         Assert.Equal((true, false, true), (kept.Has(2), left.Has(2), left.Has(4)));
     }
 }

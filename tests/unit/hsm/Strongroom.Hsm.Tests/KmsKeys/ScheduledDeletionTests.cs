@@ -28,8 +28,8 @@ public sealed class ScheduledDeletionTests
         await hsm.RestartAsync();
         server.Attach(hsm.Module);
         Assert.True(await SetAsync(0, 3));
-        Assert.Equal([(call.Key.ToString(), true, 3UL)], hsm.Module.KeyTokens.ListEnds(server.Caller, "", 9).Value);
-        Assert.Empty(hsm.Module.KeyTokens.ListEnds(server.Caller, call.Key.ToString(), 9).Value);
+        Assert.Equal([(call.Key.ToString(), true, 3UL)], hsm.Module.KeyTokens.ListDeletions(server.Caller, "", 9).Value);
+        Assert.Empty(hsm.Module.KeyTokens.ListDeletions(server.Caller, call.Key.ToString(), 9).Value);
         Assert.True(await SetAsync(0, 4));
         Assert.Equal(Outcome.Ok, Use());
 
@@ -39,7 +39,7 @@ public sealed class ScheduledDeletionTests
         Assert.False(await SetAsync(0, 6));
         Assert.Equal(Refusals.KmsKeyEnded, Use().Cause);
 
-        async Task<bool> SetAsync(int days, ulong version) => (await hsm.Module.KeyTokens.SetEndAsync(server.Caller, call, days, version, Cancel)).IsOk;
+        async Task<bool> SetAsync(int days, ulong version) => (await hsm.Module.KeyTokens.SetDeletionAsync(server.Caller, call, days, version, Cancel)).IsOk;
 
         Outcome Use() => hsm.Module.KeyTokens.Seal(server.Caller, call, token, default, TestHsm.Bytes("data"), 0, null).WithoutValue();
     }
@@ -48,20 +48,20 @@ public sealed class ScheduledDeletionTests
     public async Task Servers_and_HSMs_of_the_previous_release_continue_to_work()
     {
         await using TestHsm hsm = await TestHsm.StartAsync();
-        await hsm.Module.Membership.FoundAsync(Member(TestHsm.HsmName) with { RecordForm = KmsRecords.FormOfPartners }, Certificate);
+        await hsm.Module.Membership.WriteFirstMemberAsync(Member(TestHsm.HsmName) with { RecordForm = KmsRecords.FormOfPartners }, Certificate);
         TestInstance server = await EnrolAsync(hsm, "kms-1");
         (KmsCall call, _) = Make(hsm, server);
-        Assert.True((await hsm.Module.KeyTokens.SetEndAsync(server.Caller, call, 7, 1, Cancel)).IsOk);
+        Assert.True((await hsm.Module.KeyTokens.SetDeletionAsync(server.Caller, call, 7, 1, Cancel)).IsOk);
         Assert.Equal((true, 0UL), Known());
-        await hsm.Module.Membership.MoveAsync(TestHsm.HsmName, "127.0.0.1", 2223); // the newer release does this when it starts
-        Assert.True((await hsm.Module.KeyTokens.SetEndAsync(server.Caller, call, 0, 2, Cancel)).IsOk);
+        await hsm.Module.Membership.UpdateMemberAsync(TestHsm.HsmName, "127.0.0.1", 2223); // the newer release does this when it starts
+        Assert.True((await hsm.Module.KeyTokens.SetDeletionAsync(server.Caller, call, 0, 2, Cancel)).IsOk);
         Assert.Equal((false, 2UL), Known());
-        Assert.Equal(hsm.Clock.Now.AddDays(8), (await hsm.Module.KeyTokens.ScheduleEndAsync(server.Caller, call, 8, Cancel)).Value);
-        Assert.Equal(hsm.Clock.Now.AddDays(8), (await hsm.Module.KeyTokens.ScheduleEndAsync(server.Caller, call, 9, Cancel)).Value);
-        Assert.True((await hsm.Module.KeyTokens.CancelEndAsync(server.Caller, call, Cancel)).IsOk);
+        Assert.Equal(hsm.Clock.Now.AddDays(8), (await hsm.Module.KeyTokens.ScheduleDeletionAsync(server.Caller, call, 8, Cancel)).Value);
+        Assert.Equal(hsm.Clock.Now.AddDays(8), (await hsm.Module.KeyTokens.ScheduleDeletionAsync(server.Caller, call, 9, Cancel)).Value);
+        Assert.True((await hsm.Module.KeyTokens.CancelDeletionAsync(server.Caller, call, Cancel)).IsOk);
         Assert.Equal((false, 2UL), Known());
 
         (bool, ulong) Known() =>
-            Assert.Single(hsm.Module.KeyTokens.ListEnds(server.Caller, "", 9).Value) is var (_, isEnding, version) ? (isEnding, version) : default;
+            Assert.Single(hsm.Module.KeyTokens.ListDeletions(server.Caller, "", 9).Value) is var (_, isEnding, version) ? (isEnding, version) : default;
     }
 }

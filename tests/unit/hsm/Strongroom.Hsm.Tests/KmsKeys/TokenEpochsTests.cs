@@ -27,7 +27,7 @@ public sealed class TokenEpochsTests
         (KmsCall kept, ReadOnlyMemory<byte> keptToken) = Make(hsm, server);
         (KmsCall deleted, ReadOnlyMemory<byte> deletedToken) = Make(hsm, server);
         ReadOnlyMemory<byte> ciphertext = Seal(hsm, server, kept, keptToken).Value;
-        Assert.True((await hsm.Module.KeyTokens.ScheduleEndAsync(server.Caller, deleted, 7, Cancel)).IsOk);
+        Assert.True((await hsm.Module.KeyTokens.ScheduleDeletionAsync(server.Caller, deleted, 7, Cancel)).IsOk);
         string yesterday = hsm.Database + ".yesterday";
         Copy(hsm.Database, yesterday);
 
@@ -43,7 +43,7 @@ public sealed class TokenEpochsTests
         await PassAsync(hsm, TimeSpan.FromDays(40));
         Assert.Contains(1UL, await EpochsAsync(hsm));
         Assert.Equal(["kms-1"], (await ListAsync(hsm))[0].WaitsFor);
-        Assert.True((await hsm.Module.KeyTokens.KeepFromAsync(server.Caller, 2, Cancel)).IsOk);
+        Assert.True((await hsm.Module.KeyTokens.ReportOldestEpochAsync(server.Caller, 2, Cancel)).IsOk);
         await PassAsync(hsm, TimeSpan.Zero);
         Assert.DoesNotContain(1UL, await EpochsAsync(hsm));
 
@@ -56,7 +56,7 @@ public sealed class TokenEpochsTests
 
         // Even yesterday's store does not help. It still contains the key, but the HSM no longer has the old epoch's key.
         using var view = new KeyTokenSecrets(await ReadAsync(yesterday, hsm), hsm.Keys, hsm.TokenKeys);
-        Assert.True(view.Follow());
+        Assert.True(view.TryLoad());
         Assert.Throws<Store.Sealing.UnknownEpochException>(() => view.Epochs.Tokens.OpenSecret(deleted.Key.ToString(), deletedToken));
         using SecretBuffer still = view.Epochs.Tokens.OpenSecret(kept.Key.ToString(), renewed);
     }
@@ -69,8 +69,8 @@ public sealed class TokenEpochsTests
         (KmsCall kept, ReadOnlyMemory<byte> keptToken) = Make(hsm, server);
         (KmsCall ending, ReadOnlyMemory<byte> endingToken) = Make(hsm, server);
         await PassAsync(hsm, TimeSpan.FromDays(31));
-        Assert.True((await hsm.Module.KeyTokens.KeepFromAsync(server.Caller, 2, Cancel)).IsOk);
-        Assert.True((await hsm.Module.KeyTokens.ScheduleEndAsync(server.Caller, ending, 7, Cancel)).IsOk);
+        Assert.True((await hsm.Module.KeyTokens.ReportOldestEpochAsync(server.Caller, 2, Cancel)).IsOk);
+        Assert.True((await hsm.Module.KeyTokens.ScheduleDeletionAsync(server.Caller, ending, 7, Cancel)).IsOk);
         foreach (int days in new[] { 100, -100, -10_000, 10_000 })
         {
             hsm.Clock.Jump(TimeSpan.FromDays(days));
@@ -80,7 +80,7 @@ public sealed class TokenEpochsTests
         }
 
         Assert.True(Seal(hsm, server, kept, keptToken).IsOk);
-        Assert.True((await hsm.Module.KeyTokens.CancelEndAsync(server.Caller, ending, Cancel)).IsOk);
+        Assert.True((await hsm.Module.KeyTokens.CancelDeletionAsync(server.Caller, ending, Cancel)).IsOk);
         Assert.True(Seal(hsm, server, ending, endingToken).IsOk);
     }
 
@@ -91,7 +91,7 @@ public sealed class TokenEpochsTests
         TestInstance server = await EnrolAsync(hsm, "kms-1");
         (KmsCall call, ReadOnlyMemory<byte> token) = Make(hsm, server);
         await PassAsync(hsm, TimeSpan.FromDays(31));
-        Assert.True((await hsm.Module.KeyTokens.KeepFromAsync(server.Caller, 2, Cancel)).IsOk);
+        Assert.True((await hsm.Module.KeyTokens.ReportOldestEpochAsync(server.Caller, 2, Cancel)).IsOk);
 
         // A copy of the records was restored, so the server needs the old epoch again and reports this.
         await PassAsync(hsm, TimeSpan.FromDays(20));
@@ -110,7 +110,7 @@ public sealed class TokenEpochsTests
         TestInstance server = await EnrolAsync(hsm, "kms-1");
         (KmsCall call, ReadOnlyMemory<byte> token) = Make(hsm, server);
         ModuleParts parts = hsm.Module.Parts;
-        await hsm.Module.Membership.FoundAsync(Member("hsm-othertother"), Certificate);
+        await hsm.Module.Membership.WriteFirstMemberAsync(Member("hsm-othertother"), Certificate);
         await parts.Committer.CommitAsync(
             _ => Proposal.Write(true, Change.Put("members/hsm-othertother", Strongroom.Hsm.Membership.MemberRecord.Write(Member("hsm-othertother")))),
             Cancel
@@ -119,15 +119,15 @@ public sealed class TokenEpochsTests
         using var keys = new KeyTokenKeys(hsm.Keys.Cluster, new MemoryKeyFile());
         using var other = new TokenKeyExchange(TestHsm.ClusterName, "hsm-othertother", parts.State, keys, parts.Committer);
         Assert.True(IsOnlyHolder(parts.State, TestHsm.HsmName));
-        Assert.True(await other.FollowAsync(Cancel));
+        Assert.True(await other.RequestOrReportAsync(Cancel));
         Assert.False(keys.Has(1));
-        await parts.TokenEpochs.FollowAsync(Cancel);
-        Assert.True(await other.FollowAsync(Cancel));
+        await parts.TokenEpochs.RunDueStepsAsync(Cancel);
+        Assert.True(await other.RequestOrReportAsync(Cancel));
         using SecretBuffer opened = keys.Tokens.OpenSecret(call.Key.ToString(), token);
 
         // The HSM confirms this, and the reply with the keys is removed from the store.
         Assert.False(other.HasConfirmed(1));
-        Assert.True(await other.FollowAsync(Cancel));
+        Assert.True(await other.RequestOrReportAsync(Cancel));
         Assert.True(other.HasConfirmed(1));
         Assert.Equal((1UL, 0), (parts.State.Kms.Holders["hsm-othertother"].Newest, parts.State.Kms.Holders["hsm-othertother"].Answer.Length));
         Assert.False(IsOnlyHolder(parts.State, TestHsm.HsmName));
@@ -135,10 +135,10 @@ public sealed class TokenEpochsTests
         // A new epoch is used only when both HSMs have its key.
         await PassAsync(hsm, TimeSpan.FromDays(31));
         Assert.Equal((1UL, "hsm-othertother"), (parts.State.Kms.SealingEpoch, Assert.Single((await ListAsync(hsm))[1].WaitsFor)));
-        await other.FollowAsync(Cancel);
+        await other.RequestOrReportAsync(Cancel);
         await PassAsync(hsm, TimeSpan.Zero);
-        await other.FollowAsync(Cancel);
-        await other.FollowAsync(Cancel);
+        await other.RequestOrReportAsync(Cancel);
+        await other.RequestOrReportAsync(Cancel);
         await PassAsync(hsm, TimeSpan.Zero);
         Assert.Equal(2UL, parts.State.Kms.SealingEpoch);
     }
@@ -147,7 +147,7 @@ public sealed class TokenEpochsTests
     public async Task Epochs_of_an_earlier_release_still_work_and_their_keys_are_removed_from_the_store()
     {
         await using TestHsm hsm = await TestHsm.StartAsync();
-        await hsm.Module.Membership.FoundAsync(Member(TestHsm.HsmName) with { RecordForm = KmsRecords.Form }, Certificate);
+        await hsm.Module.Membership.WriteFirstMemberAsync(Member(TestHsm.HsmName) with { RecordForm = KmsRecords.Form }, Certificate);
         TestInstance server = await EnrolAsync(hsm, "kms-1");
         (KmsCall call, ReadOnlyMemory<byte> token) = Make(hsm, server);
         Assert.Equal((1UL, 0), (hsm.Module.Parts.State.Kms.NewestInStore, hsm.Module.Parts.State.Kms.Epochs.Count));
@@ -155,7 +155,7 @@ public sealed class TokenEpochsTests
         await hsm.RestartAsync();
         server.Attach(hsm.Module);
         Assert.True(Seal(hsm, server, call, token).IsOk);
-        await hsm.Module.Membership.MoveAsync(TestHsm.HsmName, "127.0.0.1", 2223); // the newer release does this when it starts
+        await hsm.Module.Membership.UpdateMemberAsync(TestHsm.HsmName, "127.0.0.1", 2223); // the newer release does this when it starts
         await PassAsync(hsm, TimeSpan.Zero);
         Assert.Equal((0UL, 2UL), (hsm.Module.Parts.State.Kms.NewestInStore, hsm.Module.Parts.State.Kms.SealingEpoch));
         Assert.True(Seal(hsm, server, call, token).IsOk);

@@ -96,7 +96,7 @@ public sealed class FinderTests
 
             var logins = new Logins(state, clock, _ => { }, _ => { });
             Finder = new Finder(Objects, logins);
-            Logins.Begin(Caller, new Login(new UserId(1), "user", Role.CryptoUser, 1, default));
+            Logins.TryLogIn(Caller, new Login(new UserId(1), "user", Role.CryptoUser, 1, default));
         }
 
         public Finder Finder { get; }

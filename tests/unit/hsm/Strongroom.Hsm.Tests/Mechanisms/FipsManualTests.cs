@@ -151,7 +151,7 @@ public sealed class FipsManualTests
         });
 
     private static Probe Guarded(MechanismCall call, Use use, KeyMaterial key) =>
-        new(call.Number, use, (_, guard) => guard.Refuse(use, call, key, Filled(20)) is null);
+        new(call.Number, use, (_, guard) => guard.RefuseUnapproved(use, call, key, Filled(20)) is null);
 
     private static Probe Generates(MechanismCall call, params RawAttribute[] template) =>
         new(call.Number, null, (mode, _) => IsMade(Find(call.Number).GenerateKey(call, template, mode)));

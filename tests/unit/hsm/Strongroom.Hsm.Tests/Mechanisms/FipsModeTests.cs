@@ -241,7 +241,7 @@ public sealed class FipsModeTests
         using var secret = TestKeys.Secret(KeyType.GenericSecret, new byte[length]);
         foreach (
             var mechanism in MechanismCatalog.All.Where(one =>
-                one.Supports(MechanismFlags.Derive) && one.Accepts(Use.Derive, secret.Class, secret.Type, secret.Bits).IsOk
+                one.Supports(MechanismFlags.Derive) && one.CheckKeyTypeAndSize(Use.Derive, secret.Class, secret.Type, secret.Bits).IsOk
             )
         )
         {

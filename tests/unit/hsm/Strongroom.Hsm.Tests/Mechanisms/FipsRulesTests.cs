@@ -37,12 +37,12 @@ public sealed class FipsRulesTests
 
         foreach (Use use in (Use[])[Use.Sign, Use.SignRecover])
         {
-            Assert.Equal(isApproved ? null : MechanismRefusals.SignedHashWeak, Strict.Refuse(use, new(Ckm.RsaPkcs), TestKeys.Rsa.Private, info));
-            Assert.Equal(isApproved ? null : MechanismRefusals.SignedBlockWeak, Strict.Refuse(use, new(Ckm.RsaX509), TestKeys.Rsa.Private, block));
-            Assert.Equal(isApproved, Strict.Refuse(use, new(Ckm.RsaX509), TestKeys.Rsa.Private, block.AsSpan(1)) is null);
+            Assert.Equal(isApproved ? null : MechanismRefusals.SignedHashWeak, Strict.RefuseUnapproved(use, new(Ckm.RsaPkcs), TestKeys.Rsa.Private, info));
+            Assert.Equal(isApproved ? null : MechanismRefusals.SignedBlockWeak, Strict.RefuseUnapproved(use, new(Ckm.RsaX509), TestKeys.Rsa.Private, block));
+            Assert.Equal(isApproved, Strict.RefuseUnapproved(use, new(Ckm.RsaX509), TestKeys.Rsa.Private, block.AsSpan(1)) is null);
         }
 
-        Assert.Null(Strict.Refuse(Use.Verify, new(Ckm.RsaPkcs), TestKeys.Rsa.Public, info));
+        Assert.Null(Strict.RefuseUnapproved(Use.Verify, new(Ckm.RsaPkcs), TestKeys.Rsa.Public, info));
     }
 
     // The public key recovers the encoded message from a signature that libcrypto has padded.
@@ -56,7 +56,7 @@ public sealed class FipsRulesTests
     public void Raw_RSA_signs_PSS_only_with_an_approved_salt(ulong hash, ulong mgf, int size, ulong salt, bool isApproved)
     {
         FipsProvider.SkipUnless(isApproved);
-        Assert.Equal(isApproved, Strict.Refuse(Use.Sign, new(Ckm.RsaX509), TestKeys.Rsa.Private, PssMessage(hash, mgf, size, salt)) is null);
+        Assert.Equal(isApproved, Strict.RefuseUnapproved(Use.Sign, new(Ckm.RsaX509), TestKeys.Rsa.Private, PssMessage(hash, mgf, size, salt)) is null);
     }
 
     [Theory]
@@ -66,7 +66,10 @@ public sealed class FipsRulesTests
     public void Raw_RSA_refuses_PSS_with_SHA_1(ulong hash, ulong mgf, int size)
     {
         FipsProvider.SkipUnless(isApproved: false);
-        Assert.Equal(MechanismRefusals.SignedBlockWeak, Strict.Refuse(Use.Sign, new(Ckm.RsaX509), TestKeys.Rsa.Private, PssMessage(hash, mgf, size, 20)));
+        Assert.Equal(
+            MechanismRefusals.SignedBlockWeak,
+            Strict.RefuseUnapproved(Use.Sign, new(Ckm.RsaX509), TestKeys.Rsa.Private, PssMessage(hash, mgf, size, 20))
+        );
     }
 
     [Fact]
@@ -84,7 +87,7 @@ public sealed class FipsRulesTests
                 ]
         )
         {
-            Assert.Equal(MechanismRefusals.SignedBlockWeak, Strict.Refuse(Use.Sign, new(Ckm.RsaX509), TestKeys.Rsa.Private, data));
+            Assert.Equal(MechanismRefusals.SignedBlockWeak, Strict.RefuseUnapproved(Use.Sign, new(Ckm.RsaX509), TestKeys.Rsa.Private, data));
         }
     }
 
@@ -103,7 +106,7 @@ public sealed class FipsRulesTests
     public void ECDSA_signs_only_a_hash_that_is_as_strong_as_the_curve(int bits, int zeros, int size, bool isApproved) =>
         Assert.Equal(
             isApproved ? null : MechanismRefusals.SignedHashShort,
-            Strict.Refuse(Use.Sign, new(Ckm.Ecdsa), (bits == 256 ? TestKeys.P256 : TestKeys.P384).Private, [.. new byte[zeros], .. Filled(size)])
+            Strict.RefuseUnapproved(Use.Sign, new(Ckm.Ecdsa), (bits == 256 ? TestKeys.P256 : TestKeys.P384).Private, [.. new byte[zeros], .. Filled(size)])
         );
 
     [Theory]
@@ -115,8 +118,8 @@ public sealed class FipsRulesTests
     {
         var guard = new FipsGuard(mode, hasProvider, () => ClusterSettings.Default with { StrictFips = isStrict });
 
-        Assert.Equal(refusesHash, guard.Refuse(Use.Sign, new(Ckm.Ecdsa), TestKeys.P256.Private, Filled(20)) is not null);
-        Assert.Equal(refusesKdf, guard.Refuse(Use.Derive, new(Ckm.Ecdh1Derive, Hash: Ckd.Sha1Kdf), TestKeys.P256.Private, default) is not null);
+        Assert.Equal(refusesHash, guard.RefuseUnapproved(Use.Sign, new(Ckm.Ecdsa), TestKeys.P256.Private, Filled(20)) is not null);
+        Assert.Equal(refusesKdf, guard.RefuseUnapproved(Use.Derive, new(Ckm.Ecdh1Derive, Hash: Ckd.Sha1Kdf), TestKeys.P256.Private, default) is not null);
     }
 
     private static byte[] Filled(int length) => [.. Enumerable.Repeat((byte)0x5A, length)];

@@ -51,7 +51,7 @@ public sealed class FipsSweepTests
         {
             foreach (Use use in Enum.GetValues<Use>().Where(use => use != Use.Digest && MechanismCatalog.Find(mechanism.Number, use) is not null))
             {
-                foreach (KeyMaterial key in Keys.Where(key => mechanism.Accepts(use, key.Class, key.Type, key.Bits).IsOk))
+                foreach (KeyMaterial key in Keys.Where(key => mechanism.CheckKeyTypeAndSize(use, key.Class, key.Type, key.Bits).IsOk))
                 {
                     foreach (MechanismCall call in CallsOf(mechanism, key).Where(call => mechanism.Check(use, call, key, ClusterMode.Fips).IsOk))
                     {
@@ -60,7 +60,7 @@ public sealed class FipsSweepTests
                             int before = SecretArena.Used;
                             byte[] data = [.. Enumerable.Repeat((byte)1, length)];
                             Exception? thrown = Record.Exception(() =>
-                                worked += guard.Refuse(use, call, key, data) is null && Run(mechanism, use, call, key, data) ? 1 : 0
+                                worked += guard.RefuseUnapproved(use, call, key, data) is null && Run(mechanism, use, call, key, data) ? 1 : 0
                             );
                             _ =
                                 (thrown is not null || SecretArena.Used > before)

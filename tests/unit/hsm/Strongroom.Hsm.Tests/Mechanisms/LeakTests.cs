@@ -28,7 +28,7 @@ public sealed class LeakTests
         ["a number that is longer than its field"] = () => ((RsaKey)TestKeys.Rsa.Public).Evp.ReadNumber("n", 8),
         ["a key whose check value can't be computed"] = () =>
             NewObject
-                .Of(
+                .Imported(
                     CheckedTemplate.From(Template.DecodeNew(Templates.ImportedAes(new byte[32])).Value, Origin.Create, null).Value,
                     TestKeys.Secret(KeyType.Aes, new byte[5])
                 )

@@ -26,10 +26,10 @@ public sealed class LongGcmTests
             Feed(operation, ciphertext, first == 1 ? 1_000_001 : first, output);
             Assert.True(operation.Finish(default, output).IsOk);
             Assert.Equal(0, output.WrittenCount);
-            Assert.True(operation.GoesOn);
+            Assert.True(operation.NeedsSecondPass);
             Feed(operation, ciphertext, second, output);
             Assert.True(operation.Finish(default, output).IsOk);
-            Assert.False(operation.GoesOn);
+            Assert.False(operation.NeedsSecondPass);
             Assert.True(output.WrittenSpan.SequenceEqual(Plain));
         }
     }
@@ -46,7 +46,7 @@ public sealed class LongGcmTests
             var output = new ArrayBufferWriter<byte>();
             Feed(operation, ciphertext, 500_000, output);
             Assert.Equal(Rv.EncryptedDataInvalid, operation.Finish(default, output).Rv);
-            Assert.False(operation.GoesOn);
+            Assert.False(operation.NeedsSecondPass);
             Assert.Equal(0, output.WrittenCount);
             ciphertext[place] ^= 4;
         }

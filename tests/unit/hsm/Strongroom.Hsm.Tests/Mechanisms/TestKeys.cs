@@ -61,7 +61,7 @@ internal static class TestKeys
                 Aes,
                 Generic,
                 Des3,
-            }.First(key => mechanism.Accepts(use, key.Class, key.Type, key.Bits).IsOk);
+            }.First(key => mechanism.CheckKeyTypeAndSize(use, key.Class, key.Type, key.Bits).IsOk);
 
     /// <summary>Returns a call with a parameter that the mechanism accepts outside FIPS mode.</summary>
     /// <param name="mechanism">The mechanism.</param>

@@ -68,7 +68,7 @@ public sealed class OrderedIndexTests
         int count;
         do
         {
-            count = index.Next(key, after, handles);
+            count = index.ReadHandles(key, after, handles);
             all.AddRange(handles[..count].Select(handle => handle.Value));
             after = count > 0 ? handles[count - 1] : after;
         } while (count == page);

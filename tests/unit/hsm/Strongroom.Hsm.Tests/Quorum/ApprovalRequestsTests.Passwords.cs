@@ -16,7 +16,7 @@ public sealed partial class ApprovalRequestsTests
     public async Task Too_few_passwords_open_a_request_that_permits_the_repeated_command()
     {
         AdminCredential[] one = [new("admin", TestHsm.Bytes(TestHsm.AdminPassword), default)];
-        Assert.Equal(AdminRefusals.OfAdmin("admin", Refusals.PinWrong), await ChangeAsync([new("admin", TestHsm.Bytes("wrong-password"), default)]));
+        Assert.Equal(AdminRefusals.NameAdmin("admin", Refusals.PinWrong), await ChangeAsync([new("admin", TestHsm.Bytes("wrong-password"), default)]));
         Assert.NotNull(await ChangeAsync([]));
         Assert.Empty(Requests.Waiting);
 
@@ -40,7 +40,7 @@ public sealed partial class ApprovalRequestsTests
         Assert.Equal(AdminRefusals.TooFew(2), await ApproveWithAsync(request));
         Assert.Equal(AdminRefusals.TooFew(2), await ApproveWithAsync(request, Right("admin"), Right("ADMIN")));
         Assert.Equal(Refusals.NoSuchAdmin, await ApproveWithAsync(request, Nameless));
-        Assert.Equal(AdminRefusals.OfAdmin("admin2", Refusals.PinWrong), await ApproveWithAsync(request, Right("admin"), Wrong("admin2")));
+        Assert.Equal(AdminRefusals.NameAdmin("admin2", Refusals.PinWrong), await ApproveWithAsync(request, Right("admin"), Wrong("admin2")));
         Assert.Equal(Refusals.PinWrong, await ApproveWithAsync(request, Right("admin"), new("alice", TestHsm.Bytes(TestHsm.UserPassword), default)));
         Assert.Equal(2, Assert.Single(Requests.Waiting).Missing);
 
@@ -90,7 +90,7 @@ public sealed partial class ApprovalRequestsTests
         Assert.Null(await CheckStoredAsync(Right("admin"), Wrong("admin2")));
         string statement = (await ApproveWithAsync(request, Right("admin"), Right("admin2")))!.Text.Split('\'')[1];
         AdminCredential signed = Right("admin2") with { Signature = signer.Approve(TestHsm.Bytes(statement)) };
-        Assert.Equal(AdminRefusals.OfAdmin("admin2", Refusals.PinWrong), await ApproveWithAsync(await OpenAsync(Enrolment), Right("admin"), signed));
+        Assert.Equal(AdminRefusals.NameAdmin("admin2", Refusals.PinWrong), await ApproveWithAsync(await OpenAsync(Enrolment), Right("admin"), signed));
         Assert.Null(await ApproveWithAsync(request, Right("admin"), signed));
     }
 
@@ -103,7 +103,7 @@ public sealed partial class ApprovalRequestsTests
             Assert.NotNull(await CheckAsync(Right("admin"), Wrong("admin2")));
         }
 
-        Assert.Equal(AdminRefusals.OfAdmin("admin2", Refusals.UserLocked), await CheckAsync(Right("admin2")));
+        Assert.Equal(AdminRefusals.NameAdmin("admin2", Refusals.UserLocked), await CheckAsync(Right("admin2")));
         Assert.Equal(AdminRefusals.WrongAdmin(1), await CheckStoredAsync(Right("admin"), Right("admin2")));
         Assert.Empty(Requests.Open);
     }

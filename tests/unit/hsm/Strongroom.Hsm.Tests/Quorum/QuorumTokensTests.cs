@@ -69,9 +69,9 @@ public sealed class QuorumTokensTests
         using var world = new PolicyWorld();
         (CallingInstance owner, CallingInstance shared, ObjectHandle key) = (world["owner"], world["shared"], new ObjectHandle(1));
         QuorumToken token = world.Tokens.Issue(owner, owner.Login!, QuorumService.KeyUsage, key, Lifetime).Value;
-        world.Tokens.Note(token, [(new UserId(3), default)], isEnough: false, Lifetime);
+        world.Tokens.SetSigners(token, [(new UserId(3), default)], isEnough: false, Lifetime);
         Assert.False(Take(owner, owner.Login, QuorumService.KeyUsage, key, isGood: true));
-        world.Tokens.Note(token, [(new UserId(3), default)], isEnough: true, Lifetime);
+        world.Tokens.SetSigners(token, [(new UserId(3), default)], isEnough: true, Lifetime);
         Assert.False(Take(owner, owner.Login, QuorumService.KeyUsage, key, isGood: false));
         Assert.False(Take(owner, owner.Login, QuorumService.KeyManagement, key, isGood: true));
         Assert.False(Take(owner, owner.Login, QuorumService.KeyUsage, new ObjectHandle(2), isGood: true));
@@ -84,7 +84,7 @@ public sealed class QuorumTokensTests
         Assert.True(Take(owner, owner.Login, QuorumService.KeyUsage, key, isGood: true));
 
         bool Take(CallingInstance caller, Login? login, QuorumService service, ObjectHandle handle, bool isGood) =>
-            world.Tokens.Take(caller, login, service, handle, _ => isGood, judgeOnly: false, out TakenApproval? _);
+            world.Tokens.TryTake(caller, login, service, handle, _ => isGood, judgeOnly: false, out TakenApproval? _);
     }
 
     [Fact]
@@ -93,7 +93,12 @@ public sealed class QuorumTokensTests
         using var world = new PolicyWorld();
         CallingInstance admin = world["admin"];
         var named = new NamedOperation(ApprovedOperation.DeleteUser, "owner", Role.CryptoUser);
-        world.Tokens.Note(world.Tokens.Issue(admin, admin.Login!, QuorumService.User, ObjectHandle.None, Lifetime, named).Value, [], isEnough: true, Lifetime);
+        world.Tokens.SetSigners(
+            world.Tokens.Issue(admin, admin.Login!, QuorumService.User, ObjectHandle.None, Lifetime, named).Value,
+            [],
+            isEnough: true,
+            Lifetime
+        );
         Assert.False(Accepts(null));
         Assert.False(Accepts(named with { Operation = ApprovedOperation.ChangePassword }));
         Assert.False(Accepts(named with { Target = "other" }));
@@ -101,7 +106,7 @@ public sealed class QuorumTokensTests
         Assert.True(Accepts(named));
 
         bool Accepts(NamedOperation? operation) =>
-            world.Tokens.Take(admin, admin.Login, QuorumService.User, ObjectHandle.None, _ => true, judgeOnly: true, out TakenApproval? _, operation);
+            world.Tokens.TryTake(admin, admin.Login, QuorumService.User, ObjectHandle.None, _ => true, judgeOnly: true, out TakenApproval? _, operation);
     }
 
     [Fact]
@@ -145,7 +150,7 @@ public sealed class QuorumTokensTests
         Issue(world);
         QuorumToken token = Assert.Single(world.Tokens.List()).Token;
         world.BootClock.Uptime += Lifetime - TimeSpan.FromSeconds(1);
-        world.Tokens.Note(token, [], isEnough: true, Lifetime);
+        world.Tokens.SetSigners(token, [], isEnough: true, Lifetime);
         Assert.Single(world.Tokens.List());
         world.BootClock.Uptime += TimeSpan.FromSeconds(1);
         Assert.Empty(world.Tokens.List());
@@ -157,7 +162,7 @@ public sealed class QuorumTokensTests
         using var world = new PolicyWorld();
         Issue(world);
         Login login = world["admin"].Login!;
-        Assert.True(Logins.Begin(world["admin"], login with { PasswordGiven = default }, before: login));
+        Assert.True(Logins.TryLogIn(world["admin"], login with { PasswordGiven = default }, before: login));
         Assert.Empty(world.Tokens.List());
         Issue(world);
         world.Change("admin", user => user with { Generation = user.Generation + 1 });
@@ -167,12 +172,12 @@ public sealed class QuorumTokensTests
     private static void Issue(PolicyWorld world)
     {
         CallingInstance admin = world["admin"];
-        world.Tokens.Note(world.Tokens.Issue(admin, admin.Login!, QuorumService.User, ObjectHandle.None, Lifetime).Value, [], isEnough: true, Lifetime);
+        world.Tokens.SetSigners(world.Tokens.Issue(admin, admin.Login!, QuorumService.User, ObjectHandle.None, Lifetime).Value, [], isEnough: true, Lifetime);
     }
 
     private static TakenApproval? Take(PolicyWorld world)
     {
-        world.Tokens.Take(
+        world.Tokens.TryTake(
             world["admin"],
             world["admin"].Login!,
             QuorumService.User,

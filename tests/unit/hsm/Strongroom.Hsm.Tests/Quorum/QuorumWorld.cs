@@ -52,7 +52,7 @@ internal sealed class QuorumWorld : IAsyncDisposable
         var world = new QuorumWorld(await TestHsm.StartAsync("alice", "bob", "carol", "dave", "erin"));
         TestHsm hsm = world.Hsm;
         await (keepsLog ? hsm.KeepLogAsync() : Task.CompletedTask);
-        await hsm.Module.Membership.FoundAsync(KmsKeys.KmsHsm.Member(TestHsm.HsmName), KmsKeys.KmsHsm.Certificate);
+        await hsm.Module.Membership.WriteFirstMemberAsync(KmsKeys.KmsHsm.Member(TestHsm.HsmName), KmsKeys.KmsHsm.Certificate);
         world.Admin = await hsm.AdminAsync();
         foreach (string name in (string[])["admin2", "admin3"])
         {

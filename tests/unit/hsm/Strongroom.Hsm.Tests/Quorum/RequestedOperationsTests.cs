@@ -223,7 +223,7 @@ public sealed class RequestedOperationsTests
         foreach (int form in (int[])[FormRecord.OnDemand - 1, FormRecord.OnDemand])
         {
             await using TestHsm hsm = await TestHsm.StartAsync();
-            await hsm.Module.Membership.FoundAsync(KmsHsm.Member(HsmName) with { RecordForm = form }, KmsHsm.Certificate);
+            await hsm.Module.Membership.WriteFirstMemberAsync(KmsHsm.Member(HsmName) with { RecordForm = form }, KmsHsm.Certificate);
             TestInstance admin = await hsm.AdminAsync();
             Assert.Equal(FormRecord.OnDemand - 1, hsm.Module.Membership.WrittenForm);
 

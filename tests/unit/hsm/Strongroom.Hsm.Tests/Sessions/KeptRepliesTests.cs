@@ -92,7 +92,7 @@ public sealed class KeptRepliesTests
 
         Assert.DoesNotContain((byte)1, reply.Buffer.Take(1000));
         Assert.Null(await ReplayAsync(replies, 1));
-        Assert.True(replies.IsLate(1, ReplyKind.Part));
+        Assert.True(replies.IsOutdatedPart(1, ReplyKind.Part));
     }
 
     [Fact]

@@ -81,7 +81,7 @@ public sealed class JobRulesTests : IAsyncLifetime
     public async Task Share_holders_agree_to_one_job()
     {
         await OpenAsync();
-        Assert.True((await _world.Module.Jobs.NoteHoldersAsync("old", "new", TestHsm.Cancel)).IsOk);
+        Assert.True((await _world.Module.Jobs.RecordConsentAsync("old", "new", TestHsm.Cancel)).IsOk);
         Assert.True(_world.Module.Jobs.HaveHoldersAgreed("old", "new"));
         Assert.False(_world.Module.Jobs.HaveHoldersAgreed("other", "new") || _world.Module.Jobs.HaveHoldersAgreed("old", "other"));
 

@@ -35,7 +35,7 @@ public sealed class ClusterBackupsTests
         await backup;
         using var reader = BackupReader.Open(file);
         using var seal = reader.TryOpen(hsm.Root)!;
-        using var keys = EpochKeyItem.Read(reader.Item(seal, BackupReader.ClusterKey), cluster.Identity.Cluster, file);
+        using var keys = EpochKeyItem.Read(reader.OpenItem(seal, BackupReader.ClusterKey), cluster.Identity.Cluster, file);
         Assert.Equal(2UL, keys.CurrentEpoch);
     }
 

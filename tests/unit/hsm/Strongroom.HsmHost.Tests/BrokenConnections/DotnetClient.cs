@@ -22,7 +22,7 @@ internal sealed class DotnetClient(CuttingRelay relay) : IClient
 
     public void Open()
     {
-        _session = (_client.NextCreation() * 2) + 1;
+        _session = (_client.NextCreationNumber() * 2) + 1;
         Call<OpenSessionRequest, OpenSessionReply>(new(_session));
     }
 
@@ -55,12 +55,12 @@ internal sealed class DotnetClient(CuttingRelay relay) : IClient
 
     public void InitPin(byte[] pin) => Call<InitPinRequest, InitPinReply>(new(_session, pin));
 
-    public ulong Create(WireAttribute[] template) => Call<CreateObjectRequest, CreateObjectReply>(new(_session, _client.NextCreation(), template)).Handle;
+    public ulong Create(WireAttribute[] template) => Call<CreateObjectRequest, CreateObjectReply>(new(_session, _client.NextCreationNumber(), template)).Handle;
 
     public ulong Copy(ulong key, WireAttribute[] template) =>
-        Call<CopyObjectRequest, CopyObjectReply>(new(_session, _client.NextCreation(), key, template)).Handle;
+        Call<CopyObjectRequest, CopyObjectReply>(new(_session, _client.NextCreationNumber(), key, template)).Handle;
 
-    public void Destroy(ulong key) => Call<DestroyObjectRequest, DestroyObjectReply>(new(_session, _client.NextCreation(), key));
+    public void Destroy(ulong key) => Call<DestroyObjectRequest, DestroyObjectReply>(new(_session, _client.NextCreationNumber(), key));
 
     public void Change(ulong key, WireAttribute[] template) => Call<SetAttributesRequest, SetAttributesReply>(new(_session, key, template));
 
@@ -71,25 +71,25 @@ internal sealed class DotnetClient(CuttingRelay relay) : IClient
     public int Count(WireAttribute[] template) => Call<FindObjectsRequest, FindObjectsReply>(new(_session, template, 0, 100, [])).Handles.Length;
 
     public ulong Generate(WireMechanism mechanism, WireAttribute[] template) =>
-        Call<GenerateKeyRequest, GenerateKeyReply>(new(_session, _client.NextCreation(), mechanism, template)).Handle;
+        Call<GenerateKeyRequest, GenerateKeyReply>(new(_session, _client.NextCreationNumber(), mechanism, template)).Handle;
 
     public GenerateKeyPairReply GeneratePair(WireMechanism mechanism, WireAttribute[] ofPublic, WireAttribute[] ofPrivate) =>
-        Call<GenerateKeyPairRequest, GenerateKeyPairReply>(new(_session, _client.NextCreation(), mechanism, ofPublic, ofPrivate));
+        Call<GenerateKeyPairRequest, GenerateKeyPairReply>(new(_session, _client.NextCreationNumber(), mechanism, ofPublic, ofPrivate));
 
     public byte[] Wrap(WireMechanism mechanism, ulong under, ulong key) =>
         Call<WrapKeyRequest, WrapKeyReply>(new(_session, mechanism, under, key)).Wrapped.ToArray();
 
     public ulong Unwrap(WireMechanism mechanism, ulong under, byte[] wrapped, WireAttribute[] template) =>
-        Call<UnwrapKeyRequest, UnwrapKeyReply>(new(_session, _client.NextCreation(), mechanism, under, wrapped, template)).Handle;
+        Call<UnwrapKeyRequest, UnwrapKeyReply>(new(_session, _client.NextCreationNumber(), mechanism, under, wrapped, template)).Handle;
 
     public ulong Derive(WireMechanism mechanism, ulong key, WireAttribute[] template) =>
-        Call<DeriveKeyRequest, DeriveKeyReply>(new(_session, _client.NextCreation(), mechanism, key, template)).Handle;
+        Call<DeriveKeyRequest, DeriveKeyReply>(new(_session, _client.NextCreationNumber(), mechanism, key, template)).Handle;
 
     public EncapsulateKeyReply Encapsulate(WireMechanism mechanism, ulong key, WireAttribute[] template) =>
-        Call<EncapsulateKeyRequest, EncapsulateKeyReply>(new(_session, _client.NextCreation(), mechanism, key, template));
+        Call<EncapsulateKeyRequest, EncapsulateKeyReply>(new(_session, _client.NextCreationNumber(), mechanism, key, template));
 
     public ulong Decapsulate(WireMechanism mechanism, ulong key, byte[] ciphertext, WireAttribute[] template) =>
-        Call<DecapsulateKeyRequest, DecapsulateKeyReply>(new(_session, _client.NextCreation(), mechanism, key, ciphertext, template)).Handle;
+        Call<DecapsulateKeyRequest, DecapsulateKeyReply>(new(_session, _client.NextCreationNumber(), mechanism, key, ciphertext, template)).Handle;
 
     public byte[] Perform(Use use, WireMechanism mechanism, ulong key, byte[] data, byte[]? pin = null)
     {

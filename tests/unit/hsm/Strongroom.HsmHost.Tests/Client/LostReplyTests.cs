@@ -44,7 +44,7 @@ public sealed class LostReplyTests(TwoHsms hsms) : IClassFixture<TwoHsms>
             await Assert.ThrowsAsync<HsmRefusedException>(() => owner.DeleteUserAsync("nobody", Role.CryptoUser, Cancel));
         }
 
-        var last = owner.NextCreation();
+        var last = owner.NextCreationNumber();
         Assert.Equal((8, 0), (await CountAsync(owner), await CountAsync(other)));
 
         async Task<int> CountAsync(HsmClient client)

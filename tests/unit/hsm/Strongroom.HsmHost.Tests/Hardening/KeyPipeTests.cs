@@ -7,7 +7,7 @@ public sealed class KeyPipeTests
     [Fact]
     public void Fill_returns_a_pipe_that_no_child_process_inherits()
     {
-        using var pipe = KeyPipe.Fill(new byte[32], "text");
+        using var pipe = KeyPipe.CreateWithKey(new byte[32], "text");
 
         // See proc_pid_fdinfo(5). The flags are octal.
         var flags = File.ReadLines($"/proc/self/fdinfo/{pipe.DangerousGetHandle()}").Single(line => line.StartsWith("flags:", StringComparison.Ordinal));

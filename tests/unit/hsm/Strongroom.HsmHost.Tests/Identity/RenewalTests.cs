@@ -23,7 +23,7 @@ public sealed class RenewalTests(TestHsm hsm) : IClassFixture<TestHsm>
     public void Warning_is_given_90_60_30_and_7_days_before_expiry(double daysLeft, int warning)
     {
         var now = new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
-        Assert.Equal(warning, new CertificateExpiry("cluster", "CN=x", now.AddDays(daysLeft)).Warning(now));
+        Assert.Equal(warning, new CertificateExpiry("cluster", "CN=x", now.AddDays(daysLeft)).GetWarningDays(now));
     }
 
     // Whenever the process dies, certificate, CA and key are either all the old ones or all the new ones. An HSM with a mixture would not start.

@@ -29,11 +29,11 @@ internal sealed class BlankHsm : IDisposable
 
     public ClusterOpener Opener => new(State, Root, _hardware, TimeProvider.System, NullLogger.Instance);
 
-    /// <summary>Creates a cluster, but leaves out the last step, <see cref="ClusterIdentity.Complete"/>.</summary>
+    /// <summary>Creates a cluster, but leaves out the last step, <see cref="ClusterIdentity.WriteCreationItem"/>.</summary>
     public async Task<OpenCluster> BeginClusterAsync()
     {
         ClusterIdentity.Discard(State);
-        var identity = ClusterIdentity.Draw(State, Root, _hardware, TestHsm.Cluster, "FIPS", DateTimeOffset.UtcNow);
+        var identity = ClusterIdentity.Generate(State, Root, _hardware, TestHsm.Cluster, "FIPS", DateTimeOffset.UtcNow);
         return (await Opener.CreateAsync(identity, ClusterMode.Fips, TestContext.Current.CancellationToken)).Cluster;
     }
 

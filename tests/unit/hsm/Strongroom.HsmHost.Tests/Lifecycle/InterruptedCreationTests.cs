@@ -15,7 +15,7 @@ public sealed class InterruptedCreationTests
         var keyFile = hsm.State.File(EpochKeyItem.Name);
         File.Move(keyFile, keyFile + ".own");
         Assert.False(await ClearAsync());
-        EpochKeyItem.Draw(hsm.State, hsm.Root);
+        EpochKeyItem.GenerateAndStore(hsm.State, hsm.Root);
         Assert.False(await ClearAsync());
 
         File.Move(keyFile + ".own", keyFile, overwrite: true);
@@ -23,7 +23,7 @@ public sealed class InterruptedCreationTests
         Assert.True(await ClearAsync());
         await using (var repeated = await hsm.BeginClusterAsync())
         {
-            repeated.Identity.Complete();
+            repeated.Identity.WriteCreationItem();
         }
 
         // With an older anchor, the HSM also checks the store's history.

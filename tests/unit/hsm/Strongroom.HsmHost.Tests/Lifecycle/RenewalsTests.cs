@@ -14,8 +14,8 @@ public sealed class RenewalsTests
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var (present, renewed) = (Issue(0), Issue(secondsLater));
 
-        Assert.Equal(isInstalled, Renewals.Renews(renewed, present));
-        Assert.False(Renewals.Renews(renewed, renewed));
+        Assert.Equal(isInstalled, Renewals.IsRenewal(renewed, present));
+        Assert.False(Renewals.IsRenewal(renewed, renewed));
 
         string Issue(int seconds)
         {

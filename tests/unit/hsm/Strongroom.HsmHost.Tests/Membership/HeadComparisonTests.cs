@@ -13,7 +13,7 @@ public sealed class HeadComparisonTests
         var commits = 0UL;
         var comparisons = 0;
         var compared = new TaskCompletionSource();
-        var loop = HeadComparison.FollowAsync(() => Math.Min(commits++, 1), CompareAsync, NullLogger.Instance, clock, stopping.Token);
+        var loop = HeadComparison.CompareAfterWritesAsync(() => Math.Min(commits++, 1), CompareAsync, NullLogger.Instance, clock, stopping.Token);
 
         // The loop waits before each comparison, and pauses after the one that fails.
         for (var waits = 0; waits < 3; waits++)

@@ -197,9 +197,9 @@ public sealed class ClientTests(TestHsm hsm) : IClassFixture<TestHsm>
         seen.Advance(1, 5);
         var ticket = new Strongroom.Client.Connections.LoginTicket([], TimeSpan.FromDays(1), seen);
         seen.Advance(1, 6);
-        Assert.False(ticket.IsAging);
+        Assert.False(ticket.IsDueForRenewal);
         seen.Advance(2, 7);
-        Assert.True(ticket.IsAging);
+        Assert.True(ticket.IsDueForRenewal);
     }
 
     [Fact]

@@ -21,13 +21,13 @@ public sealed class ClusterTrustTests
         X509Certificate2Collection chain = [X509Certificate2.CreateFromPem(issuing.Pem), X509Certificate2.CreateFromPem(root.Pem)];
         var key = Convert.ToHexStringLower(SHA256.HashData(server.PublicKey.ExportSubjectPublicKeyInfo()));
 
-        Assert.Null(new ClusterTrust(chain, null).Refuse(server));
-        Assert.Null(new ClusterTrust(chain, key.ToUpperInvariant()).Refuse(server));
-        Assert.Null(new ClusterTrust(chain, "a", key.ToUpperInvariant()).IgnoringDates().Refuse(server));
-        Assert.EndsWith($"key SHA-256 {key}, configured a", new ClusterTrust(chain, "a").IgnoringDates().Refuse(server), StringComparison.Ordinal);
-        Assert.EndsWith($"key SHA-256 {key}, configured a and b", new ClusterTrust(chain, "a", "b").Refuse(server), StringComparison.Ordinal);
-        Assert.Equal("the server presented no certificate", new ClusterTrust(chain, null).Refuse(null));
-        var rootless = TestHsm.Trust(issuing, key).IgnoringDates().Refuse(server);
+        Assert.Null(new ClusterTrust(chain, null).FindRefusal(server));
+        Assert.Null(new ClusterTrust(chain, key.ToUpperInvariant()).FindRefusal(server));
+        Assert.Null(new ClusterTrust(chain, "a", key.ToUpperInvariant()).IgnoringDates().FindRefusal(server));
+        Assert.EndsWith($"key SHA-256 {key}, configured a", new ClusterTrust(chain, "a").IgnoringDates().FindRefusal(server), StringComparison.Ordinal);
+        Assert.EndsWith($"key SHA-256 {key}, configured a and b", new ClusterTrust(chain, "a", "b").FindRefusal(server), StringComparison.Ordinal);
+        Assert.Equal("the server presented no certificate", new ClusterTrust(chain, null).FindRefusal(null));
+        var rootless = TestHsm.Trust(issuing, key).IgnoringDates().FindRefusal(server);
         Assert.StartsWith("its certificate (CN=server) is not valid under the customer CA: ", rootless, StringComparison.Ordinal);
         Assert.DoesNotContain(Renewal, rootless, StringComparison.Ordinal);
         Assert.Throws<ArgumentException>(() => new ClusterTrust([], key));
@@ -43,16 +43,16 @@ public sealed class ClusterTrustTests
         using var expired = customer.IssueServer(IPAddress.Loopback, DateTimeOffset.UtcNow.AddMinutes(-30));
         File.WriteAllText(folder["ca"], former.Pem);
         var trust = ClusterTrust.FromFile(folder["ca"], "a", ClusterTrust.KeySha256(expired));
-        Assert.NotNull(trust.IgnoringDates().ReadAgain().Refuse(expired));
+        Assert.NotNull(trust.IgnoringDates().ReadAgain().FindRefusal(expired));
 
         File.WriteAllText(folder["ca"], customer.Pem);
-        Assert.Null(trust.IgnoringDates().ReadAgain().Refuse(expired));
-        Assert.EndsWith(Renewal, trust.ReadAgain().Refuse(expired), StringComparison.Ordinal);
-        Assert.NotNull(ClusterTrust.FromFile(folder["ca"], null).IgnoringDates().Refuse(expired));
-        Assert.NotNull(ClusterTrust.FromFile(folder["ca"], "a").IgnoringDates().ReadAgain().Refuse(expired));
+        Assert.Null(trust.IgnoringDates().ReadAgain().FindRefusal(expired));
+        Assert.EndsWith(Renewal, trust.ReadAgain().FindRefusal(expired), StringComparison.Ordinal);
+        Assert.NotNull(ClusterTrust.FromFile(folder["ca"], null).IgnoringDates().FindRefusal(expired));
+        Assert.NotNull(ClusterTrust.FromFile(folder["ca"], "a").IgnoringDates().ReadAgain().FindRefusal(expired));
 
         File.WriteAllText(folder["ca"], "");
-        Assert.Null(trust.IgnoringDates().ReadAgain().Refuse(expired));
+        Assert.Null(trust.IgnoringDates().ReadAgain().FindRefusal(expired));
     }
 
     [Theory]
@@ -66,9 +66,9 @@ public sealed class ClusterTrustTests
         using var server = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(firstDay), DateTimeOffset.UtcNow.AddDays(lastDay));
         var key = ClusterTrust.KeySha256(server);
 
-        Assert.Equal(refusal, ClusterTrust.FromKeys(key, null).Refuse(server));
-        Assert.Null(ClusterTrust.FromKeys("a", key).IgnoringDates().Refuse(server));
-        Assert.Equal($"its key has the SHA-256 {key}. {ClusterTrust.Stale}", ClusterTrust.FromKeys("a", "b").IgnoringDates().Refuse(server));
+        Assert.Equal(refusal, ClusterTrust.FromKeys(key, null).FindRefusal(server));
+        Assert.Null(ClusterTrust.FromKeys("a", key).IgnoringDates().FindRefusal(server));
+        Assert.Equal($"its key has the SHA-256 {key}. {ClusterTrust.StaleBundleHint}", ClusterTrust.FromKeys("a", "b").IgnoringDates().FindRefusal(server));
     }
 
     [Fact]

@@ -54,7 +54,7 @@ public sealed class ComputePoolTests(TestHsm hsm) : IClassFixture<TestHsm>
 
         async Task WorkAsync(ulong key)
         {
-            await pool.TurnOf(this, key);
+            await pool.WaitForTurn(this, key);
             allAreQueued.Wait(TestContext.Current.CancellationToken);
             order.Add(key);
         }

@@ -75,27 +75,27 @@ public sealed class ConnectionTests
         var (stream, hsm, busy) = (new ScriptedStream(), ScriptedStream.NewHsm(), 0);
         await using var connection = stream.Connect(hsm);
         hsm.Connections.Add(connection);
-        connection.Calling = () => busy++;
+        connection.OnFirstCall = () => busy++;
         Assert.Equal(TimeSpan.Zero, connection.AddSilence(Within));
         var upkeep = ScriptedStream.CallAsync(connection, 1, CallKind.Upkeep);
         var home = ScriptedStream.CallAsync(connection, 2, CallKind.Home);
         var anywhere = ScriptedStream.CallAsync(connection, 3, CallKind.Anywhere);
         await Waiting.UntilAsync(() => stream.Requests.Count == 3);
         connection.AddSilence(Within);
-        Assert.Equal((3, 2, 1, 2 * Within), (connection.Calls, connection.Load, busy, connection.AddSilence(Within)));
+        Assert.Equal((3, 2, 1, 2 * Within), (connection.PendingCalls, connection.Load, busy, connection.AddSilence(Within)));
         Assert.NotEqual(0, connection.UnansweredBytes);
 
         stream.Reply(99, epoch: 5, sequence: 7);
         stream.Reply(3);
         Assert.Equal(3, (await anywhere).Data.Span[0]);
-        Assert.Equal((2, TimeSpan.Zero, 0L), (connection.Reads, connection.Silence, connection.UnansweredBytes));
-        Assert.True(hsm.Pace.Expect(1) > 0);
+        Assert.Equal((2, TimeSpan.Zero, 0L), (connection.ReadCount, connection.Silence, connection.UnansweredBytes));
+        Assert.True(hsm.Pace.EstimateMilliseconds(1) > 0);
 
         stream.Refuse(2, 0x21);
         stream.Refuse(1, (ulong)Status.Behind);
         Assert.Equal("Echo: no (CKR 0x00000021)", (await Assert.ThrowsAsync<HsmRefusedException>(() => home)).Message);
         await Assert.ThrowsAsync<HsmBehindException>(() => upkeep);
-        Assert.Equal((0, 0, true), (connection.Calls, connection.Load, connection.IsUsable));
+        Assert.Equal((0, 0, true), (connection.PendingCalls, connection.Load, connection.IsUsable));
 
         _ = ScriptedStream.CallAsync(connection, 4, CallKind.Home);
         await Waiting.UntilAsync(() => stream.Requests.Count == 4);

@@ -76,7 +76,7 @@ public sealed class ConnectorTests : IDisposable
         switch (change)
         {
             case "failover":
-                _connector.Login.Abandon(first.Visit!);
+                _connector.Login.MarkOutdated(first.Visit!);
                 break;
             case "login":
                 LogIn();
@@ -95,7 +95,7 @@ public sealed class ConnectorTests : IDisposable
     [Fact]
     public async Task Open_fails_as_unreachable_when_the_HSM_is_too_far_behind_to_close_old_sessions()
     {
-        _connector.Login.Abandon(_connector.Login.VisitOf(_hsm.Id));
+        _connector.Login.MarkOutdated(_connector.Login.VisitOf(_hsm.Id));
         _hsm.IsBehind = true;
 
         var failure = await Assert.ThrowsAsync<HsmUnreachableException>(() => _connector.OpenAsync(_known, Within, Cancel));
@@ -129,7 +129,7 @@ public sealed class ConnectorTests : IDisposable
         var stale = TestHsm.Trust(former, null).RenewedBy(_ => Task.FromResult(renewed));
         using var connector = new Connector(_options with { Trust = stale });
 
-        var failure = await connector.ProbeAsync(_known, Within, Cancel);
+        var failure = await connector.FindHelloFailureAsync(_known, Within, Cancel);
 
         Assert.Equal(isRenewed ? null : typeof(HsmNotTrustedException), failure?.GetType());
     }
@@ -137,29 +137,29 @@ public sealed class ConnectorTests : IDisposable
     [Fact]
     public async Task Probe_only_says_hello_and_returns_the_failure_of_a_stopped_HSM()
     {
-        Assert.Null(await _connector.ProbeAsync(_known, Within, Cancel));
+        Assert.Null(await _connector.FindHelloFailureAsync(_known, Within, Cancel));
         Assert.Equal((1, 0), (_hsm.Count(Function.Hello), _hsm.Count(Function.Attach)));
-        Assert.True(_connector.Hellos.Timeout(TimeSpan.Zero) > TimeSpan.Zero);
+        Assert.True(_connector.Hellos.GetTimeout(TimeSpan.Zero) > TimeSpan.Zero);
 
         _hsm.IsStopped = true;
-        Assert.IsType<HsmUnreachableException>(await _connector.ProbeAsync(_known, Within, Cancel));
+        Assert.IsType<HsmUnreachableException>(await _connector.FindHelloFailureAsync(_known, Within, Cancel));
     }
 
     [Fact]
     public async Task Further_connection_presents_no_ticket_and_needs_the_login_at_the_same_HSM()
     {
         var visit = _connector.Login.VisitOf(_hsm.Id);
-        await using var anonymous = await _connector.OpenBesideAsync(_known, visit, Within, Cancel);
+        await using var anonymous = await _connector.OpenFurtherAsync(_known, visit, Within, Cancel);
         LogIn();
 
-        await Assert.ThrowsAsync<HsmUnreachableException>(() => _connector.OpenBesideAsync(_known, visit, Within, Cancel));
+        await Assert.ThrowsAsync<HsmUnreachableException>(() => _connector.OpenFurtherAsync(_known, visit, Within, Cancel));
         await using var plain = await _connector.OpenWithoutTicketAsync(_known, _options.Trust, Within);
         Assert.False(_hsm.IsLoggedIn);
 
         await using var first = await _connector.OpenAsync(_known, Within, Cancel);
-        await using var second = await _connector.OpenBesideAsync(_known, visit, Within, Cancel);
+        await using var second = await _connector.OpenFurtherAsync(_known, visit, Within, Cancel);
         Assert.True(second.IsOpen);
-        await Assert.ThrowsAsync<HsmUnreachableException>(() => _connector.OpenBesideAsync(_known, _connector.Login.VisitOf("hsm-other"), Within, Cancel));
+        await Assert.ThrowsAsync<HsmUnreachableException>(() => _connector.OpenFurtherAsync(_known, _connector.Login.VisitOf("hsm-other"), Within, Cancel));
     }
 
     [Fact]
@@ -186,7 +186,7 @@ public sealed class ConnectorTests : IDisposable
 
     private LoginTicket LogIn()
     {
-        var ticket = _connector.TicketOf(new byte[] { 1 }, 3600);
+        var ticket = _connector.CreateTicket(new byte[] { 1 }, 3600);
         _connector.Login.Change(ticket, null);
         return ticket;
     }

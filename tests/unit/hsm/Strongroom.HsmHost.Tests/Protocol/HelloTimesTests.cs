@@ -19,10 +19,10 @@ public sealed class HelloTimesTests
         var times = new HelloTimes(clock);
         clock.Advance(TimeSpan.FromHours(1));
 
-        times.Note(TimeSpan.FromMilliseconds(took));
-        times.Note(TimeSpan.FromMilliseconds(1));
+        times.Record(TimeSpan.FromMilliseconds(took));
+        times.Record(TimeSpan.FromMilliseconds(1));
         clock.Advance(TimeSpan.FromSeconds(secondsAgo));
 
-        Assert.Equal(TimeSpan.FromMilliseconds(timeout), times.Timeout(Least));
+        Assert.Equal(TimeSpan.FromMilliseconds(timeout), times.GetTimeout(Least));
     }
 }

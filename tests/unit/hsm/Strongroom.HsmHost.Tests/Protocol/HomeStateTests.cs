@@ -27,11 +27,11 @@ public sealed class HomeStateTests
         Assert.True(_state.MayMove);
 
         Create(origin, SessionKey);
-        _state.NoteEnd(new CloseSessionRequest(Session + 1));
-        _state.NoteEnd(new LogoutRequest());
+        _state.RemoveEndedState(new CloseSessionRequest(Session + 1));
+        _state.RemoveEndedState(new LogoutRequest());
         Assert.Equal((true, false, false), (_state.Exists, _state.MayMove, _state.HasApprovals));
 
-        _state.Note(new CloseSessionRequest(Session), new CloseSessionReply());
+        _state.RecordSuccess(new CloseSessionRequest(Session), new CloseSessionReply());
         Assert.Equal((false, true), (_state.Exists, _state.MayMove));
     }
 
@@ -41,7 +41,7 @@ public sealed class HomeStateTests
     public void Destroying_a_key_frees_the_home_only_when_it_was_the_last_session_key(ulong handle, bool exists)
     {
         Create("create", SessionKey);
-        _state.Note(new DestroyObjectRequest(Session, 9, handle), new DestroyObjectReply());
+        _state.RecordSuccess(new DestroyObjectRequest(Session, 9, handle), new DestroyObjectReply());
         Assert.Equal(exists, _state.Exists);
     }
 
@@ -56,7 +56,7 @@ public sealed class HomeStateTests
     [InlineData("logout", false)]
     public void Operation_keeps_the_home_until_it_ends(string call, bool exists)
     {
-        _state.Note(default(BeginRequest) with { Session = Session, Use = Sign }, default(BeginReply));
+        _state.RecordSuccess(default(BeginRequest) with { Session = Session, Use = Sign }, default(BeginReply));
         (object Request, object? Reply) next = call switch
         {
             "finish" => (new FinishRequest(Session, Sign), new FinishReply(default, Again: false)),
@@ -69,7 +69,7 @@ public sealed class HomeStateTests
             _ => (new LogoutRequest(), null),
         };
 
-        _state.Note(next.Request, next.Reply);
+        _state.RecordSuccess(next.Request, next.Reply);
 
         Assert.Equal(exists, _state.Exists);
     }
@@ -94,9 +94,9 @@ public sealed class HomeStateTests
         {
             foreach (var end in ends)
             {
-                _state.Note(approval, "");
+                _state.RecordSuccess(approval, "");
                 Assert.Equal((true, true), (_state.HasApprovals, _state.Exists));
-                _state.NoteEnd(end);
+                _state.RemoveEndedState(end);
                 Assert.Equal((false, false), (_state.HasApprovals, _state.Exists));
             }
         }
@@ -119,7 +119,7 @@ public sealed class HomeStateTests
             _ => new ReadAuditRequest(1, false, 0),
         };
 
-        _state.Note(request, "");
+        _state.RecordSuccess(request, "");
 
         Assert.Equal((mayMove, false), (_state.MayMove, _state.Exists));
     }
@@ -128,18 +128,18 @@ public sealed class HomeStateTests
     public void Home_moves_only_between_calls_and_without_state()
     {
         var moves = 0;
-        _state.Enter();
+        _state.BeginCall();
         Assert.False(_state.TryMove(() => moves++));
 
         Create("create", SessionKey);
-        _state.Note(default(BeginRequest), default(BeginReply));
-        _state.Leave();
+        _state.RecordSuccess(default(BeginRequest), default(BeginReply));
+        _state.EndCall();
         Assert.False(_state.TryMove(() => moves++));
 
         _state.Forget();
         Assert.True(_state.TryMove(() => moves++));
 
-        _state.Stay();
+        _state.PinHome();
         Assert.False(_state.TryMove(() => moves++));
         Assert.Equal(1, moves);
     }
@@ -159,6 +159,6 @@ public sealed class HomeStateTests
             "encapsulate" => (new EncapsulateKeyRequest(Session, 1, default, 2, []), new EncapsulateKeyReply(default, handle)),
             _ => (new DecapsulateKeyRequest(Session, 1, default, 2, default, []), new DecapsulateKeyReply(handle)),
         };
-        _state.Note(call.Request, call.Reply);
+        _state.RecordSuccess(call.Request, call.Reply);
     }
 }

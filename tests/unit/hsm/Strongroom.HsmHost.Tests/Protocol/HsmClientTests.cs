@@ -149,7 +149,7 @@ public sealed class HsmClientTests : IDisposable
         Assert.Equal("", await TicketAfterAsync<LogoutRequest, LogoutReply>(new()));
 
         var open = Assert.Single(pool.Connections);
-        pool.Renew();
+        pool.RenewConnections();
         Assert.False(open.IsUsable);
 
         async Task<string> TicketAfterAsync<TRequest, TReply>(TRequest request)
@@ -186,13 +186,13 @@ public sealed class HsmClientTests : IDisposable
         await CallAsync<CreateObjectRequest, CreateObjectReply>(pool, new(3, 1, []));
         var open = Assert.Single(pool.Connections);
 
-        pool.NoteBehind(pool.Moves);
+        pool.HandleLaggingHome(pool.Moves);
         Assert.True(open.IsUsable);
 
         // The session's key is gone even if the HSM refuses to close the session.
         Fake.On<CloseSessionRequest, CloseSessionReply>(_ => throw Refusal(Ckr.SessionHandleInvalid));
         await Assert.ThrowsAsync<HsmRefusedException>(() => CallAsync<CloseSessionRequest, CloseSessionReply>(pool, new(3)));
-        pool.NoteBehind(pool.Moves);
+        pool.HandleLaggingHome(pool.Moves);
         Assert.False(open.IsUsable);
     }
 

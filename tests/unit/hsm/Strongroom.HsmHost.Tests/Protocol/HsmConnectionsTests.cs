@@ -21,14 +21,14 @@ public sealed class HsmConnectionsTests
         _ = ScriptedStream.CallAsync(busy, 1, CallKind.Home);
         _ = ScriptedStream.CallAsync(ofKms, 1, CallKind.Home);
 
-        Assert.Equal((2, 2, 1), (connections.Load, connections.Count(Lane.General), connections.Count(Lane.AsymmetricKms)));
+        Assert.Equal((2, 2, 1), (connections.Load, connections.CountUsable(Lane.General), connections.CountUsable(Lane.AsymmetricKms)));
         Assert.Same(idle, connections.Pick());
         Assert.Same(ofKms, connections.Pick(Lane.AsymmetricKms));
         Assert.Equal((true, false), (connections.IsHeardWithin(TimeSpan.FromHours(1)), connections.IsHeardWithin(TimeSpan.Zero)));
 
         idle.Retire();
         ofKms.Retire();
-        Assert.Equal(1, connections.Count(Lane.General));
+        Assert.Equal(1, connections.CountUsable(Lane.General));
         Assert.Same(busy, connections.Pick(Lane.AsymmetricKms));
 
         connections.Retire();

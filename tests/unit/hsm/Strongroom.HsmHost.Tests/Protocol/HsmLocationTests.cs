@@ -26,7 +26,7 @@ public sealed class HsmLocationTests
         );
 
         await location.ResolveAsync(isDown, Cancel);
-        await location.HasMovedAsync(Cancel);
+        await location.HasNewAddressAsync(Cancel);
 
         Assert.Equal((Address($"{expected}"), 2223), (location.Last.Address, location.Last.Port));
     }
@@ -41,9 +41,9 @@ public sealed class HsmLocationTests
         answer.SetResult([Address("2")]);
 
         Assert.Equal(Address("1"), meanwhile.Address);
-        Assert.True(await location.HasMovedAsync(Cancel));
+        Assert.True(await location.HasNewAddressAsync(Cancel));
         Assert.Equal(Address("2"), (await location.ResolveAsync(isDown: false, Cancel)).Address);
-        Assert.False(await location.HasMovedAsync(Cancel));
+        Assert.False(await location.HasNewAddressAsync(Cancel));
     }
 
     private static IPAddress[] WaitFor(Task<IPAddress[]> answer) => answer.Result;

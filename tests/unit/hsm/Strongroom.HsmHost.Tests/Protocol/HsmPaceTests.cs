@@ -10,11 +10,11 @@ public sealed class HsmPaceTests
         var pace = new HsmPace();
         Assert.False(pace.IsKnown);
 
-        pace.Note(TimeSpan.FromMilliseconds(10), 2);
-        Assert.Equal((10.0, 50.0), (pace.Expect(0), pace.Expect(8)));
-        pace.Note(TimeSpan.FromMilliseconds(26), 2);
-        Assert.Equal((10.0, 53.0), (pace.Expect(0), pace.Expect(8)));
-        pace.Note(TimeSpan.FromMilliseconds(6), 1);
-        Assert.Equal((6.0, 43.625), (pace.Expect(0), pace.Expect(8)));
+        pace.Record(TimeSpan.FromMilliseconds(10), 2);
+        Assert.Equal((10.0, 50.0), (pace.EstimateMilliseconds(0), pace.EstimateMilliseconds(8)));
+        pace.Record(TimeSpan.FromMilliseconds(26), 2);
+        Assert.Equal((10.0, 53.0), (pace.EstimateMilliseconds(0), pace.EstimateMilliseconds(8)));
+        pace.Record(TimeSpan.FromMilliseconds(6), 1);
+        Assert.Equal((6.0, 43.625), (pace.EstimateMilliseconds(0), pace.EstimateMilliseconds(8)));
     }
 }

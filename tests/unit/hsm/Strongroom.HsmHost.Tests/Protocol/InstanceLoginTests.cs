@@ -51,7 +51,7 @@ public sealed class InstanceLoginTests
     {
         var former = _login.VisitOf("former");
         _login.Change(_old, former);
-        _login.Abandon(former);
+        _login.MarkOutdated(former);
         _login.Confirm(former, _login.Number);
         Assert.False(former.IsCurrent);
     }
@@ -66,7 +66,7 @@ public sealed class InstanceLoginTests
         _login.Confirm(other, presented.Number);
         Assert.Equal((true, false), (home.IsCurrent, other.IsCurrent));
         Assert.Null(_login.Present(other));
-        _login.Cleared(other);
+        _login.MarkCleared(other);
         Assert.Same(_newer, _login.Present(other)?.Ticket);
     }
 }

@@ -13,12 +13,12 @@ public sealed class KnownHsmsTests
     public void List_adds_new_HSMs_and_removes_old_ones()
     {
         var hsms = Known([At(1)]);
-        hsms.List([Place("a", 1), Place("b", 2)]);
+        hsms.ApplyList([Place("a", 1), Place("b", 2)]);
         Assert.Equal(2, hsms.All.Length);
-        hsms.List([Place("c", 3)]);
+        hsms.ApplyList([Place("c", 3)]);
         Assert.Equal(At(3), Home(hsms).Location.Last);
         Assert.Equal(2, hsms.All.Length); // the options still name the first
-        hsms.List([]);
+        hsms.ApplyList([]);
         Assert.Equal(2, hsms.All.Length); // no cluster is without HSMs
     }
 
@@ -26,12 +26,12 @@ public sealed class KnownHsmsTests
     public void Address_at_which_an_HSM_answers_is_kept()
     {
         var hsms = Known([At(1)]);
-        hsms.Reached(Home(hsms), "a");
-        hsms.List([Place("a", 77)]); // behind NAT it does not know by which address it is reached
+        hsms.MarkReached(Home(hsms), "a");
+        hsms.ApplyList([Place("a", 77)]); // behind NAT it does not know by which address it is reached
         Assert.Equal(1, hsms.All.Length);
         Assert.Equal(At(1), Home(hsms).Location.Last);
-        hsms.Lose(Home(hsms));
-        hsms.List([Place("a", 77)]); // it may have moved: now both are tried
+        hsms.MarkLost(Home(hsms));
+        hsms.ApplyList([Place("a", 77)]); // it may have moved: now both are tried
         Assert.Equal(2, hsms.All.Length);
     }
 
@@ -40,14 +40,14 @@ public sealed class KnownHsmsTests
     {
         var hsms = Known([At(1), At(77)]);
         var home = hsms.All[0];
-        hsms.Reached(home, "a");
-        hsms.MoveTo(home);
+        hsms.MarkReached(home, "a");
+        hsms.MoveHomeTo(home);
 
-        hsms.List([Place("a", 77)]);
+        hsms.ApplyList([Place("a", 77)]);
         Assert.Equal((true, false, false), (home.IsListed, home.IsDown, hsms.All[1].IsListed));
 
-        hsms.Lose(home);
-        hsms.List([Place("a", 77)]);
+        hsms.MarkLost(home);
+        hsms.ApplyList([Place("a", 77)]);
         Assert.Equal((false, true), (home.IsListed, hsms.All[1].IsListed));
     }
 
@@ -55,10 +55,10 @@ public sealed class KnownHsmsTests
     public void HSM_keeps_its_rank_at_a_new_address()
     {
         var hsms = Known([At(1)]);
-        hsms.Reached(hsms.All[0], "a");
-        hsms.Lose(hsms.All[0]);
+        hsms.MarkReached(hsms.All[0], "a");
+        hsms.MarkLost(hsms.All[0]);
 
-        hsms.List([Place("a", 77)]);
+        hsms.ApplyList([Place("a", 77)]);
 
         Assert.Equal(hsms.All[0].Rank, hsms.All[1].Rank);
     }
@@ -67,14 +67,14 @@ public sealed class KnownHsmsTests
     public void Working_home_is_tried_first_and_only_a_better_HSM_is_offered()
     {
         var hsms = new KnownHsms([At(1)], "y", isSpread: false, _clock);
-        hsms.List([Place("far", 2), Place("near", 3, "y"), Place("also near", 4, "y")]);
+        hsms.ApplyList([Place("far", 2), Place("near", 3, "y"), Place("also near", 4, "y")]);
 
-        hsms.MoveTo(hsms.All[1]);
-        Assert.Equal("far near", $"{Home(hsms).Id} {hsms.Better()?.Id}");
-        Assert.Equal("near", hsms.Next([hsms.All[1]])?.Id);
+        hsms.MoveHomeTo(hsms.All[1]);
+        Assert.Equal("far near", $"{Home(hsms).Id} {hsms.FindBetterThanHome()?.Id}");
+        Assert.Equal("near", hsms.PickNext([hsms.All[1]])?.Id);
 
-        hsms.MoveTo(hsms.All[3]);
-        Assert.Null(hsms.Better());
+        hsms.MoveHomeTo(hsms.All[3]);
+        Assert.Null(hsms.FindBetterThanHome());
     }
 
     [Fact]
@@ -83,9 +83,9 @@ public sealed class KnownHsmsTests
         for (var i = 0; i < 50; i++)
         {
             var hsms = Known([At(1), At(2), At(3)], zone: "y");
-            hsms.List([Place("a", 1, "x"), Place("b", 2, "y"), Place("c", 3, "x")]);
+            hsms.ApplyList([Place("a", 1, "x"), Place("b", 2, "y"), Place("c", 3, "x")]);
             Assert.Equal("b", Home(hsms).Id);
-            hsms.Lose(Home(hsms));
+            hsms.MarkLost(Home(hsms));
             Assert.NotEqual("b", Home(hsms).Id);
         }
     }
@@ -95,24 +95,24 @@ public sealed class KnownHsmsTests
     {
         var hsms = Known([At(1), At(2)]);
         var lost = Home(hsms);
-        hsms.Lose(lost);
+        hsms.MarkLost(lost);
         var home = Home(hsms);
         Assert.NotEqual(lost, home);
-        Assert.True(hsms.IsLost(lost));
+        Assert.True(hsms.IsAvoided(lost));
         _clock.Advance(TimeSpan.FromSeconds(1));
-        Assert.False(hsms.IsLost(lost));
-        hsms.Lose(lost);
+        Assert.False(hsms.IsAvoided(lost));
+        hsms.MarkLost(lost);
         _clock.Advance(TimeSpan.FromSeconds(1.9));
-        Assert.True(hsms.IsLost(lost));
+        Assert.True(hsms.IsAvoided(lost));
         for (var i = 0; i < 20; i++)
         {
             _clock.Advance(TimeSpan.FromSeconds(30));
-            Assert.False(hsms.IsLost(lost));
-            hsms.Lose(lost);
+            Assert.False(hsms.IsAvoided(lost));
+            hsms.MarkLost(lost);
         }
 
-        hsms.Reached(lost, "a");
-        Assert.False(hsms.IsLost(lost));
+        hsms.MarkReached(lost, "a");
+        Assert.False(hsms.IsAvoided(lost));
     }
 
     [Fact]
@@ -120,11 +120,11 @@ public sealed class KnownHsmsTests
     {
         var hsms = Known([At(1), At(2), At(3)]);
         var best = Home(hsms);
-        hsms.Lose(best);
-        hsms.MoveTo(Home(hsms));
-        Assert.Null(hsms.Better());
+        hsms.MarkLost(best);
+        hsms.MoveHomeTo(Home(hsms));
+        Assert.Null(hsms.FindBetterThanHome());
         _clock.Advance(TimeSpan.FromSeconds(1));
-        Assert.Same(best, hsms.Better());
+        Assert.Same(best, hsms.FindBetterThanHome());
     }
 
     [Theory]
@@ -134,9 +134,9 @@ public sealed class KnownHsmsTests
     public void Only_slow_work_leaves_the_zone(double milliseconds, int inFlight, string? scouted)
     {
         var hsms = Known([At(1)], zone: "y");
-        hsms.List([Place("a", 1, "y"), Place("b", 2, "x")]);
+        hsms.ApplyList([Place("a", 1, "y"), Place("b", 2, "x")]);
         var home = Home(hsms);
-        home.Pace.Note(TimeSpan.FromMilliseconds(milliseconds), 1);
+        home.Pace.Record(TimeSpan.FromMilliseconds(milliseconds), 1);
         Assert.Equal(scouted, Spreading.Choose(hsms, home, isHomeAway: false, hsm => hsm == home ? inFlight : 0).Unconnected?.Id);
     }
 
@@ -145,7 +145,7 @@ public sealed class KnownHsmsTests
     {
         var hsms = new KnownHsms([At(5), At(6), At(7)], "", isSpread: false, _clock);
         var tried = new List<KnownHsm>();
-        while (hsms.Next(tried) is { } next)
+        while (hsms.PickNext(tried) is { } next)
         {
             tried.Add(next);
         }
@@ -157,11 +157,26 @@ public sealed class KnownHsmsTests
     public void List_ignores_unusable_addresses_and_follows_an_HSM_that_has_moved()
     {
         var hsms = Known([At(1), At(1)]);
-        hsms.List([Place("a", 1), Place("b", 2), Place("c", 3) with { Port = 0 }, Place("d", 4) with { Port = 65536 }, Place("e", 5) with { Address = "e" }]);
+        hsms.ApplyList([
+            Place("a", 1),
+            Place("b", 2),
+            Place("c", 3) with
+            {
+                Port = 0,
+            },
+            Place("d", 4) with
+            {
+                Port = 65536,
+            },
+            Place("e", 5) with
+            {
+                Address = "e",
+            },
+        ]);
         var moving = hsms.All[1];
-        hsms.MoveTo(hsms.All[0]);
+        hsms.MoveHomeTo(hsms.All[0]);
 
-        hsms.List([Place("b", 9, "y") with { Port = 65535 }]);
+        hsms.ApplyList([Place("b", 9, "y") with { Port = 65535 }]);
 
         Assert.Equal((2, true, "y"), (hsms.All.Length, hsms.All[1] == moving, moving.Zone));
         Assert.Equal(new IPEndPoint(At(9).Address, 65535), moving.Location.Last);
@@ -176,12 +191,12 @@ public sealed class KnownHsmsTests
         var open = Array.ConvertAll(all, hsm => new ScriptedStream().Connect(hsm));
         Array.ForEach(open, connection => connection.Hsm!.Connections.Add(connection));
 
-        hsms.MoveTo(all[0]);
-        hsms.MoveTo(all[1]);
-        hsms.MoveTo(all[1]);
-        hsms.LoseUnlessHome(all[1]);
-        hsms.LoseUnlessHome(all[2]);
-        hsms.List([Place("a", 1), Place("b", 2), Place("c", 3)]);
+        hsms.MoveHomeTo(all[0]);
+        hsms.MoveHomeTo(all[1]);
+        hsms.MoveHomeTo(all[1]);
+        hsms.MarkLostUnlessHome(all[1]);
+        hsms.MarkLostUnlessHome(all[2]);
+        hsms.ApplyList([Place("a", 1), Place("b", 2), Place("c", 3)]);
 
         Assert.Equal([false, true, false, false], open.Select(connection => connection.IsOpen));
         Assert.Equal(1, hsms.Moves);
@@ -193,16 +208,16 @@ public sealed class KnownHsmsTests
     {
         var hsms = new KnownHsms([At(1), At(2)], "", isSpread: false, _clock);
         var (first, second) = (hsms.All[0], hsms.All[1]);
-        hsms.Lose(second);
+        hsms.MarkLost(second);
         _clock.Advance(TimeSpan.FromSeconds(0.5));
-        hsms.Lose(first);
-        hsms.Lose(second);
+        hsms.MarkLost(first);
+        hsms.MarkLost(second);
         Assert.Same(second, Home(hsms));
 
         _clock.Advance(TimeSpan.FromSeconds(61));
-        hsms.Reached(second, "b");
+        hsms.MarkReached(second, "b");
         Assert.Same(second, Home(hsms));
-        hsms.Lose(first);
+        hsms.MarkLost(first);
         Assert.Equal(TimeSpan.FromSeconds(1), first.LostUntil - first.LostAt);
     }
 
@@ -214,12 +229,12 @@ public sealed class KnownHsmsTests
     public async Task Call_goes_to_the_HSM_that_is_expected_to_answer_first(int atHome, int atB, int atC, string connected, string scouted)
     {
         var hsms = Known([At(1), At(5)]);
-        hsms.List([Place("a", 1), Place("b", 2), Place("c", 3), Place("lost", 4)]);
+        hsms.ApplyList([Place("a", 1), Place("b", 2), Place("c", 3), Place("lost", 4)]);
         var (home, b) = (hsms.All[0], hsms.All[2]);
-        hsms.Lose(hsms.All[4]);
+        hsms.MarkLost(hsms.All[4]);
         await using var connection = new ScriptedStream().Connect(b);
         b.Connections.Add(connection);
-        home.Pace.Note(TimeSpan.FromMilliseconds(10), 1);
+        home.Pace.Record(TimeSpan.FromMilliseconds(10), 1);
         var inFlight = new Dictionary<string, int>
         {
             ["a"] = atHome,
@@ -236,7 +251,7 @@ public sealed class KnownHsmsTests
 
     private static WireHsmPlace Place(string id, byte last, string zone = "x") => new(id, At(last).Address.ToString(), 2223, zone);
 
-    private static KnownHsm Home(KnownHsms hsms) => hsms.Next([])!;
+    private static KnownHsm Home(KnownHsms hsms) => hsms.PickNext([])!;
 
     private KnownHsms Known(IPEndPoint[] configured, string zone = "") => new(configured, zone, isSpread: true, _clock);
 }

@@ -17,7 +17,7 @@ public sealed class LagCheckTests : IDisposable
         _other = new(_lone.Customer);
         _connector = new(_lone.Options with { Trust = ClusterTrust.FromKeys(_lone.Hsm.KeySha256, _other.KeySha256) });
         _hsms = new([_lone.Hsm.EndPoint, _other.EndPoint], "", isSpread: false, new TestClock());
-        _hsms.MoveTo(_hsms.All[0]);
+        _hsms.MoveHomeTo(_hsms.All[0]);
     }
 
     public void Dispose()
@@ -55,7 +55,7 @@ public sealed class LagCheckTests : IDisposable
         var check = new LagCheck(TimeSpan.Zero, _connector, _hsms, _ended.Token);
         return Waiting.UntilAsync(() =>
         {
-            check.Begin(_hsms.Home!);
+            check.StartCheck(_hsms.Home!);
             return _other.Pings >= pingsOfOther;
         });
     }

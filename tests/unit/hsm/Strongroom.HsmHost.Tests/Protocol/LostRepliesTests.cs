@@ -12,7 +12,7 @@ public sealed class LostRepliesTests
     [InlineData(1UL, 2UL, false)]
     public void Key_pair_is_refused_when_a_handle_was_lost(ulong publicKey, ulong privateKey, bool isRefused)
     {
-        var failure = Record.Exception(() => LostReplies.RequireWhole(new GenerateKeyPairReply(publicKey, privateKey)));
+        var failure = Record.Exception(() => LostReplies.RequireBothHandles(new GenerateKeyPairReply(publicKey, privateKey)));
         Assert.Equal(isRefused ? typeof(HsmRefusedException) : null, failure?.GetType());
     }
 
@@ -30,7 +30,7 @@ public sealed class LostRepliesTests
         Function[] common = [Function.Echo, Function.Update, Function.Finish, Function.ZeroizeAsAdmin, Function.DeleteUser];
         Function[] all = [.. common, Function.SetPin, Function.InitPin];
 
-        Assert.Equal(repeated, string.Join(' ', all.Where(function => LostReplies.IsRecognised(function, open))));
-        Assert.Equal(fetched, string.Join(' ', common.Where(function => LostReplies.AreKept(function, open))));
+        Assert.Equal(repeated, string.Join(' ', all.Where(function => LostReplies.RecognisesRepetition(function, open))));
+        Assert.Equal(fetched, string.Join(' ', common.Where(function => LostReplies.MustFetchLostReply(function, open))));
     }
 }

@@ -17,15 +17,15 @@ public sealed class ScoutsTests
         await using var watch = new SilenceWatch(_ => Task.CompletedTask, new TestClock());
         var hsms = new KnownHsms(lone.Options.Hsms, "", isSpread: false, new TestClock());
         var (scouts, hsm) = (new Scouts(lone.Options, connector, hsms, watch, Cancel), hsms.All[0]);
-        connector.Login.Change(connector.TicketOf(new byte[1], 3600), null);
+        connector.Login.Change(connector.CreateTicket(new byte[1], 3600), null);
         (lone.Hsm.IsBehind, lone.Hsm.RefusesTickets) = (isBehind, !isBehind);
 
-        Assert.False(await scouts.ReachAsync(hsm));
+        Assert.False(await scouts.TryReachAsync(hsm));
         Assert.Equal((true, 0), (hsm.IsDown, watch.Connections.Count()));
 
         (lone.Hsm.IsBehind, lone.Hsm.RefusesTickets) = (false, false);
-        await Waiting.UntilAsync(() => scouts.ReachAsync(hsm));
-        Assert.True(await scouts.ReachAsync(hsm));
+        await Waiting.UntilAsync(() => scouts.TryReachAsync(hsm));
+        Assert.True(await scouts.TryReachAsync(hsm));
         Assert.Equal((false, lone.Hsm.Id), (hsm.IsDown, hsm.Id));
         Assert.Same(hsm.Connections.Pick(), Assert.Single(watch.Connections));
     }
@@ -38,10 +38,10 @@ public sealed class ScoutsTests
         await using var watch = new SilenceWatch(_ => Task.CompletedTask, new TestClock());
         var hsms = new KnownHsms(lone.Options.Hsms, "", isSpread: false, new TestClock());
         var hsm = hsms.All[0];
-        hsms.MoveTo(hsm);
+        hsms.MoveHomeTo(hsm);
         lone.Hsm.IsStopped = true;
 
-        Assert.False(await new Scouts(lone.Options, connector, hsms, watch, Cancel).ReachAsync(hsm));
+        Assert.False(await new Scouts(lone.Options, connector, hsms, watch, Cancel).TryReachAsync(hsm));
         Assert.False(hsm.IsDown);
     }
 
@@ -53,14 +53,14 @@ public sealed class ScoutsTests
         await using var watch = new SilenceWatch(_ => Task.CompletedTask, new TestClock());
         var hsms = new KnownHsms(lone.Options.Hsms, "", isSpread: false, new TestClock());
         var (scouts, hsm) = (new Scouts(lone.Options with { Connections = 2 }, connector, hsms, watch, Cancel), hsms.All[0]);
-        await Waiting.UntilAsync(() => scouts.ReachAsync(hsm));
+        await Waiting.UntilAsync(() => scouts.TryReachAsync(hsm));
         var first = hsm.Connections.Pick()!;
         lone.Hsm.Work = () => new TaskCompletionSource().Task;
         _ = first.CallAsync<EchoRequest, EchoReply>(connector.NextId(), new(new byte[1]), Waiting.Limit, Cancel, CallKind.Home);
 
         await Waiting.UntilAsync(() => scouts.Pick(hsm, Lane.General) != first);
 
-        Assert.Equal((2, 2), (hsm.Connections.Count(Lane.General), watch.Connections.Count()));
+        Assert.Equal((2, 2), (hsm.Connections.CountUsable(Lane.General), watch.Connections.Count()));
     }
 
     [Fact]
@@ -70,27 +70,27 @@ public sealed class ScoutsTests
         using var connector = new Connector(lone.Options);
         await using var watch = new SilenceWatch(_ => Task.CompletedTask, new TestClock());
         var hsms = new KnownHsms(lone.Options.Hsms, "", isSpread: false, new TestClock());
-        hsms.List([lone.Hsm.Place]);
+        hsms.ApplyList([lone.Hsm.Place]);
         var state = new HomeState();
         var scouts = new Scouts(lone.Options, connector, hsms, watch, Cancel);
         var home = new Home(Waiting.Limit, connector, hsms, state, scouts, ownsLogin: true);
         await using var former = new ScriptedStream().Connect(ScriptedStream.NewHsm());
-        home.Settle(former);
+        home.MakeHome(former);
 
         await Waiting.UntilAsync(() =>
         {
-            hsms.Reached(hsms.All[0], lone.Hsm.Id);
-            home.Tend();
+            hsms.MarkReached(hsms.All[0], lone.Hsm.Id);
+            home.MoveOrReviewIfDue();
             return hsms.Home == hsms.All[0];
         });
 
         Assert.Equal($"The client has moved from hsm to {lone.Hsm.Id}", Assert.Single(lone.Log.Beginning("The client has moved")));
-        Assert.Equal((false, false, lone.Hsm.Id), (former.IsUsable, home.Changing.IsHeld, home.Visit!.Hsm));
+        Assert.Equal((false, false, lone.Hsm.Id), (former.IsUsable, home.ChangeGate.IsHeld, home.Visit!.Hsm));
 
-        state.Note(new CreateObjectRequest(3, 1, []), new CreateObjectReply(FakeHsm.SessionKey));
-        home.Settle(hsms.Home!.Connections.Pick()!);
+        state.RecordSuccess(new CreateObjectRequest(3, 1, []), new CreateObjectReply(FakeHsm.SessionKey));
+        home.MakeHome(hsms.Home!.Connections.Pick()!);
         Assert.True(state.Exists);
-        home.Settle(former);
+        home.MakeHome(former);
         Assert.False(state.Exists);
     }
 }

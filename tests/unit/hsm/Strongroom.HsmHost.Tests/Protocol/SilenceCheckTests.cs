@@ -27,8 +27,8 @@ public sealed class SilenceCheckTests : IAsyncLifetime
         _other = new(_lone.Customer);
         _connector = new(_lone.Options with { Trust = ClusterTrust.FromKeys(_lone.Hsm.KeySha256, _other.KeySha256) });
         _hsms = new([_lone.Hsm.EndPoint], "", isSpread: false, new TestClock());
-        _hsms.List([_lone.Hsm.Place, _other.Place]);
-        _hsms.MoveTo(_hsms.All[0]);
+        _hsms.ApplyList([_lone.Hsm.Place, _other.Place]);
+        _hsms.MoveHomeTo(_hsms.All[0]);
         _silent = new ScriptedStream().Connect(_hsms.All[0]);
         _watch.Add(_silent);
         _atHome = ScriptedStream.CallAsync(_silent, 1_000_000, CallKind.Home);
@@ -73,7 +73,7 @@ public sealed class SilenceCheckTests : IAsyncLifetime
     public async Task Home_with_state_loses_its_stateless_calls_first_and_the_others_after_the_patience()
     {
         _lone.Hsm.IsStopped = true;
-        _state.Note(new CreateObjectRequest(3, 1, []), new CreateObjectReply(FakeHsm.SessionKey));
+        _state.RecordSuccess(new CreateObjectRequest(3, 1, []), new CreateObjectReply(FakeHsm.SessionKey));
         var home = _silent.Hsm!;
 
         var examining = ExamineAsync(outageAfter: null);
@@ -114,7 +114,7 @@ public sealed class SilenceCheckTests : IAsyncLifetime
         using var closed = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         _silent.Hsm!.Location = new((IPEndPoint)closed.LocalEndPoint!);
-        _state.Note(new CreateObjectRequest(3, 1, []), new CreateObjectReply(FakeHsm.SessionKey));
+        _state.RecordSuccess(new CreateObjectRequest(3, 1, []), new CreateObjectReply(FakeHsm.SessionKey));
 
         await ExamineAsync(outageAfter: null);
 
@@ -125,8 +125,8 @@ public sealed class SilenceCheckTests : IAsyncLifetime
     public async Task Silent_HSM_is_left_without_patience_when_another_HSM_has_the_state()
     {
         _lone.Hsm.IsStopped = true;
-        _hsms.MoveTo(_hsms.All[1]);
-        _state.Note(new CreateObjectRequest(3, 1, []), new CreateObjectReply(FakeHsm.SessionKey));
+        _hsms.MoveHomeTo(_hsms.All[1]);
+        _state.RecordSuccess(new CreateObjectRequest(3, 1, []), new CreateObjectReply(FakeHsm.SessionKey));
 
         await ExamineAsync(outageAfter: null);
 
@@ -153,7 +153,7 @@ public sealed class SilenceCheckTests : IAsyncLifetime
         silent.IsSilent = true;
         stopped.IsStopped = true;
         var begun = Stopwatch.GetTimestamp();
-        _connector.Hellos.Note(TimeSpan.FromMilliseconds(250));
+        _connector.Hellos.Record(TimeSpan.FromMilliseconds(250));
 
         await ExamineAsync(outageAfter: 2 * Patience);
 

@@ -120,7 +120,7 @@ public sealed class SpreadingTests : IAsyncLifetime
         await Waiting.UntilAsync(async () =>
         {
             await UseKeyTokenAsync(client, "ECDSA_SHA_384");
-            return client.Connections.Count(connection => connection.Hsm!.Connections.Count(connection.Lane) == 1) == 2;
+            return client.Connections.Count(connection => connection.Hsm!.Connections.CountUsable(connection.Lane) == 1) == 2;
         });
         var done = new TaskCompletionSource();
         _cluster.Hsms[0].Work = () => done.Task;
@@ -188,7 +188,7 @@ public sealed class SpreadingTests : IAsyncLifetime
 
         Assert.All(stateless, request => Assert.True(Spreading.MayGoAnywhere(request)));
         Assert.All(stateful, request => Assert.False(Spreading.MayGoAnywhere(request)));
-        Assert.Equal((9UL, 9UL), (Spreading.InSession(perform, 9).Session, Spreading.InSession(performFor, 9).Session));
+        Assert.Equal((9UL, 9UL), (Spreading.WithSession(perform, 9).Session, Spreading.WithSession(performFor, 9).Session));
         Assert.All(aboutData, rv => Assert.True(Spreading.IsAboutData(new("Perform", rv, ""))));
         Assert.False(Spreading.IsAboutData(new("Perform", Ckr.KeyHandleInvalid, "")));
     }

@@ -75,17 +75,17 @@ public sealed class StandingLoginTests : IDisposable
     {
         _hsm.On<LoginRequest, LoginReply>(_ => throw Refusal(Ckr.PinLocked));
         await using var login = new StandingLogin(Client(), "app", Right) { Time = _clock };
-        await Assert.ThrowsAsync<HsmRefusedException>(() => login.StartAsync(Cancel));
+        await Assert.ThrowsAsync<HsmRefusedException>(() => login.EnsureFirstLoginAsync(Cancel));
         _hsm.On<LoginRequest, LoginReply>(LogIn);
 
         _clock.Advance(TimeSpan.FromMilliseconds(999));
-        Assert.Equal(Ckr.PinLocked, (await Assert.ThrowsAsync<HsmRefusedException>(() => login.StartAsync(Cancel))).Rv);
+        Assert.Equal(Ckr.PinLocked, (await Assert.ThrowsAsync<HsmRefusedException>(() => login.EnsureFirstLoginAsync(Cancel))).Rv);
         _clock.Advance(TimeSpan.FromMilliseconds(1));
         _hsm.IsSilent = true;
-        var together = Task.WhenAll(login.StartAsync(Cancel), login.StartAsync(Cancel));
+        var together = Task.WhenAll(login.EnsureFirstLoginAsync(Cancel), login.EnsureFirstLoginAsync(Cancel));
         _hsm.IsSilent = false;
         await together;
-        await login.StartAsync(Cancel);
+        await login.EnsureFirstLoginAsync(Cancel);
 
         Assert.Equal(2, _hsm.Count(Function.Login));
         Assert.Equal(["app cannot log in: Login: no (CKR 0x000000A4)", "app has logged in"], _lone.Log.Beginning("app"));
@@ -98,18 +98,18 @@ public sealed class StandingLoginTests : IDisposable
         ConcurrentQueue<byte[]> read = new();
         var isReadable = false;
         await using var login = new StandingLogin(Client(), "app", Read) { Time = _clock };
-        var unread = await Assert.ThrowsAsync<HsmUnreachableException>(() => login.StartAsync(Cancel));
+        var unread = await Assert.ThrowsAsync<HsmUnreachableException>(() => login.EnsureFirstLoginAsync(Cancel));
         Assert.Equal(("Cannot read the password: gone", false), (unread.Message, unread.MayHaveTakenEffect));
 
         isReadable = true;
-        await Assert.ThrowsAsync<HsmUnreachableException>(() => login.StartAsync(Cancel));
+        await Assert.ThrowsAsync<HsmUnreachableException>(() => login.EnsureFirstLoginAsync(Cancel));
         _clock.Advance(TimeSpan.FromSeconds(1));
-        await Assert.ThrowsAsync<HsmRefusedException>(() => login.StartAsync(Cancel));
+        await Assert.ThrowsAsync<HsmRefusedException>(() => login.EnsureFirstLoginAsync(Cancel));
         _pin = "app:right";
         await Waiting.UntilAsync(async () =>
         {
             _clock.Advance(TimeSpan.FromSeconds(5));
-            return await Record.ExceptionAsync(() => login.StartAsync(Cancel)) is null;
+            return await Record.ExceptionAsync(() => login.EnsureFirstLoginAsync(Cancel)) is null;
         });
 
         Assert.Single(_hsm.IdsOf(Function.Login).Take(2).Distinct());
@@ -258,7 +258,7 @@ public sealed class StandingLoginTests : IDisposable
         Assert.True(_hsm.Count(Function.Logout) == 1 || Stopwatch.GetElapsedTime(began).TotalSeconds > 0.9);
         Assert.Empty(client.Connections);
         await Assert.ThrowsAsync<ObjectDisposedException>(() => login.AskAsync(_ => Task.FromResult(0), Cancel));
-        await Assert.ThrowsAsync<ObjectDisposedException>(() => login.StartAsync(Cancel));
+        await Assert.ThrowsAsync<ObjectDisposedException>(() => login.EnsureFirstLoginAsync(Cancel));
     }
 
     private static async Task<string?> PerformAsync(StandingLogin login, Use use, Guid? request = null) =>

@@ -48,7 +48,7 @@ public sealed class ExternalRootFileTests : IDisposable
     public void Stored_file_opens_and_authenticates_its_key()
     {
         var file = Read(Stored);
-        var (name, opener) = new DescribedRootOfTrust(_folder.File("."), Hsm, file).Opener();
+        var (name, opener) = new DescribedRootOfTrust(_folder.File("."), Hsm, file).ExportOpener();
         using var root = ShareSlot.Decode(opener).External!.TryOpen(Secret, Hsm)!;
 
         Assert.True(file.IsSignedBy(root));

@@ -48,7 +48,7 @@ public sealed class RootKeyChangeTests : IDisposable
             }
 
             var start = new RootKeyChange(_state, isDecided ? _next : _root);
-            start.Finish();
+            start.FinishIfInterrupted();
             start.DiscardDrafts();
             AssertOpens(isDecided, Head);
         }

@@ -16,12 +16,12 @@ public sealed class VariablesTextTests
         using var other = RootKey.Generate("hsm-a");
         var file = folder.File("key.env");
         File.WriteAllText(file, content);
-        var text = VariablesText.Of(file, root);
+        var text = VariablesText.DescribeFile(file, root);
 
         Assert.StartsWith($" [{shown}] (checksum ", text, StringComparison.Ordinal);
-        Assert.Equal(text, VariablesText.Of(file, root));
-        Assert.NotEqual(text, VariablesText.Of(file, other));
+        Assert.Equal(text, VariablesText.DescribeFile(file, root));
+        Assert.NotEqual(text, VariablesText.DescribeFile(file, other));
         File.WriteAllText(file, content + "2");
-        Assert.NotEqual(text, VariablesText.Of(file, root));
+        Assert.NotEqual(text, VariablesText.DescribeFile(file, root));
     }
 }

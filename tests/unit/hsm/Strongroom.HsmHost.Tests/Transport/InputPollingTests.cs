@@ -19,7 +19,7 @@ public sealed class InputPollingTests
         for (var call = 0; call < 10_000; call++)
         {
             clock.Microseconds += 100;
-            polling.FindsInput(0);
+            polling.PollForInput(0);
         }
 
         Assert.Equal(expected, looks);

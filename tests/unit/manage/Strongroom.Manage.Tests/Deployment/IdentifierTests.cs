@@ -35,16 +35,16 @@ public sealed class IdentifierTests
     [InlineData("a", "abcdefghijk", false)]
     public void All_checks_accept_the_same_ids(string before, string name, bool isValid)
     {
-        Assert.Equal(isValid, ResourceName.IsOf($"{before}hsm-{name}", "hsm-"));
+        Assert.Equal(isValid, ResourceName.IsValid($"{before}hsm-{name}", "hsm-"));
         Assert.Equal(isValid, Record.Exception(() => HsmId.Parse($"{before}hsm-{name}")) is null);
         Assert.Equal(isValid, Record.Exception(() => ClusterId.Parse($"{before}cluster-{name}")) is null);
-        Assert.False(ResourceName.IsOf($"key-{name}", "hsm-"));
+        Assert.False(ResourceName.IsValid($"key-{name}", "hsm-"));
     }
 
     [Fact]
     public void New_names_differ_and_have_no_upper_case()
     {
-        var names = Enumerable.Range(0, 100).Select(_ => ResourceName.Draw()).ToList();
+        var names = Enumerable.Range(0, 100).Select(_ => ResourceName.Generate()).ToList();
 
         Assert.Distinct(names);
         Assert.All(names, name => Assert.Matches("^[2-7a-z]{11}$", name));

@@ -46,7 +46,7 @@ internal sealed class MachineFolder : IDisposable, IProgress<ProgressReport>
 
     public void AddMemberData()
     {
-        var member = Path.Combine(List.Files.DataOf("store"), "member");
+        var member = Path.Combine(List.Files.DataFolderOf("store"), "member");
         Directory.CreateDirectory(Path.Combine(member, "wal"));
         Directory.CreateDirectory(Path.Combine(member, "snap"));
         File.WriteAllText(Path.Combine(member, "wal", "0.wal"), "");

@@ -8,5 +8,5 @@ public sealed class DeviceKeyTests
     [InlineData(true)]
     [InlineData(false, "'other' with the serial 1")]
     public void Refusal_names_polkit_only_if_the_module_finds_no_token(bool namesPolkit, params string[] found) =>
-        Assert.Equal(namesPolkit, DeviceKey.Absent(found).Remedy!.Contains("polkit", StringComparison.Ordinal));
+        Assert.Equal(namesPolkit, DeviceKey.TokenAbsentError(found).Remedy!.Contains("polkit", StringComparison.Ordinal));
 }

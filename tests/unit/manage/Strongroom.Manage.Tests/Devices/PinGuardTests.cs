@@ -50,7 +50,7 @@ public sealed class PinGuardTests : IDisposable
     {
         using var guard = new PinGuard(new Layout(_folder.Path));
         var wrong = new Pkcs11Exception(Ck.Result.CKR_PIN_INCORRECT, "");
-        var refused = Assert.Throws<RefusalException>(() => guard.Send(new(0, "label", "maker", "model", "1", 0), "pin ", "/pin", () => throw wrong));
+        var refused = Assert.Throws<RefusalException>(() => guard.SendPinIfSafe(new(0, "label", "maker", "model", "1", 0), "pin ", "/pin", () => throw wrong));
         Assert.Contains("white space", refused.Remedy, StringComparison.Ordinal);
     }
 
@@ -69,7 +69,7 @@ public sealed class PinGuardTests : IDisposable
     {
         var isSent = false;
         using var guard = new PinGuard(new Layout(_folder.Path)) { IsUnattended = isUnattended };
-        var thrown = Record.Exception(() => guard.Send(new(0, "label", "maker", "model", "1", flags), pin, "/pin", LogIn));
+        var thrown = Record.Exception(() => guard.SendPinIfSafe(new(0, "label", "maker", "model", "1", flags), pin, "/pin", LogIn));
         Assert.Equal(isSent && failure is null, thrown is null);
         return isSent;
 

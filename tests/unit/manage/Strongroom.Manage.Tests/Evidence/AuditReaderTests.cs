@@ -253,7 +253,7 @@ public sealed class AuditReaderTests : IDisposable
     private async Task<AuditArchive> ListAsync()
     {
         var archive = new AuditArchive();
-        await ArchivedAuditLogs.AddAsync(archive, _repository, Cancel);
+        await ArchivedAuditLogs.AddRepositoryCopiesAsync(archive, _repository, Cancel);
         return archive;
     }
 }

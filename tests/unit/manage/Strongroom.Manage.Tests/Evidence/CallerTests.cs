@@ -20,7 +20,7 @@ public sealed class CallerTests
             ["arn"] = arn,
             ["sessionContext"] = new JsonObject { ["sourceIdentity"] = assumedBy },
         };
-        Assert.Contains($": {shown} called DisableKey", KmsStatements.Of(call, []).Text, StringComparison.Ordinal);
+        Assert.Contains($": {shown} called DisableKey", KmsStatements.DescribeCall(call, []).Text, StringComparison.Ordinal);
 
         var exports = new KmipExports();
         exports.Add(call, DateTimeOffset.UnixEpoch);

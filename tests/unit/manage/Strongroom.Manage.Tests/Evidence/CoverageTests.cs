@@ -69,7 +69,7 @@ public sealed class CoverageTests : IDisposable
     {
         var gaps = new List<string>();
 
-        LogStatements.Verification(History(present, former), gaps);
+        LogStatements.DescribeVerification(History(present, former), gaps);
 
         AssertGap(gap, gaps);
     }
@@ -90,7 +90,7 @@ public sealed class CoverageTests : IDisposable
         WriteCalls(isCut, days.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(day => (Number(day), "Encrypt")));
         var gaps = new List<string>();
 
-        KmsStatements.Calls(server is null ? null : Trail(new KmsRecord(1, "cluster", server) { IsShared = true }), History(present), gaps);
+        KmsStatements.DescribeCalls(server is null ? null : Trail(new KmsRecord(1, "cluster", server) { IsShared = true }), History(present), gaps);
         gaps.AddRange(new TrailSource(_calls.Path).FindGaps(Day(10), Day(20), Day(0)).Select(one => one.Text));
 
         AssertGap(gap, gaps);
@@ -104,7 +104,7 @@ public sealed class CoverageTests : IDisposable
     {
         WriteCalls(isCut: false, [(12, name)]);
 
-        var statements = KmsStatements.Calls(Trail(new KmsRecord(1, "cluster", "kms-a")), History("1 Start"), []);
+        var statements = KmsStatements.DescribeCalls(Trail(new KmsRecord(1, "cluster", "kms-a")), History("1 Start"), []);
 
         Assert.EndsWith($"The KMS itself performed {name}.", statements.Last().Text, StringComparison.Ordinal);
     }
@@ -126,7 +126,7 @@ public sealed class CoverageTests : IDisposable
     [InlineData("1 Start|12 Stop", null, "10-12 !")]
     public void Roots_of_trust_are_those_of_the_period(string log, string? now, string expected)
     {
-        var statements = RootOfTrustStatements.OfPeriod(History(log), now is null ? [] : new Dictionary<string, string> { ["hsm-a"] = now });
+        var statements = RootOfTrustStatements.DescribePeriod(History(log), now is null ? [] : new Dictionary<string, string> { ["hsm-a"] = now });
 
         Assert.Equal(
             expected,
@@ -147,7 +147,7 @@ public sealed class CoverageTests : IDisposable
     [InlineData("12 BackupBegin /b|restart|13 Start", "does not show that this backup was finished")]
     public void Backup_counts_only_if_it_was_made(string log, string? failure)
     {
-        var statements = BackupStatements.All(History(log)).ToArray();
+        var statements = BackupStatements.DescribeAll(History(log)).ToArray();
 
         Assert.Equal(failure is null ? 1 : 0, (int)statements[0].Facts["backups"]!);
         Assert.Equal(failure is not null, Assert.Single(statements[2..]).NeedsAttention);
@@ -197,7 +197,7 @@ public sealed class CoverageTests : IDisposable
         var lines = new StringBuilder($"{{\"continues\":\"{Convert.ToHexStringLower(chain)}\"}}\n");
         foreach (var (day, name) in calls)
         {
-            var text = $"{{\"eventTime\":\"{Period.Iso(Day(day))}\",\"eventName\":\"{name}\",\"readOnly\":false,\"eventType\":\"AwsServiceEvent\"";
+            var text = $"{{\"eventTime\":\"{Period.FormatIso(Day(day))}\",\"eventName\":\"{name}\",\"readOnly\":false,\"eventType\":\"AwsServiceEvent\"";
             chain = SHA256.HashData([.. chain, .. Encoding.UTF8.GetBytes(text)]);
             lines.Append(text + $",\"chain\":\"{Convert.ToHexStringLower(chain)}\"}}\n");
         }

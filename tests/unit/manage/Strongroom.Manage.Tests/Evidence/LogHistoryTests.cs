@@ -28,7 +28,7 @@ public sealed class LogHistoryTests : IDisposable
             _log.Add(to, AuditOperation.DeleteUser, user: user);
         }
 
-        var roles = UserStatements.Roles([new("older", 2, false, true, false)], History(since: 10));
+        var roles = UserStatements.DescribeRoles([new("older", 2, false, true, false)], History(since: 10));
 
         Assert.Equal(
             [
@@ -82,7 +82,7 @@ public sealed class LogHistoryTests : IDisposable
     {
         _log.Add(1, AuditOperation.BackupEnd, detail: "/full/disk: failed");
 
-        var statements = BackupStatements.All(History()).ToArray();
+        var statements = BackupStatements.DescribeAll(History()).ToArray();
 
         Assert.Equal(0, (int)statements[0].Facts["backups"]!);
         Assert.True(statements[^1].NeedsAttention);
@@ -167,7 +167,7 @@ public sealed class LogHistoryTests : IDisposable
     private static List<string> Gaps(LogHistory history)
     {
         var gaps = new List<string>();
-        LogStatements.Verification(history, gaps);
+        LogStatements.DescribeVerification(history, gaps);
         return gaps;
     }
 

@@ -52,7 +52,7 @@ public sealed class YearOfAuditTests : IDisposable, IAuditSigner, IAuditHeadKeep
         await EndedAuditLogs.SendAsync(store, Id, Local, _ => false, Cancel);
 
         var archive = new AuditArchive();
-        await ArchivedAuditLogs.AddAsync(archive, store, Cancel);
+        await ArchivedAuditLogs.AddRepositoryCopiesAsync(archive, store, Cancel);
         await using var reader = new AuditReader([new HsmHistory(Id) { Left = _clock.Now.AddMinutes(1) }], archive);
         Assert.Equal(_uses, await reader.ReadAsync(new(), null, Cancel).CountAsync(IsUse, Cancel));
         Assert.Empty(reader.Gaps);
@@ -110,7 +110,7 @@ public sealed class YearOfAuditTests : IDisposable, IAuditSigner, IAuditHeadKeep
     {
         for (var count = 0; count < 200; count++, _uses++)
         {
-            await Waiting.UntilAsync(() => log.Admits);
+            await Waiting.UntilAsync(() => log.AdmitsOperations);
             log.Append(
                 new AuditEvent
                 {

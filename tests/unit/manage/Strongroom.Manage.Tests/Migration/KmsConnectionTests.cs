@@ -18,7 +18,7 @@ public sealed class KmsConnectionTests
         {
             using var body = new MemoryStream();
             await http.Request.Body.CopyToAsync(body, http.RequestAborted);
-            var refusal = IncomingSignature.Refuse(http.Request, body.ToArray(), "kms", _ => "secret", DateTimeOffset.UtcNow);
+            var refusal = IncomingSignature.FindRefusalReason(http.Request, body.ToArray(), "kms", _ => "secret", DateTimeOffset.UtcNow);
             requests.Add(((string?)JsonNode.Parse(body.ToArray())!["Marker"], refusal));
             http.Response.StatusCode = requests.Count == 2 ? 400 : 200;
             await http.Response.WriteAsync(answers[requests.Count - 1], http.RequestAborted);

@@ -15,7 +15,7 @@ public sealed class LocalKeyTests
     [InlineData($"Version: 2\nKeys: [{{ KeyId: one, Metadata: {{ KeySpec: HMAC_256 }}, Material: {{ BackingKeys: [{Secret}] }} }}]", "HMAC_256")]
     public void Read_finds_the_newest_backing_key_in_each_layout(string seed, string spec)
     {
-        var entry = Assert.Single(SeedEntry.AllOf((JsonObject)YamlTree.Parse(seed)!));
+        var entry = Assert.Single(SeedEntry.ReadAll((JsonObject)YamlTree.Parse(seed)!));
         var key = LocalKey.Read(entry)!;
 
         Assert.Equal(("one", spec), (entry.Id, key.Spec));

@@ -16,7 +16,7 @@ public sealed class MigrationKmsTests
         await using var server = await RefuseAsync("ListGrants", 501, answer);
         using var kms = Connect(server);
 
-        Assert.Empty(await kms.GrantsAsync("key"));
+        Assert.Empty(await kms.ListGrantsAsync("key"));
     }
 
     [Fact]

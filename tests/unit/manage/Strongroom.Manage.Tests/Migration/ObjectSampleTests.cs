@@ -17,6 +17,9 @@ public sealed class ObjectSampleTests
         using var key = ECDsa.Create(ECCurve.CreateFromValue(curve));
         var (hash, point, parameters) = (RandomNumberGenerator.GetBytes(28), key.ExportParameters(false).Q, new AsnWriter(AsnEncodingRules.DER));
         parameters.WriteObjectIdentifier(curve);
-        Assert.Contains(Convert.ToHexString([4, .. point.X!, .. point.Y!]), ObjectSample.OfSignature(parameters.Encode(), hash, key.SignHash(hash)).Results);
+        Assert.Contains(
+            Convert.ToHexString([4, .. point.X!, .. point.Y!]),
+            ObjectSample.RecoverPublicPoints(parameters.Encode(), hash, key.SignHash(hash)).Results
+        );
     }
 }

@@ -71,7 +71,7 @@ public sealed class CommandApprovalsTests
 
         var first = Assert.Single(credentials.Ask("to test"));
         credentials.ForgetSignatures();
-        var second = Assert.Single(credentials.Known);
+        var second = Assert.Single(credentials.ReadSoFar);
 
         Assert.Equal((8, 8, 8, 0), (first.Password.Length, first.Signature.Length, second.Password.Length, second.Signature.Length));
     }
@@ -99,8 +99,8 @@ public sealed class CommandApprovalsTests
         const string Cause = "approval by 2 different admin(s) is needed: request 3 (code 1234-5678-9012) waits for 2 more admin(s)";
 
         Assert.Equal("1234-5678-9012", PendingRequests.FindAwaitedCode(new HsmRefusedException("AdmitHsm", 0x200, Cause)));
-        Assert.Equal(OperationTexts.Code(Request.Acts), PendingRequests.FindAwaitedCode(PendingRequests.Waiting("request waits", Request)));
-        Assert.Null(PendingRequests.FindAwaitedCode(PendingRequests.Waiting("request waits")));
+        Assert.Equal(OperationTexts.Code(Request.Acts), PendingRequests.FindAwaitedCode(PendingRequests.WaitingError("request waits", Request)));
+        Assert.Null(PendingRequests.FindAwaitedCode(PendingRequests.WaitingError("request waits")));
 
         var ofRetention = new RefusalException("Admins must approve this.", "Repeat it.", new HsmRefusedException("WriteSharedRecord", 0x200, Cause));
         Assert.Equal("1234-5678-9012", PendingRequests.FindAwaitedCode(ofRetention));
@@ -113,8 +113,8 @@ public sealed class CommandApprovalsTests
         var file = JsonNode.Parse(written.Format())!.AsObject();
         file["signatures"] = new JsonArray(new JsonObject { ["username"] = "bob", ["signature"] = "AQ==" });
 
-        Assert.Equal("bob", Assert.Single(written.SignaturesIn(file, "file")).Admin);
-        Assert.Throws<InvalidDataException>(() => (written with { Id = "other" }).SignaturesIn(file, "file"));
+        Assert.Equal("bob", Assert.Single(written.ReadSignatures(file, "file")).Admin);
+        Assert.Throws<InvalidDataException>(() => (written with { Id = "other" }).ReadSignatures(file, "file"));
     }
 
     private static ParseResult Parse(string line)

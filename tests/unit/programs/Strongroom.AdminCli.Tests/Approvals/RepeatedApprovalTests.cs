@@ -146,7 +146,7 @@ public sealed class RepeatedApprovalTests
             Assert.Equal("input", RepeatedInput.Read("text", "pipe", _ => pipe.Dequeue()));
             if (awaited.TryDequeue(out var operation))
             {
-                throw PendingRequests.Waiting("request waits", new WirePendingRequest(1, "id", 1, operation, "", "", "", 0, false));
+                throw PendingRequests.WaitingError("request waits", new WirePendingRequest(1, "id", 1, operation, "", "", "", 0, false));
             }
 
             Screen.Line(Done);

@@ -29,7 +29,7 @@ public sealed class AppCommandTests
     [InlineData("a,b", 3, false)]
     [InlineData("a b", 3, false)]
     public void Name_with_a_hyphen_may_be_longer(string start, int length, bool isValid) =>
-        Assert.Equal(isValid ? null : typeof(RefusalException), Record.Exception(() => AppCommand.RequireName(start.PadRight(length, 'x')))?.GetType());
+        Assert.Equal(isValid ? null : typeof(RefusalException), Record.Exception(() => AppCommand.RequireValidName(start.PadRight(length, 'x')))?.GetType());
 
     [Fact]
     public async Task Show_prints_each_credential_and_key()

@@ -84,6 +84,6 @@ public sealed class StoredBackupCommandsTests : IDisposable
         var made = DateTimeOffset.UnixEpoch;
         var entry = new BackupEntry(id, "111122223333", "xx-east-1", Cluster, "type", "FIPS", BackupState.Ready, made) { Hsm = "hsm-aaaaaaaaaaa" };
         Put($"{repository}/{id}.backup", "content");
-        File.WriteAllBytes(_folder[$"{repository}/{id}.json"], BackupManifest.Of(entry, null, new byte[32]).Write());
+        File.WriteAllBytes(_folder[$"{repository}/{id}.json"], BackupManifest.Of(entry, null, new byte[32]).ToJson());
     }
 }

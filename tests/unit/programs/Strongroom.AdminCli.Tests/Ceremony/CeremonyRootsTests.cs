@@ -143,18 +143,18 @@ public sealed class CeremonyRootsTests : IDisposable
                 ],
             }
         );
-        Assert.Equal(media, RootsOption.Remembered(layout, "cluster-b"));
-        Assert.Equal(media, RootsOption.Remembered(layout, null));
+        Assert.Equal(media, RootsOption.FindRecordedFolder(layout, "cluster-b"));
+        Assert.Equal(media, RootsOption.FindRecordedFolder(layout, null));
 
         // Another cluster's roots.
         new CeremonyRoots(layout.Ceremony).Create("Test", [], Now);
-        Assert.Equal(media, RootsOption.Remembered(layout, "cluster-b"));
-        Assert.Null(RootsOption.Remembered(layout, "cluster-a"));
-        Assert.Null(RootsOption.Remembered(layout, null));
+        Assert.Equal(media, RootsOption.FindRecordedFolder(layout, "cluster-b"));
+        Assert.Null(RootsOption.FindRecordedFolder(layout, "cluster-a"));
+        Assert.Null(RootsOption.FindRecordedFolder(layout, null));
 
         // The medium is not mounted.
         Directory.Delete(media, recursive: true);
-        Assert.Null(RootsOption.Remembered(layout, "cluster-b"));
+        Assert.Null(RootsOption.FindRecordedFolder(layout, "cluster-b"));
     }
 
     [Fact]
@@ -169,7 +169,7 @@ public sealed class CeremonyRootsTests : IDisposable
         ];
         DeploymentFile.Change(layout, deployment => deployment with { Hsms = hsms });
 
-        Assert.Equal(_folder["second"], RootsOption.Remembered(layout, "cluster-b"));
+        Assert.Equal(_folder["second"], RootsOption.FindRecordedFolder(layout, "cluster-b"));
     }
 
     [Fact]

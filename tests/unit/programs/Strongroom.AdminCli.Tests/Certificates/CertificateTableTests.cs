@@ -94,7 +94,7 @@ public sealed class CertificateTableTests : IDisposable
         using var later = Issue(End.AddYears(1));
         var file = Write("both.crt", $"{later.ExportCertificatePem()}\n{_certificate.ExportCertificatePem()}");
 
-        Assert.Equal((End, End.AddYears(1)), (CertificateDates.OfChain(file), CertificateDates.OfAuthorities(file)));
+        Assert.Equal((End, End.AddYears(1)), (CertificateDates.ReadChainExpiry(file), CertificateDates.ReadLastExpiry(file)));
         Assert.Equal(End, DatedCertificate.OfChain(CertificateKind.Cluster, "c", file).Expires);
     }
 

@@ -23,7 +23,7 @@ public sealed class ClientFilesTests
         var (layout, pem) = (machine.Layout, certificate.ExportCertificatePem());
         var folder = new ClientFolder(layout);
         machine.Add(address: "127.0.0.2").On((GetCertificatesRequest _) => new GetCertificatesReply("", "", "", "", pem, ""));
-        new ClusterControl(layout).KeepTrust(machine.Cluster, customer.Pem);
+        new ClusterControl(layout).SaveTrustAnchor(machine.Cluster, customer.Pem);
 
         Assert.True(await ClientFiles.WriteMissingAsync(layout, machine.Cluster, cancel));
         Assert.DoesNotContain("export STRONGROOM_PIN", File.ReadAllText(layout.EnvironmentFile));
@@ -34,7 +34,7 @@ public sealed class ClientFilesTests
         Assert.Equal(customer.Pem, folder.FindAuthority());
         var written = File.ReadAllText(ClientConfiguration.PathIn(layout));
         new ClientConfiguration(
-            [new(AnsweringMachine.ClusterName, "hsm1", folder.Authority, ClusterTrust.KeySha256(certificate), [new("127.0.0.2", 2223)])],
+            [new(AnsweringMachine.ClusterName, "hsm1", folder.AuthorityFile, ClusterTrust.KeySha256(certificate), [new("127.0.0.2", 2223)])],
             new(Path.Combine(layout.Client, "pkcs11.log"), "info")
         ).Write(layout);
         Assert.Equal(File.ReadAllText(ClientConfiguration.PathIn(layout)), written);
@@ -55,7 +55,7 @@ public sealed class ClientFilesTests
         var pem = certificate.ExportCertificatePem();
         var layout = machine.Layout;
         machine.Add().On((GetCertificatesRequest _) => new GetCertificatesReply("", "", "", "", pem, ""));
-        new ClusterControl(layout).KeepTrust(machine.Cluster, customer.Pem);
+        new ClusterControl(layout).SaveTrustAnchor(machine.Cluster, customer.Pem);
         (DevelopmentRecord.Default with { Label = chosen }).Write(layout);
 
         await ClientFiles.WriteAsync(layout, machine.Cluster, pin: null, TestContext.Current.CancellationToken);

@@ -20,7 +20,7 @@ public sealed class NewHsmOptionsTests
 
         Assert.Equal(
             $"--share-set HERE/set --tpm tpm --pcrs 0 --external-key key --external-key-env HERE/env {Fips}",
-            IdleFolder.Shorten(string.Join(' ', NewHsmOptions.Given(parsed)))
+            IdleFolder.Shorten(string.Join(' ', NewHsmOptions.ToHsmArguments(parsed)))
         );
     }
 
@@ -29,7 +29,7 @@ public sealed class NewHsmOptionsTests
     {
         using var folder = new IdleFolder();
 
-        Assert.Equal(("--zone", "c"), Assert.Single(NewHsmOptions.ListTyped(IdleFolder.Parse("cluster create --json --zone c"))));
+        Assert.Equal(("--zone", "c"), Assert.Single(NewHsmOptions.ListTypedOptions(IdleFolder.Parse("cluster create --json --zone c"))));
     }
 
     [Theory]
@@ -50,7 +50,7 @@ public sealed class NewHsmOptionsTests
     {
         var parsed = RealCommands.Root.Parse(["cluster", "create", "--share-set", "", "--external-key-env", ""]);
 
-        Assert.Equal("--external-key-env|", string.Join('|', NewHsmOptions.Given(parsed)));
+        Assert.Equal("--external-key-env|", string.Join('|', NewHsmOptions.ToHsmArguments(parsed)));
     }
 
     [Theory]

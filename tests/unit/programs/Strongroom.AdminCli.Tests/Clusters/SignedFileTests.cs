@@ -21,7 +21,7 @@ public sealed class SignedFileTests
         var printed = await PrintedPart.OfAsync(folder.Path, _ =>
         {
             StoryProcess.SetTerminal("\n\n\n");
-            return SignedFile.AwaitAsync("Sign", "file", "bob", "the end", () => throw failures.Dequeue());
+            return SignedFile.WaitForSignaturesAsync("Sign", "file", "bob", "the end", () => throw failures.Dequeue());
         });
 
         const string Prompt = "When file is signed, press Enter: ";

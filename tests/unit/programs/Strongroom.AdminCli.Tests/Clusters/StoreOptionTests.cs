@@ -54,7 +54,7 @@ public sealed class StoreOptionTests
     {
         using var folder = new IdleFolder(variables);
 
-        Assert.Equal(expected, StoreOption.FindMachine(IdleFolder.Parse($"init {options}"), earlier));
+        Assert.Equal(expected, StoreOption.FindMachineName(IdleFolder.Parse($"init {options}"), earlier));
     }
 
     [Theory]
@@ -66,7 +66,7 @@ public sealed class StoreOptionTests
     {
         using var folder = new IdleFolder(variables);
 
-        Assert.Throws<RefusalException>(() => StoreOption.FindMachine(IdleFolder.Parse($"init --machine new {options}"), earlier));
+        Assert.Throws<RefusalException>(() => StoreOption.FindMachineName(IdleFolder.Parse($"init --machine new {options}"), earlier));
     }
 
     [Theory]
@@ -88,7 +88,7 @@ public sealed class StoreOptionTests
     {
         using var folder = new IdleFolder();
 
-        Assert.Equal(Machine.DefaultName, StoreOption.FindMachine(IdleFolder.Parse("init --store etcd"), null));
+        Assert.Equal(Machine.DefaultName, StoreOption.FindMachineName(IdleFolder.Parse("init --store etcd"), null));
     }
 
     [Fact]

@@ -98,7 +98,7 @@ public sealed class LocalOptionsTests : IDisposable
     [Fact]
     public async Task Iam_user_create_uses_the_named_account()
     {
-        new EndpointSetup(_layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(_layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
 
         await RunAsync("iam", "account", "create", "--number", "444455556666");
         await RunAsync("iam", "user", "create", "--user", "app", "--account", "444455556666");
@@ -110,7 +110,7 @@ public sealed class LocalOptionsTests : IDisposable
     [Fact]
     public async Task Endpoint_origins_removes_the_allowed_pages()
     {
-        new EndpointSetup(_layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(_layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
         await RunAsync("endpoint", "origins", "--allow", "https://app.example");
         Assert.Equal("https://app.example", Assert.Single(new EndpointFiles(_layout).Read()!.AllOrigins));
 
@@ -124,7 +124,7 @@ public sealed class LocalOptionsTests : IDisposable
     [InlineData("proxy-protocol", "10.0.1.0/24")]
     public async Task Endpoint_shows_the_list_that_was_set(string list, string entry)
     {
-        new EndpointSetup(_layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(_layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
         await RunAsync("endpoint", list, "set", entry);
 
         await Assert.ThrowsAsync<RefusalException>(() => RunAsync("endpoint", list, "set"));
@@ -135,7 +135,7 @@ public sealed class LocalOptionsTests : IDisposable
     [Fact]
     public async Task Iam_show_prints_json()
     {
-        new EndpointSetup(_layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(_layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
 
         var shown = JsonNode.Parse(await RunAsync("iam", "show", "--json"))!;
 

@@ -14,7 +14,7 @@ public sealed class PassedOptionsTests
     {
         var parsed = RealCommands.Root.Parse($"cluster create {option} {value}");
 
-        Assert.Equal($"{option} {value}", string.Join(' ', NewHsmOptions.Given(parsed)));
+        Assert.Equal($"{option} {value}", string.Join(' ', NewHsmOptions.ToHsmArguments(parsed)));
     }
 
     [Theory]

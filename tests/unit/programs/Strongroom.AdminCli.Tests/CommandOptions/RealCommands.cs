@@ -11,7 +11,7 @@ internal static class RealCommands
     /// <summary>The commands and groups that the help shows, by their full names.</summary>
     public static IReadOnlyDictionary<string, Command> Visible { get; } = Walk(Root, "").ToDictionary();
 
-    public static ParseResult Parse(params string[] words) => Root.Parse(TypedCommand.Arrange(Root, words));
+    public static ParseResult Parse(params string[] words) => Root.Parse(TypedCommand.Normalize(Root, words));
 
     /// <summary>Runs a command that must succeed, and returns its standard output.</summary>
     public static Task<string> RunAsync(params string[] words) => CaptureAsync(words, meanwhile: null);

@@ -38,7 +38,7 @@ public sealed class IamCommandTests : IDisposable
     public IamCommandTests()
     {
         var layout = new Layout(_folder.Path);
-        new EndpointSetup(layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
         _files = new(layout);
         File.WriteAllText(_folder["listing"], Listing);
         File.WriteAllText(_folder["trust"], Trust);
@@ -54,7 +54,7 @@ public sealed class IamCommandTests : IDisposable
         Assert.Equal(Account, await RunAsync($"account create {Account}"));
         await RunAsync($"user create app {InAccount}");
         var exported = await RunAsync($"access-key create --user app {InAccount}");
-        var user = Stored.Find(Account, "app");
+        var user = Stored.FindUser(Account, "app");
         var key = Assert.Single(user.Keys);
         var unused = $"{key.Id} app {Account} {key.Created.UtcDateTime:yyyy-MM-dd} active";
         Assert.Equal($"export AWS_ACCESS_KEY_ID={key.Id}\nexport AWS_SECRET_ACCESS_KEY={key.Secret}", exported);
@@ -63,7 +63,7 @@ public sealed class IamCommandTests : IDisposable
         var clock = new TestClock();
         using (var uses = new AccessKeyUses(_files.Records.Folder, clock))
         {
-            uses.Note(key.Id, "kms", "xx-west-1");
+            uses.RecordUse(key.Id, "kms", "xx-west-1");
         }
 
         Assert.Contains($"{unused} {clock.GetUtcNow().UtcDateTime:yyyy-MM-dd}, kms", await RunAsync("access-key list"), StringComparison.Ordinal);
@@ -84,12 +84,12 @@ public sealed class IamCommandTests : IDisposable
         _files.Identities.Run(new("CreatePolicy", Account, input), DateTimeOffset.UtcNow);
         input = new() { ["UserName"] = "app", ["PolicyArn"] = Managed };
         _files.Identities.Run(new("AttachUserPolicy", Account, input), DateTimeOffset.UtcNow);
-        Assert.Single(Stored.PoliciesOf(Stored.Find(Account, "app")));
+        Assert.Single(Stored.PoliciesOf(Stored.FindUser(Account, "app")));
         var withArn = $"iam policy create {Managed} --user app --policy-file listing {InAccount}";
         Assert.Equal(1, (await Printed.RunAsync(_folder.Path, withArn)).Code);
-        Assert.Single(Stored.PoliciesOf(Stored.Find(Account, "app")));
+        Assert.Single(Stored.PoliciesOf(Stored.FindUser(Account, "app")));
         await RunAsync($"policy delete {Managed} --user app {InAccount}");
-        Assert.Empty(Stored.PoliciesOf(Stored.Find(Account, "app")));
+        Assert.Empty(Stored.PoliciesOf(Stored.FindUser(Account, "app")));
     }
 
     [Fact]
@@ -117,7 +117,7 @@ public sealed class IamCommandTests : IDisposable
         Assert.All(needed, option => Assert.Throws<RefusalException>(() => ReadProvider(needed.Except([option]))));
 
         // A command runs again after its approval, and a pipe can be read only once.
-        RepeatedInput.Keep();
+        RepeatedInput.EnableCache();
         ReadProvider([.. needed, files]);
         File.Delete(_folder["ca"]);
         File.Delete(_folder["secret"]);
@@ -133,7 +133,7 @@ public sealed class IamCommandTests : IDisposable
         await RunAsync($"account create {Account}");
         await RunAsync($"user create app {InAccount}");
         await RunAsync($"role create job --trust-policy-file trust {InAccount}");
-        var id = Stored.Find(Account, "app").Id;
+        var id = Stored.FindUser(Account, "app").Id;
 
         await RunAsync($"user delete app {InAccount}");
 
@@ -293,7 +293,7 @@ public sealed class IamCommandTests : IDisposable
     }
 
     private WebConsole.ProviderSettings ReadProvider(IEnumerable<string> options) =>
-        ProviderCommand.Read(
+        ProviderCommand.ReadSettings(
             RealCommands.Root.Parse($"console oidc enable --issuer https://login.test --dir {_folder.Path} {InAccount} {string.Join(' ', options)}")
         );
 

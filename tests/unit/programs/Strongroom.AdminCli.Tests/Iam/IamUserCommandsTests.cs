@@ -15,7 +15,7 @@ public sealed class IamUserCommandsTests
     {
         using var folder = new TemporaryDirectory();
         var layout = new Layout(folder.Path);
-        new EndpointSetup(layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
         string[] option = path is null ? [] : ["--path", path];
         string[] words = ["create", "--dir", folder.Path, "app", .. option];
 

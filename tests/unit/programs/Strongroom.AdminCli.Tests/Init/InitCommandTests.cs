@@ -117,7 +117,7 @@ public sealed class InitCommandTests
     [Fact]
     public void Only_commands_that_set_a_machine_up_end_with_the_service()
     {
-        var ending = RealCommands.Visible.Where(command => ServiceHandOver.Ends(command.Value)).Select(command => command.Key);
+        var ending = RealCommands.Visible.Where(command => ServiceHandOver.AppliesTo(command.Value)).Select(command => command.Key);
 
         Assert.Equal("init join restore", string.Join(' ', ending.Order(StringComparer.Ordinal)));
     }

@@ -30,9 +30,9 @@ public sealed class InitQuestionTests
         const string UnreadableEvenForRoot = "/proc/sys/vm/drop_caches";
         var question = InitQuestions.All.Single(one => one.Member == member);
 
-        Assert.Null(question.FindFaultOfTyped(Path.Combine(Repository.Folder, "VERSION")));
-        Assert.NotNull(question.FindFaultOfTyped(Repository.Folder));
-        Assert.Contains($"The user {Environment.UserName} can't read", question.FindFaultOfTyped(UnreadableEvenForRoot), StringComparison.Ordinal);
+        Assert.Null(question.FindFaultOfNewAnswer(Path.Combine(Repository.Folder, "VERSION")));
+        Assert.NotNull(question.FindFaultOfNewAnswer(Repository.Folder));
+        Assert.Contains($"The user {Environment.UserName} can't read", question.FindFaultOfNewAnswer(UnreadableEvenForRoot), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -58,7 +58,7 @@ public sealed class InitQuestionTests
     [InlineData("external_key_env", "none", true)]
     [InlineData("external_key", "pkcs11:object=a?pin-value=1", false)]
     public void Typed_answer_is_accepted_only_if_it_is_valid(string member, string text, bool isValid) =>
-        Assert.Equal(isValid, Question(member).FindFaultOfTyped(text) is null);
+        Assert.Equal(isValid, Question(member).FindFaultOfNewAnswer(text) is null);
 
     [Theory]
     [InlineData("ca", "elsewhere")]

@@ -31,7 +31,7 @@ public sealed class ServiceHandOverTests : IDisposable
     [InlineData("quickstart", false)]
     [InlineData("kmip object restore", false)]
     public void Only_commands_that_set_a_machine_up_end_with_the_hand_over(string name, bool ends) =>
-        Assert.Equal(ends, ServiceHandOver.Ends(RealCommands.Visible[name]));
+        Assert.Equal(ends, ServiceHandOver.AppliesTo(RealCommands.Visible[name]));
 
     [Fact]
     public async Task Folder_without_a_service_needs_no_step_of_root()
@@ -44,20 +44,21 @@ public sealed class ServiceHandOverTests : IDisposable
     }
 
     [Fact]
-    public void Step_by_hand_starts_the_service_now_and_at_boot() => Assert.Equal("systemctl enable --now unit", new ServiceHandOver(Layout, "unit").ByHand);
+    public void Step_by_hand_starts_the_service_now_and_at_boot() =>
+        Assert.Equal("systemctl enable --now unit", new ServiceHandOver(Layout, "unit").ManualCommand);
 
     [Fact]
     public void Process_of_the_other_steps_learns_that_the_hand_over_follows()
     {
         var start = new ProcessStartInfo();
         start.Environment.Clear();
-        Assert.False(ServiceHandOver.Follows);
+        Assert.False(ServiceHandOver.IsPending);
 
-        new ServiceHandOver(Layout, "unit").Announce(start);
+        new ServiceHandOver(Layout, "unit").MarkAsPending(start);
 
         var (name, value) = Assert.Single(start.Environment);
         Environment.SetEnvironmentVariable(name, value);
-        Assert.True(ServiceHandOver.Follows);
+        Assert.True(ServiceHandOver.IsPending);
     }
 
     [Theory]
@@ -103,7 +104,7 @@ public sealed class ServiceHandOverTests : IDisposable
             AddMachine();
         }
 
-        var printed = await PrintedPart.WithCodeAsync(Layout.Root, new ServiceHandOver(Layout, "unit") { IsOfInit = isOfInit }.RunAsync);
+        var printed = await PrintedPart.WithCodeAsync(Layout.Root, new ServiceHandOver(Layout, "unit") { IsAfterInit = isOfInit }.RunAsync);
 
         Assert.Equal(
             $"""
@@ -131,10 +132,10 @@ public sealed class ServiceHandOverTests : IDisposable
         Directory.CreateDirectory(Layout.Hsm(hsm.Id));
         if (!isDrill)
         {
-            new HsmClusterFiles(Layout, hsm.Id).NoteReplacesLostSite();
+            new HsmClusterFiles(Layout, hsm.Id).MarkReplacesLostSite();
         }
 
-        var handOver = new ServiceHandOver(Layout, "unit") { IsOfDryRun = isDry };
+        var handOver = new ServiceHandOver(Layout, "unit") { IsAfterDryRun = isDry };
         var printed = await PrintedPart.WithCodeAsync(Layout.Root, handOver.RunAsync);
 
         Assert.Equal(enables, printed.Text.Contains("systemctl enable", StringComparison.Ordinal));

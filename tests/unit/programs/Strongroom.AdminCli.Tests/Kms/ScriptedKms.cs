@@ -32,7 +32,7 @@ internal sealed class ScriptedKms : IAsyncDisposable
         if (_server is null)
         {
             _server = await ScriptedServer.StartAsync(AnswerAsync);
-            new EndpointSetup(new Layout(Folder), TimeProvider.System).Run(IPAddress.Loopback, _server.Url.Port, plainHttp: true);
+            new EndpointSetup(new Layout(Folder), TimeProvider.System).CreateIfMissing(IPAddress.Loopback, _server.Url.Port, plainHttp: true);
         }
 
         _requests.Clear();

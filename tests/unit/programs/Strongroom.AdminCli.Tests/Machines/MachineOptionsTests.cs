@@ -22,6 +22,6 @@ public sealed class MachineOptionsTests
 
         Assert.Equal(("stored", "typed"), (NameOf(""), NameOf("--machine typed")));
 
-        string NameOf(string option) => MachineOptions.NameOf(IdleFolder.Parse($"store move --dir {folder.Layout.Root} {option}"));
+        string NameOf(string option) => MachineOptions.ChooseName(IdleFolder.Parse($"store move --dir {folder.Layout.Root} {option}"));
     }
 }

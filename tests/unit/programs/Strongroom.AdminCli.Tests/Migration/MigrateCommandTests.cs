@@ -68,7 +68,7 @@ public sealed class MigrateCommandTests
     [Fact]
     public async Task Table_has_no_control_characters_of_the_source()
     {
-        var source = MigrateCommand.Source("source", "", "", (_, report, _) =>
+        var source = MigrateCommand.CreateSubcommand("source", "", "", (_, report, _) =>
         {
             report.Add("ki\end", "name", MoveResult.Failed("de\atail"));
             return Task.CompletedTask;
@@ -93,14 +93,14 @@ public sealed class MigrateCommandTests
     [InlineData("--reverse", null, "", false, true)]
     public void Options_reach_the_migration_of_a_token(string options, string? token, string labels, bool replaces, bool isOut)
     {
-        var migration = MigrateTokenCommand.MigrationOf(RealCommands.Root.Parse($"migrate pkcs11 --module m {options}"));
+        var migration = MigrateTokenCommand.CreateMigration(RealCommands.Root.Parse($"migrate pkcs11 --module m {options}"));
 
-        Assert.Equal((token, labels, replaces, isOut), (migration.Token, string.Join(' ', migration.Labels), migration.Replaces, migration.IsOut));
+        Assert.Equal((token, labels, replaces, isOut), (migration.Token, string.Join(' ', migration.Labels), migration.Replaces, migration.IsFromStrongroom));
     }
 
     private static Task<Printed> MigrateAsync(string options, bool stops, MoveResult[] results)
     {
-        var source = MigrateCommand.Source("source", "", "", (_, report, _) =>
+        var source = MigrateCommand.CreateSubcommand("source", "", "", (_, report, _) =>
         {
             foreach (var (index, result) in results.Index())
             {

@@ -128,7 +128,7 @@ public sealed class JobProceduresTests
                 site.Admins.RunApprovedAsync(machine, () => RepositoryJob.RunAsync(run, region, next, Cancel))
             );
             var backups = Assert.Single(new FormerRepositoryFiles(machine.Layout, region).Pending);
-            var logs = Assert.Single(FormerLogFiles.In(machine.Layout, region));
+            var logs = Assert.Single(FormerLogFiles.ListComplete(machine.Layout, region));
             Assert.Contains($"delete {backups} and the folder {logs.Folder}", stopped.Message, StringComparison.Ordinal);
 
             File.Delete(backups);

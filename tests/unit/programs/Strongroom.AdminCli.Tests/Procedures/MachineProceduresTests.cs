@@ -158,7 +158,7 @@ public sealed class MachineProceduresTests
         Assert.Single(MachineList.Require(survivor.Layout).Files.ListData());
 
         // Lost machines that return can begin epochs of their own, which must stay below this one.
-        var location = MachineList.Require(survivor.Layout).LocationWith([]);
+        var location = MachineList.Require(survivor.Layout).StoreLocationWith([]);
         var position = await StorePair.InEtcd(survivor.Layout, survivor.Cluster, location).ReadPositionAsync(Cancel);
         Assert.True(position.Epoch > 100, $"the recovered store has the epoch {position.Epoch}");
     }

@@ -18,7 +18,7 @@ public sealed class MovedEnvironmentTests
         ShellEnvironment.WritePaths(layout);
         ShellEnvironment.WritePaths(layout);
 
-        string[] expected = ["export A=1", .. ShellEnvironment.Begin(layout).SkipLast(1), "export B=2"];
+        string[] expected = ["export A=1", .. ShellEnvironment.FirstLines(layout).SkipLast(1), "export B=2"];
         Assert.Equal(expected, File.ReadAllLines(layout.EnvironmentFile));
     }
 }

@@ -81,7 +81,7 @@ public sealed class RepeatedOptionsTests : IDisposable
         Assert.EndsWith("Begin again.", refusal.Remedy, StringComparison.Ordinal);
 
         void Require(string value) =>
-            new EarlierChoices(_layout, cluster, Begun).Require([(name, value.Replace("DIR", _layout.Root, StringComparison.Ordinal))], "Begin again.");
+            new EarlierChoices(_layout, cluster, Begun).RefuseConflicts([(name, value.Replace("DIR", _layout.Root, StringComparison.Ordinal))], "Begin again.");
     }
 
     [Fact]
@@ -111,7 +111,7 @@ public sealed class RepeatedOptionsTests : IDisposable
         var earlier = new JournalEntry("restore", Cluster, [first], "") { Backup = isLoaded ? new LoadedBackup("", first == NoKms, first == Trial) : null };
         var input = new RestoreInput("", new(Cluster, "", "", ""), new(null, "a", ""), new(null, null, second == NoKms, second == Trial, false));
 
-        var refusal = Record.Exception(() => new RestoreChecks(_layout, input, earlier, ProgressReport.Ignored).RequireRoom([Begun]));
+        var refusal = Record.Exception(() => new RestoreChecks(_layout, input, earlier, ProgressReport.Ignored).RequireFittingOptions([Begun]));
 
         Assert.Equal(isRefused ? typeof(RefusalException) : null, refusal?.GetType());
     }
@@ -134,7 +134,7 @@ public sealed class RepeatedOptionsTests : IDisposable
 
         void Require(RestoreInput repeated, JournalEntry entry)
         {
-            new RestoreChecks(_layout, repeated, entry, ProgressReport.Ignored).RequireRoom([]);
+            new RestoreChecks(_layout, repeated, entry, ProgressReport.Ignored).RequireFittingOptions([]);
             var restore = new ClusterRestore(_layout, repeated, null!, ProgressReport.Ignored, TimeProvider.System);
             new RepeatedOptions(restore.Procedure, entry).RequireComplete(_layout, ProgressReport.Ignored);
         }

@@ -49,7 +49,7 @@ public sealed class SetupProceduresTests
             Assert.Contains(new WireSetting("wrap-with-trusted", "on"), health.Settings);
             Assert.Equal(2, (await admin.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), Cancel)).Hsms.Length);
             Assert.Single(await admin.ListKmsServersAsync(Cancel));
-            Assert.False(new ActivationCode(machine.Layout).IsKept);
+            Assert.False(new ActivationCode(machine.Layout).IsSaved);
             Assert.False(new CustomerFolder(machine.Layout).IsUnfinished(machine.Cluster));
             Assert.Contains(new WireSetting("named-approvals", "on"), health.Settings);
             Assert.DoesNotContain(new WireSetting("approve-rights", "on"), health.Settings);

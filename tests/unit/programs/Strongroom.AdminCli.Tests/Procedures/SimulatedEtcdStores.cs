@@ -12,11 +12,11 @@ internal sealed class SimulatedEtcdStores(SimulatedEtcd etcd) : IStoreKind
 {
     private readonly SqliteStoreKind _files = new();
 
-    public bool Takes(string location) => true;
+    public bool Handles(string location) => true;
 
     public string? Folder(string location) => null;
 
-    public string Removal(string location) => $"rm {EtcdLocation.Parse(location).Name}.db";
+    public string DescribeRemoval(string location) => $"rm {EtcdLocation.Parse(location).Name}.db";
 
     public async ValueTask<bool> ExistsAsync(string location, CancellationToken cancel) =>
         await _files.ExistsAsync(await FindFileAsync(location, cancel), cancel);

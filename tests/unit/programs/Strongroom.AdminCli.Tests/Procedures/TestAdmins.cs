@@ -71,7 +71,7 @@ internal sealed class TestAdmins(string safe)
     {
         await using var client = await machine.ConnectAsync();
         var open = (await client.CallAsync<ListRequestsRequest, ListRequestsReply>(new(), Cancel)).Requests;
-        var waiting = Array.FindAll(open, request => PendingRequests.WaitOf(request) is not null);
+        var waiting = Array.FindAll(open, request => PendingRequests.DescribeWait(request) is not null);
         foreach (var request in waiting)
         {
             var answer = await AnswerAsync(client, request);

@@ -31,7 +31,7 @@ public sealed class FirstEncryptionTests
         using var transcript = new Transcript(folder.Layout.QuickstartLog, showsDetails: false);
         var example = new FirstEncryption(folder.Layout);
         var files = Directory.CreateDirectory("dir/customer/first-encryption").FullName;
-        new EndpointSetup(folder.Layout, TimeProvider.System).Run(IPAddress.Loopback, region: "eu-west-1");
+        new EndpointSetup(folder.Layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback, region: "eu-west-1");
         File.Delete("dir/bin/aws");
         File.CreateSymbolicLink("dir/bin/aws", "/bin/sh");
         await File.WriteAllTextAsync("dir/strongroom.json", """{"format": 1, "clusters": [], "hsms": []}""", Cancel);

@@ -34,7 +34,7 @@ public sealed class QuickstartSetupTests : IDisposable
         await using var setup = Create();
         if (!isNew)
         {
-            new EndpointSetup(_layout, TimeProvider.System).Run(IPAddress.Loopback);
+            new EndpointSetup(_layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
         }
 
         setup.CreateEndpoint();

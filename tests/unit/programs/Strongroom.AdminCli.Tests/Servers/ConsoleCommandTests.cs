@@ -32,5 +32,6 @@ public sealed class ConsoleCommandTests
         Assert.Empty(Change("--proxy", "").Proxies);
     }
 
-    private static ConsoleSettings Change(params string[] options) => ConsoleCommand.Change(ConsoleCommand.Create().Parse(["enable", .. options]), Before);
+    private static ConsoleSettings Change(params string[] options) =>
+        ConsoleCommand.ApplyOptions(ConsoleCommand.Create().Parse(["enable", .. options]), Before);
 }

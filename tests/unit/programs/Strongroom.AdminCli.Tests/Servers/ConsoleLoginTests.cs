@@ -22,7 +22,7 @@ public sealed class ConsoleLoginTests
     {
         using var folder = new IdleFolder();
         var layout = folder.Layout;
-        new EndpointSetup(layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
         Assert.Equal(0, (await RunAsync("iam user create ann")).Code);
         Assert.Contains("is off.", (await RunAsync("console login")).Errors, StringComparison.Ordinal);
 

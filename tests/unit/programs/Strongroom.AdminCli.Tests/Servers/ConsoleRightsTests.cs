@@ -21,7 +21,9 @@ public sealed class ConsoleRightsTests
     {
         var records = Setting.Write(RecordSet.Empty, RightsGain.SettingName, isOn ? "on" : null);
 
-        var refusal = Record.Exception(() => ConsoleRights.RequireProvider(records, hadProvider ? WithProvider : Plain, getsProvider ? WithProvider : Plain));
+        var refusal = Record.Exception(() =>
+            ConsoleRights.RequireApprovedProvider(records, hadProvider ? WithProvider : Plain, getsProvider ? WithProvider : Plain)
+        );
 
         Assert.Equal(isRefused, refusal is not null);
     }

@@ -25,7 +25,7 @@ public sealed class ConsoleSettingCommandsTests
     {
         await using var machine = new AnsweringMachine();
         var layout = machine.Layout;
-        new EndpointSetup(layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
         var first = await CreateRoleAsync("first");
         var second = await CreateRoleAsync("second");
         using var console = new TcpListener(IPAddress.Loopback, 0);

@@ -23,7 +23,7 @@ public sealed class EndpointCertificateTests : IDisposable
     {
         var layout = new Layout(_folder.Path);
         (_files, _setup) = (new(layout), new(layout, TimeProvider.System));
-        _setup.Run();
+        _setup.CreateIfMissing();
         _identities = new(_files.Folder);
     }
 

@@ -28,7 +28,7 @@ public sealed class KmipSettingsTests
     {
         using var folder = new TemporaryDirectory();
         var layout = new Layout(folder.Path);
-        new EndpointSetup(layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
         Dictionary<string, string?> shell = new()
         {
             ["AWS_ENDPOINT_URL"] = url,

@@ -34,7 +34,7 @@ public sealed class LoginRulesTests : IDisposable
     public void Totp_gives_the_codes_of_the_standard(long seconds, string code)
     {
         Assert.Equal(code, Totp.CodeOf(_key, Totp.StepOf(DateTimeOffset.FromUnixTimeSeconds(seconds))));
-        Assert.Equal("GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ", Totp.TextOf(_key));
+        Assert.Equal("GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ", Totp.ToBase32(_key));
     }
 
     [Fact]
@@ -67,9 +67,9 @@ public sealed class LoginRulesTests : IDisposable
         var (late, revoked, good) = (New("A"), New("B"), New("C"));
         addresses.Revoke("B");
         _clock.Advance(TimeSpan.FromMinutes(9));
-        Assert.Equal((null, "C"), (addresses.Use(revoked), addresses.Use(good)));
+        Assert.Equal((null, "C"), (addresses.Redeem(revoked), addresses.Redeem(good)));
         _clock.Advance(TimeSpan.FromMinutes(1));
-        Assert.Null(addresses.Use(late));
+        Assert.Null(addresses.Redeem(late));
 
         string New(string user) => addresses.Create(Default, user).Query.Split('=')[1];
     }
@@ -146,8 +146,8 @@ public sealed class LoginRulesTests : IDisposable
     public void UserInfo_cannot_name_another_person_or_verify_another_address()
     {
         var claims = new JsonObject { ["sub"] = "17", ["email"] = "boss@example.com" };
-        Assert.Throws<RefusedException>(() => Claims.Add(claims, new() { ["sub"] = "18" }));
-        Claims.Add(
+        Assert.Throws<RefusedException>(() => Claims.MergeUserInfo(claims, new() { ["sub"] = "18" }));
+        Claims.MergeUserInfo(
             claims,
             new()
             {

@@ -30,7 +30,7 @@ public sealed class OwnEtcdTests
         files.CreateIdentity("a", IPAddress.Loopback);
         var upgrade = new MemberUpgrade(files, "store");
         Assert.Null(upgrade.FindObstacle());
-        upgrade.NoteRunning(Version.Parse(lastVersion));
+        upgrade.RecordRunningVersion(Version.Parse(lastVersion));
 
         var obstacle = upgrade.FindObstacle();
 

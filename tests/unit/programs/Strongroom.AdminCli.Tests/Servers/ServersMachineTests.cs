@@ -36,7 +36,7 @@ public sealed class ServersMachineTests : IDisposable
     {
         var layout = new Layout(_folder.Path);
         var files = new EndpointFiles(layout);
-        new EndpointSetup(layout, TimeProvider.System).Run();
+        new EndpointSetup(layout, TimeProvider.System).CreateIfMissing();
         File.WriteAllText(Path.Combine(Directory.CreateDirectory(new KmsFiles(layout).Folder).FullName, "kms.json"), "{}");
         File.Delete(Path.Combine(files.Folder, DeploymentRecords.FileName));
 

@@ -13,6 +13,6 @@ public sealed class VaultCommandTests
     {
         var secret = new VaultSecret("db", "1", "key", "own", default, "a");
 
-        Assert.Equal(state, VaultCommand.StateOf(secret, [secret, secret with { Id = otherId, Ciphertext = otherCiphertext, Machine = "b" }]));
+        Assert.Equal(state, VaultCommand.DescribeState(secret, [secret, secret with { Id = otherId, Ciphertext = otherCiphertext, Machine = "b" }]));
     }
 }

@@ -30,7 +30,7 @@ public sealed partial class EveryFindingTests
             (Severity.Note, JsonSerializer.Serialize(PrintedStatus.Of(new("/srv", 1, []), findings), PrintedJson.Default.PrintedStatus)),
             (Severity.Note, DeploymentHealth.ToConsole(findings).ToJsonString()),
             (Severity.Note, metrics),
-            (Severity.Warning, Assert.Single(HealthStatements.Of(findings)).Facts.ToJsonString()),
+            (Severity.Warning, Assert.Single(HealthStatements.Describe(findings)).Facts.ToJsonString()),
         ];
 
         Assert.All(outputs, output => Assert.Equal(kind.Severity >= output.From, output.Text.Contains(code, StringComparison.Ordinal)));

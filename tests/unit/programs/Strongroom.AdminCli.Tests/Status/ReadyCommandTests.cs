@@ -15,7 +15,7 @@ public sealed class ReadyCommandTests
     {
         await using var machine = new AnsweringMachine();
         machine.Add();
-        new EndpointSetup(machine.Layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(machine.Layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
 
         var printed = await Printed.RunAsync(machine.Layout.Root, "ready");
 

@@ -32,7 +32,7 @@ public sealed class StatusCommandTests
         {
             var status = new DeploymentStatus(folder.Path, Environment.ProcessId, []) { Settings = [new(kind, "subject", "the cause", "Step.")] };
 
-            var printed = await Printed.WithCodeAsync(() => StatusCommand.Show(status).Of(kind).Count(finding => finding.Text == "the cause"));
+            var printed = await Printed.WithCodeAsync(() => StatusCommand.Show(status).OfKinds(kind).Count(finding => finding.Text == "the cause"));
 
             Assert.Equal((kind.Code, 1, shown.Contains(kind)), (kind.Code, printed.Code, printed.Text.Contains("the cause", StringComparison.Ordinal)));
         }

@@ -182,7 +182,7 @@ public sealed class StatusTablesTests
     [InlineData(3600, "1 h")]
     [InlineData(172_799, "47 h")]
     [InlineData(172_800, "2 d")]
-    public void Duration_has_one_unit(int seconds, string text) => Assert.Equal(text, StatusTables.Duration(TimeSpan.FromSeconds(seconds)));
+    public void Duration_has_one_unit(int seconds, string text) => Assert.Equal(text, StatusTables.FormatDuration(TimeSpan.FromSeconds(seconds)));
 
     [Fact]
     public void Json_has_each_fact_and_each_warning_in_its_own_member()

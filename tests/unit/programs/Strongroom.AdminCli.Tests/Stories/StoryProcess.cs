@@ -34,7 +34,7 @@ internal sealed partial class StoryProcess : IDisposable
         Console.SetOut(CommandOutput.Out);
         Console.SetError(CommandOutput.Error);
         Array.ForEach(Streams, stream => SetRedirected(stream, true));
-        OwnCommand.Respell = words => TypedCommand.Arrange(RealCommands.Root, words);
+        OwnCommand.Respell = words => TypedCommand.Normalize(RealCommands.Root, words);
     }
 
     public static Dictionary<string, string> ReadEnvironment() =>

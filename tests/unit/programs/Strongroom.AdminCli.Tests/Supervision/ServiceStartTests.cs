@@ -15,7 +15,7 @@ public sealed class ServiceStartTests
     [InlineData(HsmRunState.Active, 1, true, false, true)]
     [InlineData(HsmRunState.Failed, 1, true, false, true)]
     public void Service_is_ready_when_waiting_can_not_help_an_hsm(HsmRunState state, int starts, bool hasPassphrase, bool wasRefused, bool expected) =>
-        Assert.Equal(expected, ServiceStart.IsTried(Hsm(state, "") with { Starts = starts }, hasPassphrase, wasRefused));
+        Assert.Equal(expected, ServiceStart.IsDoneWaiting(Hsm(state, "") with { Starts = starts }, hasPassphrase, wasRefused));
 
     [Theory]
     [InlineData(0, HsmRunState.Sealed, false)]

@@ -25,9 +25,9 @@ public sealed class SupervisorCommandsTests
         Directory.CreateDirectory(Path.GetDirectoryName(record)!);
         await File.WriteAllTextAsync(record, "damaged", TestContext.Current.CancellationToken);
 
-        var withoutCa = await Printed.OfAsync(() => SupervisorCommands.CreateEndpoint(folder.Layout));
+        var withoutCa = await Printed.OfAsync(() => SupervisorCommands.CreateMissingEndpoint(folder.Layout));
         await File.WriteAllTextAsync(Path.Combine(folder.Layout.Customer, "customerCA.key"), "", TestContext.Current.CancellationToken);
-        var withCa = await Printed.OfAsync(() => SupervisorCommands.CreateEndpoint(folder.Layout));
+        var withCa = await Printed.OfAsync(() => SupervisorCommands.CreateMissingEndpoint(folder.Layout));
 
         Assert.Equal(new Printed(0, "", ""), withoutCa);
         Assert.StartsWith("2> There is no endpoint for AWS's clients: ", withCa.Text, StringComparison.Ordinal);
@@ -41,7 +41,7 @@ public sealed class SupervisorCommandsTests
         await File.WriteAllTextAsync(Path.Combine(endpoint, "records.sealed"), "damaged", TestContext.Current.CancellationToken);
         await File.WriteAllTextAsync(Path.Combine(folder.Layout.Customer, "customerCA.key"), "", TestContext.Current.CancellationToken);
 
-        var printed = await Printed.OfAsync(() => SupervisorCommands.CreateEndpoint(folder.Layout));
+        var printed = await Printed.OfAsync(() => SupervisorCommands.CreateMissingEndpoint(folder.Layout));
 
         Assert.StartsWith("2> There is no endpoint for AWS's clients: ", printed.Text, StringComparison.Ordinal);
         Assert.Contains(Path.Combine(endpoint, "root.key"), printed.Text, StringComparison.Ordinal);
@@ -115,7 +115,7 @@ public sealed class SupervisorCommandsTests
     public async Task Up_starts_an_endpoint_without_hsms()
     {
         await using var machine = new AnsweringMachine();
-        new EndpointSetup(machine.Layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(machine.Layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
 
         var printed = await Printed.RunAsync(machine.Layout.Root, "up");
 

@@ -17,7 +17,7 @@ public sealed class TerminalHsmCommandsTests
         using var folder = new TemporaryDirectory();
         await File.WriteAllTextAsync(folder["the passphrase"], "secret\n", Cancel);
         await File.WriteAllTextAsync(folder[verb], """read -r line; echo "$line|$2|$*" """, Cancel);
-        var start = TerminalHsmCommands.FromFile([verb, "--state", "a b"], folder["the passphrase"]);
+        var start = TerminalHsmCommands.StartInfoWithPassphrase([verb, "--state", "a b"], folder["the passphrase"]);
         Assert.EndsWith("/strongroom-hsm", start.ArgumentList[2], StringComparison.Ordinal);
         start.ArgumentList[2] = "/bin/sh";
         start.WorkingDirectory = folder.Path;
@@ -36,7 +36,7 @@ public sealed class TerminalHsmCommandsTests
         File.CreateSymbolicLink(folder["a=b/sh"], "/bin/sh");
         await File.WriteAllTextAsync(folder["passphrase"], "secret\n", Cancel);
         await File.WriteAllTextAsync(folder["create"], """read -r line; echo "$line|$*" """, Cancel);
-        var start = TerminalHsmCommands.FromFile(["create"], folder["passphrase"]);
+        var start = TerminalHsmCommands.StartInfoWithPassphrase(["create"], folder["passphrase"]);
         start.ArgumentList[2] = folder["a=b/sh"];
         start.WorkingDirectory = folder.Path;
 

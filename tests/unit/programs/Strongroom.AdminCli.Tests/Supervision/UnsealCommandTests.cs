@@ -92,7 +92,7 @@ public sealed class UnsealCommandTests : IAsyncDisposable
         var hsm = AddSealed("passphrase");
         if (isRestored)
         {
-            new HsmClusterFiles(_machine.Layout, hsm.Deployed.Id).WriteStrangers(["backup-abcdefghijk", "hsm-zzzzzzzzzzz"]);
+            new HsmClusterFiles(_machine.Layout, hsm.Deployed.Id).WriteUnknownHsms(["backup-abcdefghijk", "hsm-zzzzzzzzzzz"]);
         }
 
         var printed = await UnsealAsync("", typed);
@@ -134,7 +134,7 @@ public sealed class UnsealCommandTests : IAsyncDisposable
     {
         var hsm = _machine.Add("passphrase", HsmState.Initialized);
         var files = new HsmClusterFiles(_machine.Layout, hsm.Deployed.Id);
-        files.WriteStrangers(["backup-abcdefghijk", "hsm-zzzzzzzzzzz"]);
+        files.WriteUnknownHsms(["backup-abcdefghijk", "hsm-zzzzzzzzzzz"]);
 
         var printed = await UnsealAsync("", "no\n");
 

@@ -20,7 +20,7 @@ public sealed class AdminCredentialsInputTests
         Array.ForEach(AdminCredentialsInput.Options, command.Add);
         var parsed = command.Parse(line);
 
-        Assert.Equal(again, string.Join(' ', AdminCredentialsInput.Again(parsed)));
+        Assert.Equal(again, string.Join(' ', AdminCredentialsInput.ArgumentsToRepeat(parsed)));
         Assert.Equal(hasSignatures, AdminCredentialsInput.HasSignatures(parsed));
     }
 

@@ -57,7 +57,10 @@ public sealed class CommandLineOptionsTests
     {
         var parsed = RealCommands.Parse("app", "delete", "--as", "ann", "--as", "bob", "--yes", "my app", "--dir", "/srv");
 
-        Assert.Equal("strongroom app delete --dir /srv 'my app' --as ann --as bob --yes --approval file", CalledCommand.Again(parsed, "--approval", "file"));
+        Assert.Equal(
+            "strongroom app delete --dir /srv 'my app' --as ann --as bob --yes --approval file",
+            CalledCommand.FormatToRepeat(parsed, "--approval", "file")
+        );
     }
 
     [Theory]
@@ -89,7 +92,7 @@ public sealed class CommandLineOptionsTests
         using var output = OutputFile.Open(RealCommands.Parse("backup", "create", "--out", folder["file"]));
         Assert.Equal(folder["file.new"], Assert.Single(Directory.GetFiles(folder.Path)));
 
-        output!.Keep();
+        output!.RenameDraft();
         Assert.Equal(folder["file"], Assert.Single(Directory.GetFiles(folder.Path)));
     }
 
@@ -100,7 +103,7 @@ public sealed class CommandLineOptionsTests
         using var output = OutputFile.Open(RealCommands.Parse("backup", "create", "--out", folder["file"]))!;
         File.WriteAllText(folder["file"], "other");
 
-        Assert.Throws<IOException>(output.Keep);
+        Assert.Throws<IOException>(output.RenameDraft);
         Assert.Equal("other", File.ReadAllText(folder["file"]));
     }
 
@@ -125,6 +128,6 @@ public sealed class CommandLineOptionsTests
     {
         var parsed = RealCommands.Parse("logs", "--follow", "--dir", "/srv");
 
-        Assert.Equal("strongroom logs --dir /srv --follow", CalledCommand.Again(parsed));
+        Assert.Equal("strongroom logs --dir /srv --follow", CalledCommand.FormatToRepeat(parsed));
     }
 }

@@ -34,7 +34,7 @@ public sealed class DeploymentOwnerTests
     {
         using var folder = new IdleFolder($"STRONGROOM_RUNS_AS_OWNER=1 STRONGROOM_HAND_OVER=unit {RootCaller.Variable}=none");
 
-        Assert.Null(await DeploymentOwner.RunAsync(IdleFolder.Parse(line), line.Split(' ')));
+        Assert.Null(await DeploymentOwner.RunAsOwnerIfRootAsync(IdleFolder.Parse(line), line.Split(' ')));
 
         Assert.Null(Environment.GetEnvironmentVariable(RootCaller.Variable));
         Assert.False(RootCaller.StartsService);
@@ -66,7 +66,7 @@ public sealed class DeploymentOwnerTests
         await answers.WriteAsync(new[] { Convert.ToByte(works) }, cancel);
         try
         {
-            await DeploymentOwner.RunAsync(IdleFolder.Parse("status"), ["status"]);
+            await DeploymentOwner.RunAsOwnerIfRootAsync(IdleFolder.Parse("status"), ["status"]);
             var failure = await Record.ExceptionAsync(() => new SupervisorControl(machine.Layout).StartAsync(cancel));
 
             Assert.Equal(works ? null : typeof(RefusalException), failure?.GetType());
@@ -80,7 +80,7 @@ public sealed class DeploymentOwnerTests
         }
         finally
         {
-            RootCaller.Open(null);
+            RootCaller.OpenPipes(null);
             RootCaller.StartsService = false;
         }
 
@@ -104,7 +104,7 @@ public sealed class DeploymentOwnerTests
         {
             output.HandTo(start);
             Assert.Equal(0, await ChildProcess.RunAsync(start, cancel));
-            output.Keep();
+            output.RenameDraft();
         }
 
         Assert.Equal("backup\n", await File.ReadAllTextAsync(folder["file"], cancel));

@@ -79,15 +79,15 @@ public sealed class EarlierSpellingTests
     [InlineData("dev --label a -- tool --label b", "dev --token-label a -- tool --label b")]
     public void Earlier_line_means_the_same_as_the_present_one(string earlier, string present)
     {
-        var arranged = TypedCommand.Arrange(RealCommands.Root, earlier.Split(' '));
+        var arranged = TypedCommand.Normalize(RealCommands.Root, earlier.Split(' '));
         var parsed = RealCommands.Root.Parse(arranged);
 
         Assert.Empty(parsed.Errors);
-        Assert.False(TypedCommand.Refuse(parsed));
+        Assert.False(TypedCommand.ReportSyntaxError(parsed));
         Assert.Equal(Describe(RealCommands.Root.Parse(present.Split(' '))), Describe(parsed));
 
         // Root's process passes the arranged words to the process of the deployment's owner.
-        Assert.Equal(arranged, TypedCommand.Arrange(RealCommands.Root, arranged));
+        Assert.Equal(arranged, TypedCommand.Normalize(RealCommands.Root, arranged));
     }
 
     [Fact]
@@ -158,7 +158,7 @@ public sealed class EarlierSpellingTests
     [InlineData("iam")]
     [InlineData("iam user create --xyzzy --help")]
     [InlineData("help hsm zeroize --reason")]
-    public void Line_that_leads_to_a_help_is_not_refused(string typed) => Assert.False(TypedCommand.Refuse(RealCommands.Parse(typed.Split(' '))));
+    public void Line_that_leads_to_a_help_is_not_refused(string typed) => Assert.False(TypedCommand.ReportSyntaxError(RealCommands.Parse(typed.Split(' '))));
 
     [Fact]
     public void Each_row_names_a_command_of_the_help_and_its_options() => Assert.All(EarlierSpelling.All, row =>
@@ -198,7 +198,7 @@ public sealed class EarlierSpellingTests
     [InlineData("iam user create --usr")]
     [InlineData("iam user create --user a --name b")]
     [InlineData("volume detach --dir=d")]
-    public void Wrong_line_is_refused(string typed) => Assert.True(TypedCommand.Refuse(RealCommands.Parse(typed.Split(' '))));
+    public void Wrong_line_is_refused(string typed) => Assert.True(TypedCommand.ReportSyntaxError(RealCommands.Parse(typed.Split(' '))));
 
     [Theory]
     [InlineData("backup create", "backup")]
@@ -214,13 +214,13 @@ public sealed class EarlierSpellingTests
     [InlineData("ceremony renew", "certificate renew-roots")]
     [InlineData("user create", "user create")]
     [InlineData("machine invite", "machine invite")]
-    public void Trail_keeps_the_released_name(string present, string released) => Assert.Equal(released, EarlierSpelling.NameOf(present));
+    public void Trail_keeps_the_released_name(string present, string released) => Assert.Equal(released, EarlierSpelling.EarlierNameOf(present));
 
     [Fact]
     public void Command_of_the_journal_is_shown_in_the_present_spelling()
     {
         var usual = OwnCommand.Respell;
-        OwnCommand.Respell = words => TypedCommand.Arrange(RealCommands.Root, words);
+        OwnCommand.Respell = words => TypedCommand.Normalize(RealCommands.Root, words);
         try
         {
             var shown = OwnCommand.Stored("/srv", "restore", ["--from", "/my backups", "--key", "/k", "--without-region-store"]);

@@ -26,13 +26,13 @@ public sealed class QuestionTests
         using var input = new StringReader("maybe\nno\n");
         using var output = new StringWriter();
 
-        Assert.False(Question.Decide("Drill?", "No answer.", input, output));
+        Assert.False(Question.AskUntilAnswered("Drill?", "No answer.", input, output));
         Assert.Equal("Drill? [yes/no] Drill? [yes/no] ", output.ToString());
     }
 
     private static bool Decide(string typed)
     {
         using var input = new StringReader(typed);
-        return Question.Decide("Drill?", "No answer.", input, TextWriter.Null);
+        return Question.AskUntilAnswered("Drill?", "No answer.", input, TextWriter.Null);
     }
 }

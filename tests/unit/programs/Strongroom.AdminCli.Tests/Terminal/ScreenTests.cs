@@ -99,7 +99,7 @@ public sealed class ScreenTests
         var printed = await Printed.OfAsync(() =>
         {
             using var transcript = new Transcript(folder["log"], showsDetails: false);
-            transcript.Finish("step");
+            transcript.FinishStep("step");
         });
 
         Assert.Matches(@"\Aok step \([\d.,]+ s\)\z", printed.Text);

@@ -16,7 +16,7 @@ public sealed class TypedCommandTests
     [InlineData("status --dir", "status --dir")]
     [InlineData("iam --dir", "iam --dir")]
     public void Arrange_moves_the_directory_behind_the_command(string typed, string arranged) =>
-        Assert.Equal(arranged.Split(' '), TypedCommand.Arrange(Root, typed.Split(' ')));
+        Assert.Equal(arranged.Split(' '), TypedCommand.Normalize(Root, typed.Split(' ')));
 
     [Theory]
     [InlineData("statsu", "status")]

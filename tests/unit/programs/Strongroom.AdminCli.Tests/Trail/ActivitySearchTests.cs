@@ -91,7 +91,7 @@ public sealed class ActivitySearchTests : IDisposable
         ];
         var search = new ActivitySearch(Own, Own) { Show = show };
 
-        var found = calls.Where(call => search.Takes(Event(call.Name, User(Own, "app"), "{}").Insert(1, call.Members + ",")));
+        var found = calls.Where(call => search.Matches(Event(call.Name, User(Own, "app"), "{}").Insert(1, call.Members + ",")));
 
         Assert.Equal(operations, string.Join(' ', found.Select(call => call.Name)));
     }
@@ -100,7 +100,7 @@ public sealed class ActivitySearchTests : IDisposable
     [InlineData("""{"tags":["other",{"value":"orders"}]}""", true)]
     [InlineData("""{"tags":["other",{"orders":"value"}]}""", false)]
     public void Target_is_found_in_the_values_of_a_list(string parameters, bool isFound) =>
-        Assert.Equal(isFound, new ActivitySearch(Own, Own) { Target = "orders" }.Takes(Event("TagResource", User(Own, "app"), parameters)));
+        Assert.Equal(isFound, new ActivitySearch(Own, Own) { Target = "orders" }.Matches(Event("TagResource", User(Own, "app"), parameters)));
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 

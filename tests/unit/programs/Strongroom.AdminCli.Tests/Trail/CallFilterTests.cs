@@ -30,14 +30,14 @@ public sealed class CallFilterTests
     {
         KeyAliases.KeyAlias[] aliases = [new("alias/other", "", "other"), new("alias/orders", "", Id)];
 
-        var (headings, rows) = CallTable.Of([Refused with { Caller = "ann", AssumedBy = "", Request = "request" }], aliases, width);
+        var (headings, rows) = CallTable.Build([Refused with { Caller = "ann", AssumedBy = "", Request = "request" }], aliases, width);
 
         Assert.Equal(row, string.Join('|', rows[0].Select(cell => cell.Text)));
         Assert.Equal(headings.Length, rows[0].Length);
     }
 
     [Fact]
-    public void Table_in_a_pipe_has_no_empty_cell_before_the_last_one() => Assert.Equal("-", CallTable.Of([Refused], [], null).Rows[0][6].Text);
+    public void Table_in_a_pipe_has_no_empty_cell_before_the_last_one() => Assert.Equal("-", CallTable.Build([Refused], [], null).Rows[0][6].Text);
 
     [Theory]
     [InlineData("backup", true)]
@@ -49,7 +49,7 @@ public sealed class CallFilterTests
     [InlineData("bob", false)]
     [InlineData("", false)]
     public void User_filter_matches_the_role_and_its_assumer_but_not_the_session_name(string user, bool isTaken) =>
-        Assert.Equal(isTaken, new CallFilter { User = user }.Takes(Refused));
+        Assert.Equal(isTaken, new CallFilter { User = user }.Matches(Refused));
 
     [Theory]
     [InlineData(Id, null, true)]
@@ -59,7 +59,7 @@ public sealed class CallFilterTests
     [InlineData("alias/orders", Id, true)]
     [InlineData("alias/orders", null, false)]
     public void Key_matches_by_id_ARN_and_alias(string key, string? keyOfAlias, bool isTaken) =>
-        Assert.Equal(isTaken, new CallFilter { Key = new(key) { KeysOfAlias = keyOfAlias is null ? [] : [keyOfAlias] } }.Takes(Refused));
+        Assert.Equal(isTaken, new CallFilter { Key = new(key) { KeysOfAlias = keyOfAlias is null ? [] : [keyOfAlias] } }.Matches(Refused));
 
     [Theory]
     [InlineData("AccessDenied", true)]
@@ -67,14 +67,14 @@ public sealed class CallFilterTests
     [InlineData("NotFound", false)]
     [InlineData("ok", false)]
     public void Result_matches_with_or_without_its_suffix(string result, bool isTaken) =>
-        Assert.Equal(isTaken, new CallFilter { Result = result }.Takes(Refused));
+        Assert.Equal(isTaken, new CallFilter { Result = result }.Matches(Refused));
 
     [Fact]
     public void Since_includes_its_time_and_until_does_not()
     {
-        Assert.True(new CallFilter { Since = Noon }.Takes(Refused));
-        Assert.False(new CallFilter { Since = Noon.AddMilliseconds(1) }.Takes(Refused));
-        Assert.False(new CallFilter { Until = Noon }.Takes(Refused));
+        Assert.True(new CallFilter { Since = Noon }.Matches(Refused));
+        Assert.False(new CallFilter { Since = Noon.AddMilliseconds(1) }.Matches(Refused));
+        Assert.False(new CallFilter { Until = Noon }.Matches(Refused));
     }
 
     [Theory]
@@ -92,7 +92,7 @@ public sealed class CallFilterTests
     [InlineData(80, 5, "1234abcd-12a")]
     public void Table_fits_the_terminal(int width, int columns, string key)
     {
-        var (headings, rows) = CallTable.Of([Refused], [], width);
+        var (headings, rows) = CallTable.Build([Refused], [], width);
         Assert.InRange(Screen.WidthOf(headings, rows), 0, width);
         Assert.Equal((columns, key), (rows[0].Length, rows[0][3].Text));
     }
@@ -102,14 +102,14 @@ public sealed class CallFilterTests
     [InlineData(null, 1, "arn:aws:sts::111122223333:assumed-role/backup/bob")]
     [InlineData(null, 7, "arn:aws:iam::111122223333:user/alice")]
     public void Table_names_the_user_who_assumed_the_role(int? width, int column, string shown) =>
-        Assert.Equal(shown, CallTable.Of([Refused], [], width).Rows[0][column].Text);
+        Assert.Equal(shown, CallTable.Build([Refused], [], width).Rows[0][column].Text);
 
     [Fact]
     public void Table_names_the_account_of_a_caller_only_when_the_key_has_another()
     {
         var foreign = Refused with { Caller = "arn:aws:iam::444455556666:user/ann", AssumedBy = "" };
 
-        var (_, rows) = CallTable.Of([foreign, foreign with { Keys = [], Error = "" }], [], 200);
+        var (_, rows) = CallTable.Build([foreign, foreign with { Keys = [], Error = "" }], [], 200);
 
         Assert.Equal("ann of 444455556666|ann", string.Join('|', rows.Select(row => row[1].Text)));
         Assert.Equal((Tone.Bad, Tone.Good, "ok"), (rows[0][4].Tone, rows[1][4].Tone, rows[1][4].Text));
@@ -117,12 +117,12 @@ public sealed class CallFilterTests
 
     [Fact]
     public void Table_prefers_the_alias_that_the_caller_has_used() =>
-        Assert.Equal("alias/used", CallTable.Of([Refused with { NamedKey = "alias/used" }], [new("alias/orders", "", Id)], null).Rows[0][6].Text);
+        Assert.Equal("alias/used", CallTable.Build([Refused with { NamedKey = "alias/used" }], [new("alias/orders", "", Id)], null).Rows[0][6].Text);
 
     [Fact]
     public void Table_shows_no_control_characters_that_a_caller_sent()
     {
-        var (_, rows) = CallTable.Of([Refused with { Keys = [], NamedKey = "alias/\e[2J" }], [], 80);
+        var (_, rows) = CallTable.Build([Refused with { Keys = [], NamedKey = "alias/\e[2J" }], [], 80);
         Assert.Equal("alias/?[2J", rows[0][3].Text);
     }
 
@@ -135,7 +135,7 @@ public sealed class CallFilterTests
     {
         var call = Refused with { Caller = "ann\e", AssumedBy = "bob\e", Keys = [], NamedKey = "key\e" };
 
-        Assert.Equal(shown, CallTable.Of([call], [], width).Rows[0][column].Text);
+        Assert.Equal(shown, CallTable.Build([call], [], width).Rows[0][column].Text);
     }
 
     [Theory]

@@ -85,7 +85,7 @@ public sealed class LoggedCommandTests : IDisposable
 
         var logged = Log($"iam user create {text}", log =>
         {
-            log.Describe("CreateUser", text, new() { ["UserName"] = text });
+            log.RecordIamInput("CreateUser", text, new() { ["UserName"] = text });
             log.End(0);
         });
 
@@ -107,7 +107,7 @@ public sealed class LoggedCommandTests : IDisposable
     {
         var logged = Log(Join, log =>
         {
-            log.Concern(new string('x', 8193));
+            log.RecordAffectedUser(new string('x', 8193));
             log.End(2);
         });
 
@@ -122,8 +122,8 @@ public sealed class LoggedCommandTests : IDisposable
     {
         var logged = Log("iam user create ann", log =>
         {
-            log.Describe("CreateAccessKey", "111122223333", new() { ["UserName"] = "ann", ["AccessKeyId"] = keyId });
-            log.Answer(
+            log.RecordIamInput("CreateAccessKey", "111122223333", new() { ["UserName"] = "ann", ["AccessKeyId"] = keyId });
+            log.RecordIamOutput(
                 new()
                 {
                     ["AccessKeyId"] = "1",

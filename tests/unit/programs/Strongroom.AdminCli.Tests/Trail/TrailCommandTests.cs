@@ -22,7 +22,7 @@ public sealed class TrailCommandTests
     public async Task Follow_prints_the_matching_new_events_of_the_newest_part(string options, string requests)
     {
         using var folder = new IdleFolder();
-        var trail = Directory.CreateDirectory(new TrailFolders(folder.Layout).Own).FullName;
+        var trail = Directory.CreateDirectory(new TrailFolders(folder.Layout).LocalLog).FullName;
         var newest = Path.Combine(trail, "2026-11-24.0002.jsonl");
         await File.WriteAllTextAsync(Path.Combine(trail, "2026-11-24.0001.jsonl"), Event("1", "Decrypt", "{}", "old"), Cancel);
         await File.WriteAllTextAsync(newest, Event("2", "UpdateAlias", OfAlias, "old"), Cancel);
@@ -61,7 +61,7 @@ public sealed class TrailCommandTests
     public async Task Follow_warns_of_a_damaged_part_that_can_hide_a_change_of_the_alias()
     {
         using var folder = new IdleFolder();
-        var trail = Directory.CreateDirectory(new TrailFolders(folder.Layout).Own).FullName;
+        var trail = Directory.CreateDirectory(new TrailFolders(folder.Layout).LocalLog).FullName;
         await File.WriteAllTextAsync(Path.Combine(trail, "2026-11-24.0001.jsonl.gz"), "This is not gzip.", Cancel);
         var newest = Path.Combine(trail, "2026-11-24.0002.jsonl");
         await File.WriteAllTextAsync(newest, Event("1", "UpdateAlias", OfAlias, "old"), Cancel);
@@ -98,7 +98,7 @@ public sealed class TrailCommandTests
         var layout = new Layout(kms.Folder);
         layout.Create();
         await File.WriteAllTextAsync(layout.DeploymentFile, """{"format": 1, "clusters": [], "hsms": []}""", Cancel);
-        var trail = Directory.CreateDirectory(new TrailFolders(layout).Own).FullName;
+        var trail = Directory.CreateDirectory(new TrailFolders(layout).LocalLog).FullName;
         var calls = Event("1", "Decrypt", "{}", "old") + Event("2", "Decrypt", "{}", "other");
         await File.WriteAllTextAsync(Path.Combine(trail, "2026-11-24.0001.jsonl"), calls, Cancel);
 

@@ -17,7 +17,7 @@ public sealed class TrailListTests : IDisposable
         var layout = new Layout(_folder.Path);
         layout.Create();
         File.WriteAllText(layout.DeploymentFile, """{"format": 1, "clusters": [], "hsms": []}""");
-        var trail = Directory.CreateDirectory(new TrailFolders(layout).Own).FullName;
+        var trail = Directory.CreateDirectory(new TrailFolders(layout).LocalLog).FullName;
         var calls = Enumerable
             .Range(0, 51)
             .Select(minute => $$"""{"eventTime":"2026-11-24T12:{{minute:00}}:00.000Z","eventName":"Sign","requestID":"{{minute}}"}""");
@@ -52,7 +52,7 @@ public sealed class TrailListTests : IDisposable
     [InlineData("--since 2026-12-01T00:00:00Z --kms-key alias/orders", 1)]
     public async Task List_fails_only_when_a_damaged_part_can_hide_matching_calls(string options, int code)
     {
-        var damaged = Path.Combine(new TrailFolders(new Layout(_folder.Path)).Own, "2026-11-24.0002.jsonl.gz");
+        var damaged = Path.Combine(new TrailFolders(new Layout(_folder.Path)).LocalLog, "2026-11-24.0002.jsonl.gz");
         await File.WriteAllTextAsync(damaged, "This text is not compressed.", TestContext.Current.CancellationToken);
 
         var table = await Printed.RunAsync(_folder.Path, $"trail list {options}");

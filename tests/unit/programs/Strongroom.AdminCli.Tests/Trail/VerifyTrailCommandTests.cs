@@ -111,7 +111,7 @@ public sealed class VerifyTrailCommandTests
         layout.Create();
         await File.WriteAllTextAsync(layout.DeploymentFile, """{"format": 1, "clusters": [], "hsms": []}""", cancel);
         await File.WriteAllTextAsync(folder["root.crt"], SmallCa.Pem, cancel);
-        var trail = Directory.CreateDirectory(new TrailFolders(layout).Own).FullName;
+        var trail = Directory.CreateDirectory(new TrailFolders(layout).LocalLog).FullName;
         string[] lines = [$$"""{"continues":"{{new string('1', 64)}}"}""", """{"eventTime":"2020-01-01T12:00:00.000Z","eventName":"Sign","requestID":"1"}"""];
         await File.WriteAllLinesAsync(Path.Combine(trail, "2020-01-01.0001.jsonl"), lines, cancel);
 
@@ -136,7 +136,7 @@ public sealed class VerifyTrailCommandTests
         layout.Create();
         await File.WriteAllTextAsync(layout.DeploymentFile, """{"format": 1, "clusters": [], "hsms": []}""", cancel);
         await File.WriteAllTextAsync(folder["root.crt"], SmallCa.Pem, cancel);
-        var trail = Directory.CreateDirectory(new TrailFolders(layout).Own).FullName;
+        var trail = Directory.CreateDirectory(new TrailFolders(layout).LocalLog).FullName;
         string[] changed = ["""{"eventTime":"2020-01-01T12:00:00.000Z","eventName":"Sign","requestID":"1"}"""];
         string[] later = [$$"""{"continues":"{{new string('1', 64)}}"}"""];
         await File.WriteAllLinesAsync(Path.Combine(trail, "2020-01-01.0001.jsonl"), changed, cancel);

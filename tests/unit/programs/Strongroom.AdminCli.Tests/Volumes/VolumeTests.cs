@@ -56,7 +56,7 @@ public sealed class VolumeTests : IDisposable
     public void Read_refuses_a_directory()
     {
         Assert.Contains("is a directory", Assert.Throws<VolumeException>(() => VolumeHeader.Read(_folder)).Message, StringComparison.Ordinal);
-        Assert.Contains("is a directory", Assert.Throws<VolumeException>(() => VolumeHeader.Lock(_folder)).Message, StringComparison.Ordinal);
+        Assert.Contains("is a directory", Assert.Throws<VolumeException>(() => VolumeHeader.OpenLocked(_folder)).Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -71,7 +71,7 @@ public sealed class VolumeTests : IDisposable
     [InlineData("500M", 524288000L)]
     [InlineData("1G", 1073741824L)]
     [InlineData("2t", 2199023255552L)]
-    public void Sizes_have_a_unit_letter(string text, long bytes) => Assert.Equal(bytes, VolumeCommand.Bytes(text, "a"));
+    public void Sizes_have_a_unit_letter(string text, long bytes) => Assert.Equal(bytes, VolumeCommand.ParseSize(text, "a"));
 
     [Theory]
     [InlineData("")]
@@ -83,12 +83,12 @@ public sealed class VolumeTests : IDisposable
     [InlineData("1048576T")]
     [InlineData("10X")]
     [InlineData("99999999999999999999T")]
-    public void Sizes_in_another_form_are_refused(string text) => Assert.Throws<RefusalException>(() => VolumeCommand.Bytes(text, "a"));
+    public void Sizes_in_another_form_are_refused(string text) => Assert.Throws<RefusalException>(() => VolumeCommand.ParseSize(text, "a"));
 
     [Theory]
     [InlineData("/dev/null")]
     [InlineData("/dev/there-is-none")]
-    public void Size_is_required_except_for_block_devices(string path) => Assert.Throws<RefusalException>(() => VolumeCommand.Bytes(null, path));
+    public void Size_is_required_except_for_block_devices(string path) => Assert.Throws<RefusalException>(() => VolumeCommand.ParseSize(null, path));
 
     [Fact]
     public void Mounts_are_found_by_their_names()
@@ -100,7 +100,7 @@ public sealed class VolumeTests : IDisposable
             @"38 35 7:1 / /mnt rw - ext4 /dev/loop1 rw",
             "short line",
         ];
-        Assert.Equal(["/srv/my data", "/tmp/whole"], LoopDevices.MountsIn(lines, "/dev/loop0"));
+        Assert.Equal(["/srv/my data", "/tmp/whole"], LoopDevices.ParseMounts(lines, "/dev/loop0"));
     }
 
     [Theory]
@@ -122,9 +122,9 @@ public sealed class VolumeTests : IDisposable
         var link = Path.Combine(_folder, "link");
         Directory.CreateSymbolicLink(link, "/proc");
 
-        Assert.True(await LoopDevices.IsAmongAsync(link + "/", ["/sys", "/proc"]));
-        Assert.False(await LoopDevices.IsAmongAsync(link, ["/sys"]));
-        Assert.False(await LoopDevices.IsAmongAsync(Path.Combine(link, "missing"), ["/proc"]));
+        Assert.True(await LoopDevices.IsOneOfMountsAsync(link + "/", ["/sys", "/proc"]));
+        Assert.False(await LoopDevices.IsOneOfMountsAsync(link, ["/sys"]));
+        Assert.False(await LoopDevices.IsOneOfMountsAsync(Path.Combine(link, "missing"), ["/proc"]));
         File.Delete(link);
     }
 
@@ -132,7 +132,7 @@ public sealed class VolumeTests : IDisposable
     [InlineData("""{"KeyId":"k","Plaintext":"+/8="}""")]
     [InlineData("""{"Plaintext":"\u002B\/8="}""")]
     public void Plaintext_is_read_from_every_JSON_form(string answer) =>
-        Assert.Equal(new byte[] { 0xFB, 0xFF }, VolumeKeys.Plaintext(Encoding.UTF8.GetBytes(answer)));
+        Assert.Equal(new byte[] { 0xFB, 0xFF }, VolumeKeys.ParsePlaintext(Encoding.UTF8.GetBytes(answer)));
 
     [Fact]
     public void KMS_is_not_called_without_an_endpoint()

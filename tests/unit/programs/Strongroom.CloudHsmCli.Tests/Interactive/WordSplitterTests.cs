@@ -12,5 +12,5 @@ public sealed class WordSplitterTests
     [InlineData(@"key list \ ", false)]
     [InlineData("key list", false)]
     [InlineData("", false)]
-    public void Line_continues_after_an_unescaped_backslash(string line, bool expected) => Assert.Equal(expected, WordSplitter.GoesOn(line));
+    public void Line_continues_after_an_unescaped_backslash(string line, bool expected) => Assert.Equal(expected, WordSplitter.ContinuesOnNextLine(line));
 }

@@ -35,6 +35,6 @@ public sealed class KeyLengthTests
     private static int LengthOfPrivateKey(Dictionary<ulong, byte[]> attributes)
     {
         attributes[Cka.Class] = BitConverter.GetBytes(Cko.PrivateKey);
-        return (int)KeyLength.Of(type => attributes.GetValueOrDefault(type))!;
+        return (int)KeyLength.Compute(type => attributes.GetValueOrDefault(type))!;
     }
 }

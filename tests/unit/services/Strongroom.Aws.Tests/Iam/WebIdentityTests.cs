@@ -155,7 +155,7 @@ public sealed class WebIdentityTests(IamWorld world) : IClassFixture<IamWorld>
     {
         var (clock, large) = (new TestClock(), new DefaultHttpContext { Request = { ContentLength = UnsignedRequests.MaxBody + 1 } });
         var limits = new UnsignedRequests(clock);
-        Assert.Equal(UnsignedRequests.MaxBurst, Enumerable.Range(0, 1000).Count(_ => limits.Admits(null)));
+        Assert.Equal(UnsignedRequests.MaxBurst, Enumerable.Range(0, 1000).Count(_ => limits.TryAdmit(null)));
         Assert.Equal("Throttling", (await Assert.ThrowsAsync<AwsException>(() => limits.ReadAsync(large).AsTask())).Code);
         clock.Advance(TimeSpan.FromSeconds(1));
         Assert.Equal("RequestEntityTooLargeException", (await Assert.ThrowsAsync<AwsException>(() => limits.ReadAsync(large).AsTask())).Code);
@@ -181,7 +181,7 @@ public sealed class WebIdentityTests(IamWorld world) : IClassFixture<IamWorld>
         var identities = world.Api.Identities;
         var first = new IssuerKeys(identities, clock);
         world.Run($"{put}['{1:D40}']");
-        await first.BeginDue(onlyUsed: true);
+        await first.StartDueFetches(onlyUsed: true);
         Assert.Empty(first.ListFailures());
         await Assert.ThrowsAsync<StsException>(() => FindAsync(first, "1"));
         Assert.Single(first.ListFailures());
@@ -192,7 +192,7 @@ public sealed class WebIdentityTests(IamWorld world) : IClassFixture<IamWorld>
         Assert.Equal("1", await FindAsync(first, "2"));
         clock.Advance(IssuerKeys.MinPause);
         Assert.Equal("2", await FindAsync(first, "2"));
-        Assert.Equal((1, 0, 1), (await RefreshAsync(default), await RefreshAsync(IssuerKeys.RefreshAfter), await RefreshAsync(IssuerKeys.ConfirmAfter)));
+        Assert.Equal((1, 0, 1), (await RefreshAsync(default), await RefreshAsync(IssuerKeys.RefreshAfter), await RefreshAsync(IssuerKeys.RewriteAfter)));
         Assert.Empty(first.ListFailures());
 
         // A server that starts during an outage uses the shared keys.
@@ -200,7 +200,7 @@ public sealed class WebIdentityTests(IamWorld world) : IClassFixture<IamWorld>
         await RefreshAsync(IssuerKeys.RefreshAfter);
         var second = new IssuerKeys(identities, clock);
         Assert.Equal(("2", "2"), (await FindAsync(first, "2"), await FindAsync(second, "2")));
-        await second.BeginDue();
+        await second.StartDueFetches();
         Assert.Single(first.ListFailures());
 
         // One server's news of a withdrawal is enough.
@@ -227,7 +227,7 @@ public sealed class WebIdentityTests(IamWorld world) : IClassFixture<IamWorld>
         {
             clock.Advance(after);
             var before = identities.Records.Read();
-            await first.BeginDue(onlyUsed: true);
+            await first.StartDueFetches(onlyUsed: true);
             first.Share();
             var writes = before.WritesTo(identities.Records.Read());
             Assert.Null(RightsGain.Describe(before, writes));

@@ -13,13 +13,13 @@ public sealed class AccessKeyUsesTests : IDisposable
     {
         using (var uses = new AccessKeyUses(_folder, TimeProvider.System))
         {
-            uses.Note("AKIAFIRST", "sts", "eu-central-1");
-            uses.Note("AKIAFIRST", "kms", "eu-west-1");
+            uses.RecordUse("AKIAFIRST", "sts", "eu-central-1");
+            uses.RecordUse("AKIAFIRST", "kms", "eu-west-1");
         }
 
         using (var uses = new AccessKeyUses(_folder, TimeProvider.System))
         {
-            uses.Note("AKIASECOND", "kms", "eu-west-1");
+            uses.RecordUse("AKIASECOND", "kms", "eu-west-1");
         }
 
         var read = AccessKeyUses.Read(_folder);

@@ -70,7 +70,7 @@ public sealed class IdentityMergeTests
             record =>
                 With(
                     record,
-                    one => one.WithPolicies(Alice(one), IdentityChanges.Remove(Alice(one).Policies, "old")),
+                    one => one.WithPolicies(Alice(one), IdentityChanges.RemovePolicy(Alice(one).Policies, "old")),
                     one => Members(one),
                     one => one.WithPolicies(one.FindRole(Account, "worker"), [])
                 ),
@@ -92,7 +92,7 @@ public sealed class IdentityMergeTests
     [Fact]
     public void New_user_does_not_inherit_the_groups_of_a_deleted_user_with_the_same_name() =>
         BothWays(
-            record => record.WithoutUser(record.Find(Account, "bob")).WithUser(Account, "bob", Now),
+            record => record.WithoutUser(record.FindUser(Account, "bob")).WithUser(Account, "bob", Now),
             record => Members(record, "alice", "bob"),
             joined => Assert.Equal(["alice"], joined.FindGroup(Account, "readers").Members)
         );
@@ -104,7 +104,7 @@ public sealed class IdentityMergeTests
                 With(
                     record,
                     one => one.WithUser(Account, "carol", Now),
-                    one => one.WithKey(one.Find(Account, "carol"), First with { Id = "AKIATHIRD" }),
+                    one => one.WithKey(one.FindUser(Account, "carol"), First with { Id = "AKIATHIRD" }),
                     one => one.WithRole(Account, "reader", Trust, 3600, Now),
                     one => Members(one, "alice", "carol")
                 ),
@@ -112,7 +112,7 @@ public sealed class IdentityMergeTests
                 With(
                     record,
                     one => one.WithUser(Account, "carol", Now),
-                    one => one.WithKey(one.Find(Account, "carol"), Second),
+                    one => one.WithKey(one.FindUser(Account, "carol"), Second),
                     one => one.WithRole(Account, "reader", Trust, 3600, Now)
                 ),
             joined =>
@@ -141,7 +141,7 @@ public sealed class IdentityMergeTests
     private static IdentityRecord With(IdentityRecord record, params Func<IdentityRecord, IdentityRecord>[] changes) =>
         changes.Aggregate(record, (changed, change) => change(changed));
 
-    private static User Alice(IdentityRecord record) => record.Find(Account, "alice");
+    private static User Alice(IdentityRecord record) => record.FindUser(Account, "alice");
 
     private static IdentityRecord Members(IdentityRecord record, params string[] names) =>
         record.With(record.FindGroup(Account, "readers") with { Members = names });

@@ -83,20 +83,20 @@ public sealed class IdentityStoreTests : IDisposable
         var record = store.Change(old => old.WithUser(account, "alice", Now));
         Assert.Throws<IdentityException>(() => record.WithUser(account, "Alice", Now));
         Assert.Throws<IdentityException>(() => record.WithUser(account, "a/b", Now));
-        Assert.Throws<IdentityException>(() => record.Find(account, "bob"));
-        record = record.WithKey(record.Find(account, "alice"), UniqueId.AccessKey(Now));
-        record = record.WithKey(record.Find(account, "alice"), UniqueId.AccessKey(Now));
-        Assert.Throws<IdentityException>(() => record.WithKey(record.Find(account, "alice"), UniqueId.AccessKey(Now)));
-        record = record.WithoutKey(record.Find(account, "alice").Keys[0].Id);
-        Assert.Single(record.Find(account, "alice").Keys);
+        Assert.Throws<IdentityException>(() => record.FindUser(account, "bob"));
+        record = record.WithKey(record.FindUser(account, "alice"), UniqueId.NewAccessKey(Now));
+        record = record.WithKey(record.FindUser(account, "alice"), UniqueId.NewAccessKey(Now));
+        Assert.Throws<IdentityException>(() => record.WithKey(record.FindUser(account, "alice"), UniqueId.NewAccessKey(Now)));
+        record = record.WithoutKey(record.FindUser(account, "alice").Keys[0].Id);
+        Assert.Single(record.FindUser(account, "alice").Keys);
         Assert.Throws<IdentityException>(() => record.WithoutKey("AKIANONE"));
-        Assert.Throws<IdentityException>(() => record.WithPolicy(record.Find(account, "alice"), new UserPolicy("p", "{}")));
-        record = record.WithPolicy(record.Find(account, "alice"), new UserPolicy("p", """{"Statement":[]}"""));
-        record = record.WithPolicy(record.Find(account, "alice"), new UserPolicy("p", """{"Version":"2012-10-17","Statement":[]}"""));
-        Assert.Single(record.Find(account, "alice").Policies);
-        var withPolicy = record.Find(account, "alice");
-        Assert.Empty(record.WithPolicies(withPolicy, IdentityChanges.Remove(withPolicy.Policies, "p")).Find(account, "alice").Policies);
-        Assert.Empty(record.WithoutUser(record.Find(account, "alice")).Users);
+        Assert.Throws<IdentityException>(() => record.WithPolicy(record.FindUser(account, "alice"), new UserPolicy("p", "{}")));
+        record = record.WithPolicy(record.FindUser(account, "alice"), new UserPolicy("p", """{"Statement":[]}"""));
+        record = record.WithPolicy(record.FindUser(account, "alice"), new UserPolicy("p", """{"Version":"2012-10-17","Statement":[]}"""));
+        Assert.Single(record.FindUser(account, "alice").Policies);
+        var withPolicy = record.FindUser(account, "alice");
+        Assert.Empty(record.WithPolicies(withPolicy, IdentityChanges.RemovePolicy(withPolicy.Policies, "p")).FindUser(account, "alice").Policies);
+        Assert.Empty(record.WithoutUser(record.FindUser(account, "alice")).Users);
     }
 
     [Fact]

@@ -24,7 +24,7 @@ public sealed class IdleDenialTests
     public void Each_key_refuses_an_impossible_value_unless_it_has_free_text()
     {
         string[] free = ["aws:Referer", "aws:TagKeys", "aws:UserAgent", "kms:EncryptionContextKeys", "sts:ExternalId", "sts:TransitiveTagKeys"];
-        var keys = ConditionKeys.All.Split(", ").Where(key => !ConditionKeys.IsAlwaysAbsent(key) && !ConditionKeys.IsNamedByClient(key));
+        var keys = ConditionKeys.SupportedKeysText.Split(", ").Where(key => !ConditionKeys.IsAlwaysAbsent(key) && !ConditionKeys.IsNamedByClient(key));
 
         Assert.All(keys, key =>
         {
@@ -50,7 +50,7 @@ public sealed class IdleDenialTests
         string[] texts = [real, real.ToUpperInvariant(), impossible, .. patterns];
         var policies = texts.SelectMany(_ => Comparisons, (text, comparison) => Deny(comparison, key, text));
 
-        Assert.All(policies.Where(policy => Policy.Decide([policy], request) == Decision.Denied), policy => policy.RequireNew());
+        Assert.All(policies.Where(policy => Policy.Decide([policy], request) == Decision.Denied), policy => policy.RequireValidAsNew());
         Assert.False(IsAccepted(Deny("StringEquals", key, impossible)));
     }
 
@@ -72,7 +72,7 @@ public sealed class IdleDenialTests
         Assert.All(resources, resource =>
         {
             var policy = ResourcePolicy.Parse(Document($"'Principal':'*','Action':'kms:*','{member}':'{resource}'"), 4096);
-            Assert.Equal(policy.Statements[0].AppliesTo(PolicyRequest.WithoutValues("kms:Encrypt", Key)), policy.FindDenialOfOthers(Key) is null);
+            Assert.Equal(policy.Statements[0].AppliesTo(PolicyRequest.WithoutValues("kms:Encrypt", Key)), policy.FindMisdirectedDenial(Key) is null);
         });
     }
 
@@ -84,7 +84,7 @@ public sealed class IdleDenialTests
 
         Assert.True(IsAccepted(policy));
         Assert.Equal(Decision.Denied, Policy.Decide([policy], request));
-        Assert.Contains("never matches 'pay'", Assert.Single(policy.FindIdleStatements()), StringComparison.Ordinal);
+        Assert.Contains("never matches 'pay'", Assert.Single(policy.FindIneffective()), StringComparison.Ordinal);
     }
 
     private static string Document(string members) => ("{'Statement':{'Effect':'Deny'," + members + "}}").Replace('\'', '"');
@@ -92,5 +92,5 @@ public sealed class IdleDenialTests
     private static Policy Deny(string comparison, string key, string value) =>
         Policy.Parse(Document("'Action':'*','Resource':'*','Condition':{'" + comparison + "':{'" + key + "':'" + value + "'}}"));
 
-    private static bool IsAccepted(Policy policy) => Record.Exception(policy.RequireNew) is null;
+    private static bool IsAccepted(Policy policy) => Record.Exception(policy.RequireValidAsNew) is null;
 }

@@ -18,14 +18,14 @@ public sealed class PolicyRuleTests
         var document = "{" + version + """ "Statement":{"Effect":"Deny","Action":"*","Resource":"arn:aws:kms:*:*:key/${aws:username}"}}""";
         Assert.Contains(
             "2012-10-17",
-            Assert.Throws<IdentityException>(() => IdentityChanges.Add([], new UserPolicy("p", document), "alice")).Message,
+            Assert.Throws<IdentityException>(() => IdentityChanges.AddPolicy([], new UserPolicy("p", document), "alice")).Message,
             StringComparison.Ordinal
         );
         var ofResource =
             "{"
             + version
             + """ "Statement":{"Effect":"Deny","Principal":"*","Action":"*","Condition":{"StringEquals":{"sts:RoleSessionName":"${aws:username}"}}}}""";
-        Assert.Throws<PolicyException>(() => ResourcePolicy.Parse(ofResource, 4096).RequireNew("kms"));
+        Assert.Throws<PolicyException>(() => ResourcePolicy.Parse(ofResource, 4096).RequireValidAsNew("kms"));
         Assert.Throws<PolicyException>(() => ResourcePolicy.ParseNewTrust(ofResource));
 
         // A policy that an earlier release has stored keeps its meaning.
@@ -96,7 +96,7 @@ public sealed class PolicyRuleTests
             new PolicyRequest(
                 "kms:Decrypt",
                 Key,
-                ConditionKeys.Of(caller, new CallOrigin("127.0.0.1", IsSecure: true, "xx-central-1"), DateTimeOffset.UnixEpoch)
+                ConditionKeys.CreateContext(caller, new CallOrigin("127.0.0.1", IsSecure: true, "xx-central-1"), DateTimeOffset.UnixEpoch)
             )
         );
 }

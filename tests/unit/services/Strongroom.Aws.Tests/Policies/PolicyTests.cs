@@ -158,7 +158,7 @@ public sealed class PolicyTests
             new PolicyRequest(
                 "cloudhsm:DeleteCluster",
                 Cluster,
-                ConditionKeys.Of(Alice, new CallOrigin("127.0.0.1", IsSecure: true, "xx-central-1"), DateTimeOffset.UnixEpoch.AddYears(50))
+                ConditionKeys.CreateContext(Alice, new CallOrigin("127.0.0.1", IsSecure: true, "xx-central-1"), DateTimeOffset.UnixEpoch.AddYears(50))
             )
         );
 }

@@ -17,9 +17,9 @@ public sealed class PolicyTextTests
         var trust = Document(""" "Principal":"*" """);
         Func<object>[] checks =
         [
-            Policy.Parse(user).RequireNew,
-            () => ResourcePolicy.Parse(key, ResourcePolicy.MaxKeyPolicyLength).RequireNew("kms"),
-            () => ResourcePolicy.ParseAboutItself(trust, ResourcePolicy.MaxKeyPolicyLength).RequireNew("kms"),
+            Policy.Parse(user).RequireValidAsNew,
+            () => ResourcePolicy.Parse(key, ResourcePolicy.MaxKeyPolicyLength).RequireValidAsNew("kms"),
+            () => ResourcePolicy.ParseAboutItself(trust, ResourcePolicy.MaxKeyPolicyLength).RequireValidAsNew("kms"),
             () => ResourcePolicy.ParseNewTrust(trust),
         ];
 

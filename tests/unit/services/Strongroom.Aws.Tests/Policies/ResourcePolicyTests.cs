@@ -31,11 +31,13 @@ public sealed class ResourcePolicyTests
     public void NotPrincipal_is_refused_with_Allow_and_in_trust_policies()
     {
         const string Allowing = """{"Statement":{"Effect":"Allow","NotPrincipal":"*","Action":"sts:AssumeRole"}}""";
-        Assert.Throws<PolicyException>(() => ResourcePolicy.Parse(Allowing, 4096).RequireNew("kms"));
-        ResourcePolicy.Parse("""{"Statement":{"Effect":"Deny","NotPrincipal":{"AWS":"000000000001"},"Action":"*","Resource":"*"}}""", 4096).RequireNew("kms");
+        Assert.Throws<PolicyException>(() => ResourcePolicy.Parse(Allowing, 4096).RequireValidAsNew("kms"));
+        ResourcePolicy
+            .Parse("""{"Statement":{"Effect":"Deny","NotPrincipal":{"AWS":"000000000001"},"Action":"*","Resource":"*"}}""", 4096)
+            .RequireValidAsNew("kms");
 
         // This Deny excepts everybody.
-        Assert.Throws<PolicyException>(() => ResourcePolicy.Parse(Allowing.Replace("Allow", "Deny", StringComparison.Ordinal), 4096).RequireNew("kms"));
+        Assert.Throws<PolicyException>(() => ResourcePolicy.Parse(Allowing.Replace("Allow", "Deny", StringComparison.Ordinal), 4096).RequireValidAsNew("kms"));
         var record = new IdentityRecord(IdentityRecord.CurrentFormat, [Account], []);
         Assert.Throws<IdentityException>(() =>
             record.WithRole(Account, "worker", Allowing.Replace("Allow", "Deny", StringComparison.Ordinal), 3600, DateTimeOffset.UnixEpoch)

@@ -37,8 +37,8 @@ public sealed class StatementCheckTests
             $$"""{"Version":"2012-10-17","Statement":[{"Effect":"{{effect}}","Action":"{{action}}","Resource":"{{resource}}"{{test}} }]}"""
         );
 
-        AssertText(refusal, Record.Exception(policy.RequireNew)?.Message);
-        AssertText(idle, policy.FindIdleStatements().SingleOrDefault());
+        AssertText(refusal, Record.Exception(policy.RequireValidAsNew)?.Message);
+        AssertText(idle, policy.FindIneffective().SingleOrDefault());
     }
 
     [Theory]
@@ -52,7 +52,7 @@ public sealed class StatementCheckTests
     {
         var policy = ResourcePolicy.Parse($$"""{"Statement":{"Effect":"Deny","Principal":"*","{{member}}":"{{action}}","Resource":"*"} }""", 4096);
 
-        AssertText(refusal, Record.Exception(() => policy.RequireNew("kms"))?.Message);
+        AssertText(refusal, Record.Exception(() => policy.RequireValidAsNew("kms"))?.Message);
     }
 
     [Theory]
@@ -94,7 +94,9 @@ public sealed class StatementCheckTests
             refusal,
             Record
                 .Exception(
-                    Policy.Parse($$"""{"Statement":{"Effect":"Allow","Action":"kms:Decrypt","NotResource":"arn:aws:kms:*:*:{{resource}}"} }""").RequireNew
+                    Policy
+                        .Parse($$"""{"Statement":{"Effect":"Allow","Action":"kms:Decrypt","NotResource":"arn:aws:kms:*:*:{{resource}}"} }""")
+                        .RequireValidAsNew
                 )
                 ?.Message
         );
@@ -125,7 +127,7 @@ public sealed class StatementCheckTests
     public void Wrong_name_is_refused_in_a_new_policy_and_reported_in_a_stored_one(string effect, string action, string resource, string? refusal)
     {
         var policy = Policy.Parse($$"""{"Version":"2012-10-17","Statement":{"Effect":"{{effect}}","Action":"{{action}}","Resource":"{{resource}}"} }""");
-        AssertText(refusal, Record.Exception(policy.RequireNew)?.Message);
+        AssertText(refusal, Record.Exception(policy.RequireValidAsNew)?.Message);
         AssertText(refusal, policy.FindOutdated().SingleOrDefault());
     }
 
@@ -141,7 +143,7 @@ public sealed class StatementCheckTests
     public void Deny_must_be_able_to_apply_here_or_in_AWS(string members, string? refusal)
     {
         var policy = ResourcePolicy.Parse($"{{'Statement':{{'Effect':'Deny','Action':'kms:Sign',{members}}}}}".Replace('\'', '"'), 4096);
-        AssertText(refusal, Record.Exception(() => policy.RequireNew("kms"))?.Message);
+        AssertText(refusal, Record.Exception(() => policy.RequireValidAsNew("kms"))?.Message);
     }
 
     [Fact]

@@ -83,7 +83,7 @@ public sealed class CborProtocolTests(ServedApi api)
     [InlineData("Encrypt", """{"CiphertextBlob":"aGk=","KeyId":"aGk="}""", "a2 'CiphertextBlob' 426869 'KeyId' 'aGk='")]
     [InlineData("ListAliases", """{"Aliases":[{"CreationDate":1}],"Truncated":false}""", "a2 'Aliases' 81 a1 'CreationDate' c101 'Truncated' f4")]
     public void Output_has_the_types_of_the_model(string operation, string json, string cbor) =>
-        Assert.Equal(CborInputTests.Bytes(cbor), CborOutput.Bytes(JsonNode.Parse(json)!.AsObject(), ServiceModel.Kms.Operations[operation].Output));
+        Assert.Equal(CborInputTests.Bytes(cbor), CborOutput.Encode(JsonNode.Parse(json)!.AsObject(), ServiceModel.Kms.Operations[operation].Output));
 
     private TestRequest Request(string path, string body)
     {

@@ -69,13 +69,13 @@ public sealed class ServedApi : IAsyncLifetime
 
     public AccessKey AddUser(string name, string policy)
     {
-        var key = UniqueId.AccessKey(DateTimeOffset.UtcNow);
+        var key = UniqueId.NewAccessKey(DateTimeOffset.UtcNow);
         _identities!.Change(record =>
         {
             var account = record.Accounts[0];
             record = record.WithUser(account, name, DateTimeOffset.UtcNow);
-            record = record.WithPolicy(record.Find(account, name), new UserPolicy("test", policy));
-            return record.WithKey(record.Find(account, name), key);
+            record = record.WithPolicy(record.FindUser(account, name), new UserPolicy("test", policy));
+            return record.WithKey(record.FindUser(account, name), key);
         });
         return key;
     }

@@ -174,7 +174,7 @@ public sealed class StsTests(ServedApi api)
         var first = api.AddUser("namesake", """{"Statement":{"Effect":"Deny","Action":"cloudhsm:*","Resource":"*"}}""");
         api.Identities.Change(record => record.WithRole(api.Account, "kept", trust, 3600, DateTimeOffset.UtcNow));
         Assert.Equal(200, (await TakeOnAsync(first)).Status);
-        api.Identities.Change(record => record.WithoutUser(record.Find(api.Account, "namesake")));
+        api.Identities.Change(record => record.WithoutUser(record.FindUser(api.Account, "namesake")));
         var second = api.AddUser("namesake", """{"Statement":{"Effect":"Deny","Action":"cloudhsm:*","Resource":"*"}}""");
         Assert.Equal(403, (await TakeOnAsync(second)).Status);
         Assert.Contains("\"AIDA", api.Identities.Read().Record.Show(Kept().Trust, Kept().TrustedIds), StringComparison.Ordinal);
@@ -206,7 +206,7 @@ public sealed class StsTests(ServedApi api)
             )
         );
         Assert.Equal(200, (await new TestRequest { Key = key }.SendAsync(api.Url)).Status);
-        api.Identities.Change(record => record.WithoutUser(record.Find(api.Account, "member")).WithUser(api.Account, "member", DateTimeOffset.UtcNow));
+        api.Identities.Change(record => record.WithoutUser(record.FindUser(api.Account, "member")).WithUser(api.Account, "member", DateTimeOffset.UtcNow));
         Assert.Empty(api.Identities.Read().Record.FindGroup(api.Account, "readers").Members);
     }
 

@@ -34,7 +34,7 @@ public sealed class WatchedServerTests : IAsyncLifetime
     {
         var (checks, asked) = (0, 0);
         var allAsked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var health = WatchedServer.Check(
+        var health = WatchedServer.CacheHealthCheck(
             async _ =>
             {
                 Interlocked.Increment(ref checks);

@@ -18,7 +18,7 @@ public sealed class IncomingSignatureTests
         request.Headers["X-Amz-Date"] = "20260101T000000Z";
         request.Headers["X-Amz-Security-Token"] = "hush";
 
-        var cause = IncomingSignature.Refuse(request, [], "kms", _ => "secret", new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
+        var cause = IncomingSignature.FindRefusalReason(request, [], "kms", _ => "secret", new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
 
         Assert.NotNull(cause);
         Assert.DoesNotContain("hush", cause, StringComparison.Ordinal);

@@ -70,7 +70,10 @@ public sealed class BackupCheckTests
         var findings = BackupFindings.Of(world.Layout.Root, [status]).ToArray();
         Assert.Equal(isFailing, findings.Any(finding => finding.IsFault));
         Assert.Equal(counts && problem is null, findings.Any(finding => finding.Text.Contains("was backed up", StringComparison.Ordinal)));
-        Assert.Equal(isFailing ? 1UL : 0UL, MetricsServer.Backups([status]).Single(metric => metric.Name.Contains("failing", StringComparison.Ordinal)).Value);
+        Assert.Equal(
+            isFailing ? 1UL : 0UL,
+            MetricsServer.ToBackupMetrics([status]).Single(metric => metric.Name.Contains("failing", StringComparison.Ordinal)).Value
+        );
     }
 
     private static async Task DoAsync(BackupWorld world, string step)

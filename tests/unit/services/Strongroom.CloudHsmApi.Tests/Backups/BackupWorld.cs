@@ -86,7 +86,7 @@ internal sealed class BackupWorld : IDisposable
     /// <returns>Its id.</returns>
     public string Put(bool hasKms = true, double daysOld = 0, BackupPosition? position = null)
     {
-        var file = RegionFiles.NewBackup(Layout, Region, []);
+        var file = RegionFiles.PrepareBackupPath(Layout, Region, []);
         if (RootOfTrust == "file")
         {
             Directory.CreateDirectory(Layout.BackupKeys);

@@ -144,7 +144,7 @@ public sealed class RepositoryCheckTests : IAsyncLifetime
         regions.RequestCheck(BackupWorld.Region);
 
         Assert.NotEqual(before, regions.ReadVersion(BackupWorld.Region));
-        Assert.Equal(DateTime.UnixEpoch, regions.RepositoryChosen(BackupWorld.Region));
+        Assert.Equal(DateTime.UnixEpoch, regions.ReadRepositoryChangeTime(BackupWorld.Region));
     }
 
     [Fact]

@@ -189,7 +189,7 @@ public sealed class RepositoryRestoreTests : IProgress<ProgressReport>
         await world.SettleAsync();
         await world.SetRepositoryAsync("restored");
 
-        await new RestoredRepository(world.Layout, world.Cluster, this).ChoosePlaceAsync(given, null, isChosenHere, TestContext.Current.CancellationToken);
+        await new RestoredRepository(world.Layout, world.Cluster, this).ChooseRepositoryAsync(given, null, isChosenHere, TestContext.Current.CancellationToken);
 
         Assert.Equal(world.PathOf(used), regions.Read(BackupWorld.Region)!.Store);
     }

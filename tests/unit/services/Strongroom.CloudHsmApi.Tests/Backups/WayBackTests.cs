@@ -139,9 +139,9 @@ public sealed class WayBackTests : IDisposable
     {
         var kms = new KmsInBackups(_world.Layout);
         Assert.True(kms.TryReserve(_world.Cluster));
-        _world.CreateKms(kms.Arrival);
-        Directory.CreateDirectory(Path.Combine(kms.Arrival, "endpoint"));
-        new EndpointSetup(_world.Layout, TimeProvider.System).Run();
+        _world.CreateKms(kms.WaitingFolder);
+        Directory.CreateDirectory(Path.Combine(kms.WaitingFolder, "endpoint"));
+        new EndpointSetup(_world.Layout, TimeProvider.System).CreateIfMissing();
         if (present == "another KMS")
         {
             _world.CreateKms(cluster: ClusterId.New().Value);
@@ -170,9 +170,9 @@ public sealed class WayBackTests : IDisposable
     {
         using var lost = new BackupWorld();
         await lost.SetRepositoryAsync(new RegionRecord(RegionRecord.CurrentFormat, _world.Folder("store")));
-        foreach (var file in new RepositoriesInBackups(lost.Layout, lost.Cluster).Find())
+        foreach (var file in new RepositoriesInBackups(lost.Layout, lost.Cluster).ListFilesForBackup())
         {
-            var restored = Path.Combine(new RepositoriesInBackups(_world.Layout, _world.Cluster).Arrival, file.Name);
+            var restored = Path.Combine(new RepositoriesInBackups(_world.Layout, _world.Cluster).RestoreFolder, file.Name);
             Directory.CreateDirectory(Path.GetDirectoryName(restored)!);
             File.Copy(file.Path, restored);
         }

@@ -30,12 +30,12 @@ public sealed class ScheduledDeletionTests : IAsyncLifetime
         await using (var fleet = new KeyFleet(new HsmClient(_world.ServerOptions)))
         {
             // Simulates one late message for each key, from a server that had newer information.
-            await fleet.SetEndAsync(Guid.NewGuid().ToString(), kept, 7, 9, Cancel);
-            await fleet.SetEndAsync(Guid.NewGuid().ToString(), ending, 0, 9, Cancel);
+            await fleet.SetDeletionAsync(Guid.NewGuid().ToString(), kept, 7, 9, Cancel);
+            await fleet.SetDeletionAsync(Guid.NewGuid().ToString(), ending, 0, 9, Cancel);
             Assert.NotEqual("OK", (await _world.CallAsync("Encrypt", encrypt)).Result);
             await _world.RestartAsync();
             await _world.Kms.DoDueAsync(Cancel);
-            var known = (await fleet.ListEndsAsync(Cancel))!;
+            var known = (await fleet.ListDeletionsAsync(Cancel))!;
             Assert.Equal((false, true), (known[kept].IsEnding, known[ending].IsEnding));
         }
 

@@ -115,7 +115,7 @@ public sealed partial class ClusterStoreTests
     {
         var cancel = TestContext.Current.CancellationToken;
         await SetPasswordAsync();
-        await using var store = new ClusterKeyStore(KmsUserLogin.Keep(customer.Options, Password), () => Task.FromResult(false));
+        await using var store = new ClusterKeyStore(KmsUserLogin.CreateStandingLogin(customer.Options, Password), () => Task.FromResult(false));
         await store.CheckHealthAsync(cancel);
         await store.CheckHealthAsync(cancel);
         await SetPasswordAsync("anotherpassword");

@@ -219,7 +219,7 @@ public sealed partial class ClusterStoreTests(KmsWorld world, TestHsm customer) 
             );
         }
 
-        await using var login = KmsUserLogin.Keep(customer.Options, Password);
+        await using var login = KmsUserLogin.CreateStandingLogin(customer.Options, Password);
         Assert.All(await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => login.FindOneAsync("together", cancel))), key => Assert.NotNull(key));
     }
 
@@ -240,7 +240,7 @@ public sealed partial class ClusterStoreTests(KmsWorld world, TestHsm customer) 
     /// <summary>AWS's clients wait for a minute.</summary>
     [Fact]
     public void Hanging_cluster_times_out_before_clients_give_up() =>
-        Assert.True(KmsUserLogin.Options(customer.Options).AnswerWithin <= TimeSpan.FromSeconds(10));
+        Assert.True(KmsUserLogin.AdaptOptions(customer.Options).AnswerWithin <= TimeSpan.FromSeconds(10));
 
     [Fact]
     public async Task Clone_replaces_a_lost_cluster()

@@ -88,7 +88,7 @@ public sealed class ForeignProxyTests(KmsWorld world) : IAsyncLifetime
 
         var refusal = await Assert.ThrowsAsync<ProxyRefusal>(() => silent.CheckHealthAsync("1", "KmsHealthCheck", TestContext.Current.CancellationToken));
 
-        Assert.Equal("XKS_PROXY_TIMED_OUT", refusal.Row.Connection);
+        Assert.Equal("XKS_PROXY_TIMED_OUT", refusal.ForClients.Connection);
         Assert.EndsWith("no answer within 250 ms", refusal.Message, StringComparison.Ordinal);
     }
 
@@ -183,7 +183,7 @@ public sealed class ForeignProxyTests(KmsWorld world) : IAsyncLifetime
         foreach (var refused in (Answer[])[await EncryptAsync(key), await CallAsync("Decrypt", new() { ["CiphertextBlob"] = encrypted.DeepClone() })])
         {
             Assert.Equal(KeyState, refused.Result);
-            Assert.EndsWith(new ProxyRefusal(ProxyRefusal.Malformed, "").Row.Text, refused.Message, StringComparison.Ordinal);
+            Assert.EndsWith(new ProxyRefusal(ProxyRefusal.Malformed, "").ForClients.Text, refused.Message, StringComparison.Ordinal);
         }
     }
 

@@ -29,10 +29,10 @@ public sealed class MtlsStoreTests(TestHsm customer) : IClassFixture<TestHsm>
 
         // The cluster asks for certificates, but does not require them yet.
         await using var connected = Open(customer.Options);
-        Assert.Equal(8, (await connected.DrawAsync(8, cancel)).Length);
+        Assert.Equal(8, (await connected.GenerateRandomAsync(8, cancel)).Length);
         await admin.SetMtlsEnforcementAsync(true, cancel);
         await Waiting.UntilAsync(async () =>
-            await Record.ExceptionAsync(() => connected.DrawAsync(8, cancel)) is AwsException { Code: "KMSInvalidStateException" }
+            await Record.ExceptionAsync(() => connected.GenerateRandomAsync(8, cancel)) is AwsException { Code: "KMSInvalidStateException" }
         );
         Assert.True(connected.IsLost);
 
@@ -40,7 +40,7 @@ public sealed class MtlsStoreTests(TestHsm customer) : IClassFixture<TestHsm>
         foreach (var refused in (HsmClientOptions[])[customer.Options, customer.Options with { ClientCertificate = Issue(stranger) }])
         {
             // Retries would take an hour.
-            await using var client = new HsmClient(KmsUserLogin.Options(refused) with { ReachWithin = TimeSpan.FromHours(1) });
+            await using var client = new HsmClient(KmsUserLogin.AdaptOptions(refused) with { ReachWithin = TimeSpan.FromHours(1) });
             var refusal = await Assert.ThrowsAsync<HsmUnreachableException>(() => client.EchoAsync(new byte[1], cancel).WaitAsync(Waiting.Limit, cancel));
             Assert.True(refusal.IsCertificateRefused);
 
@@ -68,5 +68,5 @@ public sealed class MtlsStoreTests(TestHsm customer) : IClassFixture<TestHsm>
         }
     }
 
-    private static ClusterKeyStore Open(HsmClientOptions hsms) => new(KmsUserLogin.Keep(hsms, Password), () => Task.FromResult(false));
+    private static ClusterKeyStore Open(HsmClientOptions hsms) => new(KmsUserLogin.CreateStandingLogin(hsms, Password), () => Task.FromResult(false));
 }

@@ -29,10 +29,10 @@ public sealed class KeyGrantsTests
 
         grants = grants.Without("subset").Without("any").Without("who");
         Assert.Equal(["nothing", "red"], Found(Red));
-        Assert.Equal(4, grants.Of("app").Count);
-        Assert.Empty(grants.Of("other", Red));
+        Assert.Equal(4, grants.ForGrantee("app").Count);
+        Assert.Empty(grants.ForGrantee("other", Red));
 
-        string[] Found(Dictionary<string, string> context) => [.. grants.Of("app", context).Select(grant => grant.Id).Order()];
+        string[] Found(Dictionary<string, string> context) => [.. grants.ForGrantee("app", context).Select(grant => grant.Id).Order()];
     }
 
     private static GrantRecord Grant(string id, Dictionary<string, string>? equal = null, Dictionary<string, string>? subset = null) =>

@@ -7,7 +7,7 @@ namespace Strongroom.Kms.Tests.Kmip;
 
 public sealed class KmipAccessTests(KmsWorld world)
 {
-    public static TheoryData<Operation> Guarded => [.. Operations.In(21).Except([Operation.Query, Operation.DiscoverVersions])];
+    public static TheoryData<Operation> Guarded => [.. Operations.AvailableIn(21).Except([Operation.Query, Operation.DiscoverVersions])];
 
     [Theory]
     [MemberData(nameof(Guarded))]

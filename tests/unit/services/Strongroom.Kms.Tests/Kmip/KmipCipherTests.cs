@@ -77,7 +77,7 @@ public sealed class KmipCipherTests(KmsWorld world)
         await user.ExpectAsync("OK", Operation.Check, id, Ttlv.Of(UsageLimitsCount, ItemType.LongInteger, 2));
         await user.ExpectAsync("PermissionDenied", Operation.Check, id, Ttlv.Of(UsageLimitsCount, ItemType.LongInteger, 3));
 
-        var dated = await user.RegisterAsync(Active, Active.As(ProtectStopDate), Ttlv.Of(ProcessStartDate, DateTimeOffset.MaxValue));
+        var dated = await user.RegisterAsync(Active, Active.WithTag(ProtectStopDate), Ttlv.Of(ProcessStartDate, DateTimeOffset.MaxValue));
         await user.ExpectAsync("PermissionDenied", Operation.Encrypt, dated, Mode(BlockMode.Ctr), Plain);
         await user.ExpectAsync("PermissionDenied", Operation.Decrypt, dated, Mode(BlockMode.Ctr), Plain);
     }

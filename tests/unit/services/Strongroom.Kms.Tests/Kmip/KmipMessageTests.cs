@@ -102,7 +102,7 @@ public sealed class KmipMessageTests(KmsWorld world)
                 : item
                     .Items.SelectMany(field => WithField(field).Select(changed => Ttlv.Of(item.Tag, item.Items.Select(one => one == field ? changed : one))))
                     .Append(Ttlv.Of(item.Tag, [.. item.Items, Ttlv.Of((KmipTag)0x540001, 1)]));
-        foreach (var message in Operations.In(21).SelectMany(operation => WithField(TtlvCodec.Read(Message(21, null, Sample(operation, id))))))
+        foreach (var message in Operations.AvailableIn(21).SelectMany(operation => WithField(TtlvCodec.Read(Message(21, null, Sample(operation, id))))))
         {
             Assert.Equal("InvalidField", (await user.SendAsync(TtlvCodec.Write(message))).Result());
         }
@@ -114,7 +114,7 @@ public sealed class KmipMessageTests(KmsWorld world)
         using var user = await KmipUser.CreateAsync(world);
         var random = new Random(5696);
         T Pick<T>(T[] all) => all[random.Next(all.Length)];
-        var (tags, operations) = (Enum.GetValues<KmipTag>(), Operations.In(21).ToArray());
+        var (tags, operations) = (Enum.GetValues<KmipTag>(), Operations.AvailableIn(21).ToArray());
         Ttlv Any(KmipTag tag) =>
             random.Next(6) switch
             {

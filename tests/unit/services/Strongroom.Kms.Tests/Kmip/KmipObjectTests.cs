@@ -153,10 +153,10 @@ public sealed class KmipObjectTests(KmsWorld world)
     {
         using var user = await KmipUser.CreateAsync(world);
         var pair = await user.AskAsync(Operation.CreateKeyPair, NewPair(Algorithm.Ec, 384));
-        var id = pair.One(PrivateKeyUniqueIdentifier).As(UniqueIdentifier);
+        var id = pair.One(PrivateKeyUniqueIdentifier).WithTag(UniqueIdentifier);
         using var key = ECDsa.Create();
         key.ImportECPrivateKey((await user.AskAsync(Operation.Get, id, Ttlv.Of(KeyFormatType, KeyFormat.EcPrivateKey))).BytesOf(KeyMaterial), out _);
-        Assert.Equal(key.ExportSubjectPublicKeyInfo(), await user.GetAsync(pair.One(PublicKeyUniqueIdentifier).As(UniqueIdentifier)));
+        Assert.Equal(key.ExportSubjectPublicKeyInfo(), await user.GetAsync(pair.One(PublicKeyUniqueIdentifier).WithTag(UniqueIdentifier)));
         await user.ExpectAsync("KeyFormatTypeNotSupported", Operation.Get, id, Ttlv.Of(KeyFormatType, KeyFormat.Pkcs1));
     }
 

@@ -47,7 +47,10 @@ public sealed class KmipTransferTests(KmsWorld world)
         [
             Ttlv.Of(SymmetricKey, BlockOf(2, Ttlv.Of(KeyValue, Ttlv.Of(KeyMaterial, new byte[128])))), // Rook
             Ttlv.Of(SymmetricKey, BlockOf(1, Ttlv.Of(KeyValue, Ttlv.Of(KeyMaterial, Secret), Custom("x-a", "1")))),
-            Ttlv.Of(SymmetricKey, BlockOf(1, Ttlv.Of(KeyValue, new byte[40]), Wrapping(Ttlv.Of(UniqueIdentifier, "elsewhere"), 13, 1).As(KeyWrappingData))),
+            Ttlv.Of(
+                SymmetricKey,
+                BlockOf(1, Ttlv.Of(KeyValue, new byte[40]), Wrapping(Ttlv.Of(UniqueIdentifier, "elsewhere"), 13, 1).WithTag(KeyWrappingData))
+            ),
             Ttlv.Of(PrivateKey, BlockOf(10, Ttlv.Of(KeyValue, Ttlv.Of(KeyMaterial, Ttlv.Of((KmipTag)0x420052, Secret))))),
             Ttlv.Of(SplitKey, Ttlv.Of((KmipTag)0x42008B, 3), Block(Secret)),
             Ttlv.Of(Certificate, Ttlv.Of(CertificateType, ItemType.Enumeration, 1), Ttlv.Of(CertificateValue, Secret)),

@@ -149,7 +149,7 @@ public sealed class RecordSyncTests(KmsWorld world) : IDisposable
         await RestartAsync(server, () => { });
         Assert.Empty(server.Identities.Records.Local.Queue);
         Assert.Equal("OK", (await server.CallAsync(queued, "ListKeys", [])).Result);
-        server.Identities.Change(record => record.WithoutUser(record.Find(record.Accounts[0], "queued")));
+        server.Identities.Change(record => record.WithoutUser(record.FindUser(record.Accounts[0], "queued")));
 
         await RestartAsync(server, () => File.WriteAllBytes(CopyOf(server), copy));
         Assert.Equal("UnrecognizedClientException", (await server.CallAsync(queued, "ListKeys", [])).Result);
@@ -166,7 +166,7 @@ public sealed class RecordSyncTests(KmsWorld world) : IDisposable
         await RestartAsync(server, () =>
         {
             File.WriteAllBytes(CopyOf(server), copy);
-            server.Identities.Change(record => record.WithPolicies(record.Find(record.Accounts[0], "leaver"), []));
+            server.Identities.Change(record => record.WithPolicies(record.FindUser(record.Accounts[0], "leaver"), []));
         });
 
         Assert.Equal("UnrecognizedClientException", (await server.CallAsync(leaver, "ListKeys", [])).Result);
@@ -179,7 +179,7 @@ public sealed class RecordSyncTests(KmsWorld world) : IDisposable
     [InlineData("missing")]
     public async Task Wrong_copy_is_replaced_from_the_store(string fault)
     {
-        var (wrong, leaver) = (Array.Empty<byte>(), UniqueId.AccessKey(default));
+        var (wrong, leaver) = (Array.Empty<byte>(), UniqueId.NewAccessKey(default));
         await using var server = await StartAsync("first", server =>
         {
             leaver = server.AddUser("leaver");

@@ -104,7 +104,7 @@ public sealed class WithdrawalsTests : IDisposable
         await using var accepted = await OpenAsync("accepted");
         var withdrawals = WithdrawalsAt(accepted);
 
-        Assert.Empty(withdrawals.Repeat(older));
+        Assert.Empty(withdrawals.PlanRepeatedDeletions(older));
         string[] expected = [$"managed-policies/{Account}/readers", $"roles/{Account}/app", $"users/{Account}/anna"];
         withdrawals.RecordRevokedRights(Policies("narrow"), older);
         Assert.Equal(expected, withdrawals.UndonePolicies);
@@ -137,7 +137,7 @@ public sealed class WithdrawalsTests : IDisposable
         var withdrawals = WithdrawalsAt(accepted);
 
         // An edit from before the server's start does not count, because nobody knew of the loss.
-        Assert.Empty(withdrawals.Repeat(Staff("unrelated")));
+        Assert.Empty(withdrawals.PlanRepeatedDeletions(Staff("unrelated")));
         withdrawals.RecordRevokedRights(Staff("deny"), Staff("unrelated"));
         Assert.Equal($"groups/{Account}/staff", Assert.Single(withdrawals.UndonePolicies));
 
@@ -184,8 +184,8 @@ public sealed class WithdrawalsTests : IDisposable
     {
         await using var accepted = await OpenAsync("accepted");
         var withdrawals = WithdrawalsAt(accepted);
-        var repeated = records.Apply(withdrawals.Repeat(records));
-        Assert.Empty(withdrawals.Repeat(repeated)); // Otherwise the server would write forever.
+        var repeated = records.Apply(withdrawals.PlanRepeatedDeletions(records));
+        Assert.Empty(withdrawals.PlanRepeatedDeletions(repeated)); // Otherwise the server would write forever.
         return repeated;
     }
 

@@ -40,7 +40,7 @@ public sealed class AnchorCopyTests : IDisposable
             Assert.EndsWith("store accept", (await Assert.ThrowsAsync<StoreException>(OpenAsync)).Message, StringComparison.Ordinal);
 
             var older = new OlderRecords(_folder.File("kms"));
-            older.Approve(RepairApproval.Make(_keys, OlderRecords.StatementOf(older.Found!)));
+            older.Approve(RepairApproval.Compute(_keys, OlderRecords.StatementOf(older.Found!)));
             await (await OpenAsync()).DisposeAsync();
             await ChangeAsync();
         }

@@ -76,7 +76,7 @@ public sealed class KmsStateTests
         facts.AddRange(state.RetirableBy(Region, "retirer").Next("", 9));
         foreach (var version in new[] { "1", "2" })
         {
-            facts.AddRange(grants.Of(version).Concat(grants.Of(version, [])).Select(_ => $"{version} may use it"));
+            facts.AddRange(grants.ForGrantee(version).Concat(grants.ForGrantee(version, [])).Select(_ => $"{version} may use it"));
             facts.AddRange(state.KeysOf(Region, version).Next("", 9).Select(id => $"{version} lists {id}"));
             facts.AddRange(state.AliasesOf(Region, version).Next("", 9));
             facts.AddRange(state.AliasesOf(new KeyName(Region, version)).Select(name => $"{name} names {version}"));

@@ -179,7 +179,7 @@ public sealed class OlderRecordsTests : IAsyncLifetime
         var older = new OlderRecords(first.Folder);
         older.Approve((await ApproveAsync(OlderRecords.StatementOf(older.Found!))).Span);
         await Waiting.UntilAsync(() => first.Kms.Status.IsServing);
-        var replaced = Aws.Identities.UniqueId.AccessKey(DateTimeOffset.UtcNow);
+        var replaced = Aws.Identities.UniqueId.NewAccessKey(DateTimeOffset.UtcNow);
         ChangeRobbed(first, user => user with { Keys = [.. user.Keys, replaced] });
         second.Start();
         await Waiting.UntilAsync(() => second.Kms.Status.IsServing);

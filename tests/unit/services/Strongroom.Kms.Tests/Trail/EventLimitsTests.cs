@@ -40,7 +40,7 @@ public sealed class EventLimitsTests : IDisposable
 
         _log.Append(bytes);
         await new TrailQueue(_log).AppendAsync(bytes, areOthersBusy: true);
-        using var place = _log.Promise(bytes.Length);
+        using var place = _log.Reserve(bytes.Length);
         place.Append(bytes);
 
         Assert.Equal(3, Logged.Length);
@@ -138,7 +138,7 @@ public sealed class EventLimitsTests : IDisposable
             ],
         };
 
-        Assert.Equal(others == 1 ? 1 : 0, search.NotingCounted(periods).Read(_folder.Path).Count());
+        Assert.Equal(others == 1 ? 1 : 0, search.WithCountedPeriods(periods).Read(_folder.Path).Count());
         Assert.Single(periods);
         Assert.InRange(Logged.Length, 1, EventLimits.MaxStrangers + CountedRefusals.MaxKinds + 1);
     }

@@ -19,7 +19,7 @@ public sealed class SignedTrailTests : IDisposable
     private int _written;
     private bool _isSilent;
 
-    private TrailPart[] Parts => TrailPart.In(_folder.Path);
+    private TrailPart[] Parts => TrailPart.ListIn(_folder.Path);
 
     public void Dispose()
     {

@@ -168,11 +168,11 @@ public sealed class TrailTests : IDisposable
         using (var log = new TrailLog(_folder, MaxPart, _time))
         {
             Append(log, Event(0));
-            using var place = log.Promise(100);
+            using var place = log.Reserve(100);
             _time.Advance(TimeSpan.FromDays(1));
             File.CreateSymbolicLink(Path.Combine(_folder, "2026-03-02.0001.jsonl"), Path.Combine(_folder, "nowhere", "file"));
             Assert.ThrowsAny<IOException>(() => Append(log, Event(1)));
-            Assert.ThrowsAny<IOException>(() => log.Promise(100));
+            Assert.ThrowsAny<IOException>(() => log.Reserve(100));
             place.Append(Encoding.UTF8.GetBytes(Event(1)));
         }
 
@@ -230,7 +230,7 @@ public sealed class TrailTests : IDisposable
 
     private static string Event(int number) => $$"""{"event":{{number}}}""";
 
-    private string[] Names() => [.. TrailPart.In(_folder).Select(part => Path.GetFileName(part.File))];
+    private string[] Names() => [.. TrailPart.ListIn(_folder).Select(part => Path.GetFileName(part.File))];
 
     private void Compress() => new TrailKeeping(_folder, _ => false, _ => { }).Run(long.MaxValue, CancellationToken.None);
 

@@ -27,7 +27,9 @@ public sealed class AccessTests(ServedConsole console)
         {
             var permission = route.Access.Permissions[0];
             var denial = $$"""{"Statement":[{"Effect":"Allow","Action":"*","Resource":"*"},{"Effect":"Deny","Action":"{{permission}}","Resource":"*"}]}""";
-            console.Change(all => all.WithPolicies(all.Find(console.Account, "walker"), IdentityChanges.Add([], new("all-but-one", denial), "walker")));
+            console.Change(all =>
+                all.WithPolicies(all.FindUser(console.Account, "walker"), IdentityChanges.AddPolicy([], new("all-but-one", denial), "walker"))
+            );
             var address = $"{route.Path}?do={route.Operation}&{InputOf(route)}";
             var text =
                 route.Method == "GET"
@@ -205,7 +207,7 @@ public sealed class AccessTests(ServedConsole console)
         var form = await tab.Page.Locator("tr:has-text('ended') form").GetAttributeAsync("action");
         Assert.Equal(HttpStatusCode.BadRequest, (await foreign.PostAsync(form!)).Status);
 
-        console.Change(all => all.WithoutUser(all.Find(Account, "deleted")));
+        console.Change(all => all.WithoutUser(all.FindUser(Account, "deleted")));
         await ended.GetUntilAsync("sessions", page => !page.Contains("deleted", StringComparison.Ordinal));
         await tab.DoAsync("End session", "ended");
         Assert.Equal(HttpStatusCode.Unauthorized, (await ended.PostAsync("stay")).Status);

@@ -307,7 +307,7 @@ public sealed class ClusterPageTests(ServedConsole console) : IDisposable
                 .Match(await approver.GetAsync($"cluster?id={cluster}&tab=approvals"), "cluster/token[^\"]*")
                 .Value.Replace("&amp;", "&", StringComparison.Ordinal);
             Assert.Contains("approval_data", await approver.GetAsync(token), StringComparison.Ordinal);
-            console.Change(all => index % 2 == 0 ? all.WithoutUser(all.Find(Account, name)) : all.WithPolicies(all.Find(Account, name), []));
+            console.Change(all => index % 2 == 0 ? all.WithoutUser(all.FindUser(Account, name)) : all.WithPolicies(all.FindUser(Account, name), []));
             Assert.Contains("no longer waits", await approver.GetAsync(token), StringComparison.Ordinal);
             await approver.GetUntilAsync($"cluster?id={cluster}&tab=approvals", page => page.Contains("Nothing waits", StringComparison.Ordinal));
         }

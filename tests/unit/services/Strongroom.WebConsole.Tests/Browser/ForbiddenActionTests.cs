@@ -88,10 +88,10 @@ public sealed class ForbiddenActionTests(ShopConsole shop)
         var others = effect == "Deny" ? "'*'" : "['kms:List*','kms:Describe*','iam:List*']";
         var policy = $$"""{'Statement':[{'Effect':'Allow','Action':{{others}},'Resource':'*'},{{{rule}}}]}""".Replace('\'', '"');
         shop.AddUser("intern");
-        shop.Change(all => all.WithPolicies(all.Find(shop.Account, "intern"), [new UserPolicy("limited", policy)]));
+        shop.Change(all => all.WithPolicies(all.FindUser(shop.Account, "intern"), [new UserPolicy("limited", policy)]));
         using var intern = await HttpPerson.LogInAsync(shop, "intern");
         var markup = await intern.GetAsync(page);
-        shop.Change(all => all.WithoutUser(all.Find(shop.Account, "intern")));
+        shop.Change(all => all.WithoutUser(all.FindUser(shop.Account, "intern")));
 
         Assert.Contains($">{button}<", markup, StringComparison.Ordinal);
         Assert.Equal(isEnabled, !markup.Contains($"<button disabled>{button}<", StringComparison.Ordinal));

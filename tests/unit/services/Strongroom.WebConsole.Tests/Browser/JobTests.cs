@@ -30,7 +30,7 @@ public sealed class JobTests(ShopConsole shop)
         }
         finally
         {
-            shop.Change(all => all.WithoutUser(all.Find(shop.Account, name)));
+            shop.Change(all => all.WithoutUser(all.FindUser(shop.Account, name)));
         }
     }
 

@@ -219,7 +219,7 @@ public sealed class KeyTaskTests(ServedConsole console)
             {"Statement":{"Effect":"Allow","Action":"kms:Encrypt","Resource":"*","Condition":{"ForAnyValue:StringLike":{"kms:ResourceAliases":"alias/{{team}}/*"} } } }
             """;
         console.AddUser($"{team}-app");
-        console.Change(all => all.WithPolicy(all.Find(console.Account, $"{team}-app"), new UserPolicy("team", policy)));
+        console.Change(all => all.WithPolicy(all.FindUser(console.Account, $"{team}-app"), new UserPolicy("team", policy)));
     }
 
     private async Task<Tab> OpenKeyAsync(string person, string task, string alias)

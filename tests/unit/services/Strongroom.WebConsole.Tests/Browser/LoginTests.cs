@@ -116,7 +116,7 @@ public sealed class LoginTests(ServedConsole console)
         await tab.SubmitAsync("Save login");
 
         // The code that set up the login can't be used again. Setting the same login at an earlier time saves waiting for the next code.
-        var (past, id) = (new TestClock(DateTimeOffset.UtcNow.AddHours(-1)), console.Identities(record => record.Find(console.Account, "dora").Id));
+        var (past, id) = (new TestClock(DateTimeOffset.UtcNow.AddHours(-1)), console.Identities(record => record.FindUser(console.Account, "dora").Id));
         var passwords = new PasswordLogins(console.Layout, past);
         Assert.True(passwords.Has(id));
         passwords.Set(id, "a long password", key, Totp.CodeOf(key, Totp.StepOf(past.Now)));
@@ -140,7 +140,7 @@ public sealed class LoginTests(ServedConsole console)
 
         await tab.SubmitAsync("Create key");
         await tab.SeeAsync("typed before the end");
-        console.Change(record => record.WithoutUser(record.Find(console.Account, "dora")));
+        console.Change(record => record.WithoutUser(record.FindUser(console.Account, "dora")));
         await tab.Page.ReloadAsync();
         Assert.Equal("Log in", await tab.TextAsync("h1"));
     }

@@ -14,7 +14,7 @@ public sealed class PeoplePageTests(ServedConsole console)
         await tab.FollowAsync("People and programs");
         await tab.DoAsync("Create user", null, ("Name", "ci+build@example"));
         await tab.DoAsync("Create access key");
-        await tab.SeeAsync("AWS_SECRET_ACCESS_KEY=" + console.Identities(record => record.Find(console.Account, "ci+build@example").Keys[0].Secret));
+        await tab.SeeAsync("AWS_SECRET_ACCESS_KEY=" + console.Identities(record => record.FindUser(console.Account, "ci+build@example").Keys[0].Secret));
         await tab.Page.ReloadAsync();
         Assert.DoesNotContain("AWS_SECRET", await tab.TextAsync(), StringComparison.Ordinal);
         await Assert.ThrowsAsync<KmsClientException>(ListKeysAsync);
@@ -97,14 +97,17 @@ public sealed class PeoplePageTests(ServedConsole console)
     {
         var arn = console.AddUser("careful");
         var policy = $$"""{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":"iam:*AccessKey","Resource":"{{arn}}"}]}""";
-        var record = console.Change(all => all.WithPolicy(all.Find(console.Account, "careful"), new UserPolicy("own", policy)));
+        var record = console.Change(all => all.WithPolicy(all.FindUser(console.Account, "careful"), new UserPolicy("own", policy)));
         await using var tab = await console.LogInAsync("careful");
         Assert.Equal(400, await DeleteKeyOfAsync("admin"));
         Assert.Equal(204, await DeleteKeyOfAsync("careful"));
 
         async Task<int> DeleteKeyOfAsync(string user) =>
             (
-                await PostAsync(tab, $"people/change?do=DeleteAccessKey&id=careful&confirmation=delete&item={record.Find(console.Account, user).Keys[0].Id}")
+                await PostAsync(
+                    tab,
+                    $"people/change?do=DeleteAccessKey&id=careful&confirmation=delete&item={record.FindUser(console.Account, user).Keys[0].Id}"
+                )
             ).Status;
     }
 

@@ -83,7 +83,7 @@ public class ServedConsole : IAsyncLifetime
     public string AddPerson(string name, string job)
     {
         AddUser(name);
-        Change(all => all.WithPolicy(all.Find(Account, name), PolicyOf(job)));
+        Change(all => all.WithPolicy(all.FindUser(Account, name), PolicyOf(job)));
         return name;
     }
 
@@ -91,9 +91,9 @@ public class ServedConsole : IAsyncLifetime
     {
         var policy = $$"""{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":["{{string.Join("\",\"", actions)}}"],"Resource":"*"}]}""";
         Change(record => (record.Accounts.Contains(account) ? record : record.WithAccount(account)).WithUser(account, name, DateTimeOffset.UtcNow));
-        Change(record => record.WithKey(record.Find(account, name), UniqueId.AccessKey(DateTimeOffset.UtcNow)));
-        return Change(record => actions.Length == 0 ? record : record.WithPolicy(record.Find(account, name), new UserPolicy("test", policy)))
-            .Find(account, name)
+        Change(record => record.WithKey(record.FindUser(account, name), UniqueId.NewAccessKey(DateTimeOffset.UtcNow)));
+        return Change(record => actions.Length == 0 ? record : record.WithPolicy(record.FindUser(account, name), new UserPolicy("test", policy)))
+            .FindUser(account, name)
             .Arn;
     }
 

@@ -182,7 +182,7 @@ public sealed class AuditLogTests
         var waited = 0;
         for (var i = 0; i < count; i++)
         {
-            AuditLog.DigestOf("data"u8, digest);
+            AuditLog.ComputeDigest("data"u8, digest);
             test.Log.Append(
                 new AuditEvent
                 {

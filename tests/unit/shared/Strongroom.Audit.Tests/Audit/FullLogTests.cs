@@ -16,7 +16,7 @@ public sealed class FullLogTests
         await using var test = Small(AuditFull.Refuse);
         await test.OpenAsync();
         await Fill(test);
-        Assert.False(test.Log.Admits);
+        Assert.False(test.Log.AdmitsOperations);
         Assert.True(test.Log.ReadStatus().IsFull);
         await test.Log.RecordAsync(
             new AuditEvent
@@ -46,7 +46,7 @@ public sealed class FullLogTests
         {
             await test.Log.DisposeAsync();
             await test.OpenAsync();
-            Assert.False(test.Log.Admits);
+            Assert.False(test.Log.AdmitsOperations);
             await test.Log.RecordAsync(
                 new AuditEvent
                 {
@@ -60,7 +60,7 @@ public sealed class FullLogTests
         await test.Log.DisposeAsync();
         test.Options = test.Options with { WhenFull = AuditFull.RemoveOldest };
         await test.OpenAsync();
-        await Waiting.UntilAsync(() => test.Log.Admits);
+        await Waiting.UntilAsync(() => test.Log.AdmitsOperations);
         Assert.True(test.Verify().IsIntact, test.Verify().ToString());
     }
 
@@ -78,7 +78,7 @@ public sealed class FullLogTests
 
         Assert.Equal(17, test.Log.ReadStatus().Refused);
         clock.Advance(TimeSpan.FromDays(31));
-        await Waiting.UntilAsync(() => test.Log.Admits);
+        await Waiting.UntilAsync(() => test.Log.AdmitsOperations);
         await Waiting.UntilAsync(() => test.Entries().Any(e => e.Event.Operation == AuditOperation.AuditRefusals));
         Assert.StartsWith(
             "while the log was full: 17 operations refused, 0 not logged",
@@ -99,7 +99,7 @@ public sealed class FullLogTests
         await using var test = Small(AuditFull.Continue, clock, keep: TimeSpan.FromDays(30));
         await test.OpenAsync();
         await Fill(test);
-        Assert.True(test.Log.Admits);
+        Assert.True(test.Log.AdmitsOperations);
         var before = test.Log.ReadStatus();
         test.Sign(1, count: 50);
         await test.Log.SettleAsync();
@@ -164,7 +164,7 @@ public sealed class FullLogTests
         while (test.Segments()[0].Number < 4)
         {
             await SignSlowly(test, AtOnce);
-            Assert.True(test.Log.Admits);
+            Assert.True(test.Log.AdmitsOperations);
         }
 
         await test.Log.DisposeAsync();
@@ -187,7 +187,7 @@ public sealed class FullLogTests
         disk.Fill();
         await Fill(test);
         disk.MakeRoom();
-        await Waiting.UntilAsync(() => log.Admits);
+        await Waiting.UntilAsync(() => log.AdmitsOperations);
 
         Assert.Equal(1u, test.Segments()[0].Number);
         Assert.DoesNotContain(test.Entries(), e => e.Event.Operation == AuditOperation.AuditCut);
@@ -219,7 +219,7 @@ public sealed class FullLogTests
             File.Delete(segment.Path);
         }
 
-        await Waiting.UntilAsync(() => test.Log.Admits && test.Log.ReadStatus().Fraction < 0.5);
+        await Waiting.UntilAsync(() => test.Log.AdmitsOperations && test.Log.ReadStatus().Fraction < 0.5);
     }
 
     private static TestLog Small(
@@ -248,7 +248,7 @@ public sealed class FullLogTests
 
     private static async Task Fill(TestLog test)
     {
-        for (var i = 0; i < 10_000 && test.Log.Admits && !test.Log.ReadStatus().IsFull; i++)
+        for (var i = 0; i < 10_000 && test.Log.AdmitsOperations && !test.Log.ReadStatus().IsFull; i++)
         {
             test.Sign(1, count: 40);
             await test.Log.SettleAsync();

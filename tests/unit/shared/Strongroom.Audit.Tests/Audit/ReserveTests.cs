@@ -107,7 +107,7 @@ public sealed class ReserveTests
     {
         var test = new TestLog(options => options with { Capacity = 1 << 20, WhenFull = AuditFull.Refuse });
         await test.OpenAsync();
-        while (test.Log.Admits)
+        while (test.Log.AdmitsOperations)
         {
             test.Sign(1, count: 10);
         }

@@ -35,7 +35,7 @@ public sealed class StoredSegmentsTests
         while (test.Segments()[0].Number == 1)
         {
             await SignAsync(test);
-            Assert.True(test.Log.Admits);
+            Assert.True(test.Log.AdmitsOperations);
         }
 
         await test.Log.DisposeAsync();
@@ -47,7 +47,7 @@ public sealed class StoredSegmentsTests
     public async Task Full_log_keeps_a_segment_that_was_not_read_back_and_serves_again_when_it_is()
     {
         await using var test = await OpenAsync(AuditFull.Refuse);
-        while (test.Log.Admits)
+        while (test.Log.AdmitsOperations)
         {
             Confirm(test, path => Path.GetFileName(path) != LogFiles.NameOf(2, compressed: true));
             await SignAsync(test);
@@ -55,7 +55,7 @@ public sealed class StoredSegmentsTests
 
         Assert.Equal(2u, test.Segments()[0].Number);
         Confirm(test, _ => true);
-        await Waiting.UntilAsync(() => test.Log.Admits && test.Segments()[0].Number > 2);
+        await Waiting.UntilAsync(() => test.Log.AdmitsOperations && test.Segments()[0].Number > 2);
     }
 
     [Theory]
@@ -103,7 +103,7 @@ public sealed class StoredSegmentsTests
     // Waits for a round of the log's own loop, which frees the space.
     private async Task SignAsync(TestLog test)
     {
-        for (var i = 0; i < 200 && test.Log.Admits; i++)
+        for (var i = 0; i < 200 && test.Log.AdmitsOperations; i++)
         {
             test.Sign(_key++);
         }

@@ -51,7 +51,7 @@ public sealed class HostNamesTests
     // Ends one look-up. The name server is silent afterwards.
     private async Task AnswerAsync(Action<TaskCompletionSource<IPAddress[]>> end)
     {
-        Task lookUp = _names.Begin("a");
+        Task lookUp = _names.StartLookUp("a");
         end(_answer);
         await lookUp.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _answer = new();

@@ -43,10 +43,12 @@ public sealed class MachineCasTests
         using var own = Issue("client", intermediate);
         File.WriteAllText(folder["bundle"], isInFile ? Create("other") : $"{intermediate.ExportCertificatePem()}\n{Create("other")}");
 
-        var context = CertificateContext.Create(own, isInFile ? [own, intermediate] : [own], issuer => MachineCas.ReadIfNamed(issuer, folder["bundle"], ""));
+        var context = CertificateContext.Create(own, isInFile ? [own, intermediate] : [own], issuer =>
+            MachineCas.ReadIfIssuerListed(issuer, folder["bundle"], "")
+        );
 
         Assert.Equal("CN=Strongroom intermediate", Assert.Single(context.IntermediateCertificates).Subject);
-        Assert.Null(MachineCas.ReadIfNamed(own.SubjectName, folder["bundle"], ""));
+        Assert.Null(MachineCas.ReadIfIssuerListed(own.SubjectName, folder["bundle"], ""));
     }
 
     private static string Create(string name) => Issue(name, null).ExportCertificatePem();

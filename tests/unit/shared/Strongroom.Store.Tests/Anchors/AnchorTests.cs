@@ -54,7 +54,7 @@ public sealed class AnchorTests : IDisposable
         Assert.Throws<RollbackException>(() => Check(new(1, 5), default));
 
         void Check(HeadPosition position, HeadHash hash) =>
-            new Store.Commits.HistoryCheck(anchor.Newest, [], null).Require(new(new(position, default, default, default, 0), hash, Revision.None));
+            new Store.Commits.HistoryCheck(anchor.Newest, [], null).ThrowIfRolledBack(new(new(position, default, default, default, 0), hash, Revision.None));
     }
 
     [Fact]

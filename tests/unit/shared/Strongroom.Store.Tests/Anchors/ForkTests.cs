@@ -75,7 +75,7 @@ public sealed class ForkTests : IDisposable
         var asked = (await Assert.ThrowsAsync<RollbackException>(() => OpenAsync("hsm-a"))).Acceptable;
         await using (var looking = await OpenAsync("hsm-a", asked))
         {
-            await looking.LookAsync();
+            await looking.CatchUpAsync();
         }
 
         Assert.Equal(lost, AnchorOf("hsm-a"));
@@ -92,7 +92,7 @@ public sealed class ForkTests : IDisposable
     [Fact]
     public void Head_begins_with_the_array_that_earlier_releases_read()
     {
-        var earlier = new Head(new(1, 5), default, CommitId.Draw(), default, 0);
+        var earlier = new Head(new(1, 5), default, CommitId.Generate(), default, 0);
         var head = earlier with { Lineage = Lineage.Empty.BeginTerm(new(1, 4), earlier.Commit, null) };
 
         Assert.Equal(earlier.Encode(), new CborReader(head.Encode(), CborConformanceMode.Canonical).ReadEncodedValue().ToArray());

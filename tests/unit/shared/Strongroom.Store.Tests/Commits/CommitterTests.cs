@@ -47,10 +47,10 @@ public sealed class CommitterTests : IAsyncLifetime
         var others = new TestRecords();
         await using var other = await _cluster.OpenAsync(_memory, others, "hsm-b");
         var told = new ConcurrentQueue<(HeadPosition Shown, HeadPosition Applied)>();
-        _records.WhileApplying = applied => told.Enqueue((_store.Shown, applied));
-        others.WhileApplying = applied => told.Enqueue((other.Shown, applied));
+        _records.WhileApplying = applied => told.Enqueue((_store.VisiblePosition, applied));
+        others.WhileApplying = applied => told.Enqueue((other.VisiblePosition, applied));
         var own = await _store.PutAsync("a", "text");
-        await other.LookAsync();
+        await other.CatchUpAsync();
         Assert.Equal([(own.Position, own.Position), (own.Position, own.Position)], told);
     }
 
@@ -284,10 +284,10 @@ public sealed class CommitterTests : IAsyncLifetime
         await _store.PutAsync("comes", "x");
         await _memory.CompactAsync(new(100), Cancel);
         paused.FailsRead = request => request.After is not null;
-        await Assert.ThrowsAsync<StoreAwayException>(other.LookAsync);
+        await Assert.ThrowsAsync<StoreAwayException>(other.CatchUpAsync);
 
         paused.FailsRead = _ => false;
-        await other.LookAsync();
+        await other.CatchUpAsync();
 
         Assert.Equal("x", others.Texts["comes"]);
     }

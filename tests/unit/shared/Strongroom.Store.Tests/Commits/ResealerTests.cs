@@ -16,7 +16,7 @@ public sealed class ResealerTests
         {
             await Task.WhenAll(Enumerable.Range(0, 1100).Select(i => store.PutAsync($"r/{i:d4}", "old")));
             cluster.Keys.Add(2, SecretBuffer.Random(ClusterKeys.KeyLength));
-            Assert.Equal(1100, store.Resealer.Left);
+            Assert.Equal(1100, store.Resealer.RemainingRecords);
 
             Assert.True(await store.Resealer.ResealBatchAsync(TestCluster.Cancel));
             await store.PutAsync("r/0070", "new");
@@ -26,9 +26,9 @@ public sealed class ResealerTests
 
         await using (var restarted = await cluster.OpenAsync(new TestRecords()))
         {
-            Assert.Equal(1100 - 124, restarted.Resealer.Left);
+            Assert.Equal(1100 - 124, restarted.Resealer.RemainingRecords);
             while (await restarted.Resealer.ResealBatchAsync(TestCluster.Cancel)) { }
-            Assert.Equal(0, restarted.Resealer.Left);
+            Assert.Equal(0, restarted.Resealer.RemainingRecords);
         }
 
         cluster.Keys.DropBefore(2);

@@ -29,7 +29,7 @@ public sealed class EtcdLocationTests
     [InlineData("etcd://http://10.0.0.1:2379/cluster-abc" + Files, "the name behind the addresses")]
     public void Parse_refuses_other_forms_with_the_reason_and_the_right_form(string location, string reason)
     {
-        Assert.True(new EtcdStoreKind().Takes(location));
+        Assert.True(new EtcdStoreKind().Handles(location));
         var refusal = Assert.Throws<StoreException>(() => EtcdLocation.Parse(location));
         Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
         Assert.Contains("etcd://HOST:2379,HOST:2379,HOST:2379/NAME?ca=FILE&cert=FILE&key=FILE", refusal.Message, StringComparison.Ordinal);

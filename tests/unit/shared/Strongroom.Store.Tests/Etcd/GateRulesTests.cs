@@ -65,7 +65,7 @@ public sealed class GateRulesTests
     [Fact]
     public void The_end_of_a_deleted_range_does_not_reach_etcd()
     {
-        var plain = Transactions.GiveUp(Own);
+        var plain = Transactions.LeaveQueue(Own);
         var wide = plain.Clone();
         wide.Success[0].RequestDeleteRange.MergeFrom(new byte[] { 0x12, 1, 0 }); // range_end: all later keys
         Assert.NotEqual(plain.ToByteArray(), wide.ToByteArray());

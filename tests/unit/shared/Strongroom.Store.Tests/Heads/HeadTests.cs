@@ -4,7 +4,7 @@ namespace Strongroom.Store.Tests.Heads;
 
 public sealed class HeadTests
 {
-    private static readonly Head Example = new(new(3, 1234567), new(1, 2), CommitId.Draw(), new(1, 2, 3, ulong.MaxValue), 42);
+    private static readonly Head Example = new(new(3, 1234567), new(1, 2), CommitId.Generate(), new(1, 2, 3, ulong.MaxValue), 42);
 
     [Fact]
     public void Written_head_is_read_back() => Assert.Equal(Example, Head.Parse(Example.Encode()));

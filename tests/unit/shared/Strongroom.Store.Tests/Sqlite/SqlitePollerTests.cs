@@ -34,7 +34,7 @@ public sealed class SqlitePollerTests : IDisposable
         );
         poller.Start();
         await ((IStore)store).CommitAsync(new([], [StoreOperation.Put("a", "1"u8.ToArray())]), Cancel);
-        await poller.WhenAfterAsync(Revision.None, Cancel).AsTask().WaitAsync(Waiting.Limit, Cancel);
+        await poller.WaitForNewerAsync(Revision.None, Cancel).AsTask().WaitAsync(Waiting.Limit, Cancel);
         Assert.Empty(faults);
     }
 
@@ -50,7 +50,7 @@ public sealed class SqlitePollerTests : IDisposable
             _options
         );
         poller.Start();
-        var found = await Assert.ThrowsAsync<StoreException>(() => poller.WhenAfterAsync(Revision.None, Cancel).AsTask().WaitAsync(Waiting.Limit, Cancel));
+        var found = await Assert.ThrowsAsync<StoreException>(() => poller.WaitForNewerAsync(Revision.None, Cancel).AsTask().WaitAsync(Waiting.Limit, Cancel));
         Assert.Contains("a defect", found.Message, StringComparison.Ordinal);
     }
 

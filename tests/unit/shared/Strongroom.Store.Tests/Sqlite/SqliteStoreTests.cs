@@ -29,11 +29,11 @@ public sealed class SqliteStoreTests : StoreContract
         await using var closing = await SqliteStore.OpenAsync(Database, new() { LockDeadline = TimeSpan.Zero }, Cancel);
         using var other = new WriteLockFile(new(Database), new());
         await other.TakeAsync(Cancel);
-        Assert.False(other.Join());
+        Assert.False(other.RegisterProcess());
 
         await closing.DisposeAsync();
 
-        Assert.True(other.Join());
+        Assert.True(other.RegisterProcess());
     }
 
     [Fact]

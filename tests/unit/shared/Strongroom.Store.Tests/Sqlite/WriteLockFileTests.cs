@@ -30,7 +30,7 @@ public sealed class WriteLockFileTests : IDisposable
         await GiveUpAsync();
         await GiveUpAsync();
         var later = _waiting.TakeAsync(Cancel).AsTask();
-        _holder.Give();
+        _holder.ReleaseLock();
         await later;
 
         // At about this time, the abandoned waits get the lock and release it.
@@ -40,9 +40,9 @@ public sealed class WriteLockFileTests : IDisposable
             await RealTime.PassAsync(1);
         }
 
-        _waiting.Give();
+        _waiting.ReleaseLock();
         await _third.TakeAsync(Cancel);
-        _third.Give();
+        _third.ReleaseLock();
     }
 
     [Fact]
@@ -50,11 +50,11 @@ public sealed class WriteLockFileTests : IDisposable
     {
         await _holder.TakeAsync(Cancel);
         await GiveUpAsync();
-        _holder.Give();
+        _holder.ReleaseLock();
         await _third.TakeAsync(Cancel);
-        _third.Give();
+        _third.ReleaseLock();
         await _waiting.TakeAsync(Cancel);
-        _waiting.Give();
+        _waiting.ReleaseLock();
     }
 
     private async Task GiveUpAsync()

@@ -29,7 +29,7 @@ internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
                 if (withVersions)
                 {
                     var versions = await ListVersionsAsync(_prefix, cancel);
-                    return [.. versions.Where(version => version.IsDeleteMarker != true).Select(VersionOf)];
+                    return [.. versions.Where(version => version.IsDeleteMarker != true).Select(ToStoredVersion)];
                 }
             }
             catch (AmazonS3Exception refusal) when (IsRefusal(refusal))
@@ -170,7 +170,7 @@ internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
             _ => failed.GetBaseException().Message.TrimEnd('.'),
         };
 
-    private static void RequireProgress(int listed, string? nextMarker, string? lastMarker)
+    private static void RequireListingAdvances(int listed, string? nextMarker, string? lastMarker)
     {
         if (listed > MaxListed || nextMarker is null || nextMarker == lastMarker)
         {
@@ -178,13 +178,13 @@ internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
         }
     }
 
-    private StoredFile FileOf(string key, long? size, DateTime? written) =>
+    private StoredFile ToStoredFile(string key, long? size, DateTime? written) =>
         new(key[Math.Min(key.Length, _prefix.Length)..], size ?? 0, written?.ToUniversalTime() ?? DateTime.UtcNow);
 
-    private StoredFile VersionOf(S3ObjectVersion version)
+    private StoredFile ToStoredVersion(S3ObjectVersion version)
     {
         var id = version.IsLatest == true ? null : version.VersionId; // Null stands for the current version.
-        return FileOf(version.Key, version.Size, version.LastModified) with { Version = id };
+        return ToStoredFile(version.Key, version.Size, version.LastModified) with { Version = id };
     }
 
     private async Task<List<StoredFile>> ListCurrentAsync(string prefix, CancellationToken cancel)
@@ -199,13 +199,13 @@ internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
         while (true)
         {
             var page = await Client.ListObjectsV2Async(request, cancel);
-            files.AddRange((page.S3Objects ?? []).Select(found => FileOf(found.Key, found.Size, found.LastModified)));
+            files.AddRange((page.S3Objects ?? []).Select(found => ToStoredFile(found.Key, found.Size, found.LastModified)));
             if (page.IsTruncated != true)
             {
                 return files;
             }
 
-            RequireProgress(files.Count, page.NextContinuationToken, request.ContinuationToken);
+            RequireListingAdvances(files.Count, page.NextContinuationToken, request.ContinuationToken);
             request.ContinuationToken = page.NextContinuationToken;
         }
     }
@@ -230,7 +230,7 @@ internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
                 return versions;
             }
 
-            RequireProgress(versions.Count, page.NextKeyMarker + page.NextVersionIdMarker, request.KeyMarker + request.VersionIdMarker);
+            RequireListingAdvances(versions.Count, page.NextKeyMarker + page.NextVersionIdMarker, request.KeyMarker + request.VersionIdMarker);
             request.KeyMarker = page.NextKeyMarker;
             request.VersionIdMarker = page.NextVersionIdMarker;
         }

@@ -19,7 +19,7 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
     private const int MaxContent = 60_000;
 
     // An HSM that hangs holds up each caller for seconds, and an HSM of release 0.1 logs each refusal.
-    private static readonly TimeSpan PauseAfterSilence = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(10);
 
     // When each HSM last failed to report its settings. Any thread writes and reads it.
     private readonly ConcurrentDictionary<HsmId, long> _failedReports = [];
@@ -37,21 +37,21 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
 
     public MergeFiles Files => MergeFiles.OfCluster(layout, cluster);
 
-    public bool HasOtherMachines => KnownCluster.ElsewhereOf(layout, Hsms) is not [];
+    public bool HasOtherMachines => KnownCluster.FindRemoteHsms(layout, Hsms) is not [];
 
     /// <summary>Whether this machine has an HSM of the cluster that could read the records.</summary>
-    public bool IsHere => Joined.Any();
+    public bool HasLocalHsm => JoinedHsms.Any();
 
     /// <summary>The shared settings in the files of this machine's HSMs.</summary>
     public IEnumerable<SharedSetting> HsmSettings => HsmSetting.All(layout, cluster, TryReadSettings);
 
     private HsmRecord[] Hsms => [.. DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == cluster)];
 
-    private IEnumerable<HsmRecord> Joined => Hsms.Where(hsm => layout.HasJoined(hsm.Id));
+    private IEnumerable<HsmRecord> JoinedHsms => Hsms.Where(hsm => layout.HasJoined(hsm.Id));
 
     public (RecordSet Records, DateTimeOffset Changed)? Read()
     {
-        var isPaused = _failure?.Paused is { } pausedAt && TimeProvider.System.GetElapsedTime(pausedAt) < PauseAfterSilence;
+        var isPaused = _failure?.Paused is { } pausedAt && TimeProvider.System.GetElapsedTime(pausedAt) < PauseAfterFailure;
         var snapshot = isPaused ? null : TryRead();
         return snapshot is null ? null : (snapshot.Records, snapshot.Changed);
     }
@@ -67,7 +67,7 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
     /// <param name="subject">What is deleted. Admins read it after the words "give up".</param>
     public void PermitDeletion(string subject)
     {
-        var content = Encoding.UTF8.GetBytes(new JsonObject { ["subject"] = subject, ["id"] = ResourceName.Draw() }.ToJsonString());
+        var content = Encoding.UTF8.GetBytes(new JsonObject { ["subject"] = subject, ["id"] = ResourceName.Generate() }.ToJsonString());
 
         // The HSM commits this record only with that approval.
         Change(records => HasQuorum(records) ? records.Apply([new("deletions/newest", content)]) : records);
@@ -106,14 +106,14 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
     private SettingsReport? TryReadSettings(HsmRecord hsm)
     {
         var time = TimeProvider.System;
-        if (_failedReports.TryGetValue(hsm.Id, out var failedAt) && time.GetElapsedTime(failedAt) < PauseAfterSilence)
+        if (_failedReports.TryGetValue(hsm.Id, out var failedAt) && time.GetElapsedTime(failedAt) < PauseAfterFailure)
         {
             return null;
         }
 
         try
         {
-            return Call(hsm, control => ClusterControl.ReadReportAsync(control, CancellationToken.None)).Settings;
+            return CallAndWait(hsm, control => ClusterControl.ReadReportAsync(control, CancellationToken.None)).Settings;
         }
         catch (Exception error) when (error is HsmRefusedException or HsmUnreachableException)
         {
@@ -126,13 +126,13 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
     private Snapshot? TryRead(string? onlyHsm = null)
     {
         var failure = new Failure("it has no HSM of the cluster");
-        var candidates = Joined.Where(hsm => onlyHsm is null || hsm.Hsm == onlyHsm);
+        var candidates = JoinedHsms.Where(hsm => onlyHsm is null || hsm.Hsm == onlyHsm);
         foreach (var hsm in candidates.OrderBy(hsm => hsm != _snapshot?.Hsm))
         {
             var began = TimeProvider.System.GetTimestamp();
             try
             {
-                (var snapshot, failure) = Call(hsm, control => ReadAsync(hsm, control));
+                (var snapshot, failure) = CallAndWait(hsm, control => ReadAsync(hsm, control));
                 if (snapshot is not null)
                 {
                     _failure = null;
@@ -203,7 +203,7 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
             var version = basis.Version;
             foreach (var write in writes)
             {
-                version = Call(basis.Hsm, control => control.WriteSharedRecordAsync(version, new WireSharedRecord(write.Path, write.Content)));
+                version = CallAndWait(basis.Hsm, control => control.WriteSharedRecordAsync(version, new WireSharedRecord(write.Path, write.Content)));
                 if (version == 0)
                 {
                     return false;
@@ -225,7 +225,7 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
         }
     }
 
-    private T Call<T>(HsmRecord hsm, Func<ControlClient, Task<T>> call) =>
+    private T CallAndWait<T>(HsmRecord hsm, Func<ControlClient, Task<T>> call) =>
         Task.Run(async () =>
             {
                 await using var control = new ControlClient(layout.ControlSocket(hsm.Id));

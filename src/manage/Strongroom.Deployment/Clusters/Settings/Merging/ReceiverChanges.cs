@@ -40,7 +40,7 @@ internal sealed record ReceiverChanges(JsonNode[] Deleted, JsonNode[] Added)
     }
 
     /// <summary>Leaves out the added receivers that these audit settings lack.</summary>
-    public ReceiverChanges AsFollowedBy(string? json)
+    public ReceiverChanges KeepAddedIn(string? json)
     {
         var receivers = ReceiversIn(json);
         return this with { Added = Array.FindAll(Added, receiver => Contains(receivers, receiver)) };

@@ -51,14 +51,14 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
 
         using var heldLock = store.Files.Lock();
         var json = SharedValue.JsonOf(value);
-        var knownRevision = store.Files.CommonOf(setting)?.Revision ?? 0;
+        var knownRevision = store.Files.FindLastMerged(setting)?.Revision ?? 0;
         var committed = store.Change(records =>
         {
-            var next = SharedValue.After(Find(records, setting), knownRevision, isNew: true, setting.Name, json);
+            var next = SharedValue.CreateSuccessor(FindRecord(records, setting), knownRevision, isNew: true, setting.Name, json);
             return records.With(SharedValue.Kind, next);
         });
         write();
-        store.Files.Remember(setting, Find(committed, setting), written: null);
+        store.Files.SaveLastMerged(setting, FindRecord(committed, setting), written: null);
     }
 
     /// <summary>Copies the store's values into the files of those settings that have no value here.</summary>
@@ -100,7 +100,7 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
         }
 
         SharedSetting[] settings = [.. settingsIn(records)];
-        var inputs = SettledSettings.Observe(store, records, settings);
+        var inputs = SettledSettings.ReadInputs(store, records, settings);
         if (inputs == settledInputs)
         {
             return;
@@ -152,14 +152,16 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
     }
 
     public Finding[] Check(DateTimeOffset now) =>
-        store.Read() is { } read ? [.. settingsIn(read.Records).Select(setting => FindingOf(setting, read.Records, read.Changed, now)).OfType<Finding>()] : [];
+        store.Read() is { } read
+            ? [.. settingsIn(read.Records).Select(setting => CheckSetting(setting, read.Records, read.Changed, now)).OfType<Finding>()]
+            : [];
 
-    private static SharedValue? Find(RecordSet records, SharedSetting setting) => records.Find(SharedValue.Kind, setting.Name);
+    private static SharedValue? FindRecord(RecordSet records, SharedSetting setting) => records.Find(SharedValue.Kind, setting.Name);
 
-    private bool AreUnchanged(SettledSettings.Inputs inputs) => inputs == SettledSettings.Observe(store, inputs.Records, settingsIn(inputs.Records));
+    private bool AreUnchanged(SettledSettings.Inputs inputs) => inputs == SettledSettings.ReadInputs(store, inputs.Records, settingsIn(inputs.Records));
 
     // Returns null if the setting is merged and in effect, or if the servers still have time to merge it.
-    private Finding? FindingOf(SharedSetting setting, RecordSet records, DateTimeOffset changed, DateTimeOffset now)
+    private Finding? CheckSetting(SharedSetting setting, RecordSet records, DateTimeOffset changed, DateTimeOffset now)
     {
         try
         {
@@ -184,7 +186,7 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
                 MergeStep.Commit when isLate => Pending($"the edit of {setting.Title} is not committed for all machines yet", hint),
                 MergeStep.Follow when isLate => Pending($"{setting.Title} does not have the cluster's value yet", hint),
                 MergeStep.FollowReceivers when isLate => Pending($"{setting.Title} has outdated receivers", hint),
-                _ when store.Files.CommonOf(setting)?.Written is { } written && setting.RestartFor(written) is { } command => Pending(
+                _ when store.Files.FindLastMerged(setting)?.Written is { } written && setting.FindRestartCommand(written) is { } command => Pending(
                     $"{setting.Title} has got the cluster's value, which is not in effect yet",
                     $"Run: {command}"
                 ),
@@ -205,8 +207,8 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
     // Decides how to merge a setting. Also returns its JSON in this machine's file, or null if the file has no value.
     private (MergeStep Step, string? Own) Compare(SharedSetting setting, RecordSet records)
     {
-        var lastMerged = store.Files.CommonOf(setting);
-        var shared = Find(records, setting);
+        var lastMerged = store.Files.FindLastMerged(setting);
+        var shared = FindRecord(records, setting);
         var ownJson = SharedValue.JsonOf(ReadLocalValue());
         var isRestored = lastMerged is null && store.Files.IsRestored;
         var isOnlyInRecord = ownJson is null && shared?.Json is not null;
@@ -247,31 +249,31 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
         }
 
         var (step, ownJson) = Compare(setting, records);
-        var shared = Find(records, setting);
-        var lastMerged = store.Files.CommonOf(setting);
+        var shared = FindRecord(records, setting);
+        var lastMerged = store.Files.FindLastMerged(setting);
         switch (step)
         {
             case MergeStep.Follow:
                 setting.Write(shared!.Json is null ? null : JsonNode.Parse(shared.Json));
-                store.Files.Remember(setting, shared, DateTime.UtcNow); // It is compared with the times of files.
+                store.Files.SaveLastMerged(setting, shared, DateTime.UtcNow); // It is compared with the times of files.
                 return true;
             // The common value changes too, so that the edit stays the only difference from it.
             case MergeStep.FollowReceivers:
                 var changes = ReceiverChanges.Find(lastMerged, shared)!;
                 var followed = changes.ApplyTo(ownJson);
-                var commonValue = changes.AsFollowedBy(SharedValue.JsonOf(followed)).ApplyTo(lastMerged!.Json);
+                var commonValue = changes.KeepAddedIn(SharedValue.JsonOf(followed)).ApplyTo(lastMerged!.Json);
                 var commonJson = SharedValue.JsonOf(commonValue);
                 setting.Write(followed);
-                store.Files.Remember(setting, shared! with { Json = commonJson }, DateTime.UtcNow);
+                store.Files.SaveLastMerged(setting, shared! with { Json = commonJson }, DateTime.UtcNow);
                 return true;
             // An edit is committed only after it was checked. A restored HSM checks it when admins accept the store.
             case MergeStep.Commit when setting.PendingCheck is null || (lastMerged is null && store.Files.IsRestored):
                 var isEdited = SharedValue.HashOf(ownJson) != lastMerged?.Hash;
-                var next = SharedValue.After(shared, lastMerged?.Revision ?? 0, isNew: isEdited, setting.Name, ownJson);
+                var next = SharedValue.CreateSuccessor(shared, lastMerged?.Revision ?? 0, isNew: isEdited, setting.Name, ownJson);
                 Commit(setting, shared, next);
                 return false;
             case MergeStep.Remember:
-                store.Files.Remember(setting, shared, lastMerged?.Written);
+                store.Files.SaveLastMerged(setting, shared, lastMerged?.Written);
                 return false;
             default:
                 return false;
@@ -283,10 +285,10 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
     {
         try
         {
-            var committed = store.Change(all => Find(all, setting) == stored ? all.With(SharedValue.Kind, next) : all);
-            if (Find(committed, setting) == next)
+            var committed = store.Change(all => FindRecord(all, setting) == stored ? all.With(SharedValue.Kind, next) : all);
+            if (FindRecord(committed, setting) == next)
             {
-                store.Files.Remember(setting, next, written: null);
+                store.Files.SaveLastMerged(setting, next, written: null);
             }
         }
         catch (RefusalException waiting) when (waiting.Problem == Problem.ApprovalNeeded)

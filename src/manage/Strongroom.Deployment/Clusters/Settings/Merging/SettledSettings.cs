@@ -10,7 +10,7 @@ public sealed class SettledSettings
 
     private readonly Dictionary<string, (Inputs Inputs, PollTimer Validity)> _stores = [];
 
-    internal static Inputs Observe(ISettingStore store, RecordSet records, IEnumerable<SharedSetting> settings) =>
+    internal static Inputs ReadInputs(ISettingStore store, RecordSet records, IEnumerable<SharedSetting> settings) =>
         new(records, store.Files.ReadDates(settings));
 
     /// <summary>Returns the inputs with which all settings were recently found equal, or null.</summary>

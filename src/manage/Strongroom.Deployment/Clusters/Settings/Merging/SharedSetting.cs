@@ -36,7 +36,7 @@ public abstract class SharedSetting(string name, string file)
     public abstract void Write(JsonNode? value);
 
     /// <summary>Returns the restart command that a value written at this UTC time still needs, or null.</summary>
-    public virtual string? RestartFor(DateTime written) => null;
+    public virtual string? FindRestartCommand(DateTime written) => null;
 
     /// <summary>Does the slow work that follows <see cref="Write"/>.</summary>
     public virtual Task ApplyAsync(CancellationToken cancel) => Task.CompletedTask;

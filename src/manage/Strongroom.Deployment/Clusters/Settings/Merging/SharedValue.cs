@@ -13,12 +13,12 @@ internal sealed record SharedValue(string Name, string? Json, long Revision)
 {
     public static RecordKind<SharedValue> Kind { get; } = new("shared-settings", SharingJson.Default.SharedValue, value => value.Name);
 
-    public static string? JsonOf(JsonNode? value) => Sort(value)?.ToJsonString();
+    public static string? JsonOf(JsonNode? value) => CloneSorted(value)?.ToJsonString();
 
     /// <summary>Returns the record that replaces a stored one.</summary>
     /// <param name="known">The newest revision that this machine has seen.</param>
     /// <param name="isNew">Whether this machine has changed the value since that revision.</param>
-    public static SharedValue After(SharedValue? stored, long known, bool isNew, string name, string? json)
+    public static SharedValue CreateSuccessor(SharedValue? stored, long known, bool isNew, string name, string? json)
     {
         var storedRevision = stored?.Revision ?? 0;
         if (stored is not null && stored.Json == json && storedRevision >= known)
@@ -37,13 +37,13 @@ internal sealed record SharedValue(string Name, string? Json, long Revision)
     // The default implementation would print the value, which may be secret.
     public override string ToString() => Name;
 
-    private static JsonNode? Sort(JsonNode? node) =>
+    private static JsonNode? CloneSorted(JsonNode? node) =>
         node switch
         {
             JsonObject members => new JsonObject(
-                members.OrderBy(member => member.Key, StringComparer.Ordinal).Select(member => KeyValuePair.Create(member.Key, Sort(member.Value)))
+                members.OrderBy(member => member.Key, StringComparer.Ordinal).Select(member => KeyValuePair.Create(member.Key, CloneSorted(member.Value)))
             ),
-            JsonArray items => new JsonArray([.. items.Select(Sort)]),
+            JsonArray items => new JsonArray([.. items.Select(CloneSorted)]),
             _ => node?.DeepClone(),
         };
 }

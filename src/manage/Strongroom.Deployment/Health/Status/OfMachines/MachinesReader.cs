@@ -12,7 +12,7 @@ namespace Strongroom.Deployment.Health.Status.OfMachines;
 public static class MachinesReader
 {
     // A working machine answers sooner, so its ports need no test.
-    private static readonly TimeSpan KnockAfter = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan TestPortsAfter = TimeSpan.FromSeconds(1);
 
     /// <summary>Asks a second time if a running part has not answered, because a busy machine can miss one deadline.</summary>
     public static Task<MachinesStatus> ReadAsync(MachineList list, CancellationToken cancel) => ReadAsync(list, TimeBudget.Unlimited, cancel);
@@ -22,7 +22,7 @@ public static class MachinesReader
         using var etcd = MemberView.Connect(list.Files);
         var first = await ReadOnceAsync(list, etcd, budget, cancel);
         var needsSecondTry = first.Observed.Any(IsLate) || first is { HasLeader: false, IsMajorityRunning: true };
-        return needsSecondTry ? await budget.OrAsync(ReadOnceAsync(list, etcd, budget, cancel), first) : first;
+        return needsSecondTry ? await budget.WaitOrFallBackAsync(ReadOnceAsync(list, etcd, budget, cancel), first) : first;
     }
 
     /// <summary>Throws if a machine's disk is full, because each must restart etcd and store new keys.</summary>
@@ -61,12 +61,12 @@ public static class MachinesReader
             return MachinesStatus.OfRemoved(own.Machine);
         }
 
-        return MachinesStatus.Of(observed, (await members).Spare, await budget.OrAsync(alarm, null));
+        return MachinesStatus.Of(observed, (await members).Spare, await budget.WaitOrFallBackAsync(alarm, null));
 
         async Task<ObservedMachine> ObserveWithClockAsync(Machine machine)
         {
             var seen = await ObserveAsync(machine, others, members, budget, cancel);
-            return seen with { IsOwn = machine.Name == list.Member.Name, ClockFault = (await clocks).FaultOf(machine.Name) };
+            return seen with { IsOwn = machine.Name == list.Member.Name, ClockFault = (await clocks).DescribeFault(machine.Name) };
         }
     }
 
@@ -80,18 +80,18 @@ public static class MachinesReader
     )
     {
         var stateTask = MachinePort.FindStateAsync(machine, cancel);
-        await Task.WhenAny(stateTask, Task.Delay(KnockAfter, cancel));
+        await Task.WhenAny(stateTask, Task.Delay(TestPortsAfter, cancel));
         var hasState = stateTask.IsCompletedSuccessfully && await stateTask is not null;
-        if (hasState && StoreOf(machine, await members) != MachineStatus.Silent)
+        if (hasState && DescribeMemberRole(machine, await members) != MachineStatus.Silent)
         {
-            return new(machine, await stateTask, StoreOf(machine, await members));
+            return new(machine, await stateTask, DescribeMemberRole(machine, await members));
         }
 
         var isSilentPeer = !hasState && others.Contains(machine);
         var reachedBy = isSilentPeer ? FindMachineThatReachesAsync(machine, others, cancel) : Task.FromResult<string?>(null);
         int[] portNumbers = hasState ? [MemberProgram.ClientPort, MachinePort.Port] : [MemberProgram.ClientPort, MachinePort.Port, HsmAddress.Port];
         var portStates = await Task.WhenAll(portNumbers.Select(port => MachinePort.KnockAsync(machine.Address, port, cancel)));
-        var observed = new ObservedMachine(machine, await stateTask, StoreOf(machine, await members));
+        var observed = new ObservedMachine(machine, await stateTask, DescribeMemberRole(machine, await members));
         if (observed.Store != MachineStatus.Silent)
         {
             return observed;
@@ -101,7 +101,7 @@ public static class MachinesReader
         {
             Ports = portStates.Max(), // Open if any port is open
             IsMemberRunning = portStates[0] == PortState.Open, // etcd's client port
-            ReachedBy = portStates.Max() == PortState.Open ? null : await budget.OrAsync(reachedBy, null),
+            ReachedBy = portStates.Max() == PortState.Open ? null : await budget.WaitOrFallBackAsync(reachedBy, null),
         };
     }
 
@@ -123,7 +123,7 @@ public static class MachinesReader
         return null;
     }
 
-    private static string StoreOf(Machine machine, MemberView view) =>
+    private static string DescribeMemberRole(Machine machine, MemberView view) =>
         view.Answers.GetValueOrDefault(machine.Name) switch
         {
             null => MachineStatus.Silent,

@@ -24,20 +24,20 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
             { HasLeader: false, IsMajorityRunning: true } => FindingKind.NoLeader.Meaning,
             { HasLeader: false } => "The service is stopped here: most members of etcd don't answer.",
             { SpareMachines: < 0 } => "No machine has reported an HSM and servers that work.",
-            { SpareMachines: > 0, Slow: { } slow } => $"{slow} is slow, so the loss of another machine would slow the service.",
+            { SpareMachines: > 0, SlowMachineName: { } slow } => $"{slow} is slow, so the loss of another machine would slow the service.",
             { SpareMachines: > 0, HasSlowLink: true } => "The link between two machines is slow, so the loss of another machine can stop the service.",
             { SpareMachines: 1 } => "The service survives the loss of any one machine.",
             { SpareMachines: > 1 } => $"The service survives the loss of any {SpareMachines} machines.",
             { Machines.Length: >= 3 } => "One more failure stops the service.",
-            { Machines: [var voter, { Store: MachineStatus.Learner } learner] } => DescribeTwo(voter, learner),
-            { Machines: [{ Store: MachineStatus.Learner } learner, var voter] } => DescribeTwo(voter, learner),
+            { Machines: [var voter, { Store: MachineStatus.Learner } learner] } => DescribeTwoMachines(voter, learner),
+            { Machines: [{ Store: MachineStatus.Learner } learner, var voter] } => DescribeTwoMachines(voter, learner),
             _ =>
                 $"The loss of {(Machines is [_] ? "this" : "either")} machine stops the service. Add machines with `strongroom machine invite`, until there are three.",
         };
 
     internal ObservedMachine[] Observed { get; private init; } = [];
 
-    private string? Slow => Array.Find(Observed, observed => observed.State?.Speed is { IsSlow: true } && !observed.State.Serves)?.Machine.Name;
+    private string? SlowMachineName => Array.Find(Observed, observed => observed.State?.Speed is { IsSlow: true } && !observed.State.Serves)?.Machine.Name;
 
     private bool HasSlowLink => Observed.Any(observed => observed.State?.ListFaults().Contains(FindingKind.OneLinkSlow) == true);
 
@@ -65,7 +65,7 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
             Observed = Array.ConvertAll(observed, peer => peer with { Away = away }),
             SpareVoters = spareVoters,
             HasLeader = observed is [] || spareVoters >= 0,
-        }.Advising(mayRemove: spare >= 0);
+        }.WithRemovalAdvice(mayRemove: spare >= 0);
     }
 
     internal static MachinesStatus OfRemoved(Machine own)
@@ -86,14 +86,14 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
         }
 
         var ownHsms = hsms.Where(hsm => own.Machine.Hsms.Contains(hsm.Hsm));
-        var updatedOwn = own with { State = OwnState.Of(reported, ownHsms, findings) };
+        var updatedOwn = own with { State = OwnState.ApplyFindings(reported, ownHsms, findings) };
         return Of(Array.ConvertAll(Observed, observed => observed.IsOwn ? updatedOwn : observed), SpareVoters, Alarm);
     }
 
     /// <summary>Rebuilds the rows. Their remedies suggest removing a lost machine only if that is allowed.</summary>
-    internal MachinesStatus Advising(bool mayRemove) =>
+    internal MachinesStatus WithRemovalAdvice(bool mayRemove) =>
         IsRemoved ? this : this with { MayRemove = mayRemove, Machines = Array.ConvertAll(Observed, observed => MachineStatus.Of(observed, mayRemove)) };
 
-    private static string DescribeTwo(MachineStatus voter, MachineStatus learner) =>
+    private static string DescribeTwoMachines(MachineStatus voter, MachineStatus learner) =>
         $"Two machines don't survive the loss of {voter.Name}. {learner.Name} would need `strongroom machine recover`, and may lack the last writes. Add a third with `strongroom machine invite`.";
 }

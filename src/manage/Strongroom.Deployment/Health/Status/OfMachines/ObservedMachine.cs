@@ -23,7 +23,7 @@ internal sealed record ObservedMachine(Machine Machine, MachineState? State, str
     /// <summary>Whether its member of etcd has answered, or at least accepts connections.</summary>
     public bool IsMemberRunning { get; init; } = true;
 
-    /// <summary>See <see cref="MachineClocks.FaultOf"/>.</summary>
+    /// <summary>See <see cref="MachineClocks.DescribeFault"/>.</summary>
     public string? ClockFault { get; init; }
 
     /// <summary>Returns its faults. Each text is a clause about "it", as the table of machines shows it.</summary>
@@ -62,13 +62,13 @@ internal sealed record ObservedMachine(Machine Machine, MachineState? State, str
 
         return Ports switch
         {
-            PortState.Open => [Fault(FindingKind.MachineSilent, "it runs, but has not answered", $"Wait if it is overloaded. {RunThere("status")}")],
+            PortState.Open => [Fault(FindingKind.MachineSilent, "it runs, but has not answered", $"Wait if it is overloaded. {AdviseToRunThere("status")}")],
             PortState.Closed =>
             [
                 Fault(
                     FindingKind.NotRunning,
                     "it refuses connections, so Strongroom is not running there, or a firewall rejects them",
-                    $"{RunThere("up")}\nIf a service runs Strongroom there, start the service instead.\n{ifLost}"
+                    $"{AdviseToRunThere("up")}\nIf a service runs Strongroom there, start the service instead.\n{ifLost}"
                 ),
             ],
             _ => [Fault(FindingKind.MachineUnreachable, "it does not answer", $"Repair it or its network.\n{ifLost}")],
@@ -82,7 +82,7 @@ internal sealed record ObservedMachine(Machine Machine, MachineState? State, str
             yield return Fault(
                 FindingKind.MachineSilent,
                 $"its servers don't answer on port {MachinePort.Port}",
-                IsOwn ? "Read the cause: strongroom logs --hsm servers" : RunThere("status")
+                IsOwn ? "Read the cause: strongroom logs --hsm servers" : AdviseToRunThere("status")
             );
         }
 
@@ -101,7 +101,7 @@ internal sealed record ObservedMachine(Machine Machine, MachineState? State, str
         }
         else if (Store == MachineStatus.Silent)
         {
-            yield return Fault(FindingKind.MemberSilent, "its member of etcd does not answer", RunThere("status"));
+            yield return Fault(FindingKind.MemberSilent, "its member of etcd does not answer", AdviseToRunThere("status"));
         }
     }
 
@@ -109,9 +109,9 @@ internal sealed record ObservedMachine(Machine Machine, MachineState? State, str
     private IEnumerable<Finding> ListReportedFaults() =>
         from kind in State?.ListFaults() ?? []
         where kind != FindingKind.ClockWrong || ClockFault is null
-        select Fault(kind, kind.Clause, RunThere(kind == FindingKind.HsmSealed ? "unseal" : "status"));
+        select Fault(kind, kind.Clause, AdviseToRunThere(kind == FindingKind.HsmSealed ? "unseal" : "status"));
 
-    private string RunThere(string command) => $"On {Machine.Name}, run: strongroom {command}";
+    private string AdviseToRunThere(string command) => $"On {Machine.Name}, run: strongroom {command}";
 
     private Finding Fault(FindingKind kind, string text, string? remedy = null) =>
         new(kind, Machine.Name, text, remedy ?? kind.Step) { Machine = Machine.Name };

@@ -8,7 +8,7 @@ namespace Strongroom.Deployment.Health.Status.OfMachines;
 internal static class OwnState
 {
     /// <param name="hsms">The machine's HSMs in the cluster.</param>
-    public static MachineState Of(MachineState state, IEnumerable<HsmStatus> hsms, FindingList findings)
+    public static MachineState ApplyFindings(MachineState state, IEnumerable<HsmStatus> hsms, FindingList findings)
     {
         var isFailing = AreApisFailing(findings);
         var apis = isFailing ? MachineState.Failing : MachineState.Ok;
@@ -29,5 +29,5 @@ internal static class OwnState
     }
 
     private static bool AreApisFailing(FindingList findings) =>
-        findings.FindObstacle(Calls.ToServers) is not null || findings.Of(FindingKind.ServerFailing, FindingKind.EndpointOnLoopback).Any();
+        findings.FindObstacle(Calls.ToServers) is not null || findings.OfKinds(FindingKind.ServerFailing, FindingKind.EndpointOnLoopback).Any();
 }

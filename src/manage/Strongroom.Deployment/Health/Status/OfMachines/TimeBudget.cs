@@ -25,7 +25,7 @@ internal sealed class TimeBudget(CancellationToken over)
 
     /// <summary>Returns a part's result, or the fallback if the time is over first.</summary>
     /// <param name="name">The check that the warning then names. Null if the part only adds details.</param>
-    public async Task<T> OrAsync<T>(Task<T> part, T fallback, string? name = null)
+    public async Task<T> WaitOrFallBackAsync<T>(Task<T> part, T fallback, string? name = null)
     {
         // The part gets a short grace time even if the budget is used up, and then the rest of the budget.
         using var grace = new AnswerDeadline(Grace, CancellationToken.None);

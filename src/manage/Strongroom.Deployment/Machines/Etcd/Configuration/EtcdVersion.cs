@@ -9,16 +9,16 @@ public static class EtcdVersion
     public const string Remedy = "Install etcd 3.4.22, 3.5.6 or a later version of these.";
 
     // Earlier versions store promoted and removed members incompletely, and 3.6 reads only that incomplete list. 3.5.26 repairs it.
-    private static readonly Version BeforeThreeSix = new(3, 5, 26);
+    private static readonly Version MinBeforeThreeSix = new(3, 5, 26);
 
     public static bool IsSafe(Version version) => version >= new Version(3, 5, 6) || (version >= new Version(3, 4, 22) && version < new Version(3, 5));
 
     /// <summary>Returns the version that all members must run before this upgrade. Null if the upgrade needs no step in between.</summary>
     internal static string? FindSkipped(Version from, Version to)
     {
-        if (from < BeforeThreeSix && to >= new Version(3, 6))
+        if (from < MinBeforeThreeSix && to >= new Version(3, 6))
         {
-            return $"{BeforeThreeSix} or a later 3.5";
+            return $"{MinBeforeThreeSix} or a later 3.5";
         }
 
         return to.Major == from.Major && to.Minor > from.Minor + 1 ? $"{from.Major}.{from.Minor + 1}" : null;

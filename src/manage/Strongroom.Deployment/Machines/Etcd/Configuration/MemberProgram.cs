@@ -23,7 +23,7 @@ public static class MemberProgram
     public static string PeerUrl(string address) => $"https://{new IPEndPoint(IPAddress.Parse(address), PeerPort)}";
 
     /// <summary>Returns the members that must run: etcd lists them, and no transfer or repair stops them.</summary>
-    internal static IEnumerable<ChildProgram> Wanted(Layout layout, DeploymentRecord deployment) =>
+    internal static IEnumerable<ChildProgram> ListWanted(Layout layout, DeploymentRecord deployment) =>
         from cluster in deployment.Clusters
         where cluster.Member is { Peers: not null, Transfer: null }
         let files = new MemberFiles(layout, cluster.Id)
@@ -37,8 +37,8 @@ public static class MemberProgram
         };
 
     /// <summary>Returns the members with data in DIR. They lack options, and can only be found and ended.</summary>
-    internal static IEnumerable<ChildProgram> In(Layout layout) =>
-        from files in MemberFiles.In(layout)
+    internal static IEnumerable<ChildProgram> ListWithData(Layout layout) =>
+        from files in MemberFiles.ListAll(layout)
         from data in files.ListData()
         select Of(files, data, []);
 
@@ -48,7 +48,7 @@ public static class MemberProgram
     {
         var client = $"https://{ClientAddress(member.Address)}";
         var peer = PeerUrl(member.Address);
-        var data = files.DataOf(member.Store);
+        var data = files.DataFolderOf(member.Store);
 
         string[] options =
         [
@@ -73,7 +73,7 @@ public static class MemberProgram
     }
 
     /// <summary>A sole member that only lets this machine read a restored snapshot. It runs beside the real member, on other ports.</summary>
-    internal static ChildProgram Reader(MemberFiles files, string data, IPEndPoint clients, IPEndPoint peers)
+    internal static ChildProgram ForSnapshotReader(MemberFiles files, string data, IPEndPoint clients, IPEndPoint peers)
     {
         string[] options =
         [

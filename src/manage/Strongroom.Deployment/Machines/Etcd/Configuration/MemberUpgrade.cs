@@ -12,7 +12,7 @@ internal sealed class MemberUpgrade(MemberFiles files, string store)
 
     private MemberVersion? Recorded => files.ReadVersion() is { } recorded && recorded.Store == store ? recorded : null;
 
-    public void NoteRunning(Version version) => WriteIfChanged(new(store, version, IsRefused: false));
+    public void RecordRunningVersion(Version version) => WriteIfChanged(new(store, version, IsRefused: false));
 
     /// <summary>Returns a finding if the member must not start with this etcd.</summary>
     public Finding? Check(Version? installed)

@@ -83,18 +83,18 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
             await restart(member.Name, cancel);
         }
 
-        await WaitAsync(cancel);
+        await WaitForLeaderAsync(cancel);
     }
 
-    internal IEnumerable<ChildProgram> Programs() => members.Select(member => Program(_files.Folder, member.Name, Options(member)));
+    internal IEnumerable<ChildProgram> Programs() => members.Select(member => DescribeProgram(_files.Folder, member.Name, BuildOptions(member)));
 
     /// <summary>All members with data in DIR, even those that strongroom.json lacks, to find and end them.</summary>
     internal static IEnumerable<ChildProgram> ProgramsIn(Layout layout) =>
-        OwnEtcdFiles.FindMembers(layout, Names).Select(member => Program(member.Folder, member.Name, []));
+        OwnEtcdFiles.FindMembers(layout, Names).Select(member => DescribeProgram(member.Folder, member.Name, []));
 
     // The members can be killed, because etcd has written to disk everything that it acknowledged. After SIGTERM, the last member would wait several seconds
     // for another member to take over.
-    private static ChildProgram Program(string folder, string name, string[] options) =>
+    private static ChildProgram DescribeProgram(string folder, string name, string[] options) =>
         new(name, "etcd", options, Environment, Path.Combine(folder, $"{name}.log"))
         {
             StopsByKill = true,
@@ -104,11 +104,11 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
     public string LogFile(EtcdMember member) => _files.LogOf(member.Name);
 
     /// <summary>Waits until the members have elected a leader. Throws after a minute, quoting a member's log.</summary>
-    public async Task WaitAsync(CancellationToken cancel)
+    public async Task WaitForLeaderAsync(CancellationToken cancel)
     {
         if (!await new PollTimer(ReadyWithin, _time).WaitUntilAsync(IsAnyHealthyAsync, cancel))
         {
-            throw NotReady("etcd", LogFile(members[0]));
+            throw NotReadyRefusal("etcd", LogFile(members[0]));
         }
 
         async Task<bool> IsAnyHealthyAsync() => (await Task.WhenAll(members.Select(member => IsHealthyAsync(member, cancel)))).Contains(true);
@@ -119,7 +119,7 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
     {
         if (!await new PollTimer(ReadyWithin, _time).WaitUntilAsync(() => IsHealthyAsync(member, cancel), cancel))
         {
-            throw NotReady(member.Name, LogFile(member));
+            throw NotReadyRefusal(member.Name, LogFile(member));
         }
     }
 
@@ -145,7 +145,7 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
         }
     }
 
-    private string[] Options(EtcdMember member)
+    private string[] BuildOptions(EtcdMember member)
     {
         var client = $"https://{member.Address}:{Ports.EtcdClient}";
         var peer = PeerUrl(member);
@@ -181,7 +181,7 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
         static string[] Option(string name, string value) => [$"--{name}", value];
     }
 
-    private static RefusalException NotReady(string name, string log)
+    private static RefusalException NotReadyRefusal(string name, string log)
     {
         var lastLines = string.Join('\n', LogTail.Read(log, 5));
         return new($"{name} was not ready within {ReadyWithin.TotalSeconds:0} s. The end of {log}:\n{lastLines}");

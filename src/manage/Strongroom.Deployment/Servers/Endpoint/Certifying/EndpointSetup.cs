@@ -10,7 +10,7 @@ namespace Strongroom.Deployment.Servers.Endpoint.Certifying;
 /// <summary>Creates a deployment's endpoint for AWS's APIs. The endpoint serves after the supervisor has reloaded.</summary>
 public sealed class EndpointSetup(Layout layout, TimeProvider time)
 {
-    private const string Everything = """{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":"*","Resource":"*"}]}""";
+    private const string AllowAllPolicy = """{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":"*","Resource":"*"}]}""";
     private readonly EndpointFiles _files = new(layout);
 
     private EndpointAuthority Authority => new(_files);
@@ -22,7 +22,7 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
     /// <param name="address">The endpoint's address; null for an unused loopback address.</param>
     /// <param name="plainHttp">Whether to serve without TLS. This is possible only on a loopback address.</param>
     /// <param name="names">Other names and addresses for the certificate, in the form of <see cref="EndpointRecord.Names"/>.</param>
-    public EndpointRecord Run(
+    public EndpointRecord CreateIfMissing(
         IPAddress? address = null,
         int port = EndpointRecord.DefaultPort,
         string region = EndpointRecord.DefaultRegion,
@@ -35,10 +35,10 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
     /// <exception cref="RefusalException">There is no endpoint.</exception>
     public EndpointRecord Certify(string? names)
     {
-        Require();
+        RequireEndpoint();
         ShareSetting(Setting.EndpointNames, names);
         Authority.Prepare(time.GetUtcNow());
-        return Change(record => Issue(names is null ? record : record with { Names = names, IsOfDrill = false }));
+        return Change(record => IssueCertificate(names is null ? record : record with { Names = names, IsOfDrill = false }));
     }
 
     /// <summary>Sets the web pages that may call the endpoint. They replace those that were allowed before.</summary>
@@ -46,9 +46,9 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
     /// <exception cref="RefusalException">There is no endpoint.</exception>
     public EndpointRecord AllowOrigins(IReadOnlyList<string> origins)
     {
-        Require();
+        RequireEndpoint();
         ShareSetting(Setting.EndpointOrigins, string.Join(',', origins.Distinct()));
-        return Change(WithOrigins);
+        return Change(WithSharedOrigins);
     }
 
     /// <summary>Gives the endpoint another address, and a certificate for it.</summary>
@@ -57,11 +57,11 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
         Change(record =>
         {
             var moved = record with { Address = address.ToString() };
-            return keepsCertificate ? moved : Issue(moved);
+            return keepsCertificate ? moved : IssueCertificate(moved);
         });
 
     /// <summary>Marks that the endpoint needs a certificate from the CA of the KMS servers that it joins.</summary>
-    public void AwaitCertificate() => Change(record => record with { AwaitsCertificate = true });
+    public void MarkAwaitsCertificate() => Change(record => record with { AwaitsCertificate = true });
 
     /// <summary>Adds names to this machine's certificate. It needs no running KMS, and keeps a certificate from another CA.</summary>
     public void AddNames(IReadOnlyList<string> names) => Change(record => TryUseNames(record, [.. record.AllNames.Union(names)]) ?? record);
@@ -78,9 +78,9 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
         });
 
     /// <summary>Brings the endpoint's certificate, its origins and DIR/env up to date with the deployment's records. This changes no record.</summary>
-    public void Follow()
+    public void SyncWithRecords()
     {
-        if (!_files.Exist || Authority.Text is null)
+        if (!_files.Exist || Authority.Pem is null)
         {
             return;
         }
@@ -99,12 +99,12 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
             var needsCertificate = record.AwaitsCertificate ? HasDeploymentsCa() : withSharedNames != record && Authority.IsInUse;
             if (needsCertificate)
             {
-                var certified = Authority.HasInstalled(record.Address) ? record : Issue(withSharedNames);
+                var certified = Authority.HasInstalled(record.Address) ? record : IssueCertificate(withSharedNames);
                 record = certified with { AwaitsCertificate = false };
             }
 
             Authority.AddRsa(record, time.GetUtcNow());
-            return WithOrigins(record);
+            return WithSharedOrigins(record);
         });
     }
 
@@ -131,7 +131,7 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
         }
 
         bool MayKeep(IPAddress former) => former.Equals(address) || (IPAddress.IsLoopback(former) ? address is null : !isTrial);
-        isWhereItWas = record is not null && HsmAddress.TryBind(record.Listens.Address, record.Port) is null && MayKeep(record.Listens.Address);
+        isWhereItWas = record is not null && HsmAddress.FindBindError(record.Listens.Address, record.Port) is null && MayKeep(record.Listens.Address);
         const int Port = EndpointRecord.DefaultPort;
         var moved = record ?? new(EndpointRecord.CurrentFormat, AddressFor(Port), Port, EndpointRecord.DefaultRegion, PlainHttp: false);
         if (record is not null && !isWhereItWas)
@@ -143,11 +143,11 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
         _files.CreateFolder();
 
         // Without the records, the CA is unknown. The right certificate must then wait for the KMS.
-        var hasAuthority = Authority.Text is not null;
+        var hasAuthority = Authority.Pem is not null;
         moved = moved with { AwaitsCertificate = moved.AwaitsCertificate || !hasAuthority, IsOfDrill = isTrial, ChartNames = null };
         using var heldLock = _files.TakeLock();
         var needsCertificate = record is null || (hasAuthority && !isWhereItWas);
-        _files.Write(needsCertificate ? Issue(moved) : moved);
+        _files.Write(needsCertificate ? IssueCertificate(moved) : moved);
         EndpointEnvironment.Write(layout);
         return moved;
 
@@ -184,13 +184,15 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
         }
 
         using var heldLock = _files.TakeLock();
-        var record = WithOrigins(Issue(new EndpointRecord(EndpointRecord.CurrentFormat, address.ToString(), port, region, plainHttp) { Names = names }));
+        var record = WithSharedOrigins(
+            IssueCertificate(new EndpointRecord(EndpointRecord.CurrentFormat, address.ToString(), port, region, plainHttp) { Names = names })
+        );
         _files.Write(record);
         EndpointEnvironment.Write(layout);
         return record;
     }
 
-    private EndpointRecord Require() => _files.Read() ?? throw new RefusalException($"{layout.Root} has no endpoint for AWS's clients.");
+    private EndpointRecord RequireEndpoint() => _files.Read() ?? throw new RefusalException($"{layout.Root} has no endpoint for AWS's clients.");
 
     private string[] ReadSharedNames() => Setting.Read(_files.Records.Read(), Setting.EndpointNames)?.Split(',', StringSplitOptions.RemoveEmptyEntries) ?? [];
 
@@ -208,7 +210,7 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
             return named;
         }
 
-        return Authority.Text is not null && Authority.IsInUse ? Issue(named) : null;
+        return Authority.Pem is not null && Authority.IsInUse ? IssueCertificate(named) : null;
     }
 
     private void ShareSetting(string setting, string? value)
@@ -222,7 +224,7 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
     private EndpointRecord Change(Func<EndpointRecord, EndpointRecord> change)
     {
         using var heldLock = _files.TakeLock();
-        var before = Require();
+        var before = RequireEndpoint();
         var after = change(before);
         if (after != before)
         {
@@ -233,13 +235,13 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
         return after;
     }
 
-    private EndpointRecord Issue(EndpointRecord record)
+    private EndpointRecord IssueCertificate(EndpointRecord record)
     {
         Authority.Issue(record.Listens.Address, record.AllNames, time.GetUtcNow());
         return record;
     }
 
-    private EndpointRecord WithOrigins(EndpointRecord record) =>
+    private EndpointRecord WithSharedOrigins(EndpointRecord record) =>
         Setting.Read(_files.Records.Read(), Setting.EndpointOrigins) is { } origins ? record with { Origins = origins is "" ? null : origins } : record;
 
     private static IdentityRecord WithAdministrator(IdentityRecord record, DateTimeOffset now)
@@ -251,7 +253,7 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
         }
 
         record = record.WithUser(account, EndpointFiles.Administrator, now);
-        record = record.WithPolicy(record.Find(account, EndpointFiles.Administrator), new UserPolicy("everything", Everything));
-        return record.WithKey(record.Find(account, EndpointFiles.Administrator), UniqueId.AccessKey(now));
+        record = record.WithPolicy(record.FindUser(account, EndpointFiles.Administrator), new UserPolicy("everything", AllowAllPolicy));
+        return record.WithKey(record.FindUser(account, EndpointFiles.Administrator), UniqueId.NewAccessKey(now));
     }
 }

@@ -44,7 +44,7 @@ public sealed class EndpointChanges(Layout layout, IProgress<ProgressReport> pro
             ListenAddress.RequireOwn(ip);
         }
 
-        new EndpointSetup(layout, time).Run(ip, port, region, plainHttp, JoinNames(names));
+        new EndpointSetup(layout, time).CreateIfMissing(ip, port, region, plainHttp, JoinNames(names));
         await new SupervisorControl(layout, time).StartAsync(cancel);
         await EndpointStart.WaitAsync(layout, progress, time, cancel);
     }
@@ -53,7 +53,7 @@ public sealed class EndpointChanges(Layout layout, IProgress<ProgressReport> pro
     public void Install(string certificate, string key, string authority)
     {
         var files = new EndpointFiles(layout);
-        var ownCertificate = new OwnCertificate(certificate, key, authority, files.Read() ?? throw EndpointFiles.Missing(layout), time.GetUtcNow());
+        var ownCertificate = new OwnCertificate(certificate, key, authority, files.Read() ?? throw EndpointFiles.NoEndpointRefusal(layout), time.GetUtcNow());
         using var heldLock = files.TakeLock();
         new EndpointAuthority(files).Install(ownCertificate);
         progress.Done("this machine's endpoint, console, Vault API and KMIP use the certificate for new connections");
@@ -79,7 +79,7 @@ public sealed class EndpointChanges(Layout layout, IProgress<ProgressReport> pro
         var files = new EndpointFiles(layout);
         if (!files.Exist)
         {
-            throw EndpointFiles.Missing(layout);
+            throw EndpointFiles.NoEndpointRefusal(layout);
         }
 
         var authorityBefore = files.HasAuthority ? files.ReadAuthority() : "";

@@ -39,15 +39,15 @@ public sealed class KmsEnrolment(
 
         if (!new EndpointFiles(layout).Exist)
         {
-            throw EndpointFiles.Missing(layout);
+            throw EndpointFiles.NoEndpointRefusal(layout);
         }
 
         var cluster = new ClusterControl(layout).Find(clusterId);
         await using var admin = await login();
-        var name = await _files.ServerNameAsync(cluster, admin, cancel);
+        var name = await _files.ChooseServerNameAsync(cluster, admin, cancel);
         if (new ClusterStore(layout, cluster).IsEtcd)
         {
-            new EndpointSetup(layout, time).AwaitCertificate();
+            new EndpointSetup(layout, time).MarkAwaitsCertificate();
         }
 
         await approve(admin, _files.EnrolmentAs(name), () => _files.CreateAsync(cluster, admin, cancel));
@@ -56,7 +56,7 @@ public sealed class KmsEnrolment(
         progress.Done($"the KMS makes its keys in {created.Cluster}, whose admins know it as {created.Server}");
         if (created.IsShared)
         {
-            await AwaitOthersAsync(cancel);
+            await AwaitSharedRecordsAsync(cancel);
         }
 
         progress.Line("Next:");
@@ -77,7 +77,7 @@ public sealed class KmsEnrolment(
         using (_files.TakeLock())
         {
             await RequireWithdrawnAsync(admin, kms, cancel);
-            enrolment = _files.EnrolmentAs(await _files.ServerNameAsync(cluster, admin, cancel));
+            enrolment = _files.EnrolmentAs(await _files.ChooseServerNameAsync(cluster, admin, cancel));
         }
 
         await approve(admin, enrolment, async () =>
@@ -115,7 +115,7 @@ public sealed class KmsEnrolment(
     private string DescribeExistingKms(KmsRecord kms) => $"{layout.Root} already has a KMS; its keys are made in {kms.Cluster}.";
 
     // Waits until this server has received the accounts and the CA of the other servers, because DIR/env and the endpoint's certificate change then.
-    private async Task AwaitOthersAsync(CancellationToken cancel)
+    private async Task AwaitSharedRecordsAsync(CancellationToken cancel)
     {
         var poll = new PollTimer(JoinWithin, time);
         if (!await poll.WaitUntilAsync(() => new EndpointFiles(layout).Read() is not { AwaitsCertificate: true }, cancel))
@@ -124,7 +124,7 @@ public sealed class KmsEnrolment(
             return;
         }
 
-        new EndpointSetup(layout, time).Follow();
+        new EndpointSetup(layout, time).SyncWithRecords();
         await new SupervisorControl(layout, time).StartAsync(cancel);
         progress.Line("Accounts, users, services and the endpoints' CA and names are those of all servers of this KMS.");
     }

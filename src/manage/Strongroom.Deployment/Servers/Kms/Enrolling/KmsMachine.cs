@@ -14,7 +14,7 @@ internal sealed class KmsMachine(Layout layout, DeployedCluster cluster)
 
     public string Cluster => cluster.Cluster;
 
-    public bool HasOtherMachines => KnownCluster.ElsewhereOf(layout, _clusters.Hsms(cluster)) is not [];
+    public bool HasOtherMachines => KnownCluster.FindRemoteHsms(layout, _clusters.Hsms(cluster)) is not [];
 
     /// <summary>Returns the KMS servers that the first answering HSM of this machine knows. Null if none names any.</summary>
     public async Task<string[]?> ListServersAsync(CancellationToken cancel)

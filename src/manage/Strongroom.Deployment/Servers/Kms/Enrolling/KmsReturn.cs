@@ -23,7 +23,7 @@ internal static class KmsReturn
 
     /// <summary>Marks in the KMS's folder that its cluster goes back to an older state. That KMS may be a restored
     /// one that is not in use yet. Returns null if the cluster has no KMS, or if the mark already exists.</summary>
-    public static OlderRecords? Announce(Layout layout, DeployedCluster cluster)
+    public static OlderRecords? AnnounceRollback(Layout layout, DeployedCluster cluster)
     {
         var isInUse = new KmsFiles(layout).Read()?.Cluster == cluster.Cluster;
         var files = new KmsFiles(isInUse ? layout : layout.RestoredKms);
@@ -80,7 +80,7 @@ internal static class KmsReturn
             var isChecked = !report.IsChecking;
             if (isChecked && report.Unusable is [_, ..] unusable)
             {
-                throw Unusable(unusable, new KeyCheck(new KmsFiles(layout).Folder).ResultFile);
+                throw UnusableKeysError(unusable, new KeyCheck(new KmsFiles(layout).Folder).ResultFile);
             }
 
             if (!isChecked && !retry.IsOver)
@@ -91,7 +91,7 @@ internal static class KmsReturn
             var status = (await new StatusReader(layout, time).ReadAsync(cancel)).Kms!;
             if (isChecked && status.IsServing)
             {
-                new EndpointSetup(layout, time).Follow();
+                new EndpointSetup(layout, time).SyncWithRecords();
                 await supervisor.StartAsync(cancel);
                 progress.Done($"the KMS serves: {status.Text}");
                 return;
@@ -118,7 +118,7 @@ internal static class KmsReturn
             _ => report.Older is null ? Problem.Other : Problem.KmsRecordsOlder,
         };
 
-    private static RefusalException Unusable(string[] keys, string file) =>
+    private static RefusalException UnusableKeysError(string[] keys, string file) =>
         new(
             $"The KMS serves, but the HSMs can't use {keys.Length} of its keys. {file} lists them:\n  {string.Join("\n  ", keys.Take(MaxKeysShown))}",
             "Start all HSMs of the cluster. If the keys stay unusable, restore a backup from the time of these KMS records, or schedule the deletion of these keys."

@@ -19,7 +19,7 @@ internal sealed class EndedAuditLogs(Layout layout)
 
     /// <summary>Sends the log of an HSM that was just erased. The HSM signs and closes its log after it has answered.</summary>
     public Task TrySendErasedAsync(HsmRecord hsm, CancellationToken cancel) =>
-        TryAsync(
+        TrySendWithDeadlineAsync(
             hsm.Cluster,
             async (repository, limit) =>
             {
@@ -33,7 +33,7 @@ internal sealed class EndedAuditLogs(Layout layout)
 
     /// <summary>Sends a log that was just moved to the kept logs.</summary>
     public Task TrySendKeptAsync(string cluster, string hsm, CancellationToken cancel) =>
-        TryAsync(
+        TrySendWithDeadlineAsync(
             cluster,
             async (repository, limit) =>
             {
@@ -50,7 +50,7 @@ internal sealed class EndedAuditLogs(Layout layout)
     {
         foreach (var cluster in DeploymentFile.Read(layout).Clusters)
         {
-            if (LogRepository.Of(layout, cluster) is not { } repository)
+            if (LogRepository.FindFor(layout, cluster) is not { } repository)
             {
                 continue;
             }
@@ -84,13 +84,13 @@ internal sealed class EndedAuditLogs(Layout layout)
         }
     }
 
-    private async Task TryAsync(string cluster, Func<LogRepository, CancellationToken, Task> send, CancellationToken cancel)
+    private async Task TrySendWithDeadlineAsync(string cluster, Func<LogRepository, CancellationToken, Task> send, CancellationToken cancel)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         limit.CancelAfter(SendWithin);
         try
         {
-            if (LogRepository.Of(layout, Array.Find(DeploymentFile.Read(layout).Clusters, entry => entry.Cluster == cluster)) is { } repository)
+            if (LogRepository.FindFor(layout, Array.Find(DeploymentFile.Read(layout).Clusters, entry => entry.Cluster == cluster)) is { } repository)
             {
                 await send(repository, limit.Token);
             }

@@ -29,7 +29,7 @@ internal sealed class ExpiringSource(LogRepository repository, string source, Li
             if (!isOver(part, await FindEndAsync(part, cancel)))
             {
                 // DeleteAsync keeps the marks of the newest expired part, so there may be nothing else to delete.
-                var areOnlyMarksLeft = expired is [var only] && FilesOf(only).All(name => name == MarksOf(only));
+                var areOnlyMarksLeft = expired is [var only] && FilesOf(only).All(name => name == MarksFileOf(only));
                 return areOnlyMarksLeft ? [] : expired;
             }
 
@@ -46,21 +46,21 @@ internal sealed class ExpiringSource(LogRepository repository, string source, Li
     {
         for (var index = 0; index < expired.Count; index++)
         {
-            foreach (var name in FilesOf(expired[index]).Except([MarksOf(expired[index])]))
+            foreach (var name in FilesOf(expired[index]).Except([MarksFileOf(expired[index])]))
             {
                 await DeleteFileAsync(name, cancel);
             }
 
             if (index > 0)
             {
-                await DeleteFileAsync(MarksOf(expired[index - 1]), cancel);
+                await DeleteFileAsync(MarksFileOf(expired[index - 1]), cancel);
             }
         }
 
         if (expired.Count == _parts.Length)
         {
             var certificates = pieces.Select(piece => piece.File).Where(LogPiece.IsCertificate).Distinct();
-            foreach (var name in certificates.Append(MarksOf(expired[^1])))
+            foreach (var name in certificates.Append(MarksFileOf(expired[^1])))
             {
                 await DeleteFileAsync(name, cancel);
             }
@@ -72,7 +72,7 @@ internal sealed class ExpiringSource(LogRepository repository, string source, Li
     private static string[] ListParts(IEnumerable<string> files) =>
         [.. files.Where(name => !LogPiece.IsCertificate(name)).Select(LogPiece.StemOf).Distinct().Order(StringComparer.Ordinal)];
 
-    private static string MarksOf(string part) => $"{part}.marks";
+    private static string MarksFileOf(string part) => $"{part}.marks";
 
     // Returns the later of the day in the part's name and the dates of its pieces, because either clock can be behind.
     private async Task<DateTimeOffset> FindEndAsync(string part, CancellationToken cancel)
@@ -88,7 +88,7 @@ internal sealed class ExpiringSource(LogRepository repository, string source, Li
             return DateTimeOffset.MaxValue; // The first piece of a new log is on its way.
         }
 
-        var endOfNamedDay = TrailPart.Parse(MarksOf(part))?.EndOfDay ?? DateTimeOffset.UnixEpoch;
+        var endOfNamedDay = TrailPart.Parse(MarksFileOf(part))?.EndOfDay ?? DateTimeOffset.UnixEpoch;
         return partPieces.Select(piece => piece.Written).Append(endOfNamedDay).Max();
     }
 

@@ -9,7 +9,7 @@ internal sealed class FormerLogs(Layout layout, Func<LogRepository[]> listReposi
     private FormerLogFiles[] _lastListing = [];
 
     public FormerLogs(Layout layout)
-        : this(layout, () => [.. DeploymentFile.Read(layout).Clusters.Select(cluster => LogRepository.Of(layout, cluster)).OfType<LogRepository>()]) { }
+        : this(layout, () => [.. DeploymentFile.Read(layout).Clusters.Select(cluster => LogRepository.FindFor(layout, cluster)).OfType<LogRepository>()]) { }
 
     /// <summary>Copies the logs of each former repository that the previous call has seen too. The delay lets the
     /// command finish writing the new settings.</summary>
@@ -17,7 +17,7 @@ internal sealed class FormerLogs(Layout layout, Func<LogRepository[]> listReposi
     public async Task CopyAsync(CancellationToken cancel)
     {
         var previousListing = _lastListing;
-        _lastListing = [.. new RegionFiles(layout).Stored.SelectMany(region => FormerLogFiles.In(layout, region))];
+        _lastListing = [.. new RegionFiles(layout).RegionsWithRepository.SelectMany(region => FormerLogFiles.ListComplete(layout, region))];
         string? failure = null;
         foreach (var files in _lastListing.Intersect(previousListing))
         {

@@ -19,14 +19,14 @@ internal sealed class LogArchive(LogRepository repository, string log, TimeProvi
     private LogShipper? _shipper;
 
     // The newest growing file of the last run.
-    private (string Path, long? Final) _end;
+    private (string Path, long? Final) _lastGrowingFile;
 
     // The part that was growing in the last complete run, until it is read back.
-    private string? _unfinished;
+    private string? _unconfirmedPart;
     private DateTimeOffset _lastListing;
     private DateTimeOffset _lastSuccess;
 
-    public LogRepository Store => repository;
+    public LogRepository Repository => repository;
 
     public string Log => log;
 
@@ -48,20 +48,21 @@ internal sealed class LogArchive(LogRepository repository, string log, TimeProvi
     public async Task SendAsync(IReadOnlyList<(string Path, long? Final)> files, LogLimits limits, CancellationToken cancel)
     {
         var parts = files.Where(file => LogPiece.HasAllRecords(file.Path)).Select(file => PartOf(file.Path)).ToArray();
-        if (_unfinished is not null && parts is [var oldest, ..] && string.CompareOrdinal(oldest, _unfinished) > 0)
+        if (_unconfirmedPart is not null && parts is [var oldest, ..] && string.CompareOrdinal(oldest, _unconfirmedPart) > 0)
         {
             Loss = (_lastSuccess, time.GetUtcNow()); // That part was deleted before it was completely sent.
         }
 
         // A log can be restored to an older state while this process runs. Only a new shipper notices that.
         var growing = files.LastOrDefault(file => file.Final > 0);
-        var wasPutBack = string.CompareOrdinal(growing.Path, _end.Path) < 0 || (growing.Path == _end.Path && growing.Final < _end.Final);
+        var wasPutBack =
+            string.CompareOrdinal(growing.Path, _lastGrowingFile.Path) < 0 || (growing.Path == _lastGrowingFile.Path && growing.Final < _lastGrowingFile.Final);
         if (wasPutBack)
         {
             _shipper = null;
         }
 
-        _end = growing;
+        _lastGrowingFile = growing;
         var shipper = TakeShipper();
         IsFailing = true; // Stays true if an exception escapes.
         try
@@ -70,7 +71,7 @@ internal sealed class LogArchive(LogRepository repository, string log, TimeProvi
             await ReadBackAsync(shipper, files, limits.Bytes / 2, cancel);
             Differing = files.Select(file => file.Path).FirstOrDefault(shipper.Differs);
             LastSent = files.Count > 0 ? PartOf(files[^1].Path) : "";
-            _unfinished = parts.LastOrDefault();
+            _unconfirmedPart = parts.LastOrDefault();
         }
         catch (FileNotFoundException gone) when (files.Any(file => Path.GetFileName(file.Path) == Path.GetFileName(gone.FileName)))
         {
@@ -79,7 +80,7 @@ internal sealed class LogArchive(LogRepository repository, string log, TimeProvi
         finally
         {
             _confirmed = [.. _readBack.Order(StringComparer.Ordinal)];
-            _unfinished = _readBack.Contains(_unfinished ?? "") ? null : _unfinished;
+            _unconfirmedPart = _readBack.Contains(_unconfirmedPart ?? "") ? null : _unconfirmedPart;
         }
 
         _shipper = shipper;
@@ -101,7 +102,7 @@ internal sealed class LogArchive(LogRepository repository, string log, TimeProvi
         }
 
         _lastListing = now;
-        return new(repository, log) { NoteMissing = name => _readBack.Remove(LogPiece.StemOf(name)) };
+        return new(repository, log) { OnMissingFile = name => _readBack.Remove(LogPiece.StemOf(name)) };
     }
 
     // Verifies the repository's copies of the oldest parts, but not of the newest bytes. So a part is checked shortly
@@ -109,7 +110,7 @@ internal sealed class LogArchive(LogRepository repository, string log, TimeProvi
     private async Task ReadBackAsync(LogShipper shipper, IReadOnlyList<(string Path, long? Final)> files, long newestBytesToSkip, CancellationToken cancel)
     {
         var recordFiles = files.Select(file => file.Path).Where(LogPiece.HasAllRecords);
-        var completeParts = recordFiles.Select(path => (Part: PartOf(path), Bytes: LocalLogs.CountWritten(path))).ToArray();
+        var completeParts = recordFiles.Select(path => (Part: PartOf(path), Bytes: LocalLogs.ReadLength(path))).ToArray();
         _readBack.IntersectWith(completeParts.Select(entry => entry.Part));
         var filesByPart = files.ToLookup(file => PartOf(file.Path));
         var bytesLeft = completeParts.Sum(entry => entry.Bytes);

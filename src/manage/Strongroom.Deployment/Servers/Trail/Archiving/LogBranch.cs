@@ -40,7 +40,7 @@ internal readonly record struct LogBranch(string Log, int Number)
         }
 
         var onDisk = files.Where(HasRecords).ToDictionary(file => Path.GetFileName(file));
-        foreach (var piece in await newest.ListEndsAsync(repository, cancel))
+        foreach (var piece in await newest.ListLastPiecesAsync(repository, cancel))
         {
             if (!await newest.MatchesDiskAsync(repository, piece, onDisk, cancel))
             {
@@ -54,7 +54,7 @@ internal readonly record struct LogBranch(string Log, int Number)
     private static bool HasRecords(string file) => Path.GetExtension(file) is not (".crt" or ".index");
 
     // Returns the last piece of each file of the newest part. Logs are hash chains, so these prove the whole branch.
-    private async Task<LogPiece[]> ListEndsAsync(LogRepository repository, CancellationToken cancel)
+    private async Task<LogPiece[]> ListLastPiecesAsync(LogRepository repository, CancellationToken cancel)
     {
         var (pieces, growing) = await repository.ListFilesAsync(Source, cancel);
         foreach (var name in growing)

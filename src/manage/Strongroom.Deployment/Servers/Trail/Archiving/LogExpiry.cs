@@ -19,7 +19,7 @@ internal sealed class LogExpiry(LogRepository repository, Func<DateTimeOffset, T
             var retention = TrailLink.IsLogId(LogBranch.Parse(name).Log) ? trailAge : auditAge;
             var sizes = source.Sizes;
             var latestTime = sizes.Select(file => file.End).Append(now).Max();
-            growth += LogForecast.GrowthOf(sizes, retention, latestTime);
+            growth += LogForecast.NetBytesPerDay(sizes, retention, latestTime);
             if (retention is not { } age)
             {
                 continue;

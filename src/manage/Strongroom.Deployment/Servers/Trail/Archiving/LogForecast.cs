@@ -20,7 +20,7 @@ internal static class LogForecast
         }
 
         var bytesLeft = limits.Bytes - onlyHere.Sum(part => part.Bytes);
-        var days = DaysFor(bytesLeft, BytesPerDay([.. parts.Select(part => (part.End, part.Bytes))], now));
+        var days = FindDaysUntilFull(bytesLeft, BytesPerDay([.. parts.Select(part => (part.End, part.Bytes))], now));
 
         // No disk can keep a log without a time limit, so such a log is measured against the default.
         var wantedDays = limits.Age == TimeSpan.MaxValue ? TrailKeeping.DefaultDays : limits.Age.TotalDays;
@@ -30,7 +30,7 @@ internal static class LogForecast
 
     /// <summary>Returns the bytes by which a log in the repository grows each day, after those that expire.</summary>
     /// <param name="age">Null if nothing expires.</param>
-    public static double GrowthOf(IReadOnlyList<(DateTimeOffset End, long Bytes)> files, TimeSpan? age, DateTimeOffset now)
+    public static double NetBytesPerDay(IReadOnlyList<(DateTimeOffset End, long Bytes)> files, TimeSpan? age, DateTimeOffset now)
     {
         // Files that are long overdue show that nobody deletes them.
         var isDeleting = !files.Any(file => now - file.End > age + TimeSpan.FromDays(WarningDays));
@@ -40,7 +40,7 @@ internal static class LogForecast
     }
 
     /// <returns>The days for which the space is enough. Null if no warning is due yet.</returns>
-    public static int? DaysFor(long freeBytes, double bytesPerDay) =>
+    public static int? FindDaysUntilFull(long freeBytes, double bytesPerDay) =>
         bytesPerDay > 0 && freeBytes <= bytesPerDay * WarningDays ? (int)(Math.Max(0, freeBytes) / bytesPerDay) : null;
 
     public static string Describe(int days) => days < 2 ? "now or within two days" : $"in about {days} days";

@@ -37,7 +37,7 @@ internal sealed record LogNotice(string Cluster, string Source, string Part)
     }
 
     private static LogNotice? Parse(string[] words) =>
-        words is [var cluster, var source, var part, "expired"] && words.All(LogPiece.IsName) ? new(cluster, source, part) : null;
+        words is [var cluster, var source, var part, "expired"] && words.All(LogPiece.IsValidName) ? new(cluster, source, part) : null;
 
     private static IBackupRepository Open(RegionRecord repository) => BackupRepositories.OpenBelow(repository, "logs");
 }

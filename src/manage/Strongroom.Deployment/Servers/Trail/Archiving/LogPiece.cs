@@ -15,11 +15,11 @@ internal sealed record LogPiece(string File, long Offset, int Length, long Total
 
     public bool IsOfGrowingFile => Total == 0 && Length > 0;
 
-    public static bool IsName(string text) => text is [not '.', ..] && text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '-');
+    public static bool IsValidName(string text) => text is [not '.', ..] && text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '-');
 
     public static LogPiece? Parse(StoredFile stored) =>
         stored.Name.Split('~') is [var file, var offsetText, var lengthText, var totalText]
-        && IsName(file)
+        && IsValidName(file)
         && long.TryParse(offsetText, NumberStyles.None, CultureInfo.InvariantCulture, out var offset)
         && int.TryParse(lengthText, NumberStyles.None, CultureInfo.InvariantCulture, out var length)
         && long.TryParse(totalText, NumberStyles.None, CultureInfo.InvariantCulture, out var total)
@@ -28,7 +28,7 @@ internal sealed record LogPiece(string File, long Offset, int Length, long Total
             : null;
 
     /// <summary>Returns the pieces that cover a file from this offset, in order, up to the first hole.</summary>
-    public static IEnumerable<LogPiece> From(long offset, IEnumerable<LogPiece> pieces)
+    public static IEnumerable<LogPiece> ChainFrom(long offset, IEnumerable<LogPiece> pieces)
     {
         foreach (var piece in pieces.OrderBy(piece => piece.Offset).ThenByDescending(piece => piece.Length))
         {
@@ -42,14 +42,15 @@ internal sealed record LogPiece(string File, long Offset, int Length, long Total
     }
 
     /// <summary>Returns the length that the pieces have without a hole; null if the first piece is missing.</summary>
-    public static long? EndOf(IEnumerable<LogPiece> pieces) => From(0, pieces).LastOrDefault() is { } last ? last.Offset + last.Length : null;
+    public static long? FindContiguousLength(IEnumerable<LogPiece> pieces) =>
+        ChainFrom(0, pieces).LastOrDefault() is { } last ? last.Offset + last.Length : null;
 
     /// <summary>Returns the pieces of a finished file in order, or null if some are missing. If the file is stored
     /// in several lengths, the longest complete one counts.</summary>
-    public static LogPiece[]? Whole(IEnumerable<LogPiece> pieces) =>
+    public static LogPiece[]? FindCompleteChain(IEnumerable<LogPiece> pieces) =>
         pieces
             .OrderByDescending(piece => piece.Total)
-            .GroupBy(piece => piece.Total, (_, same) => From(0, same).ToArray())
+            .GroupBy(piece => piece.Total, (_, same) => ChainFrom(0, same).ToArray())
             .FirstOrDefault(chain => chain is [.., var last] && last.Offset + last.Length == last.Total);
 
     public static bool IsCertificate(string file) => file.EndsWith(".crt", StringComparison.Ordinal);

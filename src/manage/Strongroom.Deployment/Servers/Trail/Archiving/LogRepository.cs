@@ -38,15 +38,15 @@ internal sealed class LogRepository(RegionRecord record, byte[] regionKey, strin
     private ShippedLogFolders Folders => new(record.Store, cluster);
 
     /// <returns>Null if the deployment has no repository.</returns>
-    public static LogRepository? Of(Layout layout, DeployedCluster? cluster)
+    public static LogRepository? FindFor(Layout layout, DeployedCluster? cluster)
     {
         var regions = new RegionFiles(layout);
-        if (cluster is null || regions.TargetOf(regions.RegionOf(cluster)) is not { } region)
+        if (cluster is null || regions.FindTargetRegion(regions.RegionOf(cluster)) is not { } region)
         {
             return null;
         }
 
-        return new(regions.Read(region)!, regions.ReadKey(region), cluster.Cluster) { Former = FormerLogFiles.In(layout, region) };
+        return new(regions.Read(region)!, regions.ReadKey(region), cluster.Cluster) { Former = FormerLogFiles.ListComplete(layout, region) };
     }
 
     public bool IsSameAs(LogRepository other) => record == other.Record && cluster == other.Cluster && regionKey.AsSpan().SequenceEqual(other.RegionKey);
@@ -127,7 +127,7 @@ internal sealed class LogRepository(RegionRecord record, byte[] regionKey, strin
 
         var stored = new byte[NonceSize + packed.Length + TagSize];
         RandomNumberGenerator.Fill(stored.AsSpan(..NonceSize));
-        using var cipher = CipherOf(source, piece);
+        using var cipher = CreateCipher(source, piece);
         cipher.Encrypt(stored.AsSpan(..NonceSize), packed.ToArray(), stored.AsSpan(NonceSize..^TagSize), stored.AsSpan(^TagSize..));
         using var repository = Open(FolderOf(source, piece));
         await repository.PutAsync(piece.Name, new MemoryStream(stored), cancel);
@@ -139,7 +139,7 @@ internal sealed class LogRepository(RegionRecord record, byte[] regionKey, strin
         var content = new byte[piece.Length];
         using var target = new MemoryStream(stored);
         using var repository = Open(FolderOf(source, piece));
-        using var cipher = CipherOf(source, piece);
+        using var cipher = CreateCipher(source, piece);
         try
         {
             await repository.GetAsync(piece.Name, version: null, target, cancel);
@@ -200,13 +200,13 @@ internal sealed class LogRepository(RegionRecord record, byte[] regionKey, strin
     private static string[] FoldersIn(IEnumerable<StoredFile> files)
     {
         var markers = files.Where(file => file.Name.EndsWith(FolderEnding, StringComparison.Ordinal));
-        return [.. markers.Select(marker => marker.Name[..^FolderEnding.Length]).Where(LogPiece.IsName)];
+        return [.. markers.Select(marker => marker.Name[..^FolderEnding.Length]).Where(LogPiece.IsValidName)];
     }
 
     private static string FolderOf(string source, LogPiece piece) => piece.IsOfGrowingFile ? $"{source}/{piece.File}" : source;
 
     // Each piece has a key of its own, which also binds it to its place.
-    private AesGcm CipherOf(string source, LogPiece piece)
+    private AesGcm CreateCipher(string source, LogPiece piece)
     {
         var place = Encoding.UTF8.GetBytes($"strongroom log 1\n{cluster}\n{source}\n{piece.Name}");
         return new(HKDF.DeriveKey(HashAlgorithmName.SHA256, regionKey, 32, info: place), TagSize);

@@ -17,7 +17,7 @@ internal sealed class LogShipper(LogRepository repository, string log)
     private string _source = "";
 
     // The oldest part that the repository had at the first run. Empty if it had none.
-    private string _oldest = "";
+    private string _oldestStoredPart = "";
 
     // The pieces of each finished file.
     private Dictionary<string, List<LogPiece>> _finished = [];
@@ -29,7 +29,7 @@ internal sealed class LogShipper(LogRepository repository, string log)
     private bool _canDelete = true;
 
     /// <summary>Gets the name of each finished file that the repository lacks, before it is sent.</summary>
-    public Action<string> NoteMissing { get; init; } = _ => { };
+    public Action<string> OnMissingFile { get; init; } = _ => { };
 
     /// <param name="files">Sent in this order. Final is a growing file's stable length, and null if finished.</param>
     /// <param name="isExpired">Whether the repository may have deleted a file of this time because of its age.</param>
@@ -37,7 +37,7 @@ internal sealed class LogShipper(LogRepository repository, string log)
     {
         if (_source is "")
         {
-            await ListAsync(files.Select(file => file.Path), cancel);
+            await LoadStoredStateAsync(files.Select(file => file.Path), cancel);
         }
 
         foreach (var (path, stableLength) in files.Where(file => NeedsSending(file.Path, isExpired)))
@@ -67,7 +67,7 @@ internal sealed class LogShipper(LogRepository repository, string log)
             return false;
         }
 
-        if (pieces[0].Total != LocalLogs.CountWritten(path))
+        if (pieces[0].Total != LocalLogs.ReadLength(path))
         {
             _differing.Add(name);
             return false;
@@ -99,9 +99,9 @@ internal sealed class LogShipper(LogRepository repository, string log)
 
     private static string GrowingFormOf(string name) => name.EndsWith(".gz", StringComparison.Ordinal) ? name[..^".gz".Length] : name;
 
-    private LogPiece[]? FindWhole(string name) => _finished.TryGetValue(name, out var pieces) ? LogPiece.Whole(pieces) : null;
+    private LogPiece[]? FindWhole(string name) => _finished.TryGetValue(name, out var pieces) ? LogPiece.FindCompleteChain(pieces) : null;
 
-    private async Task ListAsync(IEnumerable<string> files, CancellationToken cancel)
+    private async Task LoadStoredStateAsync(IEnumerable<string> files, CancellationToken cancel)
     {
         _source = (await LogBranch.ChooseAsync(repository, log, files, cancel)).Source;
         var sources = await repository.ListSourcesAsync(cancel);
@@ -109,7 +109,8 @@ internal sealed class LogShipper(LogRepository repository, string log)
         var (pieces, growing) = await repository.ListFilesAsync(_source, cancel);
         _finished = pieces.GroupBy(piece => piece.File).ToDictionary(same => same.Key, same => same.ToList());
         _growing = growing.ToDictionary(name => name, _ => (long?)null);
-        _oldest = _finished.Keys.Concat(growing).Where(name => !LogPiece.IsCertificate(name)).Select(LogPiece.StemOf).Min(StringComparer.Ordinal) ?? "";
+        _oldestStoredPart = _finished.Keys.Concat(growing).Where(name => !LogPiece.IsCertificate(name)).Select(LogPiece.StemOf).Min(StringComparer.Ordinal)
+            ?? "";
     }
 
     private bool NeedsSending(string path, Func<DateTimeOffset, bool> isExpired)
@@ -129,31 +130,31 @@ internal sealed class LogShipper(LogRepository repository, string log)
         }
 
         // Another machine can expire a part before this one deletes its own copy.
-        var mayBeExpired = string.CompareOrdinal(part, _oldest) <= 0 && !_growing.ContainsKey(GrowingFormOf(name));
+        var mayBeExpired = string.CompareOrdinal(part, _oldestStoredPart) <= 0 && !_growing.ContainsKey(GrowingFormOf(name));
         return !mayBeExpired || !isExpired(LocalLogs.EndOf(path));
     }
 
     private async Task SendFinishedAsync(string path, CancellationToken cancel)
     {
         var name = Path.GetFileName(path);
-        var total = LocalLogs.CountWritten(path);
+        var total = LocalLogs.ReadLength(path);
         var pieces = _finished.GetValueOrDefault(name) ?? [];
 
         // Pieces with another total belong to a file of another length.
-        long? sentBytes = LogPiece.EndOf(pieces.Where(piece => piece.Total == total));
+        long? sentBytes = LogPiece.FindContiguousLength(pieces.Where(piece => piece.Total == total));
         if (sentBytes >= total)
         {
             return;
         }
 
-        NoteMissing(name);
+        OnMissingFile(name);
         if (await ContradictsStoredLinesAsync(path, cancel))
         {
             _differing.Add(name);
             return;
         }
 
-        _finished[name] = [.. pieces, .. await PutAsync(path, start: sentBytes ?? 0, end: total, total, cancel)];
+        _finished[name] = [.. pieces, .. await UploadRangeAsync(path, start: sentBytes ?? 0, end: total, total, cancel)];
     }
 
     // Whether a compressed part of the trail differs from the lines that were sent while it grew, as the servers can
@@ -171,7 +172,7 @@ internal sealed class LogShipper(LogRepository repository, string log)
             return true;
         }
 
-        var last = LogPiece.From(0, await repository.ListPiecesAsync(_source, growing, cancel)).LastOrDefault();
+        var last = LogPiece.ChainFrom(0, await repository.ListPiecesAsync(_source, growing, cancel)).LastOrDefault();
         if (last is null || await repository.TryGetWithAnyKeyAsync(_source, last, cancel) is not { } stored)
         {
             return false;
@@ -188,7 +189,7 @@ internal sealed class LogShipper(LogRepository repository, string log)
         if (stableLength > 0 && isSentLengthUnknown)
         {
             await repository.AddFolderAsync([_source, name], isListed: _growing.ContainsKey(name), cancel);
-            _growing[name] = LogPiece.EndOf(await repository.ListPiecesAsync(_source, name, cancel)) ?? 0;
+            _growing[name] = LogPiece.FindContiguousLength(await repository.ListPiecesAsync(_source, name, cancel)) ?? 0;
         }
 
         if (_growing.GetValueOrDefault(name) is not { } sent)
@@ -196,15 +197,15 @@ internal sealed class LogShipper(LogRepository repository, string log)
             return;
         }
 
-        var end = Math.Min(stableLength, LocalLogs.CountWritten(path));
+        var end = Math.Min(stableLength, LocalLogs.ReadLength(path));
         if (sent < end)
         {
-            await PutAsync(path, sent, end, total: 0, cancel);
+            await UploadRangeAsync(path, sent, end, total: 0, cancel);
             _growing[name] = end;
         }
     }
 
-    private async Task<List<LogPiece>> PutAsync(string path, long start, long end, long total, CancellationToken cancel)
+    private async Task<List<LogPiece>> UploadRangeAsync(string path, long start, long end, long total, CancellationToken cancel)
     {
         List<LogPiece> pieces = [];
         await using var file = LocalLogs.OpenAt(path, start);

@@ -30,10 +30,10 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
     /// <summary>Sends the log up to its newest mark, so the repository has only lines that are durable here.</summary>
     public async Task SendCallsAsync(CancellationToken cancel)
     {
-        var id = MarkFile.FindSigned(_folders.Own)?.Mark.Log;
-        if (id is not null && TrailLink.IsLogId(id) && Open(TrailSubject, id, new TrailAnchoring(layout).Cluster) is { } archive)
+        var id = MarkFile.FindSigned(_folders.LocalLog)?.Mark.Log;
+        if (id is not null && TrailLink.IsLogId(id) && OpenArchive(TrailSubject, id, new TrailAnchoring(layout).Cluster) is { } archive)
         {
-            await archive.SendAsync(LocalLogs.ListCallFiles(_folders.Own), TrailLimits, cancel);
+            await archive.SendAsync(LocalLogs.ListCallFiles(_folders.LocalLog), TrailLimits, cancel);
         }
     }
 
@@ -52,25 +52,25 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
     /// read back from the repository.</summary>
     public bool IsTrailTooLarge(long bytes)
     {
-        if (_retention.Find() is not { Bytes: var limit } || bytes <= limit)
+        if (_retention.FindTrailLimits() is not { Bytes: var limit } || bytes <= limit)
         {
             return false;
         }
 
         var isExtraSpaceUsed = bytes > limit + (limit / 20);
-        return isExtraSpaceUsed || StoredParts is not [] || LogRepository.Of(layout, new TrailAnchoring(layout).Cluster) is null;
+        return isExtraSpaceUsed || StoredParts is not [] || LogRepository.FindFor(layout, new TrailAnchoring(layout).Cluster) is null;
     }
 
-    public void Forecast()
+    public void UpdateForecasts()
     {
         try
         {
-            var trailRisk = ForecastOf(TrailSubject, "the trail", () => TrailPart.In(_folders.Own).Select(part => part.File), TrailLimits);
+            var trailRisk = FindRisk(TrailSubject, "the trail", () => TrailPart.ListIn(_folders.LocalLog).Select(part => part.File), TrailLimits);
             var auditLogRisks =
                 from hsm in DeploymentFile.Read(layout).Hsms
                 where LocalLogs.HasAuditLog(layout, hsm)
                 let limits = _retention.ReadAuditLimits(hsm)
-                select ForecastOf(hsm.Hsm, $"the audit log of {hsm.Hsm}", () => ListAuditPaths(hsm), limits);
+                select FindRisk(hsm.Hsm, $"the audit log of {hsm.Hsm}", () => ListAuditPaths(hsm), limits);
             _forecasts = [.. auditLogRisks.Prepend(trailRisk).OfType<ReportedFinding>()];
         }
         catch (FileNotFoundException)
@@ -84,7 +84,7 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
     private async Task SendAuditLogAsync(HsmRecord hsm, DeployedCluster? cluster, CancellationToken cancel)
     {
         var receipt = new AuditReceiptFile(layout, hsm);
-        if (Open(hsm.Hsm, hsm.Hsm, cluster) is not { } archive)
+        if (OpenArchive(hsm.Hsm, hsm.Hsm, cluster) is not { } archive)
         {
             receipt.Delete();
             return;
@@ -102,15 +102,15 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
     }
 
     // Returns the cached archive, or a new one if the log or the repository has changed. Null without a repository.
-    private LogArchive? Open(string subject, string log, DeployedCluster? cluster)
+    private LogArchive? OpenArchive(string subject, string log, DeployedCluster? cluster)
     {
-        if (LogRepository.Of(layout, cluster) is not { } repository)
+        if (LogRepository.FindFor(layout, cluster) is not { } repository)
         {
             _archives.TryRemove(subject, out _);
             return null;
         }
 
-        if (_archives.TryGetValue(subject, out var archive) && archive.Log == log && archive.Store.IsSameAs(repository))
+        if (_archives.TryGetValue(subject, out var archive) && archive.Log == log && archive.Repository.IsSameAs(repository))
         {
             return archive;
         }
@@ -118,7 +118,7 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
         return _archives[subject] = new(repository, log, time);
     }
 
-    private ReportedFinding? ForecastOf(string subject, string title, Func<IEnumerable<string>> listFiles, LogLimits limits)
+    private ReportedFinding? FindRisk(string subject, string title, Func<IEnumerable<string>> listFiles, LogLimits limits)
     {
         var archive = _archives.GetValueOrDefault(subject);
         if (archive is { IsFailing: false, Differing: { } file })
@@ -143,7 +143,7 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
             from path in listFiles()
             where LogPiece.HasAllRecords(path) && Path.GetExtension(path) == ".gz"
             let isStored = string.CompareOrdinal(Path.GetFileName(path), archive?.LastSent) < 0
-            select (LocalLogs.EndOf(path), LocalLogs.CountWritten(path), isStored);
+            select (LocalLogs.EndOf(path), LocalLogs.ReadLength(path), isStored);
         if (LogForecast.FindDaysUntilLoss([.. parts], limits, time.GetUtcNow()) is not { } days)
         {
             return null;

@@ -66,7 +66,7 @@ internal sealed class LogTransfer(LogRepository former, LogRepository present)
         await CopyPiecesAsync(source, pieces, alreadyCopied.Pieces, cancel);
 
         var finished = (await present.ListFilesAsync(source, cancel)).Pieces.ToLookup(piece => piece.File);
-        bool IsWhole(string file) => LogPiece.Whole(finished[file]) is not null;
+        bool IsWhole(string file) => LogPiece.FindCompleteChain(finished[file]) is not null;
         var unfinished = growing.Where(file => !IsWhole(file) && !IsWhole($"{file}.gz"));
         foreach (var name in unfinished.Order(StringComparer.Ordinal))
         {

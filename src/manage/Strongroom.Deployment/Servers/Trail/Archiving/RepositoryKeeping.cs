@@ -19,7 +19,7 @@ internal sealed class RepositoryKeeping(Layout layout, TimeProvider time)
         List<(LogRepository Store, double Growth)> measured = [];
         foreach (var cluster in DeploymentFile.Read(layout).Clusters)
         {
-            if (LogRepository.Of(layout, cluster) is { } repository && new TrailRetention(layout).FindInRepository(cluster.Cluster) is { } ages)
+            if (LogRepository.FindFor(layout, cluster) is { } repository && new TrailRetention(layout).FindInRepository(cluster.Cluster) is { } ages)
             {
                 var expiry = new LogExpiry(repository, (date, age) => time.GetUtcNow() - date >= age && HasPassed(passed, date, age));
                 measured.Add((repository, await expiry.RunAsync(ages.Trail, ages.Audit, cancel)));
@@ -27,7 +27,7 @@ internal sealed class RepositoryKeeping(Layout layout, TimeProvider time)
         }
 
         var byLocation = measured.GroupBy(entry => entry.Store.Record.Store);
-        var forecasts = byLocation.Select(same => ForecastOf(same.First().Store, same.Sum(entry => entry.Growth)));
+        var forecasts = byLocation.Select(same => FindRiskOfFullDisk(same.First().Store, same.Sum(entry => entry.Growth)));
         _forecasts = [.. forecasts.OfType<ReportedFinding>()];
     }
 
@@ -36,9 +36,9 @@ internal sealed class RepositoryKeeping(Layout layout, TimeProvider time)
     internal static bool HasPassed(TimeRecord? passed, DateTimeOffset date, TimeSpan age) =>
         passed is not null && passed.Counted - passed.Jumps[0].At >= MinMachineAge && passed.IsOver(date + age, age);
 
-    private static ReportedFinding? ForecastOf(LogRepository repository, double growth)
+    private static ReportedFinding? FindRiskOfFullDisk(LogRepository repository, double growth)
     {
-        if (repository.FreeBytes is not { } free || LogForecast.DaysFor(free, growth) is not { } days)
+        if (repository.FreeBytes is not { } free || LogForecast.FindDaysUntilFull(free, growth) is not { } days)
         {
             return null;
         }

@@ -19,7 +19,7 @@ internal sealed class ForwardedTrail(string folder, string machine, ForwardingFi
 
     // The part that is being read stays open between batches, because a compressed file can only be read from its start.
     private IEnumerator<ForwardedMessage>? _records;
-    private Position? _read;
+    private Position? _readPosition;
     private Position? _acknowledged;
     private Position? _saved;
     private ulong _lastHeadSequence;
@@ -48,7 +48,7 @@ internal sealed class ForwardedTrail(string folder, string machine, ForwardingFi
         return new(batch);
     }
 
-    public void Acknowledge() => _acknowledged = _read;
+    public void Acknowledge() => _acknowledged = _readPosition;
 
     public void SavePosition()
     {
@@ -58,7 +58,7 @@ internal sealed class ForwardedTrail(string folder, string machine, ForwardingFi
         }
 
         // Flush the part first. Otherwise the saved position could be beyond its end after a power failure.
-        Array.Find(TrailPart.In(folder), part => part.Name == position.Part.Name)?.Sync();
+        Array.Find(TrailPart.ListIn(folder), part => part.Name == position.Part.Name)?.Sync();
         files.WritePosition(position.Part.Name, position.Bytes, position.Ending);
         _saved = position;
     }
@@ -67,18 +67,18 @@ internal sealed class ForwardedTrail(string folder, string machine, ForwardingFi
 
     private IEnumerable<ForwardedMessage> ReadToEnd()
     {
-        if (_read is null)
+        if (_readPosition is null)
         {
             _saved = ReadSavedPosition();
-            _read = _saved;
+            _readPosition = _saved;
         }
 
-        var parts = TrailPart.In(folder);
-        if (_read is { } read && parts is [.., { Form: PartForm.Plain } newest] && !IsStillInLog(read, parts))
+        var parts = TrailPart.ListIn(folder);
+        if (_readPosition is { } read && parts is [.., { Form: PartForm.Plain } newest] && !IsStillInLog(read, parts))
         {
             // The log was truncated or restored. Its new calls can be in any part of that day, so start there again.
             var firstOfDay = Array.Find(parts, part => part.Day >= read.Part.Day && part.Form <= PartForm.Compressed);
-            _read = new Position(firstOfDay ?? newest, Bytes: 0);
+            _readPosition = new Position(firstOfDay ?? newest, Bytes: 0);
         }
 
         foreach (var message in parts.Where(HasUnreadLines).SelectMany(ReadPart))
@@ -112,7 +112,7 @@ internal sealed class ForwardedTrail(string folder, string machine, ForwardingFi
         try
         {
             // A part that has lost its lines to the size limit or the retention can't be compared, so it passes.
-            return read.Bytes == 0 || read.IsFinished || listed.Use(part => part.Form > PartForm.Compressed || HasEnding(part, read));
+            return read.Bytes == 0 || read.IsFinished || listed.UseCurrentForm(part => part.Form > PartForm.Compressed || HasEnding(part, read));
         }
         catch (Exception truncated) when (truncated is InvalidDataException or EndOfStreamException)
         {
@@ -133,35 +133,38 @@ internal sealed class ForwardedTrail(string folder, string machine, ForwardingFi
 
     private bool HasUnreadLines(TrailPart part)
     {
-        if (_read is null)
+        if (_readPosition is null)
         {
             return part.Form != PartForm.Gone;
         }
 
-        var order = Compare(part, _read.Part);
-        return order > 0 || (order == 0 && !_read.IsFinished);
+        var order = Compare(part, _readPosition.Part);
+        return order > 0 || (order == 0 && !_readPosition.IsFinished);
     }
 
     private IEnumerable<ForwardedMessage> ReadPart(TrailPart listed)
     {
-        var (part, opened) = listed.Use(present => (present, present.Open(OffsetIn(present))));
+        var (part, opened) = listed.UseCurrentForm(present => (present, present.Open(OffsetIn(present))));
         using var content = opened;
-        using var lines = TrailLines.Of(content).GetEnumerator();
-        _read = OffsetIn(part) > 0 ? _read! : new(part, 0);
+        using var lines = TrailLines.Read(content).GetEnumerator();
+        _readPosition = OffsetIn(part) > 0 ? _readPosition! : new(part, 0);
         bool? hasLine; // null: the rest of the part is damaged
         while ((hasLine = TryMoveNext(lines)) == true)
         {
-            _read = _read with { Bytes = _read.Bytes + lines.Current.Length + 1, Ending = EndingOf(lines.Current.Span) };
+            _readPosition = _readPosition with { Bytes = _readPosition.Bytes + lines.Current.Length + 1, Ending = EndingOf(lines.Current.Span) };
             if (TrailLines.IsEvent(lines.Current.Span))
             {
-                yield return MessageOf(Encoding.UTF8.GetString(lines.Current.Span));
+                yield return ToMessage(Encoding.UTF8.GetString(lines.Current.Span));
             }
         }
 
         if (hasLine is null || part.Form > PartForm.Compressed)
         {
-            _read = _read with { IsFinished = true };
-            yield return Notice("MissingCalls", new() { ["part"] = part.Name, ["cause"] = hasLine is null ? "damaged" : "deleted from this machine" });
+            _readPosition = _readPosition with { IsFinished = true };
+            yield return CreateCriticalNotice(
+                "MissingCalls",
+                new() { ["part"] = part.Name, ["cause"] = hasLine is null ? "damaged" : "deleted from this machine" }
+            );
         }
     }
 
@@ -179,9 +182,9 @@ internal sealed class ForwardedTrail(string folder, string machine, ForwardingFi
     }
 
     // Returns where to continue reading. A part that was reduced to its changes has other offsets, so it starts at 0.
-    private long OffsetIn(TrailPart part) => _read is { } read && read.Part.Name == part.Name && part.Form <= PartForm.Compressed ? read.Bytes : 0;
+    private long OffsetIn(TrailPart part) => _readPosition is { } read && read.Part.Name == part.Name && part.Form <= PartForm.Compressed ? read.Bytes : 0;
 
-    private ForwardedMessage MessageOf(string line)
+    private ForwardedMessage ToMessage(string line)
     {
         try
         {
@@ -192,11 +195,11 @@ internal sealed class ForwardedTrail(string folder, string machine, ForwardingFi
         }
         catch (RefusalException)
         {
-            return Notice("DamagedEvent", new() { ["line"] = line });
+            return CreateCriticalNotice("DamagedEvent", new() { ["line"] = line });
         }
     }
 
-    private ForwardedMessage Notice(string operation, JsonObject members) =>
+    private ForwardedMessage CreateCriticalNotice(string operation, JsonObject members) =>
         new(time.GetUtcNow(), Severity.Critical, machine, Reboot: 0, operation, members.ToJsonString());
 
     private sealed record Position(TrailPart Part, long Bytes, string Ending = "", bool IsFinished = false);

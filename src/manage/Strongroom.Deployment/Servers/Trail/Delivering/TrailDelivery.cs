@@ -64,17 +64,17 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
         answers.Add(ControlRequests.IsExpired, IsExpired);
         answers.Add(ControlRequests.IsTrailTooLarge, _shipping.IsTrailTooLarge);
         answers.Add(ControlRequests.ListStoredParts, _ => _shipping.StoredParts.Take(1000).ToArray());
-        answers.AddAction(ControlRequests.EndTrail, End);
+        answers.AddAction(ControlRequests.EndTrail, MarkEnded);
         AuditArchiveRelay.AddTo(answers, (cluster, cancel) => ArchivedAuditLogs.ListAsync(layout, cluster, cancel));
     }
 
     /// <summary>Says that the log gets no more marks, so that its end is sent.</summary>
-    public void End() => _lastMark.TrySetResult();
+    public void MarkEnded() => _lastMark.TrySetResult();
 
     // Returns null if no HSM signs. After a minute without a signature, it throws instead.
     private async Task<string?> SignAsync(TrailMark mark, CancellationToken cancel)
     {
-        var signature = await _anchoring.SignAsync(_folders.Present, mark, cancel);
+        var signature = await _anchoring.SignAsync(_folders.WriteFolder, mark, cancel);
         if (signature is { } signed)
         {
             Interlocked.Increment(ref _signatureCount);
@@ -86,12 +86,14 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
         return _signingOutage is { IsOver: true } ? throw new IOException(_anchoring.Cause) : null;
     }
 
-    private Task LinkAsync(CancellationToken stop) => _jobs.RepeatAsync("linking the trail", Second / 2, cancel => Task.Run(_folders.Link, cancel), stop);
+    private Task LinkAsync(CancellationToken stop) =>
+        _jobs.RepeatAsync("linking the trail", Second / 2, cancel => Task.Run(_folders.LinkFormerFolder, cancel), stop);
 
     // The local retention is tested first, because reading the approved one costs a call to the HSM.
-    private bool IsExpired(DateTimeOffset written) => IsOver(written, _folders.Retention) && _retention.Find() is { } limits && IsOver(written, limits.Age);
+    private bool IsExpired(DateTimeOffset written) =>
+        HasRetentionPassed(written, _folders.Retention) && _retention.FindTrailLimits() is { } limits && HasRetentionPassed(written, limits.Age);
 
-    private bool IsOver(DateTimeOffset written, TimeSpan retention) =>
+    private bool HasRetentionPassed(DateTimeOffset written, TimeSpan retention) =>
         written + retention <= time.GetUtcNow() && PassedTime.Read(layout.TimeFile)?.IsOver(written + retention, retention) == true;
 
     private Task ExpireAsync(CancellationToken stop)
@@ -103,7 +105,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
         // Runs once an hour, because it lists all logs. After a failure, it runs again at the next step.
         async Task StepAsync(CancellationToken cancel)
         {
-            if (timer.IsOver || _jobs.Fails(Job))
+            if (timer.IsOver || _jobs.IsFailing(Job))
             {
                 timer = new(TimeSpan.FromHours(1));
                 await _jobs.TryAsync(Job, _repository.RunAsync, cancel);
@@ -120,7 +122,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
 
         async Task StepAsync(CancellationToken cancel)
         {
-            if (retry.IsOver || !_jobs.Fails(Job))
+            if (retry.IsOver || !_jobs.IsFailing(Job))
             {
                 var start = TimeProvider.System.GetTimestamp();
                 await _jobs.TryAsync(Job, former.CopyAsync, cancel);
@@ -150,7 +152,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
         {
             var signatures = Interlocked.Read(ref _signatureCount);
             var isDue = timer.IsOver;
-            var isNew = signatures != signaturesSent && !_jobs.Fails(Job);
+            var isNew = signatures != signaturesSent && !_jobs.IsFailing(Job);
             timer = isDue ? new PollTimer(ShipEvery) : timer;
             signaturesSent = signatures;
             return isDue || isNew ? SendAsync(withAuditLogs: isDue, cancel) : Task.CompletedTask;
@@ -163,7 +165,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
             {
                 // The servers can damage the trail. That must not keep the audit logs from the repository.
                 await _jobs.TryAsync("sending audit logs to the backup repository", _shipping.SendAuditLogsAsync, cancel);
-                await _jobs.TryAsync("measuring the logs", limit => Task.Run(_shipping.Forecast, limit), cancel);
+                await _jobs.TryAsync("measuring the logs", limit => Task.Run(_shipping.UpdateForecasts, limit), cancel);
             }
         }
     }
@@ -173,7 +175,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
     // Caches the other machines' logs in advance. That keeps commands quick, and gives each log more copies.
     private async Task CacheOtherLogsAsync(CancellationToken cancel)
     {
-        if (DeploymentLogs.FindSigned(_folders.Own) is { Mark.Log: var ownLog })
+        if (DeploymentLogs.FindSigned(_folders.LocalLog) is { Mark.Log: var ownLog })
         {
             await DeploymentLogs.TryFetchAsync(layout, ownLog, cancel);
             await _jobs.TryAsync("deleting old copies of logs", _ => Task.Run(() => LogCopy.Expire(_folders.Copies, IsExpired), cancel), cancel);

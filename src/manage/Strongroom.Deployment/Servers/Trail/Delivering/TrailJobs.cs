@@ -12,7 +12,7 @@ internal sealed class TrailJobs(ILogger log)
 
     public ReportedFinding[] Failures => [.. _failures.Values.OrderBy(failure => failure.Text, StringComparer.Ordinal)];
 
-    public bool Fails(string job) => _failures.ContainsKey(job);
+    public bool IsFailing(string job) => _failures.ContainsKey(job);
 
     public Task RepeatAsync(string job, TimeSpan interval, Func<CancellationToken, Task> step, CancellationToken stop) =>
         Background.RepeatAsync(interval, TimeProvider.System, cancel => TryAsync(job, step, cancel), stop);

@@ -17,8 +17,8 @@ internal sealed class TrailReceivers(Layout layout, ILogger log, TimeProvider ti
     public async Task UpdateAsync(Func<string> machine)
     {
         // The folder changes when the servers take over the log of an earlier release.
-        var folder = new TrailFolders(layout).Own;
-        var receivers = DeploymentFile.Read(layout).Hsms.SelectMany(hsm => ForwardingFiles.ReadReceivers(layout, hsm));
+        var folder = new TrailFolders(layout).LocalLog;
+        var receivers = DeploymentFile.Read(layout).Hsms.SelectMany(hsm => ForwardingFiles.ReadTrailReceivers(layout, hsm));
         var wanted = receivers.DistinctBy(settings => settings.Name).Select(settings => (settings, folder)).ToArray();
         await StopAsync(_running.Keys.Except(wanted));
         foreach (var (settings, _) in wanted.Except(_running.Keys))

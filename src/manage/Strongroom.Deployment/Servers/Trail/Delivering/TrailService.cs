@@ -28,7 +28,7 @@ public sealed class TrailService(Layout layout, CallLog calls, ControlPlaneClien
     public bool IsClosed => _isClosed;
 
     /// <summary>The loops, for <see cref="Aws.Serving.WatchedLoops"/>.</summary>
-    public (string Name, Func<CancellationToken, Task> Run)[] Loops => [("signing the trail", SignAsync), ("compressing the trail", KeepAsync)];
+    public (string Name, Func<CancellationToken, Task> Run)[] Loops => [("signing the trail", SignAsync), ("compressing the trail", CompressAndExpireAsync)];
 
     /// <summary>The jobs that fail now, and a cut of the log within the last day.</summary>
     public ReportedFinding[] Findings =>
@@ -58,19 +58,19 @@ public sealed class TrailService(Layout layout, CallLog calls, ControlPlaneClien
 
             marker ??= new(calls.Open(), SignMarkAsync, TimeProvider.System)
             {
-                NoteCut = () => Volatile.Write(ref _cutUntil, Environment.TickCount64 + TimeSpan.MillisecondsPerDay),
+                ReportTruncation = () => Volatile.Write(ref _cutUntil, Environment.TickCount64 + TimeSpan.MillisecondsPerDay),
                 Writer = () => (control.Ask(ControlRequests.DescribeMachine).Name, new KmsFiles(layout).Read()?.Server ?? ""),
             };
             var mustStayClosed = Environment.TickCount64 < Volatile.Read(ref _closedUntil);
             _isClosed = mustStayClosed || calls.Open().IsClosed;
             if (_isClosed)
             {
-                await new TrailClosure(calls.Open(), marker, BoundaryEvent).RunAsync(mustStayClosed, cancel);
+                await new TrailClosure(calls.Open(), marker, EncodeServiceEvent).RunAsync(mustStayClosed, cancel);
                 return;
             }
 
             var now = time.GetUtcNow();
-            var since = commandsMovedAt ?? DeploymentLogs.FindSigned(_folders.Own)?.Signature!.Head.Time;
+            var since = commandsMovedAt ?? DeploymentLogs.FindSigned(_folders.LocalLog)?.Signature!.Head.Time;
             commands.MoveTo(calls, since ?? DateTimeOffset.MinValue, now);
             commandsMovedAt = now;
             await marker.RunAsync(isLast, cancel);
@@ -80,12 +80,12 @@ public sealed class TrailService(Layout layout, CallLog calls, ControlPlaneClien
     private async Task<MarkSignature?> SignMarkAsync(TrailMark mark, CancellationToken cancel) =>
         await control.AskAsync(ControlRequests.SignMark, mark, cancel) is { } signature ? MarkSignature.Parse(Encoding.UTF8.GetBytes(signature)) : null;
 
-    private byte[] BoundaryEvent(string name) =>
-        Encoding.UTF8.GetBytes(CallLog.EventOf("Strongroom", "AwsServiceEvent", name, [], time.GetUtcNow()).ToJsonString());
+    private byte[] EncodeServiceEvent(string name) =>
+        Encoding.UTF8.GetBytes(CallLog.CreateInternalEvent("Strongroom", "AwsServiceEvent", name, [], time.GetUtcNow()).ToJsonString());
 
-    private Task KeepAsync(CancellationToken stop)
+    private Task CompressAndExpireAsync(CancellationToken stop)
     {
-        var keeping = new TrailKeeping(_folders.Present, IsExpired, ReportDeletion)
+        var keeping = new TrailKeeping(_folders.WriteFolder, IsExpired, ReportDeletion)
         {
             IsTooLarge = bytes => control.Ask(ControlRequests.IsTrailTooLarge, bytes),
             ListStored = () => control.Ask(ControlRequests.ListStoredParts),
@@ -99,6 +99,6 @@ public sealed class TrailService(Layout layout, CallLog calls, ControlPlaneClien
     private void ReportDeletion(TrailPart part)
     {
         var name = part.Form == PartForm.Gone ? "DeleteExpiredCalls" : "DeleteUsesOfKeys";
-        calls.Append(CallLog.EventOf("Strongroom", "AwsServiceEvent", name, new() { ["part"] = part.Name }, time.GetUtcNow()));
+        calls.Append(CallLog.CreateInternalEvent("Strongroom", "AwsServiceEvent", name, new() { ["part"] = part.Name }, time.GetUtcNow()));
     }
 }

@@ -12,7 +12,7 @@ namespace Strongroom.Deployment.Servers.Trail.Reading;
 /// <param name="firstAccount">The account that also sees the calls without an account.</param>
 public sealed class ActivitySearch(string account, string firstAccount)
 {
-    private static readonly string[] Reads = ["Describe", "Get", "List", "KmipDiscover", "KmipGetAttribute", "KmipLocate", "KmipQuery"];
+    private static readonly string[] ReadOnlyPrefixes = ["Describe", "Get", "List", "KmipDiscover", "KmipGetAttribute", "KmipLocate", "KmipQuery"];
 
     /// <summary>An ARN, a name of <see cref="TrueCaller"/>, an access key's id, or a part of an ARN.</summary>
     public string User { get; init; } = "";
@@ -39,7 +39,7 @@ public sealed class ActivitySearch(string account, string firstAccount)
 
     // Null if the target is not the whole name of a key.
     private KeySelection? Key =>
-        KeySelection.IsAlias(Target) || IsId(Target) || IsKeyArn(Target) ? new(Target) { KeysOfAlias = KeysOfAlias, Account = account } : null;
+        KeySelection.IsAlias(Target) || IsKeyOrRequestId(Target) || IsKeyArn(Target) ? new(Target) { KeysOfAlias = KeysOfAlias, Account = account } : null;
 
     // Texts that every matching line contains. They reject most other lines without parsing them.
     private string[] RequiredTexts => field ??= ListRequiredTexts();
@@ -52,12 +52,12 @@ public sealed class ActivitySearch(string account, string firstAccount)
         ulong[][] groups =
         [
             IsKnownUser || IsArn(User) ? [TrailTerms.Of(User)] : [],
-            IsId(Request) ? [TrailTerms.Of(Request)] : [],
+            IsKeyOrRequestId(Request) ? [TrailTerms.Of(Request)] : [],
             Key?.Terms ?? termsOfArn,
             Show is "changes" ? [TrailTerms.Change] : [],
             Show is "refused" ? [TrailTerms.Failure] : [],
         ];
-        return new(Takes)
+        return new(Matches)
         {
             Terms = Array.FindAll(groups, group => group.Length > 0),
             Since = Since,
@@ -65,14 +65,14 @@ public sealed class ActivitySearch(string account, string firstAccount)
         };
     }
 
-    public bool Takes(string line)
+    public bool Matches(string line)
     {
         try
         {
             // \ud can begin an invalid surrogate. ToJsonString then throws here, and not later in a page.
             return Array.TrueForAll(RequiredTexts, text => line.Contains(text, StringComparison.OrdinalIgnoreCase))
                 && JsonNode.Parse(line) is JsonObject logged
-                && Takes(logged, line)
+                && Matches(logged, line)
                 && (!line.Contains("\\ud", StringComparison.OrdinalIgnoreCase) || logged.ToJsonString().Length > 0);
         }
         catch (Exception damaged) when (damaged is JsonException or InvalidOperationException or ArgumentException)
@@ -90,9 +90,10 @@ public sealed class ActivitySearch(string account, string firstAccount)
         static bool IsNeverEscapedInJson(char letter) => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '/';
     }
 
-    private static bool IsId(string text) => Guid.TryParseExact(text, "D", out _) || (text.StartsWith("mrk-", StringComparison.Ordinal) && text.Length == 36);
+    private static bool IsKeyOrRequestId(string text) =>
+        Guid.TryParseExact(text, "D", out _) || (text.StartsWith("mrk-", StringComparison.Ordinal) && text.Length == 36);
 
-    private static bool IsKeyArn(string text) => text.Split(':') is ["arn", _, "kms", ..] && IsId(LoggedCall.IdIn(text));
+    private static bool IsKeyArn(string text) => text.Split(':') is ["arn", _, "kms", ..] && IsKeyOrRequestId(LoggedCall.IdIn(text));
 
     private static bool IsArn(string text) => text.StartsWith("arn:", StringComparison.Ordinal);
 
@@ -109,7 +110,7 @@ public sealed class ActivitySearch(string account, string firstAccount)
     private static bool HasAccessKey(JsonObject logged, string id) =>
         LoggedCaller.IsKeyId(id) && ($"{logged["userIdentity"]?["accessKeyId"]}" == id || ContainsText(logged["responseElements"], id));
 
-    private bool Takes(JsonObject logged, string line)
+    private bool Matches(JsonObject logged, string line)
     {
         var resources = (logged["resources"] as JsonArray ?? []).Select(resource => $"{resource?["ARN"]}").ToArray();
         var recipient = $"{logged["recipientAccountId"]}" is { Length: > 0 } named ? named : firstAccount;
@@ -126,7 +127,7 @@ public sealed class ActivitySearch(string account, string firstAccount)
         static string? AccountOf(string arn) => arn.Split(':').ElementAtOrDefault(4);
 
         bool IsAboutTarget() =>
-            Key is { } key ? LoggedCall.TryParse(line) is { } call && key.Takes(call with { Account = recipient }) : HasTarget(logged, resources, recipient);
+            Key is { } key ? LoggedCall.TryParse(line) is { } call && key.Matches(call with { Account = recipient }) : HasTarget(logged, resources, recipient);
     }
 
     private bool IsShown(JsonObject logged) =>
@@ -134,7 +135,7 @@ public sealed class ActivitySearch(string account, string firstAccount)
         {
             "changes" => $"{logged["readOnly"]}" == "false",
             "refused" => logged["errorCode"] is not null,
-            "uses" => !Array.Exists(Reads, reading => $"{logged["eventName"]}".StartsWith(reading, StringComparison.Ordinal)),
+            "uses" => !Array.Exists(ReadOnlyPrefixes, reading => $"{logged["eventName"]}".StartsWith(reading, StringComparison.Ordinal)),
             _ => true,
         };
 
@@ -145,7 +146,7 @@ public sealed class ActivitySearch(string account, string firstAccount)
         var role = $"{logged["userIdentity"]?["sessionContext"]?["sessionIssuer"]?["arn"]}";
         if (IsArn(User))
         {
-            return Array.Exists([caller.Arn, caller.AssumedBy, caller.FullName, role], arn => Partitions.Stored(arn) == Partitions.Stored(User));
+            return Array.Exists([caller.Arn, caller.AssumedBy, caller.FullName, role], arn => Partitions.ToStored(arn) == Partitions.ToStored(User));
         }
 
         return Array.Exists([caller.Arn, caller.AssumedBy], arn => arn.Contains(User, StringComparison.OrdinalIgnoreCase))
@@ -161,7 +162,7 @@ public sealed class ActivitySearch(string account, string firstAccount)
             var parameters = logged["requestParameters"] as JsonObject ?? [];
             var isNamed = owner == recipient && $"{parameters[kind + "Name"]}" == name;
             var arns = parameters.Select(member => $"{member.Value}").Concat(resources);
-            return isNamed || arns.Any(arn => Partitions.Stored(arn) == Partitions.Stored(Target));
+            return isNamed || arns.Any(arn => Partitions.ToStored(arn) == Partitions.ToStored(Target));
         }
 
         return ContainsText(logged["requestParameters"], Target)

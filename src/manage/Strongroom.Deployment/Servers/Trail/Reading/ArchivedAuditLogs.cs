@@ -23,11 +23,11 @@ public static class ArchivedAuditLogs
 
         try
         {
-            var store = LogRepository.Of(layout, Array.Find(DeploymentFile.Read(layout).Clusters, entry => entry.Cluster == cluster));
+            var store = LogRepository.FindFor(layout, Array.Find(DeploymentFile.Read(layout).Clusters, entry => entry.Cluster == cluster));
             archive.ExpiredBefore = TimeProvider.System.GetUtcNow() - FindRetention(layout, cluster, hasRepository: store is not null);
             if (store is not null)
             {
-                await AddAsync(archive, store, cancel);
+                await AddRepositoryCopiesAsync(archive, store, cancel);
             }
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or RefusalException)
@@ -39,7 +39,7 @@ public static class ArchivedAuditLogs
         return archive;
     }
 
-    internal static async Task AddAsync(AuditArchive archive, LogRepository store, CancellationToken cancel)
+    internal static async Task AddRepositoryCopiesAsync(AuditArchive archive, LogRepository store, CancellationToken cancel)
     {
         if (store.Uncopied is { } uncopied)
         {
@@ -104,8 +104,8 @@ public static class ArchivedAuditLogs
     )
     {
         var versions = pieces.GroupBy(piece => piece.Total);
-        var fullest = versions.MaxBy(LogPiece.EndOf)?.ToArray() ?? [];
-        foreach (var piece in LogPiece.From(0, fullest).TakeWhile(piece => piece.Offset < neededBytes))
+        var fullest = versions.MaxBy(LogPiece.FindContiguousLength)?.ToArray() ?? [];
+        foreach (var piece in LogPiece.ChainFrom(0, fullest).TakeWhile(piece => piece.Offset < neededBytes))
         {
             if (await store.TryGetAsync(branch.Source, piece, cancel) is not { } content)
             {

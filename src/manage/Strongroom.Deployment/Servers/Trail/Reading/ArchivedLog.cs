@@ -19,7 +19,7 @@ internal sealed class ArchivedLog : ITrailArchive
         _store = store;
         _source = source;
         _cancel = cancel;
-        var wholeFiles = pieces.GroupBy(piece => piece.File).Select(LogPiece.Whole).OfType<LogPiece[]>();
+        var wholeFiles = pieces.GroupBy(piece => piece.File).Select(LogPiece.FindCompleteChain).OfType<LogPiece[]>();
         Finished = wholeFiles.ToDictionary(chain => chain[0].File);
         Growing = [.. growing.Where(name => !Finished.ContainsKey(name) && !Finished.ContainsKey($"{name}.gz"))];
         Names = Finished.Keys.Concat(growing).ToHashSet();
@@ -51,7 +51,7 @@ internal sealed class ArchivedLog : ITrailArchive
         var pieces = Finished.GetValueOrDefault(name);
         if (pieces is null && Names.Contains(name))
         {
-            pieces = [.. LogPiece.From(0, Ask(() => _store.ListPiecesAsync(_source, name, _cancel)))];
+            pieces = [.. LogPiece.ChainFrom(0, WaitUnlessOutage(() => _store.ListPiecesAsync(_source, name, _cancel)))];
         }
 
         if (pieces is null or [])
@@ -60,11 +60,12 @@ internal sealed class ArchivedLog : ITrailArchive
         }
 
         return new PieceStream(pieces, piece =>
-            Ask(() => _pieces.GetAsync(piece)) ?? throw new InvalidDataException($"{Location}/{piece.Name} is damaged, or was written with another region key")
+            WaitUnlessOutage(() => _pieces.GetAsync(piece))
+            ?? throw new InvalidDataException($"{Location}/{piece.Name} is damaged, or was written with another region key")
         );
     }
 
-    private T Ask<T>(Func<Task<T>> ask)
+    private T WaitUnlessOutage<T>(Func<Task<T>> ask)
     {
         if (_outage is not null)
         {

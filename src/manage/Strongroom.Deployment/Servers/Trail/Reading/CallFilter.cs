@@ -29,18 +29,18 @@ public sealed record CallFilter
 
     public DateTimeOffset Until { get; init; } = DateTimeOffset.MaxValue;
 
-    public bool Takes(LoggedCall call) =>
+    public bool Matches(LoggedCall call) =>
         call.Time >= Since
         && call.Time < Until
-        && (User is null || IsUser(call))
-        && (Key is null || Key.Takes(call))
-        && (Operation is null || Same(call.Operation, Operation))
+        && (User is null || MatchesUser(call))
+        && (Key is null || Key.Matches(call))
+        && (Operation is null || EqualsIgnoringCase(call.Operation, Operation))
         && (Result is null || HasResult(call, Result))
-        && (Request is null || Same(call.Request, Request))
+        && (Request is null || EqualsIgnoringCase(call.Request, Request))
         && (!OnlyFailures || call.Error.Length > 0);
 
     /// <summary>An empty filter takes each line without parsing it. So --json also prints damaged lines.</summary>
-    public bool Takes(string line) => this == new CallFilter() || Takes(LoggedCall.Parse(line));
+    public bool Matches(string line) => this == new CallFilter() || Matches(LoggedCall.Parse(line));
 
     public TrailSearch ToSearch()
     {
@@ -51,12 +51,12 @@ public sealed record CallFilter
             terms.Add(Key.Terms);
         }
 
-        if (OnlyFailures || (Result is not null && !Same(Result, Success)))
+        if (OnlyFailures || (Result is not null && !EqualsIgnoringCase(Result, Success)))
         {
             terms.Add([TrailTerms.Failure]);
         }
 
-        return new(Takes)
+        return new(Matches)
         {
             Terms = [.. terms],
             Since = Since,
@@ -64,18 +64,20 @@ public sealed record CallFilter
         };
     }
 
-    private static bool Same(string one, string? other) => one.Equals(other, StringComparison.OrdinalIgnoreCase);
+    private static bool EqualsIgnoringCase(string one, string? other) => one.Equals(other, StringComparison.OrdinalIgnoreCase);
 
     private static bool HasResult(LoggedCall call, string result) =>
-        call.Error.Length == 0 ? Same(result, Success) : Same(result, call.Error) || Same(result + "Exception", call.Error);
+        call.Error.Length == 0
+            ? EqualsIgnoringCase(result, Success)
+            : EqualsIgnoringCase(result, call.Error) || EqualsIgnoringCase(result + "Exception", call.Error);
 
     // A session is ROLE/SESSION. Its short name is the role, because the caller can choose any session name.
-    private bool IsUser(LoggedCall call)
+    private bool MatchesUser(LoggedCall call)
     {
         var segments = call.User.Split('/');
         var shortName = call.IsSession ? segments[0] : segments[^1];
         string[] names = [call.Caller, call.User, shortName, call.AssumedBy, LoggedCall.NameIn(call.AssumedBy), call.AssumedBy.Split('/')[^1]];
-        return names.Any(name => name.Length > 0 && Same(name, User))
+        return names.Any(name => name.Length > 0 && EqualsIgnoringCase(name, User))
             || (User!.Split(':') is ["arn", var partition, "iam", "", var account, var role] && IsSessionOf(call, partition, account, role));
     }
 

@@ -22,7 +22,7 @@ public sealed class DeploymentLogs
     private readonly TrailAnchoring _anchoring;
     private readonly TrailEnds _ends;
     private readonly TimeProvider _time;
-    private readonly List<(DateTimeOffset Since, DateTimeOffset Until)> _counted = [];
+    private readonly List<(DateTimeOffset Since, DateTimeOffset Until)> _countedPeriods = [];
     private TimeSpan? _retention;
 
     private DeploymentLogs(Layout layout, TrailAnchoring anchoring, TrailEnds ends, TimeProvider time)
@@ -47,7 +47,7 @@ public sealed class DeploymentLogs
 
     private TrailListing Listing => _ends.Listing;
 
-    private TimeSpan Retention => _retention ??= new TrailRetention(_layout).Find()?.Age ?? new TrailFolders(_layout).Retention;
+    private TimeSpan Retention => _retention ??= new TrailRetention(_layout).FindTrailLimits()?.Age ?? new TrailFolders(_layout).Retention;
 
     /// <summary>Returns <see cref="HasOtherMachines"/> before any log is fetched.</summary>
     public static bool HasOtherMachinesIn(Layout layout) => new TrailAnchoring(layout).HasOtherMachines;
@@ -60,13 +60,13 @@ public sealed class DeploymentLogs
     public static async Task<DeploymentLogs> FetchAsync(Layout layout, TimeSpan patience, TimeProvider time, CancellationToken cancel)
     {
         var anchoring = new TrailAnchoring(layout);
-        var anchors = await anchoring.ListAsync(cancel);
+        var anchors = await anchoring.ListAnchorsAsync(cancel);
         var departures = anchors is null ? [] : await anchoring.ListDeparturesAsync(cancel);
         var down = anchors is null ? [] : await anchoring.FindDownAsync(patience, cancel);
         var poll = new PollTimer(patience) { Interval = TimeSpan.FromSeconds(0.5) };
         while (true)
         {
-            var ends = new TrailEnds(await ListAsync(layout, FindOwn(layout), cancel), anchors, down)
+            var ends = new TrailEnds(await ListAsync(layout, FindOwnLogId(layout), cancel), anchors, down)
             {
                 Departures = departures,
                 OtherMachines = anchoring.OtherMachines,
@@ -95,7 +95,7 @@ public sealed class DeploymentLogs
     public List<string> ReadNewest(TrailSearch search, Func<string, bool> takes, int count, CancellationToken cancel)
     {
         var waiting = new CommandEvents(_layout).Read().Select(command => (Id: $"{command.Event["eventID"]}", Line: command.Event.ToJsonString())).ToArray();
-        List<string>[] byLog = [.. Logs.Select(log => search.NotingCounted(_counted).ReadNewest(log, count, cancel))];
+        List<string>[] byLog = [.. Logs.Select(log => search.WithCountedPeriods(_countedPeriods).ReadNewest(log, count, cancel))];
         bool IsInOwnLog(string id) => byLog[0].Exists(line => line.Contains(id, StringComparison.Ordinal));
         var commands = waiting.Where(row => takes(row.Line) && !IsInOwnLog(row.Id)).Select(row => row.Line);
 
@@ -109,14 +109,20 @@ public sealed class DeploymentLogs
             .SelectMany(branches => branches.Count() == 1 ? search.Read(branches.First()) : branches.SelectMany(log => search.Read(log)).Distinct());
 
     /// <summary>Returns the same search, but <see cref="GapsIn"/> then also reports unlogged refusals.</summary>
-    public TrailSearch NotingCounted(TrailSearch search) => search.NotingCounted(_counted);
+    public TrailSearch NotingCounted(TrailSearch search) => search.WithCountedPeriods(_countedPeriods);
 
     /// <summary>Returns the gaps that concern a period, oldest first. Call it after the search, so that it includes the files that were unreadable.</summary>
     /// <param name="retention">Null for the deployment's own retention.</param>
     public LogGap[] GapsIn(DateTimeOffset since, DateTimeOffset until, TimeSpan? retention = null)
     {
         var expired = ExpiredBefore(_time.GetUtcNow(), retention);
-        LogGap[] gaps = [.. _ends.FindGaps(expired), .. Logs.SelectMany(log => log.FindGaps(since, until, expired)), .. FindUnknownLogs(), .. FindCounted()];
+        LogGap[] gaps =
+        [
+            .. _ends.FindGaps(expired),
+            .. Logs.SelectMany(log => log.FindGaps(since, until, expired)),
+            .. FindUnknownLogs(),
+            .. FindCountedRefusalsGap(),
+        ];
         return [.. gaps.Where(gap => gap.Overlaps(since, until)).Distinct().OrderBy(gap => gap.Until)];
     }
 
@@ -150,7 +156,7 @@ public sealed class DeploymentLogs
         CancellationToken cancel
     )
     {
-        var listing = await TrailListing.FetchAsync(new TrailFolders(layout), () => store, FindOwn(layout), cancel);
+        var listing = await TrailListing.FetchAsync(new TrailFolders(layout), () => store, FindOwnLogId(layout), cancel);
         var ends = new TrailEnds(listing, cluster.Anchors, down: []) { Departures = cluster.Departures };
         return new(layout, new TrailAnchoring(layout), ends, time);
     }
@@ -182,14 +188,14 @@ public sealed class DeploymentLogs
         }
     }
 
-    private static string? FindOwn(Layout layout)
+    private static string? FindOwnLogId(Layout layout)
     {
-        var folder = new TrailFolders(layout).Own;
-        return FindSigned(folder)?.Mark.Log ?? TrailPart.In(folder).Select(LocalLogs.ReadLogId).FirstOrDefault();
+        var folder = new TrailFolders(layout).LocalLog;
+        return FindSigned(folder)?.Mark.Log ?? TrailPart.ListIn(folder).Select(LocalLogs.ReadLogId).FirstOrDefault();
     }
 
     private static Task<TrailListing> ListAsync(Layout layout, string? own, CancellationToken cancel) =>
-        TrailListing.FetchAsync(new(layout), () => LogRepository.Of(layout, new TrailAnchoring(layout).Cluster), own, cancel);
+        TrailListing.FetchAsync(new(layout), () => LogRepository.FindFor(layout, new TrailAnchoring(layout).Cluster), own, cancel);
 
     private DateTimeOffset ExpiredBefore(DateTimeOffset now, TimeSpan? retention) => now - (retention ?? Retention) + ExpiryTolerance;
 
@@ -209,18 +215,28 @@ public sealed class DeploymentLogs
         return mustReachAnchor ? (anchor.Sequence, AuditDigest.From(anchor.Chain.Span)) : null;
     }
 
-    private LogGap[] FindCounted()
+    private LogGap[] FindCountedRefusalsGap()
     {
         const string Reason =
             "a caller had so many that they were only counted. `refusalsNotLogged` in `strongroom trail list --failures --json` has their number";
-        return _counted is []
+        return _countedPeriods is []
             ? []
-            : [LogGap.Of(log: "", GapCause.Lost, "Some refused calls", _counted.Min(period => period.Since), _counted.Max(period => period.Until), Reason)];
+            :
+            [
+                LogGap.Of(
+                    log: "",
+                    GapCause.Lost,
+                    "Some refused calls",
+                    _countedPeriods.Min(period => period.Since),
+                    _countedPeriods.Max(period => period.Until),
+                    Reason
+                ),
+            ];
     }
 
     private IEnumerable<LogGap> FindUnknownLogs()
     {
-        foreach (var hsm in _anchoring.FindSilent(_ends.Anchors))
+        foreach (var hsm in _anchoring.FindHsmsWithoutAnchor(_ends.Anchors))
         {
             var text = $"The calls to the machine of {hsm} are missing, because its servers have not signed any. Start or upgrade them.";
             yield return new(Log: "", GapCause.Unreachable, text);

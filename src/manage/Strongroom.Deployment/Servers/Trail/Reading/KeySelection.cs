@@ -34,11 +34,11 @@ public sealed record KeySelection(string Name)
     }
 
     /// <summary>Whether the call is about this key. The encryption context is ignored, as callers choose it.</summary>
-    public bool Takes(LoggedCall call)
+    public bool Matches(LoggedCall call)
     {
         var namesInCall = call.Keys.Append(call.NamedKey).Concat(call.OtherNames).Where(named => named.Length > 0);
         var wantedNames = KeysOfAlias.Append(Name);
-        return namesInCall.Any(named => wantedNames.Any(wanted => IsSame(wanted, named, call)));
+        return namesInCall.Any(named => wantedNames.Any(wanted => NamesSameKey(wanted, named, call)));
     }
 
     /// <summary>Adds the keys that the alias has named at any time in the trail. A search for a short period needs the earlier changes too.</summary>
@@ -54,7 +54,7 @@ public sealed record KeySelection(string Name)
         bool NamesAlias(string line) => line.Contains(alias, StringComparison.Ordinal);
         ulong[] operations = [.. AliasChanges.Select(TrailTerms.Of)];
         var changes = new TrailSearch(NamesAlias) { NeedsOnlyChanges = true, Terms = [operations] };
-        return read(changes).Select(LoggedCall.TryParse).OfType<LoggedCall>().Aggregate(this, (selection, call) => selection.After(call));
+        return read(changes).Select(LoggedCall.TryParse).OfType<LoggedCall>().Aggregate(this, (selection, call) => selection.WithKeysOf(call));
     }
 
     /// <summary>Returns the gaps that can hide a change of the alias, whichever period is searched.</summary>
@@ -65,22 +65,22 @@ public sealed record KeySelection(string Name)
     }
 
     /// <summary>Adds the keys of a call that has changed or used the alias. The event of UpdateAlias has both the new and the old key.</summary>
-    public KeySelection After(LoggedCall call)
+    public KeySelection WithKeysOf(LoggedCall call)
     {
         if (!IsAlias(Name) || call.Error.Length > 0)
         {
             return this;
         }
 
-        var isChange = AliasChanges.Contains(call.Operation) && call.OtherNames.Any(named => IsSame(Name, named, call));
-        var isUse = call.Keys.Count == 1 && IsSame(Name, call.NamedKey, call);
+        var isChange = AliasChanges.Contains(call.Operation) && call.OtherNames.Any(named => NamesSameKey(Name, named, call));
+        var isUse = call.Keys.Count == 1 && NamesSameKey(Name, call.NamedKey, call);
         return isChange || isUse ? this with { KeysOfAlias = [.. KeysOfAlias.Union(call.Keys)] } : this;
     }
 
     private static (string? Region, string? Account)? PlaceOf(string name) =>
         name.Split(':', 6) is ["arn", _, _, var region, var account, _] ? (region, account) : null;
 
-    private bool IsSame(string wanted, string named, LoggedCall call)
+    private bool NamesSameKey(string wanted, string named, LoggedCall call)
     {
         if (IsAlias(wanted) != IsAlias(named))
         {

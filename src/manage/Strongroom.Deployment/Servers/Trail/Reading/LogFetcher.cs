@@ -21,7 +21,7 @@ internal sealed class LogFetcher(LogRepository store, string copies)
             {
                 var stored = await ArchivedLog.ListAsync(store, source, cancel);
                 await CopyAsync(source, stored, copy, cancel);
-                copy.DeleteEarlierForms();
+                copy.DeleteDuplicateForms();
                 return stored;
             }
             catch (FileNotFoundException) when (attemptsLeft > 1)
@@ -71,7 +71,7 @@ internal sealed class LogFetcher(LogRepository store, string copies)
         }
 
         // List again to notice a file that was replaced meanwhile. Listings are large, so do it only if the log grew.
-        var hasGrown = growingPieces.Any(file => LogPiece.EndOf(file.Value) > copy.LengthOf(file.Key));
+        var hasGrown = growingPieces.Any(file => LogPiece.FindContiguousLength(file.Value) > copy.LengthOf(file.Key));
         var relisted = hasGrown ? await ArchivedLog.ListAsync(store, source, cancel) : stored;
         var newlyFinished = relisted.Finished.Keys.Except(stored.Finished.Keys).Select(LogPiece.StemOf);
         if (newlyFinished.Intersect(growingPieces.Keys.Select(LogPiece.StemOf)).FirstOrDefault() is { } finished)

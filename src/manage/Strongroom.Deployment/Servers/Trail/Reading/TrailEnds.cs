@@ -42,27 +42,27 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
     {
         var anchoredIds = (anchors ?? []).Select(anchor => anchor.Log);
         var logIds = listing.Logs.Select(listing.IdOf).Union(anchoredIds);
-        return logIds.Select(id => FindGap(id, expiredBefore)).OfType<LogGap>().Concat(FindUnsigned());
+        return logIds.Select(id => FindGap(id, expiredBefore)).OfType<LogGap>().Concat(FindGapsWithoutAnchor());
     }
 
     // Whether the log has fewer marks than its anchor. This machine's log may lack one, because the anchor comes first.
     public bool IsBehind(WireTrailAnchor anchor)
     {
-        var marks = NewestOf(anchor.Log)?.Signature!.Head.Sequence ?? 0;
+        var marks = FindNewestMark(anchor.Log)?.Signature!.Head.Sequence ?? 0;
         var mayLack = anchor.Log == listing.Own ? 1UL : 0;
         return marks + mayLack < anchor.Sequence;
     }
 
-    private static string CallsTo(string machine) => $"The calls to the servers of the machine {Printable.Text(machine)}";
+    private static string DescribeCallsTo(string machine) => $"The calls to the servers of the machine {Printable.Text(machine)}";
 
     // A machine that fails before its first signature has neither an anchor nor a log in the repository.
-    private IEnumerable<LogGap> FindUnsigned()
+    private IEnumerable<LogGap> FindGapsWithoutAnchor()
     {
         const string Reason = "it has signed none, and does not serve. Run `strongroom status`";
         return from machine in OtherMachines
             where anchors is not null && machine.Hsms.Intersect(down).Any()
             where !anchors!.Any(anchor => machine.Hsms.Contains(anchor.Hsm))
-            select LogGap.Of(log: "", GapCause.UnknownEnd, CallsTo(machine.Name), since: null, until: null, Reason);
+            select LogGap.Of(log: "", GapCause.UnknownEnd, DescribeCallsTo(machine.Name), since: null, until: null, Reason);
     }
 
     private LogGap? FindGap(string id, DateTimeOffset expiredBefore)
@@ -70,10 +70,10 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
         var anchor = AnchorOf(id);
         if (anchor is { } signedEnd && IsBehind(signedEnd))
         {
-            return GapBefore(signedEnd, expiredBefore);
+            return DescribeMissingEnd(signedEnd, expiredBefore);
         }
 
-        if (id == listing.Own || NewestOf(id) is not { Signature.Head.Time: var end, Mark.Machine: var machine })
+        if (id == listing.Own || FindNewestMark(id) is not { Signature.Head.Time: var end, Mark.Machine: var machine })
         {
             return null;
         }
@@ -81,13 +81,13 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
         var since = end - TrailSource.MaxSigningDelay;
         if (listing.Outage is null && listing.FindFailure(id) is { } failure)
         {
-            return LogGap.Of(id, GapCause.Unreachable, CallsTo(machine), since, until: null, failure);
+            return LogGap.Of(id, GapCause.Unreachable, DescribeCallsTo(machine), since, until: null, failure);
         }
 
         if (anchor is { IsMember: true, Hsm: var hsm } && down.Contains(hsm))
         {
             var reason = $"its trail ends at {end:u}, and the machine does not serve. Run `strongroom status`";
-            return LogGap.Of(id, GapCause.UnknownEnd, CallsTo(machine), since, until: null, reason);
+            return LogGap.Of(id, GapCause.UnknownEnd, DescribeCallsTo(machine), since, until: null, reason);
         }
 
         var until = FindLatestCall(id, end);
@@ -105,9 +105,9 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
         return new(id, GapCause.UnknownEnd, text) { Since = since, Until = until ?? DateTimeOffset.MaxValue };
     }
 
-    private LogGap GapBefore(WireTrailAnchor anchor, DateTimeOffset expiredBefore)
+    private LogGap DescribeMissingEnd(WireTrailAnchor anchor, DateTimeOffset expiredBefore)
     {
-        var head = NewestOf(anchor.Log)?.Signature!.Head;
+        var head = FindNewestMark(anchor.Log)?.Signature!.Head;
         var signed = DateTimeOffset.FromUnixTimeSeconds((long)anchor.Time + 1); // rounded up to the next second
         var until = anchor.IsMember ? signed : FindLatestCall(anchor.Log, signed);
         var failure = FailureOf(anchor.Log);
@@ -134,7 +134,7 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
         {
             var since = head?.Time - TrailSource.MaxSigningDelay;
             var isOpenEnded = anchor.IsMember && (failure is not null || down.Contains(anchor.Hsm));
-            return LogGap.Of(anchor.Log, cause, CallsTo(anchor.Machine), since, isOpenEnded ? null : until, reason);
+            return LogGap.Of(anchor.Log, cause, DescribeCallsTo(anchor.Machine), since, isOpenEnded ? null : until, reason);
         }
     }
 
@@ -142,7 +142,7 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
     // last signature is not that limit.
     private DateTimeOffset? FindLatestCall(string id, DateTimeOffset signed)
     {
-        string?[] signers = [AnchorOf(id)?.Hsm, NewestOf(id)?.Signature!.Hsm];
+        string?[] signers = [AnchorOf(id)?.Hsm, FindNewestMark(id)?.Signature!.Hsm];
         var departedSigners = Array.FindAll(Departures, former => signers.Contains(former.Hsm));
         if (LatestOf(departedSigners) is { } departure && departure >= signed - TrailSource.MaxSigningDelay)
         {
@@ -161,5 +161,5 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
 
     private string? FailureOf(string id) => listing.FindFailure(id) ?? Failure;
 
-    private SignedMark? NewestOf(string id) => listing.BranchesOf(id).Select(branch => branch.Newest).MaxBy(mark => mark?.Signature!.Head.Sequence);
+    private SignedMark? FindNewestMark(string id) => listing.BranchesOf(id).Select(branch => branch.Newest).MaxBy(mark => mark?.Signature!.Head.Sequence);
 }

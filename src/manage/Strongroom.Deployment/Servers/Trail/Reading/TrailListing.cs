@@ -40,7 +40,7 @@ internal sealed class TrailListing(TrailFolders folders, string? own)
             listing.Outage = failed.Message.TrimEnd('.');
         }
 
-        listing.Logs = listing.Combine();
+        listing.Logs = listing.CombineLocalAndStored();
         return listing;
     }
 
@@ -98,14 +98,14 @@ internal sealed class TrailListing(TrailFolders folders, string? own)
         }
     }
 
-    private TrailSource[] Combine()
+    private TrailSource[] CombineLocalAndStored()
     {
         var stored = _archives.Keys.Where(source => source != _ownSource).Select(source => Path.Combine(folders.Copies, source));
         var listed = folders.ListLogs().Union(stored).ToArray();
         List<TrailSource> logs = [];
         foreach (var folder in listed.OrderBy(folder => BranchOf(folder).Number))
         {
-            var sourceName = folder == folders.Own ? _ownSource ?? "" : Path.GetFileName(folder);
+            var sourceName = folder == folders.LocalLog ? _ownSource ?? "" : Path.GetFileName(folder);
             var archive = _archives.GetValueOrDefault(sourceName);
             var outage = archive is null ? Outage ?? Uncopied : Uncopied;
             var earlier = logs.Where(log => IdOf(log) == BranchOf(folder).Log);
@@ -116,5 +116,5 @@ internal sealed class TrailListing(TrailFolders folders, string? own)
     }
 
     // This machine's own folder is always the newest branch of its log.
-    private LogBranch BranchOf(string folder) => folder == folders.Own ? new(Own ?? "", int.MaxValue) : LogBranch.Parse(Path.GetFileName(folder));
+    private LogBranch BranchOf(string folder) => folder == folders.LocalLog ? new(Own ?? "", int.MaxValue) : LogBranch.Parse(Path.GetFileName(folder));
 }

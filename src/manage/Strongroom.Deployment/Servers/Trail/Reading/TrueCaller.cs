@@ -8,7 +8,7 @@ namespace Strongroom.Deployment.Servers.Trail.Reading;
 public sealed record TrueCaller(string Arn, string AssumedBy)
 {
     /// <summary>The caller with whole ARNs, which contain the accounts.</summary>
-    public string FullName => Join(arn => arn);
+    public string FullName => FormatWith(arn => arn);
 
     public static TrueCaller Of(JsonNode call)
     {
@@ -18,7 +18,7 @@ public sealed record TrueCaller(string Arn, string AssumedBy)
 
     /// <summary>Returns a name such as <c>otto of 111122223333 as admins/carol</c>.</summary>
     /// <param name="account">The reader's own account. Only other accounts are named.</param>
-    public string NameFor(string account) => Join(arn => ShortName(arn, account));
+    public string NameFor(string account) => FormatWith(arn => ShortName(arn, account));
 
     /// <summary>Whether the text is a short name of the caller, of the session, or of the user who assumed the role.</summary>
     public bool IsNamed(string text, string account) => ListNames(account).Concat(ListNames(account: "")).Contains(text, StringComparer.OrdinalIgnoreCase);
@@ -29,5 +29,5 @@ public sealed record TrueCaller(string Arn, string AssumedBy)
     private static string ShortName(string arn, string account) =>
         arn.Split(':') is ["arn", _, _, _, var owner, ..] && owner != account ? $"{LoggedCall.NameIn(arn)} of {owner}" : LoggedCall.NameIn(arn);
 
-    private string Join(Func<string, string> name) => AssumedBy is "" ? name(Arn) : $"{name(AssumedBy)} as {name(Arn)}";
+    private string FormatWith(Func<string, string> name) => AssumedBy is "" ? name(Arn) : $"{name(AssumedBy)} as {name(Arn)}";
 }

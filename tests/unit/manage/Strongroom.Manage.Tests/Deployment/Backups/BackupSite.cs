@@ -113,7 +113,7 @@ internal sealed class BackupSite : IDisposable, IProgress<ProgressReport>
         var content = ContentOf(backup);
         var stored = backup with { Bytes = content.Length, Sha256 = Convert.ToHexStringLower(SHA256.HashData(content)) };
         Write(backup.Backup + ".backup", content, arrived ?? backup.Created);
-        Write(backup.Backup + ".json", BackupManifest.Of(stored, MakerKey, key ?? RegionKey).Write(), arrived ?? backup.Created);
+        Write(backup.Backup + ".json", BackupManifest.Of(stored, MakerKey, key ?? RegionKey).ToJson(), arrived ?? backup.Created);
         return stored;
     }
 

@@ -54,7 +54,8 @@ public sealed class BucketRulesTests : IAsyncLifetime
     [Theory]
     [InlineData("a.backup~x")]
     [InlineData("a.json~x")]
-    public void Successor_replaces_no_backup_and_no_manifest(string name) => Assert.Equal(name, Assert.Single(Notices.Resolve([new(name, 0, default)])).Name);
+    public void Successor_replaces_no_backup_and_no_manifest(string name) =>
+        Assert.Equal(name, Assert.Single(Notices.KeepNewestNotices([new(name, 0, default)])).Name);
 
     [Fact]
     public async Task Locked_file_can_be_uploaded_again_but_not_changed_or_deleted()

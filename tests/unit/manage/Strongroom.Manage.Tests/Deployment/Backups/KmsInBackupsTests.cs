@@ -69,15 +69,15 @@ public sealed class KmsInBackupsTests : IDisposable
     [Fact]
     public void Install_keeps_the_users_of_the_backup_when_an_endpoint_was_created_meanwhile()
     {
-        Write(Kms.Arrival, "endpoint", "restored users");
-        Write(Kms.Arrival, "kms", "restored records");
+        Write(Kms.WaitingFolder, "endpoint", "restored users");
+        Write(Kms.WaitingFolder, "kms", "restored records");
         Write(Layout.Root, "endpoint", "new users");
 
         for (var repeated = 0; repeated < 2; repeated++)
         {
             Assert.Equal(Problem.KmsInTheWay, Assert.Throws<RefusalException>(() => Kms.Install(Cluster, null, TimeProvider.System)).Problem);
-            Assert.Equal("restored users", Read(Kms.Arrival, "endpoint"));
-            Assert.Equal("restored records", Read(Kms.Arrival, "kms"));
+            Assert.Equal("restored users", Read(Kms.WaitingFolder, "endpoint"));
+            Assert.Equal("restored records", Read(Kms.WaitingFolder, "kms"));
             Assert.Equal("new users", Read(Layout.Root, "endpoint"));
         }
     }
@@ -97,7 +97,7 @@ public sealed class KmsInBackupsTests : IDisposable
                 Hsms = [new HsmRecord(hsm.Value, Cluster.Cluster, "127.0.0.1", "file", "a")],
             }
         );
-        new EndpointSetup(Layout, TimeProvider.System).Run();
+        new EndpointSetup(Layout, TimeProvider.System).CreateIfMissing();
         var store = hasKms ? $"etcd://10.0.0.1:2379/{Cluster.Cluster}-kms?ca=/a" : "";
 
         var kms = new KmsInBackups(Layout) { SharedStores = new OneStore(store) };
@@ -129,7 +129,7 @@ public sealed class KmsInBackupsTests : IDisposable
 
         Assert.Equal(remedy is null, refusal is null);
         Assert.Contains(remedy ?? "", refusal?.Remedy ?? "", StringComparison.Ordinal);
-        Assert.False(Directory.Exists(Kms.Arrival));
+        Assert.False(Directory.Exists(Kms.WaitingFolder));
     }
 
     [Fact]
@@ -142,7 +142,7 @@ public sealed class KmsInBackupsTests : IDisposable
         Assert.False(Kms.TryReserve(Cluster));
         Assert.True(Kms.TryReserve(Cluster, replacesKms: true));
         Assert.Null(Kms.SetAside(TimeProvider.System)); // The HSM has not restored anything yet.
-        Write(Kms.Arrival, "kms", "restored records");
+        Write(Kms.WaitingFolder, "kms", "restored records");
 
         var aside = Kms.SetAside(TimeProvider.System)!;
         Kms.Install(Cluster, null, TimeProvider.System);
@@ -156,7 +156,7 @@ public sealed class KmsInBackupsTests : IDisposable
     public void Install_creates_a_server_and_an_endpoint_but_no_user_when_the_backup_has_only_records()
     {
         Assert.True(Kms.TryReserve(Cluster));
-        Directory.CreateDirectory(Path.Combine(Kms.Arrival, "kms"));
+        Directory.CreateDirectory(Path.Combine(Kms.WaitingFolder, "kms"));
 
         Assert.True(Kms.Install(Cluster, null, TimeProvider.System)?.Endpoint.AwaitsCertificate);
 
@@ -172,13 +172,13 @@ public sealed class KmsInBackupsTests : IDisposable
         var (address, waiting, files) = (TestHsm.RandomLoopback(), new RestoredKmsFolder(Layout), new EndpointFiles(Layout));
         var former = new EndpointRecord(EndpointRecord.CurrentFormat, $"{address}", 22260, EndpointRecord.DefaultRegion, PlainHttp: false);
         Assert.True(Kms.TryReserve(Cluster));
-        CreateKms(Kms.Arrival, Cluster.Cluster);
+        CreateKms(Kms.WaitingFolder, Cluster.Cluster);
         new EndpointFiles(Layout.RestoredKms).CreateFolder();
         new EndpointFiles(Layout.RestoredKms).Write(former);
         XksSetup.FileOf(Layout.RestoredKms).Change(_ => new(XksRecord.CurrentFormat, "c", $"{address}:443", "c", "k", "u", "p"));
 
         // A folder in the place of the lock interrupts the first run after the move.
-        Directory.CreateDirectory(Path.Combine(Kms.Arrival, "endpoint", "endpoint.lock"));
+        Directory.CreateDirectory(Path.Combine(Kms.WaitingFolder, "endpoint", "endpoint.lock"));
         Assert.NotNull(Record.Exception(() => Kms.Install(Cluster, null, TimeProvider.System)));
         Directory.Delete(Path.Combine(files.Folder, "endpoint.lock"));
         Assert.False(files.Exist);
@@ -204,7 +204,7 @@ public sealed class KmsInBackupsTests : IDisposable
     public void Trial_does_not_take_the_address_of_the_original_endpoint(bool isTrial, string expected)
     {
         Assert.True(Kms.TryReserve(Cluster));
-        CreateKms(Kms.Arrival, Cluster.Cluster);
+        CreateKms(Kms.WaitingFolder, Cluster.Cluster);
         var restored = new EndpointFiles(Layout.RestoredKms);
         Directory.CreateDirectory(restored.Folder);
         restored.Write(new(EndpointRecord.CurrentFormat, "0.0.0.0", 22260, EndpointRecord.DefaultRegion, PlainHttp: false));
@@ -220,27 +220,27 @@ public sealed class KmsInBackupsTests : IDisposable
         var other = new DeployedCluster(ClusterId.New().Value, "FIPS", default);
         DeploymentFile.Change(Layout, deployment => deployment with { Clusters = [exists ? other : Cluster] });
         Assert.True(Kms.TryReserve(other));
-        Write(Kms.Arrival, "kms", "other records");
+        Write(Kms.WaitingFolder, "kms", "other records");
 
         Kms.DiscardWaiting(Cluster.Cluster);
         Assert.Null(Kms.Install(Cluster, null, TimeProvider.System));
         Assert.Equal(other.Cluster, Kms.WaitingCluster);
         Assert.True(Kms.TryReserve(other));
-        Assert.Equal("other records", Read(Kms.Arrival, "kms"));
+        Assert.Equal("other records", Read(Kms.WaitingFolder, "kms"));
 
         Assert.Equal(exists, Record.Exception(() => Kms.RequireRoom(Cluster.Cluster, replacesEndpoint: true)) is RefusalException);
         Assert.Equal(!exists, Kms.TryReserve(Cluster));
-        Assert.Equal(exists, Directory.Exists(Path.Combine(Kms.Arrival, "kms")));
+        Assert.Equal(exists, Directory.Exists(Path.Combine(Kms.WaitingFolder, "kms")));
 
         Kms.DiscardWaiting(other.Cluster);
-        Assert.Equal(!exists, Directory.Exists(Kms.Arrival));
+        Assert.Equal(!exists, Directory.Exists(Kms.WaitingFolder));
     }
 
     [Fact]
     public void Present_KMS_is_not_moved_aside_when_the_restore_may_not_replace_it()
     {
         Assert.True(Kms.TryReserve(Cluster, replacesKms: true));
-        Write(Kms.Arrival, "kms", "restored records");
+        Write(Kms.WaitingFolder, "kms", "restored records");
         CreateKms(Layout.Root, Cluster.Cluster);
 
         Assert.Null(Kms.SetAside(TimeProvider.System));
@@ -250,10 +250,10 @@ public sealed class KmsInBackupsTests : IDisposable
     [Fact]
     public void Accounts_of_a_replaced_endpoint_are_noted()
     {
-        new EndpointSetup(Layout, TimeProvider.System).Run();
+        new EndpointSetup(Layout, TimeProvider.System).CreateIfMissing();
         string[] accounts = [.. new EndpointFiles(Layout).Identities.Read().Record.Accounts];
         Assert.True(Kms.TryReserve(Cluster));
-        Write(Kms.Arrival, "kms", "restored records");
+        Write(Kms.WaitingFolder, "kms", "restored records");
 
         Assert.NotNull(Kms.SetAside(TimeProvider.System));
 
@@ -279,7 +279,7 @@ public sealed class KmsInBackupsTests : IDisposable
 
         Assert.False(new KmsFiles(Layout).Read()!.IsShared);
         Assert.Empty(Directory.GetFiles(new LentFiles(Layout).Folder));
-        Assert.False(Directory.Exists(Kms.Arrival));
+        Assert.False(Directory.Exists(Kms.WaitingFolder));
     }
 
     [Theory]
@@ -307,23 +307,23 @@ public sealed class KmsInBackupsTests : IDisposable
         using var api = ApiFile.Open(Layout);
         api.Change(record => record.With(BackupSite.Owner));
         Assert.True(Kms.TryReserve(BackupSite.Owner.ToDeployed()));
-        Write(Kms.Arrival, "kms", "other records");
+        Write(Kms.WaitingFolder, "kms", "other records");
 
         Assert.False(Kms.TryReserve(Cluster));
-        Assert.Equal("other records", Read(Kms.Arrival, "kms"));
+        Assert.Equal("other records", Read(Kms.WaitingFolder, "kms"));
     }
 
     [Fact]
     public void Refusals_name_what_is_in_the_way()
     {
-        Write(Kms.Arrival, "kms", "restored records");
+        Write(Kms.WaitingFolder, "kms", "restored records");
         Write(Layout.Root, "endpoint", "new users");
         var ofEndpoint = Assert.Throws<RefusalException>(() => Kms.Install(Cluster, null, TimeProvider.System));
         CreateKms(Layout.Root, BackupSite.OtherCluster);
         var ofKms = Assert.Throws<RefusalException>(() => Kms.RequireRoom(Cluster.Cluster, replacesEndpoint: true));
 
         Assert.Equal("endpoint", ofEndpoint.Subject);
-        Assert.EndsWith($"wait in {Kms.Arrival}, because {Layout.Root} has its own endpoint.", ofEndpoint.Message, StringComparison.Ordinal);
+        Assert.EndsWith($"wait in {Kms.WaitingFolder}, because {Layout.Root} has its own endpoint.", ofEndpoint.Message, StringComparison.Ordinal);
         Assert.Contains($"has the KMS of {BackupSite.OtherCluster},", ofKms.Message, StringComparison.Ordinal);
     }
 
@@ -334,7 +334,7 @@ public sealed class KmsInBackupsTests : IDisposable
     {
         DeployOnEtcd();
         Assert.True(Kms.TryReserve(Cluster));
-        CreateKms(Kms.Arrival, Cluster.Cluster);
+        CreateKms(Kms.WaitingFolder, Cluster.Cluster);
         var restored = new EndpointFiles(Layout.RestoredKms);
         restored.CreateFolder();
         File.WriteAllText(restored.RecordFile, "{");
@@ -355,7 +355,7 @@ public sealed class KmsInBackupsTests : IDisposable
     public void Folder_of_a_KMS_without_settings_and_an_endpoint_with_damaged_users_are_moved_aside()
     {
         Assert.True(Kms.TryReserve(Cluster));
-        Write(Kms.Arrival, "kms", "restored records");
+        Write(Kms.WaitingFolder, "kms", "restored records");
         Write(Layout.Root, "kms", "unfinished");
         Write(Layout.Root, "endpoint", "present users");
         File.WriteAllText(Path.Combine(Layout.Root, "endpoint", "endpoint.json"), "{}");
@@ -371,7 +371,7 @@ public sealed class KmsInBackupsTests : IDisposable
     {
         Assert.True(Kms.TryReserve(Cluster));
         CreateKms(Layout.Root, Cluster.Cluster);
-        Write(Kms.Arrival, "endpoint", "restored users");
+        Write(Kms.WaitingFolder, "endpoint", "restored users");
         Write(Layout.Root, "endpoint", "new users");
 
         Assert.Equal("new users", Read(Kms.SetAside(TimeProvider.System)!, "endpoint"));
@@ -468,14 +468,14 @@ public sealed class KmsInBackupsTests : IDisposable
     /// <param name="there">The only location that exists. Null if etcd does not answer.</param>
     private sealed class OneStore(string? there) : IStoreKind
     {
-        public bool Takes(string location) => true;
+        public bool Handles(string location) => true;
 
         public ValueTask<bool> ExistsAsync(string location, CancellationToken cancel) =>
             there is null ? throw new StoreException("no answer") : ValueTask.FromResult(location == there);
 
         public string? Folder(string location) => null;
 
-        public string Removal(string location) => "";
+        public string DescribeRemoval(string location) => "";
 
         public ValueTask CreateAsync(string location, CancellationToken cancel) => throw new NotSupportedException();
 

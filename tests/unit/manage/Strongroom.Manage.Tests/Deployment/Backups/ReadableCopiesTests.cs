@@ -20,7 +20,7 @@ public sealed class ReadableCopiesTests : IDisposable
         folder.WriteRootKey([1]);
         var copies = new ReadableCopies(folder, RestoreOptions.ForTrial(null) with { Source = (repository, null) });
 
-        var (path, _) = copies.Make(backup, _ => false);
+        var (path, _) = copies.CopyIfUnreadable(backup, _ => false);
         copies.Delete();
 
         Assert.Equal(backup, path);
@@ -40,7 +40,7 @@ public sealed class ReadableCopiesTests : IDisposable
         File.WriteAllText(key, "key");
         var copies = new ReadableCopies(new DownloadFolder(Path.Combine(_root, "copies")), RestoreOptions.ForTrial(key));
 
-        var (path, options) = copies.Make(backup, file => file == backup ? !hidesBackup : !hidesKey);
+        var (path, options) = copies.CopyIfUnreadable(backup, file => file == backup ? !hidesBackup : !hidesKey);
 
         Assert.Equal((hidesBackup, hidesKey), (path != backup, options.RootKey != key));
         Assert.Equal(("backup", "key"), (File.ReadAllText(path), File.ReadAllText(options.RootKey!)));

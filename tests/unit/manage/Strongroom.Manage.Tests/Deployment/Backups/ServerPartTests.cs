@@ -33,7 +33,7 @@ public sealed class ServerPartTests : IDisposable
         Directory.CreateDirectory(Path.GetDirectoryName(file)!);
         File.WriteAllText(file, "");
 
-        Assert.Equal(isKept, ServerPart.All.SelectMany(part => part.KeptIn(_layout)).Contains(file));
+        Assert.Equal(isKept, ServerPart.All.SelectMany(part => part.ListBackedUpFiles(_layout)).Contains(file));
         Assert.Equal(isNamed, ServerPart.FindOmitted(_layout).Any(finding => finding.Text.Contains(file, StringComparison.Ordinal)));
     }
 

@@ -105,7 +105,7 @@ public sealed class SharedChoicesTests(TestHsm hsm) : TwoMachines(hsm)
         second.IsAccount = _ => isKnown;
 
         Settle(first, second);
-        Ownership.Take(second, B.Layout, Adopted.Account, Region);
+        Ownership.AssignToAccount(second, B.Layout, Adopted.Account, Region);
 
         Assert.Equal((account, region, account), (second.Current.Clusters[0].Account, second.Current.Clusters[0].Region, second.Current.Backups[0].Account));
     }

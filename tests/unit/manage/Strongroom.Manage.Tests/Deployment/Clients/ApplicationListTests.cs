@@ -21,7 +21,7 @@ public sealed class ApplicationListTests : IDisposable
     public ApplicationListTests()
     {
         _files = new(new Layout(_folder.Path));
-        new EndpointSetup(new Layout(_folder.Path), TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(new Layout(_folder.Path), TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
     }
 
     public void Dispose() => _folder.Dispose();
@@ -43,7 +43,7 @@ public sealed class ApplicationListTests : IDisposable
         var records = AddIamUser(name, iamUser);
         WireUser[] users = role is null ? [] : [new(name, (ulong)role, false, false, false)];
 
-        var found = ApplicationList.Of(users, records).SingleOrDefault();
+        var found = ApplicationList.FromUsers(users, records).SingleOrDefault();
 
         Assert.Equal(parts, found is null ? null : $"{(found.CryptoUser is null ? "" : "crypto")} {(found.IamUser is null ? "" : "iam")}".Trim());
     }

@@ -19,8 +19,8 @@ public sealed class AuthorityFollowerTests
         var folder = new ClientFolder(site.Layout);
         folder.Create();
         folder.WriteAuthority("earlier");
-        File.SetLastWriteTimeUtc(folder.Authority, DateTime.UnixEpoch);
-        new ClientConfiguration([new(configured, "hsm1", folder.Authority, "", [])], new("log", "info")).Write(site.Layout);
+        File.SetLastWriteTimeUtc(folder.AuthorityFile, DateTime.UnixEpoch);
+        new ClientConfiguration([new(configured, "hsm1", folder.AuthorityFile, "", [])], new("log", "info")).Write(site.Layout);
         File.WriteAllText(new HsmClusterFiles(site.Layout, site.Hsm.Deployed.Id).TrustAnchorFile, ofHsm);
 
         await new AuthorityFollower(site.Layout).FollowAsync(TestContext.Current.CancellationToken);
@@ -40,8 +40,8 @@ public sealed class AuthorityFollowerTests
         var folder = new ClientFolder(site.Layout);
         folder.Create();
         folder.WriteAuthority("earlier");
-        File.SetLastWriteTimeUtc(folder.Authority, DateTime.UnixEpoch);
-        ClientConfiguration.Cluster cluster = new(MachineFolder.ClusterName, "hsm1", folder.Authority, "", []);
+        File.SetLastWriteTimeUtc(folder.AuthorityFile, DateTime.UnixEpoch);
+        ClientConfiguration.Cluster cluster = new(MachineFolder.ClusterName, "hsm1", folder.AuthorityFile, "", []);
         new ClientConfiguration([cluster], new("log", "info")).Write(site.Layout);
         var anchor = new HsmClusterFiles(site.Layout, site.Hsm.Deployed.Id).TrustAnchorFile;
         switch (fault)

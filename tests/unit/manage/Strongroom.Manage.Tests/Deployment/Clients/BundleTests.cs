@@ -137,17 +137,17 @@ public sealed class BundleTests : IDisposable
         var files = new EndpointFiles(site.Layout);
         files.CreateFolder();
         files.WriteAuthority("of the endpoint");
-        Assert.Null((await Bundle.OfAsync(site.Layout, site.Cluster, cancel)).EndpointCa);
+        Assert.Null((await Bundle.CreateAsync(site.Layout, site.Cluster, cancel)).EndpointCa);
         files.Write(new(1, "127.0.0.2", 2226, "xx-test-1", PlainHttp: false) { Names = "*.example.com,kms.example.com,other.example.com" });
 
-        var bundle = await Bundle.OfAsync(site.Layout, site.Cluster, cancel);
+        var bundle = await Bundle.CreateAsync(site.Layout, site.Cluster, cancel);
 
         Assert.Equal($"{site.EndPoint} 127.0.0.9:2224", string.Join(' ', bundle.Hsms));
         Assert.Equal("https://kms.example.com:2226 xx-test-1 of the endpoint", $"{bundle.Endpoint} {bundle.Region} {bundle.EndpointCa}");
 
         // The names of a drill lead to production.
         files.Write(files.Read()! with { IsOfDrill = true });
-        Assert.Equal("https://127.0.0.2:2226", (await Bundle.OfAsync(site.Layout, site.Cluster, cancel)).Endpoint);
+        Assert.Equal("https://127.0.0.2:2226", (await Bundle.CreateAsync(site.Layout, site.Cluster, cancel)).Endpoint);
     }
 
     [Fact]

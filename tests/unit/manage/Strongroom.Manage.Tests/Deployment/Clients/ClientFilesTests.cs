@@ -22,7 +22,7 @@ public sealed class ClientFilesTests
         var folder = new ClientFolder(site.Layout);
         folder.Create();
         folder.WriteAuthority("earlier");
-        new ClientConfiguration([new(configured, "hsm1", folder.Authority, "", [new("127.0.0.1", 2223)])], new("log", "info")).Write(site.Layout);
+        new ClientConfiguration([new(configured, "hsm1", folder.AuthorityFile, "", [new("127.0.0.1", 2223)])], new("log", "info")).Write(site.Layout);
         site.Note((RenewCertificateRequest asked) => $"{asked.Certificate} {asked.TrustAnchor} {asked.Words[0].User}", new RenewCertificateReply());
 
         Assert.Equal(isOwn, await ClientFiles.WriteMissingAsync(site.Layout, site.Cluster, cancel));
@@ -45,7 +45,7 @@ public sealed class ClientFilesTests
     {
         using var machine = new MachineFolder();
         var layout = machine.Layout;
-        new EndpointSetup(layout, TimeProvider.System).Run(IPAddress.Loopback, 7, "xx-test-1", names: "kms.test");
+        new EndpointSetup(layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback, 7, "xx-test-1", names: "kms.test");
         ClientConfiguration.Cluster cluster = new(MachineFolder.ClusterName, "hsm1", "ca", "", []);
         new ClientConfiguration([cluster], new("log", "info")).Write(layout);
 

@@ -20,7 +20,7 @@ public sealed class IdentityRequestsTests : EmptyDeployment
     [Fact]
     public async Task Shell_gets_the_new_access_key_when_the_servers_are_stopped()
     {
-        new EndpointSetup(Layout, TimeProvider.System).Run(IPAddress.Loopback, 7, "xx-test-1", names: "kms.test");
+        new EndpointSetup(Layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback, 7, "xx-test-1", names: "kms.test");
         var first = Assert.Single(Assert.Single(new EndpointFiles(Layout).Identities.Read().Record.Users).Keys);
 
         var second = await SendAsync("CreateAccessKey", "UserName", EndpointFiles.Administrator);

@@ -38,7 +38,7 @@ public sealed class RenewalRequestTests : IDisposable
         var request = new RenewalRequest(hsms, WithCluster: true);
         string[] present = [.. hsms.Select(IdentityOf), _cluster];
 
-        var arguments = request.ToArguments(RenewalRequest.QuestionOf(present), Answer(request, present));
+        var arguments = request.ToArguments(RenewalRequest.BuildQuestion(present), Answer(request, present));
 
         Assert.All([arguments["cluster"], arguments["customer_ca"], arguments["identities"]![hsms[6]]![1]], pem =>
             Assert.True(Parse((string)pem!).NotAfter > Now.AddYears(9))
@@ -75,7 +75,7 @@ public sealed class RenewalRequestTests : IDisposable
         var request = new RenewalRequest(hsms, WithCluster: false);
         string[] present = [.. hsms.Select(IdentityOf)];
 
-        var arguments = request.ToArguments(RenewalRequest.QuestionOf(present), Answer(request, present));
+        var arguments = request.ToArguments(RenewalRequest.BuildQuestion(present), Answer(request, present));
 
         var identity = arguments["identities"]![hsms[1]]!;
         Assert.True(HsmCertificates.IsIssuer((string)arguments["owner_root"]!, (string)identity[0]!));
@@ -92,7 +92,7 @@ public sealed class RenewalRequestTests : IDisposable
     public void Cluster_is_renewed_only_by_its_own_ca_and_short_roots_are_extended()
     {
         var request = new RenewalRequest([], WithCluster: true);
-        var (question, key) = (RenewalRequest.QuestionOf([_cluster]), ClusterTrust.KeySha256(Parse(_cluster)));
+        var (question, key) = (RenewalRequest.BuildQuestion([_cluster]), ClusterTrust.KeySha256(Parse(_cluster)));
         var other = new CustomerAuthority(Path.Combine(_folder, "other"));
         Assert.StartsWith("This request also needs your CA", RefusalOf(null));
         Assert.StartsWith("This request also needs your CA", RefusalOf(other));
@@ -134,7 +134,7 @@ public sealed class RenewalRequestTests : IDisposable
 
         Assert.Equal("abcdef g", string.Join(' ', requests.Select(request => string.Concat(request.Hsms))));
         Assert.True(requests[0].WithCluster);
-        Assert.Contains("too large", Assert.Throws<RefusalException>(() => RenewalRequest.QuestionOf([large])).Message);
+        Assert.Contains("too large", Assert.Throws<RefusalException>(() => RenewalRequest.BuildQuestion([large])).Message);
     }
 
     [Fact]
@@ -152,7 +152,7 @@ public sealed class RenewalRequestTests : IDisposable
     public void Passphrase_opens_all_cas()
     {
         var request = new RenewalRequest(["hsm-aaaaaaaaaaa"], WithCluster: true);
-        var question = RenewalRequest.QuestionOf([IdentityOf(request.Hsms[0]), _cluster]);
+        var question = RenewalRequest.BuildQuestion([IdentityOf(request.Hsms[0]), _cluster]);
         var protection = new PbeParameters(PbeEncryptionAlgorithm.Aes256Cbc, HashAlgorithmName.SHA256, 1);
         foreach (var file in Enum.GetValues<RootKind>().Select(_roots.KeyFile).Append(_customer.KeyFile))
         {
@@ -178,5 +178,5 @@ public sealed class RenewalRequestTests : IDisposable
     private string IdentityOf(string hsm) => _roots.Certify(RequestOf(hsm), default, Then).Owner;
 
     private string Answer(RenewalRequest request, string[] present) =>
-        request.Answer(RenewalRequest.QuestionOf(present), ClusterTrust.KeySha256(Parse(_cluster)), _roots, _customer, default, Now);
+        request.Answer(RenewalRequest.BuildQuestion(present), ClusterTrust.KeySha256(Parse(_cluster)), _roots, _customer, default, Now);
 }

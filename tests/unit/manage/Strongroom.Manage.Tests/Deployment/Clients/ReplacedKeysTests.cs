@@ -28,7 +28,7 @@ public sealed class ReplacedKeysTests : IDisposable
     {
         var (layout, rotation) = (new Layout(_folder.Path), new TestClock().Now);
         var files = new EndpointFiles(layout);
-        new EndpointSetup(layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
         files.Identities.Change(record => ApplicationPolicy.WithUser(record, "web", rotation.AddDays(-1)));
         AddKey(files, "old", rotation.AddDays(-1));
         AddKey(files, "new", rotation);
@@ -39,11 +39,11 @@ public sealed class ReplacedKeysTests : IDisposable
             return record.WithKey(ApplicationPolicy.FindUser(record, "other")!, unused);
         });
         var replaced = new ReplacedKeys(layout, TimeProvider.System);
-        replaced.Add(IdOf("old"), rotation.AddDays(1));
+        replaced.ScheduleDeletion(IdOf("old"), rotation.AddDays(1));
 
         using (var uses = new AccessKeyUses(files.Folder, new TestClock(rotation.AddMinutes(usedAt))))
         {
-            uses.Note(IdOf(key), "kms", "xx-central-1");
+            uses.RecordUse(IdOf(key), "kms", "xx-central-1");
         }
 
         (string, string, DateTimeOffset)[] expected = isListed ? [(IdOf(key), "web", rotation.AddMinutes(usedAt))] : [];
@@ -55,28 +55,28 @@ public sealed class ReplacedKeysTests : IDisposable
     {
         var (layout, clock) = (new Layout(_folder.Path), new TestClock());
         var files = new EndpointFiles(layout);
-        new EndpointSetup(layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
         files.Identities.Change(record => ApplicationPolicy.WithUser(record, "web", clock.Now));
         AddKey(files, "old", clock.Now);
         AddKey(files, "new", clock.Now);
         var replaced = new ReplacedKeys(layout, clock);
-        replaced.Add(IdOf("old"), clock.Now.AddSeconds(60));
-        replaced.Add(IdOf("old"), clock.Now.AddDays(1));
-        replaced.Add(IdOf("gone"), clock.Now);
-        replaced.Add(IdOf("lost"), clock.Now);
+        replaced.ScheduleDeletion(IdOf("old"), clock.Now.AddSeconds(60));
+        replaced.ScheduleDeletion(IdOf("old"), clock.Now.AddDays(1));
+        replaced.ScheduleDeletion(IdOf("gone"), clock.Now);
+        replaced.ScheduleDeletion(IdOf("lost"), clock.Now);
         files.Records.Change(all => ConsoleAccess.Revoke(all, "AIDAOTHER", clock.Now));
         var revoked = clock.Now;
 
         clock.Advance(TimeSpan.FromSeconds(59));
         await EndDueAsync(replaced, TestContext.Current.CancellationToken);
         Assert.Equal(2, ListKeys().Length);
-        Assert.False(replaced.Has(IdOf("gone")) || replaced.Has(IdOf("lost")));
+        Assert.False(replaced.IsReplaced(IdOf("gone")) || replaced.IsReplaced(IdOf("lost")));
         Assert.True(ConsoleAccess.IsRevoked(files.Records.Read(), "AIDAOTHER", revoked));
 
         clock.Advance(TimeSpan.FromSeconds(1));
         await EndDueAsync(replaced, TestContext.Current.CancellationToken);
         Assert.Equal(IdOf("new"), Assert.Single(ListKeys()).Id);
-        Assert.False(replaced.Has(IdOf("old")));
+        Assert.False(replaced.IsReplaced(IdOf("old")));
         var logged = Assert.Single(new CommandEvents(layout).Read()).Event;
         var parameters = logged["requestParameters"]!;
         Assert.Equal(
@@ -97,12 +97,12 @@ public sealed class ReplacedKeysTests : IDisposable
     public async Task Overlap_ends_only_when_it_is_over_on_most_clocks(int[] hours, bool ends)
     {
         using var folder = new MachineFolder();
-        new EndpointSetup(folder.Layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(folder.Layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
         folder.AddMember();
         List<Machine> machines = [MachineFolder.Named('a')];
         await using var second = AddMachine('b', hours[1]);
         await using var third = hours.Length > 2 ? AddMachine('c', hours[2]) : null;
-        folder.List.Keep([.. machines]);
+        folder.List.SaveAndTrust([.. machines]);
         var clock = new TestClock();
         var end = clock.Now.AddHours(1 - hours[0]);
         var replaced = new ReplacedKeys(folder.Layout, clock);
@@ -110,15 +110,15 @@ public sealed class ReplacedKeysTests : IDisposable
         // A busy machine can miss an answer, and then decides without that clock.
         await Waiting.UntilAsync(async () =>
         {
-            replaced.Add(IdOf("old"), end);
+            replaced.ScheduleDeletion(IdOf("old"), end);
             await EndDueAsync(replaced, TestContext.Current.CancellationToken);
-            return replaced.Has(IdOf("old")) != ends;
+            return replaced.IsReplaced(IdOf("old")) != ends;
         });
 
         ScriptedPort AddMachine(char name, int hour)
         {
             var address = TestHsm.RandomLoopback();
-            var (key, certificate) = MemberFiles.Generate($"{name}", address);
+            var (key, certificate) = MemberFiles.GenerateIdentity($"{name}", address);
             machines.Add(MachineFolder.Named(name) with { Address = $"{address}", Certificate = certificate });
 
             // The offsets of other machines count from the system's clock.
@@ -131,7 +131,7 @@ public sealed class ReplacedKeysTests : IDisposable
     public async Task Round_survives_damaged_records()
     {
         var layout = new Layout(_folder.Path);
-        new EndpointSetup(layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
         var cancel = TestContext.Current.CancellationToken;
         var records = Path.Combine(new EndpointFiles(layout).Folder, DeploymentRecords.FileName);
         await File.WriteAllTextAsync(records, "damaged", cancel);

@@ -112,7 +112,7 @@ public sealed class ClusterControlTests
 
         Assert.Equal(Problem.NotInitialized, await ProblemAsync(real with { ClusterCertificate = "" }));
         Assert.Equal(Problem.NotInitialized, await ProblemAsync(real with { TrustAnchor = "" }));
-        clusters.KeepTrust(site.Cluster, "earlier");
+        clusters.SaveTrustAnchor(site.Cluster, "earlier");
         Assert.Equal(Problem.Unavailable, await ProblemAsync(real with { ClusterCertificate = "" }));
         Assert.Equal("earlier", await ReachAsync(real with { TrustAnchor = "" }));
         Assert.Equal("renewed", await ReachAsync(real with { TrustAnchor = "renewed" }));
@@ -122,7 +122,7 @@ public sealed class ClusterControlTests
         async Task<string> ReachAsync(GetCertificatesReply reply)
         {
             site.Hsm.On((GetCertificatesRequest _) => reply);
-            var (hsms, key) = await clusters.ReachAsync(site.Cluster, Cancel);
+            var (hsms, key) = await clusters.RefreshTrustAsync(site.Cluster, Cancel);
             Assert.Equal((site.EndPoint, ScriptedServingHsm.Key), (Assert.Single(hsms), key));
             return await File.ReadAllTextAsync(clusters.TrustAnchorFile(site.Cluster), Cancel);
         }
@@ -176,13 +176,13 @@ public sealed class ClusterControlTests
         await using var machine = new ScriptedHsms();
         var folder = machine.Layout.Hsm(machine.Add().Deployed.Id);
         var clusters = new ClusterControl(machine.Layout);
-        Assert.Empty(await clusters.DescribeElsewhereAsync(machine.Cluster, Cancel));
+        Assert.Empty(await clusters.DescribeRemoteHsmsAsync(machine.Cluster, Cancel));
         machine.AddRemote();
 
-        var remote = Assert.Single(await clusters.DescribeElsewhereAsync(machine.Cluster, Cancel));
+        var remote = Assert.Single(await clusters.DescribeRemoteHsmsAsync(machine.Cluster, Cancel));
         await File.WriteAllTextAsync(Path.Combine(folder, "cluster.crt"), ScriptedServingHsm.Authority, Cancel);
         await File.WriteAllTextAsync(Path.Combine(folder, "customerCA.crt"), "anchor", Cancel);
-        var (hsms, _) = await clusters.ReachAsync(machine.Cluster, Cancel);
+        var (hsms, _) = await clusters.RefreshTrustAsync(machine.Cluster, Cancel);
 
         Assert.Equal(new HsmDescription(ScriptedHsms.Remote, CloudHsmState.Degraded, "", "127.0.0.9", "b"), remote with { Cause = "" });
         Assert.NotEqual("", remote.Cause);
@@ -226,7 +226,7 @@ public sealed class ClusterControlTests
         var clusters = new ClusterControl(machine.Layout);
 
         var described = await clusters.DescribeAsync(machine.Cluster, Cancel);
-        var remote = Assert.Single(await clusters.DescribeElsewhereAsync(machine.Cluster, Cancel));
+        var remote = Assert.Single(await clusters.DescribeRemoteHsmsAsync(machine.Cluster, Cancel));
 
         Assert.Equal((created, CloudHsmState.Degraded), (described.Created, described.Hsms[0].State));
         Assert.StartsWith("no HSM answers at", described.Hsms[0].Cause);

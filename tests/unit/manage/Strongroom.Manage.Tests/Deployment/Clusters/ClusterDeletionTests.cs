@@ -66,7 +66,7 @@ public sealed class ClusterDeletionTests : IDisposable
     public async Task Key_for_a_region_backup_is_kept_after_its_HSM_is_deleted(bool isKeptByBackup)
     {
         var hsm = Make(Deleted, "/");
-        var backup = RegionFiles.NewBackup(Layout, "xx-west-1", isKeptByBackup ? new ClusterControl(Layout).Hsms(Deleted) : []);
+        var backup = RegionFiles.PrepareBackupPath(Layout, "xx-west-1", isKeptByBackup ? new ClusterControl(Layout).Hsms(Deleted) : []);
         File.WriteAllText(backup, $"strongroom-backup 1 {Deleted.Cluster} {hsm} FIPS file 2026-01-01T00:00:00Z\n");
         Assert.Equal(isKeptByBackup, Directory.Exists(Layout.BackupKeys));
 

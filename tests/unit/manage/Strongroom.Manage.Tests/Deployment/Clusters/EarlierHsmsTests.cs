@@ -29,7 +29,7 @@ public sealed class EarlierHsmsTests
             var operationText = EarlierHsms.Adapt(change, ["0.10.0", version]).OperationTextOf("alice");
 
             Assert.Equal(isEarlier ? $"as alice {operation} 0 west" : change.OperationTextOf("alice"), operationText);
-            Assert.Equal(isEarlier, ApprovalText.OfOperation(operationText).Contains("west with ANY key", StringComparison.Ordinal));
+            Assert.Equal(isEarlier, ApprovalText.DescribeOperation(operationText).Contains("west with ANY key", StringComparison.Ordinal));
         });
 
     [Theory]

@@ -39,7 +39,7 @@ public sealed class HsmAddressesTests : IDisposable
     [Fact]
     public void Clients_follow_HSMs_that_exchange_their_addresses_and_keep_those_of_other_machines()
     {
-        var moved = new HsmAddresses(Layout).Follow(new Dictionary<string, string> { [First] = "127.0.0.2", [Second] = "127.0.0.1" });
+        var moved = new HsmAddresses(Layout).RecordAddresses(new Dictionary<string, string> { [First] = "127.0.0.2", [Second] = "127.0.0.1" });
 
         Assert.Equal([First, Second], moved);
         Assert.Equal(["127.0.0.2", "127.0.0.1"], DeploymentFile.Read(Layout).Hsms.Select(hsm => hsm.Address));
@@ -60,9 +60,9 @@ public sealed class HsmAddressesTests : IDisposable
             ["hsm-ddddddddddd"] = "127.0.0.7",
         };
 
-        Assert.Equal([Third, Second], new HsmAddresses(Layout).Follow(serving));
+        Assert.Equal([Third, Second], new HsmAddresses(Layout).RecordAddresses(serving));
 
-        Assert.Empty(new HsmAddresses(Layout).Follow(serving));
+        Assert.Empty(new HsmAddresses(Layout).RecordAddresses(serving));
         Assert.Equal(["127.0.0.6", "127.0.0.1", "127.0.0.5"], DeploymentFile.Read(Layout).Hsms.Select(hsm => hsm.Address));
         Assert.Matches("""(?s)"10\.0\.0\.9".*"127\.0\.0\.1".*"127\.0\.0\.5".*""", File.ReadAllText(ClientConfiguration.PathIn(Layout)));
     }
@@ -149,7 +149,7 @@ public sealed class HsmAddressesTests : IDisposable
         File.WriteAllText(ClientConfiguration.PathIn(Layout), "{");
         var serving = new Dictionary<string, string> { [First] = "127.0.0.5" };
 
-        Assert.Throws<RefusalException>(() => new HsmAddresses(Layout).Follow(serving));
+        Assert.Throws<RefusalException>(() => new HsmAddresses(Layout).RecordAddresses(serving));
 
         Assert.Equal("127.0.0.1", DeploymentFile.Read(Layout).Hsms[0].Address);
     }

@@ -42,7 +42,7 @@ public sealed class KeyRuleTests : IDisposable
     {
         var settings = new GetQuorumSettingsReply(user, quorum, cluster, 600, 600);
 
-        var finding = Assert.Single(RuleCheck.OfCluster(Read(All), Cluster, settings, [], Now));
+        var finding = Assert.Single(RuleCheck.CheckCluster(Read(All), Cluster, settings, [], Now));
 
         Assert.Equal($"the quorum service {weak} needs only one admin", finding.Reason);
     }
@@ -64,7 +64,7 @@ public sealed class KeyRuleTests : IDisposable
         var old = new KeyFacts("111122223333", "old", "arn") { MaterialSince = Now.AddDays(-91) };
         KeyFacts[] keys = [old, old with { Id = "retired", IsRetired = true }, old with { Id = "other", Scope = "444455556666" }];
 
-        var findings = RuleCheck.OfAccounts(Read("""{"accounts": {"111122223333": {"rotate_within_days": 90}}}"""), keys, Now);
+        var findings = RuleCheck.CheckAccounts(Read("""{"accounts": {"111122223333": {"rotate_within_days": 90}}}"""), keys, Now);
 
         Assert.Equal(("old", "its material is 91 days old, and the limit is 90"), (Assert.Single(findings).Key!.Id, findings[0].Reason));
     }
@@ -105,7 +105,7 @@ public sealed class KeyRuleTests : IDisposable
             },
         ];
 
-        var findings = RuleCheck.OfCluster(Read(All), Cluster, new GetQuorumSettingsReply(2, 1, 0, 600, 600), keys, Now);
+        var findings = RuleCheck.CheckCluster(Read(All), Cluster, new GetQuorumSettingsReply(2, 1, 0, 600, 600), keys, Now);
 
         Assert.Equal(
             """
@@ -125,7 +125,7 @@ public sealed class KeyRuleTests : IDisposable
     private (string Rule, bool IsViolation)[] Check(string rules, KeyFacts key, ulong usersQuorum = 2) =>
         [
             .. RuleCheck
-                .OfCluster(Read(rules), Cluster, new GetQuorumSettingsReply(usersQuorum, 2, 2, 600, 600), [key], Now)
+                .CheckCluster(Read(rules), Cluster, new GetQuorumSettingsReply(usersQuorum, 2, 2, 600, 600), [key], Now)
                 .Select(finding => (finding.Rule, finding.IsViolation)),
         ];
 

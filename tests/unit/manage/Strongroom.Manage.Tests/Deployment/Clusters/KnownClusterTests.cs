@@ -17,7 +17,7 @@ public sealed class KnownClusterTests : EmptyDeployment
         HsmPlace.Keep(Layout.Hsm(First.Id), own);
         HsmPlace.Keep(Layout.Hsm(Second.Id), [.. own, new("hsm-ccccccccccc", "127.0.0.9", 2224, "c")]);
         Assert.Null(KnownCluster.Find(Layout, here));
-        Assert.Equal("c", Assert.Single(KnownCluster.ElsewhereOf(Layout, here)).Zone);
+        Assert.Equal("c", Assert.Single(KnownCluster.FindRemoteHsms(Layout, here)).Zone);
 
         Put($"hsms/{HsmB}/cluster.crt", "of the second");
 

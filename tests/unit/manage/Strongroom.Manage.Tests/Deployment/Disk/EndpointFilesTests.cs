@@ -123,7 +123,7 @@ public sealed class EndpointFilesTests
 
         Assert.StartsWith($"{files.RecordFile} can't be read", damaged.Message, StringComparison.Ordinal);
         Assert.StartsWith("Put back a copy. Or delete the file", damaged.Remedy, StringComparison.Ordinal);
-        Assert.Equal($"strongroom endpoint enable --dir {layout.Root}", EndpointFiles.Missing(layout).Remedy);
+        Assert.Equal($"strongroom endpoint enable --dir {layout.Root}", EndpointFiles.NoEndpointRefusal(layout).Remedy);
     }
 
     [Fact]

@@ -12,10 +12,10 @@ public sealed class FipsFilesTests
     [InlineData("/tmp/fips.so", "below /tmp/")]
     [InlineData("/etc/shadow", "chmod o+r /etc/shadow")]
     public void File_that_a_service_cannot_read_is_found(string file, string cause) =>
-        Assert.Contains(cause, FipsFiles.FindHidden(file), StringComparison.Ordinal);
+        Assert.Contains(cause, FipsFiles.ExplainUnreadable(file), StringComparison.Ordinal);
 
     [Fact]
-    public void Public_file_is_accepted() => Assert.Null(FipsFiles.FindHidden("/etc/passwd"));
+    public void Public_file_is_accepted() => Assert.Null(FipsFiles.ExplainUnreadable("/etc/passwd"));
 
     [Fact]
     public void Provider_of_the_machine_is_read_back_unless_its_file_is_damaged()
@@ -42,7 +42,7 @@ public sealed class FipsFilesTests
         using var file = File.OpenHandle(folder["fips.so"]);
 
         // Services can't see the temporary folder at all, so this uses another private folder that lists the file.
-        var cause = FipsFiles.FindHidden($"/proc/self/fd/{file.DangerousGetHandle()}");
+        var cause = FipsFiles.ExplainUnreadable($"/proc/self/fd/{file.DangerousGetHandle()}");
 
         Assert.EndsWith("chmod o+x /proc/self/fd", cause, StringComparison.Ordinal);
     }

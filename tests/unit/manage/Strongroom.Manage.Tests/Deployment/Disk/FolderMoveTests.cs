@@ -39,7 +39,7 @@ public sealed class FolderMoveTests : IDisposable
         // The second run is the one after an interruption.
         for (var run = 0; run < 2; run++)
         {
-            new FolderMove(layout).Follow();
+            new FolderMove(layout).CorrectPaths();
 
             Assert.All(Files(layout, store), file => Assert.Equal(file.Value, File.ReadAllText(Path.Combine(layout.Root, file.Key))));
         }
@@ -52,7 +52,7 @@ public sealed class FolderMoveTests : IDisposable
         Write(layout, Files(layout, "machine/machine.crt"));
         var before = Times();
 
-        new FolderMove(layout).Follow();
+        new FolderMove(layout).CorrectPaths();
 
         Assert.Equal(before, Times());
 
@@ -66,7 +66,7 @@ public sealed class FolderMoveTests : IDisposable
         var layout = new Layout(_folder["new"]);
         Write(layout, new(Files(new(_folder["old"]), "store.db")) { ["kms/kms.json"] = "{," });
 
-        new FolderMove(layout).Follow();
+        new FolderMove(layout).CorrectPaths();
 
         Assert.Equal("{,", File.ReadAllText(Path.Combine(layout.Root, "kms/kms.json")));
         Assert.Contains(layout.Root, File.ReadAllText(Path.Combine(layout.Root, "xks/xks.json")), StringComparison.Ordinal);
@@ -81,7 +81,7 @@ public sealed class FolderMoveTests : IDisposable
         Write(layout, Files(new(_folder["old"]), "store.db"));
         HsmPlace.Keep(Path.Combine(layout.Hsms, "hsm-aaaaaaaaaaa"), [new(member, "192.0.2.1", 2223, "a")]);
 
-        new FolderMove(layout).Follow();
+        new FolderMove(layout).CorrectPaths();
 
         var expected = Files(new(_folder[expectedFolder]), "store.db")[RegionFile];
         Assert.Equal(expected, File.ReadAllText(Path.Combine(layout.Root, RegionFile)));
@@ -103,7 +103,7 @@ public sealed class FolderMoveTests : IDisposable
         new LentFiles(old).Lend(Path.Combine(old.Root, "tls.key"));
         Directory.Move(old.Root, moved.Root);
 
-        new FolderMove(moved).Follow();
+        new FolderMove(moved).CorrectPaths();
 
         Assert.Equal(Path.Combine(moved.Root, "lent"), Path.GetDirectoryName(new LentFiles(moved).Find(Path.Combine(moved.Root, "tls.key"))));
     }
@@ -114,7 +114,7 @@ public sealed class FolderMoveTests : IDisposable
         var layout = new Layout(_folder["new"]);
         Write(layout, Files(new(_folder["old"]), "store.db"));
 
-        new FolderMove(layout).FollowWithPrograms();
+        new FolderMove(layout).CorrectPathsForStart();
 
         Assert.Equal(Files(layout, "store.db")["kms/kms.json"], File.ReadAllText(Path.Combine(layout.Root, "kms/kms.json")));
     }
@@ -127,7 +127,7 @@ public sealed class FolderMoveTests : IDisposable
         files.Remove($"clusters/{Cluster}/store.db");
         Write(layout, files);
 
-        new FolderMove(layout).Follow();
+        new FolderMove(layout).CorrectPaths();
 
         Assert.All(files, file => Assert.Equal(file.Value, File.ReadAllText(Path.Combine(layout.Root, file.Key))));
     }
@@ -140,7 +140,7 @@ public sealed class FolderMoveTests : IDisposable
         Write(layout, files);
         using var supervisor = PidFile.TryTake(layout, TimeProvider.System);
 
-        new FolderMove(layout).FollowWithPrograms();
+        new FolderMove(layout).CorrectPathsForStart();
 
         Assert.Equal(files["kms/kms.json"], File.ReadAllText(Path.Combine(layout.Root, "kms/kms.json")));
     }
@@ -174,7 +174,7 @@ public sealed class FolderMoveTests : IDisposable
         Write(layout, new() { ["env"] = $"export STRONGROOM_DIR={former}\n" });
         Write(layout, new() { ["strongroom.json"] = $"[\"{former}/a\"]", ["journal.json"] = $"[\"{former}/a\"]" });
 
-        new FolderMove(layout).Follow();
+        new FolderMove(layout).CorrectPaths();
 
         Assert.Equal($"[\"{layout.Root}/a\"]", File.ReadAllText(layout.DeploymentFile));
         Assert.Equal($"[\"{layout.Root}/a\"]", File.ReadAllText(_folder["new/journal.json"]));
@@ -188,7 +188,7 @@ public sealed class FolderMoveTests : IDisposable
         var text = $"export STRONGROOM_DIR={layout.Root}\nexport STRONGROOM_PKCS11_MODULE=/former.so\n";
         Write(layout, new() { ["env"] = text });
 
-        new FolderMove(layout).FollowWithPrograms();
+        new FolderMove(layout).CorrectPathsForStart();
 
         var module = ShellEnvironment.FindValue(File.ReadAllLines(layout.EnvironmentFile), "export STRONGROOM_PKCS11_MODULE=");
         Assert.Equal(InstalledPrograms.Pkcs11Module, module);
@@ -204,7 +204,7 @@ public sealed class FolderMoveTests : IDisposable
         File.WriteAllText(file, before, Encoding.Unicode);
         File.SetUnixFileMode(file, ForGroup);
 
-        new FolderMove(new("/new")).FollowInJson(file, "/old");
+        new FolderMove(new("/new")).CorrectJsonPaths(file, "/old");
 
         Assert.Equal((after, ForGroup), (File.ReadAllText(file), File.GetUnixFileMode(file)));
     }

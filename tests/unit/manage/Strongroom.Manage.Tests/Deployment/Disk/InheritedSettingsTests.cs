@@ -31,7 +31,7 @@ public sealed class InheritedSettingsTests : IDisposable
         Add(second);
         var hsm = Add(own);
 
-        InheritedSettings.Of(Layout, Cluster, except: hsm.Value).GiveTo(Layout, hsm);
+        InheritedSettings.Of(Layout, Cluster, except: hsm.Value).WriteToHsm(Layout, hsm);
 
         Assert.Equal(expected, JsonNode.Parse(File.ReadAllText(Layout.HsmSettings(hsm)))!.ToJsonString());
     }
@@ -52,7 +52,7 @@ public sealed class InheritedSettingsTests : IDisposable
             File.Delete(file);
         }
 
-        settings.GiveTo(Layout, hsm);
+        settings.WriteToHsm(Layout, hsm);
 
         var named = Assert.Single(InheritedSettings.AuthorityFiles(JsonNode.Parse(File.ReadAllText(Layout.HsmSettings(hsm)))));
         Assert.Equal(("the CA", isCopied), (File.ReadAllText(named), named.StartsWith(Layout.Hsm(hsm), StringComparison.Ordinal)));
@@ -63,11 +63,11 @@ public sealed class InheritedSettingsTests : IDisposable
     {
         Directory.CreateDirectory(Path.Combine(Layout.Clusters, Cluster.Cluster));
         var (settings, file) = (new SettingsInBackups(Layout, Cluster), Layout.HsmSettings(Add(Kept)));
-        var saved = Assert.Single(settings.Find());
+        var saved = Assert.Single(settings.SaveForBackup());
         File.WriteAllText(file, "a mistake");
-        Assert.Equal(saved, Assert.Single(settings.Find()));
+        Assert.Equal(saved, Assert.Single(settings.SaveForBackup()));
         File.WriteAllText(file, Unchanged);
-        Assert.Empty(settings.Find());
+        Assert.Empty(settings.SaveForBackup());
         Assert.False(settings.Install());
 
         var restored = Path.Combine(Layout.Clusters, Cluster.Cluster, saved.Name);
@@ -96,7 +96,7 @@ public sealed class InheritedSettingsTests : IDisposable
         var (hsm, file) = (Add("{}"), _folder["ca.crt"]);
         File.WriteAllText(file, "another CA");
 
-        new InheritedSettings($$"""{"audit": {"forward": [{"name": "a"}, {"ca": "{{file}}"}] } }""", new() { [file] = "the CA" }).GiveTo(Layout, hsm);
+        new InheritedSettings($$"""{"audit": {"forward": [{"name": "a"}, {"ca": "{{file}}"}] } }""", new() { [file] = "the CA" }).WriteToHsm(Layout, hsm);
 
         Assert.Equal("the CA", File.ReadAllText(Path.Combine(Layout.Hsm(hsm), "receiver-2-ca.crt")));
     }
@@ -118,7 +118,7 @@ public sealed class InheritedSettingsTests : IDisposable
     {
         var hsm = Add("{ /* mine */ }");
 
-        new InheritedSettings(Unchanged, []).GiveTo(Layout, hsm);
+        new InheritedSettings(Unchanged, []).WriteToHsm(Layout, hsm);
 
         Assert.Equal("{ /* mine */ }", File.ReadAllText(Layout.HsmSettings(hsm)));
     }

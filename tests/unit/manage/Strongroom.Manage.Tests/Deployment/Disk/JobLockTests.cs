@@ -10,10 +10,10 @@ public sealed class JobLockTests : EmptyDeployment
         using var claim = JobLock.TryClaim(Layout, ClusterA, "one");
         using var otherJob = JobLock.TryClaim(Layout, ClusterA, "two");
         using var otherCluster = JobLock.TryClaim(Layout, ClusterB, "one");
-        using var work = JobLock.TryWork(Layout);
+        using var work = JobLock.TryLockExecution(Layout);
 
         Assert.True(claim is not null && otherJob is not null && otherCluster is not null && work is not null);
         Assert.Null(JobLock.TryClaim(Layout, ClusterA, "one"));
-        Assert.Null(JobLock.TryWork(Layout));
+        Assert.Null(JobLock.TryLockExecution(Layout));
     }
 }

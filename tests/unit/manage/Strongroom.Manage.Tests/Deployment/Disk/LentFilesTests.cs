@@ -10,8 +10,8 @@ public sealed class LentFilesTests : EmptyDeployment
         var lent = new LentFiles(Layout);
         var file = Put("own.crt", "first");
         var foreign = Put("foreign.key");
-        lent.Begin(() => [file]);
-        lent.Begin(() => [foreign]);
+        lent.CreateFolderOnce(() => [file]);
+        lent.CreateFolderOnce(() => [foreign]);
         lent.Refresh();
         Assert.Equal(file, lent.Find(file));
         Directory.CreateDirectory(Layout.Servers);
@@ -33,7 +33,7 @@ public sealed class LentFilesTests : EmptyDeployment
     {
         var lent = new LentFiles(Layout);
         Directory.CreateDirectory(Layout.Servers);
-        lent.Begin(() => []);
+        lent.CreateFolderOnce(() => []);
         string[] copies = [lent.Lend(Put("used")), lent.Lend(Put("unused")), lent.Lend(Put("taken"))];
 
         lent.TakeBack(At("taken"));
@@ -53,7 +53,7 @@ public sealed class LentFilesTests : EmptyDeployment
         Assert.Equal(file, lent.Lend(file));
         Assert.False(Has("lent"));
 
-        lent.Begin(() => []);
+        lent.CreateFolderOnce(() => []);
         Assert.Equal(file, lent.Lend(file));
         Assert.Equal(file, lent.Find(file));
 
@@ -68,7 +68,7 @@ public sealed class LentFilesTests : EmptyDeployment
     {
         var lent = new LentFiles(Layout);
         Directory.CreateDirectory(Layout.Servers);
-        lent.Begin(() => []);
+        lent.CreateFolderOnce(() => []);
         string[] copies = [lent.Lend(Put("old")), lent.Lend(Put("staying"))];
 
         lent.Move(file => file == At("old") ? Put("new") : null);
@@ -85,7 +85,7 @@ public sealed class LentFilesTests : EmptyDeployment
         Directory.CreateDirectory(Layout.Servers);
         lent.Refresh();
         Assert.Equal(file, lent.Lend(file));
-        lent.Begin(() => []);
+        lent.CreateFolderOnce(() => []);
         var copy = lent.Lend(file);
         File.SetLastWriteTimeUtc(copy, Now.UtcDateTime);
 
@@ -105,9 +105,9 @@ public sealed class LentFilesTests : EmptyDeployment
         var lent = new LentFiles(Layout);
         var file = Put("own.crt");
         Directory.CreateDirectory(Layout.Servers);
-        Assert.Throws<IOException>(() => lent.Begin(() => throw new IOException()));
+        Assert.Throws<IOException>(() => lent.CreateFolderOnce(() => throw new IOException()));
 
-        lent.Begin(() =>
+        lent.CreateFolderOnce(() =>
         {
             Assert.Null(ChangeLock.TryOpenExclusively(At("lent.lock")));
             return [file];

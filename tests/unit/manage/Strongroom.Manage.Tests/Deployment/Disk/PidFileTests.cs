@@ -17,7 +17,7 @@ public sealed class PidFileTests : IDisposable
 
         Assert.NotNull(first);
         Assert.Null(PidFile.TryTake(Layout, TimeProvider.System));
-        Assert.Equal(Environment.ProcessId, PidFile.Holder(Layout));
+        Assert.Equal(Environment.ProcessId, PidFile.FindSupervisorPid(Layout));
     }
 
     [Fact]
@@ -26,10 +26,10 @@ public sealed class PidFileTests : IDisposable
         PidFile.TryTake(Layout, TimeProvider.System)!.Dispose();
         File.WriteAllText(Layout.PidFile, "1\n");
 
-        Assert.Null(PidFile.Holder(Layout));
+        Assert.Null(PidFile.FindSupervisorPid(Layout));
         using var next = PidFile.TryTake(Layout, TimeProvider.System);
         Assert.NotNull(next);
-        Assert.Equal(Environment.ProcessId, PidFile.Holder(Layout));
+        Assert.Equal(Environment.ProcessId, PidFile.FindSupervisorPid(Layout));
     }
 
     [Fact]
@@ -57,7 +57,7 @@ public sealed class PidFileTests : IDisposable
 
         Assert.Null(second);
         Assert.Equal(isServed, questions == 1);
-        Assert.Equal(Environment.ProcessId, PidFile.Holder(Layout));
+        Assert.Equal(Environment.ProcessId, PidFile.FindSupervisorPid(Layout));
     }
 
     [Fact]
@@ -80,14 +80,14 @@ public sealed class PidFileTests : IDisposable
     [Fact]
     public void Process_that_only_asks_creates_no_lock_and_is_not_taken_for_a_supervisor()
     {
-        Assert.Null(PidFile.Holder(Layout));
+        Assert.Null(PidFile.FindSupervisorPid(Layout));
         Assert.Empty(Directory.GetFiles(_folder.Path));
         File.WriteAllText(Layout.PidFile, "1\n");
         File.WriteAllText(_folder["supervisor.lock"], "");
 
         using var asking = File.OpenRead(_folder["supervisor.lock"]);
 
-        Assert.Null(PidFile.Holder(Layout));
+        Assert.Null(PidFile.FindSupervisorPid(Layout));
     }
 
     [Fact]
@@ -97,10 +97,10 @@ public sealed class PidFileTests : IDisposable
         Assert.Equal(PrivateFile.Everyone, File.GetUnixFileMode(Layout.PidFile));
 
         File.WriteAllText(Layout.PidFile, "-1\n");
-        Assert.Null(PidFile.Holder(Layout));
+        Assert.Null(PidFile.FindSupervisorPid(Layout));
 
         File.Delete(Layout.PidFile);
-        Assert.Null(PidFile.Holder(Layout));
+        Assert.Null(PidFile.FindSupervisorPid(Layout));
     }
 
     [Fact]

@@ -10,9 +10,9 @@ public sealed class RepeatedInputTests : EmptyDeployment
         Assert.Equal("first", await RepeatedInput.ReadTextAsync(Put("input", "first"), Cancel));
         Assert.Equal("second", await RepeatedInput.ReadTextAsync(Put("input", "second"), Cancel));
 
-        RepeatedInput.Keep();
+        RepeatedInput.EnableCache();
         Assert.Equal("third", await RepeatedInput.ReadTextAsync(Put("input", "third"), Cancel));
-        RepeatedInput.Keep();
+        RepeatedInput.EnableCache();
 
         Assert.Equal("third", await RepeatedInput.ReadTextAsync(Put("input", "fourth"), Cancel));
         Assert.Equal("other", await RepeatedInput.ReadTextAsync(Put("other", "other"), Cancel));

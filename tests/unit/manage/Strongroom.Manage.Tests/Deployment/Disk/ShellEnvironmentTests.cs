@@ -25,12 +25,12 @@ public sealed class ShellEnvironmentTests
     {
         using var folder = new TemporaryDirectory();
         var layout = new Layout(folder.Path);
-        ShellEnvironment.LeaveSharedFolder(layout);
+        ShellEnvironment.UseProtectedEndpointFile(layout);
         Assert.False(File.Exists(layout.EnvironmentFile));
         const string Shared = """if [ -r "$STRONGROOM_DIR/endpoint/env" ]; then . "$STRONGROOM_DIR/endpoint/env"; fi""";
         File.WriteAllText(layout.EnvironmentFile, $"export A=1\n{Shared}\nexport B=2\n");
 
-        ShellEnvironment.LeaveSharedFolder(layout);
+        ShellEnvironment.UseProtectedEndpointFile(layout);
 
         var own = Shared.Replace("endpoint/env", "endpoint-env", StringComparison.Ordinal);
         Assert.Equal($"export A=1\n{own}\nexport B=2\n", File.ReadAllText(layout.EnvironmentFile));
@@ -51,7 +51,7 @@ public sealed class ShellEnvironmentTests
             $"export STRONGROOM_DIR={first.Path}\nexport STRONGROOM_PIN=app:secret CLOUDHSM_PIN=app:secret\n. {first.Path}/endpoint/env\n"
         );
         Write(second.Path, "client/strongroom-pkcs11.json", cluster);
-        Write(second.Path, "env", string.Join('\n', ShellEnvironment.Begin(new Layout(second.Path))) + "\n");
+        Write(second.Path, "env", string.Join('\n', ShellEnvironment.FirstLines(new Layout(second.Path))) + "\n");
 
         using var shell = Process.Start(
             new ProcessStartInfo("/bin/sh", ["-euc", $". {first.Path}/env; . {second.Path}/env; echo \"PIN=${{CLOUDHSM_PIN:-}} URL=${{AWS_ENDPOINT_URL:-}}\""])
@@ -73,7 +73,7 @@ public sealed class ShellEnvironmentTests
         using var second = new TemporaryDirectory();
         Write(first.Path, "endpoint/env", $"export {exported}");
         Write(first.Path, "env", $"export STRONGROOM_DIR={first.Path}\n. {first.Path}/endpoint/env\n");
-        Write(second.Path, "env", string.Join('\n', ShellEnvironment.Begin(new Layout(second.Path))) + "\n");
+        Write(second.Path, "env", string.Join('\n', ShellEnvironment.FirstLines(new Layout(second.Path))) + "\n");
         var script = $$"""
             AWS_ENDPOINT_URL_KMS=http://own AWS_ENDPOINT_URL_IAM=http://own
             . {{first.Path}}/env
@@ -120,7 +120,7 @@ public sealed class ShellEnvironmentTests
         Write(folder["first"], "client/strongroom-pkcs11.json", "cluster-aaaaaaaaaaa");
         foreach (var name in new[] { "first", "second" })
         {
-            Write(folder[name], "env", string.Join('\n', ShellEnvironment.Begin(new Layout(folder[name]))) + "\n");
+            Write(folder[name], "env", string.Join('\n', ShellEnvironment.FirstLines(new Layout(folder[name]))) + "\n");
         }
 
         var authority = folder["first/client/endpoint-ca.crt"];
@@ -144,7 +144,7 @@ public sealed class ShellEnvironmentTests
     {
         using var folder = new TemporaryDirectory();
         Write(folder["first"], "endpoint/env", "export AWS_ENDPOINT_URL_KMS=http://first");
-        Write(folder["second"], "env", string.Join('\n', ShellEnvironment.Begin(new Layout(folder["second"]))) + "\n");
+        Write(folder["second"], "env", string.Join('\n', ShellEnvironment.FirstLines(new Layout(folder["second"]))) + "\n");
         var script = $"""
             STRONGROOM_DIR={folder["first"]} PATH=/usr/bin:{folder["first"]}/bin:/bin
             AWS_ENDPOINT_URL_KMS=http://first AWS_ENDPOINT_URL_IAM=http://first

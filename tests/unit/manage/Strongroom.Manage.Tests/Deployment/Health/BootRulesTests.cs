@@ -19,11 +19,11 @@ public sealed class BootRulesTests
         var status = new DeploymentStatus("/nonexistent", 1, [Healthy.Hsm with { RootOfTrust = root }]);
         var facts = new HealthFacts(status, default) { MissingStart = new(service, hasPackages) };
 
-        var finding = facts.Diagnose().Of(FindingKind.NoStartAtBoot, FindingKind.HostAdvice).SingleOrDefault();
+        var finding = facts.Diagnose().OfKinds(FindingKind.NoStartAtBoot, FindingKind.HostAdvice).SingleOrDefault();
 
         Assert.Equal(code, finding?.Kind.Code);
         Assert.Contains(step ?? "", finding?.Remedy ?? "", StringComparison.Ordinal);
-        Assert.Empty((facts with { MissingStart = null }).Diagnose().Of(FindingKind.NoStartAtBoot, FindingKind.HostAdvice));
+        Assert.Empty((facts with { MissingStart = null }).Diagnose().OfKinds(FindingKind.NoStartAtBoot, FindingKind.HostAdvice));
     }
 
     [Theory]
@@ -32,7 +32,8 @@ public sealed class BootRulesTests
     [InlineData("ExecStart=strongroom up --dir /srv/keys-b", false)]
     [InlineData("ExecStart=strongroom status --dir /srv/keys", false)]
     [InlineData("# strongroom up\nWhere=/srv/keys", false)]
-    public void Own_unit_counts_only_if_it_starts_the_folder(string unit, bool starts) => Assert.Equal(starts, SystemdFiles.Starts(unit, "/srv/keys"));
+    public void Own_unit_counts_only_if_it_starts_the_folder(string unit, bool starts) =>
+        Assert.Equal(starts, SystemdFiles.StartsDeployment(unit, "/srv/keys"));
 
     [Theory]
     [InlineData(HsmRunState.Sealed, "systemd can't decrypt it.")]

@@ -243,7 +243,7 @@ public sealed class DiagnosisTests
     private static HealthFacts Restoring(DeploymentStatus status) =>
         Of(status) with
         {
-            Checked = [ProcedureRules.Unfinished("restore", "load", NextCommand.For(status.Directory, status.Hsms[0]))],
+            Checked = [ProcedureRules.DescribeUnfinished("restore", "load", NextCommand.For(status.Directory, status.Hsms[0]))],
         };
 
     private static Dictionary<string, T> OfHsm<T>(T fact) => new() { [Healthy.Hsm.Hsm] = fact };

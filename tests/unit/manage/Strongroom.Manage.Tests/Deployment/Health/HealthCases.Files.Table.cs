@@ -29,7 +29,7 @@ internal static partial class HealthCases
     private static HealthCase[] OfFiles() =>
         [
             OnDisk(FindingKind.CheckFailed, "{", """{"format":1,"procedures":[]}""", CheckJournalText),
-            OnDisk(FindingKind.ProcedureUnfinished, "killed", ProcessMark.Own, CheckProcedure),
+            OnDisk(FindingKind.ProcedureUnfinished, "killed", ProcessMark.Current, CheckProcedure),
             OnDisk(FindingKind.ProgramMissing, "removed", "installed", CheckProgramLink),
             OnDisk(FindingKind.SecretLeft, false, true, CheckBackupTest),
             OnDisk(FindingKind.DeletionsDelayed, 61, 59, CheckClockJump),
@@ -39,7 +39,7 @@ internal static partial class HealthCases
             OnDisk(FindingKind.ReplacedKeyInUse, 9, 11, CheckReplacedKey),
             OnDisk(FindingKind.StoreMayBeOld, "a backup is newer", "", CheckBackupWarning),
             OnDisk(FindingKind.RestoredElsewhere, SecondId, Healthy.Hsm.Hsm, CheckNewestBackup),
-            OnDisk(FindingKind.EtcdUnsafe, new Version(3, 5, 5), new Version(3, 5, 6), FileChecks.OfEtcd),
+            OnDisk(FindingKind.EtcdUnsafe, new Version(3, 5, 5), new Version(3, 5, 6), FileChecks.CheckEtcdVersion),
             OnDisk(FindingKind.EtcdVersionSkipped, new Version(3, 5, 25), new Version(3, 5, 26), CheckEtcdUpgrade),
             OnDisk(FindingKind.BackupsNotExpiring, 92, 91, CheckBackupAge),
             OnDisk(FindingKind.FileNotBackedUp, "proxy.p12", "proxy.pem", CheckServerFile),
@@ -59,7 +59,7 @@ internal static partial class HealthCases
 
     private static EndpointFiles CreateEndpoint(Layout layout)
     {
-        new EndpointSetup(layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
         return new(layout);
     }
 
@@ -156,10 +156,10 @@ internal static partial class HealthCases
         files.Identities.Change(record => ApplicationPolicy.WithUser(record, "web", Now.AddDays(-1)));
         files.Identities.Change(record => record.WithKey(ApplicationPolicy.FindUser(record, "web")!, old));
         files.Identities.Change(record => record.WithKey(ApplicationPolicy.FindUser(record, "web")!, next));
-        new ReplacedKeys(layout, new TestClock(Now)).Add(old.Id, Now.AddDays(1));
+        new ReplacedKeys(layout, new TestClock(Now)).ScheduleDeletion(old.Id, Now.AddDays(1));
         using (var uses = new AccessKeyUses(files.Folder, new TestClock(Now)))
         {
-            uses.Note(old.Id, "kms", "xx-central-1");
+            uses.RecordUse(old.Id, "kms", "xx-central-1");
         }
 
         return CheckFiles(layout, Now.AddMinutes(minutesSinceUse));
@@ -173,14 +173,14 @@ internal static partial class HealthCases
 
     private static Finding[] CheckNewestBackup(Layout layout, string author)
     {
-        CreateHsm(layout).WriteStrangers(["backup-aaaaaaaaaaa", author]);
+        CreateHsm(layout).WriteUnknownHsms(["backup-aaaaaaaaaaa", author]);
         return CheckFiles(layout);
     }
 
     private static Finding[] CheckEtcdUpgrade(Layout layout, Version lastRun)
     {
-        new MemberUpgrade(CreateMember(layout), "store").NoteRunning(lastRun);
-        return FileChecks.OfEtcd(layout, new Version(3, 6, 0));
+        new MemberUpgrade(CreateMember(layout), "store").RecordRunningVersion(lastRun);
+        return FileChecks.CheckEtcdVersion(layout, new Version(3, 6, 0));
     }
 
     private static Finding[] CheckBackupAge(Layout layout, int days)

@@ -107,7 +107,7 @@ internal static partial class HealthCases
         Of(Healthy.Status with { SupervisorPid = 0, Hsms = [Healthy.Hsm with { State = state }] });
 
     private static HealthFacts WithLockedMemory(string limit) =>
-        Checked([HostChecks.Memory([$"Max locked memory         {0, -20} {limit, -20} bytes"], FindingKind.HostUnfit)]);
+        Checked([HostChecks.CheckLockedMemory([$"Max locked memory         {0, -20} {limit, -20} bytes"], FindingKind.HostUnfit)]);
 
     private static HealthFacts WithProbe(HsmProbe? probe) => WithSecond(Second) with { Probes = ByHsm<HsmProbe?>(new("", ""), probe) };
 

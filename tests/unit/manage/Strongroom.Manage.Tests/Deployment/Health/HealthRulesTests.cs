@@ -56,7 +56,7 @@ public sealed class HealthRulesTests
     {
         using var folder = new TemporaryDirectory();
         var findings = observe(new Layout(folder.Path)).Diagnose();
-        return [.. findings.AtLeast(Severity.Advice).Union(findings.Of(kind))];
+        return [.. findings.AtLeast(Severity.Advice).Union(findings.OfKinds(kind))];
     }
 
     private static void AssertKinds(FindingKind?[] expected, Finding[] found)

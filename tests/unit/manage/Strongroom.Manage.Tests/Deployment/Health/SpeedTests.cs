@@ -202,8 +202,8 @@ public sealed class SpeedTests
     public async Task Check_that_outlasts_the_budget_is_left_out_and_named()
     {
         var budget = new TimeBudget(new CancellationToken(canceled: true));
-        Assert.Equal((1, 0), (await budget.OrAsync(Task.FromResult(1), 0, "the quick one"), budget.Findings.Length));
-        Assert.Equal(0, await budget.OrAsync(new TaskCompletionSource<int>().Task, 0, "the device"));
+        Assert.Equal((1, 0), (await budget.WaitOrFallBackAsync(Task.FromResult(1), 0, "the quick one"), budget.Findings.Length));
+        Assert.Equal(0, await budget.WaitOrFallBackAsync(new TaskCompletionSource<int>().Task, 0, "the device"));
         Assert.Equal("there was no time to check the device", Assert.Single(budget.Findings).Text);
     }
 
@@ -217,8 +217,8 @@ public sealed class SpeedTests
             Interlocked.Increment(ref calls);
             answer.Wait(Cancel);
         });
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => gate.PassAsync(new CancellationToken(canceled: true)));
-        var later = Task.WhenAll(Enumerable.Range(0, 30).Select(_ => gate.PassAsync(Cancel)));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => gate.WaitForAnswerAsync(new CancellationToken(canceled: true)));
+        var later = Task.WhenAll(Enumerable.Range(0, 30).Select(_ => gate.WaitForAnswerAsync(Cancel)));
         Assert.False(later.IsCompleted);
         answer.Release();
         await later;

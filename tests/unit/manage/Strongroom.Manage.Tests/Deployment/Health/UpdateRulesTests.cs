@@ -57,5 +57,5 @@ public sealed class UpdateRulesTests
             default
         );
 
-    private static IEnumerable<Finding> Find(HealthFacts facts) => facts.Diagnose().Of(FindingKind.OlderProgram);
+    private static IEnumerable<Finding> Find(HealthFacts facts) => facts.Diagnose().OfKinds(FindingKind.OlderProgram);
 }

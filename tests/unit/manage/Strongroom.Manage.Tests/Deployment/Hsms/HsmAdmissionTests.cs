@@ -68,7 +68,9 @@ public sealed class HsmAdmissionTests : IDisposable
                 "host admit and the pool" => host.AdmitAsync(application, "", default, [], "", cancel),
                 "host admit with servers" => host.RunAsync(application, "", cancel),
                 _ => Task.FromResult(
-                    new MachineAdmission(layout, new(layout, Cluster), TimeProvider.System).Check(new("", machine, application, application.RootOfTrust!, [1]))
+                    new MachineAdmission(layout, new(layout, Cluster), TimeProvider.System).BuildCheckedRecord(
+                        new("", machine, application, application.RootOfTrust!, [1])
+                    )
                 ),
             }
         );

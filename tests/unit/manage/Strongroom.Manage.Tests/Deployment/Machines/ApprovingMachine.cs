@@ -20,7 +20,7 @@ internal sealed class ApprovingMachine : IAsyncDisposable
         List.Files.CreateIdentity("a", IPAddress.Parse(cluster.All[0].Address));
         Control = _hsms.Add();
         Control.On<OpenRequestRequest, OpenRequestReply>(Open);
-        List.Keep(List.Change(_ => cluster.All));
+        List.SaveAndTrust(List.Change(_ => cluster.All));
     }
 
     public ScriptedHsmSocket Control { get; }

@@ -33,7 +33,7 @@ public sealed class BalancerConfigurationTests : IDisposable
     {
         Machine[] machines = [new("a", "a", "192.0.2.1", "", ""), new("b", "b", "192.0.2.2", "", "") { KmsServer = "kms-b" }];
 
-        var text = new BalancerConfiguration(new(_folder.Path), machines).OfHaproxy(IPAddress.Parse("192.0.2.9"));
+        var text = new BalancerConfiguration(new(_folder.Path), machines).FormatForHaproxy(IPAddress.Parse("192.0.2.9"));
 
         Assert.EndsWith(
             " inter 500ms fall 2 rise 1 on-marked-down shutdown-sessions\n\n"
@@ -49,7 +49,7 @@ public sealed class BalancerConfigurationTests : IDisposable
     [InlineData("user nobody")]
     [InlineData("gid 65534")]
     public void Haproxy_gives_up_root_without_edits(string line) =>
-        Assert.Contains(line, _configuration.OfHaproxy(null).Split('\n', StringSplitOptions.TrimEntries));
+        Assert.Contains(line, _configuration.FormatForHaproxy(null).Split('\n', StringSplitOptions.TrimEntries));
 
     [Theory]
     [InlineData("kms", 2226)]
@@ -68,7 +68,7 @@ public sealed class BalancerConfigurationTests : IDisposable
                 server c 192.0.2.3:{port}
             """;
 
-        var text = _configuration.OfHaproxy(null);
+        var text = _configuration.FormatForHaproxy(null);
 
         Assert.Contains(section, text, StringComparison.Ordinal);
         Assert.Contains("default-server check port 9224 ", text, StringComparison.Ordinal);
@@ -92,7 +92,7 @@ public sealed class BalancerConfigurationTests : IDisposable
 
             """;
 
-        Assert.Equal(Expected, _configuration.OfPrometheus());
+        Assert.Equal(Expected, _configuration.FormatForPrometheus());
     }
 
     [Fact]
@@ -100,7 +100,7 @@ public sealed class BalancerConfigurationTests : IDisposable
     {
         _files.Records.Change(all => Setting.Write(all, Setting.Proxies, "192.0.2.9"));
 
-        Assert.Contains("shutdown-sessions send-proxy-v2\n", _configuration.OfHaproxy(null), StringComparison.Ordinal);
+        Assert.Contains("shutdown-sessions send-proxy-v2\n", _configuration.FormatForHaproxy(null), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -142,8 +142,8 @@ public sealed class BalancerConfigurationTests : IDisposable
 
         var configuration = await BalancerConfiguration.ReadAsync(hsms.Layout, TestContext.Current.CancellationToken);
 
-        Assert.Contains("machine: \"a\"", configuration.OfPrometheus(), StringComparison.Ordinal);
-        Assert.Throws<RefusalException>(() => configuration.OfHaproxy(null));
+        Assert.Contains("machine: \"a\"", configuration.FormatForPrometheus(), StringComparison.Ordinal);
+        Assert.Throws<RefusalException>(() => configuration.FormatForHaproxy(null));
     }
 
     [Theory]
@@ -156,7 +156,7 @@ public sealed class BalancerConfigurationTests : IDisposable
     [InlineData("retries 2")]
     [InlineData("option redispatch 1")]
     public void Haproxy_passes_tls_on_and_leaves_only_lost_machines(string line) =>
-        Assert.Contains(line, _configuration.OfHaproxy(null).Split('\n', StringSplitOptions.TrimEntries));
+        Assert.Contains(line, _configuration.FormatForHaproxy(null).Split('\n', StringSplitOptions.TrimEntries));
 
     public void Dispose() => _folder.Dispose();
 }

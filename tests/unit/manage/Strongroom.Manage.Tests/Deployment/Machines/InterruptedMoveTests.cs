@@ -14,7 +14,7 @@ public sealed class InterruptedMoveTests
     public void Move_is_interrupted_when_a_readable_journal_has_it_and_its_command_has_ended(string command, bool isRunning, bool expected)
     {
         using var machine = new MachineFolder();
-        var entry = new JournalEntry(command, MachineFolder.ClusterName, [], "step") { Process = isRunning ? ProcessMark.Own : null };
+        var entry = new JournalEntry(command, MachineFolder.ClusterName, [], "step") { Process = isRunning ? ProcessMark.Current : null };
         new Journal(machine.Layout).Change(command, entry.Cluster, _ => entry);
         Assert.Equal(expected, InterruptedMove.Exists(machine.Layout));
 

@@ -31,25 +31,25 @@ public sealed class JoinTokenTests : IDisposable
         var parsed = JoinToken.Parse(_token.Text);
         Assert.Equal((_cluster, Expires), (parsed.Cluster, parsed.Expires));
         Assert.Equal(MachinePort.PinOf(File.ReadAllText(_files.Certificate))[..20], parsed.Pin);
-        Assert.True(parsed.IsOf(_cluster, _files));
+        Assert.True(parsed.IsIssuedFor(_cluster, _files));
         Assert.DoesNotContain(_token.Text[^20..], parsed.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]
     public void Token_is_not_valid_for_another_cluster_or_identity()
     {
-        Assert.False(_token.IsOf(ClusterId.New(), _files));
+        Assert.False(_token.IsIssuedFor(ClusterId.New(), _files));
         _files.CreateIdentity("a", IPAddress.Loopback);
-        Assert.False(_token.IsOf(_cluster, _files));
+        Assert.False(_token.IsIssuedFor(_cluster, _files));
     }
 
     [Fact]
     public void Token_cannot_be_created_with_only_the_public_certificate()
     {
-        var (otherKey, _) = MemberFiles.Generate("a", IPAddress.Loopback);
+        var (otherKey, _) = MemberFiles.GenerateIdentity("a", IPAddress.Loopback);
         File.WriteAllText(_files.Key, otherKey);
 
-        Assert.False(_token.IsOf(_cluster, _files));
+        Assert.False(_token.IsIssuedFor(_cluster, _files));
     }
 
     [Fact]
@@ -60,7 +60,7 @@ public sealed class JoinTokenTests : IDisposable
             var text = $"{_token.Text[..at]}{other}{_token.Text[(at + 1)..]}";
             JoinToken? parsed = null;
             Assert.True(Record.Exception(() => parsed = JoinToken.Parse(text)) is null or RefusalException, text);
-            Assert.Equal(text == _token.Text, parsed?.IsOf(_cluster, _files) ?? false);
+            Assert.Equal(text == _token.Text, parsed?.IsIssuedFor(_cluster, _files) ?? false);
         }
     }
 

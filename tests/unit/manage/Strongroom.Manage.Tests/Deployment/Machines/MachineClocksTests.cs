@@ -14,10 +14,10 @@ public sealed class MachineClocksTests
         var clocks = MachineClocks.OfHsms([Probed("failing", "b", 50, "failure"), Probed("first", "b", 5, ""), Probed("second", "b", 9, "")]);
 
         Assert.Equal(2, clocks.Offsets.Count);
-        Assert.Equal("its clock is 5 minutes ahead of that of this machine", clocks.FaultOf("first"));
-        Assert.Equal("its clock is 5 minutes behind that of first", clocks.FaultOf(MachineClocks.Own));
-        Assert.Null(clocks.FaultOf("second"));
-        Assert.Null(MachineClocks.OfHsms([Probed("near", "b", 2, "")]).FaultOf("near"));
+        Assert.Equal("its clock is 5 minutes ahead of that of this machine", clocks.DescribeFault("first"));
+        Assert.Equal("its clock is 5 minutes behind that of first", clocks.DescribeFault(MachineClocks.Own));
+        Assert.Null(clocks.DescribeFault("second"));
+        Assert.Null(MachineClocks.OfHsms([Probed("near", "b", 2, "")]).DescribeFault("near"));
 
         static HsmDescription Probed(string name, string zone, int minutes, string failure) =>
             new(name, CloudHsmState.Active, "", "", zone) { Probe = new("", failure, TimeSpan.FromMinutes(minutes)) };
@@ -28,7 +28,7 @@ public sealed class MachineClocksTests
     {
         using var machine = new MachineFolder();
         machine.AddMember();
-        machine.List.Keep([MachineFolder.Named('a'), MachineFolder.Named('b') with { Stage = MachineStage.Leaving }]);
+        machine.List.SaveAndTrust([MachineFolder.Named('a'), MachineFolder.Named('b') with { Stage = MachineStage.Leaving }]);
 
         var own = Assert.Single((await MachineClocks.ReadAsync(machine.List, TestContext.Current.CancellationToken)).Offsets);
 
@@ -51,8 +51,8 @@ public sealed class MachineClocksTests
     {
         var clocks = new MachineClocks(minutes.Index().ToDictionary(one => $"{(char)('a' + one.Index)}", one => TimeSpan.FromMinutes(one.Item)));
 
-        Assert.Equal(named, string.Concat(clocks.Offsets.Keys.Where(name => clocks.FaultOf(name) is not null)));
-        Assert.Equal(unready, string.Concat(clocks.Offsets.Keys.Where(name => clocks.CertainFaultOf(name) is not null)));
+        Assert.Equal(named, string.Concat(clocks.Offsets.Keys.Where(name => clocks.DescribeFault(name) is not null)));
+        Assert.Equal(unready, string.Concat(clocks.Offsets.Keys.Where(name => clocks.DescribeCertainFault(name) is not null)));
         Assert.Equal(((double)earliest, (double)latest), (clocks.Earliest.TotalMinutes, clocks.Latest.TotalMinutes));
     }
 
@@ -63,13 +63,13 @@ public sealed class MachineClocksTests
     public async Task Other_clock_counts_when_a_member_tells_it(MachineStage stage, int status, bool counts)
     {
         var address = HsmAddress.Choose(new HashSet<string>(), MachinePort.Port);
-        var (key, certificate) = MemberFiles.Generate("b", address);
+        var (key, certificate) = MemberFiles.GenerateIdentity("b", address);
         await using var port = new ScriptedPort(address, MachinePort.Port, certificate, key);
         port.Answer = (status, $"\"{DateTimeOffset.UtcNow.AddHours(5):O}\"");
         var other = MachineFolder.Named('b') with { Address = $"{address}", Certificate = certificate, Stage = stage };
         using var machine = new MachineFolder();
         machine.AddMember();
-        machine.List.Keep([MachineFolder.Named('a'), other]);
+        machine.List.SaveAndTrust([MachineFolder.Named('a'), other]);
 
         var clocks = await MachineClocks.ReadAsync(machine.List, TestContext.Current.CancellationToken);
 

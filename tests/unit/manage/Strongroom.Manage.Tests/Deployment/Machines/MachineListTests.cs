@@ -30,7 +30,7 @@ public sealed class MachineListTests : IDisposable
     {
         _machine.AddMember();
 
-        _machine.List.Keep([
+        _machine.List.SaveAndTrust([
             MachineFolder.Named('c') with
             {
                 Stage = MachineStage.Joining,
@@ -50,7 +50,7 @@ public sealed class MachineListTests : IDisposable
     public void Known_machines_are_forgotten_when_the_member_gets_another_store()
     {
         _machine.AddMember();
-        _machine.List.Keep([MachineFolder.Named('a'), MachineFolder.Named('b') with { Store = "next" }]);
+        _machine.List.SaveAndTrust([MachineFolder.Named('a'), MachineFolder.Named('b') with { Store = "next" }]);
         Assert.Equal("a", Assert.Single(_machine.List.Known).Name);
 
         _machine.ChangeMember(member => member with { Store = "next" });
@@ -63,7 +63,7 @@ public sealed class MachineListTests : IDisposable
         _machine.AddMember();
         var files = _machine.List.Files;
 
-        var access = EtcdAccess.Parse(_machine.List.LocationWith([MachineFolder.Named('c')]))!;
+        var access = EtcdAccess.Parse(_machine.List.StoreLocationWith([MachineFolder.Named('c')]))!;
 
         Assert.Equal("127.0.0.1:2379 127.0.0.3:2379", string.Join(' ', access.Endpoints));
         Assert.Equal((files.Trusted, files.Certificate, files.Key), (access.Ca, access.Certificate, access.Key));
@@ -78,7 +78,7 @@ public sealed class MachineListTests : IDisposable
         _machine.AddMember();
         var list = _machine.List;
         var third = MachineFolder.Named('c') with { Stage = stage };
-        list.Keep([MachineFolder.Named('b'), MachineFolder.Named('a'), third]);
+        list.SaveAndTrust([MachineFolder.Named('b'), MachineFolder.Named('a'), third]);
 
         Assert.Equal(others, string.Join(' ', list.OtherMembers.Select(machine => machine.Name)));
         Assert.Equal(areThree, list.HasThreeMachines);

@@ -19,7 +19,7 @@ public sealed class MachinePortTests
     public async Task Refusal_says_whether_a_repetition_can_succeed(int status, string body, Problem problem, string cause, string? remedy)
     {
         var address = HsmAddress.Choose(new HashSet<string>(), MachinePort.Port);
-        var (key, certificate) = MemberFiles.Generate("b", address);
+        var (key, certificate) = MemberFiles.GenerateIdentity("b", address);
         await using var server = new ScriptedPort(address, MachinePort.Port, certificate, key) { Answer = (status, body) };
         var port = new MachinePort(address, MachinePort.PinOf(certificate));
 
@@ -45,10 +45,10 @@ public sealed class MachinePortTests
         files.Records.Update(local => local with { Committed = services });
 
         files.Write(new EndpointRecord(EndpointRecord.CurrentFormat, "127.0.0.1", 4443, "xx-west-1", PlainHttp: true));
-        Assert.Equal("2223 2227 2379 2380 9224 4443 8201 5697", string.Join(' ', MachinePort.ListServed(machine.Layout)));
+        Assert.Equal("2223 2227 2379 2380 9224 4443 8201 5697", string.Join(' ', MachinePort.ListServedPorts(machine.Layout)));
 
         File.WriteAllText(files.RecordFile, "{");
-        Assert.Equal("2223 2227 2379 2380", string.Join(' ', MachinePort.ListServed(machine.Layout)));
+        Assert.Equal("2223 2227 2379 2380", string.Join(' ', MachinePort.ListServedPorts(machine.Layout)));
     }
 
     [Fact]
@@ -56,11 +56,11 @@ public sealed class MachinePortTests
     {
         var cancel = TestContext.Current.CancellationToken;
         var address = HsmAddress.Choose(new HashSet<string>(), MachinePort.Port);
-        var (key, certificate) = MemberFiles.Generate("b", address);
+        var (key, certificate) = MemberFiles.GenerateIdentity("b", address);
         await using var server = new ScriptedPort(address, MachinePort.Port, certificate, key);
         server.Answer = (200, "[2380]");
         var listed = MachineFolder.Named('b') with { Address = $"{address}", Certificate = certificate };
-        var replaced = listed with { Certificate = MemberFiles.Generate("b", address).Certificate };
+        var replaced = listed with { Certificate = MemberFiles.GenerateIdentity("b", address).Certificate };
 
         var closed = await MachinePort.AskForClosedPortsAsync(listed, "c", cancel);
 
@@ -88,10 +88,10 @@ public sealed class MachinePortTests
         socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         var port = ((IPEndPoint)socket.LocalEndPoint!).Port;
         Assert.Equal(PortState.Closed, await MachinePort.KnockAsync("127.0.0.1", port, cancel));
-        Assert.Equal(port, Assert.Single(await MachinePort.FindClosedAsync("127.0.0.1", [port], cancel)));
+        Assert.Equal(port, Assert.Single(await MachinePort.FindClosedPortsAsync("127.0.0.1", [port], cancel)));
 
         socket.Listen();
         Assert.Equal(PortState.Open, await MachinePort.KnockAsync("127.0.0.1", port, cancel));
-        Assert.Empty(await MachinePort.FindClosedAsync("127.0.0.1", [port], cancel));
+        Assert.Empty(await MachinePort.FindClosedPortsAsync("127.0.0.1", [port], cancel));
     }
 }

@@ -12,7 +12,8 @@ public sealed class RoundTripTests
     [InlineData(9_900, "9.9 ms")]
     [InlineData(10_000, "10 ms")]
     [InlineData(1_234_000, "1,234 ms")]
-    public void Only_short_times_have_a_decimal(int microseconds, string text) => Assert.Equal(text, RoundTrip.TextOf(TimeSpan.FromMicroseconds(microseconds)));
+    public void Only_short_times_have_a_decimal(int microseconds, string text) =>
+        Assert.Equal(text, RoundTrip.FormatTime(TimeSpan.FromMicroseconds(microseconds)));
 
     [Fact]
     public async Task Machine_that_refuses_connections_has_no_round_trip()

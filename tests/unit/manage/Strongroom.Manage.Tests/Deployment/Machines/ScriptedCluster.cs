@@ -67,9 +67,9 @@ internal sealed class ScriptedCluster : IAsyncDisposable
     /// <summary>Pretends that all members have restarted with the certificates of these machines, and returns the state that they report.</summary>
     public MachineState Trust(Machine[] machines)
     {
-        List.Keep(machines);
-        List.Files.NoteLoaded(MachineList.CertificatesOf(machines));
-        var state = Serving with { Trust = List.Files.LoadedTrust };
+        List.SaveAndTrust(machines);
+        List.Files.SaveLoadedTrustHash(MachineList.CertificatesOf(machines));
+        var state = Serving with { Trust = List.Files.LoadedTrustHash };
         Array.ForEach(All, machine => Report(machine.Name, state));
         return state;
     }
@@ -90,7 +90,7 @@ internal sealed class ScriptedCluster : IAsyncDisposable
     {
         var named = All[at];
         var address = HsmAddress.Choose(new HashSet<string>(), MachinePort.Port);
-        var (key, certificate) = MemberFiles.Generate(named.Name, address);
+        var (key, certificate) = MemberFiles.GenerateIdentity(named.Name, address);
         var machine = named with { Address = $"{address}", Certificate = certificate };
         All[at] = machine;
         _ports[machine.Name] = new(address, MachinePort.Port, certificate, key);

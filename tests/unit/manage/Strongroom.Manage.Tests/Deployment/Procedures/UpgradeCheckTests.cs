@@ -47,11 +47,11 @@ public sealed class UpgradeCheckTests : IDisposable
         Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(_etc, file))!);
         File.WriteAllText(Path.Combine(_etc, file), content);
 
-        var steps = UpgradeCheck.FindSteps(new UpgradeFacts(new(0, 10, 0)).With(new UnitOverrides("strongroom", _etc)));
+        var steps = UpgradeCheck.FindSteps(new UpgradeFacts(new(0, 10, 0)).WithUnitOverrides(new UnitOverrides("strongroom", _etc)));
 
         Assert.Equal(step is null ? 0 : 1, steps.Length);
         Assert.All(steps, found => Assert.Contains(step!, found, StringComparison.Ordinal));
-        Assert.Empty(UpgradeCheck.FindSteps(new UpgradeFacts(new(0, 11, 0)).With(new UnitOverrides("strongroom", _etc))));
+        Assert.Empty(UpgradeCheck.FindSteps(new UpgradeFacts(new(0, 11, 0)).WithUnitOverrides(new UnitOverrides("strongroom", _etc))));
     }
 
     [Theory]
@@ -89,7 +89,7 @@ public sealed class UpgradeCheckTests : IDisposable
         File.WriteAllText(credential, "");
         File.WriteAllText(dropIn, $"Nice=1\nLoadCredentialEncrypted=passphrase:{Path.Combine(_etc, named)}");
 
-        var facts = new UpgradeFacts(new(0, 10, 0)).With(new UnitOverrides("strongroom", _etc));
+        var facts = new UpgradeFacts(new(0, 10, 0)).WithUnitOverrides(new UnitOverrides("strongroom", _etc));
 
         Assert.Equal(isUsed ? null : credential, facts.UnusedCredential);
     }

@@ -8,7 +8,7 @@ public sealed class BackOffTests
     public void First_restart_is_immediate_and_later_delays_grow_up_to_a_limit()
     {
         var backOff = new BackOff();
-        var waits = Enumerable.Range(0, 12).Select(_ => backOff.After(TimeSpan.FromSeconds(1)).TotalSeconds).ToArray();
+        var waits = Enumerable.Range(0, 12).Select(_ => backOff.NextPauseAfter(TimeSpan.FromSeconds(1)).TotalSeconds).ToArray();
 
         Assert.Equal([0, 0.5, 1, 2, 4, 8, 16, 30, 30, 30, 30, 30], waits);
     }
@@ -19,10 +19,10 @@ public sealed class BackOffTests
         var backOff = new BackOff();
         for (var i = 0; i < 5; i++)
         {
-            backOff.After(TimeSpan.Zero);
+            backOff.NextPauseAfter(TimeSpan.Zero);
         }
 
-        Assert.Equal(TimeSpan.Zero, backOff.After(BackOff.Healthy));
-        Assert.Equal(BackOff.First, backOff.After(TimeSpan.Zero));
+        Assert.Equal(TimeSpan.Zero, backOff.NextPauseAfter(BackOff.Healthy));
+        Assert.Equal(BackOff.First, backOff.NextPauseAfter(TimeSpan.Zero));
     }
 }

@@ -8,10 +8,10 @@ public sealed class ConsoleProgramTests : EmptyDeployment
     [Fact]
     public void Console_has_a_process_and_a_log_of_its_own_while_its_settings_exist()
     {
-        Assert.Empty(ConsoleProgram.IfWanted(Layout));
+        Assert.Empty(ConsoleProgram.ListIfEnabled(Layout));
         Put(ConsoleProgram.SettingsFile(Layout), "{}");
 
-        Assert.Equal($"console: console run --dir {Layout.Root} > {At("console.log")}", Describe(Assert.Single(ConsoleProgram.IfWanted(Layout))));
+        Assert.Equal($"console: console run --dir {Layout.Root} > {At("console.log")}", Describe(Assert.Single(ConsoleProgram.ListIfEnabled(Layout))));
         Assert.Equal($"servers: serve --dir {Layout.Root} > {At("servers.log")}", Describe(ServersProgram.Program(Layout)));
 
         static string Describe(ChildProgram program)

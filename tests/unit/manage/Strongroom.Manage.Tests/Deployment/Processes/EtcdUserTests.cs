@@ -17,15 +17,15 @@ public sealed class EtcdUserTests : EmptyDeployment
         Guest.SkipWithoutAcls();
         var named = Named($"{Guest.Id}");
 
-        var applied = EtcdUser.Apply(named, Etcd);
+        var applied = EtcdUser.WithRightUser(named, Etcd);
 
         Assert.Equal(Guest.Id, EtcdUser.Find(named));
         Assert.Equal(["serve", "--part", "etcd", "--dir", Layout.Root, "--"], applied.StandIn!.Skip(1));
         Assert.Equal(InstalledPrograms.Strongroom, applied.StandIn![0]);
         Assert.Equal(Environment.GetEnvironmentVariable("PATH"), applied.Environment.GetValueOrDefault("PATH"));
-        Assert.Equal(named.EtcdUserName, EtcdUser.ApplyToTemporary(named, Etcd).Environment[EtcdUser.Variable]);
+        Assert.Equal(named.EtcdUserName, EtcdUser.WithRightUserInCommand(named, Etcd).Environment[EtcdUser.Variable]);
         Assert.Equal(named.EtcdUserName, applied.Environment[EtcdUser.Variable]);
-        Assert.Same(Etcd, EtcdUser.Apply(Named(""), Etcd));
+        Assert.Same(Etcd, EtcdUser.WithRightUser(Named(""), Etcd));
         Assert.Null(EtcdUser.Find(Layout));
         Assert.Throws<RefusalException>(() => EtcdUser.Find(Named($"{UnixUser.Own}")));
     }
@@ -34,12 +34,12 @@ public sealed class EtcdUserTests : EmptyDeployment
     public void Temporary_etcd_gets_a_stand_in_only_while_the_launcher_listens()
     {
         Guest.SkipWithoutAcls();
-        Directory.CreateDirectory(Layout.OfEtcdUser);
-        Assert.Same(Etcd, EtcdUser.ApplyToTemporary(Layout, Etcd));
+        Directory.CreateDirectory(Layout.EtcdUserFolder);
+        Assert.Same(Etcd, EtcdUser.WithRightUserInCommand(Layout, Etcd));
 
         using var launcher = new UnixSocketServer(LauncherUnit.OfEtcd(Layout).SocketPath, backlog: 4);
 
-        Assert.Equal($"{UnixUser.Own}", EtcdUser.ApplyToTemporary(Layout, Etcd).Environment[EtcdUser.Variable]);
+        Assert.Equal($"{UnixUser.Own}", EtcdUser.WithRightUserInCommand(Layout, Etcd).Environment[EtcdUser.Variable]);
     }
 
     [Fact]
@@ -49,7 +49,7 @@ public sealed class EtcdUserTests : EmptyDeployment
         var named = Named($"{Guest.Id}");
 
         Assert.Null(EtcdUser.Find(named));
-        Assert.Same(Etcd, EtcdUser.Apply(named, Etcd));
+        Assert.Same(Etcd, EtcdUser.WithRightUser(named, Etcd));
     }
 
     private Layout Named(string user) => new(Layout.Root) { EtcdUserName = user };

@@ -23,7 +23,9 @@ public sealed class LauncherUnitTests
     {
         var (servers, etcd) = (LauncherUnit.OfServers(new("/d")), LauncherUnit.OfEtcd(new("/d")));
 
-        Assert.All(variables.Split(' '), variable => Assert.Equal((true, isOfLibraries), (servers.Gets(variable), etcd.Gets(variable))));
+        Assert.All(variables.Split(' '), variable =>
+            Assert.Equal((true, isOfLibraries), (servers.ReceivesVariable(variable), etcd.ReceivesVariable(variable)))
+        );
     }
 
     [Fact]
@@ -32,7 +34,7 @@ public sealed class LauncherUnitTests
         var layout = new Layout("/d");
 
         Assert.Equal($"servers console: {layout.Servers}/launcher.sock", Describe(LauncherUnit.OfServers(layout)));
-        Assert.Equal($"etcd machine-port: {layout.OfEtcdUser}/launcher.sock", Describe(LauncherUnit.OfEtcd(layout)));
+        Assert.Equal($"etcd machine-port: {layout.EtcdUserFolder}/launcher.sock", Describe(LauncherUnit.OfEtcd(layout)));
 
         static string Describe(LauncherUnit unit) => $"{string.Join(' ', unit.Parts)}: {unit.SocketPath}";
     }

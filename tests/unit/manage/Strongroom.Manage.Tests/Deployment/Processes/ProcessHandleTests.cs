@@ -13,11 +13,11 @@ public sealed class ProcessHandleTests : EmptyDeployment
     {
         using var shell = new NamedShell(program, ["--dir", Layout.Root, "last"]);
 
-        using var found = ProcessHandle.Running("program", ["--dir", Layout.Root]);
+        using var found = ProcessHandle.FindByCommandLine("program", ["--dir", Layout.Root]);
 
         Assert.Equal(isFound ? shell.Id : 0, found?.Id ?? 0);
-        Assert.Null(ProcessHandle.Running("program", ["dir", Layout.Root]));
-        Assert.Null(ProcessHandle.Running("program", [Layout.Root, "las"]));
+        Assert.Null(ProcessHandle.FindByCommandLine("program", ["dir", Layout.Root]));
+        Assert.Null(ProcessHandle.FindByCommandLine("program", [Layout.Root, "las"]));
     }
 
     [Theory]
@@ -29,7 +29,7 @@ public sealed class ProcessHandleTests : EmptyDeployment
         using var shell = new NamedShell(emulator, [Layout.Root]);
 
         // The word after the shell's name is its option.
-        using var found = ProcessHandle.Running("-c", [Layout.Root]);
+        using var found = ProcessHandle.FindByCommandLine("-c", [Layout.Root]);
 
         Assert.Equal(shell.Id, found?.Id);
     }
@@ -74,7 +74,7 @@ public sealed class ProcessHandleTests : EmptyDeployment
     {
         var own = File.ReadAllText("/proc/self/cmdline").Split('\0');
 
-        using var found = ProcessHandle.Running(Path.GetFileName(own[0]), own[1..^1]);
+        using var found = ProcessHandle.FindByCommandLine(Path.GetFileName(own[0]), own[1..^1]);
 
         Assert.NotEqual(Environment.ProcessId, found?.Id);
     }

@@ -29,7 +29,7 @@ public sealed class SeparationTests : IDisposable
     [InlineData("https_proxy", true, false)]
     [InlineData("AWS_SECRET_ACCESS_KEY", false, false)]
     public void A_unit_gets_only_the_variables_that_it_needs(string variable, bool servers, bool etcd) =>
-        Assert.Equal((servers, etcd), (LauncherUnit.OfServers(Layout).Gets(variable), LauncherUnit.OfEtcd(Layout).Gets(variable)));
+        Assert.Equal((servers, etcd), (LauncherUnit.OfServers(Layout).ReceivesVariable(variable), LauncherUnit.OfEtcd(Layout).ReceivesVariable(variable)));
 
     [Theory]
     [InlineData("")]
@@ -46,11 +46,11 @@ public sealed class SeparationTests : IDisposable
     [Fact]
     public void A_temporary_etcd_runs_as_the_owner_when_its_folder_cannot_be_shared()
     {
-        Directory.CreateDirectory(Layout.OfEtcdUser);
+        Directory.CreateDirectory(Layout.EtcdUserFolder);
         Directory.CreateSymbolicLink(Layout.Clusters, Directory.CreateDirectory(Path.Combine(_folder.Path, "disk")).FullName);
         using var launcher = new UnixSocketServer(LauncherUnit.OfEtcd(Layout).SocketPath, backlog: 1);
         var etcd = new ChildProgram("etcd", "etcd", [], new Dictionary<string, string>(), "etcd.log");
-        Assert.Null(EtcdUser.ApplyToTemporary(Layout, etcd).StandIn);
+        Assert.Null(EtcdUser.WithRightUserInCommand(Layout, etcd).StandIn);
     }
 
     [Theory]
@@ -62,10 +62,10 @@ public sealed class SeparationTests : IDisposable
         File.WriteAllText(key, "first");
         if (isRestored)
         {
-            lent.Begin(() => []);
+            lent.CreateFolderOnce(() => []);
         }
 
-        lent.Begin(() => [key]);
+        lent.CreateFolderOnce(() => [key]);
         Directory.CreateDirectory(Layout.Servers);
         File.WriteAllText(key, "renewed");
         lent.Refresh();
@@ -81,7 +81,7 @@ public sealed class SeparationTests : IDisposable
     {
         var (lent, key) = (new LentFiles(Layout), Path.Combine(_folder.Path, "private.key"));
         File.WriteAllText(key, "secret");
-        lent.Begin(() => []);
+        lent.CreateFolderOnce(() => []);
         Directory.CreateDirectory(Layout.Servers);
         var copy = lent.Lend(key);
         lent.KeepOnly(isUsed ? [key] : [], DateTime.UtcNow.AddHours(hoursLater));

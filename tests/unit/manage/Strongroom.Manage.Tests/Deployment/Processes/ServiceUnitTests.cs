@@ -36,17 +36,17 @@ public sealed class ServiceUnitTests
         var (layout, key, hidden) = (machine.Layout, machine.PathOf("key"), machine.PathOf("hidden"));
         var lent = new LentFiles(layout);
         await File.WriteAllTextAsync(key, "key", TestContext.Current.CancellationToken);
-        lent.Begin(() => []);
+        lent.CreateFolderOnce(() => []);
         Directory.CreateDirectory(layout.Servers);
         Assert.True(ServiceUnit.CanRead(layout, hidden));
         await using var supervisor = new ScriptedSupervisor(layout.SupervisorSocket);
 
         Assert.Equal((true, false), (ServiceUnit.CanWrite(layout, layout.Root), ServiceUnit.CanWrite(layout, key)));
-        Assert.Contains($"can't read {hidden}", Assert.Throws<RefusalException>(() => ServiceUnit.Lend(layout, [key, hidden])).Message);
+        Assert.Contains($"can't read {hidden}", Assert.Throws<RefusalException>(() => ServiceUnit.LendToServers(layout, [key, hidden])).Message);
         Assert.Equal(key, lent.Find(key));
 
         await File.WriteAllTextAsync(hidden, "now readable", TestContext.Current.CancellationToken);
-        ServiceUnit.Lend(layout, [key, hidden]);
+        ServiceUnit.LendToServers(layout, [key, hidden]);
         Assert.NotEqual(key, lent.Find(key));
         Assert.NotEqual(hidden, lent.Find(hidden));
     }
@@ -68,8 +68,8 @@ public sealed class ServiceUnitTests
     {
         var layout = new Layout("/srv/strongroom");
 
-        Assert.Null(ServiceUnit.Installed(layout));
-        Assert.Null(ServiceUnit.Enabled(layout));
+        Assert.Null(ServiceUnit.FindInstalled(layout));
+        Assert.Null(ServiceUnit.FindEnabled(layout));
     }
 
     [Theory]
@@ -87,6 +87,6 @@ public sealed class ServiceUnitTests
     {
         Assert.Equal("root", ServiceUnit.FindUser("root"));
         Assert.Null(ServiceUnit.FindUser("strongroom@no-such-user"));
-        Assert.False(ServiceUnit.IsOurs("strongroom@no-such-user"));
+        Assert.False(ServiceUnit.ContainsThisProcess("strongroom@no-such-user"));
     }
 }

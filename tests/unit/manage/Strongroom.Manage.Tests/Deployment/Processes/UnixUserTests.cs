@@ -15,10 +15,10 @@ public sealed class UnixUserTests : IDisposable
     {
         var layout = _machine.Layout;
 
-        Assert.Equal(0u, UnixUser.Named("root"));
-        Assert.Equal(UnixUser.Own + 1, UnixUser.RequireOther(layout, "USER", $"{UnixUser.Own + 1}"));
-        Assert.Throws<RefusalException>(() => UnixUser.RequireOther(layout, "USER", $"{UnixUser.Own}"));
-        Assert.Throws<RefusalException>(() => UnixUser.RequireOther(layout, "USER", "no-such-user"));
+        Assert.Equal(0u, UnixUser.FindByName("root"));
+        Assert.Equal(UnixUser.Own + 1, UnixUser.RequireOtherUser(layout, "USER", $"{UnixUser.Own + 1}"));
+        Assert.Throws<RefusalException>(() => UnixUser.RequireOtherUser(layout, "USER", $"{UnixUser.Own}"));
+        Assert.Throws<RefusalException>(() => UnixUser.RequireOtherUser(layout, "USER", "no-such-user"));
     }
 
     [Fact]
@@ -38,11 +38,11 @@ public sealed class UnixUserTests : IDisposable
         foreach (var fields in entries.Where(entry => entry.Length == 7).DistinctBy(entry => entry[0]))
         {
             var (name, id) = (fields[0], fields[2]);
-            Assert.Equal(id, $"{UnixUser.Named(name)}");
+            Assert.Equal(id, $"{UnixUser.FindByName(name)}");
             Assert.Equal(name, ServiceUnit.FindUser(name.Replace('-', '@')));
             if (id != $"{UnixUser.Own}")
             {
-                Assert.Equal(id, $"{UnixUser.RequireOther(_machine.Layout, "USER", name)}");
+                Assert.Equal(id, $"{UnixUser.RequireOtherUser(_machine.Layout, "USER", name)}");
             }
         }
     }

@@ -18,7 +18,7 @@ public sealed class KmipEnrolmentTests : IDisposable
     public KmipEnrolmentTests()
     {
         _layout = new Layout(_folder.Path);
-        new EndpointSetup(_layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(_layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
         var records = new EndpointFiles(_layout).Records;
         records.Change(all =>
             all.With(ServiceSettings.Kind, new ServiceSettings(ServiceSettings.Kmip, records.Machine, KmipSetup.DefaultPort) { Key = KmipSetup.DefaultKey })

@@ -72,7 +72,7 @@ internal sealed class ScriptedMachine : IAsyncDisposable, IProgress<ProgressRepo
     public IPAddress AddEndpoint(bool plainHttp = false, string? names = null)
     {
         var address = TestHsm.RandomLoopback();
-        new EndpointSetup(Layout, TimeProvider.System).Run(address, plainHttp: plainHttp, names: names);
+        new EndpointSetup(Layout, TimeProvider.System).CreateIfMissing(address, plainHttp: plainHttp, names: names);
         return address;
     }
 

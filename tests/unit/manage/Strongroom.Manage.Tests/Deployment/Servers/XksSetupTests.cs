@@ -31,8 +31,8 @@ public sealed class XksSetupTests
     [Fact]
     public void Settings_that_are_not_given_stay_unchanged()
     {
-        Assert.Equivalent(Store with { Keys = ["b"] }, Stores.With(Store, ["b"], []));
-        Assert.Equivalent(Store with { Principals = ["*"] }, Stores.With(Store, [], ["*"]));
+        Assert.Equivalent(Store with { Keys = ["b"] }, Stores.WithKeysAndCallers(Store, ["b"], []));
+        Assert.Equivalent(Store with { Principals = ["*"] }, Stores.WithKeysAndCallers(Store, [], ["*"]));
     }
 
     /// <summary>A new password must not open the proxy to clients without a certificate.</summary>
@@ -44,28 +44,29 @@ public sealed class XksSetupTests
             ClientAuthority = "/ca.crt",
             ClientName = "aws",
         };
-        Assert.Equal(("/ca.crt", "aws"), XksSetup.ClientsOf(old, null, null));
-        Assert.Equal(("/other.crt", "aws"), XksSetup.ClientsOf(old, "/other.crt", null));
-        Assert.Equal(Path.GetFullPath("ca.crt"), XksSetup.ClientsOf(old, "ca.crt", null).Authority);
-        Assert.Equal(("/ca.crt", "other"), XksSetup.ClientsOf(old, null, "other"));
-        Assert.Equal(("/ca.crt", null), XksSetup.ClientsOf(old, null, ""));
-        Assert.Equal((null, null), XksSetup.ClientsOf(old, "", null));
-        Assert.Equal((null, null), XksSetup.ClientsOf(null, null, null));
-        Assert.Throws<RefusalException>(() => XksSetup.ClientsOf(null, null, "aws"));
-        Assert.Throws<RefusalException>(() => XksSetup.ClientsOf(old, "", "aws"));
+        Assert.Equal(("/ca.crt", "aws"), XksSetup.MergeClientSettings(old, null, null));
+        Assert.Equal(("/other.crt", "aws"), XksSetup.MergeClientSettings(old, "/other.crt", null));
+        Assert.Equal(Path.GetFullPath("ca.crt"), XksSetup.MergeClientSettings(old, "ca.crt", null).Authority);
+        Assert.Equal(("/ca.crt", "other"), XksSetup.MergeClientSettings(old, null, "other"));
+        Assert.Equal(("/ca.crt", null), XksSetup.MergeClientSettings(old, null, ""));
+        Assert.Equal((null, null), XksSetup.MergeClientSettings(old, "", null));
+        Assert.Equal((null, null), XksSetup.MergeClientSettings(null, null, null));
+        Assert.Throws<RefusalException>(() => XksSetup.MergeClientSettings(null, null, "aws"));
+        Assert.Throws<RefusalException>(() => XksSetup.MergeClientSettings(old, "", "aws"));
     }
 
     [Fact]
-    public void A_store_whose_last_credential_was_removed_gets_a_new_one() => Assert.Single(Stores.With(Store with { Credentials = [] }, [], []).Credentials);
+    public void A_store_whose_last_credential_was_removed_gets_a_new_one() =>
+        Assert.Single(Stores.WithKeysAndCallers(Store with { Credentials = [] }, [], []).Credentials);
 
     [Theory]
     [InlineData("a label")]
     [InlineData("a/b")]
     [InlineData("")]
-    public void Key_names_that_AWS_cannot_use_are_refused(string label) => Assert.Throws<RefusalException>(() => Stores.With(Store, [label], []));
+    public void Key_names_that_AWS_cannot_use_are_refused(string label) => Assert.Throws<RefusalException>(() => Stores.WithKeysAndCallers(Store, [label], []));
 
     [Fact]
-    public void A_store_without_keys_is_refused() => Assert.Throws<RefusalException>(() => Stores.With(Store with { Keys = [] }, [], []));
+    public void A_store_without_keys_is_refused() => Assert.Throws<RefusalException>(() => Stores.WithKeysAndCallers(Store with { Keys = [] }, [], []));
 
     [Fact]
     public async Task Serve_tries_the_password_and_stores_all_settings_and_keeps_the_clients_when_it_is_repeated()
@@ -84,7 +85,7 @@ public sealed class XksSetupTests
         };
         Assert.False(XksSetup.IsOn(site.Layout));
         var lent = new LentFiles(site.Layout);
-        lent.Begin(() => []);
+        lent.CreateFolderOnce(() => []);
 
         Assert.Equal(expected, await setup.ServeAsync(options, () => "first"u8.ToArray(), cancel));
         var sources = Directory.GetFiles(lent.Folder, "*.source").Select(File.ReadAllText).Select(Path.GetFileName);

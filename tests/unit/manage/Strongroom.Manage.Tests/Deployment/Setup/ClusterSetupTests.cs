@@ -93,7 +93,7 @@ public sealed class ClusterSetupTests : IAsyncDisposable
     {
         var code = new ActivationCode(_site.Layout);
         Directory.CreateDirectory(_site.Layout.Customer);
-        code.Keep("the code");
+        code.Save("the code");
         await using var choices = new Choices(_site.Layout, _site);
         var step = await PrepareAsync(choices, "activate");
         _site.Hsm.Refuse(Function.Activate, Ckr.PinIncorrect, "wrong code");
@@ -105,7 +105,7 @@ public sealed class ClusterSetupTests : IAsyncDisposable
 
         await step.Run(Cancel);
 
-        Assert.Equal(("the code: present admin", $"{_site.Cluster.Cluster} is active", false), (_site.Calls, _site.Printed, code.IsKept));
+        Assert.Equal(("the code: present admin", $"{_site.Cluster.Cluster} is active", false), (_site.Calls, _site.Printed, code.IsSaved));
     }
 
     [Theory]

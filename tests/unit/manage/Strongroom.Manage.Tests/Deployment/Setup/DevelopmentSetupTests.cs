@@ -18,7 +18,7 @@ public sealed class DevelopmentSetupTests
         await using var machine = new SupervisedHsms();
         machine.Add();
         var (hsm, cancel) = (machine.Add(), TestContext.Current.CancellationToken);
-        new EndpointSetup(machine.Layout, machine.Time).Run(IPAddress.Loopback, plainHttp: true);
+        new EndpointSetup(machine.Layout, machine.Time).CreateIfMissing(IPAddress.Loopback, plainHttp: true);
         SupervisedHsms.AddKms(machine.Layout);
         (DevelopmentRecord.Default with { IsComplete = true, Pin = "ann:pass:word" }).Write(machine.Layout);
         await File.WriteAllTextAsync(machine.Layout.EnvironmentFile, "export STRONGROOM_DIR=/former\n", cancel);

@@ -50,11 +50,11 @@ public sealed class OwnClusterTests
         machine.AddHsm();
         var (folder, code) = (new CustomerFolder(machine.Layout), new ActivationCode(machine.Layout));
         folder.MarkUnfinished(machine.Cluster);
-        code.Keep("code");
+        code.Save("code");
         var own = new OwnCluster(machine.Layout, machine, new TestClock());
 
         Assert.False(await own.DeleteIfUnfinishedAsync(machine.Cluster, HsmRunState.Uninitialized, TestContext.Current.CancellationToken));
-        Assert.Equal((false, true), (folder.IsUnfinished(machine.Cluster), code.IsKept));
+        Assert.Equal((false, true), (folder.IsUnfinished(machine.Cluster), code.IsSaved));
     }
 
     [Fact]
@@ -64,11 +64,11 @@ public sealed class OwnClusterTests
         machine.AddHsm();
         var code = new ActivationCode(machine.Layout);
         Directory.CreateDirectory(machine.Layout.Customer);
-        code.Keep("earlier");
+        code.Save("earlier");
 
         Assert.NotNull(await Record.ExceptionAsync(() => new OwnCluster(machine.Layout, machine, new TestClock()).CreateAsync(machine.Cluster)));
 
-        Assert.Equal((true, false), (new CustomerFolder(machine.Layout).IsUnfinished(machine.Cluster), code.IsKept));
+        Assert.Equal((true, false), (new CustomerFolder(machine.Layout).IsUnfinished(machine.Cluster), code.IsSaved));
     }
 
     [Theory]

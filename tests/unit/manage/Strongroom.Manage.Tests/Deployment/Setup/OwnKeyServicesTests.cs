@@ -48,9 +48,9 @@ public sealed class OwnKeyServicesTests : IDisposable
     public void Machine_with_an_endpoint_recognises_its_kms_by_the_access_key()
     {
         using var machine = new MachineFolder();
-        var endpoint = new EndpointSetup(machine.Layout, TimeProvider.System).Run(IPAddress.Loopback);
+        var endpoint = new EndpointSetup(machine.Layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
         var key = new EndpointFiles(machine.Layout).Identities.Read().Record.Users[0].Keys[0];
-        var further = UniqueId.AccessKey(TimeProvider.System.GetUtcNow());
+        var further = UniqueId.NewAccessKey(TimeProvider.System.GetUtcNow());
         new EndpointFiles(machine.Layout).Identities.Change(record => record.WithKey(record.Users[0], further));
 
         Assert.True(OwnKeyServices.HasKms(machine.Layout, new("https://balancer.test"), key.Id));

@@ -45,7 +45,7 @@ public sealed class RootRenewalTests : IDisposable
     {
         var (layout, now) = (new Layout(_folder.Path), Start.AddDays(days));
         var files = new EndpointFiles(layout);
-        new EndpointSetup(layout, new TestClock(Start)).Run();
+        new EndpointSetup(layout, new TestClock(Start)).CreateIfMissing();
         var clientsHave = File.ReadAllText(files.Authority);
 
         new EndpointSetup(layout, new TestClock(now)).Certify(null);
@@ -62,7 +62,12 @@ public sealed class RootRenewalTests : IDisposable
         request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority());
         request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromSubjectKeyIdentifier(new byte[] { 1 }));
         using var root = request.CreateSelfSigned(Start, Start.AddDays(1));
-        using var issued = new CertificateRequest("CN=issued", key, HashAlgorithmName.SHA256).Create(root, Start, Start.AddDays(1), CertificateSerial.Draw());
+        using var issued = new CertificateRequest("CN=issued", key, HashAlgorithmName.SHA256).Create(
+            root,
+            Start,
+            Start.AddDays(1),
+            CertificateSerial.Generate()
+        );
         using var issuedWithKey = issued.CopyWithPrivateKey(key);
 
         using var renewed = X509Certificate2.CreateFromPem(RootRenewal.Extend(root, Start.AddDays(9)));
@@ -81,7 +86,7 @@ public sealed class RootRenewalTests : IDisposable
         request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority());
         using var root = request.CreateSelfSigned(Start, Start.AddDays(2));
         var other = new CertificateRequest("CN=issued", key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
-        using var issued = other.Create(root, Start, Start.AddDays(2), CertificateSerial.Draw());
+        using var issued = other.Create(root, Start, Start.AddDays(2), CertificateSerial.Generate());
 
         var renewed = RootRenewal.Extend(root, Start.AddDays(9));
 

@@ -62,7 +62,7 @@ public sealed class BundleInstallationTests : IDisposable
         Assert.True(bundle.IsSame(given));
         Assert.Equal("wrong clock", failure);
         Assert.Equal((ClusterCa, EndpointCa), (_client.FindAuthority()!, _client.FindEndpointAuthority()!));
-        Assert.True(File.Exists(_client.Learned));
+        Assert.True(File.Exists(_client.LearnedFile));
         Assert.Equal(InstalledPrograms.CloudHsmCli, new FileInfo(Path.Combine(_layout.Programs, "cloudhsm-cli")).LinkTarget);
 
         var shell = File.ReadAllText(_layout.EnvironmentFile);
@@ -82,10 +82,10 @@ public sealed class BundleInstallationTests : IDisposable
         Assert.True(withoutHistory.IsSame(given with { Pin = "web:", AccessKeyId = null, SecretAccessKey = null }));
 
         var written = File.ReadAllText(Configuration);
-        var expected = new ClientConfiguration.Cluster(Shop.Cluster, "hsm1", _client.Authority, Shop.ClusterKey, [new("127.0.0.2", 2224)])
+        var expected = new ClientConfiguration.Cluster(Shop.Cluster, "hsm1", _client.AuthorityFile, Shop.ClusterKey, [new("127.0.0.2", 2224)])
         {
             NextClusterKeySha256 = given.NextClusterKey,
-            LearnedFile = _client.Learned,
+            LearnedFile = _client.LearnedFile,
             ClientCertPath = _folder["own.crt"],
             ClientKeyPath = _folder["own.key"],
         };

@@ -54,7 +54,7 @@ public sealed class ShellEnvironmentTests
         string[] expected =
         [
             $"# Written by strongroom. Use it with: . {ShellWord.Quote(layout.EnvironmentFile)}",
-            .. ShellEnvironment.Begin(layout).SkipLast(1),
+            .. ShellEnvironment.FirstLines(layout).SkipLast(1),
             $"export STRONGROOM_PKCS11_CONFIG={ShellWord.Quote(ClientConfiguration.PathIn(layout))}",
             "export OWN=1",
         ];
@@ -100,7 +100,7 @@ public sealed class ShellEnvironmentTests
         Write(layout.Root, "env", "export STRONGROOM_DIR=/old\n");
         Directory.CreateDirectory(folder["client"]);
 
-        new FolderMove(layout).Follow();
+        new FolderMove(layout).CorrectPaths();
 
         Assert.All(names, name => Assert.Equal($"[\"{layout.Root}/a\", \"/older/a\", \"{layout.Root}\"]", File.ReadAllText(folder[name])));
         Assert.Equal(layout.Root, ShellEnvironment.FindRoot(layout));

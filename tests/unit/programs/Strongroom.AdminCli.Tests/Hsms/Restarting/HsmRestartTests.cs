@@ -289,7 +289,7 @@ public sealed class HsmRestartTests : IAsyncDisposable
     public async Task Person_is_warned_of_a_restore_elsewhere_before_unsealing()
     {
         var hsm = Add("passphrase", "no memory", HsmState.Sealed);
-        new HsmClusterFiles(_machine.Layout, hsm.Deployed.Id).WriteStrangers(["backup-zzzzzzzzzzz", "hsm-zzzzzzzzzzz"]);
+        new HsmClusterFiles(_machine.Layout, hsm.Deployed.Id).WriteUnknownHsms(["backup-zzzzzzzzzzz", "hsm-zzzzzzzzzzz"]);
         var printedBefore = "";
         _machine.OnCommand = () =>
         {

@@ -56,11 +56,11 @@ public sealed class InstalledEtcdTests : IDisposable
         DeploymentFile.Change(_layout, Cluster, cluster => cluster with { Member = Member });
         var files = new MemberFiles(_layout, Cluster.Id);
         files.CreateIdentity("a", IPAddress.Loopback);
-        files.NoteLearner(true);
+        files.SetLearnerMarker(true);
         var upgrade = new MemberUpgrade(files, Member.Store);
-        var program = MemberProgram.Wanted(_layout, DeploymentFile.Read(_layout)).Single();
+        var program = MemberProgram.ListWanted(_layout, DeploymentFile.Read(_layout)).Single();
 
-        upgrade.NoteRunning(new(3, 3, 27));
+        upgrade.RecordRunningVersion(new(3, 3, 27));
         Assert.Equal(
             "this machine's member last ran etcd 3.3.27, so it will not start with the installed etcd 3.5.26. "
                 + "Install etcd 3.4, and run it on all machines first.",
@@ -73,10 +73,10 @@ public sealed class InstalledEtcdTests : IDisposable
         // The member stays stopped even when its log can't be written.
         File.Delete(files.Log);
         Directory.CreateDirectory(files.Log);
-        upgrade.NoteRunning(new(3, 3, 27));
+        upgrade.RecordRunningVersion(new(3, 3, 27));
         Assert.EndsWith("with the installed etcd 3.5.26", program.FindObstacle(), StringComparison.Ordinal);
 
-        upgrade.NoteRunning(new(3, 4, 30));
+        upgrade.RecordRunningVersion(new(3, 4, 30));
         Assert.Null(program.FindObstacle());
     }
 
@@ -100,7 +100,7 @@ public sealed class InstalledEtcdTests : IDisposable
         DeploymentFile.Change(_layout, Cluster, cluster => cluster with { Member = Member });
         Assert.Contains("already runs a member of etcd", await ReadRefusalAsync("a"), StringComparison.Ordinal);
 
-        Task CheckAsync(string name) => etcd.CheckAsync(name, address, TestContext.Current.CancellationToken);
+        Task CheckAsync(string name) => etcd.CheckPreconditionsAsync(name, address, TestContext.Current.CancellationToken);
 
         async Task<string> RefuseCreationAsync(string name)
         {
@@ -127,7 +127,7 @@ public sealed class InstalledEtcdTests : IDisposable
         DeploymentFile.Change(_layout, deployment => deployment with { Hsms = [hsm] });
         await File.WriteAllTextAsync(learned, "{}", Cancel);
         await File.WriteAllTextAsync(_layout.HsmSettings(hsm.Id), """{"store":"old"}""", Cancel);
-        var attempt = Directory.CreateDirectory(list.Files.DataOf("attempt")).FullName;
+        var attempt = Directory.CreateDirectory(list.Files.DataFolderOf("attempt")).FullName;
         var earlierCertificate = list.Files.ReadCertificate();
         using var left = await StartMemberAsync(list);
 
@@ -138,15 +138,15 @@ public sealed class InstalledEtcdTests : IDisposable
         Assert.NotEqual("own", member.Store);
         Assert.Equal(new ManagedMember("a", address, member.Store) { Peers = $"a=https://{address}:2380" }, member);
         Assert.NotEqual(earlierCertificate, list.Files.ReadCertificate());
-        Assert.True(Directory.Exists(list.Files.DataOf("own")));
+        Assert.True(Directory.Exists(list.Files.DataFolderOf("own")));
         Assert.False(Directory.Exists(attempt));
         Assert.False(File.Exists(learned));
         var settings = await File.ReadAllTextAsync(_layout.HsmSettings(hsm.Id), Cancel);
-        Assert.Contains(list.LocationWith([]), settings, StringComparison.Ordinal);
+        Assert.Contains(list.StoreLocationWith([]), settings, StringComparison.Ordinal);
 
         Task FillAsync(string location)
         {
-            Assert.Equal(list.LocationWith([]), location);
+            Assert.Equal(list.StoreLocationWith([]), location);
             Assert.Equal(list.Member, MachineList.Find(_layout)?.Member);
             return Task.CompletedTask;
         }
@@ -183,7 +183,7 @@ public sealed class InstalledEtcdTests : IDisposable
 
     private static async Task<Process> StartMemberAsync(MachineList list)
     {
-        var data = Directory.CreateDirectory(list.Files.DataOf(list.Member.Store)).FullName;
+        var data = Directory.CreateDirectory(list.Files.DataFolderOf(list.Member.Store)).FullName;
         var process = Process.Start(new ProcessStartInfo(SystemPrograms.Find("etcd")!, ["--data-dir", data]))!;
         await Waiting.UntilAsync(() =>
         {

@@ -24,7 +24,7 @@ public sealed class ForkSidesTests : IDisposable
     private readonly Layout _layout;
     private readonly MachineList _list;
     private readonly SideBackupFiles _backups;
-    private readonly ManagedMember _other = new("b", $"{HsmAddress.Choose(new HashSet<string>())}", ResourceName.Draw());
+    private readonly ManagedMember _other = new("b", $"{HsmAddress.Choose(new HashSet<string>())}", ResourceName.Generate());
 
     public ForkSidesTests()
     {
@@ -34,7 +34,7 @@ public sealed class ForkSidesTests : IDisposable
         var cluster = new DeployedCluster(Cluster, "NON_FIPS", default) { Member = new("a", address, "own") };
         _list = new(_layout, DeploymentFile.Change(_layout, cluster, _ => cluster));
         _list.Files.CreateIdentity("a", IPAddress.Parse(address));
-        _list.Keep([new("a", "a", address, "<a>", "own"), new("b", "b", _other.Address, "<b>", "own")]);
+        _list.SaveAndTrust([new("a", "a", address, "<a>", "own"), new("b", "b", _other.Address, "<b>", "own")]);
         Directory.CreateDirectory(Path.GetDirectoryName(_list.Data.Database)!);
         _backups = new(_layout);
     }
@@ -60,7 +60,7 @@ public sealed class ForkSidesTests : IDisposable
 
         await WhileOtherRunsAsync(async () =>
         {
-            fork.NoteMissing([anchor, new("backup-new", new(new(2, 7), default))]);
+            fork.SaveMissing([anchor, new("backup-new", new(new(2, 7), default))]);
             await Assert.ThrowsAsync<HsmUnreachableException>(() => service.KeepSidesOnceAsync(Cancel));
             var failed = new ForkReport("2/6")
             {
@@ -72,14 +72,14 @@ public sealed class ForkSidesTests : IDisposable
             };
             Assert.Equal(failed, _list.Notes.ReadFork());
             Assert.True(_list.Data.HasDatabase);
-            Assert.False(Directory.Exists(_list.Files.DataOf("reader")));
+            Assert.False(Directory.Exists(_list.Files.DataFolderOf("reader")));
 
             // The saved side stays, even when the member loses it.
             File.Delete(_list.Data.Database);
             var (ownBackup, storeBackup) = (await PretendBackupAsync(own, "of-a"), await PretendBackupAsync(store, "store"));
             var outdated = await PretendBackupAsync(own, "store");
             (failed with { StoreBackup = outdated }).Write(_list);
-            fork.NoteMissing([anchor, new("backup-old", new(new(2, 6), default))]);
+            fork.SaveMissing([anchor, new("backup-old", new(new(2, 6), default))]);
             for (var round = 0; round < 2; round++)
             {
                 await service.KeepSidesOnceAsync(Cancel);
@@ -89,14 +89,14 @@ public sealed class ForkSidesTests : IDisposable
 
             Assert.Equal(
                 "only on a: HSM key 0x02\nonly on a: alias pay\nonly in the cluster's store: HSM user bob\n",
-                await File.ReadAllTextAsync(_backups.PathOf(SideBackupFiles.ListOf(ownBackup)), Cancel)
+                await File.ReadAllTextAsync(_backups.PathOf(SideBackupFiles.DifferencesFileOf(ownBackup)), Cancel)
             );
 
-            fork.NoteMissing([]);
+            fork.SaveMissing([]);
             await File.WriteAllTextAsync(Path.Combine(state, "abandoned-head"), $"{anchor}\n", Cancel);
             await service.KeepSidesOnceAsync(Cancel);
             Assert.Equal(new ForkReport("2/6") { IsAbandoned = true, OwnBackup = ownBackup }, _list.Notes.ReadFork());
-            Assert.False(File.Exists(Sides.Own.Cluster));
+            Assert.False(File.Exists(Sides.OwnSide.Cluster));
             Assert.EndsWith($"It is in {_backups.PathOf(ownBackup)}", log.Last, StringComparison.Ordinal);
         });
     }
@@ -134,10 +134,10 @@ public sealed class ForkSidesTests : IDisposable
         var facts = new ForkFacts([], []) { Abandoned = [(await own.ReadHeadsAsync(Cancel)).Kms] };
         var both = _list.Known;
 
-        _list.Keep(both[..1]);
+        _list.SaveAndTrust(both[..1]);
         Assert.Null(await Sides.EndAsync(facts, Cancel));
 
-        _list.Keep(both);
+        _list.SaveAndTrust(both);
         new ForkReport("1/1") { IsAbandoned = true }.Write(_list);
         await WhileOtherRunsAsync(async () => Assert.Equal(backup, await Sides.EndAsync(facts, Cancel)));
 
@@ -154,7 +154,7 @@ public sealed class ForkSidesTests : IDisposable
         var refusal = await Assert.ThrowsAsync<RefusalException>(() => Sides.EndAsync(facts, Cancel));
         Assert.StartsWith("The records were not copied", refusal.Message, StringComparison.Ordinal);
         Assert.Null(_list.Notes.ReadFork());
-        Assert.False(Directory.Exists(_list.Files.DataOf("reader")));
+        Assert.False(Directory.Exists(_list.Files.DataFolderOf("reader")));
 
         _list.Data.Suspend();
         Assert.Null(await Sides.EndAsync(facts, Cancel));

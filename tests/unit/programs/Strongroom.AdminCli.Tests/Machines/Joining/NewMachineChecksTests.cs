@@ -126,7 +126,7 @@ public sealed class NewMachineChecksTests : IDisposable
         return _sockets[^1];
     }
 
-    private int[] ListListening() => Array.FindAll(UsedPorts, port => HsmAddress.TryBind(_own, port) is not null);
+    private int[] ListListening() => Array.FindAll(UsedPorts, port => HsmAddress.FindBindError(_own, port) is not null);
 
     private async Task<(JoinOffer Offer, IPAddress Address)> AskAsync(JoinOffer offer, params string[] options)
     {

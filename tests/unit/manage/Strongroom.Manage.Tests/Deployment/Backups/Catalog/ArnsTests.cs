@@ -14,7 +14,7 @@ public sealed class ArnsTests
     [InlineData("aws", "cn-north-1", "aws-cn")]
     [InlineData("aws-cn", Region, "aws")]
     public void ARN_gets_the_partition_of_the_call(string given, string region, string expected) =>
-        Assert.Equal($"arn:{expected}:cloudhsm", Arns.In(CallOf(Account, region), $"arn:{given}:cloudhsm"));
+        Assert.Equal($"arn:{expected}:cloudhsm", Arns.InPartitionOf(CallOf(Account, region), $"arn:{given}:cloudhsm"));
 
     [Theory]
     [InlineData(Account, Region, true)]

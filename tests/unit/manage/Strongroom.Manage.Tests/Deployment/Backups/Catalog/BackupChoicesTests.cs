@@ -88,7 +88,7 @@ public sealed class BackupChoicesTests
         var shared = hasQuorum ? Stored(backup).Apply([new("cluster/quorum", [1])]) : Stored(backup);
         var edited = RecordOf(Entry('a') with { Sharing = new(1) });
 
-        var approved = SharedChoices.KeepApproved(edited, Cluster, shared).Backups[0];
+        var approved = SharedChoices.UndoUnapprovedRetention(edited, Cluster, shared).Backups[0];
         var afterDeletion = SharedChoices.Share(RecordOf(backup with { IsDeleted = true, Sharing = new(1) }), Cluster, shared).Shared;
 
         Assert.Equal((isProtected, isProtected), (approved.NeverExpires, approved.Policy is not null));
@@ -141,7 +141,7 @@ public sealed class BackupChoicesTests
         var changed = Kept with { Policy = "{}", Sharing = new(1, IsChanged: true) };
         var shared = Stored(Kept).Apply([new("cluster/quorum", [1])]);
 
-        Assert.Equal(changed, SharedChoices.KeepApproved(RecordOf(changed), Cluster, shared).Backups[0]);
+        Assert.Equal(changed, SharedChoices.UndoUnapprovedRetention(RecordOf(changed), Cluster, shared).Backups[0]);
     }
 
     // Machines with other releases read the same records.
@@ -163,7 +163,7 @@ public sealed class BackupChoicesTests
     {
         var quorum = RecordSet.Empty.Apply([new("cluster/quorum", [1])]);
 
-        Assert.Equal(Entry('a'), SharedChoices.KeepApproved(RecordOf(Entry('a')), Cluster, quorum).Backups[0]);
+        Assert.Equal(Entry('a'), SharedChoices.UndoUnapprovedRetention(RecordOf(Entry('a')), Cluster, quorum).Backups[0]);
     }
 
     [Theory]

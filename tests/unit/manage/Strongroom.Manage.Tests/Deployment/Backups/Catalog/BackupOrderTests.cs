@@ -95,8 +95,8 @@ public sealed class BackupOrderTests
         var unknown = Entry('a') with { Position = null };
 
         Assert.False(BackupOrder.IsNewer(Entry('a') with { Backup = IdOf('b') }, Entry('a')));
-        Assert.False(BackupOrder.HasMoreThan(unknown, Entry('b')));
-        Assert.False(BackupOrder.HasMoreThan(Entry('b'), unknown));
+        Assert.False(BackupOrder.HasCommitsMissingFrom(unknown, Entry('b')));
+        Assert.False(BackupOrder.HasCommitsMissingFrom(Entry('b'), unknown));
     }
 
     [Fact]
@@ -118,6 +118,6 @@ public sealed class BackupOrderTests
     {
         var backup = Entry('b') with { Position = new((ulong)epoch, (ulong)sequence, (ulong)kms) };
 
-        Assert.Equal(hasMore, BackupOrder.HasMoreThan(backup, Entry('a') with { Position = new(1, 5, 5) }));
+        Assert.Equal(hasMore, BackupOrder.HasCommitsMissingFrom(backup, Entry('a') with { Position = new(1, 5, 5) }));
     }
 }

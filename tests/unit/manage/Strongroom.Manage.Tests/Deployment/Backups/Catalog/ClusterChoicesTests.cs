@@ -47,7 +47,7 @@ public sealed class ClusterChoicesTests
         var shared = isStored ? Stored : RecordSet.Empty;
         var record = ApiRecord.Empty.With(Owner with { RetentionDays = days });
 
-        var approved = SharedChoices.KeepApproved(record, Cluster, hasQuorum ? shared.Apply([new("cluster/quorum", [1])]) : shared);
+        var approved = SharedChoices.UndoUnapprovedRetention(record, Cluster, hasQuorum ? shared.Apply([new("cluster/quorum", [1])]) : shared);
 
         Assert.Equal(expected, approved.Clusters[0].RetentionDays);
     }

@@ -23,7 +23,7 @@ public sealed class OwnershipTests : IDisposable
         var cluster = Owner with { Account = before, IsAdopted = isAdopted, HasSharedOwner = isShared };
         _site.Api.Change(record => record.With(cluster).With(_site.Keep(Entry('a') with { Account = before })).With(Entry('b') with { Account = before }));
 
-        Ownership.Take(_site.Api, _site.Layout, NewAccount, NewRegion);
+        Ownership.AssignToAccount(_site.Api, _site.Layout, NewAccount, NewRegion);
 
         var taken = Assert.Single(_site.Api.Current.Clusters);
         Assert.Equal((account, region), (taken.Account, taken.Region));
@@ -38,7 +38,7 @@ public sealed class OwnershipTests : IDisposable
         _site.List(Entry('a'), Entry('b') with { Account = Stranger }, Entry('c') with { Content = OtherCluster });
         _site.Api.Change(record => record with { Clusters = [Owner with { IsAdopted = true }] });
 
-        Ownership.Take(_site.Api, _site.Layout, NewAccount, NewRegion);
+        Ownership.AssignToAccount(_site.Api, _site.Layout, NewAccount, NewRegion);
 
         Assert.Equal((NewAccount, Stranger, Account), (_site.Known('a').Account, _site.Known('b').Account, _site.Known('c').Account));
     }
@@ -50,10 +50,10 @@ public sealed class OwnershipTests : IDisposable
         _site.List(Entry('a'), Entry('b') with { Account = "000000000003" });
         file.WriteReplacedAccounts([Account]);
 
-        Ownership.Take(_site.Api, _site.Layout, Account, Region);
+        Ownership.AssignToAccount(_site.Api, _site.Layout, Account, Region);
         Assert.NotNull(file.ReadReplacedAccounts());
 
-        Ownership.Take(_site.Api, _site.Layout, NewAccount, NewRegion);
+        Ownership.AssignToAccount(_site.Api, _site.Layout, NewAccount, NewRegion);
         Assert.Equal((NewAccount, NewAccount, "000000000003"), (_site.Api.Current.Clusters[0].Account, _site.Known('a').Account, _site.Known('b').Account));
         Assert.Null(file.ReadReplacedAccounts());
     }
@@ -65,7 +65,7 @@ public sealed class OwnershipTests : IDisposable
         _site.Api.Change(record => record.With(Owner).With(other));
         new ApiRecordFile(_site.Layout).WriteReplacedAccounts(["000000000004", Account]);
 
-        Ownership.Take(_site.Api, _site.Layout, NewAccount, NewRegion);
+        Ownership.AssignToAccount(_site.Api, _site.Layout, NewAccount, NewRegion);
 
         Assert.Equal([Owner with { Account = NewAccount }, other], _site.Api.Current.Clusters);
     }
@@ -77,7 +77,7 @@ public sealed class OwnershipTests : IDisposable
         _site.List(Entry('a'));
         _site.Api.Change(record => record.With(adopted));
 
-        Ownership.Take(_site.Api, _site.Layout, NewAccount, NewRegion);
+        Ownership.AssignToAccount(_site.Api, _site.Layout, NewAccount, NewRegion);
 
         Assert.Equal(ZoneSubnet.Of(NewAccount, Region, "a"), Assert.Single(_site.Api.Current.Clusters[1].Subnets));
         Assert.Equal(Account, _site.Known('a').Account);
@@ -89,16 +89,16 @@ public sealed class OwnershipTests : IDisposable
         var other = Owner with { Cluster = OtherCluster, IsAdopted = true, Account = NewAccount, Subnets = [new("a", "chosen")] };
         _site.Api.Change(record => record.With(Owner with { Account = Ownership.Nobody, Subnets = [new("b", "old")] }).With(other));
 
-        Ownership.Take(_site.Api, _site.Layout, NewAccount, NewRegion);
+        Ownership.AssignToAccount(_site.Api, _site.Layout, NewAccount, NewRegion);
         var taken = _site.Api.Current;
-        Ownership.Take(_site.Api, _site.Layout, NewAccount, NewRegion);
+        Ownership.AssignToAccount(_site.Api, _site.Layout, NewAccount, NewRegion);
 
         Assert.Equal(ZoneSubnet.Of(NewAccount, NewRegion, "b"), Assert.Single(taken.Clusters[0].Subnets));
         Assert.Equal(other, taken.Clusters[1]);
         Assert.Same(taken, _site.Api.Current);
 
         _site.Api.Change(record => record.With(Entry('a') with { Account = Ownership.Nobody }));
-        Ownership.Take(_site.Api, _site.Layout, NewAccount, NewRegion);
+        Ownership.AssignToAccount(_site.Api, _site.Layout, NewAccount, NewRegion);
         Assert.Equal(NewAccount, _site.Known('a').Account);
     }
 }

@@ -89,7 +89,7 @@ public sealed class BackupFindingsTests : IDisposable
     {
         Directory.CreateDirectory(Path.Combine(_site.Layout.Root, "kms"));
 
-        Assert.StartsWith("A deployment can have only one KMS", BackupFindings.ToUseKms(_site.Layout), StringComparison.Ordinal);
+        Assert.StartsWith("A deployment can have only one KMS", BackupFindings.ExplainUsingKms(_site.Layout), StringComparison.Ordinal);
     }
 
     [Fact]

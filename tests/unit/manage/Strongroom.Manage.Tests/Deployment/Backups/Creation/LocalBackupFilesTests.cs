@@ -77,7 +77,7 @@ public sealed class LocalBackupFilesTests : IDisposable
     [Fact]
     public void Region_without_a_repository_uses_the_key_of_its_target_while_that_is_readable()
     {
-        Assert.Equal(BackupManifest.IdOf(RegionKey), Local.KeyIdOf("xx-east-2"));
+        Assert.Equal(BackupManifest.KeyIdOf(RegionKey), Local.KeyIdOf("xx-east-2"));
         Assert.Equal(_site.Settings.Store, Local.TargetOf("xx-east-2"));
 
         File.WriteAllText(_site.Regions.KeyFile(Region), "damaged");
@@ -115,7 +115,7 @@ public sealed class LocalBackupFilesTests : IDisposable
         Assert.Equal(Maker, File.ReadAllText(Assert.Single(Directory.GetFiles(_site.Layout.BackupKeys))));
 
         Assert.False(Local.IsRestored(Cluster));
-        new HsmClusterFiles(_site.Layout, hsms[0].Id).NoteReplacesLostSite();
+        new HsmClusterFiles(_site.Layout, hsms[0].Id).MarkReplacesLostSite();
         Assert.Equal((true, false), (Local.IsRestored(Cluster), Local.IsRestored(OtherCluster)));
         MergeFiles.OfCluster(_site.Layout, Cluster).BeginRestore(isTrial: false);
         Assert.False(Local.IsRestored(Cluster), "The settings of the backup are not in use yet.");
@@ -224,6 +224,6 @@ public sealed class LocalBackupFilesTests : IDisposable
             File.WriteAllText(Path.Combine(folder, "root.json"), $$"""{"tag":"of {{hsm}}"}""");
         }
 
-        Assert.Equal($"of {Maker}, of {OtherMaker}", string.Join(", ", Local.RootVersions([Maker, "hsm-ccccccccccc", OtherMaker])));
+        Assert.Equal($"of {Maker}, of {OtherMaker}", string.Join(", ", Local.ReadRootVersions([Maker, "hsm-ccccccccccc", OtherMaker])));
     }
 }

@@ -130,7 +130,7 @@ public sealed class ManualBackupsTests : IDisposable
         await using var machine = new BackupMachine();
         machine.Hsm.Report = machine.Hsm.Report with { UnusableKeys = 1 };
         var file = Path.Combine(machine.Layout.Root, "out");
-        var earlier = new ManualBackupFolder(machine.Layout).NewBackup(MachineFolder.ClusterName, Now, isTemporary: false);
+        var earlier = new ManualBackupFolder(machine.Layout).PrepareBackupPath(MachineFolder.ClusterName, Now, isTemporary: false);
         await File.WriteAllTextAsync(earlier, "of the same second", Cancel);
 
         var (backup, _) = await machine.MakeAsync(new() { File = (file, CopyAsync) });

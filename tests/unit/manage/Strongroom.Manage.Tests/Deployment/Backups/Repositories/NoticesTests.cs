@@ -13,7 +13,7 @@ public sealed class NoticesTests
     {
         var hidden = new StoredFile("a.deleting", 0, Now.AddDays(1), "version");
 
-        var files = Notices.Resolve([new("a.deleting~x", 0, Now.AddSeconds(secondsLater)), new("a.deleting", 5, Now), hidden]);
+        var files = Notices.KeepNewestNotices([new("a.deleting~x", 0, Now.AddSeconds(secondsLater)), new("a.deleting", 5, Now), hidden]);
 
         Assert.Equal([hidden, new StoredFile("a.deleting", bytes, Now.AddSeconds(Math.Max(secondsLater, 0)))], files);
     }

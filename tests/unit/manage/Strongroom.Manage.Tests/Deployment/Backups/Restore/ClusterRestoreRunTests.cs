@@ -252,7 +252,7 @@ public sealed class ClusterRestoreRunTests : IAsyncDisposable
     {
         var hsm = AddHsm();
         var address = TestHsm.RandomLoopback();
-        new EndpointSetup(new Layout(_site.Layout.Root), TimeProvider.System).Run(address, plainHttp: true);
+        new EndpointSetup(new Layout(_site.Layout.Root), TimeProvider.System).CreateIfMissing(address, plainHttp: true);
         _commands.Load = () =>
         {
             Directory.CreateDirectory(Path.Combine(_site.Layout.RestoredKms.Root, "kms"));
@@ -353,7 +353,7 @@ public sealed class ClusterRestoreRunTests : IAsyncDisposable
     public async Task Repeated_acceptance_withdraws_a_lost_KMS_server_only_when_admins_are_named(bool areNamed)
     {
         var hsm = AddHsm(HsmState.Active);
-        new EndpointSetup(_site.Layout, TimeProvider.System).Run(TestHsm.RandomLoopback(), plainHttp: true);
+        new EndpointSetup(_site.Layout, TimeProvider.System).CreateIfMissing(TestHsm.RandomLoopback(), plainHttp: true);
         AddKms(_site.Layout);
         hsm.Report = hsm.Report with
         {

@@ -136,7 +136,7 @@ public sealed class RepositoryRestoreTests : IDisposable
     public async Task Backup_is_skipped_when_its_first_line_contradicts_its_manifest(string field)
     {
         _site.Put(Entry('a', 2));
-        _site.Write(IdOf('b') + ".json", BackupManifest.Of(Entry('b'), MakerKey, RegionKey).Write(), Now);
+        _site.Write(IdOf('b') + ".json", BackupManifest.Of(Entry('b'), MakerKey, RegionKey).ToJson(), Now);
         var actual = Entry('b') with
         {
             Content = field == "cluster" ? OtherCluster : Cluster,
@@ -165,7 +165,7 @@ public sealed class RepositoryRestoreTests : IDisposable
         {
             var manifest = BackupManifest.Of(newest, MakerKey, RegionKey);
             manifest.RootKey![^1] ^= 1;
-            _site.Write(IdOf('b') + ".json", manifest.Write(), Now.AddDays(-1));
+            _site.Write(IdOf('b') + ".json", manifest.ToJson(), Now.AddDays(-1));
         }
 
         await RunAsync();
@@ -206,7 +206,7 @@ public sealed class RepositoryRestoreTests : IDisposable
         [
             $"The plan: restore {Cluster}{(withoutKms ? "" : " and its KMS")} from {IdOf('a')} into {_site.Layout.Root}.",
             $"{Maker} made it on 2029-12-29 at 00:00 UTC, 3 days ago. It has epoch 2, sequence 7, and sequence 9 of the KMS. Later changes are lost.",
-            $"You need the region key {BackupManifest.IdOf(RegionKey)}, the identity CAs of the ceremony, and the admins' passwords of that time.",
+            $"You need the region key {BackupManifest.KeyIdOf(RegionKey)}, the identity CAs of the ceremony, and the admins' passwords of that time.",
         ];
         Assert.Equal(plan, _site.Reports.Take(3).Select(report => report.Text).ToArray());
         Assert.Equal(withoutKms || isDrill ? 3 : 4, _site.Reports.Count);
@@ -218,7 +218,7 @@ public sealed class RepositoryRestoreTests : IDisposable
     public async Task Dry_run_compares_the_identity_CAs_and_says_when_no_shares_are_needed(bool hasExternalKey)
     {
         var manifest = BackupManifest.Of(_site.Put(Entry('a')), null, RegionKey) with { Shares = new("s", 2) };
-        _site.Write(IdOf('a') + ".json", manifest.Write(), Now);
+        _site.Write(IdOf('a') + ".json", manifest.ToJson(), Now);
         var options = _options with { HasExternalKey = hasExternalKey };
 
         await new RepositoryRestore(_site.Layout, _site.Settings, null, options, _site, _site.Clock) { PlannedCeremony = "safe" }.RunAsync(null, Cancel);
@@ -233,7 +233,7 @@ public sealed class RepositoryRestoreTests : IDisposable
     public async Task Restore_gets_the_facts_of_the_manifest_and_shreds_only_a_fetched_root_key(bool hasOwnKey)
     {
         var manifest = BackupManifest.Of(_site.Put(Entry('a')), MakerKey, RegionKey) with { IdentityCa = "0a" };
-        _site.Write(IdOf('a') + ".json", manifest.Write(), Now);
+        _site.Write(IdOf('a') + ".json", manifest.ToJson(), Now);
         var ownKey = Path.Combine(_site.NewFolder("keys"), "root.key");
         await File.WriteAllTextAsync(ownKey, "own", Cancel);
         var options = _options with { RootKey = hasOwnKey ? ownKey : null };
@@ -306,7 +306,7 @@ public sealed class RepositoryRestoreTests : IDisposable
         _site.Put(Entry('a', 2));
         _site.Put(Entry('b', 1));
         Directory.CreateDirectory(DownloadFolder.OfRestore(_site.Layout).FileOf(IdOf('b')));
-        await DownloadFolder.OfRestore(_site.Layout).SkipAsync(IdOf('z'), Cancel);
+        await DownloadFolder.OfRestore(_site.Layout).MarkUnusableAsync(IdOf('z'), Cancel);
 
         Assert.StartsWith($"Cannot fetch {IdOf('b')}", (await Assert.ThrowsAsync<RefusalException>(() => RunAsync())).Message, StringComparison.Ordinal);
         Assert.Empty(_tried);
@@ -330,7 +330,7 @@ public sealed class RepositoryRestoreTests : IDisposable
     public async Task File_of_an_unknown_form_is_skipped()
     {
         _site.Put(Entry('a', 2));
-        _site.Write(IdOf('b') + ".json", BackupManifest.Of(Entry('b'), MakerKey, RegionKey).Write(), Now);
+        _site.Write(IdOf('b') + ".json", BackupManifest.Of(Entry('b'), MakerKey, RegionKey).ToJson(), Now);
         _site.Write(IdOf('b') + ".backup", [1], Now);
 
         await RunAsync();
@@ -344,7 +344,7 @@ public sealed class RepositoryRestoreTests : IDisposable
     [InlineData("file", "own.key")]
     public async Task Region_key_is_not_needed_with_a_passphrase_or_a_given_root_key(string root, string? rootKey)
     {
-        _site.Write(IdOf('a') + ".json", BackupManifest.Of(Entry('a'), root == "file" ? MakerKey : null, OtherKey).Write(), Now);
+        _site.Write(IdOf('a') + ".json", BackupManifest.Of(Entry('a'), root == "file" ? MakerKey : null, OtherKey).ToJson(), Now);
         _site.Write(IdOf('a') + ".backup", ContentOf(Entry('a'), root), Now);
         var options = _options with { RootKey = rootKey };
 

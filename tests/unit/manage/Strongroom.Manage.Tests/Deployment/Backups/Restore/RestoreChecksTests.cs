@@ -41,7 +41,7 @@ public sealed class RestoreChecksTests : IDisposable
         var earlier = new JournalEntry("restore", Cluster, [], "") { Backup = new("", before == "without KMS", before == "drill") };
         var checks = ChecksOf(Plain with { WithoutKms = choice == "without KMS", WithoutRegionStore = choice == "drill" }, earlier);
 
-        AssertRefusal(cause, () => checks.RequireRoom([Existing]));
+        AssertRefusal(cause, () => checks.RequireFittingOptions([Existing]));
     }
 
     [Theory]
@@ -93,7 +93,7 @@ public sealed class RestoreChecksTests : IDisposable
     [InlineData("--without-kms", "Without --without-kms")]
     [InlineData("--zone", null)]
     public void Trial_stays_a_trial_before_its_backup_is_loaded(string option, string? cause) =>
-        AssertRefusal(cause, () => ChecksOf(Plain, new("restore", Cluster, [option], "")).RequireRoom([Existing]));
+        AssertRefusal(cause, () => ChecksOf(Plain, new("restore", Cluster, [option], "")).RequireFittingOptions([Existing]));
 
     [Theory]
     [InlineData("b", false, false, "need an address")]
@@ -105,7 +105,7 @@ public sealed class RestoreChecksTests : IDisposable
         var hsm = new NewHsm(null, "a", _site.Layout.Ceremony, hasAddress ? IPAddress.Loopback : null);
         var checks = new RestoreChecks(_site.Layout, new(_file, BackupFile.Read(_file), hsm, Plain with { Machine = machine }), null, _site);
 
-        AssertRefusal(cause, () => checks.RequireRoom(hasHsm ? [Existing] : []));
+        AssertRefusal(cause, () => checks.RequireFittingOptions(hasHsm ? [Existing] : []));
     }
 
     [Theory]
@@ -180,7 +180,7 @@ public sealed class RestoreChecksTests : IDisposable
         Directory.CreateDirectory(Path.Combine(_site.Layout.Root, "endpoint"));
         File.WriteAllText(Path.Combine(Directory.CreateDirectory(_site.Layout.Hsm(Existing.Id)).FullName, isLoaded ? "cluster.sealed" : "hsm.log"), "");
 
-        AssertRefusal(cause, () => ChecksOf(Plain with { WithoutKms = withoutKms, ReplaceEndpoint = replacesEndpoint }).RequireRoom([Existing]));
+        AssertRefusal(cause, () => ChecksOf(Plain with { WithoutKms = withoutKms, ReplaceEndpoint = replacesEndpoint }).RequireFittingOptions([Existing]));
     }
 
     [Fact]
@@ -188,9 +188,9 @@ public sealed class RestoreChecksTests : IDisposable
     {
         var real = new JournalEntry("restore", Cluster, [], "") { Backup = new("", false, false) };
 
-        AssertRefusal(null, () => ChecksOf(Plain with { WithoutKms = true }, real).RequireRoom([Existing]));
-        AssertRefusal(null, () => ChecksOf(Plain with { WithoutRegionStore = true }, real).RequireRoom([Existing]));
-        AssertRefusal(null, () => ChecksOf(Plain, real with { Backup = new("", true, false) }).RequireRoom([Existing]));
+        AssertRefusal(null, () => ChecksOf(Plain with { WithoutKms = true }, real).RequireFittingOptions([Existing]));
+        AssertRefusal(null, () => ChecksOf(Plain with { WithoutRegionStore = true }, real).RequireFittingOptions([Existing]));
+        AssertRefusal(null, () => ChecksOf(Plain, real with { Backup = new("", true, false) }).RequireFittingOptions([Existing]));
     }
 
     [Fact]
@@ -200,7 +200,7 @@ public sealed class RestoreChecksTests : IDisposable
         Directory.CreateDirectory(Path.Combine(_site.Layout.RestoredKms.Root, "kms"));
         var same = new JournalEntry("restore", Cluster, [], "") { Backup = new(BackupFingerprint.Of(_file), false, false), IsPaused = true };
 
-        AssertRefusal(null, () => ChecksOf(Plain with { WithoutKms = true }, same).RequireRoom([Existing]));
+        AssertRefusal(null, () => ChecksOf(Plain with { WithoutKms = true }, same).RequireFittingOptions([Existing]));
         AssertRefusal(null, () => ChecksOf(Plain, same).RequireSameRestore(Existing, HsmRunState.Active));
         AssertRefusal("a new HSM", () => ChecksOf(Plain, same with { Backup = new("other", false, false) }).RequireSameRestore(Existing, HsmRunState.Active));
     }
@@ -211,7 +211,7 @@ public sealed class RestoreChecksTests : IDisposable
         var cluster = Owner.ToDeployed() with { Member = new("b", "127.0.0.1", Cluster) };
         DeploymentFile.Change(_site.Layout, record => record with { Clusters = [cluster] });
 
-        AssertRefusal(null, () => ChecksOf(Plain with { Machine = "b" }).RequireRoom([]));
+        AssertRefusal(null, () => ChecksOf(Plain with { Machine = "b" }).RequireFittingOptions([]));
     }
 
     [Fact]
@@ -220,7 +220,7 @@ public sealed class RestoreChecksTests : IDisposable
         var other = new DeployedCluster(OtherCluster, "FIPS", Now) { Member = new("b", "127.0.0.1", OtherCluster) };
         DeploymentFile.Change(_site.Layout, record => record with { Clusters = [Owner.ToDeployed(), other] });
 
-        AssertRefusal("need an address", () => ChecksOf(Plain with { Machine = "b" }).RequireRoom([]));
+        AssertRefusal("need an address", () => ChecksOf(Plain with { Machine = "b" }).RequireFittingOptions([]));
     }
 
     [Fact]
@@ -228,14 +228,14 @@ public sealed class RestoreChecksTests : IDisposable
     {
         _site.Keep(Entry('a'), "passphrase");
         Directory.CreateDirectory(Path.Combine(_site.Layout.Root, "endpoint"));
-        AssertRefusal(null, () => ChecksOf(Plain).RequireRoom([]));
+        AssertRefusal(null, () => ChecksOf(Plain).RequireFittingOptions([]));
 
         var folder = Directory.CreateDirectory(_site.Layout.Hsm(Existing.Id)).FullName;
         File.WriteAllText(Path.Combine(folder, "cluster.sealed"), "");
         var trial = new JournalEntry("restore", Cluster, [], "") { Backup = new("", true, false) };
 
-        AssertRefusal("Without --without-kms", () => ChecksOf(Plain, trial).RequireRoom([Existing]));
-        AssertRefusal(null, () => ChecksOf(Plain with { WithoutRegionStore = true }, trial).RequireRoom([Existing]));
+        AssertRefusal("Without --without-kms", () => ChecksOf(Plain, trial).RequireFittingOptions([Existing]));
+        AssertRefusal(null, () => ChecksOf(Plain with { WithoutRegionStore = true }, trial).RequireFittingOptions([Existing]));
     }
 
     [Fact]

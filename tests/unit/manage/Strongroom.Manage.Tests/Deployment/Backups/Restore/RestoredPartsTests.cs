@@ -24,7 +24,7 @@ public sealed class RestoredPartsTests : IDisposable
         _site.List();
         var cluster = _site.Deploy();
         _parts = new(_site.Layout, cluster, _site, _site.Clock);
-        _arrival = Directory.CreateDirectory(Path.Combine(new RepositoriesInBackups(_site.Layout, cluster).Arrival, "regions", "own")).FullName;
+        _arrival = Directory.CreateDirectory(Path.Combine(new RepositoriesInBackups(_site.Layout, cluster).RestoreFolder, "regions", "own")).FullName;
         File.Copy(_lost.Regions.KeyFile(Region), Path.Combine(_arrival, "region.key"));
         File.Copy(_lost.Regions.RecordFile(Region), Path.Combine(_arrival, "region.json"));
     }
@@ -172,7 +172,10 @@ public sealed class RestoredPartsTests : IDisposable
         DeploymentFile.Change(_site.Layout, record => record with { Hsms = [hsm] });
         Directory.CreateDirectory(_site.Layout.Hsm(hsm.Id));
         await File.WriteAllTextAsync(_site.Layout.HsmSettings(hsm.Id), """{"zeroizeAfterFailedUnseals":5}""", Cancel);
-        File.Copy(Assert.Single(new SettingsInBackups(_site.Layout, Owner.ToDeployed()).Find()).Path, Path.Combine(_arrival, "..", "hsm-settings.json"));
+        File.Copy(
+            Assert.Single(new SettingsInBackups(_site.Layout, Owner.ToDeployed()).SaveForBackup()).Path,
+            Path.Combine(_arrival, "..", "hsm-settings.json")
+        );
         Directory.Delete(_lost.Settings.Store);
 
         await _parts.InstallRepositoriesAsync(isReal, Cancel, (_site.Settings, Convert.ToHexStringLower(RegionKey)));
@@ -228,11 +231,11 @@ public sealed class RestoredPartsTests : IDisposable
         var (ofBackup, own, chosen) = (TestHsm.RandomLoopback(), TestHsm.RandomLoopback(), TestHsm.RandomLoopback());
         var replacesKms = replaced == "KMS and endpoint";
         new RestoredKmsFolder(site.Layout).Reserve(SupervisedHsms.ClusterName, replacesKms);
-        new EndpointSetup(site.Layout.RestoredKms, TimeProvider.System).Run(ofBackup, plainHttp: true);
+        new EndpointSetup(site.Layout.RestoredKms, TimeProvider.System).CreateIfMissing(ofBackup, plainHttp: true);
         SupervisedHsms.AddKms(site.Layout.RestoredKms);
         if (replaced is not null)
         {
-            new EndpointSetup(new Layout(site.Layout.Root), TimeProvider.System).Run(own, plainHttp: true);
+            new EndpointSetup(new Layout(site.Layout.Root), TimeProvider.System).CreateIfMissing(own, plainHttp: true);
         }
 
         if (replacesKms)
@@ -261,9 +264,9 @@ public sealed class RestoredPartsTests : IDisposable
         site.Add();
         var chosen = TestHsm.RandomLoopback();
         new RestoredKmsFolder(site.Layout).Reserve(SupervisedHsms.ClusterName, replacesKms: false);
-        new EndpointSetup(site.Layout.RestoredKms, TimeProvider.System).Run(TestHsm.RandomLoopback(), plainHttp: true);
+        new EndpointSetup(site.Layout.RestoredKms, TimeProvider.System).CreateIfMissing(TestHsm.RandomLoopback(), plainHttp: true);
         SupervisedHsms.AddKms(site.Layout.RestoredKms);
-        new EndpointSetup(new Layout(site.Layout.Root), TimeProvider.System).Run(TestHsm.RandomLoopback(), plainHttp: true);
+        new EndpointSetup(new Layout(site.Layout.Root), TimeProvider.System).CreateIfMissing(TestHsm.RandomLoopback(), plainHttp: true);
         var options = new RestoreOptions(null, chosen, WithoutKms: false, WithoutRegionStore: true, ReplaceEndpoint: true);
 
         Assert.Empty(await new WaitingKms(site.Layout, site.Folder, site.Time, options).ReplaceEndpointAsync(Cancel));
@@ -283,7 +286,7 @@ public sealed class RestoredPartsTests : IDisposable
         site.Add(isAccepted ? HsmState.Active : HsmState.Unaccepted);
         site.KmsReport = site.KmsReport with { State = ChildState.Waiting, Cause = "its cause" };
         new RestoredKmsFolder(site.Layout).Reserve(SupervisedHsms.ClusterName, replacesKms: false);
-        new EndpointSetup(site.Layout.RestoredKms, TimeProvider.System).Run(TestHsm.RandomLoopback(), plainHttp: true);
+        new EndpointSetup(site.Layout.RestoredKms, TimeProvider.System).CreateIfMissing(TestHsm.RandomLoopback(), plainHttp: true);
         SupervisedHsms.AddKms(site.Layout.RestoredKms);
         var options = new RestoreOptions(null, null, false, WithoutRegionStore: true, ReplaceEndpoint: true);
         var waiting = new WaitingKms(site.Layout, site.Folder, site.Time, options);
@@ -302,7 +305,7 @@ public sealed class RestoredPartsTests : IDisposable
         var hsm = site.Add();
         hsm.Report = hsm.Report with { Module = new() { KmsLagSeconds = new() { ["kms-lost"] = 0 } } };
         new RestoredKmsFolder(site.Layout).Reserve(SupervisedHsms.ClusterName, replacesKms: false);
-        new EndpointSetup(site.Layout.RestoredKms, TimeProvider.System).Run(TestHsm.RandomLoopback(), plainHttp: true);
+        new EndpointSetup(site.Layout.RestoredKms, TimeProvider.System).CreateIfMissing(TestHsm.RandomLoopback(), plainHttp: true);
         SupervisedHsms.AddKms(site.Layout.RestoredKms);
         var options = new RestoreOptions(null, null, false, WithoutRegionStore: false, ReplaceEndpoint: true);
 
@@ -341,7 +344,7 @@ public sealed class RestoredPartsTests : IDisposable
         await using var site = new SupervisedHsms();
         site.Add();
         new RestoredKmsFolder(site.Layout).Reserve(SupervisedHsms.ClusterName, replacesKms: true);
-        new EndpointSetup(site.Layout.RestoredKms, TimeProvider.System).Run(TestHsm.RandomLoopback(), plainHttp: true);
+        new EndpointSetup(site.Layout.RestoredKms, TimeProvider.System).CreateIfMissing(TestHsm.RandomLoopback(), plainHttp: true);
         SupervisedHsms.AddKms(site.Layout.RestoredKms);
         SupervisedHsms.AddKms(site.Layout);
         site.BeforeReport = () =>
@@ -364,7 +367,7 @@ public sealed class RestoredPartsTests : IDisposable
         site.Add();
         site.KmsReport = site.KmsReport with { State = ChildState.Waiting };
         new RestoredKmsFolder(site.Layout).Reserve(SupervisedHsms.ClusterName, replacesKms: false);
-        new EndpointSetup(site.Layout.RestoredKms, TimeProvider.System).Run(TestHsm.RandomLoopback(), plainHttp: true);
+        new EndpointSetup(site.Layout.RestoredKms, TimeProvider.System).CreateIfMissing(TestHsm.RandomLoopback(), plainHttp: true);
         SupervisedHsms.AddKms(site.Layout.RestoredKms);
         var regions = new RegionFiles(site.Layout);
         regions.Replace(Region, _lost.Settings, Convert.ToHexStringLower(RegionKey), hasLogs: true);
@@ -380,7 +383,7 @@ public sealed class RestoredPartsTests : IDisposable
     [Fact]
     public void Backup_without_the_KMS_is_a_missing_part_with_advice()
     {
-        _parts.NoteBackupWithoutKms();
+        _parts.AddMissingKms();
 
         Assert.Contains("`strongroom-backup 3`", Assert.Single(_parts.Missing).Remedy, StringComparison.Ordinal);
     }

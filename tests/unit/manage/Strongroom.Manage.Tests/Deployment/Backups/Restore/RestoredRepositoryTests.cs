@@ -38,7 +38,7 @@ public sealed class RestoredRepositoryTests : IDisposable
         _source.Put(Entry('b', 2) with { NamedStore = namesItself ? _source.Settings.Store + "/" : _site.Settings.Store });
         _source.Put(Entry('c', 1));
 
-        await _restored.ChoosePlaceAsync(_source.Settings, OtherText, isChosenHere, Cancel);
+        await _restored.ChooseRepositoryAsync(_source.Settings, OtherText, isChosenHere, Cancel);
 
         Assert.Equal(isReplaced ? _source.Settings : _site.Settings, _site.Regions.Read(Region));
         Assert.Equal(RegionKey, _site.Regions.ReadKey(Region));
@@ -51,7 +51,7 @@ public sealed class RestoredRepositoryTests : IDisposable
     {
         _site.Put(Entry('a') with { NamedStore = _site.Settings.Store });
 
-        await _restored.ChoosePlaceAsync(_site.Settings with { S3Region = "eu-west-1" }, OtherText, isChosenHere: false, Cancel);
+        await _restored.ChooseRepositoryAsync(_site.Settings with { S3Region = "eu-west-1" }, OtherText, isChosenHere: false, Cancel);
 
         Assert.Equal(_site.Settings, _site.Regions.Read(Region));
         Assert.Empty(_site.Reports);
@@ -67,7 +67,7 @@ public sealed class RestoredRepositoryTests : IDisposable
         Directory.Delete(_site.Settings.Store);
         var source = (isSame ? _site.Settings : _source.Settings) with { S3Region = "eu-west-1", S3Encryption = given };
 
-        await _restored.ChoosePlaceAsync(source, null, isChosenHere: true, Cancel);
+        await _restored.ChooseRepositoryAsync(source, null, isChosenHere: true, Cancel);
 
         Assert.Equal(source with { S3Encryption = expected, S3KmsKey = key }, _site.Regions.Read(Region));
         Assert.Equal(RegionKey, _site.Regions.ReadKey(Region));
@@ -80,11 +80,11 @@ public sealed class RestoredRepositoryTests : IDisposable
         File.Delete(_site.Regions.RecordFile(Region));
         File.Delete(_site.Regions.KeyFile(Region));
 
-        await _restored.ChoosePlaceAsync(_source.Settings, null, isChosenHere: false, Cancel);
+        await _restored.ChooseRepositoryAsync(_source.Settings, null, isChosenHere: false, Cancel);
         Assert.Null(await ChooseKeyAsync(OtherText));
-        Assert.Empty(_site.Regions.Stored);
+        Assert.Empty(_site.Regions.RegionsWithRepository);
 
-        await _restored.ChoosePlaceAsync(_source.Settings, OtherText, isChosenHere: false, Cancel);
+        await _restored.ChooseRepositoryAsync(_source.Settings, OtherText, isChosenHere: false, Cancel);
         Assert.Equal(_source.Settings, _site.Regions.Read(Region));
         Assert.Equal(OtherKey, _site.Regions.ReadKey(Region));
     }
@@ -109,8 +109,8 @@ public sealed class RestoredRepositoryTests : IDisposable
         Assert.Equal(KeyOf(expected), _site.Regions.ReadKey(Region));
         Assert.Equal(isWarned, _site.Output.Contains("keeps the region key", StringComparison.Ordinal));
         Assert.Equal(isMissing, missing is not null);
-        Assert.Equal(isMissing, missing?.Remedy?.StartsWith($"Choose the key {BackupManifest.IdOf(OtherKey)}", StringComparison.Ordinal) == true);
-        var (own, other) = (BackupManifest.IdOf(RegionKey), BackupManifest.IdOf(OtherKey));
+        Assert.Equal(isMissing, missing?.Remedy?.StartsWith($"Choose the key {BackupManifest.KeyIdOf(OtherKey)}", StringComparison.Ordinal) == true);
+        var (own, other) = (BackupManifest.KeyIdOf(RegionKey), BackupManifest.KeyIdOf(OtherKey));
         var report = $"it uses the region key {other} from --region-key, which has replaced the key {own}";
         Assert.Equal(expected == "other", _site.Output == report);
         Assert.Equal(expected == "other", _site.Regions.ListUncopied(Region).Contains("logs"));

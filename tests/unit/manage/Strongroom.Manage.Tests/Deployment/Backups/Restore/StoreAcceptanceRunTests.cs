@@ -244,7 +244,7 @@ public sealed class StoreAcceptanceRunTests : IAsyncDisposable
         {
             Enrol(servers);
             var status = await new StatusReader(_site.Layout, _site.Time).ReadHsmsAsync(BackupSite.Cancel);
-            ReturnedKmsServers.NoteEnrolled(_site.Layout, status.Hsms);
+            ReturnedKmsServers.RememberEnrolled(_site.Layout, status.Hsms);
         }
     }
 
@@ -506,7 +506,7 @@ public sealed class StoreAcceptanceRunTests : IAsyncDisposable
     {
         AddUnaccepted();
         var address = TestHsm.RandomLoopback();
-        var (key, certificate) = MemberFiles.Generate("b", address);
+        var (key, certificate) = MemberFiles.GenerateIdentity("b", address);
         await using var port = new ScriptedPort(address, MachinePort.Port, certificate, key);
         var state = ScriptedCluster.Serving with
         {
@@ -629,7 +629,7 @@ public sealed class StoreAcceptanceRunTests : IAsyncDisposable
 
     private void AddEndpointAndKms(string cluster = ClusterName)
     {
-        new EndpointSetup(_site.Layout, TimeProvider.System).Run(TestHsm.RandomLoopback(), plainHttp: true);
+        new EndpointSetup(_site.Layout, TimeProvider.System).CreateIfMissing(TestHsm.RandomLoopback(), plainHttp: true);
         AddKms(_site.Layout, cluster);
     }
 

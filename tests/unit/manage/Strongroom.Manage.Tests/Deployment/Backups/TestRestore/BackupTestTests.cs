@@ -215,7 +215,7 @@ public sealed class BackupTestTests : IAsyncDisposable
 
         private Task LinkAsync(CancellationToken cancel)
         {
-            var state = Directory.CreateDirectory(new TrialHsmFolder(site.Layout).State).FullName;
+            var state = Directory.CreateDirectory(new TrialHsmFolder(site.Layout).StateFolder).FullName;
             File.CreateSymbolicLink(Path.Combine(state, "control.sock"), socket);
             return Task.CompletedTask;
         }

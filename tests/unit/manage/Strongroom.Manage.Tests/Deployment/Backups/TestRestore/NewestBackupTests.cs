@@ -128,7 +128,7 @@ public sealed class NewestBackupTests
     {
         using var site = new BackupSite();
         site.List(site.Put(Entry('a')));
-        site.Write(IdOf('a') + ".json", BackupManifest.Of(site.Known('a'), null, RegionKey).Write(), Now);
+        site.Write(IdOf('a') + ".json", BackupManifest.Of(site.Known('a'), null, RegionKey).ToJson(), Now);
         var newest = await NewestBackup.FindAsync(site.Layout, site.Deploy(), site.Clock, Cancel);
 
         var refusal = await Assert.ThrowsAsync<RefusalException>(() => newest.FetchAsync(site.NewFolder("trial"), Cancel));

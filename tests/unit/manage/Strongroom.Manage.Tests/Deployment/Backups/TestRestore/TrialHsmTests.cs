@@ -18,7 +18,7 @@ public sealed class TrialHsmTests
         using var folder = new TemporaryDirectory();
         var layout = new Layout(folder.Path);
         var killed = new TrialHsmFolder(layout);
-        Directory.CreateDirectory(killed.State);
+        Directory.CreateDirectory(killed.StateFolder);
         await using var hsm = new TrialHsm(layout, TimeProvider.System);
 
         await hsm.PrepareAsync();
@@ -54,7 +54,7 @@ public sealed class TrialHsmTests
         using var customer = new TestAuthority("customer");
         using var cluster = new TestAuthority("cluster", issuer: customer);
         await using var hsm = new TrialHsm(new Layout(folder.Path), new TestClock());
-        Directory.CreateDirectory(hsm.State);
+        Directory.CreateDirectory(hsm.StateFolder);
         await using var scripted = new ScriptedHsmSocket(new(hsm.Id.Value, BackupSite.Cluster, "127.0.0.2", "passphrase", "a"), folder["hsm.sock"], hsm.Socket);
         scripted.On<GetCertificatesRequest, GetCertificatesReply>(_ => new("", "", "", "", cluster.Pem, customer.Pem));
         using var certificate = customer.IssueServer(IPAddress.Loopback);

@@ -33,7 +33,7 @@ public sealed class BackupManifestTests
             _ => Whole with { RootOfTrust = "other" },
         };
 
-        Assert.Throws<DamagedManifestException>(() => BackupManifest.Parse(wrong.Write(), IdOf('a')));
+        Assert.Throws<DamagedManifestException>(() => BackupManifest.Parse(wrong.ToJson(), IdOf('a')));
     }
 
     [Theory]
@@ -41,7 +41,7 @@ public sealed class BackupManifestTests
     [InlineData("0123456789abcde\n", false)]
     public void Parse_drops_hints_with_control_characters(string text, bool isKept)
     {
-        var parsed = BackupManifest.Parse((Whole with { RegionKeyId = text, Shares = new(text, 2) }).Write(), IdOf('a'));
+        var parsed = BackupManifest.Parse((Whole with { RegionKeyId = text, Shares = new(text, 2) }).ToJson(), IdOf('a'));
 
         Assert.Equal((isKept, isKept), (parsed.RegionKeyId == text, parsed.Shares is not null));
     }
@@ -112,7 +112,7 @@ public sealed class BackupManifestTests
 
         foreach (var root in new[] { "file", "passphrase", "shares" })
         {
-            var parsed = BackupManifest.Parse((Whole with { Backup = backup, RootOfTrust = root, RegionKeyId = "0a" }).Write(), IdOf('a'));
+            var parsed = BackupManifest.Parse((Whole with { Backup = backup, RootOfTrust = root, RegionKeyId = "0a" }).ToJson(), IdOf('a'));
 
             Assert.Equal(root, parsed.RootOfTrust);
             Assert.Equal(backup.Tags[0], Assert.Single(parsed.Backup.Tags));
@@ -126,7 +126,7 @@ public sealed class BackupManifestTests
         var untagged = Whole with { Backup = Entry('a') with { Tags = null! } };
 
         Assert.Throws<DamagedManifestException>(() => BackupManifest.Parse("null"u8.ToArray(), IdOf('a')));
-        Assert.Empty(BackupManifest.Parse(untagged.Write(), IdOf('a')).Backup.Tags);
+        Assert.Empty(BackupManifest.Parse(untagged.ToJson(), IdOf('a')).Backup.Tags);
     }
 
     [Fact]
@@ -134,7 +134,7 @@ public sealed class BackupManifestTests
     {
         var damaged = Assert.Throws<DamagedManifestException>(() => Whole.CheckRootKey(OtherKey));
 
-        var (used, given) = (BackupManifest.IdOf(RegionKey), BackupManifest.IdOf(OtherKey));
+        var (used, given) = (BackupManifest.KeyIdOf(RegionKey), BackupManifest.KeyIdOf(OtherKey));
         Assert.Equal($"it was made with another region key, {used}, than {given}", damaged.Message);
         Assert.True(Whole.CheckRootKey(RegionKey));
         Assert.False(BackupManifest.Of(Entry('a'), null, RegionKey).CheckRootKey(OtherKey));

@@ -41,7 +41,7 @@ public sealed class ForeignBackupsTests
         ];
         var record = ApiRecord.Empty with { Backups = [Entry('z'), .. foreign.Select(backup => backup with { IsForeign = true })] };
 
-        var groups = ForeignBackups.In(record, Region).Select(made => Letters(made.Backups.Select(backup => backup.Backup)));
+        var groups = ForeignBackups.GroupByMachine(record, Region).Select(made => Letters(made.Backups.Select(backup => backup.Backup)));
 
         Assert.Equal(["bca", "d", "e", "f"], groups.Order(StringComparer.Ordinal));
     }
@@ -102,7 +102,7 @@ public sealed class ForeignBackupsTests
             },
         ]);
 
-        var last = made.Backups.Where(backup => made.IsLastWayBack(backup, ApiRecord.Empty.With(own), site.Regions));
+        var last = made.Backups.Where(backup => made.IsIrreplaceable(backup, ApiRecord.Empty.With(own), site.Regions));
 
         Assert.Equal(expected, Letters(last.Select(backup => backup.Backup)));
     }
@@ -119,6 +119,6 @@ public sealed class ForeignBackupsTests
         var made = new ForeignBackups([ofEarlierRelease, Entry('b', 8)]);
         var record = ApiRecord.Empty.With(Entry('z') with { HasKms = ownHasKms });
 
-        Assert.Equal(isKept, made.IsLastWayBack(ofEarlierRelease, record, site.Regions));
+        Assert.Equal(isKept, made.IsIrreplaceable(ofEarlierRelease, record, site.Regions));
     }
 }

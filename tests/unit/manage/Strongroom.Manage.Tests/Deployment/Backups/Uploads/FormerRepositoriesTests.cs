@@ -46,7 +46,7 @@ public sealed class FormerRepositoriesTests : IDisposable
         Assert.Equal("b", Letters(listed.Where(backup => backup.IsDeletionScheduled).Select(backup => backup.Id)));
         Assert.Equal("ab", Originals);
         Assert.Empty(_files.Pending);
-        Assert.False(File.Exists(_files.DownloadOf(Entry('a'))));
+        Assert.False(File.Exists(_files.DownloadFileOf(Entry('a'))));
     }
 
     [Fact]
@@ -138,7 +138,7 @@ public sealed class FormerRepositoriesTests : IDisposable
             _site.Keep(_site.Put(Entry('f'))),
             Entry('g')
         );
-        var (copy, leftover) = (Path.Combine(_present.Store, IdOf('a') + ".backup"), _files.DownloadOf(Entry('z')));
+        var (copy, leftover) = (Path.Combine(_present.Store, IdOf('a') + ".backup"), _files.DownloadFileOf(Entry('z')));
         File.Copy(_site.PathOf('a', ".json"), Path.ChangeExtension(copy, ".json"));
         await File.WriteAllTextAsync(copy, "damaged", Cancel);
         await File.WriteAllTextAsync(leftover, "of a killed copy", Cancel);
@@ -165,7 +165,7 @@ public sealed class FormerRepositoriesTests : IDisposable
     {
         var key = Convert.ToHexStringLower(RegionKey);
         FormerLogFiles.Add(_site.Layout, Region, (_site.Settings, key), (_present, key));
-        var logs = Assert.Single(FormerLogFiles.In(_site.Layout, Region)).Folder;
+        var logs = Assert.Single(FormerLogFiles.ListComplete(_site.Layout, Region)).Folder;
         var other = _site.Settings with { Store = _site.NewFolder("other") };
         FormerLogFiles.Add(_site.Layout, Region, (other, key), (_present, key));
         Directory.Delete(_site.Settings.Store, recursive: true);

@@ -58,7 +58,7 @@ public sealed class ListedBackupTests : IDisposable
             Shares = root == "shares" ? new("s", 3) : null,
         };
 
-        Assert.Equal(secret + (hasRootKey ? BackupManifest.IdOf(RegionKey) : ""), new ListedBackup(IdOf('a'), manifest, [], null).OpensWith);
+        Assert.Equal(secret + (hasRootKey ? BackupManifest.KeyIdOf(RegionKey) : ""), new ListedBackup(IdOf('a'), manifest, [], null).OpensWith);
     }
 
     [Fact]
@@ -98,7 +98,7 @@ public sealed class ListedBackupTests : IDisposable
 
         Assert.Equal("bazc", Letters(listed.Select(backup => backup.Id)));
         Assert.Equal("cz", Letters(ListedBackup.InOrderOfRestore(listed, OtherCluster, "repository").Select(backup => backup.Id)));
-        Assert.False(ListedBackup.OfferKms(listed));
+        Assert.False(ListedBackup.AnyWholeHasKms(listed));
     }
 
     [Fact]
@@ -144,7 +144,7 @@ public sealed class ListedBackupTests : IDisposable
     {
         _site.Put(Entry('a'));
         var manifest = BackupManifest.Of(Entry('a'), MakerKey, RegionKey) with { RegionKeyId = null };
-        _site.Write(IdOf('a') + ".json", manifest.Write(), Now);
+        _site.Write(IdOf('a') + ".json", manifest.ToJson(), Now);
 
         var listed = Assert.Single(await ListedBackup.ListAsync(_site.Settings, Cancel));
 

@@ -91,7 +91,7 @@ public sealed class LostBackupsTests : IDisposable
         var backup = _site.Known('a') with { NeverExpires = neverExpires };
         var record = ApiRecord.Empty.With(backup).With(Owner with { SourceBackup = isSource ? backup.Backup : null });
 
-        var reason = new LostBackups(_site.Layout, Region).WhyKept(new([backup]), backup, new(backup.Backup, Now, Now, IncludesLast: true), record);
+        var reason = new LostBackups(_site.Layout, Region).FindReasonToKeep(new([backup]), backup, new(backup.Backup, Now, Now, IncludesLast: true), record);
 
         Assert.Equal(isKept, reason is not null);
     }
@@ -276,7 +276,7 @@ public sealed class LostBackupsTests : IDisposable
         var backup = _site.Known('a');
         var record = ApiRecord.Empty.With(backup).With(Owner with { SourceBackup = backup.Backup, Deleted = Now });
 
-        Assert.Null(new LostBackups(_site.Layout, Region).WhyKept(new([backup]), backup, new(backup.Backup, Now, Now, IncludesLast: true), record));
+        Assert.Null(new LostBackups(_site.Layout, Region).FindReasonToKeep(new([backup]), backup, new(backup.Backup, Now, Now, IncludesLast: true), record));
     }
 
     private Task RequestAsync(int keptDays, bool includesLast, bool isConfirmed = true) =>

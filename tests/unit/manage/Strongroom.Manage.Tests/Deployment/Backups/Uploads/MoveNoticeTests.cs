@@ -34,12 +34,12 @@ public sealed class MoveNoticeTests : IDisposable
     [Fact]
     public async Task Notice_is_left_only_beside_backups_and_withdrawn_only_for_the_named_clusters()
     {
-        await MoveNotice.LeaveAsync(_site.Settings with { Store = _site.Settings.Store + "-gone" }, Cluster, "next", Cancel);
-        await MoveNotice.LeaveAsync(_site.Settings, Cluster, "next", Cancel);
+        await MoveNotice.WriteAsync(_site.Settings with { Store = _site.Settings.Store + "-gone" }, Cluster, "next", Cancel);
+        await MoveNotice.WriteAsync(_site.Settings, Cluster, "next", Cancel);
         Assert.False(File.Exists(Notice));
 
         _site.Put(Entry('a'));
-        await MoveNotice.LeaveAsync(_site.Settings, Cluster, "next", Cancel);
+        await MoveNotice.WriteAsync(_site.Settings, Cluster, "next", Cancel);
         await MoveNotice.WithdrawAsync(_site.Settings, [OtherCluster], Cancel);
         Assert.Equal("next\n", await File.ReadAllTextAsync(Notice, Cancel));
 

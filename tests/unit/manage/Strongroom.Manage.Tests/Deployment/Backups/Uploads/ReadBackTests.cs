@@ -48,7 +48,7 @@ public sealed class ReadBackTests : IDisposable
     public async Task Manifest_with_another_hash_is_damage()
     {
         var backup = _site.Put(Entry('a'));
-        _site.Write(IdOf('a') + ".json", BackupManifest.Of(backup with { Sha256 = "00" }, MakerKey, RegionKey).Write(), Now);
+        _site.Write(IdOf('a') + ".json", BackupManifest.Of(backup with { Sha256 = "00" }, MakerKey, RegionKey).ToJson(), Now);
         using var repository = BackupRepositories.Open(_site.Settings);
 
         Assert.Equal("its card describes other content", await ReadBack.FindDamageAsync(repository, backup, RegionKey, Cancel));
@@ -62,7 +62,7 @@ public sealed class ReadBackTests : IDisposable
     {
         var backup = _site.Put(Entry('a'));
         var described = fault == "position" ? backup with { Position = new(1, 1) } : backup;
-        var text = BackupManifest.Of(described, MakerKey, fault == "region key" ? OtherKey : RegionKey).Write();
+        var text = BackupManifest.Of(described, MakerKey, fault == "region key" ? OtherKey : RegionKey).ToJson();
         _site.Write(IdOf('a') + ".json", fault == "cut" ? text[..10] : text, Now);
         using var repository = BackupRepositories.Open(_site.Settings);
 

@@ -29,7 +29,7 @@ public sealed class RegionUploadTests : IDisposable
             difference == "root key" ? null : MakerKey,
             difference == "region key" ? OtherKey : RegionKey
         );
-        _site.Write(IdOf('a') + ".json", manifest.Write(), Now);
+        _site.Write(IdOf('a') + ".json", manifest.ToJson(), Now);
         if (difference == "content")
         {
             _site.FlipBit('a');
@@ -90,7 +90,7 @@ public sealed class RegionUploadTests : IDisposable
     {
         var state = isPending ? BackupState.PendingDeletion : BackupState.Ready;
 
-        Assert.Equal(ending, RegionUpload.NoticeOf(Entry('a') with { IsExtra = isExtra, State = state }));
+        Assert.Equal(ending, RegionUpload.NoticeEndingOf(Entry('a') with { IsExtra = isExtra, State = state }));
     }
 
     [Fact]

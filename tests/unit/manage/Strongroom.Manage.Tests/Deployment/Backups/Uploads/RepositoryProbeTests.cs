@@ -37,7 +37,7 @@ public sealed class RepositoryProbeTests : IDisposable
     [Fact]
     public async Task Any_key_fits_damaged_manifests_and_backups_with_a_passphrase()
     {
-        _site.Write(IdOf('a') + ".json", BackupManifest.Of(Entry('a'), null, OtherKey).Write(), Now);
+        _site.Write(IdOf('a') + ".json", BackupManifest.Of(Entry('a'), null, OtherKey).ToJson(), Now);
         _site.Write(IdOf('b') + ".json", [1], Now);
 
         Assert.Null(await Record.ExceptionAsync(() => RepositoryProbe.RunAsync(_site.Settings, RegionKey, "region.key", Cancel)));
@@ -57,7 +57,7 @@ public sealed class RepositoryProbeTests : IDisposable
     public async Task Key_fits_when_a_backup_with_a_passphrase_names_it_and_an_unmarked_folder_gets_no_mark()
     {
         _site.Put(Entry('a'), key: OtherKey);
-        _site.Write(IdOf('b') + ".json", BackupManifest.Of(Entry('b'), null, RegionKey).Write(), Now.AddDays(-1));
+        _site.Write(IdOf('b') + ".json", BackupManifest.Of(Entry('b'), null, RegionKey).ToJson(), Now.AddDays(-1));
 
         await RepositoryProbe.RunAsync(_site.Settings, RegionKey, "region.key", Cancel);
 

@@ -22,11 +22,11 @@ public sealed class RequestApprovalTests
         var admit = OperationTexts.AdmitHsm("hsm-aaaaaaaaaaa", key.ExportSubjectPublicKeyInfo(), ClusterName);
         var request = Request($"another operation\n{admit}") with { Question = QuestionOf(key) };
 
-        Assert.True(RequestApproval.HasOwnQuestion(request, ClusterName));
-        Assert.False(RequestApproval.HasOwnQuestion(request, "cluster-bbbbbbbbbbb"));
-        Assert.False(RequestApproval.HasOwnQuestion(request with { Question = QuestionOf(other) }, ClusterName));
-        Assert.False(RequestApproval.HasOwnQuestion(request with { Question = "not a request" }, ClusterName));
-        Assert.False(RequestApproval.HasOwnQuestion(request with { Acts = "another operation" }, ClusterName));
+        Assert.True(RequestApproval.HasMatchingCsr(request, ClusterName));
+        Assert.False(RequestApproval.HasMatchingCsr(request, "cluster-bbbbbbbbbbb"));
+        Assert.False(RequestApproval.HasMatchingCsr(request with { Question = QuestionOf(other) }, ClusterName));
+        Assert.False(RequestApproval.HasMatchingCsr(request with { Question = "not a request" }, ClusterName));
+        Assert.False(RequestApproval.HasMatchingCsr(request with { Acts = "another operation" }, ClusterName));
     }
 
     [Theory]

@@ -67,7 +67,7 @@ public sealed class BundleInstallationTests : IDisposable
 
         Assert.Equal("The bundle is stale: the cluster refuses its password for web.", await RefusalOfAsync(anonymous with { Pin = "web:a:b" }));
         Assert.Equal("UnattendedUser web:a:b; User web:a:b", site.Calls);
-        Assert.Equal(BundleInstallation.NewCredentials, _remedy);
+        Assert.Equal(BundleInstallation.NewCredentialsAdvice, _remedy);
 
         File.WriteAllText(_layout.EnvironmentFile, "");
         BundleFiles.WriteInstalled(_layout, anonymous with { Pin = "web:" });

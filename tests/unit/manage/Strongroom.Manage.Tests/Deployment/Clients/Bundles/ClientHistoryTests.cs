@@ -23,7 +23,7 @@ public sealed class ClientHistoryTests : IDisposable
         EndpointCa = Pem("b"),
     };
 
-    private static readonly Bundle Installed = ClientHistory.Record(Second, First, First, mayBeDrill: false);
+    private static readonly Bundle Installed = ClientHistory.WithFormerValues(Second, First, First, mayBeDrill: false);
 
     private readonly TemporaryDirectory _folder = new();
 
@@ -80,13 +80,13 @@ public sealed class ClientHistoryTests : IDisposable
     {
         var third = Second with { ClusterKey = Key('c'), Hsms = ["192.0.2.3:2223"], Endpoint = First.Endpoint };
 
-        var record = ClientHistory.Record(third, Second, Installed, mayBeDrill: false);
+        var record = ClientHistory.WithFormerValues(third, Second, Installed, mayBeDrill: false);
 
         Assert.Equal([Key('a'), Key('b')], record.FormerClusterKeys!);
         Assert.Equal("https://second.example", Assert.Single(record.FormerEndpoints!));
         Assert.Equal(Pem("a"), Assert.Single(record.FormerEndpointCas!));
         Assert.Equal("192.0.2.2:2223 192.0.2.1:2223", string.Join(' ', record.FormerHsms!));
-        Assert.Null(ClientHistory.Record(third, Second, Installed, mayBeDrill: true).FormerHsms);
+        Assert.Null(ClientHistory.WithFormerValues(third, Second, Installed, mayBeDrill: true).FormerHsms);
     }
 
     [Fact]
@@ -94,8 +94,8 @@ public sealed class ClientHistoryTests : IDisposable
     {
         var third = Second with { ClusterKey = Key('c') };
 
-        var updated = ClientHistory.Record(third, First, Second, mayBeDrill: false);
-        var ofNewClient = ClientHistory.Record(third, First, null, mayBeDrill: false);
+        var updated = ClientHistory.WithFormerValues(third, First, Second, mayBeDrill: false);
+        var ofNewClient = ClientHistory.WithFormerValues(third, First, null, mayBeDrill: false);
 
         Assert.Equal([Key('b'), Key('a')], updated.FormerClusterKeys!);
         Assert.Equal(Key('a'), Assert.Single(ofNewClient.FormerClusterKeys!));
@@ -105,7 +105,7 @@ public sealed class ClientHistoryTests : IDisposable
     [Fact]
     public void Earlier_bundle_does_not_remove_an_added_CA()
     {
-        var installed = ClientHistory.Record(First with { EndpointCa = Pem("ab") }, First, First, mayBeDrill: false);
+        var installed = ClientHistory.WithFormerValues(First with { EndpointCa = Pem("ab") }, First, First, mayBeDrill: false);
 
         Assert.Equal(Pem("ab"), ClientHistory.Apply(First, installed, null).EndpointCa);
     }
@@ -114,7 +114,7 @@ public sealed class ClientHistoryTests : IDisposable
     public void Earlier_endpoint_returns_when_the_client_has_none()
     {
         var withoutEndpoint = First with { Endpoint = null, EndpointCa = null };
-        var installed = ClientHistory.Record(withoutEndpoint, First, First, mayBeDrill: false);
+        var installed = ClientHistory.WithFormerValues(withoutEndpoint, First, First, mayBeDrill: false);
 
         Assert.Equal(First, ClientHistory.Apply(First, installed, null));
     }
@@ -135,10 +135,10 @@ public sealed class ClientHistoryTests : IDisposable
         var client = new ClientFolder(layout);
         client.Create();
         client.WriteAuthority(First.ClusterCa);
-        ClientConfiguration.Cluster cluster = new(First.Cluster, "hsm1", client.Authority, Key(key), [new("192.0.2.3", 2223)])
+        ClientConfiguration.Cluster cluster = new(First.Cluster, "hsm1", client.AuthorityFile, Key(key), [new("192.0.2.3", 2223)])
         {
             NextClusterKeySha256 = next is { } letter ? Key(letter) : null,
-            LearnedFile = client.Learned,
+            LearnedFile = client.LearnedFile,
         };
         new ClientConfiguration([cluster], new(_folder["pkcs11.log"], "info")).Write(layout);
         client.ResetLearned(First.Cluster);

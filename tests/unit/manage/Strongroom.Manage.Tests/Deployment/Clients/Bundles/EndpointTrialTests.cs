@@ -39,7 +39,7 @@ public sealed class EndpointTrialTests
         var refusal = await Assert.ThrowsAsync<RefusalException>(() => RunAsync(server, isRepair: false));
 
         Assert.StartsWith("The bundle is stale", refusal.Message, StringComparison.Ordinal);
-        Assert.Equal(BundleInstallation.NewCredentials, refusal.Remedy);
+        Assert.Equal(BundleInstallation.NewCredentialsAdvice, refusal.Remedy);
         Assert.StartsWith("the key AKIAEXAMPLE is stale", await RunAsync(server, isRepair: true), StringComparison.Ordinal);
     }
 
@@ -84,7 +84,7 @@ public sealed class EndpointTrialTests
             }
             catch (RefusalException refusal)
             {
-                Assert.Equal(Bundle.Renewal, refusal.Remedy);
+                Assert.Equal(Bundle.RenewalAdvice, refusal.Remedy);
                 return refusal.Message;
             }
         }

@@ -146,7 +146,7 @@ public sealed class AppCredentialsTests : ApplicationSite
     {
         Kms.Create();
         Site.AddUser("shop");
-        var draft = await Bundle.OfAsync(Site.Layout, Site.Cluster, Cancel) with { Pin = DraftPin, Issued = Start.AddHours(-1) };
+        var draft = await Bundle.CreateAsync(Site.Layout, Site.Cluster, Cancel) with { Pin = DraftPin, Issued = Start.AddHours(-1) };
         draft = state switch
         {
             "has the same former password" => draft with { FormerPinEnds = 9 },
@@ -248,7 +248,7 @@ public sealed class AppCredentialsTests : ApplicationSite
     public async Task Rotation_replaces_a_locked_draft_and_works_with_an_HSM_that_reports_no_overlap()
     {
         Site.AddUser("shop");
-        BundleFiles.WriteDraft(Out, await Bundle.OfAsync(Site.Layout, Site.Cluster, Cancel) with { Pin = DraftPin, Issued = Start });
+        BundleFiles.WriteDraft(Out, await Bundle.CreateAsync(Site.Layout, Site.Cluster, Cancel) with { Pin = DraftPin, Issued = Start });
         Site.Hsm.On<LoginRequest, LoginReply>(_ => throw new HsmRefusedException("", Ckr.PinLocked, "locked"));
         Site.Hsm.On<DescribeUserRequest, DescribeUserReply>(_ => throw new HsmRefusedException("", Ckr.FunctionNotSupported, "unknown"));
         Site.Meanwhile = () => Assert.False(BundleFiles.HasDraft(Out));
@@ -279,12 +279,12 @@ public sealed class AppCredentialsTests : ApplicationSite
     {
         Kms.Create();
         var address = TestHsm.RandomLoopback();
-        var (key, certificate) = MemberFiles.Generate("b", address);
+        var (key, certificate) = MemberFiles.GenerateIdentity("b", address);
         await using var port = new ScriptedPort(address, MachinePort.Port, certificate, key);
         port.Answer = (200, "\"2001-01-01T00:00:00Z\"");
         var own = MachineFolder.Named('a') with { Address = $"{Site.EndPoint.Address}" };
         Site.Folder.AddMember(own.Address);
-        Site.Folder.List.Keep([own, own with { Name = "b", Address = $"{address}", Certificate = certificate }]);
+        Site.Folder.List.SaveAndTrust([own, own with { Name = "b", Address = $"{address}", Certificate = certificate }]);
         var attempts = 0;
 
         // A busy machine can miss the answer, and then creates the application.
@@ -421,7 +421,7 @@ public sealed class AppCredentialsTests : ApplicationSite
         await using var second = AddMachine("b");
         await using var third = AddMachine("c");
         Site.Folder.AddMember(own.Address);
-        Site.Folder.List.Keep([.. machines]);
+        Site.Folder.List.SaveAndTrust([.. machines]);
         var attempts = 0;
 
         // A busy machine can miss an answer, and then decides without that clock.
@@ -443,7 +443,7 @@ public sealed class AppCredentialsTests : ApplicationSite
         ScriptedPort AddMachine(string name)
         {
             var address = TestHsm.RandomLoopback();
-            var (key, certificate) = MemberFiles.Generate(name, address);
+            var (key, certificate) = MemberFiles.GenerateIdentity(name, address);
             machines.Add(own with { Name = name, Address = $"{address}", Certificate = certificate });
             return new(address, MachinePort.Port, certificate, key) { Answer = (200, ahead) };
         }

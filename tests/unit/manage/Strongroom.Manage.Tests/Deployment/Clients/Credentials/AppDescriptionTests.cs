@@ -39,32 +39,32 @@ public sealed class AppDescriptionTests : ApplicationSite
         Check(user with { Locked = true }, 100, 200, null, password with { State = "locked" }, former with { State = "locked" });
 
         static void Check(WireUser given, ulong lastLogin, ulong formerEnd, DateTimeOffset? revoked, params Credential[] expected) =>
-            Assert.Equal(expected, AppDescription.OfCryptoUser(given, new(lastLogin, formerEnd, 0, [], false, []), revoked).ToArray());
+            Assert.Equal(expected, AppDescription.ListHsmCredentials(given, new(lastLogin, formerEnd, 0, [], false, []), revoked).ToArray());
     }
 
     [Fact]
     public async Task Other_credentials_are_all_working_ones_of_the_IAM_user()
     {
-        Assert.Null(await Description.NameOthersAsync(Applications, "shop", Cancel));
+        Assert.Null(await Description.NameIamCredentialsAsync(Applications, "shop", Cancel));
         Kms.Create();
         Kms.AddUserWithEverything("shop");
         Kms.AddKey("shop", "disabled", isDisabled: true);
         Kms.AddUserWithEverything("admin");
         Kms.AddUser("web");
-        var credentials = Description.OfIamUser(Kms.Find("shop")!, Kms.Records);
+        var credentials = Description.ListIamCredentials(Kms.Find("shop")!, Kms.Records);
         var disabled = Assert.Single(credentials, key => key.State == "disabled");
         Assert.Equal(ScriptedKms.IdOf("disabled"), disabled.Name);
         var inRecords = $"the access key {ScriptedKms.IdOf("shop")}, the Vault token shop-token, the console password shop";
 
-        Assert.Equal($"{inRecords}, the KMIP client shop-client", await Description.NameOthersAsync(Applications, "shop", Cancel));
+        Assert.Equal($"{inRecords}, the KMIP client shop-client", await Description.NameIamCredentialsAsync(Applications, "shop", Cancel));
         foreach (var name in new[] { "admin", "web", "nobody" })
         {
-            Assert.Null(await Description.NameOthersAsync(Applications, name, Cancel));
+            Assert.Null(await Description.NameIamCredentialsAsync(Applications, name, Cancel));
         }
 
         Kms.Stop();
-        Assert.Equal($"{inRecords}, and any KMIP clients", await Description.NameOthersAsync(Applications, "shop", Cancel));
-        Assert.Equal("any KMIP clients", await Description.NameOthersAsync(Applications, "web", Cancel));
+        Assert.Equal($"{inRecords}, and any KMIP clients", await Description.NameIamCredentialsAsync(Applications, "shop", Cancel));
+        Assert.Equal("any KMIP clients", await Description.NameIamCredentialsAsync(Applications, "web", Cancel));
     }
 
     [Fact]
@@ -77,8 +77,8 @@ public sealed class AppDescriptionTests : ApplicationSite
         var client = new Credential("KMIP client", "shop-client");
         Credential[] certificates = [client with { LastUsed = Start.AddYears(-1), Ends = Start.AddYears(1) }, client with { Ends = Start.AddYears(2) }];
 
-        Assert.Equal(DateTimeOffset.FromUnixTimeSeconds(100), Description.OfIamUser(user, Kms.Records)[0].Ends);
-        Assert.Equal(certificates, AppDescription.OfClients(Kms.Clients[user.Id]).ToArray());
+        Assert.Equal(DateTimeOffset.FromUnixTimeSeconds(100), Description.ListIamCredentials(user, Kms.Records)[0].Ends);
+        Assert.Equal(certificates, AppDescription.ListKmipCredentials(Kms.Clients[user.Id]).ToArray());
     }
 
     [Fact]
@@ -90,12 +90,12 @@ public sealed class AppDescriptionTests : ApplicationSite
         var began = clock.Now;
         using (var uses = new AccessKeyUses(new EndpointFiles(Site.Layout).Folder, clock))
         {
-            uses.Note(ScriptedKms.IdOf("shop"), "kms", "xx-central-1");
+            uses.RecordUse(ScriptedKms.IdOf("shop"), "kms", "xx-central-1");
             clock.Advance(TimeSpan.FromSeconds(10));
-            uses.Note(Assert.Single(Kms.Records.All(VaultToken.Kind)).UseId, "vault", "xx-central-1");
+            uses.RecordUse(Assert.Single(Kms.Records.All(VaultToken.Kind)).UseId, "vault", "xx-central-1");
         }
 
-        var credentials = Description.OfIamUser(Kms.Find("shop")!, Kms.Records);
+        var credentials = Description.ListIamCredentials(Kms.Find("shop")!, Kms.Records);
 
         Assert.Equal(began, credentials[0].LastUsed);
         Assert.Equal(began.AddSeconds(10), credentials[1].LastUsed);
@@ -145,7 +145,7 @@ public sealed class AppDescriptionTests : ApplicationSite
         Kms.Keys = [ScriptedKms.Key("key")];
         var other = new ApplicationList(Site.Layout, Site.Cluster with { Cluster = "cluster-zzzzzzzzzzz" });
 
-        Assert.Null(await Description.NameOthersAsync(other, "shop", Cancel));
+        Assert.Null(await Description.NameIamCredentialsAsync(other, "shop", Cancel));
         Assert.Null(await Description.NameKeysAsync(other, "shop", Cancel));
 
         Kms.Stop();

@@ -311,7 +311,7 @@ public sealed class AppRevocationTests : ApplicationSite
 
     private Task RevokeAsync()
     {
-        var revocation = new AppRevocation(Site.Layout, Site.Cluster, Site.Folder, Site.Time) { Found = name => Site.Note($"found {name}") };
+        var revocation = new AppRevocation(Site.Layout, Site.Cluster, Site.Folder, Site.Time) { OnFound = name => Site.Note($"found {name}") };
         return revocation.RunAsync("shop", () => Task.FromResult(new AppAdmin(Site.Connect(), Site.ApproveAsync)), Cancel);
     }
 }

@@ -32,11 +32,11 @@ public sealed class ApplicationLookupTests : ApplicationSite
         Kms.AddUser("person");
         Kms.Change(all => all.WithIdentities(all.Identities()!.WithAccount("444455556666").WithUser("444455556666", "Guest", Start)));
 
-        Assert.StartsWith("KmsUser is not an application", Applications.Missing("KmsUser").Message);
-        Assert.StartsWith("person is not an application", Applications.Missing("person").Message);
-        Assert.StartsWith("Guest is a user of the account 444455556666,", Applications.Missing("guest").Message);
-        Assert.StartsWith("There is no application other.", Applications.Missing("other").Message);
-        Assert.Contains(" app list --dir ", Applications.Missing("other").Remedy);
+        Assert.StartsWith("KmsUser is not an application", Applications.NotFoundError("KmsUser").Message);
+        Assert.StartsWith("person is not an application", Applications.NotFoundError("person").Message);
+        Assert.StartsWith("Guest is a user of the account 444455556666,", Applications.NotFoundError("guest").Message);
+        Assert.StartsWith("There is no application other.", Applications.NotFoundError("other").Message);
+        Assert.Contains(" app list --dir ", Applications.NotFoundError("other").Remedy);
     }
 
     [Fact]

@@ -17,7 +17,7 @@ public sealed class RevocationMarkTests : IDisposable
     public RevocationMarkTests()
     {
         var layout = new Layout(_folder.Path);
-        new EndpointSetup(layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
         _records = new EndpointFiles(layout).Records.Read();
     }
 

@@ -90,7 +90,7 @@ internal sealed class ScriptedKms : IAsyncDisposable
     }
 
     /// <summary>Names all credentials that a user still has, except KMIP clients.</summary>
-    public string CredentialsOf(User user) => Credential.Describe(new AppDescription(_layout).OfIamUser(user, Records));
+    public string CredentialsOf(User user) => Credential.Describe(new AppDescription(_layout).ListIamCredentials(user, Records));
 
     public async ValueTask DisposeAsync()
     {

@@ -24,7 +24,7 @@ public sealed class AdminApprovalsTests : IAsyncDisposable
         var approvals = new AdminApprovals(_site.Admin, service);
         var change = new ApprovedChange(ApprovedOperation.EnrolKmsServer, "west", Role.Admin) { Key = new byte[32] };
         _site.Hsm.On((GetQuorumSettingsRequest _) => new GetQuorumSettingsReply(2, 3, 4, 0, 0));
-        Assert.Equal(count, await approvals.CountAsync(Cancel));
+        Assert.Equal(count, await approvals.ReadQuorumAsync(Cancel));
 
         _site.Hsm.On((GenerateQuorumTokenRequest asked) => new GenerateQuorumTokenReply(Bytes($"{(QuorumService)asked.Service}")));
         Assert.Equal($"{service}", await RequestAsync(approvals, change));
@@ -53,7 +53,7 @@ public sealed class AdminApprovalsTests : IAsyncDisposable
         var approvals = new AdminApprovals(_site.Admin, QuorumService.User);
 
         await approvals.RequestAsync(TokenFile, new(ApprovedOperation.DeleteUser, "bob", Role.Admin), Cancel);
-        await approvals.ShowAsync(TokenFile, Cancel);
+        await approvals.SubmitAsync(TokenFile, Cancel);
 
         Assert.Equal("delete own; show new", _site.Calls);
     }
@@ -132,7 +132,7 @@ public sealed class AdminApprovalsTests : IAsyncDisposable
         token["signatures"] = JsonNode.Parse("""[{"username": "bob", "role": "admin", "signature": "AAAA"}]""");
         await QuorumTokenFile.WriteAsync(TokenFile, token, Cancel);
 
-        await new AdminApprovals(_site.Admin, QuorumService.User).ShowAsync(TokenFile, Cancel);
+        await new AdminApprovals(_site.Admin, QuorumService.User).SubmitAsync(TokenFile, Cancel);
 
         Assert.Equal("bob", _site.Calls);
     }

@@ -29,7 +29,7 @@ public sealed class AdminPasswordCheckTests : IAsyncDisposable
         hsm.Refuse(Function.CheckAdmins, rv, cause);
 
         var failure = await Record.ExceptionAsync(() =>
-            isAcceptance ? Check.BeforeAcceptanceAsync(hsm.Deployed, Admins, "", Cancel) : Check.BeforeChangeAsync(_hsms.Cluster, Admins, Cancel)
+            isAcceptance ? Check.CheckForAcceptanceAsync(hsm.Deployed, Admins, "", Cancel) : Check.CheckForChangeAsync(_hsms.Cluster, Admins, Cancel)
         );
 
         Assert.Equal(note is null ? typeof(HsmRefusedException) : null, failure?.GetType());
@@ -41,17 +41,17 @@ public sealed class AdminPasswordCheckTests : IAsyncDisposable
     {
         _hsms.Add().Stop();
 
-        await Check.BeforeChangeAsync(_hsms.Cluster, PendingRequests.Credentials, Cancel);
+        await Check.CheckForChangeAsync(_hsms.Cluster, PendingRequests.Credentials, Cancel);
         Assert.Empty(_hsms.Folder.Reports);
 
-        await Check.BeforeChangeAsync(_hsms.Cluster, Admins, Cancel);
+        await Check.CheckForChangeAsync(_hsms.Cluster, Admins, Cancel);
         Assert.Contains("it does not answer", _hsms.Printed);
     }
 
     [Fact]
     public async Task Serving_hsm_gets_the_named_admins_and_an_acceptance_gets_its_copy()
     {
-        await Check.BeforeChangeAsync(_hsms.Cluster, Admins, Cancel); // There is no HSM to ask yet.
+        await Check.CheckForChangeAsync(_hsms.Cluster, Admins, Cancel); // There is no HSM to ask yet.
         _hsms.Add().Enter(HsmState.Sealed);
         var serving = _hsms.Add();
         var sent = new List<string>();
@@ -61,8 +61,8 @@ public sealed class AdminPasswordCheckTests : IAsyncDisposable
             return new();
         });
 
-        await Check.BeforeChangeAsync(_hsms.Cluster, [.. PendingRequests.Credentials, .. Admins], Cancel);
-        await Check.BeforeAcceptanceAsync(serving.Deployed, Admins, "/copy.db", Cancel);
+        await Check.CheckForChangeAsync(_hsms.Cluster, [.. PendingRequests.Credentials, .. Admins], Cancel);
+        await Check.CheckForAcceptanceAsync(serving.Deployed, Admins, "/copy.db", Cancel);
 
         Assert.Equal("alice: alice:/copy.db", string.Join(' ', sent));
         Assert.Empty(_hsms.Folder.Reports);

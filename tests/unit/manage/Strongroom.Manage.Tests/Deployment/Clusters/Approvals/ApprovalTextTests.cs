@@ -28,7 +28,7 @@ public sealed class ApprovalTextTests
     [InlineData("WithdrawKmsServer 0 west", "cut off the KMS server west")]
     [InlineData("WithdrawKeyPartner 0 west", "send no more multi-Region KMS keys to the deployment west, and take none from it")]
     public void OfOperation_says_what_the_approver_allows(string operation, string text) =>
-        Assert.Equal($"alice may {text}", ApprovalText.OfOperation($"as alice {operation}"));
+        Assert.Equal($"alice may {text}", ApprovalText.DescribeOperation($"as alice {operation}"));
 
     [Theory]
     [InlineData("[]", ". An empty list of callers means ALL callers")]
@@ -37,20 +37,20 @@ public sealed class ApprovalTextTests
     {
         var operation = $"let the external key store /a use the keys [] for the callers {callers}";
 
-        Assert.Equal(operation + note, ApprovalText.OfOperation(operation));
+        Assert.Equal(operation + note, ApprovalText.DescribeOperation(operation));
     }
 
     [Theory]
     [InlineData("delete\rkeep", "delete?keep")]
     [InlineData("as alice Un\rknown 0 bob", "as alice Un?known 0 bob")]
     [InlineData("as al\rice CreateUser 1 b\rob", "al?ice may create the admin b?ob")]
-    public void OfOperation_replaces_control_characters(string operation, string text) => Assert.Equal(text, ApprovalText.OfOperation(operation));
+    public void OfOperation_replaces_control_characters(string operation, string text) => Assert.Equal(text, ApprovalText.DescribeOperation(operation));
 
     [Theory]
     [InlineData("as alice Unknown 0 bob")]
     [InlineData("as alice 999 0 bob")]
     [InlineData("as alice CreateUser 3 bob")]
-    public void OfOperation_shows_an_unknown_operation_unchanged(string operation) => Assert.Equal(operation, ApprovalText.OfOperation(operation));
+    public void OfOperation_shows_an_unknown_operation_unchanged(string operation) => Assert.Equal(operation, ApprovalText.DescribeOperation(operation));
 
     [Theory]
     [InlineData(QuorumService.User, "ANY one change of users")]
@@ -59,7 +59,7 @@ public sealed class ApprovalTextTests
     [InlineData(QuorumService.KeyUsage, "one use of the key 0x00000000000000ff")]
     [InlineData(QuorumService.KeyManagement, "one change of the key 0x00000000000000ff")]
     public void Of_describes_a_token_for_a_whole_service(QuorumService service, string text) =>
-        Assert.StartsWith(text, ApprovalText.Of(RequestFor(service)), StringComparison.Ordinal);
+        Assert.StartsWith(text, ApprovalText.Describe(RequestFor(service)), StringComparison.Ordinal);
 
     [Theory]
     [InlineData(ApprovedOperation.CreateUser, Role.Admin, "create the admin bob")]
@@ -84,11 +84,11 @@ public sealed class ApprovalTextTests
         token.WriteInt32((int)role);
         token.WriteEndArray();
 
-        Assert.Equal(text, ApprovalText.Of(ApprovalRequest.Read(token.Encode())));
+        Assert.Equal(text, ApprovalText.Describe(ApprovalRequest.Read(token.Encode())));
     }
 
     [Fact]
-    public void Of_refuses_an_unknown_service() => Assert.Throws<InvalidDataException>(() => ApprovalText.Of(RequestFor((QuorumService)99)));
+    public void Of_refuses_an_unknown_service() => Assert.Throws<InvalidDataException>(() => ApprovalText.Describe(RequestFor((QuorumService)99)));
 
     private static ApprovalRequest RequestFor(QuorumService service) => new("cluster-aaaaaaaaaaa", "hsm-aaaaaaaaaaa", service, Role.Admin, "alice", 255);
 }

@@ -30,7 +30,7 @@ public sealed class PendingRequestsTests : IAsyncDisposable
     public void Request_waits_for_admins_and_for_the_answer(int missing, string question, string answer, string? awaited) =>
         Assert.Equal(
             awaited is null ? null : $"request 7 (code {OperationTexts.Code(Open.Acts)}) waits for {awaited}",
-            PendingRequests.WaitOf(Open with { Missing = (ulong)missing, Question = question, Answer = answer })
+            PendingRequests.DescribeWait(Open with { Missing = (ulong)missing, Question = question, Answer = answer })
         );
 
     [Fact]

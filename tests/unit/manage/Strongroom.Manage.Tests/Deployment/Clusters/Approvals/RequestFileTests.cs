@@ -15,11 +15,11 @@ public sealed class RequestFileTests
     {
         _file["signatures"]!.AsArray().Add(JsonNode.Parse("""{"username":"alice","signature":"AQI="}"""));
 
-        var (admin, signature) = Assert.Single(Request.SignaturesIn(_file, "path"));
+        var (admin, signature) = Assert.Single(Request.ReadSignatures(_file, "path"));
 
         Assert.Equal("alice 0102", $"{admin} {Convert.ToHexString(signature)}");
         Assert.Equal(OperationTexts.Digest("cluster", "id", 100, "delete bob"), RequestFile.Find(_file, "path")!.Digest());
-        Assert.Throws<InvalidDataException>(() => (Request with { Acts = "delete carl" }).SignaturesIn(_file, "path"));
+        Assert.Throws<InvalidDataException>(() => (Request with { Acts = "delete carl" }).ReadSignatures(_file, "path"));
         Assert.Null(RequestFile.Find(new JsonObject(), "path"));
     }
 

@@ -22,7 +22,7 @@ public sealed class DatedCertificateTests
         Assert.Equal((needsAttention, isInvalid), (dated.NeedsAttention(Now), dated.IsInvalid(Now)));
         Assert.Equal($"The cluster certificate of c {summary}.", dated.Summarize(Now));
         Assert.StartsWith($"c: the cluster certificate {description}", dated.Describe(Now));
-        Assert.Contains(isInvalid ? "cluster certificate request --dir" : "certificate renew --dir", dated.Renewal(machine.Layout, Now));
+        Assert.Contains(isInvalid ? "cluster certificate request --dir" : "certificate renew --dir", dated.DescribeRenewal(machine.Layout, Now));
     }
 
     [Fact]
@@ -50,6 +50,7 @@ public sealed class DatedCertificateTests
         Assert.EndsWith($"--cluster {MachineFolder.ClusterName}", RenewalOf(CertificateKind.HardwareOwner, hsm, -1));
         Assert.EndsWith(" disk --fingerprint 7", RenewalOf(CertificateKind.OldKmipClient, "disk", 1));
 
-        string RenewalOf(CertificateKind kind, string of, int days) => new DatedCertificate(kind, of, "7", Now.AddDays(days)).Renewal(machine.Layout, Now);
+        string RenewalOf(CertificateKind kind, string of, int days) =>
+            new DatedCertificate(kind, of, "7", Now.AddDays(days)).DescribeRenewal(machine.Layout, Now);
     }
 }

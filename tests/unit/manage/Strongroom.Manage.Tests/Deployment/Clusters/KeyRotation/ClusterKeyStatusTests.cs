@@ -14,7 +14,7 @@ public sealed class ClusterKeyStatusTests
     {
         using var machine = new MachineFolder();
         ClusterKeyStatus.ReportOldKeys("c", "", 0, machine);
-        ClusterKeyStatus.ReportNext("c", 0, machine);
+        ClusterKeyStatus.ReportNextRotation("c", 0, machine);
 
         ClusterKeyStatus.ReportOldKeys("c", lacking, 86400, machine);
 
@@ -43,7 +43,7 @@ public sealed class ClusterKeyStatusTests
             """,
             string.Join('\n', machine.Reports.Select(report => report.Text))
         );
-        Assert.Equal(("hsm-x, hsm-y", ""), (ClusterKeyStatus.AwaitedBy(hsms[2]), ClusterKeyStatus.AwaitedBy(hsms[3])));
+        Assert.Equal(("hsm-x, hsm-y", ""), (ClusterKeyStatus.ListAwaitedHsms(hsms[2]), ClusterKeyStatus.ListAwaitedHsms(hsms[3])));
 
         static HsmStatus StatusOf(string cluster, ulong sequence, RotationReport rotation) =>
             new("hsm", cluster, HsmRunState.Active, "", "file", "", null, true, 1, 1, 1, sequence, 1, new() { Module = new() { Rotation = rotation } });

@@ -185,10 +185,10 @@ public sealed class ClusterRecordsTests : IAsyncDisposable
     public void Change_commits_each_record_and_needs_an_hsm_that_has_joined()
     {
         _hsms.Folder.AddHsm();
-        Assert.False(Records.IsHere);
+        Assert.False(Records.HasLocalHsm);
         _hsms.Add();
-        Assert.True(Records.IsHere);
-        Assert.False(new ClusterRecords(_hsms.Layout, "cluster-zzzzzzzzzzz").IsHere);
+        Assert.True(Records.HasLocalHsm);
+        Assert.False(new ClusterRecords(_hsms.Layout, "cluster-zzzzzzzzzzz").HasLocalHsm);
 
         RecordWrite[] jobs = [new("jobs/open", "{}"u8.ToArray()), new("jobs/done", """{"is_done":true}"""u8.ToArray())];
         Records.Change(records => records.Apply(jobs));

@@ -212,7 +212,7 @@ public sealed class SettingScopeTests : IAsyncDisposable
         string?[] names =
         [
             (int?)ofHsm["zeroizeAfterFailedUnseals"] == 5 ? "hsm" : null,
-            .. new RegionFiles(_hsms.Layout).Stored.Select(region => region == "xx-central-1" ? "region" : region),
+            .. new RegionFiles(_hsms.Layout).RegionsWithRepository.Select(region => region == "xx-central-1" ? "region" : region),
             File.Exists(Rules) ? "rules" : null,
             Kms.Read()?.TrailDays == 500 ? "trail" : null,
         ];

@@ -34,7 +34,7 @@ public sealed class SharedSettingsTests(TestHsm hsm) : TwoMachines(hsm)
         Assert.All([A, B], machine => Assert.Equal(A["second"], RepositoryOf(machine)));
         Assert.Equal(File.ReadAllText(A["second.key"]), File.ReadAllText(new RegionFiles(B.Layout).KeyFile(Region)));
         Assert.Single(Directory.GetFiles(B[$"regions/{Region}"], "former-*"));
-        Assert.Equal(A["first"], Assert.Single(FormerLogFiles.In(B.Layout, Region)).Read().Record.Store);
+        Assert.Equal(A["first"], Assert.Single(FormerLogFiles.ListComplete(B.Layout, Region)).Read().Record.Store);
     }
 
     [Theory]
@@ -375,7 +375,7 @@ public sealed class SharedSettingsTests(TestHsm hsm) : TwoMachines(hsm)
 
     private static string RulesOf(int days) => $$"""{"accounts": {"*": {"{{KeyRule.RotationName}}": {{days}} } } }""";
 
-    private static int DaysAt(SharingMachine machine) => KeyRuleFile.Read(machine.Layout).OfAccount("*")!.RotateWithinDays!.Value;
+    private static int DaysAt(SharingMachine machine) => KeyRuleFile.Read(machine.Layout).FindAccountRule("*")!.RotateWithinDays!.Value;
 
     private static string WriteAuthority(string file)
     {

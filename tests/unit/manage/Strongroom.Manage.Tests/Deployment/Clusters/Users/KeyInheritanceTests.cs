@@ -14,7 +14,7 @@ public sealed class KeyInheritanceTests
     {
         WireUserKey[] keys = [.. Enumerable.Range(1, count).Select(handle => new WireUserKey((ulong)handle, "key"u8.ToArray(), "bob", 0))];
 
-        Assert.EndsWith($"'key', 0x000000000000000a 'key'{more}", KeyInheritance.Name(keys));
+        Assert.EndsWith($"'key', 0x000000000000000a 'key'{more}", KeyInheritance.DescribeObjects(keys));
     }
 
     [Fact]

@@ -16,8 +16,8 @@ public sealed class BackupPositionTests : EmptyDeployment
         Assert.Null(BackupPosition.Find(Layout, Put("other", "other content")));
         Assert.Null(BackupPosition.Read(Put("damaged", "1 x")));
         Assert.Null(BackupPosition.Read(Put("damaged", "x 1")));
-        Assert.Equal((2UL, 7UL, 9UL), BackupPosition.Order(position));
-        Assert.Equal((0UL, 0UL, 0UL), BackupPosition.Order(null));
+        Assert.Equal((2UL, 7UL, 9UL), BackupPosition.GetSortKey(position));
+        Assert.Equal((0UL, 0UL, 0UL), BackupPosition.GetSortKey(null));
     }
 
     [Fact]

@@ -18,8 +18,8 @@ public sealed class DownloadFolderTests : EmptyDeployment
         Assert.Equal(keyFile, folder.FindRootKey());
         var copy = folder.CopyBackup(Put("one.backup"));
         folder.CopyBackup(Put("three.backup"));
-        await folder.SkipAsync("one", Cancel);
-        await folder.SkipAsync("two", Cancel);
+        await folder.MarkUnusableAsync("one", Cancel);
+        await folder.MarkUnusableAsync("two", Cancel);
         Assert.False(File.Exists(copy));
 
         folder.DeleteDownloads();

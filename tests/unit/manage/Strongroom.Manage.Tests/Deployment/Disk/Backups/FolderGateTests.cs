@@ -15,12 +15,12 @@ public sealed class FolderGateTests : EmptyDeployment
             answer.Wait(cancel);
         });
 
-        var both = Task.WhenAll(gate.PassAsync(cancel), gate.PassAsync(cancel));
+        var both = Task.WhenAll(gate.WaitForAnswerAsync(cancel), gate.WaitForAnswerAsync(cancel));
         var hasWaited = !both.IsCompleted;
-        var hasLeft = gate.PassAsync(new CancellationToken(canceled: true)).IsCanceled;
+        var hasLeft = gate.WaitForAnswerAsync(new CancellationToken(canceled: true)).IsCanceled;
         answer.Set();
         await both;
-        await gate.PassAsync(cancel);
+        await gate.WaitForAnswerAsync(cancel);
 
         Assert.Equal((true, 2), (hasWaited, calls));
         Assert.True(hasLeft);
@@ -30,7 +30,7 @@ public sealed class FolderGateTests : EmptyDeployment
     [Fact]
     public async Task Missing_folder_counts_as_an_answer_and_has_its_own_gate()
     {
-        await FolderGate.Of(At("missing")).PassAsync(Cancel);
+        await FolderGate.Of(At("missing")).WaitForAnswerAsync(Cancel);
 
         Assert.NotSame(FolderGate.Of(At("store")), FolderGate.Of(At("missing")));
     }

@@ -80,14 +80,14 @@ public sealed class FolderRepositoryTests : EmptyDeployment
     public void Sign_replaces_the_earlier_one_and_creates_no_repository()
     {
         using var repository = new FolderRepository(At("store"));
-        repository.LeaveSign("first");
+        repository.WriteJobMarker("first");
         Assert.False(Has("store"));
         Put("store/one");
 
-        repository.LeaveSign("first");
-        repository.LeaveSign("second");
+        repository.WriteJobMarker("first");
+        repository.WriteJobMarker("second");
 
-        Assert.Equal((false, true), (repository.HasSign("first"), repository.HasSign("second")));
+        Assert.Equal((false, true), (repository.HasJobMarker("first"), repository.HasJobMarker("second")));
     }
 
     [Fact]
@@ -120,7 +120,7 @@ public sealed class FolderRepositoryTests : EmptyDeployment
         using var repository = new FolderRepository(At("store"));
         repository.CreateFolders("logs");
 
-        repository.LeaveSign("one");
+        repository.WriteJobMarker("one");
         await repository.PutAsync("two", Stream.Null, Cancel);
 
         Assert.Equal(".strongroom-job-one .strongroom-store logs old.backup two", Names("store"));

@@ -16,11 +16,11 @@ public sealed class FormerLogFilesTests : EmptyDeployment
         Put(oldExists ? "old/file" : "other/file");
         Put(newHasLogs ? "new/logs/file" : "new/file");
         var leftover = Put("regions/r/former-logs-left/region.key", "of an interrupted run");
-        Assert.Empty(FormerLogFiles.In(Layout, "r"));
+        Assert.Empty(FormerLogFiles.ListComplete(Layout, "r"));
 
         FormerLogFiles.Add(Layout, "r", (new RegionRecord(1, At("old")), key), (new RegionRecord(1, At("new")), new string('b', 64)));
 
-        var files = Assert.Single(FormerLogFiles.In(Layout, "r"));
+        var files = Assert.Single(FormerLogFiles.ListComplete(Layout, "r"));
         Assert.Equal((At(place), key + "\n"), (files.Read().Record.Store, Text(leftover)));
         Put(leftover, "damaged");
         Assert.Null(files.TryReadKey());
@@ -38,7 +38,7 @@ public sealed class FormerLogFilesTests : EmptyDeployment
         FormerLogFiles.Add(Layout, "r", (first, key), (second, key));
         FormerLogFiles.Add(Layout, "r", (second, key), (new RegionRecord(1, At("folder")), key));
 
-        var kept = FormerLogFiles.In(Layout, "r").Select(files => files.Read().Record).OrderBy(record => record.S3Endpoint, StringComparer.Ordinal);
+        var kept = FormerLogFiles.ListComplete(Layout, "r").Select(files => files.Read().Record).OrderBy(record => record.S3Endpoint, StringComparer.Ordinal);
         Assert.Equal(new[] { first, second }, kept.ToArray());
     }
 
@@ -50,11 +50,11 @@ public sealed class FormerLogFilesTests : EmptyDeployment
         Put("regions/r/region.json");
         Put("new/logs/file");
         FormerLogFiles.Add(Layout, "r", (former, key), (next, key));
-        Assert.Empty(FormerLogFiles.In(Layout, "r"));
+        Assert.Empty(FormerLogFiles.ListComplete(Layout, "r"));
 
         FormerLogFiles.Add(Layout, "r", (former, key), (next, new string('b', 64)));
 
-        var files = Assert.Single(FormerLogFiles.In(Layout, "r"));
+        var files = Assert.Single(FormerLogFiles.ListComplete(Layout, "r"));
         Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(files.Folder));
         files.Delete();
         Assert.Null(files.TryReadKey());

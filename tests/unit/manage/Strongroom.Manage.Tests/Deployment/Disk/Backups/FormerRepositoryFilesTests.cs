@@ -18,7 +18,7 @@ public sealed class FormerRepositoryFilesTests : EmptyDeployment
         foreach (var file in Former.Pending)
         {
             var record = RegionFiles.ReadFile(file)!;
-            Former.NoteCopied(file, record, [record == first ? "one" : "two"]);
+            Former.MarkCopied(file, record, [record == first ? "one" : "two"]);
         }
 
         var lists = Former.WithOriginals.Select(list => $"{list.Left.Store.S3Endpoint} {list.Left.Backups.Single()}");
@@ -40,7 +40,7 @@ public sealed class FormerRepositoryFilesTests : EmptyDeployment
     public void DeleteDownloads_keeps_the_settings_of_the_region()
     {
         Put("regions/r/region.key");
-        Array.ForEach(["one", "two"], id => Put(Former.DownloadOf(Entry(id, "r"))));
+        Array.ForEach(["one", "two"], id => Put(Former.DownloadFileOf(Entry(id, "r"))));
         Assert.Equal("one.copying region.key two.copying", Names("regions/r"));
 
         Former.DeleteDownloads();

@@ -14,13 +14,13 @@ public sealed class IdentityCaInBackupsTests : EmptyDeployment
     public void Backup_has_the_id_of_the_present_CA_and_a_restore_reads_it()
     {
         Deploy(First);
-        Assert.Empty(InBackups.Find());
+        Assert.Empty(InBackups.SaveForBackup());
         Assert.Null(InBackups.ReadRestored());
         Certify(1);
-        Assert.Single(InBackups.Find());
+        Assert.Single(InBackups.SaveForBackup());
         Certify(2);
 
-        var (name, file) = Assert.Single(InBackups.Find());
+        var (name, file) = Assert.Single(InBackups.SaveForBackup());
         Put($"clusters/{ClusterA}/{name}", Text(file));
 
         Assert.Equal("02", InBackups.ReadRestored());
@@ -33,7 +33,7 @@ public sealed class IdentityCaInBackupsTests : EmptyDeployment
         Certify(1);
         Put($"clusters/{ClusterA}/identity-ca/in-the-way");
 
-        Assert.Empty(InBackups.Find());
+        Assert.Empty(InBackups.SaveForBackup());
     }
 
     [Fact]

@@ -10,11 +10,11 @@ public sealed class ManualBackupFolderTests : EmptyDeployment
     {
         var (folder, time) = (new ManualBackupFolder(Layout), Now.AddDays(1).Add(new TimeSpan(15, 4, 5)));
 
-        var file = folder.NewBackup(ClusterA, time, isTemporary: false);
+        var file = folder.PrepareBackupPath(ClusterA, time, isTemporary: false);
 
         Assert.Equal(At($"backups/{ClusterA}-20300102T150405Z.backup"), file);
         Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(Layout.Backups));
-        Assert.NotEqual(folder.NewBackup(ClusterA, time, isTemporary: true), folder.NewBackup(ClusterA, time, isTemporary: true));
+        Assert.NotEqual(folder.PrepareBackupPath(ClusterA, time, isTemporary: true), folder.PrepareBackupPath(ClusterA, time, isTemporary: true));
         Put(file);
         Put("backups/notes");
         Assert.Equal(file, Assert.Single(folder.List()));

@@ -17,16 +17,16 @@ public sealed class RegionFilesTests : EmptyDeployment
     [Fact]
     public void Backups_go_to_the_own_repository_then_to_that_of_the_home_region_then_to_the_first()
     {
-        Assert.Null(Regions.TargetOf("r"));
+        Assert.Null(Regions.FindTargetRegion("r"));
         Regions.Replace("b", Folder("of-b"), Key);
         Regions.Replace("a", Folder("of-a"), Key);
-        Assert.Equal("a", Regions.TargetOf("r"));
+        Assert.Equal("a", Regions.FindTargetRegion("r"));
         Regions.Replace(Regions.HomeRegion, Folder("home"), Key);
 
         Assert.Equal(Folder("home"), Regions.ReadTarget("r"));
         Assert.Equal(Folder("of-b"), Regions.ReadTarget("b"));
-        Assert.Equal("a", Regions.RepositoryOf(Entry(BackupId, "b") with { Store = "a" }));
-        Assert.Equal("b", Regions.RepositoryOf(Entry(BackupId, "b") with { Store = "gone" }));
+        Assert.Equal("a", Regions.FindRepositoryRegion(Entry(BackupId, "b") with { Store = "a" }));
+        Assert.Equal("b", Regions.FindRepositoryRegion(Entry(BackupId, "b") with { Store = "gone" }));
         Assert.Equal(Convert.FromHexString(Key), Regions.ReadKey("a"));
     }
 
@@ -53,15 +53,15 @@ public sealed class RegionFilesTests : EmptyDeployment
     {
         Regions.Replace("r", Folder("old"), Key);
         Regions.Replace("r", Folder("new"), new string('b', 64));
-        var logs = Assert.Single(FormerLogFiles.In(Layout, "r"));
+        var logs = Assert.Single(FormerLogFiles.ListComplete(Layout, "r"));
         Assert.Equal(Folder("old"), logs.Read().Record);
         Assert.Equal(Convert.FromHexString(Key), logs.TryReadKey());
         var former = new FormerRepositoryFiles(Layout, "r");
 
         logs.Delete();
-        former.NoteCopied(former.Pending.Single(), Folder("old"), ["one"]);
+        former.MarkCopied(former.Pending.Single(), Folder("old"), ["one"]);
         former.Add(Folder("old"));
-        former.NoteCopied(former.Pending.Single(), Folder("old"), ["two"]);
+        former.MarkCopied(former.Pending.Single(), Folder("old"), ["two"]);
 
         Assert.False(Directory.Exists(logs.Folder));
         Assert.Empty(Regions.ListUncopied("r"));
@@ -89,15 +89,15 @@ public sealed class RegionFilesTests : EmptyDeployment
         var entry = Entry(BackupId, "a");
         Regions.PrepareFileOf(entry);
         await Regions.WriteCopyAsync(Put("source", "content"), entry, Cancel);
-        Assert.False(Regions.IsWaiting(entry));
+        Assert.False(Regions.AwaitsUpload(entry));
         Regions.Replace("a", Folder("store"), Key);
-        Assert.True(Regions.IsWaiting(entry));
+        Assert.True(Regions.AwaitsUpload(entry));
 
         Assert.True(Regions.TryMove(entry, "b"));
         Assert.True(Regions.TryMove(entry with { Region = "b" }, "b"));
         Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(Layout.RegionBackups("b")));
         Assert.False(Regions.TryMove(entry, "c"));
-        Assert.False(Regions.IsWaiting(entry));
+        Assert.False(Regions.AwaitsUpload(entry));
         Assert.Equal("content", Text($"regions/b/backups/{BackupId}.backup"));
         Put($"regions/b/backups/{BackupId}.backup.copying");
         Regions.DeleteFileOf(entry with { Region = "b" });
@@ -108,7 +108,7 @@ public sealed class RegionFilesTests : EmptyDeployment
     public void New_backup_is_found_only_after_it_is_published()
     {
         Put($"hsms/{HsmA}/root.key", "key");
-        var file = RegionFiles.NewBackup(Layout, "r", [First]);
+        var file = RegionFiles.PrepareBackupPath(Layout, "r", [First]);
         var id = Path.GetFileNameWithoutExtension(file);
         PutBackup(RegionFiles.DraftOf(file), HsmA);
         PutBackup("regions/r/backups/backup-1.backup", HsmA);
@@ -123,7 +123,7 @@ public sealed class RegionFilesTests : EmptyDeployment
         Assert.Equal(id, Assert.Single(Regions.ListBackups("r", ClusterA)));
         Assert.Empty(Regions.ListBackups("r", ClusterB));
         Assert.Equal("key", Text(Layout.RootKeyCopy(HsmA)));
-        Assert.NotEqual(file, RegionFiles.NewBackup(Layout, "r", [First]));
+        Assert.NotEqual(file, RegionFiles.PrepareBackupPath(Layout, "r", [First]));
         Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(Layout.RegionBackups("r")));
     }
 
@@ -151,7 +151,7 @@ public sealed class RegionFilesTests : EmptyDeployment
 
         Regions.Replace("b", Folder("own"), new string('b', 64));
 
-        var logs = Assert.Single(FormerLogFiles.In(Layout, "b"));
+        var logs = Assert.Single(FormerLogFiles.ListComplete(Layout, "b"));
         Assert.Equal(Folder("shared"), logs.Read().Record);
         Assert.Equal(Convert.FromHexString(Key), logs.TryReadKey());
         Assert.Equal(PrivateFile.OwnerOnly, File.GetUnixFileMode(Regions.KeyFile("b")));
@@ -221,13 +221,13 @@ public sealed class RegionFilesTests : EmptyDeployment
         endpoint.CreateFolder();
         endpoint.Write(new(1, "127.0.0.1", 7, "xx-test-1", PlainHttp: true));
         Put("regions/xx-test-1/backups/file");
-        Assert.Null(Regions.TargetOf("r"));
+        Assert.Null(Regions.FindTargetRegion("r"));
         Put("regions/a/region.json");
-        Assert.Equal("a", Regions.TargetOf("r"));
+        Assert.Equal("a", Regions.FindTargetRegion("r"));
 
         Put("regions/xx-test-1/region.json");
 
-        Assert.Equal("xx-test-1", Regions.TargetOf("r"));
+        Assert.Equal("xx-test-1", Regions.FindTargetRegion("r"));
     }
 
     [Fact]
@@ -262,7 +262,7 @@ public sealed class RegionFilesTests : EmptyDeployment
 
         Assert.ThrowsAny<SystemException>(() => Regions.Replace("r", Folder("new"), Key));
 
-        Assert.Empty(Regions.Stored);
+        Assert.Empty(Regions.RegionsWithRepository);
     }
 
     private RegionRecord Folder(string name) => new(1, Directory.CreateDirectory(At(name)).FullName);

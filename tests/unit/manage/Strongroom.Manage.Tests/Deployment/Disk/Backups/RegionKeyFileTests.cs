@@ -37,7 +37,7 @@ public sealed class RegionKeyFileTests : EmptyDeployment
         Assert.Equal((true, false), (file.HasFolder, new RegionKeyFile(At("missing/key")).HasFolder));
         file.Write(key);
         Assert.Equal(PrivateFile.OwnerOnly, File.GetUnixFileMode(At("key")));
-        RepeatedInput.Keep();
+        RepeatedInput.EnableCache();
         Assert.Equal(key, file.Read());
 
         await File.WriteAllTextAsync(At("key"), "", Cancel);

@@ -27,7 +27,10 @@ public sealed class RepositoriesInBackupsTests : EmptyDeployment
         Assert.Equal(("record", "key"), (Text($"{home}/region.json"), Text($"{home}/region.key")));
         Assert.Equal("present", Text("regions/kept/region.json"));
         Assert.Equal("", Names($"clusters/{ClusterA}"));
-        Assert.Equal(["regions/own/region.key", "regions/own/region.json", "regions/kept/region.json"], restored.Find().Select(file => file.Name));
+        Assert.Equal(
+            ["regions/own/region.key", "regions/own/region.json", "regions/kept/region.json"],
+            restored.ListFilesForBackup().Select(file => file.Name)
+        );
     }
 
     [Fact]
@@ -38,7 +41,7 @@ public sealed class RepositoriesInBackupsTests : EmptyDeployment
             Put($"regions/{region}/region.json");
         }
 
-        var files = new RepositoriesInBackups(Layout, Deployed).Find().ToArray();
+        var files = new RepositoriesInBackups(Layout, Deployed).ListFilesForBackup().ToArray();
 
         Assert.Equal(12, files.Length);
         Assert.Equal(("regions/own/region.json", At($"regions/{EndpointRecord.DefaultRegion}/region.json")), (files[0].Name, files[0].Path));
@@ -63,7 +66,7 @@ public sealed class RepositoriesInBackupsTests : EmptyDeployment
 
         new RepositoriesInBackups(Layout, Deployed).Install();
 
-        Assert.Equal("a b c", string.Join(' ', new RegionFiles(Layout).Stored));
+        Assert.Equal("a b c", string.Join(' ', new RegionFiles(Layout).RegionsWithRepository));
     }
 
     [Fact]
@@ -76,7 +79,7 @@ public sealed class RepositoriesInBackupsTests : EmptyDeployment
 
         restored.Install();
 
-        var (name, path) = Assert.Single(restored.Find());
+        var (name, path) = Assert.Single(restored.ListFilesForBackup());
         Assert.Equal(("regions/own/region.json", At("regions/r/region.json")), (name, path));
         Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(Layout.RegionBackups("r")));
     }
@@ -90,7 +93,7 @@ public sealed class RepositoriesInBackupsTests : EmptyDeployment
 
         new RepositoriesInBackups(Layout, Deployed).Install();
 
-        Assert.Equal("a b", string.Join(' ', new RegionFiles(Layout).Stored));
+        Assert.Equal("a b", string.Join(' ', new RegionFiles(Layout).RegionsWithRepository));
     }
 
     [Fact]

@@ -13,9 +13,9 @@ public sealed class RootKeyCopiesTests : EmptyDeployment
         Put($"hsms/{HsmB}/root.key", "second");
         PutBackup("regions/r/backups/one.backup", HsmA);
 
-        copies.KeepUsed([First, Second]);
+        copies.CopyUsedKeys([First, Second]);
         Put($"hsms/{HsmA}/root.key", "changed");
-        copies.Keep([First]);
+        copies.CopyKeys([First]);
         copies.Add(HsmA, [1]);
 
         Assert.Equal("first"u8.ToArray(), await copies.ReadAsync(HsmA, Cancel));
@@ -52,7 +52,7 @@ public sealed class RootKeyCopiesTests : EmptyDeployment
         var copies = new RootKeyCopies(Layout);
         Put($"hsms/{HsmA}/root.key", "first");
 
-        copies.Keep([Second, First]);
+        copies.CopyKeys([Second, First]);
         Assert.False(Has(copies.FileOf(HsmB)));
         copies.Add(HsmB, [1]);
 
@@ -67,7 +67,7 @@ public sealed class RootKeyCopiesTests : EmptyDeployment
         Put($"hsms/{HsmA}/root.key", "first");
         Put($"hsms/{HsmB}/root.key", "second");
 
-        copies.Keep([First, Second]);
+        copies.CopyKeys([First, Second]);
         copies.DeleteUnused([]);
         Assert.Equal(("first", "second"), (Text(copies.FileOf(HsmA)), Text(copies.FileOf(HsmB))));
 
@@ -82,13 +82,13 @@ public sealed class RootKeyCopiesTests : EmptyDeployment
     {
         var copies = new RootKeyCopies(Layout);
         Put($"hsms/{HsmA}/root.key", "first");
-        copies.KeepUsed([First]);
+        copies.CopyUsedKeys([First]);
         Put("regions/r/region.json");
         copies.DeleteUnused([]);
         Put("backups/damaged.backup");
         PutBackup("backups/one.backup", HsmA);
 
-        copies.KeepUsedIn(Layout.Backups, [First]);
+        copies.CopyKeysUsedIn(Layout.Backups, [First]);
 
         Assert.Equal("first", Text(copies.FileOf(HsmA)));
     }

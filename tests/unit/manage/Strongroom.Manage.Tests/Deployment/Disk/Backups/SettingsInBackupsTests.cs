@@ -12,12 +12,12 @@ public sealed class SettingsInBackupsTests : EmptyDeployment
         Deploy(First);
         var settings = new SettingsInBackups(Layout, Deployed);
         Put(Layout.HsmSettings(First.Id), "{}");
-        Assert.Empty(settings.Find());
+        Assert.Empty(settings.SaveForBackup());
         Assert.False(settings.Install());
         foreach (var text in new[] { """{"zeroizeAfterFailedUnseals":5}""", """{"zeroizeAfterFailedUnseals":7}""", "{" })
         {
             Put(Layout.HsmSettings(First.Id), text);
-            var saved = Assert.Single(settings.Find());
+            var saved = Assert.Single(settings.SaveForBackup());
             Put($"clusters/{ClusterA}/{saved.Name}", Text(saved.Path));
         }
 
@@ -34,7 +34,7 @@ public sealed class SettingsInBackupsTests : EmptyDeployment
         Deploy(First);
         var settings = new SettingsInBackups(Layout, Deployed);
         Put(Layout.HsmSettings(First.Id), """{"zeroizeAfterFailedUnseals":5}""");
-        var saved = Assert.Single(settings.Find());
+        var saved = Assert.Single(settings.SaveForBackup());
         Put($"clusters/{ClusterA}/{saved.Name}", Text(saved.Path));
         Deploy(hsms);
         Array.ForEach(hsms, hsm => Put(Layout.HsmSettings(hsm.Id), "{}"));
@@ -50,7 +50,7 @@ public sealed class SettingsInBackupsTests : EmptyDeployment
         Deploy(First);
         Put(Layout.HsmSettings(First.Id), """{"zeroizeAfterFailedUnseals":5}""");
 
-        var saved = Assert.Single(new SettingsInBackups(Layout, Deployed).Find());
+        var saved = Assert.Single(new SettingsInBackups(Layout, Deployed).SaveForBackup());
 
         var members = JsonNode.Parse(Text(saved.Path))!.AsObject().Select(member => member.Key);
         Assert.Equal("json receiverAuthorities", string.Join(' ', members));
@@ -66,7 +66,7 @@ public sealed class SettingsInBackupsTests : EmptyDeployment
         var saved = Put($"clusters/{ClusterA}/hsm-settings.json", "earlier");
         Put(Layout.HsmSettings(First.Id), text);
 
-        var files = new SettingsInBackups(Layout, Deployed).Find();
+        var files = new SettingsInBackups(Layout, Deployed).SaveForBackup();
 
         Assert.Equal((count, "earlier"), (files.Length, Text(saved)));
     }
@@ -78,6 +78,6 @@ public sealed class SettingsInBackupsTests : EmptyDeployment
         Put(Layout.HsmSettings(First.Id), """{"zeroizeAfterFailedUnseals":5}""");
         Put($"clusters/{ClusterA}/hsm-settings.json/in-the-way");
 
-        Assert.Empty(new SettingsInBackups(Layout, Deployed).Find());
+        Assert.Empty(new SettingsInBackups(Layout, Deployed).SaveForBackup());
     }
 }

@@ -16,7 +16,7 @@ public sealed class ApplicationEnvironmentTests : EmptyDeployment
 
         ApplicationEnvironment.Write(Layout);
 
-        string[] expected = [.. ShellEnvironment.Begin(Layout), .. EndpointEnvironment.Address("http://127.0.0.2:2226", "xx-test-1")];
+        string[] expected = [.. ShellEnvironment.FirstLines(Layout), .. EndpointEnvironment.ExportEndpoint("http://127.0.0.2:2226", "xx-test-1")];
         Assert.Equal(expected, File.ReadAllLines(At("client/env"))[1..]);
         Assert.Equal(PrivateFile.Everyone, File.GetUnixFileMode(At("client/env")));
     }

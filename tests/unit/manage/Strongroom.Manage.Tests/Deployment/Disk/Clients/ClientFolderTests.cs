@@ -15,7 +15,7 @@ public sealed class ClientFolderTests : EmptyDeployment
         folder.WriteAuthority("first second");
         File.SetLastWriteTimeUtc(Put("new.crt", pem), DateTime.UtcNow.AddDays(days));
 
-        Assert.Equal(lacks, folder.Lacks(At("new.crt")));
+        Assert.Equal(lacks, folder.LacksAuthorityOf(At("new.crt")));
     }
 
     [Fact]
@@ -35,11 +35,11 @@ public sealed class ClientFolderTests : EmptyDeployment
     {
         var folder = new ClientFolder(Layout);
         Put("env");
-        Put(ClientConfiguration.PathIn(Layout), $$"""{"clusters":[{"cluster_id":"{{ClusterA}}","label":"own","learned_file":"{{folder.Learned}}"}]}""");
+        Put(ClientConfiguration.PathIn(Layout), $$"""{"clusters":[{"cluster_id":"{{ClusterA}}","label":"own","learned_file":"{{folder.LearnedFile}}"}]}""");
         folder.CopyAuthority(Put("anchor", "CA"));
 
-        Assert.Equal((true, false), (folder.IsOf(Deployed), folder.IsOf(Deployed with { Cluster = ClusterB })));
-        Assert.Equal(PrivateFile.Everyone, File.GetUnixFileMode(folder.Authority));
+        Assert.Equal((true, false), (folder.HasEntryFor(Deployed), folder.HasEntryFor(Deployed with { Cluster = ClusterB })));
+        Assert.Equal(PrivateFile.Everyone, File.GetUnixFileMode(folder.AuthorityFile));
         Assert.Equal("CA", folder.FindAuthority());
         Assert.Null(folder.FindEndpointAuthority());
         Put("client/endpoint-ca.crt", "of the endpoint");
@@ -50,7 +50,7 @@ public sealed class ClientFolderTests : EmptyDeployment
 
         folder.DeleteCluster();
 
-        Assert.False(folder.IsOf(Deployed) || Has("env"));
+        Assert.False(folder.HasEntryFor(Deployed) || Has("env"));
         Assert.Null(folder.ReadFacts(ClusterA));
     }
 
@@ -61,7 +61,7 @@ public sealed class ClientFolderTests : EmptyDeployment
         Put(ClientConfiguration.PathIn(Layout), "{");
 
         Assert.Null(folder.ReadFacts(ClusterA));
-        Assert.False(folder.Lacks(Put("new.crt", "CA")));
+        Assert.False(folder.LacksAuthorityOf(Put("new.crt", "CA")));
     }
 
     [Fact]
@@ -74,7 +74,7 @@ public sealed class ClientFolderTests : EmptyDeployment
             {"clusters":[
               {"cluster_id":"{{ClusterB}}","label":"other","cluster_key_sha256":"other"},
               {"cluster_id":"{{ClusterA}}","label":"own","cluster_key_sha256":"own",
-               "learned_file":"{{folder.Learned}}","client_cert_path":"{{Put("own.crt")}}"}
+               "learned_file":"{{folder.LearnedFile}}","client_cert_path":"{{Put("own.crt")}}"}
             ]}
             """
         );
@@ -83,8 +83,8 @@ public sealed class ClientFolderTests : EmptyDeployment
 
         Assert.Equal("own", folder.FindLabel());
         Assert.Equal(At("own.crt"), folder.FindClientCertificate(ClusterA).Certificate);
-        Assert.Contains("\"own\"", Text(folder.Learned), StringComparison.Ordinal);
-        Assert.True(File.GetUnixFileMode(folder.Learned).HasFlag(PrivateFile.Everyone));
+        Assert.Contains("\"own\"", Text(folder.LearnedFile), StringComparison.Ordinal);
+        Assert.True(File.GetUnixFileMode(folder.LearnedFile).HasFlag(PrivateFile.Everyone));
     }
 
     [Fact]
@@ -92,10 +92,10 @@ public sealed class ClientFolderTests : EmptyDeployment
     {
         var folder = new ClientFolder(Layout);
         Put("installed.json");
-        File.SetUnixFileMode(Put(folder.Authority, "old"), PrivateFile.OwnerOnly);
+        File.SetUnixFileMode(Put(folder.AuthorityFile, "old"), PrivateFile.OwnerOnly);
 
         folder.WriteAuthority("new");
 
-        Assert.Equal(("new", PrivateFile.OwnerOnly), (Text(folder.Authority), File.GetUnixFileMode(folder.Authority)));
+        Assert.Equal(("new", PrivateFile.OwnerOnly), (Text(folder.AuthorityFile), File.GetUnixFileMode(folder.AuthorityFile)));
     }
 }

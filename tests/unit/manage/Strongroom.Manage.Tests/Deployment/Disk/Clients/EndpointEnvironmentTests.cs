@@ -26,7 +26,7 @@ public sealed class EndpointEnvironmentTests : EmptyDeployment
         Assert.Equal(PrivateFile.OwnerOnly, File.GetUnixFileMode(At("endpoint/env")));
         Assert.True(File.GetUnixFileMode(At("bin/aws")).HasFlag(UnixFileMode.UserExecute));
         Assert.Contains("/endpoint/env", Text("env"), StringComparison.Ordinal);
-        Assert.Equal(ShellEnvironment.Begin(Layout), File.ReadAllLines(At("env"))[1..^1]);
+        Assert.Equal(ShellEnvironment.FirstLines(Layout), File.ReadAllLines(At("env"))[1..^1]);
         Assert.Equal("755", Convert.ToString((int)File.GetUnixFileMode(At("bin/aws")), 8));
         Assert.DoesNotContain("AWS_ENDPOINT_URL_KMS", Text("bin/aws"), StringComparison.Ordinal);
     }
@@ -108,7 +108,7 @@ public sealed class EndpointEnvironmentTests : EmptyDeployment
     public void Variables_and_the_file_have_the_key_of_the_administrator()
     {
         Refused("has no endpoint", () => EndpointEnvironment.Variables(Layout));
-        Refused(EndpointFiles.Missing(Layout).Message, () => EndpointEnvironment.KmsAccessOf(Layout, _ => null));
+        Refused(EndpointFiles.NoEndpointRefusal(Layout).Message, () => EndpointEnvironment.KmsAccessOf(Layout, _ => null));
         Assert.Null(EndpointEnvironment.FindIgnoredCredentials(Layout, _ => "other"));
         var (id, secret) = CreateEndpoint();
 
@@ -249,7 +249,7 @@ public sealed class EndpointEnvironmentTests : EmptyDeployment
 
     private (string Id, string Secret) CreateEndpoint()
     {
-        new EndpointSetup(Layout, TimeProvider.System).Run(IPAddress.Loopback, 7, "xx-test-1", names: "kms.test");
+        new EndpointSetup(Layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback, 7, "xx-test-1", names: "kms.test");
         var key = Assert.Single(Assert.Single(new EndpointFiles(Layout).Identities.Read().Record.Users).Keys);
         return (key.Id, key.Secret);
     }

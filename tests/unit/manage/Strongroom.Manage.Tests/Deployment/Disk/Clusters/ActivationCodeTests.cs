@@ -10,7 +10,7 @@ public sealed class ActivationCodeTests : EmptyDeployment
     public void Code_is_private_and_readable_until_it_is_deleted()
     {
         var code = new ActivationCode(Layout);
-        code.Keep("code");
+        code.Save("code");
         Assert.Equal("code"u8.ToArray(), code.Read(Deployed));
         Assert.Equal(PrivateFile.OwnerOnly, File.GetUnixFileMode(At("customer/activation-code")));
 

@@ -14,7 +14,7 @@ public sealed class ClusterStoreTests : EmptyDeployment
     {
         Put("one/hsm.json", $$"""{"store":"{{store}}"}""");
 
-        Assert.Equal(cluster, ClusterStore.ClusterOf(At("one")));
+        Assert.Equal(cluster, ClusterStore.ReadClusterId(At("one")));
         Assert.Equal(usesEtcd, ClusterStore.UsesEtcd(At("one")));
     }
 
@@ -57,7 +57,7 @@ public sealed class ClusterStoreTests : EmptyDeployment
         Put(Layout.HsmSettings(First.Id), text);
 
         Refused("can't be read", () => _ = new ClusterStore(Layout, Deployed).Location);
-        Assert.Null(ClusterStore.ClusterOf(Layout.Hsm(First.Id)));
+        Assert.Null(ClusterStore.ReadClusterId(Layout.Hsm(First.Id)));
     }
 
     [Fact]

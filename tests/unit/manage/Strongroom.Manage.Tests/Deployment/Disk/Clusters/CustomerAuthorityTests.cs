@@ -24,14 +24,14 @@ public sealed class CustomerAuthorityTests : EmptyDeployment
         Assert.Equal(key.ExportSubjectPublicKeyInfo(), certificate.PublicKey.ExportSubjectPublicKeyInfo());
         Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(At("ca")));
         Assert.False(certificate.Extensions.OfType<X509BasicConstraintsExtension>().Single().CertificateAuthority);
-        Assert.Equal(Now.AddYears(15), CertificateDates.OfChain(authority.CertificateFile));
+        Assert.Equal(Now.AddYears(15), CertificateDates.ReadChainExpiry(authority.CertificateFile));
         Assert.Equal(PrivateFile.Everyone, File.GetUnixFileMode(authority.CertificateFile));
         Assert.Equal(PrivateFile.OwnerOnly, File.GetUnixFileMode(authority.KeyFile));
         var both = Put("both.crt", Text(first) + Text(renewed));
-        Assert.Equal(Now.AddYears(10), CertificateDates.OfChain(both));
-        Assert.Equal(Now.AddYears(15), CertificateDates.OfAuthorities(both));
-        Assert.Equal(Now.AddYears(5).AddMinutes(-5), CertificateDates.StartOfChain(both));
-        Assert.Null(CertificateDates.OfChain(At("missing")));
+        Assert.Equal(Now.AddYears(10), CertificateDates.ReadChainExpiry(both));
+        Assert.Equal(Now.AddYears(15), CertificateDates.ReadLastExpiry(both));
+        Assert.Equal(Now.AddYears(5).AddMinutes(-5), CertificateDates.ReadChainStart(both));
+        Assert.Null(CertificateDates.ReadChainExpiry(At("missing")));
     }
 
     [Fact]
@@ -94,7 +94,7 @@ public sealed class CustomerAuthorityTests : EmptyDeployment
         var first = authority.SignCluster(request, "secret"u8, Now);
         var renewed = Put("renewed.crt", authority.Renew(first, "secret"u8, Now.AddYears(1)));
 
-        Assert.Equal(Now.AddYears(11), CertificateDates.OfChain(renewed));
+        Assert.Equal(Now.AddYears(11), CertificateDates.ReadChainExpiry(renewed));
         Refused(authority.KeyFile, () => authority.Renew(first, "wrong"u8, Now));
         File.Delete(authority.KeyFile);
         Assert.Equal((false, true), (authority.Exists, authority.HasCertificate));

@@ -30,11 +30,11 @@ public sealed class DatedCertificateFilesTests : EmptyDeployment
                 Row(CertificateKind.OwnerRoot, ClusterA, "offline/owner-root.crt"),
                 Row(CertificateKind.ManufacturerRoot, ClusterA, "ceremony/manufacturer-root.crt"),
             ],
-            Rows(Dated.OfCluster(Deployed))
+            Rows(Dated.ReadClusterDates(Deployed))
         );
 
         Put($"hsms/{HsmB}/owner-root.crt");
-        Assert.Equal([.. common, Row(CertificateKind.OwnerRoot, ClusterA, $"hsms/{HsmB}/owner-root.crt")], Rows(Dated.OfCluster(Deployed)));
+        Assert.Equal([.. common, Row(CertificateKind.OwnerRoot, ClusterA, $"hsms/{HsmB}/owner-root.crt")], Rows(Dated.ReadClusterDates(Deployed)));
 
         void PutOfDay(string file, int day) => File.SetLastWriteTimeUtc(Put(file), Now.AddDays(day).UtcDateTime);
     }
@@ -46,10 +46,10 @@ public sealed class DatedCertificateFilesTests : EmptyDeployment
         Put($"hsms/{HsmA}/owner-hardware.crt");
         Put($"hsms/{HsmA}/hsm.json", $$"""{"audit":{"forward":[{"ca":"/siem"}]},"store":"etcd://127.0.0.2:1/{{ClusterA}}?ca=/a&cert=/b&key=/c"}""");
 
-        Assert.Equal([Row(CertificateKind.HardwareOwner, HsmA, $"hsms/{HsmA}/owner-hardware.crt")], Rows(Dated.OfIdentity(First)));
-        Assert.Equal([Row(CertificateKind.AuditReceiverCa, HsmA, "/siem")], Rows(Dated.OfReceivers(First)));
-        Assert.Equal([Row(CertificateKind.EtcdCa, ClusterA, "/a"), Row(CertificateKind.EtcdClient, ClusterA, "/b")], Rows(Dated.OfEtcd(Deployed)));
-        Assert.Empty(Dated.OfEtcd(Deployed with { Member = new("a", "127.0.0.2", "store") }));
+        Assert.Equal([Row(CertificateKind.HardwareOwner, HsmA, $"hsms/{HsmA}/owner-hardware.crt")], Rows(Dated.ReadIdentityDates(First)));
+        Assert.Equal([Row(CertificateKind.AuditReceiverCa, HsmA, "/siem")], Rows(Dated.ReadReceiverDates(First)));
+        Assert.Equal([Row(CertificateKind.EtcdCa, ClusterA, "/a"), Row(CertificateKind.EtcdClient, ClusterA, "/b")], Rows(Dated.ReadEtcdDates(Deployed)));
+        Assert.Empty(Dated.ReadEtcdDates(Deployed with { Member = new("a", "127.0.0.2", "store") }));
     }
 
     [Theory]
@@ -57,10 +57,10 @@ public sealed class DatedCertificateFilesTests : EmptyDeployment
     [InlineData("""{"cluster":{"hsm_ca_file":"/ca","client_cert_hsm_tls_path":"/own"}},{"ca_file":""}""", "clients")]
     public void OfClients_reads_both_forms_of_the_configuration(string entries, string owner)
     {
-        Assert.Empty(Dated.OfClients());
+        Assert.Empty(Dated.ReadClientDates());
         Put(ClientConfiguration.PathIn(Layout), $$"""{"clusters":[{{entries}}]}""");
 
-        Assert.Equal([Row(CertificateKind.ClientTrust, owner, "/ca"), Row(CertificateKind.Client, owner, "/own")], Rows(Dated.OfClients()));
+        Assert.Equal([Row(CertificateKind.ClientTrust, owner, "/ca"), Row(CertificateKind.Client, owner, "/own")], Rows(Dated.ReadClientDates()));
     }
 
     [Fact]
@@ -72,7 +72,7 @@ public sealed class DatedCertificateFilesTests : EmptyDeployment
         var first = Put($"clusters/{ClusterA}/etcd/hsms.crt", sooner.Pem);
         Put($"clusters/{ClusterA}/etcd/one.crt", later.Pem);
 
-        var listed = Dated.OfEtcd(Deployed with { Etcd = [new("one", "127.0.0.5")] });
+        var listed = Dated.ReadEtcdDates(Deployed with { Etcd = [new("one", "127.0.0.5")] });
 
         Assert.Equal(Row(CertificateKind.OwnEtcd, ClusterA, first), Assert.Single(Rows(listed)));
     }
@@ -82,7 +82,7 @@ public sealed class DatedCertificateFilesTests : EmptyDeployment
     {
         var file = Put($"hsms/{HsmA}/manufacturer-hardware.crt");
 
-        var listed = Assert.Single(Rows(Dated.OfIdentity(First)));
+        var listed = Assert.Single(Rows(Dated.ReadIdentityDates(First)));
 
         Assert.Equal(Row(CertificateKind.HardwareManufacturer, HsmA, file), listed);
     }
@@ -103,17 +103,17 @@ public sealed class DatedCertificateFilesTests : EmptyDeployment
 
         DatedCertificate[] all =
         [
-            .. Dated.OfCluster(Deployed),
-            .. Dated.OfIdentity(First),
-            .. Dated.OfReceivers(First),
-            .. Dated.OfEtcd(Deployed),
-            .. Dated.OfClients(),
+            .. Dated.ReadClusterDates(Deployed),
+            .. Dated.ReadIdentityDates(First),
+            .. Dated.ReadReceiverDates(First),
+            .. Dated.ReadEtcdDates(Deployed),
+            .. Dated.ReadClientDates(),
         ];
 
         var lists = new[] { CertificateKind.AuditReceiverCa, CertificateKind.EtcdCa, CertificateKind.ClientTrust };
-        var lastEnd = CertificateDates.OfAuthorities(file);
+        var lastEnd = CertificateDates.ReadLastExpiry(file);
         Assert.Equal(lists, all.Where(one => one.Expires == lastEnd).Select(one => one.Kind));
-        Assert.Equal(7, all.Count(one => one.Expires == CertificateDates.OfChain(file)));
+        Assert.Equal(7, all.Count(one => one.Expires == CertificateDates.ReadChainExpiry(file)));
     }
 
     private string[] Rows(IEnumerable<DatedCertificate> certificates) => [.. certificates.Select(one => Row(one.Kind, one.Of, one.Source))];

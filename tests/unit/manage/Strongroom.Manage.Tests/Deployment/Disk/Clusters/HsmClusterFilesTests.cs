@@ -10,11 +10,11 @@ public sealed class HsmClusterFilesTests : EmptyDeployment
         var files = new HsmClusterFiles(Layout, First.Id);
         var socket = Put(Layout.ControlSocket(First.Id));
         File.SetLastWriteTimeUtc(socket, DateTime.UtcNow.AddDays(1));
-        files.WriteStrangers(["backup", HsmB]);
+        files.WriteUnknownHsms(["backup", HsmB]);
         Assert.False(files.HasReadRepository);
         File.SetLastWriteTimeUtc(socket, DateTime.UtcNow.AddDays(-1));
         Assert.True(files.HasReadRepository);
-        Assert.Equal(["backup", HsmB], files.ReadStrangers());
+        Assert.Equal(["backup", HsmB], files.ReadUnknownHsms());
         files.WriteBackupWarning("");
         Assert.True(files.HasReadRepository);
 
@@ -23,7 +23,7 @@ public sealed class HsmClusterFilesTests : EmptyDeployment
         files.DeleteBackupWarning();
 
         Assert.Null(files.ReadBackupWarning());
-        Assert.Empty(files.ReadStrangers());
+        Assert.Empty(files.ReadUnknownHsms());
     }
 
     [Fact]
@@ -35,7 +35,7 @@ public sealed class HsmClusterFilesTests : EmptyDeployment
         Array.ForEach(names, name => Put($"hsms/{HsmA}/{name}", name));
         var members = Put($"hsms/{HsmA}/etcd-members.json");
 
-        files.NoteReplacesLostSite();
+        files.MarkReplacesLostSite();
         files.WriteReachedEpoch(7);
         files.ForgetEtcdMembers();
 

@@ -10,15 +10,15 @@ public sealed class HsmSettingTests : EmptyDeployment
     {
         var setting = new HsmSetting(Layout, First, "audit");
         File.SetLastWriteTimeUtc(Put(setting.FileName, "{}"), Now.UtcDateTime);
-        Assert.Null(setting.RestartFor(Now.UtcDateTime));
+        Assert.Null(setting.FindRestartCommand(Now.UtcDateTime));
 
         File.SetLastWriteTimeUtc(Put(Layout.ControlSocket(First.Id)), Now.AddDays(-1).UtcDateTime);
         Assert.Contains(HsmA, setting.PendingCheck, StringComparison.Ordinal);
         Assert.Equal(OwnCommand.In(Layout, "hsm restart", "--cluster", ClusterA, HsmA), setting.PendingCheck);
-        Assert.Equal(setting.PendingCheck, setting.RestartFor(Now.UtcDateTime));
+        Assert.Equal(setting.PendingCheck, setting.FindRestartCommand(Now.UtcDateTime));
 
         File.SetLastWriteTimeUtc(Layout.ControlSocket(First.Id), Now.AddDays(1).UtcDateTime);
-        Assert.Null(setting.PendingCheck ?? setting.RestartFor(Now.UtcDateTime));
+        Assert.Null(setting.PendingCheck ?? setting.FindRestartCommand(Now.UtcDateTime));
     }
 
     [Theory]
@@ -33,7 +33,7 @@ public sealed class HsmSettingTests : EmptyDeployment
         File.SetLastWriteTimeUtc(Put(Layout.ControlSocket(First.Id)), written.AddDays(-2));
 
         Assert.Equal(isDue, setting.PendingCheck is not null);
-        Assert.Equal(isDue, setting.RestartFor(written) is not null);
+        Assert.Equal(isDue, setting.FindRestartCommand(written) is not null);
     }
 
     [Fact]

@@ -7,7 +7,7 @@ public sealed class KeyRuleFileTests : EmptyDeployment
     [Fact]
     public void Own_rule_is_used_before_the_rule_for_others()
     {
-        Assert.Null(KeyRuleFile.Read(Layout).OfCluster(ClusterA));
+        Assert.Null(KeyRuleFile.Read(Layout).FindClusterRule(ClusterA));
         Put(
             "key-rules.json",
             """
@@ -21,7 +21,13 @@ public sealed class KeyRuleFileTests : EmptyDeployment
 
         var file = KeyRuleFile.Read(Layout);
 
-        var rules = new[] { file.OfCluster(ClusterA)!, file.OfCluster(ClusterB)!, file.OfAccount("111122223333")!, file.OfAccount("444455556666")! };
+        var rules = new[]
+        {
+            file.FindClusterRule(ClusterA)!,
+            file.FindClusterRule(ClusterB)!,
+            file.FindAccountRule("111122223333")!,
+            file.FindAccountRule("444455556666")!,
+        };
         Assert.Equal(
             [
                 "36500 False True 0x00000000000000ab",
@@ -72,6 +78,6 @@ public sealed class KeyRuleFileTests : EmptyDeployment
     {
         Put("key-rules.json", """{"clusters":{"cluster-abcdefghijklmn27":{"second_approver":false}}}""");
 
-        Assert.False(KeyRuleFile.Read(Layout).OfCluster("cluster-abcdefghijklmn27")!.SecondApprover);
+        Assert.False(KeyRuleFile.Read(Layout).FindClusterRule("cluster-abcdefghijklmn27")!.SecondApprover);
     }
 }

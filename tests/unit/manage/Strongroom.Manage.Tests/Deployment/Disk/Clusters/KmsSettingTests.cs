@@ -15,7 +15,7 @@ public sealed class KmsSettingTests : EmptyDeployment
             "proxy_authorities":"{{ca}}","attestation_authorities":"{{ca}}"
             """;
         var before = Text(Put("kms/kms.json", $$"""{"format":1,"cluster":"c","server":"s",{{members}} }"""));
-        var settings = KmsSetting.All(Layout).Concat(KmsSetting.OfTrail(Layout)).ToArray();
+        var settings = KmsSetting.All(Layout).Concat(KmsSetting.ListTrailSettings(Layout)).ToArray();
 
         Assert.Equal(
             "kms/quotas kms/proxy_addresses kms/proxy_timeout_ms kms/proxy_authorities kms/attestation_authorities kms/trail_days kms/trail_gigabytes",

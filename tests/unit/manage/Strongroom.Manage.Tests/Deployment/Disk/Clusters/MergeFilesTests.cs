@@ -30,20 +30,20 @@ public sealed class MergeFilesTests : EmptyDeployment
     {
         var (setting, other) = (new HsmSetting(Layout, First, "audit"), new HsmSetting(Layout, Second, "audit"));
         Put(Merge.CommonFile, "{");
-        Merge.Remember(other, null, null);
+        Merge.SaveLastMerged(other, null, null);
         Merge.RememberRequest(setting, "1", "first");
         Merge.RememberRequest(setting, "1", "second");
 
         Assert.Equal("second", Merge.FindRequest(setting, "1"));
         Assert.Null(Merge.FindRequest(setting, "2") ?? Merge.FindRequest(other, "1"));
-        Assert.Null(Merge.CommonOf(setting));
+        Assert.Null(Merge.FindLastMerged(setting));
 
-        Merge.Remember(setting, new("name", "1", 7), Now.UtcDateTime);
+        Merge.SaveLastMerged(setting, new("name", "1", 7), Now.UtcDateTime);
 
         Assert.Null(Merge.FindRequest(setting, "1"));
         var expected = new CommonValue(SharedValue.HashOf("1"), 7, Now.UtcDateTime) { Json = "1" };
-        Assert.Equal(expected, Merge.CommonOf(setting));
-        Assert.Equal(new CommonValue(null, 0, null), Merge.CommonOf(other));
+        Assert.Equal(expected, Merge.FindLastMerged(setting));
+        Assert.Equal(new CommonValue(null, 0, null), Merge.FindLastMerged(other));
     }
 
     [Fact]
@@ -74,13 +74,13 @@ public sealed class MergeFilesTests : EmptyDeployment
     [Fact]
     public void Common_value_belongs_to_one_member_and_is_found_after_the_folder_has_moved()
     {
-        Merge.Remember(new HsmSetting(Layout, First, "audit"), new("name", "1", 7), null);
+        Merge.SaveLastMerged(new HsmSetting(Layout, First, "audit"), new("name", "1", 7), null);
         var moved = new Layout(At("moved"));
         var files = MergeFiles.OfCluster(moved, ClusterA);
         Put(files.CommonFile, Text(Merge.CommonFile));
 
-        Assert.NotNull(files.CommonOf(new HsmSetting(moved, First, "audit")));
-        Assert.Null(files.CommonOf(new HsmSetting(moved, First, "zeroizeAfterFailedUnseals")));
+        Assert.NotNull(files.FindLastMerged(new HsmSetting(moved, First, "audit")));
+        Assert.Null(files.FindLastMerged(new HsmSetting(moved, First, "zeroizeAfterFailedUnseals")));
     }
 
     [Fact]

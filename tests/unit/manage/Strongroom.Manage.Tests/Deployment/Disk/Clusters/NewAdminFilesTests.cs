@@ -11,7 +11,7 @@ public sealed class NewAdminFilesTests : EmptyDeployment
     [InlineData("abcdefghijklmnopqrstuvwxyz012345")]
     public void Name_is_refused_when_no_user_can_have_it(string name)
     {
-        Assert.Equal("a_cdefghijklmnopqrstuvwxyz01234.key", new NewAdminFiles("A_cdefghijklmnopqrstuvwxyz01234").Key);
+        Assert.Equal("a_cdefghijklmnopqrstuvwxyz01234.key", new NewAdminFiles("A_cdefghijklmnopqrstuvwxyz01234").KeyFile);
         Refused("An admin's name", () => _ = new NewAdminFiles(name));
     }
 

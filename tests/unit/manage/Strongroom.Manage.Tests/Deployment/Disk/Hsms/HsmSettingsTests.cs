@@ -32,8 +32,8 @@ public sealed class HsmSettingsTests : EmptyDeployment
 
         Assert.Equal(new FipsFiles("/fips.so", "/fips.cnf", 7), FipsFiles.Of(Layout, First.Id));
         string[] options = ["--fips-module", "/fips.so", "--fips-config", "/fips.cnf", "--fips-certificate", "7"];
-        Assert.Equal(First, FipsFiles.Require(Layout, First, options));
-        Refused("without this FIPS provider", () => FipsFiles.Require(Layout, First, ["--fips-module", "/old.so"]));
+        Assert.Equal(First, FipsFiles.RequireSameOptions(Layout, First, options));
+        Refused("without this FIPS provider", () => FipsFiles.RequireSameOptions(Layout, First, ["--fips-module", "/old.so"]));
     }
 
     [Fact]
@@ -41,8 +41,8 @@ public sealed class HsmSettingsTests : EmptyDeployment
     {
         Put(Layout.HsmSettings(First.Id), """{"fips":{"module":"/fips.so","config":"/fips.cnf"}}""");
 
-        Assert.Equal(First, FipsFiles.Require(Layout, First, ["--zone", "a", "--fips-module", "/a/../fips.so", "--fips-config", "/a/../fips.cnf"]));
-        var refusal = Assert.Throws<RefusalException>(() => FipsFiles.Require(Layout, First, ["--fips-certificate", "7"], "the remedy"));
+        Assert.Equal(First, FipsFiles.RequireSameOptions(Layout, First, ["--zone", "a", "--fips-module", "/a/../fips.so", "--fips-config", "/a/../fips.cnf"]));
+        var refusal = Assert.Throws<RefusalException>(() => FipsFiles.RequireSameOptions(Layout, First, ["--fips-certificate", "7"], "the remedy"));
         Assert.Equal("the remedy", refusal.Remedy);
         Assert.Contains("Delete it", refusal.Message, StringComparison.Ordinal);
     }
@@ -94,7 +94,7 @@ public sealed class HsmSettingsTests : EmptyDeployment
         Put(Layout.HsmSettings(First.Id), """{"fips":{"module":"/fips.so","config":"/fips.cnf"}}""");
         string[] swapped = ["--fips-module", "/fips.cnf", "--fips-config", "/fips.so"];
 
-        var refusal = Assert.Throws<RefusalException>(() => FipsFiles.Require(Layout, First, swapped));
+        var refusal = Assert.Throws<RefusalException>(() => FipsFiles.RequireSameOptions(Layout, First, swapped));
 
         var remedy = OwnCommand.In(Layout, "fips enable", "--fips-module", "FILE", "--fips-config", "FILE");
         Assert.Equal(remedy, refusal.Remedy);

@@ -10,7 +10,7 @@ public sealed class RootOfTrustFilesTests : EmptyDeployment
         Put("root.json", """{"tag":"t","rootOfTrust":"shares","shares":{"set":{"id":"s","threshold":2,"holders":[{"name":"ann"}]}}}""");
         Put("tpm/root.json", """{"tpm":{"device":"d","pcrs":{"0":"AAA=","7":"AAE="}},"external":{"key":{"name":"uri?pin"}}}""");
 
-        Assert.Equal("s", RootOfTrustFiles.SetOf(Layout.Root));
+        Assert.Equal("s", RootOfTrustFiles.ReadShareSetId(Layout.Root));
         Assert.Equal("t", RootOfTrustFiles.VersionOf(Layout.Root));
         Assert.Equal("shares", RootOfTrustFiles.NameOf(Layout.Root));
         var (holders, threshold) = RootOfTrustFiles.HoldersOf(Layout.Root)!.Value;
@@ -52,7 +52,10 @@ public sealed class RootOfTrustFilesTests : EmptyDeployment
         Put("hsm/root.json", """{"shares":{"set":{"id":"s"}},"tpm":{"device":"d"},"external":{"key":{"variablesFile":"v"}}}""");
         Array.ForEach(["root.key", "wrapping-key.sealed", "wrapping-key-2.sealed", "cluster.sealed"], name => Put($"hsm/{name}"));
         var hsm = At("hsm");
-        Assert.Equal("""d v {"id":"s"}""", $"{RootOfTrustFiles.TpmOf(hsm)} {RootOfTrustFiles.VariablesFileOf(hsm)} {RootOfTrustFiles.SetFileOf(hsm)}");
+        Assert.Equal(
+            """d v {"id":"s"}""",
+            $"{RootOfTrustFiles.ReadTpmDevice(hsm)} {RootOfTrustFiles.VariablesFileOf(hsm)} {RootOfTrustFiles.ReadShareSetJson(hsm)}"
+        );
 
         RootOfTrustFiles.ShredRootKey(hsm);
 

@@ -37,7 +37,7 @@ public sealed class SentFileTests : EmptyDeployment
     [Fact]
     public void Content_is_refused_when_it_exceeds_one_mebibyte()
     {
-        var largest = SentFile.TextOf(Sent, SentJson.Default.SentApplication).PadRight(1 << 20);
+        var largest = SentFile.Serialize(Sent, SentJson.Default.SentApplication).PadRight(1 << 20);
 
         Assert.Equal(HsmA, HostAdmission.Read(Put("sent", largest), HashOf(largest)).Hsm);
         Refused("too large", () => HostAdmission.Read(Put("sent", largest + " "), ""));

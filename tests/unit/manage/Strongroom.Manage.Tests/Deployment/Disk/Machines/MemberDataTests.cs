@@ -16,8 +16,8 @@ public sealed class MemberDataTests : EmptyDeployment
     public void SetAside_keeps_any_data_that_may_be_the_only_copy(string file, bool isKept)
     {
         var files = new MemberFiles(Layout, Deployed.Id);
-        Put($"{files.DataOf("store")}/member/{file}");
-        files.NoteLearner(true);
+        Put($"{files.DataFolderOf("store")}/member/{file}");
+        files.SetLearnerMarker(true);
 
         var aside = new MemberData(files, "store").SetAside(Now);
 
@@ -102,10 +102,10 @@ public sealed class MemberDataTests : EmptyDeployment
         var files = new MemberFiles(Layout, Deployed.Id);
         var data = new MemberData(files, "store");
         Put(data.Database);
-        File.SetUnixFileMode(files.DataOf("store"), PrivateFile.OwnerOnlyDirectory);
+        File.SetUnixFileMode(files.DataFolderOf("store"), PrivateFile.OwnerOnlyDirectory);
         if (SharedFolder.CanShare(files.Folder))
         {
-            SharedFolder.Share(files.DataOf("store"), UnixUser.Own, Guest.Id, canWrite: true);
+            SharedFolder.Share(files.DataFolderOf("store"), UnixUser.Own, Guest.Id, canWrite: true);
         }
 
         var aside = data.SetAside(Now.AddHours(13).AddMinutes(2).AddSeconds(3))!;

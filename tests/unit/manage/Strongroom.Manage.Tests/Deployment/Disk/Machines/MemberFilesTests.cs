@@ -15,17 +15,17 @@ public sealed class MemberFilesTests : EmptyDeployment
     [Fact]
     public void Only_a_learner_can_start_without_a_log()
     {
-        Put($"{Member.DataOf("old")}/member/wal/0.wal");
-        Put($"{Member.DataOf("new")}/member/wal/0.tmp");
+        Put($"{Member.DataFolderOf("old")}/member/wal/0.wal");
+        Put($"{Member.DataFolderOf("new")}/member/wal/0.tmp");
         var export = Put($"{Member.Folder}/recovered/store.db");
         Assert.Equal((true, false), (Member.CanStart("old"), Member.CanStart("new")));
-        Member.NoteLearner(true);
+        Member.SetLearnerMarker(true);
         Assert.True(Member.CanStart("new"));
 
         Member.DeleteData(except: "new");
 
         Assert.False(Member.CanStart("new"));
-        Assert.Equal(Member.DataOf("new"), Assert.Single(Member.ListData()));
+        Assert.Equal(Member.DataFolderOf("new"), Assert.Single(Member.ListData()));
         Member.DeleteData(except: null);
         Assert.Empty(Member.ListData());
         Assert.True(Has(export));
@@ -38,7 +38,7 @@ public sealed class MemberFilesTests : EmptyDeployment
     {
         var version = new MemberVersion("store", new Version(3, 5, 1), isRefused);
         Member.WriteVersion(version);
-        Member.Trust("others");
+        Member.WriteTrusted("others");
         Assert.Equal(version, Member.ReadVersion());
         Assert.False(Member.IsTrustLoaded);
 
@@ -95,7 +95,7 @@ public sealed class MemberFilesTests : EmptyDeployment
         Put($"clusters/{ClusterB}/store.db");
         Put("clusters/copy/machine/machine.crt");
 
-        Assert.Equal(Member.Folder, Assert.Single(MemberFiles.In(Layout)).Folder);
+        Assert.Equal(Member.Folder, Assert.Single(MemberFiles.ListAll(Layout)).Folder);
     }
 
     [Fact]
@@ -137,11 +137,11 @@ public sealed class MemberFilesTests : EmptyDeployment
     [Fact]
     public void Trust_does_not_replace_an_unchanged_file()
     {
-        Member.Trust("others");
+        Member.WriteTrusted("others");
         File.SetLastWriteTimeUtc(Member.Trusted, Now.UtcDateTime);
 
-        Member.Trust("others");
-        Member.NoteLoaded("others");
+        Member.WriteTrusted("others");
+        Member.SaveLoadedTrustHash("others");
 
         Assert.Equal(Now.UtcDateTime, File.GetLastWriteTimeUtc(Member.Trusted));
         Assert.Equal(("others", true), (Member.ReadTrusted(), Member.IsTrustLoaded));

@@ -12,8 +12,8 @@ public sealed class MemberVolumeTests : EmptyDeployment
     public void State_is_started_only_with_a_log(bool isNew, string state)
     {
         var volume = new MemberVolume(At("data"), "name: one");
-        volume.NoteFounder(true);
-        volume.NoteFounder(isNew);
+        volume.SetFounderMarker(true);
+        volume.SetFounderMarker(isNew);
         volume.WriteConfiguration("peers", isNew);
         Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(At("data")));
         Put("data/member/wal/0.tmp");

@@ -10,18 +10,20 @@ public sealed class SyncProbeTests : EmptyDeployment
         Put("disk/.sync-probe", "of a killed process");
         var probe = new SyncProbe(At("disk"));
 
-        Assert.Null(probe.Next());
+        Assert.Null(probe.CollectAndRestart());
         await Waiting.UntilAsync(() => !Has("disk/.sync-probe"));
 
-        Assert.All([probe.Next(), probe.Next(), probe.Next()], took => Assert.True(took >= TimeSpan.Zero && took < Waiting.Limit));
+        Assert.All([probe.CollectAndRestart(), probe.CollectAndRestart(), probe.CollectAndRestart()], took =>
+            Assert.True(took >= TimeSpan.Zero && took < Waiting.Limit)
+        );
     }
 
     [Fact]
     public async Task Next_has_no_time_after_a_failed_write()
     {
         var probe = new SyncProbe(At("missing"));
-        Assert.Null(probe.Next());
+        Assert.Null(probe.CollectAndRestart());
 
-        await Waiting.UntilAsync(() => probe.Next() is null);
+        await Waiting.UntilAsync(() => probe.CollectAndRestart() is null);
     }
 }

@@ -8,19 +8,19 @@ public sealed class ChildLogTests : EmptyDeployment
     public void LastLine_skips_earlier_processes_and_stack_traces()
     {
         var log = new ChildLog(Put("log", "from an earlier process\n"));
-        log.Begin();
-        Assert.Equal("", log.LastLine());
+        log.MarkProcessStart();
+        Assert.Equal("", log.ReadLastLine());
         File.AppendAllText(At("log"), "started\nfailed\n   at Main\n");
-        Assert.Equal("failed", log.LastLine());
+        Assert.Equal("failed", log.ReadLastLine());
         Put("log", "rotated\n");
-        Assert.Equal("rotated", log.LastLine());
+        Assert.Equal("rotated", log.ReadLastLine());
     }
 
     [Fact]
     public void LastLine_is_cut_when_it_is_long_and_empty_without_a_file()
     {
-        Assert.Equal("", new ChildLog(At("log")).LastLine());
-        Assert.Equal(new string('a', 512), new ChildLog(Put("log", new string('a', 512) + "b\n")).LastLine());
+        Assert.Equal("", new ChildLog(At("log")).ReadLastLine());
+        Assert.Equal(new string('a', 512), new ChildLog(Put("log", new string('a', 512) + "b\n")).ReadLastLine());
     }
 
     [Theory]
@@ -63,12 +63,12 @@ public sealed class ChildLogTests : EmptyDeployment
     public void LastLine_reads_only_the_end_of_a_long_log()
     {
         var log = new ChildLog(At("log"));
-        log.Begin();
+        log.MarkProcessStart();
         Put("log", "early\n" + new string(' ', 64 * 1024) + "\n");
-        Assert.Equal("", log.LastLine());
+        Assert.Equal("", log.ReadLastLine());
 
         File.AppendAllText(At("log"), "failed\n\n");
 
-        Assert.Equal("failed", log.LastLine());
+        Assert.Equal("failed", log.ReadLastLine());
     }
 }

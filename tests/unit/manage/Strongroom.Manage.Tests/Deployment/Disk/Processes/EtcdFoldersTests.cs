@@ -19,8 +19,8 @@ public sealed class EtcdFoldersTests : EmptyDeployment
         folders.ShareData(At($"{Machine}/data-a"));
 
         Assert.Equal(["rwx", "rwx", "x", "x", "x", "", ""], Rights("etcd-user", $"{Machine}/data-a", Machine, $"clusters/{ClusterA}", "clusters", ".", "hsms"));
-        folders.Admit(At($"{Machine}/member.key"));
-        folders.Admit(Put("hsms/root.key"));
+        folders.AllowReading(At($"{Machine}/member.key"));
+        folders.AllowReading(Put("hsms/root.key"));
         Assert.Equal(["r", "", ""], Rights($"{Machine}/member.key", $"{Machine}/other.key", "hsms/root.key"));
     }
 

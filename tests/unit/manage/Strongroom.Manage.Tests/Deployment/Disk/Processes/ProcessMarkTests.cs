@@ -7,9 +7,9 @@ public sealed class ProcessMarkTests
     [Fact]
     public void Process_runs_only_with_the_same_id_and_start_in_the_same_boot()
     {
-        var parts = ProcessMark.Own!.Split(' ');
+        var parts = ProcessMark.Current!.Split(' ');
 
-        Assert.True(ProcessMark.IsRunning(ProcessMark.Own));
+        Assert.True(ProcessMark.IsRunning(ProcessMark.Current));
         Assert.False(ProcessMark.IsRunning($"{int.MaxValue} {parts[1]} {parts[2]}"));
         Assert.False(ProcessMark.IsRunning($"{parts[0]} 1{parts[1]} {parts[2]}"));
         Assert.False(ProcessMark.IsRunning($"{parts[0]} {parts[1]} other"));

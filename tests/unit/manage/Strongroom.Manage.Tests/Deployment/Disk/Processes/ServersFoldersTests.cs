@@ -105,7 +105,7 @@ public sealed class ServersFoldersTests : EmptyDeployment
         Directory.Delete(At("commands"));
         Put("xks/notes");
 
-        Folders.Follow();
+        Folders.ShareNewFolders();
 
         Assert.Equal(["rwx", "rwx", "rwx", "rw"], Rights("trail", "commands", "xks", "xks/notes"));
 
@@ -119,7 +119,7 @@ public sealed class ServersFoldersTests : EmptyDeployment
         foreach (var (damaged, rights) in cases)
         {
             Array.ForEach(damaged, file => Put(file, "damaged"));
-            Folders.Follow();
+            Folders.ShareNewFolders();
             Assert.Equal(rights, Guest.RightsOn(At("endpoint")));
             Directory.Delete(At("endpoint"), recursive: true);
         }
@@ -128,7 +128,7 @@ public sealed class ServersFoldersTests : EmptyDeployment
     [Fact]
     public void Follow_does_not_bring_back_a_removed_deployment()
     {
-        new ServersFolders(new Layout(At("removed")), Guest.Id, () => []).Follow();
+        new ServersFolders(new Layout(At("removed")), Guest.Id, () => []).ShareNewFolders();
 
         Assert.False(Has("removed"));
     }
@@ -145,11 +145,11 @@ public sealed class ServersFoldersTests : EmptyDeployment
             File.SetLastWriteTimeUtc(Lent.Lend(file) + ".source", DateTime.UtcNow.AddMinutes(-minutes));
         }
 
-        invalid.EndLoans();
+        invalid.DeleteUnusedCopies();
         Assert.All(files, file => Assert.NotEqual(file, Lent.Find(file)));
 
         _ofConsole = [files[0]];
-        Folders.EndLoans();
+        Folders.DeleteUnusedCopies();
         Assert.Equal(files[1], Assert.Single(files, file => Lent.Find(file) == file));
     }
 
@@ -176,7 +176,7 @@ public sealed class ServersFoldersTests : EmptyDeployment
         Assert.All(files, file => Assert.NotEqual(file, Lent.Find(file)));
 
         Array.ForEach(files, file => File.SetLastWriteTimeUtc(Lent.Find(file) + ".source", DateTime.UtcNow.AddDays(-1)));
-        Folders.EndLoans();
+        Folders.DeleteUnusedCopies();
         Assert.All(files, file => Assert.NotEqual(file, Lent.Find(file)));
     }
 
@@ -192,7 +192,7 @@ public sealed class ServersFoldersTests : EmptyDeployment
         Deploy(First);
         Put(Layout.HsmSettings(First.Id), $$"""{"store":"etcd://127.0.0.2:1/{{ClusterA}}?ca=/a&cert=/b&key={{key}}"}""");
         var copy = Lent.Lend(key);
-        Action run = isStart ? Folders.Prepare : Folders.EndLoans;
+        Action run = isStart ? Folders.Prepare : Folders.DeleteUnusedCopies;
 
         run();
 
@@ -214,13 +214,13 @@ public sealed class ServersFoldersTests : EmptyDeployment
     public void Members_of_a_foreign_etcd_stay_lent()
     {
         Directory.CreateDirectory(Layout.Servers);
-        Lent.Begin(() => []);
+        Lent.CreateFolderOnce(() => []);
         Deploy(First);
         Put(Layout.HsmSettings(First.Id), $$"""{"store":"etcd://127.0.0.2:1/{{ClusterA}}?ca=/a&cert=/b&key=/c"}""");
         var copy = Lent.Lend(Put($"hsms/{HsmA}/etcd-members.json", "{}"));
         File.SetLastWriteTimeUtc(copy + ".source", DateTime.UtcNow.AddDays(-1));
 
-        Folders.EndLoans();
+        Folders.DeleteUnusedCopies();
 
         Assert.True(Has(copy));
     }

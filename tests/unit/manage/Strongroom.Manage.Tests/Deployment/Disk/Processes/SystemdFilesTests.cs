@@ -15,7 +15,7 @@ public sealed class SystemdFilesTests
     [InlineData("#ExecStart=strongroom up --dir /srv/a", false)]
     public void Starts_needs_the_command_and_the_exact_folder(string unit, bool starts)
     {
-        Assert.Equal(starts, SystemdFiles.Starts(unit, "/srv/a"));
+        Assert.Equal(starts, SystemdFiles.StartsDeployment(unit, "/srv/a"));
     }
 
     [Fact]

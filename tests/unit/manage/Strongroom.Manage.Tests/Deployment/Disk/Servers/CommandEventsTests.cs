@@ -39,7 +39,7 @@ public sealed class CommandEventsTests : EmptyDeployment
         string[] claimed = ["2020-01-01T00:00:00Z", "2029-12-30T00:00:00Z", "2040-01-01T00:00:00Z", "unknown"];
         foreach (var (index, time) in claimed.Index())
         {
-            var logged = CallLog.EventOf("admin", "Command", "Test", new(), Now);
+            var logged = CallLog.CreateInternalEvent("admin", "Command", "Test", new(), Now);
             logged["eventTime"] = time;
             Put($"commands/{index}.event", logged.ToJsonString() + "\n");
         }

@@ -14,7 +14,7 @@ public sealed class ForwardingFilesTests : EmptyDeployment
             $"a Syslog siem:6514 ; b Otlp https://siem/ {ca}",
             string.Join("; ", ForwardingFiles.ReadAll(Layout, First).Select(one => $"{one.Name} {one.Kind} {one.To} {one.Ca}"))
         );
-        Assert.Equal("b", Assert.Single(ForwardingFiles.ReadReceivers(Layout, First)).Name);
+        Assert.Equal("b", Assert.Single(ForwardingFiles.ReadTrailReceivers(Layout, First)).Name);
         Assert.Equal("b", Assert.Single(ForwardingFiles.ReadAll(Layout, First), one => one.Calls).Name);
     }
 
@@ -23,7 +23,7 @@ public sealed class ForwardingFilesTests : EmptyDeployment
     {
         Forward("""{"name":"a","to":"siem","calls":true}""");
 
-        Refused("siem is not HOST:PORT", () => ForwardingFiles.ReadReceivers(Layout, First));
+        Refused("siem is not HOST:PORT", () => ForwardingFiles.ReadTrailReceivers(Layout, First));
     }
 
     [Theory]
@@ -48,7 +48,7 @@ public sealed class ForwardingFilesTests : EmptyDeployment
     {
         Forward("""{"name":"a","to":"siem","calls":false}""");
 
-        Assert.Empty(ForwardingFiles.ReadReceivers(Layout, First));
+        Assert.Empty(ForwardingFiles.ReadTrailReceivers(Layout, First));
         Refused($"{Layout.HsmSettings(First.Id)}: ", () => ForwardingFiles.ReadAll(Layout, First));
     }
 

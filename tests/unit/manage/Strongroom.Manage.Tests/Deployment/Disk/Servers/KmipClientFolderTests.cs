@@ -13,12 +13,12 @@ public sealed class KmipClientFolderTests : EmptyDeployment
     {
         var folder = new KmipClientFolder(At("out"));
         using var held = folder.Lock();
-        using var certificate = folder.Prepare("nas", 30, Now);
+        using var certificate = folder.LoadOrGenerate("nas", 30, Now);
         folder.WriteAuthority("CA");
         File.Delete(folder.Key);
         var second = new KmipClientFolder(At("out"));
 
-        using var again = second.Prepare("nas", 30, Now);
+        using var again = second.LoadOrGenerate("nas", 30, Now);
         second.WriteAuthority("CA");
         Refused("another CA", () => second.WriteAuthority("other"));
         Assert.True(second.IsPending && second.HasKey);
@@ -34,17 +34,17 @@ public sealed class KmipClientFolderTests : EmptyDeployment
         Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(folder.Root));
         Assert.Throws<IOException>(() => Text("out/.lock"));
         Put(folder.Key, "encrypted by its owner");
-        second.Prepare("nas", 30, Now).Dispose();
+        second.LoadOrGenerate("nas", 30, Now).Dispose();
         Assert.Equal("encrypted by its owner", Text(folder.Key));
         Assert.Equal("1.3.6.1.5.5.7.3.2", pair.Extensions.OfType<X509EnhancedKeyUsageExtension>().Single().EnhancedKeyUsages[0].Value);
         var usages = pair.Extensions.OfType<X509KeyUsageExtension>().Single().KeyUsages;
         Assert.Equal(X509KeyUsageFlags.DigitalSignature | X509KeyUsageFlags.KeyEncipherment, usages);
         Assert.False(pair.Extensions.OfType<X509BasicConstraintsExtension>().Single().CertificateAuthority);
         Assert.DoesNotContain("PRIVATE KEY", Text(folder.Certificate), StringComparison.Ordinal);
-        Assert.Equal(PrivateFile.OwnerOnly, File.GetUnixFileMode(folder.Both));
+        Assert.Equal(PrivateFile.OwnerOnly, File.GetUnixFileMode(folder.CombinedFile));
         Assert.Equal((PrivateFile.Everyone, PrivateFile.Everyone), (File.GetUnixFileMode(folder.Certificate), File.GetUnixFileMode(folder.Authority)));
         Assert.Equal(Now.UtcDateTime, KmipClientFolder.CreationOf(again));
-        Assert.Equal(Now.AddDays(30), CertificateDates.OfChain(folder.Certificate));
+        Assert.Equal(Now.AddDays(30), CertificateDates.ReadChainExpiry(folder.Certificate));
         Assert.Equal(PrivateFile.OwnerOnly, File.GetUnixFileMode(folder.Key));
         Assert.Equal(".lock ca.crt client.crt client.key client.pem", Names("out"));
         folder.Discard();
@@ -58,7 +58,7 @@ public sealed class KmipClientFolderTests : EmptyDeployment
     {
         Put($"out/{name}");
 
-        Refused("already exists", () => new KmipClientFolder(At("out")).Prepare("nas", 30, Now));
+        Refused("already exists", () => new KmipClientFolder(At("out")).LoadOrGenerate("nas", 30, Now));
     }
 
     [Theory]

@@ -39,7 +39,7 @@ public sealed class KmsFilesTests : EmptyDeployment
     [Fact]
     public void Join_uses_the_prepared_identity_and_shared_records()
     {
-        var (name, key) = Server.Prepare(First);
+        var (name, key) = Server.PrepareJoin(First);
 
         Server.Join(First);
 
@@ -97,11 +97,11 @@ public sealed class KmsFilesTests : EmptyDeployment
         Server.CreateUnenrolled(ClusterA);
         Assert.True(Has(Server.Anchor));
         await Server.RotateAsync(_ => Task.CompletedTask, Cancel);
-        Server.TryStart(ClusterA);
+        Server.CheckCanStart(ClusterA);
 
         File.Delete(At("kms/first-identity.sealed"));
 
-        Refused("first-identity.sealed is missing", () => Server.TryStart(ClusterA));
+        Refused("first-identity.sealed is missing", () => Server.CheckCanStart(ClusterA));
     }
 
     [Theory]
@@ -135,14 +135,14 @@ public sealed class KmsFilesTests : EmptyDeployment
     {
         Server.CreateUnenrolled(ClusterA);
 
-        var (name, key) = Server.Prepare(First);
+        var (name, key) = Server.PrepareJoin(First);
         var own = $"kms-{Convert.ToHexStringLower(key, 0, 4)}";
         Assert.Equal(new KmsRecord(1, ClusterA, own), Server.Require());
         Assert.Equal($"{own}.{HsmA}", name);
         Assert.True(Server.IsAmong([new("other", new byte[32]), new("renamed", key)]));
         Assert.False(Server.IsAmong([new(name, new byte[32])]));
         Assert.False(Has(Server.Anchor));
-        Assert.Throws<StoreDamagedException>(() => Server.TryStart(ClusterA));
+        Assert.Throws<StoreDamagedException>(() => Server.CheckCanStart(ClusterA));
         Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(Server.Folder));
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Server.IdentityFile));
     }
@@ -156,7 +156,7 @@ public sealed class KmsFilesTests : EmptyDeployment
 
         Put(Server.IdentityFile, new string('x', 100));
 
-        Assert.Throws<RefusalException>(() => Server.TryStart(ClusterA));
+        Assert.Throws<RefusalException>(() => Server.CheckCanStart(ClusterA));
     }
 
     [Fact]
@@ -167,7 +167,7 @@ public sealed class KmsFilesTests : EmptyDeployment
         Directory.CreateDirectory(At("kms/records"));
         ServerAnchor.Create(Server.Anchor, new byte[32], ClusterA);
 
-        Assert.Throws<StoreDamagedException>(() => Server.TryStart(ClusterA));
+        Assert.Throws<StoreDamagedException>(() => Server.CheckCanStart(ClusterA));
     }
 
     [Fact]

@@ -118,7 +118,7 @@ public sealed class LogCopyTests : EmptyDeployment
         PutPart("copy", "02", "jsonl jsonl.gz marks", isDamaged: true);
         PutPart("copy", "03", "jsonl");
 
-        new LogCopy(At("copy")).DeleteEarlierForms();
+        new LogCopy(At("copy")).DeleteDuplicateForms();
 
         Assert.Equal(
             "01.0001.jsonl.gz 01.0001.marks 02.0001.jsonl 02.0001.marks 03.0001.jsonl",
@@ -166,7 +166,7 @@ public sealed class LogCopyTests : EmptyDeployment
 
         new LogCopy(At("copy")).Trim(new FolderArchive(At("archive")), maxBytes: 0);
 
-        Assert.Equal(["2030-01-01.0001", "2030-01-03.0001"], TrailPart.In(At("copy")).Select(part => part.Name));
+        Assert.Equal(["2030-01-01.0001", "2030-01-03.0001"], TrailPart.ListIn(At("copy")).Select(part => part.Name));
     }
 
     [Fact]
@@ -175,7 +175,7 @@ public sealed class LogCopyTests : EmptyDeployment
         Put("copy/segment-00000001.log");
         Put("copy/segment-00000001.log.gz");
 
-        new LogCopy(At("copy")).DeleteEarlierForms();
+        new LogCopy(At("copy")).DeleteDuplicateForms();
 
         Assert.Equal("segment-00000001.log.gz", Names("copy"));
     }

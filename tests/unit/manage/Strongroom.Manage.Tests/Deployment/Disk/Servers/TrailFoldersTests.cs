@@ -10,10 +10,10 @@ public sealed class TrailFoldersTests : EmptyDeployment
         var folders = new TrailFolders(Layout);
         Put("kms/kms.json");
         Put("kms/trail/part", "calls");
-        Assert.Equal(At("kms/trail"), folders.Own);
+        Assert.Equal(At("kms/trail"), folders.LocalLog);
 
         folders.Prepare();
-        folders.Link();
+        folders.LinkFormerFolder();
 
         Assert.Equal(At("trail"), Assert.Single(folders.ListLogs()));
         Assert.Null(new FileInfo(At("trail")).LinkTarget);
@@ -56,8 +56,8 @@ public sealed class TrailFoldersTests : EmptyDeployment
         Put(first);
         Put(second);
 
-        new TrailFolders(Layout).Link();
-        new TrailFolders(Layout).Link();
+        new TrailFolders(Layout).LinkFormerFolder();
+        new TrailFolders(Layout).LinkFormerFolder();
 
         Assert.Equal(isLinked ? "../trail" : null, new FileInfo(At("kms/trail")).LinkTarget);
     }
@@ -71,7 +71,7 @@ public sealed class TrailFoldersTests : EmptyDeployment
         Deploy();
 
         Assert.True(folders.HasDeployment);
-        Assert.Equal((At("trail"), At("trail")), (folders.Own, folders.Prepare()));
+        Assert.Equal((At("trail"), At("trail")), (folders.LocalLog, folders.Prepare()));
         Assert.Null(new FileInfo(At("trail")).LinkTarget);
         Assert.Equal(TimeSpan.FromDays(400), folders.Retention);
     }

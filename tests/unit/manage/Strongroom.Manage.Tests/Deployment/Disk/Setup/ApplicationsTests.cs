@@ -12,13 +12,13 @@ public sealed class ApplicationsTests : EmptyDeployment
     {
         var applications = new Applications(Layout);
         Assert.False(applications.LacksAccessKey("web"));
-        applications.NewPassword("web");
+        applications.CreatePassword("web");
         applications.AddAccessKey("web", "id", "secret");
         Assert.False(applications.LacksAccessKey("web"));
-        Put(applications.BundleOf("web"));
-        Put(applications.BundleOf("shop"));
+        Put(applications.BundleFileOf("web"));
+        Put(applications.BundleFileOf("shop"));
 
-        var password = Encoding.UTF8.GetString(applications.NewPassword("web"));
+        var password = Encoding.UTF8.GetString(applications.CreatePassword("web"));
 
         Assert.Equal("shop.bundle web.env", Names("customer"));
         Assert.Contains($"export STRONGROOM_PIN=web:{password}\n", Text("customer/web.env"), StringComparison.Ordinal);
@@ -31,14 +31,14 @@ public sealed class ApplicationsTests : EmptyDeployment
         using var authority = new TestAuthority("CA");
         var deployment = new Bundle(1, ClusterA, new string('a', 64), authority.Pem, ["127.0.0.2:2223"]);
         var applications = new Applications(Layout);
-        var password = Encoding.UTF8.GetString(applications.NewPassword("web"));
+        var password = Encoding.UTF8.GetString(applications.CreatePassword("web"));
         applications.AddAccessKey("web", "id", "top secret");
 
         applications.WriteBundle("web", deployment);
         applications.WriteBundle("unknown", deployment);
 
         var expected = deployment with { Pin = $"web:{password}", AccessKeyId = "id", SecretAccessKey = "top secret" };
-        Assert.True(Bundle.Read(applications.BundleOf("web")).IsSame(expected));
+        Assert.True(Bundle.Read(applications.BundleFileOf("web")).IsSame(expected));
         Assert.Equal("web.bundle web.env", Names("customer"));
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(At("customer/web.env")));
         Assert.Equal(
@@ -62,12 +62,12 @@ public sealed class ApplicationsTests : EmptyDeployment
     {
         using var authority = new TestAuthority("CA");
         var applications = new Applications(Layout);
-        applications.NewPassword("web");
+        applications.CreatePassword("web");
         applications.AddAccessKey("web", "id", secret);
 
         applications.WriteBundle("web", new Bundle(1, ClusterA, new string('a', 64), authority.Pem, ["127.0.0.2:2223"]));
 
-        Assert.Equal(secret, Bundle.Read(applications.BundleOf("web")).SecretAccessKey);
+        Assert.Equal(secret, Bundle.Read(applications.BundleFileOf("web")).SecretAccessKey);
     }
 
     [Fact]
@@ -78,9 +78,9 @@ public sealed class ApplicationsTests : EmptyDeployment
     public void Password_is_new_and_private_until_its_files_are_deleted()
     {
         var applications = new Applications(Layout);
-        var first = applications.NewPassword("web");
+        var first = applications.CreatePassword("web");
 
-        Assert.NotEqual(first, applications.NewPassword("web"));
+        Assert.NotEqual(first, applications.CreatePassword("web"));
         Assert.Equal(PrivateFile.OwnerOnly, File.GetUnixFileMode(At("customer/web.env")));
 
         applications.DeleteFiles("web");

@@ -11,18 +11,18 @@ public sealed class CeremonyFolderTests : EmptyDeployment
     public void Step_consumes_its_key_and_lists_only_its_own_results()
     {
         var folder = new CeremonyFolder(At("pod"));
-        Refused("has no files of a ceremony", () => folder.Begin());
+        Refused("has no files of a ceremony", () => folder.BeginStep());
         foreach (var name in new[] { ".run/key", ".run/secrets", "same", "changed" })
         {
             folder.Write(name, "old");
         }
 
-        Assert.Equal("old"u8.ToArray(), folder.Begin());
+        Assert.Equal("old"u8.ToArray(), folder.BeginStep());
         folder.Write("changed", "new");
         folder.Write(".run/local/unseal", "secret");
         folder.AddSecret("one\n");
         folder.AddSecret("two\n");
-        folder.Succeed();
+        folder.WriteResults();
 
         Assert.False(folder.Has(".run/key"));
         Assert.Equal("---\none\n---\ntwo\n", folder.Read(".run/secrets"));
@@ -40,7 +40,7 @@ public sealed class CeremonyFolderTests : EmptyDeployment
         Put("pod/vault/shares/share-2.txt", "two\n");
         Put("pod/vault/shares/share-set.json", "{}");
 
-        var file = new CeremonyFolder(At("pod")).WriteUnsealing(withPassphrase, threshold);
+        var file = new CeremonyFolder(At("pod")).WriteUnsealInput(withPassphrase, threshold);
 
         Assert.Equal(input, file is null ? null : Text(file));
     }
@@ -91,15 +91,15 @@ public sealed class CeremonyFolderTests : EmptyDeployment
         Put("pod/.run/key");
         Put("pod/.run/notes/secret-one", "AQI=");
 
-        folder.Begin();
+        folder.BeginStep();
         folder.Write("vault/admins/cluster.bundle", "addresses");
-        folder.Succeed();
+        folder.WriteResults();
 
         Assert.Equal(".run/pid\n", folder.Read(".run/results"));
         Assert.Equal($"{Environment.ProcessId}\n", folder.Read(".run/pid"));
         Assert.Equal(new byte[] { 1, 2 }, folder.ReadStored("one"));
         Assert.Empty(folder.ReadStored("two"));
-        Assert.Null(folder.WriteUnsealing(withPassphrase: true, threshold: 0));
+        Assert.Null(folder.WriteUnsealInput(withPassphrase: true, threshold: 0));
     }
 
     [Fact]
@@ -108,7 +108,7 @@ public sealed class CeremonyFolderTests : EmptyDeployment
         using var key = File.OpenHandle(Put("pod/.run/key", "key"), share: FileShare.ReadWrite | FileShare.Delete);
         var left = new byte[3];
 
-        new CeremonyFolder(At("pod")).Begin();
+        new CeremonyFolder(At("pod")).BeginStep();
 
         Assert.Equal(3, RandomAccess.Read(key, left, 0));
         Assert.Equal(new byte[3], left);
@@ -126,7 +126,7 @@ public sealed class CeremonyFolderTests : EmptyDeployment
         Put("pod/vault/shares/notes.txt", "not a share\n");
         Put("pod/vault/old/share-0.txt", "of another set\n");
 
-        Assert.Equal(At("pod/.run/local/unseal"), folder.WriteUnsealing(withPassphrase: false, threshold: 4));
+        Assert.Equal(At("pod/.run/local/unseal"), folder.WriteUnsealInput(withPassphrase: false, threshold: 4));
 
         Assert.Equal("1\n2\n3\n4\n", Text("pod/.run/local/unseal"));
         Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(At("pod/.run/local")));

@@ -40,9 +40,9 @@ public sealed class CeremonyRootsTests : EmptyDeployment
     {
         Roots.Create("Example", [], Now);
 
-        Roots.RenewIfShort([], Now.AddYears(years));
+        Roots.RenewIfExpiringSoon([], Now.AddYears(years));
 
-        Assert.All(Enum.GetValues<RootKind>(), kind => Assert.Equal(Now.AddYears(end), CertificateDates.OfAuthoritiesText(Roots.Certificate(kind))));
+        Assert.All(Enum.GetValues<RootKind>(), kind => Assert.Equal(Now.AddYears(end), CertificateDates.ParseLastExpiry(Roots.Certificate(kind))));
     }
 
     [Fact]
@@ -122,12 +122,12 @@ public sealed class CeremonyRootsTests : EmptyDeployment
     {
         Roots.Create("Example", [], Now);
         byte[][] passphrases = ["first"u8.ToArray(), "last"u8.ToArray()];
-        Assert.Same(passphrases[0], Roots.Choose(passphrases));
+        Assert.Same(passphrases[0], Roots.ChoosePassphrase(passphrases));
         Assert.Equal("first"u8.ToArray(), passphrases[0]);
         Assert.Equal(new byte[4], passphrases[1]);
 
         Put("ceremony/manufacturer-root.key", Text("ceremony/owner-root.key"));
-        Assert.Same(passphrases[1], Roots.Choose(passphrases));
+        Assert.Same(passphrases[1], Roots.ChoosePassphrase(passphrases));
         Assert.Equal(new byte[5], passphrases[0]);
         Refused("can't be opened", () => Roots.Check([]));
 
@@ -147,10 +147,10 @@ public sealed class CeremonyRootsTests : EmptyDeployment
         Roots.Renew([], Now.AddYears(5));
         Put(file, first);
 
-        Roots.RenewIfShort([], later);
+        Roots.RenewIfExpiringSoon([], later);
 
-        Assert.Equal(later.AddYears(20), CertificateDates.OfChain(At("ceremony/owner-root.crt")));
-        Assert.Equal(later.AddYears(20), CertificateDates.OfChain(At("ceremony/manufacturer-root.crt")));
+        Assert.Equal(later.AddYears(20), CertificateDates.ReadChainExpiry(At("ceremony/owner-root.crt")));
+        Assert.Equal(later.AddYears(20), CertificateDates.ReadChainExpiry(At("ceremony/manufacturer-root.crt")));
         Assert.Equal(PrivateFile.Everyone, File.GetUnixFileMode(At(file)));
     }
 
@@ -218,7 +218,7 @@ public sealed class CeremonyRootsTests : EmptyDeployment
 
         var passphrase = Roots.ReadPassphrase(() => ["first"u8.ToArray(), "right"u8.ToArray(), "last"u8.ToArray()]);
         var first = Roots.Certify(Applicant.SigningRequestOn(ECCurve.NamedCurves.nistP256), passphrase, Now);
-        Roots.RenewIfShort(passphrase, Now.AddYears(15));
+        Roots.RenewIfExpiringSoon(passphrase, Now.AddYears(15));
         var renewed = Roots.CertifyAgain(first.Owner, passphrase, Now.AddYears(15));
 
         using var identity = X509Certificate2.CreateFromPem(renewed.Manufacturer);

@@ -32,7 +32,7 @@ public sealed class FindingListTests
         ]);
 
         Assert.Equal("own shared second other warning", string.Join(' ', findings.AtLeast(Severity.Warning).Select(finding => finding.Subject)));
-        Assert.Equal(own, Assert.Single(findings.Of(FindingKind.JobFailed)));
+        Assert.Equal(own, Assert.Single(findings.OfKinds(FindingKind.JobFailed)));
         Assert.Equal((true, false), (findings.HasFault, new FindingList([new(FindingKind.JobOpen, "", "")]).HasFault));
     }
 

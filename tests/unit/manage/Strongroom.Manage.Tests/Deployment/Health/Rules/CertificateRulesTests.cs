@@ -17,7 +17,7 @@ public sealed class CertificateRulesTests
         var finding = Assert.Single(CertificateRules.Find(layout, [certificate], now));
 
         Assert.Equal(("app", certificate.Summarize(now)), (finding.Subject, finding.Summary));
-        Assert.Equal(certificate.Renewal(layout, now), finding.Remedy);
+        Assert.Equal(certificate.DescribeRenewal(layout, now), finding.Remedy);
         Assert.Equal(certificate.Describe(now), finding.Text);
     }
 

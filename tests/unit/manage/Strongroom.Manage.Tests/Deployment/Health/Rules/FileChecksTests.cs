@@ -156,9 +156,9 @@ public sealed class FileChecksTests : EmptyDeployment
     [Fact]
     public void Only_a_known_version_of_etcd_is_called_unsafe()
     {
-        Assert.Empty(FileChecks.OfEtcd(Layout, null));
+        Assert.Empty(FileChecks.CheckEtcdVersion(Layout, null));
 
-        var finding = Assert.Single(FileChecks.OfEtcd(Layout, new Version(3, 5, 5)));
+        var finding = Assert.Single(FileChecks.CheckEtcdVersion(Layout, new Version(3, 5, 5)));
 
         Assert.Contains("has etcd 3.5.5,", finding.Text);
         Assert.StartsWith("Install etcd ", finding.Remedy, StringComparison.Ordinal);
@@ -167,7 +167,7 @@ public sealed class FileChecksTests : EmptyDeployment
     [Fact]
     public void Replaced_key_is_named_with_its_user_while_the_endpoint_serves()
     {
-        new EndpointSetup(Layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(Layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
         var files = new EndpointFiles(Layout);
         var clock = new TestClock(Now);
         var old = new AccessKey("AKIAOLD".PadRight(20, 'A'), new('s', 40), Now.AddDays(-1));
@@ -175,10 +175,10 @@ public sealed class FileChecksTests : EmptyDeployment
         files.Identities.Change(record => ApplicationPolicy.WithUser(record, "web", Now.AddDays(-1)));
         files.Identities.Change(record => record.WithKey(ApplicationPolicy.FindUser(record, "web")!, old));
         files.Identities.Change(record => record.WithKey(ApplicationPolicy.FindUser(record, "web")!, next));
-        new ReplacedKeys(Layout, clock).Add(old.Id, Now.AddDays(1));
+        new ReplacedKeys(Layout, clock).ScheduleDeletion(old.Id, Now.AddDays(1));
         using (var uses = new AccessKeyUses(files.Folder, clock))
         {
-            uses.Note(old.Id, "kms", "xx-central-1");
+            uses.RecordUse(old.Id, "kms", "xx-central-1");
         }
 
         var finding = Assert.Single(Find(isServing: true));

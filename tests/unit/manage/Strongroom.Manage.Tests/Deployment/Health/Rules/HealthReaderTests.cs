@@ -54,8 +54,8 @@ public sealed class HealthReaderTests : EmptyDeployment
 
         var examined = await reader.ExamineAsync(At("empty"), Cancel);
         FindingKind[] kinds = [FindingKind.SecretLeft, FindingKind.SeededKey, FindingKind.HsmNotProbed];
-        Assert.All(kinds, kind => Assert.Single(examined.Of(kind)));
-        Assert.Equal(!ThisHost.IsImage, examined.Of(FindingKind.HostAdvice).Any(finding => finding.Subject == "openssl"));
+        Assert.All(kinds, kind => Assert.Single(examined.OfKinds(kind)));
+        Assert.Equal(!ThisHost.IsImage, examined.OfKinds(FindingKind.HostAdvice).Any(finding => finding.Subject == "openssl"));
     }
 
     [Fact]
@@ -66,7 +66,7 @@ public sealed class HealthReaderTests : EmptyDeployment
         var findings = await NoConsoleSetting.ReaderOf(Layout).ExamineAsync(At("programs"), Cancel);
 
         var texts = findings.AtLeast(Severity.Ok).Select(finding => finding.Text).ToArray();
-        Assert.Empty(findings.Of(FindingKind.NoHsm));
+        Assert.Empty(findings.OfKinds(FindingKind.NoHsm));
         Assert.Contains($"there is no deployment in {Layout.Root} yet", texts);
         Assert.Contains(texts, text => text.EndsWith($"free on the disk of {Layout.Root}", StringComparison.Ordinal));
         Assert.Equal(ThisHost.IsImage ? 0 : 1, texts.Count(text => text == "openssl is installed"));

@@ -29,11 +29,11 @@ public sealed class HealthWatchTests : EmptyDeployment
         using var stop = new CancellationTokenSource();
         var checking = watch.Loops.Single(loop => loop.Name == "checking the health").Run(stop.Token);
 
-        var findings = await Waiting.ForAsync(() => watch.ReadRecentAsync(Cancel), found => found.Of(FindingKind.CheckFailed).Any());
+        var findings = await Waiting.ForAsync(() => watch.ReadRecentAsync(Cancel), found => found.OfKinds(FindingKind.CheckFailed).Any());
         await stop.CancelAsync();
         await checking;
 
-        Assert.Contains(Layout.DeploymentFile, Assert.Single(findings.Of(FindingKind.CheckFailed)).Text, StringComparison.Ordinal);
+        Assert.Contains(Layout.DeploymentFile, Assert.Single(findings.OfKinds(FindingKind.CheckFailed)).Text, StringComparison.Ordinal);
         Assert.StartsWith($"new finding {FindingKind.CheckFailed.Code}: ", Assert.Single(log.Lines), StringComparison.Ordinal);
     }
 
@@ -86,7 +86,7 @@ public sealed class HealthWatchTests : EmptyDeployment
     [Fact]
     public void Certificate_is_an_outage_only_when_it_is_invalid()
     {
-        new EndpointSetup(Layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(Layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
         var files = new EndpointFiles(Layout);
         using var before = Watch(new KeptLog());
         Assert.Empty(before.ListOutages());
@@ -106,7 +106,7 @@ public sealed class HealthWatchTests : EmptyDeployment
 
         Assert.Equal(FindingKind.EndpointCertificateInvalid, Assert.Single(after.ListOutages()).Kind);
         var own = after.Diagnose(new(Layout.Root, 1, []) { Endpoint = Healthy.Status.Endpoint });
-        Assert.Equal(files.Key, Assert.Single(own.Of(FindingKind.KeyFileMissing)).Subject);
+        Assert.Equal(files.Key, Assert.Single(own.OfKinds(FindingKind.KeyFileMissing)).Subject);
     }
 
     private HealthWatch Watch(KeptLog log) =>

@@ -41,7 +41,7 @@ public sealed class HostChecksTests : EmptyDeployment
     {
         string[] limits = ["Max open files", "Max locked memory         1024     65536     bytes"];
 
-        var finding = HostChecks.Memory(limits, FindingKind.HostAdvice);
+        var finding = HostChecks.CheckLockedMemory(limits, FindingKind.HostAdvice);
 
         Assert.Equal(FindingKind.HostAdvice, finding.Kind);
         Assert.Equal("only 65536 bytes of memory may be locked; an HSM needs 4194304", finding.Text);

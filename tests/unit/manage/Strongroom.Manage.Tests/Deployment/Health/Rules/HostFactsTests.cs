@@ -48,8 +48,8 @@ public sealed class HostFactsTests : IDisposable
     public void Endpoint_must_leave_loopback_only_beside_other_machines(string address, int machines, bool serves, bool mustMove)
     {
         _machine.AddMember(address);
-        _machine.List.Keep([.. "ab".Take(machines).Select(MachineFolder.Named)]);
-        new EndpointSetup(Layout, TimeProvider.System).Run(IPAddress.Loopback);
+        _machine.List.SaveAndTrust([.. "ab".Take(machines).Select(MachineFolder.Named)]);
+        new EndpointSetup(Layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
 
         var facts = HostFacts.Read(Layout, Empty with { Endpoint = new("", "", serves, "") });
 

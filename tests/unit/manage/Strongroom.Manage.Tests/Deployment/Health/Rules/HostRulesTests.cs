@@ -12,14 +12,14 @@ public sealed class HostRulesTests
     {
         var full = Found.With(Found.Hsm with { Report = new() { FullDisks = ["store", "log"] } });
 
-        Found.AssertAre(HostRules.OfDisks(full, new()), "disk-full [/d] h: the disk of its store is full. h: the disk of its log is full");
+        Found.AssertAre(HostRules.CheckDisks(full, new()), "disk-full [/d] h: the disk of its store is full. h: the disk of its log is full");
         Found.AssertAre(
-            HostRules.OfDisks(full, new() { IsDiskFull = true, WriteFault = "denied" }),
+            HostRules.CheckDisks(full, new() { IsDiskFull = true, WriteFault = "denied" }),
             "disk-full [/d] this machine's disk is full, so /d can't get new files",
             "folder-read-only [/d] this user can't change /d: denied"
         );
-        Found.AssertAre(HostRules.OfDisks(Found.With(), new() { FreeBytes = 3 << 20 }), "disk-nearly-full [/d] only 3 MiB are free on the disk of /d");
-        Found.AssertPassed(HostRules.OfDisks(Found.With(), new() { FreeBytes = 1 << 30 }), "1024 MiB are free on the disk of /d");
+        Found.AssertAre(HostRules.CheckDisks(Found.With(), new() { FreeBytes = 3 << 20 }), "disk-nearly-full [/d] only 3 MiB are free on the disk of /d");
+        Found.AssertPassed(HostRules.CheckDisks(Found.With(), new() { FreeBytes = 1 << 30 }), "1024 MiB are free on the disk of /d");
     }
 
     [Theory]

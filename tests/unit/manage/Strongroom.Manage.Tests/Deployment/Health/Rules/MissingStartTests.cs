@@ -17,7 +17,7 @@ public sealed class MissingStartTests : EmptyDeployment
     [InlineData(false, false, false)]
     public void Deployment_needs_no_service_only_while_its_procedure_runs(bool isRunning, bool isPaused, bool isProvisional)
     {
-        var entry = new JournalEntry("init", "", [], "a step") { Process = isRunning ? ProcessMark.Own : "killed", IsPaused = isPaused };
+        var entry = new JournalEntry("init", "", [], "a step") { Process = isRunning ? ProcessMark.Current : "killed", IsPaused = isPaused };
         new Journal(Layout).Change(entry.Command, entry.Cluster, _ => entry);
 
         Assert.Equal(isProvisional, MissingStart.IsProvisional(Layout));
@@ -27,7 +27,7 @@ public sealed class MissingStartTests : EmptyDeployment
     [Fact]
     public void Drill_needs_no_service_unless_its_files_cannot_be_read()
     {
-        new EndpointSetup(Layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(Layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
         var files = new EndpointFiles(Layout);
         Assert.False(MissingStart.IsProvisional(Layout));
 

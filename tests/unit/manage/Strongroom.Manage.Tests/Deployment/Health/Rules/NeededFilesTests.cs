@@ -61,7 +61,7 @@ public sealed class NeededFilesTests : IDisposable
     [InlineData(false)]
     public void Damaged_key_is_named_while_the_endpoint_serves(bool isServing)
     {
-        new EndpointSetup(_layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(_layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
         var key = new EndpointFiles(_layout).Key;
         File.WriteAllText(key, "damaged");
 
@@ -73,7 +73,7 @@ public sealed class NeededFilesTests : IDisposable
     [Fact]
     public void Certificate_needs_the_address_only_when_clients_see_both()
     {
-        var moved = new EndpointSetup(_layout, TimeProvider.System).Run(IPAddress.Loopback) with { Address = "127.0.0.2" };
+        var moved = new EndpointSetup(_layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback) with { Address = "127.0.0.2" };
         var files = new EndpointFiles(_layout);
         var status = new DeploymentStatus(_layout.Root, 1, []) { Endpoint = new("", "", true, "") };
 
@@ -105,7 +105,7 @@ public sealed class NeededFilesTests : IDisposable
     {
         using var machine = new MachineFolder();
         machine.AddMember();
-        machine.List.Keep([.. machines.Select(MachineFolder.Named)]);
+        machine.List.SaveAndTrust([.. machines.Select(MachineFolder.Named)]);
         machine.ChangeMember(member => member with { Peers = hasPeers ? member.Peers : null, Transfer = transfer });
 
         var remedy = NeededFiles.Check(machine.Layout, new(machine.Layout.Root, 1, [Healthy.Hsm])).SingleOrDefault()?.Remedy;
@@ -128,13 +128,13 @@ public sealed class NeededFilesTests : IDisposable
 
         var findings = NeededFiles.Check(machine.Layout, new(machine.Layout.Root, 1, [Healthy.Hsm with { State = state }]));
 
-        Assert.Equal(isNamed, findings.Any(one => one.Kind == FindingKind.KeyFileMissing && one.Subject == machine.List.Files.DataOf("store")));
+        Assert.Equal(isNamed, findings.Any(one => one.Kind == FindingKind.KeyFileMissing && one.Subject == machine.List.Files.DataFolderOf("store")));
     }
 
     [Fact]
     public void Damaged_records_are_named_while_the_endpoint_serves()
     {
-        new EndpointSetup(_layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(_layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
         var folder = new EndpointFiles(_layout).Folder;
         File.WriteAllText(Path.Combine(folder, DeploymentRecords.FileName), new string('x', 200));
 
@@ -146,7 +146,7 @@ public sealed class NeededFilesTests : IDisposable
     [InlineData(false)]
     public void Unusable_certificate_of_the_endpoint_causes_one_finding(bool isLost)
     {
-        new EndpointSetup(_layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(_layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
         var certificate = new EndpointFiles(_layout).Certificate;
         File.WriteAllText(certificate, "damaged");
         if (isLost)
@@ -167,7 +167,7 @@ public sealed class NeededFilesTests : IDisposable
         using var machine = new MachineFolder();
         machine.AddMember();
         var files = machine.List.Files;
-        var (otherKey, _) = MemberFiles.Generate("other", IPAddress.Loopback);
+        var (otherKey, _) = MemberFiles.GenerateIdentity("other", IPAddress.Loopback);
         File.WriteAllText(files.Key, isDamaged ? "damaged" : otherKey);
 
         var finding = Assert.Single(NeededFiles.Check(machine.Layout, new(machine.Layout.Root, 1, [])));
@@ -176,5 +176,5 @@ public sealed class NeededFilesTests : IDisposable
     }
 
     private string[] FindLost(DeploymentStatus status) =>
-        [.. new FindingList(NeededFiles.Check(_layout, status)).Of(FindingKind.KeyFileMissing).Select(one => one.Subject)];
+        [.. new FindingList(NeededFiles.Check(_layout, status)).OfKinds(FindingKind.KeyFileMissing).Select(one => one.Subject)];
 }

@@ -87,7 +87,7 @@ public sealed class PeerWatchTests
         using var stop = new CancellationTokenSource();
         var asking = watch.Loops.Single(loop => loop.Name == "asking the other machines").Run(stop.Token);
 
-        await Waiting.UntilAsync(() => watch.OfPeers is not []);
+        await Waiting.UntilAsync(() => watch.PeerFindings is not []);
         await stop.CancelAsync();
         await asking;
 
@@ -153,10 +153,10 @@ public sealed class PeerWatchTests
     // One port answers for all other machines.
     private static ScriptedPort AddOthers(MachineFolder machine, IPAddress own, IPAddress other, params string[] names)
     {
-        var (key, certificate) = MemberFiles.Generate("other", other);
+        var (key, certificate) = MemberFiles.GenerateIdentity("other", other);
         var member = new Machine("a", "a", $"{own}", certificate, "store") { Stage = MachineStage.Member };
         machine.AddMember(member.Address);
-        machine.List.Keep([member, .. names.Select(name => member with { Name = name, Address = $"{other}" })]);
+        machine.List.SaveAndTrust([member, .. names.Select(name => member with { Name = name, Address = $"{other}" })]);
         return new(other, MachinePort.Port, certificate, key);
     }
 

@@ -55,7 +55,7 @@ public sealed class PolicyChecksTests : EmptyDeployment
         const string Trust = """
             {"Version":"2012-10-17","Statement":[{"Effect":"Allow","Principal":{"AWS":"arn:aws:iam::444455556666:user/otto"},"Action":"sts:AssumeRole"}]}
             """;
-        new EndpointSetup(Layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(Layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
         var identities = new EndpointFiles(Layout).Identities;
         var account = identities.Read().Record.Accounts[0];
         var provider = new OidcProvider(account, "https://old.example", "AOIDAAAAAAAAAAAAAAAAA", Now, ["app"], []);
@@ -105,7 +105,7 @@ public sealed class PolicyChecksTests : EmptyDeployment
             {"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":"sts:AssumeRoleWithWebIdentity",
             "Principal":{"Federated":"arn:aws:iam::444455556666:oidc-provider/old.example"}}]}
             """;
-        new EndpointSetup(Layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(Layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
         var identities = new EndpointFiles(Layout).Identities;
         var account = identities.Read().Record.Accounts[0];
         const string Id = "AROAAAAAAAAAAAAAAAAAA";

@@ -11,7 +11,7 @@ public sealed class ProcedureRulesTests
     public void Unfinished_procedure_explains_only_its_own_faults_and_those_before_the_start()
     {
         const string Text = "down. `strongroom init` has not finished. Its last step was to load";
-        Finding[] checks = [new(FindingKind.HsmDown, "hsm", "other") { Origin = "again" }, ProcedureRules.Unfinished("init", "load", "again")];
+        Finding[] checks = [new(FindingKind.HsmDown, "hsm", "other") { Origin = "again" }, ProcedureRules.DescribeUnfinished("init", "load", "again")];
 
         Assert.Equal((Text, "To continue, run:\nagain", "again"), Explain(FindingKind.NoHsm, "other"));
         Assert.Equal((Text, "To continue, run:\nagain\nTo only start Strongroom, run:\nup", "again"), Explain(FindingKind.NotRunning, "other"));
@@ -20,7 +20,7 @@ public sealed class ProcedureRulesTests
 
         (string, string, string) Explain(FindingKind kind, string origin)
         {
-            var finding = ProcedureRules.Explain(new(kind, "hsm", "down.", "up") { Origin = origin }, checks);
+            var finding = ProcedureRules.AddProcedureAsCause(new(kind, "hsm", "down.", "up") { Origin = origin }, checks);
             return (finding.Text, finding.Remedy!, finding.Origin!);
         }
     }
@@ -29,13 +29,13 @@ public sealed class ProcedureRulesTests
     [InlineData("machine set-address", "If admins have rejected the change")]
     [InlineData("init", "To continue")]
     public void Only_a_change_of_address_says_how_to_undo_it(string command, string beginning) =>
-        Assert.StartsWith(beginning, ProcedureRules.Unfinished(command, "load", "again").Remedy, StringComparison.Ordinal);
+        Assert.StartsWith(beginning, ProcedureRules.DescribeUnfinished(command, "load", "again").Remedy, StringComparison.Ordinal);
 
     [Theory]
     [InlineData("restore")]
     [InlineData("machine recover")]
     public void Procedure_that_needs_approvals_asks_for_all_admins(string command) =>
-        Assert.StartsWith("Each admin who must approve", ProcedureRules.Unfinished(command, "load", "again").Remedy, StringComparison.Ordinal);
+        Assert.StartsWith("Each admin who must approve", ProcedureRules.DescribeUnfinished(command, "load", "again").Remedy, StringComparison.Ordinal);
 
     [Fact]
     public void Diagnosis_adds_the_procedure_to_the_faults_of_the_host_and_of_new_hsms()
@@ -48,9 +48,9 @@ public sealed class ProcedureRulesTests
 
         static void AssertExplained(HealthFacts facts, FindingKind kind)
         {
-            var command = Assert.Single(facts.Diagnose().Of(kind)).Remedy!;
-            var unfinished = facts with { Checked = [ProcedureRules.Unfinished("init", "load", command)] };
-            Assert.Equal($"To continue, run:\n{command}", Assert.Single(unfinished.Diagnose().Of(kind)).Remedy);
+            var command = Assert.Single(facts.Diagnose().OfKinds(kind)).Remedy!;
+            var unfinished = facts with { Checked = [ProcedureRules.DescribeUnfinished("init", "load", command)] };
+            Assert.Equal($"To continue, run:\n{command}", Assert.Single(unfinished.Diagnose().OfKinds(kind)).Remedy);
         }
     }
 
@@ -61,6 +61,6 @@ public sealed class ProcedureRulesTests
         machine.AddMember();
         new NextIdentity(machine.List.Files).BeginUse();
 
-        Assert.Empty(ProcedureRules.OfBegunMove(machine.Layout, new("restore", "", [], "load")));
+        Assert.Empty(ProcedureRules.CheckBegunMove(machine.Layout, new("restore", "", [], "load")));
     }
 }

@@ -55,7 +55,7 @@ public sealed class CertificateTableTests : IDisposable
     public void Table_has_the_certificates_of_the_cluster_the_hsms_the_clients_and_the_servers()
     {
         var layout = _machine.Layout;
-        new EndpointSetup(layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
         _machine.AddHsm();
         var state = layout.Hsm(_machine.AddHsm().Id);
         File.WriteAllText(Path.Combine(state, "cluster.crt"), "damaged");

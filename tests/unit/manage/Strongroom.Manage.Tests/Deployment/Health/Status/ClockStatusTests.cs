@@ -14,24 +14,24 @@ public sealed class ClockStatusTests
     {
         using var folder = new TemporaryDirectory();
         Assert.Null(ClockStatus.Read(new Layout(folder.Path)));
-        Assert.Null(ClockStatus.Of(At(uptime: 5, ahead: 0)));
+        Assert.Null(ClockStatus.FromTimeRecord(At(uptime: 5, ahead: 0)));
     }
 
     [Fact]
     public void Clock_jump_is_reported_until_its_delay_is_over()
     {
         var jumped = At(uptime: 5, ahead: 10);
-        var status = ClockStatus.Of(jumped)!;
+        var status = ClockStatus.FromTimeRecord(jumped)!;
         Assert.Equal((TimeSpan.FromDays(10), Start + TimeSpan.FromDays(3)), (status.Late, status.Jumped));
         Assert.Contains("jumped ahead on 2026-01-04, so what is to be deleted waits up to 10 days longer", status.Text, StringComparison.Ordinal);
-        Assert.Null(ClockStatus.Of(jumped.Look(Boot, TimeSpan.FromDays(6), Start + TimeSpan.FromDays(6))));
-        Assert.Null(ClockStatus.Of(jumped.Look(Boot, TimeSpan.FromDays(50), Start + TimeSpan.FromDays(60))));
+        Assert.Null(ClockStatus.FromTimeRecord(jumped.Look(Boot, TimeSpan.FromDays(6), Start + TimeSpan.FromDays(6))));
+        Assert.Null(ClockStatus.FromTimeRecord(jumped.Look(Boot, TimeSpan.FromDays(50), Start + TimeSpan.FromDays(60))));
     }
 
     [Fact]
     public void Time_without_power_is_reported_until_it_is_caught_up()
     {
-        var status = ClockStatus.Of(At(uptime: 5, ahead: 0).Look(Guid.NewGuid(), TimeSpan.FromMinutes(1), Start + TimeSpan.FromDays(25)))!;
+        var status = ClockStatus.FromTimeRecord(At(uptime: 5, ahead: 0).Look(Guid.NewGuid(), TimeSpan.FromMinutes(1), Start + TimeSpan.FromDays(25)))!;
         Assert.Equal((TimeSpan.FromDays(20), null), (status.Late, status.Jumped));
         Assert.StartsWith("the machine was off, so", status.Text, StringComparison.Ordinal);
     }
@@ -72,7 +72,7 @@ public sealed class ClockStatusTests
     {
         var time = At(uptime: 5, ahead: 10).Look(Boot, TimeSpan.FromDays(6), Start + TimeSpan.FromDays(21));
 
-        var status = ClockStatus.Of(time)!;
+        var status = ClockStatus.FromTimeRecord(time)!;
 
         Assert.Equal(TimeSpan.FromDays(15), status.Late);
         Assert.Equal(Start + TimeSpan.FromDays(15), status.Jumped);
@@ -83,7 +83,7 @@ public sealed class ClockStatusTests
     {
         var time = At(uptime: 5, ahead: -4).Look(Boot, TimeSpan.FromDays(6), Start + TimeSpan.FromDays(6));
 
-        Assert.Equal(TimeSpan.FromDays(4), ClockStatus.Of(time)!.Late);
+        Assert.Equal(TimeSpan.FromDays(4), ClockStatus.FromTimeRecord(time)!.Late);
     }
 
     private static TimeRecord At(int uptime, int ahead) =>

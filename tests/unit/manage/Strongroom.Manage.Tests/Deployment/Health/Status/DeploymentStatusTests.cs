@@ -34,7 +34,7 @@ public sealed class DeploymentStatusTests
     {
         var hsm = Healthy.Hsm with { Sequence = sequence };
         var status = Of(hsm, hsm with { Sequence = 10 }, hsm with { Cluster = "cluster-bbbbbbbbbbb", Sequence = 99 });
-        Assert.Equal(behind, status.BehindOf(hsm));
+        Assert.Equal(behind, status.CountCommitsBehind(hsm));
     }
 
     [Fact]

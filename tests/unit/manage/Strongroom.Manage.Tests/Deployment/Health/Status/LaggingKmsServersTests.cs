@@ -30,7 +30,7 @@ public sealed class LaggingKmsServersTests
     {
         var status = new DeploymentStatus("/d", 1, [Hsm("hsm-a", "cluster-a", first), Hsm("hsm-b", "cluster-a", second), Hsm("hsm-c", "cluster-b", 5)]);
 
-        var servers = LaggingKmsServers.Enrolled(status).ToArray();
+        var servers = LaggingKmsServers.ListEnrolled(status).ToArray();
 
         Assert.Equal(2, servers.Length);
         Assert.Equal(("cluster-a", "kms-a", lag, isLagging), servers[0]);

@@ -31,7 +31,7 @@ public sealed class MachinesStatusTests
     [Fact]
     public void Removed_machine_keeps_its_advice_to_begin_again()
     {
-        var status = MachinesStatus.OfRemoved(MachineFolder.Named('a')).Advising(mayRemove: true).AgreeingWith(new([]), []);
+        var status = MachinesStatus.OfRemoved(MachineFolder.Named('a')).WithRemovalAdvice(mayRemove: true).AgreeingWith(new([]), []);
 
         Assert.Equal(("The cluster continues without this machine.", false), (status.Summary, status.IsHealthy));
         Assert.Equal(MachineList.HowToBeginAgain, Assert.Single(status.Machines).Remedy);

@@ -16,7 +16,7 @@ public sealed class NextCommandTests
     public void Next_command_joins_a_new_HSM_to_an_existing_cluster(HsmRunState first, HsmRunState second, string command)
     {
         HsmStatus[] all = [Hsm("hsm-a", first), Hsm("hsm-b", second)];
-        Assert.EndsWith(command, NextCommand.For("/srv", all[1] with { JoinsHere = StatusReader.JoinsOneOf(all, all[1]) }), StringComparison.Ordinal);
+        Assert.EndsWith(command, NextCommand.For("/srv", all[1] with { JoinsHere = StatusReader.CanJoinLocalHsm(all, all[1]) }), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -94,7 +94,7 @@ public sealed class NextCommandTests
 
         if (witness is not null)
         {
-            new ForkFiles(machine.Layout.Hsm(deployed.Id)).NoteMissing([new(witness, new(new(1, 9), new(1, 1)))]);
+            new ForkFiles(machine.Layout.Hsm(deployed.Id)).SaveMissing([new(witness, new(new(1, 9), new(1, 1)))]);
         }
 
         var hsm = Hsm(deployed.Hsm, HsmRunState.Unaccepted) with { Cluster = deployed.Cluster };

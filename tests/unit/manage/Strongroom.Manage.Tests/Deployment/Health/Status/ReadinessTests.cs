@@ -112,7 +112,7 @@ public sealed class ReadinessTests
     {
         var cancel = TestContext.Current.CancellationToken;
         using var machine = new MachineFolder();
-        new EndpointSetup(machine.Layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(machine.Layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
         var files = new EndpointFiles(machine.Layout);
         File.Delete(files.Environment);
         if (isDamaged)

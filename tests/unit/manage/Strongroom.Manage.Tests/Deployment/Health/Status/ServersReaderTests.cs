@@ -76,7 +76,7 @@ public sealed class ServersReaderTests : IDisposable
         ChildReport[] children = [OfKms, OfKms with { Name = Healthy.Hsm.Hsm }];
         var before = new DeploymentStatus(_layout.Root, 1, []) { Processes = children.ToDictionary(child => child.Name) };
 
-        var status = new ServersReader(_layout).Add(before, null);
+        var status = new ServersReader(_layout).AddServerStates(before, null);
 
         Assert.Equal((true, false), (status.Kms!.IsServing, status.AreServersSilent));
         Assert.Equal(InstalledPrograms.UnreportedVersion, status.ServersVersion);
@@ -121,7 +121,7 @@ public sealed class ServersReaderTests : IDisposable
     public void Endpoint_awaits_its_certificate_only_when_the_KMS_serves(bool kmsRuns)
     {
         CreateEndpoint();
-        new EndpointSetup(_layout, TimeProvider.System).AwaitCertificate();
+        new EndpointSetup(_layout, TimeProvider.System).MarkAwaitsCertificate();
 
         var endpoint = Read([OfEndpoint, OfKms with { State = StateOf(kmsRuns) }]).Endpoint!;
 
@@ -162,7 +162,7 @@ public sealed class ServersReaderTests : IDisposable
             machine.AddMember();
         }
 
-        var status = new ServersReader(machine.Layout).Add(new(machine.Layout.Root, 1, []), [OfKms]);
+        var status = new ServersReader(machine.Layout).AddServerStates(new(machine.Layout.Root, 1, []), [OfKms]);
 
         Assert.Equal(hasMember, status.Endpoint is not null);
         Assert.Equal(FindingKind.KeyFileMissing.Code, status.Kms?.Code);
@@ -233,7 +233,7 @@ public sealed class ServersReaderTests : IDisposable
         CreateEndpoint();
         var children = new Dictionary<string, ChildReport> { [OfEndpoint.Name] = OfEndpoint };
 
-        var status = new ServersReader(_layout).Add(new(_layout.Root, 1, []) { Processes = children }, null);
+        var status = new ServersReader(_layout).AddServerStates(new(_layout.Root, 1, []) { Processes = children }, null);
 
         Assert.True(status.Endpoint!.IsServing);
         Assert.Equal("", Read([]).Endpoint!.Cause);
@@ -241,7 +241,7 @@ public sealed class ServersReaderTests : IDisposable
 
     private static ChildState StateOf(bool runs) => runs ? ChildState.Running : ChildState.Waiting;
 
-    private void CreateEndpoint() => new EndpointSetup(_layout, TimeProvider.System).Run(IPAddress.Loopback);
+    private void CreateEndpoint() => new EndpointSetup(_layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
 
     private void CreateKms()
     {
@@ -250,12 +250,12 @@ public sealed class ServersReaderTests : IDisposable
         files.Write(new(1, Healthy.Hsm.Cluster, "a"));
     }
 
-    private DeploymentStatus Read(ChildReport[] answer) => new ServersReader(_layout).Add(new(_layout.Root, 1, []), answer);
+    private DeploymentStatus Read(ChildReport[] answer) => new ServersReader(_layout).AddServerStates(new(_layout.Root, 1, []), answer);
 
     private DeploymentStatus ReadSilent(int supervisor, string? cause)
     {
         ChildReport[] children = [new(ServersProgram.Name, ChildState.Waiting, 0, 1, cause ?? "")];
         var processes = cause is null ? null : children.ToDictionary(child => child.Name);
-        return new ServersReader(_layout).Add(new(_layout.Root, supervisor, []) { Processes = processes }, null);
+        return new ServersReader(_layout).AddServerStates(new(_layout.Root, supervisor, []) { Processes = processes }, null);
     }
 }

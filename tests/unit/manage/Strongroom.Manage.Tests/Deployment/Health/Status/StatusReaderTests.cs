@@ -156,7 +156,7 @@ public sealed class StatusReaderTests : IDisposable
         }
 
         Assert.True((await reader.ReadEndpointAsync(Cancel))!.IsServing);
-        Assert.True((await reader.ReadOwnAsync(Cancel)).Kms!.IsServing);
+        Assert.True((await reader.ReadThisMachineAsync(Cancel)).Kms!.IsServing);
         servers.Children = () => [new("kms", ChildState.Waiting, 0, 1, "")];
         Assert.Empty((await reader.AddServersAsync(whole, Cancel)).OtherServers);
     }
@@ -171,7 +171,7 @@ public sealed class StatusReaderTests : IDisposable
         var status = await new StatusReader(site.Layout, new TestClock()).ReadHsmsAsync(Cancel);
 
         Assert.Equal((false, true), (status.Hsms[0].JoinsHere, status.Hsms[1].JoinsHere));
-        Assert.False(StatusReader.JoinsOneOf([status.Hsms[0] with { Cluster = "other" }], status.Hsms[1]));
+        Assert.False(StatusReader.CanJoinLocalHsm([status.Hsms[0] with { Cluster = "other" }], status.Hsms[1]));
     }
 
     [Fact]
@@ -264,7 +264,7 @@ public sealed class StatusReaderTests : IDisposable
     public async Task Endpoint_of_silent_servers_has_the_cause_that_the_supervisor_knows()
     {
         using var machine = new MachineFolder();
-        new EndpointSetup(machine.Layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(machine.Layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
         using var pidFile = PidFile.TryTake(machine.Layout, TimeProvider.System);
         await using var supervisor = new ScriptedSupervisor(machine.Layout.SupervisorSocket);
         supervisor.Children = () => [new("servers", ChildState.Waiting, 0, 1, "it has crashed")];

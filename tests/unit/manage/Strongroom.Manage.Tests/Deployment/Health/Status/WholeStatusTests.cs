@@ -58,7 +58,7 @@ public sealed class WholeStatusTests : IAsyncDisposable
     [Fact]
     public async Task Store_is_forked_when_another_hsm_knows_commits_that_it_lacks()
     {
-        new ForkFiles(_site.Layout.Hsm(_hsm.Deployed.Id)).NoteMissing([new("hsm-other", new(new(1, 9), new(1, 1)))]);
+        new ForkFiles(_site.Layout.Hsm(_hsm.Deployed.Id)).SaveMissing([new("hsm-other", new(new(1, 9), new(1, 1)))]);
 
         var status = await Reader.ReadAsync(Cancel);
 

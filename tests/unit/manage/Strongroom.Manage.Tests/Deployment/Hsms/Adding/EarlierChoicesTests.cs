@@ -26,8 +26,8 @@ public sealed class EarlierChoicesTests : IDisposable
         var hsm = _machine.AddHsm(json: InEtcd);
         var choices = new EarlierChoices(_machine.Layout, _machine.Cluster, hsm);
 
-        choices.Require([(name, same)], "");
-        var refusal = Assert.Throws<RefusalException>(() => choices.Require([(name, other)], "Begin again."));
+        choices.RefuseConflicts([(name, same)], "");
+        var refusal = Assert.Throws<RefusalException>(() => choices.RefuseConflicts([(name, other)], "Begin again."));
 
         Assert.EndsWith($"{name} {other} (earlier: {earlier}).", refusal.Message);
         Assert.EndsWith("Begin again.", refusal.Remedy);
@@ -37,12 +37,12 @@ public sealed class EarlierChoicesTests : IDisposable
     public void Only_the_mode_and_the_member_are_fixed_before_the_hsm_exists()
     {
         (string, string)[] given = [("--zone", "c"), ("--machine", "b"), ("--store", "sqlite"), ("--address", "127.0.0.2")];
-        new EarlierChoices(_machine.Layout, _machine.Cluster, null).Require(given, "");
+        new EarlierChoices(_machine.Layout, _machine.Cluster, null).RefuseConflicts(given, "");
         var withoutHsm = new EarlierChoices(_machine.Layout, _machine.Cluster, null);
-        Assert.Throws<RefusalException>(() => withoutHsm.Require([("--mode", "FIPS")], ""));
+        Assert.Throws<RefusalException>(() => withoutHsm.RefuseConflicts([("--mode", "FIPS")], ""));
 
         _machine.AddMember();
-        var refusal = Assert.Throws<RefusalException>(() => new EarlierChoices(_machine.Layout, _machine.Cluster, null).Require(given, ""));
+        var refusal = Assert.Throws<RefusalException>(() => new EarlierChoices(_machine.Layout, _machine.Cluster, null).RefuseConflicts(given, ""));
 
         Assert.EndsWith("apply --machine b (earlier: a), --store sqlite (earlier: etcd), --address 127.0.0.2 (earlier: 127.0.0.1).", refusal.Message);
     }
@@ -71,8 +71,8 @@ public sealed class EarlierChoicesTests : IDisposable
         ];
         var choices = new EarlierChoices(_machine.Layout, _machine.Cluster, hsm);
 
-        choices.Require(options.Select(option => (option.Name, option.Same)), "");
-        var refusal = Assert.Throws<RefusalException>(() => choices.Require(options.Select(option => (option.Name, option.Other)), ""));
+        choices.RefuseConflicts(options.Select(option => (option.Name, option.Same)), "");
+        var refusal = Assert.Throws<RefusalException>(() => choices.RefuseConflicts(options.Select(option => (option.Name, option.Other)), ""));
 
         var conflicts = string.Join(", ", options.Select(option => $"{option.Name} {option.Other} (earlier: {option.Earlier})"));
         Assert.EndsWith($"apply {conflicts}.", refusal.Message);
@@ -84,8 +84,8 @@ public sealed class EarlierChoicesTests : IDisposable
         var hsm = _machine.AddHsm(json: """{"address":"127.0.0.9"}""");
         var choices = new EarlierChoices(_machine.Layout, _machine.Cluster, hsm);
 
-        choices.Require([("--address", "127.0.0.9")], "");
+        choices.RefuseConflicts([("--address", "127.0.0.9")], "");
 
-        Assert.Throws<RefusalException>(() => choices.Require([("--address", hsm.Address)], ""));
+        Assert.Throws<RefusalException>(() => choices.RefuseConflicts([("--address", hsm.Address)], ""));
     }
 }

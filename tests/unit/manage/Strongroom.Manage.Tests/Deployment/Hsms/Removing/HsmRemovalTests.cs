@@ -67,7 +67,7 @@ public sealed class HsmRemovalTests : IAsyncDisposable
         File.WriteAllText(Path.Combine(_hsms.Layout.Hsm(hsm.Deployed.Id), file), "");
         var removal = new HsmRemoval(_hsms.Layout, _hsms.Folder, TimeProvider.System);
 
-        var warning = await removal.WarnOfLossAsync(_hsms.Cluster, hsm.Name, hasReceipt: false, Cancel);
+        var warning = await removal.FindLossWarningAsync(_hsms.Cluster, hsm.Name, hasReceipt: false, Cancel);
 
         Assert.Equal(remedy, warning?.Split("To avoid that, ")[^1]);
     }
@@ -149,7 +149,7 @@ public sealed class HsmRemovalTests : IAsyncDisposable
         });
         WireAdminWord[] admins = [new("alice", "password"u8.ToArray(), default)];
         var asking = new HsmRemoval(site.Layout, site.Folder, TimeProvider.System);
-        var warning = await asking.WarnOfLossAsync(site.Cluster, ScriptedHsms.Remote, hasReceipt, Cancel);
+        var warning = await asking.FindLossWarningAsync(site.Cluster, ScriptedHsms.Remote, hasReceipt, Cancel);
         Assert.Equal(hasReceipt, warning is null);
 
         await new HsmRemoval(site.Layout, site.Folder, new Backups.SupervisedHsms.PausingClock()).RunAsync(
@@ -228,12 +228,12 @@ public sealed class HsmRemovalTests : IAsyncDisposable
         hsm.Stop();
         var removal = new HsmRemoval(_hsms.Layout, _hsms.Folder, TimeProvider.System);
 
-        var warning = await removal.WarnOfLossAsync(_hsms.Cluster, hsm.Name, hasReceipt: false, Cancel);
+        var warning = await removal.FindLossWarningAsync(_hsms.Cluster, hsm.Name, hasReceipt: false, Cancel);
         File.Delete(Path.Combine(_hsms.Layout.Hsm(hsm.Deployed.Id), "cluster.sealed"));
 
         Assert.EndsWith($"start it first with `{OwnCommand.In(_hsms.Layout, "up")}`.", warning);
-        Assert.Null(await removal.WarnOfLossAsync(_hsms.Cluster, hsm.Name, hasReceipt: false, Cancel));
-        Assert.Null(await removal.WarnOfLossAsync(_hsms.Cluster, ScriptedHsms.Remote, hasReceipt: false, Cancel));
+        Assert.Null(await removal.FindLossWarningAsync(_hsms.Cluster, hsm.Name, hasReceipt: false, Cancel));
+        Assert.Null(await removal.FindLossWarningAsync(_hsms.Cluster, ScriptedHsms.Remote, hasReceipt: false, Cancel));
     }
 
     [Fact]
@@ -304,7 +304,7 @@ public sealed class HsmRemovalTests : IAsyncDisposable
         await using var supervisor = Supervise(hsm.Name, ChildState.Waiting);
         var removal = new HsmRemoval(_hsms.Layout, _hsms.Folder, new TestClock());
 
-        var warning = await removal.WarnOfLossAsync(_hsms.Cluster, hsm.Name, hasReceipt: false, Cancel);
+        var warning = await removal.FindLossWarningAsync(_hsms.Cluster, hsm.Name, hasReceipt: false, Cancel);
 
         Assert.EndsWith("repair it first.", warning);
     }

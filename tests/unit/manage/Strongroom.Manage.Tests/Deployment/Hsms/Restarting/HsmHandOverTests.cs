@@ -23,10 +23,10 @@ public sealed class HsmHandOverTests : IAsyncDisposable
         var hsm = _hsms.Add();
         hsm.Refuse(Function.Restart, rv, "the cause");
 
-        Assert.Equal(obstacle, await HandOver.TryAsync(hsm.Deployed, Cancel));
+        Assert.Equal(obstacle, await HandOver.TryRestartAsync(hsm.Deployed, Cancel));
 
         hsm.Stop();
-        Assert.Equal("it does not answer", await HandOver.TryAsync(hsm.Deployed, Cancel));
+        Assert.Equal("it does not answer", await HandOver.TryRestartAsync(hsm.Deployed, Cancel));
     }
 
     [Theory]
@@ -63,7 +63,7 @@ public sealed class HsmHandOverTests : IAsyncDisposable
         });
 
         Assert.Null(await HandOver.FindObstacleAsync(hsm.Deployed, Cancel));
-        Assert.Equal(obstacle, await HandOver.TryAsync(hsm.Deployed, Cancel));
+        Assert.Equal(obstacle, await HandOver.TryRestartAsync(hsm.Deployed, Cancel));
         Assert.Equal([true, false], checks);
         Assert.Equal(InstalledPrograms.Hsm, program);
     }

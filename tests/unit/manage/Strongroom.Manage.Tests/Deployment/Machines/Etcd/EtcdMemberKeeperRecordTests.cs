@@ -26,7 +26,7 @@ public sealed class EtcdMemberKeeperRecordTests
         // The record lacks the HSM. A suspended member takes no further step.
         var own = MachineFolder.Named('a') with { Address = $"{address}", Certificate = list.Files.ReadCertificate() };
         list.Change(_ => [own]);
-        list.Keep([own, MachineFolder.Named('b')]);
+        list.SaveAndTrust([own, MachineFolder.Named('b')]);
         list.Data.Suspend();
         hsm.Refuse(Function.WriteSharedRecord, 0x30, "the store is full");
         using var keeper = new EtcdMemberKeeper(hsms.Layout, NullLogger.Instance);

@@ -16,7 +16,7 @@ public sealed class EtcdMemberKeeperStepsTests(TestHsm hsm)
     {
         await using var cluster = new ScriptedCluster(hsm, "learner leader");
         var current = cluster.Trust(cluster.All);
-        cluster.List.Files.NoteLearner(true);
+        cluster.List.Files.SetLearnerMarker(true);
         (MachineState? State, string Changes)[] cases =
         [
             (current with { IsBusy = true }, ""),
@@ -70,7 +70,7 @@ public sealed class EtcdMemberKeeperStepsTests(TestHsm hsm)
         await using var cluster = new ScriptedCluster(hsm, "leader voter");
         var files = cluster.List.Files;
         cluster.Report("b", ScriptedCluster.Serving with { IsBusy = true });
-        files.NoteLoaded("old");
+        files.SaveLoadedTrustHash("old");
         var next = new NextIdentity(files);
         next.BeginUse();
         Assert.Equal(("", false), (await KeepAsync(cluster), files.IsTrustLoaded));
@@ -85,7 +85,7 @@ public sealed class EtcdMemberKeeperStepsTests(TestHsm hsm)
         cluster.Trust(cluster.List.Change(_ => cluster.All));
         using var keeper = new EtcdMemberKeeper(cluster.Layout, NullLogger.Instance);
         Assert.Equal("", await KeepAsync(cluster, keeper));
-        files.NoteLoaded("old");
+        files.SaveLoadedTrustHash("old");
         Assert.Equal("a hands over to 2", await KeepAsync(cluster, keeper));
         cluster.Members.Alarms.Add((1, true));
         Assert.Equal("a ends the alarm of 1", await KeepAsync(cluster, keeper));
@@ -199,8 +199,8 @@ public sealed class EtcdMemberKeeperStepsTests(TestHsm hsm)
     {
         await using var cluster = new ScriptedCluster(hsm, "silent leader voter");
         await using var supervisor = new ScriptedSupervisor(cluster.Layout.SupervisorSocket);
-        Directory.Delete(Path.Combine(cluster.List.Files.DataOf("store"), "member", "wal"), recursive: true);
-        cluster.List.Files.NoteLoaded("old");
+        Directory.Delete(Path.Combine(cluster.List.Files.DataFolderOf("store"), "member", "wal"), recursive: true);
+        cluster.List.Files.SaveLoadedTrustHash("old");
         cluster.Folder.ChangeMember(member => member with { IsRecovering = true });
         using var keeper = new EtcdMemberKeeper(cluster.Layout, NullLogger.Instance);
 
@@ -239,7 +239,7 @@ public sealed class EtcdMemberKeeperStepsTests(TestHsm hsm)
         cluster.Trust(cluster.All);
         cluster.Members.Defragment = async () =>
         {
-            files.NoteLoaded("old");
+            files.SaveLoadedTrustHash("old");
             cluster.Members.Change(1, status => status with { Leader = leaderOfB });
             await stop.CancelAsync();
             await ended.Task;

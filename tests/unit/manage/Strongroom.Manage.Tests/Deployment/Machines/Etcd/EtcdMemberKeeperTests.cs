@@ -25,7 +25,7 @@ public sealed class EtcdMemberKeeperTests : IDisposable
         MemberView.Simulated = etcd;
         etcd.Change(0, status => status with { Version = new(3, 5, 26) });
         _machine.AddMember();
-        _machine.List.Keep(etcd.All);
+        _machine.List.SaveAndTrust(etcd.All);
         using var keeper = new EtcdMemberKeeper(_machine.Layout, NullLogger.Instance);
         using var stop = new CancellationTokenSource();
 
@@ -47,7 +47,7 @@ public sealed class EtcdMemberKeeperTests : IDisposable
         MemberView.Simulated = etcd;
         etcd.CutOff.Add(etcd.All[1].EtcdAddress);
         _machine.AddMember();
-        _machine.List.Keep(etcd.All);
+        _machine.List.SaveAndTrust(etcd.All);
         using var keeper = new EtcdMemberKeeper(_machine.Layout, NullLogger.Instance);
 
         await keeper.KeepAsync(TestContext.Current.CancellationToken);

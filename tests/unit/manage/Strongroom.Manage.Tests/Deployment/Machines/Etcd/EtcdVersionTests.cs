@@ -36,7 +36,7 @@ public sealed class EtcdVersionTests
         files.CreateIdentity("a", IPAddress.Loopback);
         var upgrade = new MemberUpgrade(files, "store");
         Assert.Null(upgrade.FindObstacle(Version.Parse(installed)));
-        upgrade.NoteRunning(Version.Parse(ran));
+        upgrade.RecordRunningVersion(Version.Parse(ran));
 
         var obstacle = upgrade.FindObstacle(Version.Parse(installed));
 

@@ -60,7 +60,7 @@ public sealed class LastContactTests
             var noted = await Waiting.ForAsync<BackupPosition>(
                 async () =>
                 {
-                    await contact.NoteAsync(time, TestContext.Current.CancellationToken);
+                    await contact.RecordAsync(time, TestContext.Current.CancellationToken);
                     return contact.Position;
                 },
                 seen => seen.Epoch == expected.Epoch && (answered.KmsSequence is null || seen.KmsSequence == answered.KmsSequence)

@@ -27,7 +27,7 @@ public sealed class MemberViewTests
 
         Assert.Equal(asked, Array.Find(etcd.All, machine => machine.EtcdAddress == view.Voter)?.Name);
         Assert.Equal((voters, spare), (view.Voters, view.Spare));
-        Assert.Equal(voting, string.Concat(etcd.All.Where(view.Votes).Select(machine => machine.Name)));
+        Assert.Equal(voting, string.Concat(etcd.All.Where(view.IsVoting).Select(machine => machine.Name)));
         Assert.Equal(caughtUp, string.Concat(etcd.All.Where(view.HasCaughtUp).Select(machine => machine.Name)));
     }
 
@@ -84,7 +84,7 @@ public sealed class MemberViewTests
     {
         using var etcd = new ScriptedMembers(states);
 
-        await (await MemberView.ReadAsync(etcd, etcd.All, Cancel)).HandOverAsync(etcd, etcd.All[0], Cancel);
+        await (await MemberView.ReadAsync(etcd, etcd.All, Cancel)).HandOverLeadAsync(etcd, etcd.All[0], Cancel);
 
         Assert.Equal(expected, string.Join(", ", etcd.Changes));
     }
@@ -95,9 +95,9 @@ public sealed class MemberViewTests
         using var etcd = new ScriptedMembers("leader behind learner voter");
         var view = await MemberView.ReadAsync(etcd, etcd.All, Cancel);
 
-        await view.HandOverAsync(etcd, etcd.All[0], Cancel, view.FindSuccessor(etcd.All[1..]));
+        await view.HandOverLeadAsync(etcd, etcd.All[0], Cancel, view.FindSuccessor(etcd.All[1..]));
         etcd.CutOff.Add(etcd.All[0].EtcdAddress);
-        await view.HandOverAsync(etcd, etcd.All[0], Cancel);
+        await view.HandOverLeadAsync(etcd, etcd.All[0], Cancel);
 
         Assert.Equal("a hands over to 4", Assert.Single(etcd.Changes));
         Assert.Null(view.FindSuccessor(etcd.All[1..3]));

@@ -29,7 +29,7 @@ public sealed class OwnMemberTests : IDisposable
         using var etcd = new ScriptedMembers("silent leader voter");
         await using var supervisor = new ScriptedSupervisor(_machine.Layout.SupervisorSocket);
         var list = _machine.List;
-        list.Keep(etcd.All);
+        list.SaveAndTrust(etcd.All);
 
         await new OwnMember(_machine.Layout, list, new TestClock()).JoinAsync(etcd, etcd.All[0], etcd.All, Cancel, keepsData);
 
@@ -82,7 +82,7 @@ public sealed class OwnMemberTests : IDisposable
     {
         using var etcd = new ScriptedMembers(states);
         var (list, clock) = (_machine.List, new TestClock());
-        list.Keep(etcd.All);
+        list.SaveAndTrust(etcd.All);
         list.Files.AppendToLog("the last line");
         Assert.False(list.Files.IsTrustLoaded);
 

@@ -36,8 +36,8 @@ public sealed class ForkFactsTests
         var cancel = TestContext.Current.CancellationToken;
         using var machine = new MachineFolder();
         var (first, second) = (machine.Layout.Hsm(machine.AddHsm().Id), machine.Layout.Hsm(machine.AddHsm().Id));
-        new ForkFiles(first).NoteMissing([new("hsm-x", HeadAt(1))]);
-        new ForkFiles(second).NoteMissing([new("hsm-y", HeadAt(2))]);
+        new ForkFiles(first).SaveMissing([new("hsm-x", HeadAt(1))]);
+        new ForkFiles(second).SaveMissing([new("hsm-y", HeadAt(2))]);
         await File.WriteAllTextAsync(Path.Combine(second, "abandoned-head"), $"{HeadAt(3)} {WitnessedHead.Own}\n", cancel);
         var report = ReportingKms.Empty with { MissingHeads = [$"{HeadAt(4)} kms-z"], AbandonedHead = $"{HeadAt(5)}" };
         await using var kms = new ReportingKms(machine.Layout, () => report);
@@ -65,7 +65,7 @@ public sealed class ForkFactsTests
     {
         using var machine = new MachineFolder();
         var fork = new ForkFiles(machine.Layout.Hsm(machine.AddHsm().Id));
-        new ForkFiles(machine.Layout.Hsm(machine.AddHsm().Id)).NoteMissing([new("hsm-c", new(new(1, 9), new(1, 1)))]);
+        new ForkFiles(machine.Layout.Hsm(machine.AddHsm().Id)).SaveMissing([new("hsm-c", new(new(1, 9), new(1, 1)))]);
         var older = new OlderRecords(Directory.CreateDirectory(new KmsFiles(machine.Layout).Folder).FullName);
         if (isUndecided)
         {
@@ -74,7 +74,7 @@ public sealed class ForkFactsTests
 
         if (isHsmForked)
         {
-            fork.NoteMissing([new("hsm-b", new(new(1, 9), new(1, 1)))]);
+            fork.SaveMissing([new("hsm-b", new(new(1, 9), new(1, 1)))]);
         }
 
         Assert.Equal(expected, ForkFacts.IsAccepting(machine.Layout, machine.Cluster));

@@ -51,7 +51,7 @@ public sealed class ForkServiceLoopTests : IAsyncDisposable
 
         foreach (var witnesses in new[] { WitnessedHead.Own, $"{WitnessedHead.Own} hsm-b", "hsm-b", WitnessedHead.Own, "hsm-b", "", "backup-c" })
         {
-            fork.NoteMissing(witnesses.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(witness => new WitnessedHead(witness, Lost)));
+            fork.SaveMissing(witnesses.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(witness => new WitnessedHead(witness, Lost)));
             await _service.KeepSidesOnceAsync(Cancel);
             counts.Add(requests.Count);
         }
@@ -132,7 +132,7 @@ public sealed class ForkServiceLoopTests : IAsyncDisposable
     {
         var hsm = _hsms.Add();
         hsm.Refuse(Function.BackupCopy, 0x30, "no room");
-        new ForkFiles(_hsms.Layout.Hsm(hsm.Deployed.Id)).NoteMissing([new("hsm-b", Lost)]);
+        new ForkFiles(_hsms.Layout.Hsm(hsm.Deployed.Id)).SaveMissing([new("hsm-b", Lost)]);
         if (isDiskAtFault)
         {
             await File.WriteAllTextAsync(_hsms.Layout.Backups, "", Cancel);
@@ -168,7 +168,7 @@ public sealed class ForkServiceLoopTests : IAsyncDisposable
         ReportingKms.WriteRecord(_hsms.Layout, MachineFolder.ClusterName);
         var store = new KmsFiles(_hsms.Layout).Store;
         await StoredSide.WriteAsync(Path.GetDirectoryName(store)!, "", "head=3a");
-        new ForkFiles(_hsms.Layout.Hsm(hsm.Deployed.Id)).NoteMissing([new("hsm-b", Lost)]);
+        new ForkFiles(_hsms.Layout.Hsm(hsm.Deployed.Id)).SaveMissing([new("hsm-b", Lost)]);
 
         await _service.KeepSidesOnceAsync(Cancel);
 

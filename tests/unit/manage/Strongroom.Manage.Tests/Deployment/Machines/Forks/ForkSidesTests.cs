@@ -49,7 +49,7 @@ public sealed class ForkSidesTests : IDisposable
     public async Task End_forgets_a_fork_that_has_healed()
     {
         new ForkReport("2/7").Write(_machine.List);
-        var exported = Directory.CreateDirectory(Path.GetDirectoryName(Sides.Own.Cluster)!).FullName;
+        var exported = Directory.CreateDirectory(Path.GetDirectoryName(Sides.OwnSide.Cluster)!).FullName;
 
         Assert.Null(await Sides.EndAsync(new([], []), Cancel));
 

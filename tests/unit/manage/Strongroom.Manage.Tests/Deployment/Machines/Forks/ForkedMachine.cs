@@ -29,7 +29,7 @@ internal sealed class ForkedMachine : IDisposable
 
     /// <summary>Records that the store lacks the head at epoch 1 and sequence 9, which these witnesses have.</summary>
     public void Miss(params string[] witnesses) =>
-        new ForkFiles(Layout.Hsm(Hsm.Id)).NoteMissing(witnesses.Select(witness => new WitnessedHead(witness, new HeadId(new(1, 9), new(1, 1)))));
+        new ForkFiles(Layout.Hsm(Hsm.Id)).SaveMissing(witnesses.Select(witness => new WitnessedHead(witness, new HeadId(new(1, 9), new(1, 1)))));
 
     public void Dispose() => Site.Dispose();
 }

@@ -149,7 +149,7 @@ public sealed class MemberRepairTests : IDisposable
         using var etcd = new ScriptedMembers("voter leader voter");
         using var repair = Prepare(etcd);
         etcd.Alarms.Add((1, false));
-        Directory.Delete(Path.Combine(_machine.List.Files.DataOf("store"), "member", lost), recursive: true);
+        Directory.Delete(Path.Combine(_machine.List.Files.DataFolderOf("store"), "member", lost), recursive: true);
 
         await repair.StepAsync(Cancel);
 
@@ -162,7 +162,7 @@ public sealed class MemberRepairTests : IDisposable
         etcd.Change(1, status => status with { KnowsDamage = true });
         _machine.AddMember();
         _machine.AddMemberData();
-        _machine.List.Keep(etcd.All);
+        _machine.List.SaveAndTrust(etcd.All);
         return new(_machine.Layout, _machine.List, _clock, NullLogger.Instance);
     }
 }

@@ -28,7 +28,7 @@ public sealed class RestoredElsewhereTests
             .. backups.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(text => (text, text[..1], (ulong)(text[1] - '0'))),
         ];
 
-        Assert.Equal(found, string.Join(' ', RestoredElsewhere.FindStrangers(listed, ["a", "b"], reached)));
+        Assert.Equal(found, string.Join(' ', RestoredElsewhere.FindUnknownHsms(listed, ["a", "b"], reached)));
     }
 
     [Theory]
@@ -45,7 +45,7 @@ public sealed class RestoredElsewhereTests
         files.WriteBackupWarning(warning);
         if (isListed)
         {
-            files.WriteStrangers([]);
+            files.WriteUnknownHsms([]);
         }
 
         Assert.Equal(isRead, files.HasReadRepository);

@@ -32,7 +32,7 @@ public sealed class SideComparisonTests : IDisposable
             different: HSM user eve
 
             """,
-            comparison.List("a")
+            comparison.FormatDifferences("a")
         );
     }
 
@@ -73,7 +73,7 @@ public sealed class SideComparisonTests : IDisposable
         files.WriteDifferences(name, "list");
         Assert.Equal("saved", await File.ReadAllTextAsync(files.PathOf(name), Cancel));
         files.Delete(name);
-        Assert.Equal(SideBackupFiles.ListOf(name), Path.GetFileName(Assert.Single(Directory.GetFiles(_machine.Layout.Backups))));
+        Assert.Equal(SideBackupFiles.DifferencesFileOf(name), Path.GetFileName(Assert.Single(Directory.GetFiles(_machine.Layout.Backups))));
     }
 
     private Task<StorePair> WriteAsync(string name, string cluster, string kms = "") => StoredSide.WriteAsync(_machine.PathOf(name), cluster, kms);

@@ -22,8 +22,8 @@ public sealed class StorePairTests : IDisposable
         var own = await StoredSide.WriteAsync(_folder["own"], "head=5a k=5a");
         var other = await StoredSide.WriteAsync(_folder["other"], records);
 
-        Assert.Equal(expected, await own.HasCommitsBesideAsync(other, Cancel));
-        Assert.Equal(expected, await new StorePair("", own.Cluster).HasCommitsBesideAsync(new("", other.Cluster), Cancel));
+        Assert.Equal(expected, await own.HasCommitsMissingInAsync(other, Cancel));
+        Assert.Equal(expected, await new StorePair("", own.Cluster).HasCommitsMissingInAsync(new("", other.Cluster), Cancel));
     }
 
     [Theory]

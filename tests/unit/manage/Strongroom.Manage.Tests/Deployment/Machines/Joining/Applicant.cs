@@ -17,7 +17,7 @@ internal static class Applicant
 
     public static JoinRequest RequestTo(string cluster, string token)
     {
-        var (_, certificate) = MemberFiles.Generate("new", IPAddress.Parse(Address));
+        var (_, certificate) = MemberFiles.GenerateIdentity("new", IPAddress.Parse(Address));
         return new(token, new Machine("new", "z", Address, certificate, "other"), ApplicationTo(cluster), "file", []);
     }
 

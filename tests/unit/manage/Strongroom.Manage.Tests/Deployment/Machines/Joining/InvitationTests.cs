@@ -75,7 +75,7 @@ public sealed class InvitationTests : IDisposable
     {
         Machine[] machines = [.. "abcdefg".Take(count).Select(MachineFolder.Named)];
 
-        Assert.Equal(refusal, Record.Exception(() => Invitation.RequireRoom(machines, name, address))?.Message);
+        Assert.Equal(refusal, Record.Exception(() => Invitation.RequireFreeNameAndAddress(machines, name, address))?.Message);
     }
 
     [Fact]
@@ -83,12 +83,12 @@ public sealed class InvitationTests : IDisposable
     {
         var token = CreateToken();
         _clock.Advance(TimeSpan.FromSeconds(3599));
-        Assert.True(Inviter.Check(token));
+        Assert.True(Inviter.VerifyTokenIsCurrent(token));
         _clock.Advance(TimeSpan.FromSeconds(1));
-        Assert.False(Inviter.Check(token));
+        Assert.False(Inviter.VerifyTokenIsCurrent(token));
 
         _machine.AddMember();
-        Assert.Throws<RefusalException>(() => Inviter.Check(token));
+        Assert.Throws<RefusalException>(() => Inviter.VerifyTokenIsCurrent(token));
     }
 
     // The checks run in a fixed order, so a later refusal shows that the earlier checks have passed.

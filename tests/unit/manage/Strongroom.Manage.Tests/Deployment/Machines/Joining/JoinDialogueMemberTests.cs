@@ -28,7 +28,7 @@ public sealed class JoinDialogueMemberTests : IDisposable
     public async Task Member_is_added_again_only_when_needed_and_gets_time_for_its_copy_before_the_join_gives_up()
     {
         var (address, clock) = (TestHsm.RandomLoopback(), new TestClock());
-        var (key, certificate) = MemberFiles.Generate("a", address);
+        var (key, certificate) = MemberFiles.GenerateIdentity("a", address);
         var request = Applicant.RequestTo(MachineFolder.ClusterName, "");
         var answer = new JoinAnswer("it copies") { Machines = [_etcd.All[0], request.Machine with { Store = "store" }], CopyTime = TimeSpan.FromMinutes(1) };
         await using var inviter = new ScriptedPort(address, MachinePort.Port, certificate, key);
@@ -44,7 +44,7 @@ public sealed class JoinDialogueMemberTests : IDisposable
         [
             () => _etcd.Listed.RemoveAll(member => member.IsLearner),
             () => _machine.ChangeMember(member => member with { Peers = null }),
-            () => _machine.List.Files.NoteLoaded("other certificates"),
+            () => _machine.List.Files.SaveLoadedTrustHash("other certificates"),
         ];
         foreach (var setback in setbacks)
         {

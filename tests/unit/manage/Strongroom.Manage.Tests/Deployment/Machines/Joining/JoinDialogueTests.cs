@@ -17,7 +17,7 @@ public sealed class JoinDialogueTests : IAsyncDisposable
     public JoinDialogueTests()
     {
         var address = TestHsm.RandomLoopback();
-        var (key, certificate) = MemberFiles.Generate("a", address);
+        var (key, certificate) = MemberFiles.GenerateIdentity("a", address);
         _inviter = new(address, MachinePort.Port, certificate, key);
         _dialogue = new(_machine.Layout, new MachinePort(address, MachinePort.PinOf(certificate)), _machine, _clock);
     }

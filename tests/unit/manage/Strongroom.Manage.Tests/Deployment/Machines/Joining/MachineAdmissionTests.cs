@@ -110,7 +110,7 @@ public sealed class MachineAdmissionTests(TestHsm hsm)
         var request = Applicant.RequestTo(folder.Cluster.Cluster, "");
         var given = request.Machine with { Hsms = ["hsm-bbbbbbbbbbb"], IsSecond = true, KmsServer = "kms-1" };
 
-        var made = admission.Check(request with { Machine = given, KmsKey = [1] });
+        var made = admission.BuildCheckedRecord(request with { Machine = given, KmsKey = [1] });
 
         Assert.Equal(("new", "z", Applicant.Address, given.Certificate, "store"), (made.Name, made.Zone, made.Address, made.Certificate, made.Store));
         Assert.Equal((MachineStage.Joining, false, Applicant.Hsm), (made.Stage, made.IsSecond, Assert.Single(made.Hsms)));
@@ -134,12 +134,12 @@ public sealed class MachineAdmissionTests(TestHsm hsm)
                 Zone = "zone 1",
             },
         ];
-        Assert.All(wrong, machine => Assert.Throws<RefusalException>(() => admission.Check(request with { Machine = machine })));
+        Assert.All(wrong, machine => Assert.Throws<RefusalException>(() => admission.BuildCheckedRecord(request with { Machine = machine })));
 
         using var authority = new TestAuthority("new");
         var asAuthority = request with { Machine = given with { Certificate = authority.Pem.TrimEnd() + "\n" } };
-        Assert.Throws<RefusalException>(() => admission.Check(asAuthority with { KmsKey = [1] }));
-        Assert.Throws<RefusalException>(() => admission.Check(Applicant.RequestTo("cluster-zzzzzzzzzzz", "")));
+        Assert.Throws<RefusalException>(() => admission.BuildCheckedRecord(asAuthority with { KmsKey = [1] }));
+        Assert.Throws<RefusalException>(() => admission.BuildCheckedRecord(Applicant.RequestTo("cluster-zzzzzzzzzzz", "")));
     }
 
     [Fact]
@@ -160,7 +160,7 @@ public sealed class MachineAdmissionTests(TestHsm hsm)
         await AssertRefusedAsync("The token has expired", () => admission.ContinueAsync(request, Cancel));
 
         // Its own record does not take the name away, and only a request lets it undo that record.
-        cluster.List.Change(all => all.Append(admission.Check(request)));
+        cluster.List.Change(all => all.Append(admission.BuildCheckedRecord(request)));
         await AssertRefusedAsync("The token has expired", () => admission.ContinueAsync(request, Cancel));
         await AssertRefusedAsync("no such request", () => admission.UndoAsync(request, Cancel));
         Assert.Equal("a b new", string.Join(' ', cluster.List.Read().Select(machine => machine.Name)));

@@ -60,7 +60,7 @@ public sealed class MachineJoinTests : IDisposable
         Assert.StartsWith("No HSM was made", await join.ReadRefusalAsync("create-hsm"));
 
         var line = Assert.Single(_commands.Calls).Line.Replace(Path.Combine(_machine.List.Files.Folder, "share-set.json"), "OFFERED", StringComparison.Ordinal);
-        Assert.EndsWith($" --address {address} --store {_machine.List.LocationWith(machines[..1])} --root-of-trust {options} --zone z", line);
+        Assert.EndsWith($" --address {address} --store {_machine.List.StoreLocationWith(machines[..1])} --root-of-trust {options} --zone z", line);
     }
 
     [Fact]

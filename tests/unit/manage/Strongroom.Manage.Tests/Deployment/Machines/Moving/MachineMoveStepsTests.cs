@@ -104,7 +104,7 @@ public sealed class MachineMoveStepsTests(TestHsm hsm)
     {
         using var machine = new MachineFolder();
         machine.AddMember();
-        machine.List.Keep([MachineFolder.Named('a')]);
+        machine.List.SaveAndTrust([MachineFolder.Named('a')]);
         var moved = machine.AddHsm(json: """{"address":"127.0.0.9","store":"old"}""");
         var other = machine.AddHsm(address: "127.0.0.8", json: """{"address":"127.0.0.8","store":"old"}""");
         var next = new NextIdentity(machine.List.Files);
@@ -115,7 +115,7 @@ public sealed class MachineMoveStepsTests(TestHsm hsm)
         await progress.Whole.RunStepAsync("undo");
 
         Assert.Equal("127.0.0.1 127.0.0.8", $"{HsmSettings.ReadAddress(machine.Layout, moved.Id)} {HsmSettings.ReadAddress(machine.Layout, other.Id)}");
-        Assert.Equal(machine.List.LocationWith([]), ClusterStore.StoreOf(machine.Layout.Hsm(other.Id)));
+        Assert.Equal(machine.List.StoreLocationWith([]), ClusterStore.ReadStoreLocation(machine.Layout.Hsm(other.Id)));
         Assert.Null(next.Addresses);
         await progress.Whole.RunStepAsync("create-certificate");
         Assert.Equal(
@@ -132,7 +132,7 @@ public sealed class MachineMoveStepsTests(TestHsm hsm)
     {
         await using var hsms = new ScriptedHsms();
         hsms.Folder.AddMember();
-        hsms.Folder.List.Keep([MachineFolder.Named('a')]);
+        hsms.Folder.List.SaveAndTrust([MachineFolder.Named('a')]);
         List<string> opened = [];
         hsms.Add()
             .On<OpenRequestRequest, OpenRequestReply>(asked =>
@@ -173,9 +173,9 @@ public sealed class MachineMoveStepsTests(TestHsm hsm)
     {
         using var machine = new MachineFolder();
         var files = new EndpointFiles(machine.Layout);
-        var endpoint = new EndpointSetup(machine.Layout, TimeProvider.System).Run(IPAddress.Loopback);
+        var endpoint = new EndpointSetup(machine.Layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
         machine.AddMember();
-        machine.List.Keep([MachineFolder.Named('a')]);
+        machine.List.SaveAndTrust([MachineFolder.Named('a')]);
         var (certificate, progress) = (files.ReadCertificate(), await BeginAsync(machine));
         await progress.Whole.RunStepAsync("create-certificate");
         await File.WriteAllTextAsync(files.InstalledAuthority, files.ReadAuthority(), TestContext.Current.CancellationToken);
@@ -202,7 +202,7 @@ public sealed class MachineMoveStepsTests(TestHsm hsm)
         files.CreateFolder();
         files.Write(new(1, "127.0.0.77", 2226, "xx-central-1", PlainHttp: true));
         machine.AddMember();
-        machine.List.Keep([MachineFolder.Named('a')]);
+        machine.List.SaveAndTrust([MachineFolder.Named('a')]);
         var proxy = XksSetup.FileOf(machine.Layout);
         proxy.Change(_ => new XksRecord(XksRecord.CurrentFormat, "c", "127.0.0.1:443", "c", "k", "u", "p"));
         var move = (await BeginAsync(machine)).Whole;

@@ -19,7 +19,7 @@ public sealed class MachineMoveTests
     {
         using var machine = new MachineFolder();
         machine.AddMember();
-        machine.List.Keep([MachineFolder.Named('a'), MachineFolder.Named('b')]);
+        machine.List.SaveAndTrust([MachineFolder.Named('a'), MachineFolder.Named('b')]);
         var next = new NextIdentity(machine.List.Files);
         next.Create(machine.List.Member, IPAddress.Parse(earlier));
         if (hasBegun)
@@ -43,7 +43,7 @@ public sealed class MachineMoveTests
         machine.AddMember(present);
 
         // If the check is missing, the address of b still stops the move before anything starts.
-        machine.List.Keep([MachineFolder.Named('a'), MachineFolder.Named('b') with { Address = wanted }]);
+        machine.List.SaveAndTrust([MachineFolder.Named('a'), MachineFolder.Named('b') with { Address = wanted }]);
         var move = await ListStepsAsync(machine, wanted);
 
         Assert.Contains(cause, await move.ReadRefusalAsync("check the address"));
@@ -54,7 +54,7 @@ public sealed class MachineMoveTests
     {
         using var machine = new MachineFolder();
         machine.AddMember();
-        machine.List.Keep([MachineFolder.Named('a')]);
+        machine.List.SaveAndTrust([MachineFolder.Named('a')]);
         var move = await ListStepsAsync(machine, "203.0.113.2");
         await move.RunStepAsync("create-certificate");
 
@@ -66,7 +66,7 @@ public sealed class MachineMoveTests
     {
         using var machine = new MachineFolder();
         machine.AddMember("203.0.113.1");
-        machine.List.Keep([MachineFolder.Named('a')]);
+        machine.List.SaveAndTrust([MachineFolder.Named('a')]);
         var move = await ListStepsAsync(machine, "203.0.113.2");
         await move.RunStepAsync("create-certificate");
 
@@ -78,7 +78,7 @@ public sealed class MachineMoveTests
     {
         using var machine = new MachineFolder();
         machine.AddMember();
-        machine.List.Keep([MachineFolder.Named('a')]);
+        machine.List.SaveAndTrust([MachineFolder.Named('a')]);
         var next = new NextIdentity(machine.List.Files);
         next.Create(machine.List.Member, IPAddress.Parse("127.0.0.9"));
         machine.ChangeMember(member => member with { Address = "127.0.0.9" });

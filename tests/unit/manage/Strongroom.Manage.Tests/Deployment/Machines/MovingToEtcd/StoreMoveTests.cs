@@ -88,7 +88,7 @@ public sealed class StoreMoveTests : IDisposable
     {
         using var machine = new MachineFolder();
         var files = new EndpointFiles(machine.Layout);
-        var endpoint = new EndpointSetup(machine.Layout, TimeProvider.System).Run(IPAddress.Loopback);
+        var endpoint = new EndpointSetup(machine.Layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
         var address = HsmAddress.Choose(new HashSet<string>(), endpoint.Port);
         machine.AddMember($"{address}");
         var move = new StoreMove(machine.Layout, null, "a", new RecordedHsmCommands(), machine, TimeProvider.System).Procedure;
@@ -110,7 +110,7 @@ public sealed class StoreMoveTests : IDisposable
         }
 
         // A process that another test is just starting may hold the closed socket for a moment.
-        await Waiting.UntilAsync(() => HsmAddress.TryBind(address, endpoint.Port) is null);
+        await Waiting.UntilAsync(() => HsmAddress.FindBindError(address, endpoint.Port) is null);
         Assert.Equal($"{address} Done Line", await MoveAsync());
 
         async Task<string> MoveAsync()

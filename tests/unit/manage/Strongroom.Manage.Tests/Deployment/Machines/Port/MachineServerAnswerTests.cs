@@ -28,7 +28,7 @@ public sealed class MachineServerAnswerTests(TestHsm hsm)
     public async Task Server_reports_its_state_and_changes_nothing_without_approval()
     {
         await using var cluster = new ScriptedCluster(hsm, "leader voter alone voter");
-        cluster.List.Keep([.. cluster.All[..3], cluster.All[3] with { Stage = MachineStage.Leaving }]);
+        cluster.List.SaveAndTrust([.. cluster.All[..3], cluster.All[3] with { Stage = MachineStage.Leaving }]);
         using var keeper = new EtcdMemberKeeper(cluster.Layout, NullLogger.Instance);
         var listening = new TaskCompletionSource<ControlAnswers>(TaskCreationOptions.RunContinuationsAsynchronously);
         var speed = new MachineSpeed(TimeSpan.FromSeconds(2), IsSlow: true);
@@ -56,7 +56,7 @@ public sealed class MachineServerAnswerTests(TestHsm hsm)
 
             var state = await ReadStateAsync(answers);
             Assert.Equal(cluster.All[..3].Select(machine => MemberFiles.HashOf(machine.Certificate)), state.Trusts);
-            Assert.Equal(cluster.List.Files.LoadedTrust, state.Trust);
+            Assert.Equal(cluster.List.Files.LoadedTrustHash, state.Trust);
             Assert.Equal(speed, state.Speed);
             Assert.Equal((false, false, false), (state.IsMemberSuspended, state.IsMoveInterrupted, state.IsAccepting));
             cluster.List.Data.Suspend();

@@ -59,7 +59,7 @@ public sealed class MachineServerHsmTests : IAsyncDisposable
     {
         var list = _hsms.Folder.List;
         var own = MachineFolder.Named('a') with { Certificate = list.Files.ReadCertificate(), Hsms = [_hsm.Name] };
-        list.Keep([own]);
+        list.SaveAndTrust([own]);
         var operations = MachineRemoval.OperationsOf(own, list.Cluster, isStolen: false);
         var request = new WirePendingRequest(7, "id", 0, "", "", "", "", 0, false) { Missing = 1 };
         _hsm.On<OpenRequestRequest, OpenRequestReply>(asked => new(asked.Acts == operations ? [request] : []));
@@ -69,7 +69,7 @@ public sealed class MachineServerHsmTests : IAsyncDisposable
             erased.Add(asked.Hsm);
             return new(new byte[] { 1, 2, 3 });
         });
-        Directory.CreateDirectory(new TrailFolders(_hsms.Layout).Own);
+        Directory.CreateDirectory(new TrailFolders(_hsms.Layout).LocalLog);
         await using var servers = new ScriptedSupervisor(_hsms.Layout.ServersSocket);
         var server = ServerWith(null);
 

@@ -22,7 +22,7 @@ public sealed class MachineServerTests
         var address = HsmAddress.Choose(new HashSet<string>(), MachinePort.Port);
         folder.AddMember($"{address}");
         var own = MachineFolder.Named('a') with { Address = $"{address}", Certificate = folder.List.Files.ReadCertificate() };
-        folder.List.Keep([own]);
+        folder.List.SaveAndTrust([own]);
         var hsm = folder.AddHsm();
         using var keeper = new EtcdMemberKeeper(folder.Layout, NullLogger.Instance);
         var server = new MachineServer(

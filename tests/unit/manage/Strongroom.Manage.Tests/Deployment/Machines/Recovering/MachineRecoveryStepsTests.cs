@@ -27,7 +27,7 @@ public sealed class MachineRecoveryStepsTests
         using var machine = new MachineFolder();
         machine.AddMember();
         machine.AddMemberData();
-        machine.List.Keep([MachineFolder.Named('a'), MachineFolder.Named('b')]);
+        machine.List.SaveAndTrust([MachineFolder.Named('a'), MachineFolder.Named('b')]);
         var (journal, progress) = (new Journal(machine.Layout), new ChosenSteps());
         var recovery = new MachineRecovery(machine.Layout, ["b", "c"], new RecordedHsmCommands(), () => [], progress, new TestClock())
         {
@@ -49,7 +49,7 @@ public sealed class MachineRecoveryStepsTests
         machine.ChangeMember(member => member with { Transfer = null, Store = "next" });
         Assert.Equal(Acceptance, await procedure.ListPendingAsync());
 
-        var data = Directory.CreateDirectory(machine.List.Files.DataOf("next")).FullName;
+        var data = Directory.CreateDirectory(machine.List.Files.DataFolderOf("next")).FullName;
         new ForkReport("1/9").Write(machine.List);
         await procedure.RunStepAsync("delete-etcd");
         Assert.Equal(data, Assert.Single(machine.List.Files.ListData()));
@@ -60,7 +60,7 @@ public sealed class MachineRecoveryStepsTests
         Assert.StartsWith("Line: Keep the lost machines off", progress.Lines[2]);
         Assert.Equal($"Command: {OwnCommand.In(machine.Layout, "machine invite")}", progress.Lines[3]);
 
-        machine.List.Keep([.. "ad".Select(name => MachineFolder.Named(name) with { Store = "next" })]);
+        machine.List.SaveAndTrust([.. "ad".Select(name => MachineFolder.Named(name) with { Store = "next" })]);
         Assert.Equal(All, await procedure.ListPendingAsync());
         await recovery.RunAsync(TestContext.Current.CancellationToken);
         Assert.Empty(journal.Read());
@@ -114,7 +114,7 @@ public sealed class MachineRecoveryStepsTests
         using var machine = new ForkedMachine();
         var clock = new TestClock();
         new ForkReport("1/9") { HasHistory = true }.Write(machine.List);
-        var side = new ForkSides(machine.Layout, machine.List, clock).Own;
+        var side = new ForkSides(machine.Layout, machine.List, clock).OwnSide;
         await StoredSide.WriteAsync(Path.GetDirectoryName(side.Cluster)!, "head=5a", "head=3a");
         machine.Site.Put(BackupSite.Entry('b') with { Position = new(2, sequence, 3) });
         var recovery = new MachineRecovery(machine.Layout, ["b"], new RecordedHsmCommands(), () => [], machine.Site, clock) { IgnoresNewerBackup = ignores };
@@ -165,7 +165,7 @@ public sealed class MachineRecoveryStepsTests
             return new();
         });
         new ForkReport("1/9") { HasHistory = true }.Write(hsms.Folder.List);
-        var side = new ForkSides(hsms.Layout, hsms.Folder.List, clock).Own;
+        var side = new ForkSides(hsms.Layout, hsms.Folder.List, clock).OwnSide;
         await StoredSide.WriteAsync(Path.GetDirectoryName(side.Cluster)!, "head=5a");
         WireAdminWord[] admins = [new("alice", default, default)];
         var commands = new RecordedHsmCommands();
@@ -186,7 +186,7 @@ public sealed class MachineRecoveryStepsTests
         var (layout, clock) = (machine.Layout, new TestClock());
         var (first, second) = (machine.AddHsm(), machine.AddHsm(zone: "b"));
         new ForkReport("1/9") { HasHistory = true }.Write(machine.List);
-        var side = new ForkSides(layout, machine.List, clock).Own;
+        var side = new ForkSides(layout, machine.List, clock).OwnSide;
         await StoredSide.WriteAsync(Path.GetDirectoryName(side.Cluster)!, "head=5a");
         var progress = new RefusingProgress();
         var recovery = new MachineRecovery(layout, ["b"], new RecordedHsmCommands(), () => [], progress, clock);

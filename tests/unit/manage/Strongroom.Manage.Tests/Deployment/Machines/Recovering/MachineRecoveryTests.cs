@@ -31,7 +31,7 @@ public sealed class MachineRecoveryTests(TestHsm hsm)
     public async Task Recovery_ignores_a_leaving_machine_but_needs_the_database_and_the_list_of_machines()
     {
         await using var cluster = new ScriptedCluster(hsm, "alone silent silent");
-        cluster.List.Keep([cluster.All[0], cluster.All[1], cluster.All[2] with { Stage = MachineStage.Leaving }]);
+        cluster.List.SaveAndTrust([cluster.All[0], cluster.All[1], cluster.All[2] with { Stage = MachineStage.Leaving }]);
         cluster.Report("b", null);
         Assert.Null(await FindRefusalAsync(cluster, "b"));
 

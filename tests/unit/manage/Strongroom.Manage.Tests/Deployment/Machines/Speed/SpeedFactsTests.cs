@@ -32,9 +32,9 @@ public sealed class SpeedFactsTests
         var facts = new SpeedFacts(TimeSpan.FromMilliseconds(1), false, [new("b", null, "far"), new("c", null, "far")]);
         facts = facts with { Others = [ReportOf("b", 50), ReportOf("c", 5)] };
 
-        Assert.Equal("c b", string.Join(' ', facts.Faster.Select(other => other.Machine)));
+        Assert.Equal("c b", string.Join(' ', facts.FasterMachines.Select(other => other.Machine)));
         Assert.EndsWith("leaves the calls to c", facts.Diagnose().Last().Text, StringComparison.Ordinal);
-        Assert.Empty((facts with { Links = [] }).Faster);
+        Assert.Empty((facts with { Links = [] }).FasterMachines);
 
         // A faster machine shows that the only link is not to blame.
         var withOneLink = facts with { Links = facts.Links[..1], HasSilentMachine = true };

@@ -21,7 +21,7 @@ public sealed class SpeedWatchTests(TestHsm hsm)
     public async Task Metrics_have_the_links_to_other_members_and_the_elections_of_the_own_member(string states, bool hasElections)
     {
         await using var cluster = new ScriptedCluster(hsm, states);
-        cluster.List.Keep([cluster.All[0], cluster.All[1], cluster.All[2] with { Stage = MachineStage.Joining }]);
+        cluster.List.SaveAndTrust([cluster.All[0], cluster.All[1], cluster.All[2] with { Stage = MachineStage.Joining }]);
         if (hasElections)
         {
             cluster.Members.Change(0, status => status with { Term = 7 });
@@ -63,7 +63,7 @@ public sealed class SpeedWatchTests(TestHsm hsm)
         refusing.Bind(new IPEndPoint(closed, MachinePort.Port));
         var b = MachineFolder.Named('b') with { Address = $"{open}" };
         var c = MachineFolder.Named('c') with { Address = $"{closed}" };
-        folder.List.Keep([MachineFolder.Named('a'), b, c]);
+        folder.List.SaveAndTrust([MachineFolder.Named('a'), b, c]);
         var watch = new SpeedWatch(folder.Layout, NullLogger.Instance);
 
         // The second round gets the time of the first round's sync.

@@ -25,7 +25,7 @@ public sealed class CertificateJobTests : EmptyDeployment
     public async Task Endpoint_gets_and_loads_a_new_certificate_unless_another_ca_has_signed_it(bool isInstalled, string requests)
     {
         var files = new EndpointFiles(Layout);
-        new EndpointSetup(Layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(Layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
         if (isInstalled)
         {
             Put(files.InstalledAuthority, files.ReadAuthority());
@@ -59,7 +59,7 @@ public sealed class CertificateJobTests : EmptyDeployment
     {
         await using var site = new ScriptedHsms();
         var name = site.Add().Name;
-        new EndpointSetup(site.Layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(site.Layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
         var files = new EndpointFiles(site.Layout);
         if (isInstalled)
         {
@@ -109,7 +109,7 @@ public sealed class CertificateJobTests : EmptyDeployment
     {
         await RenewEndpointAsync();
         Assert.False(new EndpointFiles(Layout).Exist);
-        new EndpointSetup(Layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(Layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
 
         var refusal = await Assert.ThrowsAsync<RefusalException>(RenewEndpointAsync);
 
@@ -119,7 +119,7 @@ public sealed class CertificateJobTests : EmptyDeployment
     // This step does not read the job.
     private Task RenewEndpointAsync() =>
         CertificateJob
-            .Install(new(Layout, Deployed, First, null!, new RecordedHsmCommands(), ProgressReport.Ignored))
+            .ListInstallSteps(new(Layout, Deployed, First, null!, new RecordedHsmCommands(), ProgressReport.Ignored))
             .Single(step => step.Name == "renew the endpoint's certificate")
             .Run(Cancel);
 }

@@ -117,7 +117,7 @@ public sealed class JobRunTests : IAsyncDisposable
 
         Assert.Contains($"have not done their parts: {late.Name}. Keep the old shares", _hsms.Printed);
         Assert.DoesNotContain("To undo it", _hsms.Printed);
-        Assert.Equal(receiver, Assert.Single(JobRecords.OpenIn(_hsms.Stored)));
+        Assert.Equal(receiver, Assert.Single(JobRecords.ListOpenIn(_hsms.Stored)));
     }
 
     [Theory]
@@ -179,7 +179,7 @@ public sealed class JobRunTests : IAsyncDisposable
         var refusal = await Assert.ThrowsAsync<RefusalException>(() => Run.RunAsync(JobNames.Shares, Shares.ParseArguments(), Cancel));
 
         Assert.EndsWith($"needs version 0.11.0 on {old.Name}.", refusal.Message);
-        Assert.Empty(JobRecords.OpenIn(_hsms.Stored));
+        Assert.Empty(JobRecords.ListOpenIn(_hsms.Stored));
     }
 
     [Theory]
@@ -202,7 +202,7 @@ public sealed class JobRunTests : IAsyncDisposable
         var (first, other) = (AddHsm(), AddHsm());
         var job = OpenReceiver(first, other);
         var seen = Run.Records.ProgressOf(job, _hsms.Stored);
-        using (JobLock.TryWork(_hsms.Layout))
+        using (JobLock.TryLockExecution(_hsms.Layout))
         {
             Assert.False(await Worker.StepAsync(seen, Cancel));
         }
@@ -364,7 +364,7 @@ public sealed class JobRunTests : IAsyncDisposable
         // The servers look at the shares before the receiver.
         await ServeUntilAsync(new(), () => _hsms.Stored.Find(Job.Kind, JobNames.Receiver)!.IsDone);
 
-        Assert.Equal(Shares, Assert.Single(JobRecords.OpenIn(_hsms.Stored)));
+        Assert.Equal(Shares, Assert.Single(JobRecords.ListOpenIn(_hsms.Stored)));
     }
 
     [Fact]
@@ -418,7 +418,7 @@ public sealed class JobRunTests : IAsyncDisposable
         void Look()
         {
             using var claim = Worker.TryClaim(job);
-            using var work = JobLock.TryWork(_hsms.Layout);
+            using var work = JobLock.TryLockExecution(_hsms.Layout);
             areFree.Add((claim is not null, work is not null));
         }
     }

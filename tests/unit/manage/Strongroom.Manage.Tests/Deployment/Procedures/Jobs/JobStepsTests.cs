@@ -44,7 +44,7 @@ public sealed class JobStepsTests : IAsyncDisposable
         _hsms.Store(_hsms.Stored.With(SharedValue.Kind, new SharedValue(Setting, $$"""{"forward":[{{stored}}]}""", 1)));
         var turn = TurnOf(new(JobNames.Receiver, "id", _hsm.Name, ReceiverOf(name, "new")), new RecordedHsmCommands());
 
-        var failure = await Record.ExceptionAsync(() => ReceiverJob.Add(turn)[0].Run(Cancel));
+        var failure = await Record.ExceptionAsync(() => ReceiverJob.ListAddSteps(turn)[0].Run(Cancel));
 
         Assert.Equal(refusal, failure?.Message);
         Assert.Equal(refusal is null ? count + 1 : count, _hsms.Stored.Find(SharedValue.Kind, Setting)!.Json!.Split("syslog").Length - 1);
@@ -112,7 +112,7 @@ public sealed class JobStepsTests : IAsyncDisposable
         var job = new Job(JobNames.Shares, "id", "other", """{"share_set":"{\"id\":\"new\"}"}""");
         var turn = TurnOf(job, new RecordedHsmCommands()) with { Hsm = _hsm.Deployed with { RootOfTrust = root } };
 
-        await Assert.Single(SharesJob.Replace(turn)).Run(Cancel);
+        await Assert.Single(SharesJob.ListReplaceSteps(turn)).Run(Cancel);
 
         Assert.Contains($"{_hsm.Name} has no shares to replace", _hsms.Printed, StringComparison.Ordinal);
     }
@@ -125,8 +125,8 @@ public sealed class JobStepsTests : IAsyncDisposable
         var (holders, runs) = (new Holders(), 0);
         var job = new Job(JobNames.Shares, "id", _hsm.Name, """{"share_set":"{\"id\":\"new\"}"}""");
         await File.WriteAllTextAsync(Path.Combine(State, "root.json"), """{"shares":{"set":{"id":"old"}}}""", Cancel);
-        var first = new Procedure("", SharesJob.Replace(TurnOf(job, holders)));
-        var later = new Procedure("", SharesJob.Replace(TurnOf(job with { First = "other" }, holders)));
+        var first = new Procedure("", SharesJob.ListReplaceSteps(TurnOf(job, holders)));
+        var later = new Procedure("", SharesJob.ListReplaceSteps(TurnOf(job with { First = "other" }, holders)));
         _hsm.On<RunJobRequest, RunJobReply>(_ => ++runs == 2 ? new() : throw new HsmRefusedException("", Ckr.ActionProhibited, "nobody has agreed"));
         Assert.StartsWith(Ask, await first.ListPendingAsync());
         Assert.StartsWith(Replace, await later.ListPendingAsync());
@@ -205,7 +205,7 @@ public sealed class JobStepsTests : IAsyncDisposable
         var job = new Job(JobNames.Certificates, "id", _hsm.Name, arguments.Replace("OWN", _hsm.Name, StringComparison.Ordinal));
         _hsm.On<GetCertificatesRequest, GetCertificatesReply>(_ => new("", "", "", "", "", "anchor"));
 
-        await new Procedure("", CertificateJob.Install(TurnOf(job, new RecordedHsmCommands()))).RunStepAsync("give this machine's clients the CA");
+        await new Procedure("", CertificateJob.ListInstallSteps(TurnOf(job, new RecordedHsmCommands()))).RunStepAsync("give this machine's clients the CA");
 
         var roots = Directory.GetFiles(State, "*-root.crt").Order(StringComparer.Ordinal).Select(file => $"{Path.GetFileName(file)} {File.ReadAllText(file)}");
         Assert.Equal(stores ? "manufacturer-root.crt M, owner-root.crt O" : "", string.Join(", ", roots));
@@ -233,7 +233,16 @@ public sealed class JobStepsTests : IAsyncDisposable
     {
         _hsms.Folder.AddMember();
         _hsms.AddRemote();
-        _hsms.Folder.List.Keep([MachineFolder.Named('a') with { Hsms = [_hsm.Name] }, MachineFolder.Named('b') with { Hsms = [ScriptedHsms.Remote, "other"] }]);
+        _hsms.Folder.List.SaveAndTrust([
+            MachineFolder.Named('a') with
+            {
+                Hsms = [_hsm.Name],
+            },
+            MachineFolder.Named('b') with
+            {
+                Hsms = [ScriptedHsms.Remote, "other"],
+            },
+        ]);
 
         Assert.Equal($"a True, {ScriptedHsms.Remote} False", string.Join(", ", Run.Records.ListMembers().Select(member => $"{member.Title} {member.IsHere}")));
     }
@@ -302,7 +311,7 @@ public sealed class JobStepsTests : IAsyncDisposable
         records.Cancel(stale);
 
         Assert.False(records.TryWrite(stale, new(stale.Name, _hsm.Name, stale.Id)));
-        Assert.Equal(next, Assert.Single(JobRecords.OpenIn(_hsms.Stored)));
+        Assert.Equal(next, Assert.Single(JobRecords.ListOpenIn(_hsms.Stored)));
         Assert.Equal($"{MachineFolder.ClusterName} has no open job shares.", Assert.Throws<RefusalException>(() => Run.Cancel(JobNames.Shares)).Message);
     }
 
@@ -354,7 +363,7 @@ public sealed class JobStepsTests : IAsyncDisposable
 
         await Assert.ThrowsAnyAsync<Exception>(() => new CertificateJob(Run, withCluster: false).RunAsync(Cancel));
 
-        Assert.Equal(RenewalRequest.QuestionOf([own.Pem, remote.Pem]), question);
+        Assert.Equal(RenewalRequest.BuildQuestion([own.Pem, remote.Pem]), question);
     }
 
     [Fact]

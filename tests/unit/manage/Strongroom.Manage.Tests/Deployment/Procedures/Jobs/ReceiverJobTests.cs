@@ -45,7 +45,7 @@ public sealed class ReceiverJobTests : IAsyncDisposable
         var job = new Job(JobNames.Receiver, "id", hsm.Name, arguments);
         var turn = new JobTurn(_hsms.Layout, _hsms.Cluster, hsm.Deployed, job, new RecordedHsmCommands(), _hsms.Folder);
 
-        var refusal = await new Procedure("", ReceiverJob.Probe(turn)).ReadRefusalAsync("connect to the receiver");
+        var refusal = await new Procedure("", ReceiverJob.ListProbeSteps(turn)).ReadRefusalAsync("connect to the receiver");
 
         Assert.StartsWith($"The receiver at {closed.LocalEndPoint} can't be used", refusal);
     }
@@ -58,7 +58,7 @@ public sealed class ReceiverJobTests : IAsyncDisposable
         var job = new Job(JobNames.Receiver, "id", hsm.Name, arguments);
         var turn = new JobTurn(_hsms.Layout, _hsms.Cluster, hsm.Deployed, job, commands, _hsms.Folder);
 
-        await new Procedure("", ReceiverJob.Add(turn)).RunStepAsync("add the receiver to the cluster's settings");
+        await new Procedure("", ReceiverJob.ListAddSteps(turn)).RunStepAsync("add the receiver to the cluster's settings");
         Assert.Equal("siem", Assert.Single(ReceiverDescription.ReadAll(_hsms.Layout, _hsms.Cluster)).Name);
 
         ReceiverJob.Delete(new JobRun(_hsms.Layout, _hsms.Cluster, commands, _hsms.Folder), "siem");

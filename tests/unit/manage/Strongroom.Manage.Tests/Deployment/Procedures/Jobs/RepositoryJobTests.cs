@@ -41,7 +41,7 @@ public sealed class RepositoryJobTests : IAsyncDisposable
         Procedure StepsOf(RegionRecord repository, string first)
         {
             var turn = TurnOf(repository, first);
-            return new("", isProbe ? RepositoryJob.Probe(turn) : RepositoryJob.Move(turn));
+            return new("", isProbe ? RepositoryJob.ListProbeSteps(turn) : RepositoryJob.ListMoveSteps(turn));
         }
     }
 
@@ -51,7 +51,7 @@ public sealed class RepositoryJobTests : IAsyncDisposable
     public async Task Move_marks_the_folder_only_if_asked_and_copies_without_the_lock(bool isMarked, string mark)
     {
         const string Copies = "copy the backups, wait until the servers have copied the logs";
-        var move = new Procedure("", RepositoryJob.Move(TurnOf(_next with { IsMarked = isMarked }, _hsm.Name)));
+        var move = new Procedure("", RepositoryJob.ListMoveSteps(TurnOf(_next with { IsMarked = isMarked }, _hsm.Name)));
 
         Assert.Equal($"{SameFolder}, {mark}{Copies}", await move.ListPendingAsync());
         Assert.Equal(Copies, move.ListWithoutLock());
@@ -67,7 +67,7 @@ public sealed class RepositoryJobTests : IAsyncDisposable
         run.Records.Open(turn.Job);
         Assert.False(RepositoryJob.IsSameFolder(run, former));
 
-        await new Procedure("", RepositoryJob.Probe(turn)).RunStepAsync(SameFolder);
+        await new Procedure("", RepositoryJob.ListProbeSteps(turn)).RunStepAsync(SameFolder);
 
         Assert.True(RepositoryJob.IsSameFolder(run, former));
     }
@@ -76,7 +76,7 @@ public sealed class RepositoryJobTests : IAsyncDisposable
     [InlineData(null, "s3://bucket")]
     [InlineData("https://s3.test", "s3://bucket --s3-endpoint https://s3.test")]
     public void Place_of_a_bucket_includes_its_server(string? endpoint, string expected) =>
-        Assert.Equal(expected, RepositoryJob.PlaceOf(_next with { Store = "s3://bucket", S3Endpoint = endpoint }));
+        Assert.Equal(expected, RepositoryJob.FormatLocation(_next with { Store = "s3://bucket", S3Endpoint = endpoint }));
 
     [Fact]
     public async Task Repository_that_does_not_work_gets_no_job()
@@ -110,7 +110,7 @@ public sealed class RepositoryJobTests : IAsyncDisposable
         const string Try = "try the new repository";
         var former = _next with { Store = Directory.CreateDirectory(_hsms.Folder.PathOf("former")).FullName };
         new RegionFiles(_hsms.Layout).Replace("xx-west-1", former, new string('a', 64), hasLogs: true);
-        var probe = new Procedure("", RepositoryJob.Probe(TurnOf(_next with { IsMarked = true }, _hsm.Name)));
+        var probe = new Procedure("", RepositoryJob.ListProbeSteps(TurnOf(_next with { IsMarked = true }, _hsm.Name)));
 
         await probe.RunStepAsync(Try);
         Assert.False(Directory.Exists(Path.Combine(_next.Store, ".strongroom-store")));

@@ -87,9 +87,9 @@ public sealed class RestartJobTests
     {
         var earlier = MembersWith("0.1.0", "0.9.0");
 
-        Assert.True(RestartJob.IsNewVersion(earlier));
-        Assert.False(RestartJob.IsNewVersion([earlier[0], earlier[1] with { Serves = false }]));
-        Assert.False(RestartJob.IsNewVersion(MembersWith("0.1.0", InstalledPrograms.Version)));
+        Assert.True(RestartJob.DoAllServeOlderVersion(earlier));
+        Assert.False(RestartJob.DoAllServeOlderVersion([earlier[0], earlier[1] with { Serves = false }]));
+        Assert.False(RestartJob.DoAllServeOlderVersion(MembersWith("0.1.0", InstalledPrograms.Version)));
     }
 
     private static JobMember[] MembersWith(string a, string b) => [MemberWith("a", a), MemberWith("b", b)];

@@ -73,7 +73,9 @@ public sealed class SharesJobTests : IAsyncDisposable
     {
         var name = AddHsm("tpm2+passphrase", set);
         var job = new Job(JobNames.Shares, "id", name, """{"share_set":"{\"id\":\"new\"}"}""");
-        var step = Assert.Single(SharesJob.Replace(new(_hsms.Layout, _hsms.Cluster, Run.Records.OwnHsms[0], job, new RecordedHsmCommands(), _hsms.Folder)));
+        var step = Assert.Single(
+            SharesJob.ListReplaceSteps(new(_hsms.Layout, _hsms.Cluster, Run.Records.OwnHsms[0], job, new RecordedHsmCommands(), _hsms.Folder))
+        );
 
         var refusal = await Record.ExceptionAsync(() => step.Run(Cancel));
 
@@ -126,7 +128,7 @@ public sealed class SharesJobTests : IAsyncDisposable
         hsm.Enter(HsmState.Failed);
         var job = new Job(JobNames.Shares, "id", hsm.Name, """{"share_set":"{}"}""");
         var commands = new RecordedHsmCommands();
-        var steps = SharesJob.Replace(new(_hsms.Layout, _hsms.Cluster, hsm.Deployed, job, commands, _hsms.Folder));
+        var steps = SharesJob.ListReplaceSteps(new(_hsms.Layout, _hsms.Cluster, hsm.Deployed, job, commands, _hsms.Folder));
 
         var refusal = await new Procedure("", steps).ReadRefusalAsync("wait for the new cluster key");
 

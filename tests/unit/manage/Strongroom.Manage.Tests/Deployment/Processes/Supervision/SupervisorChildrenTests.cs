@@ -23,7 +23,7 @@ public sealed class SupervisorChildrenTests : IDisposable
     {
         _machine.AddMember();
         _machine.AddMemberData();
-        using var etcd = new NamedShell("etcd", MemberProgram.In(_machine.Layout).Single().Identity);
+        using var etcd = new NamedShell("etcd", MemberProgram.ListWithData(_machine.Layout).Single().Identity);
         using var hsm = new NamedShell("strongroom-hsm", AddHsm(), $"kill -0 {etcd.Id}; exit $?");
 
         await SuperviseAsync(() => UntilSupervisedAsync(etcd, hsm));
@@ -112,7 +112,7 @@ public sealed class SupervisorChildrenTests : IDisposable
         // The member has no data, so the supervisor starts no real etcd.
         _machine.AddMember();
         var layout = new Layout(_machine.Layout.Root) { EtcdUserName = $"{UnixUser.Own + 1}" };
-        using var etcd = new NamedShell("etcd", ["--data-dir", _machine.List.Files.DataOf("store")]);
+        using var etcd = new NamedShell("etcd", ["--data-dir", _machine.List.Files.DataFolderOf("store")]);
 
         await SuperviseAsync(CheckAsync, layout);
 

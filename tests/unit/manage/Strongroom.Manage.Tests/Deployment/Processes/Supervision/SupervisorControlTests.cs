@@ -55,7 +55,7 @@ public sealed class SupervisorControlTests : IDisposable
         await using var supervisor = new ScriptedSupervisor(_machine.Layout.SupervisorSocket);
         supervisor.Children = () => supervisor.Verbs.Count < 3 ? [Waits("servers"), Waits("leaving")] : [Waits("servers")];
 
-        await Control.DropAsync(["leaving"], Cancel);
+        await Control.AwaitRemovedAsync(["leaving"], Cancel);
 
         Assert.Equal(3, supervisor.Verbs.Count(verb => verb == SupervisorVerb.Reload));
     }
@@ -132,7 +132,7 @@ public sealed class SupervisorControlTests : IDisposable
         using var servers = new NamedShell("strongroom", ["serve", "--dir", _machine.Layout.Root]);
         using var etcd = new NamedShell("etcd", ["--data-dir", AddOwnEtcdData()]);
 
-        await Control.DropAsync([leaving.Hsm], Cancel);
+        await Control.AwaitRemovedAsync([leaving.Hsm], Cancel);
 
         Assert.Equal(0, await ofLeaving.ExitCodeAsync());
         Assert.True(ofStaying.IsRunning && servers.IsRunning && etcd.IsRunning);
@@ -146,7 +146,7 @@ public sealed class SupervisorControlTests : IDisposable
         supervisor.Children = () => [Waits("servers"), Waits("leaving")];
         var clock = new TestClock();
 
-        var dropping = new SupervisorControl(_machine.Layout, clock).DropAsync(["leaving"], Cancel);
+        var dropping = new SupervisorControl(_machine.Layout, clock).AwaitRemovedAsync(["leaving"], Cancel);
         await AdvanceUntilAsync(clock, dropping);
 
         Assert.StartsWith("leaving: not stopped within", (await Assert.ThrowsAsync<RefusalException>(() => dropping)).Message);
@@ -290,7 +290,7 @@ public sealed class SupervisorControlTests : IDisposable
         _machine.AddMember();
         _machine.AddMemberData();
         var hsm = HsmLauncher.Program(_machine.Layout, _machine.AddHsm().Id);
-        using var etcd = new NamedShell("etcd", MemberProgram.In(_machine.Layout).Single().Identity);
+        using var etcd = new NamedShell("etcd", MemberProgram.ListWithData(_machine.Layout).Single().Identity);
         using var ofHsm = new NamedShell("strongroom-hsm", hsm.Arguments, $"kill -0 {etcd.Id}; exit $?");
         using var console = new NamedShell("strongroom", ["console", "run", "--dir", _machine.Layout.Root], $"kill -0 {ofHsm.Id}; exit $?");
         var draft = Directory.CreateDirectory(Path.Combine(_machine.Layout.Hsms, "draft"));
@@ -431,7 +431,7 @@ public sealed class SupervisorControlTests : IDisposable
         var clock = new TestClock();
         var control = new SupervisorControl(_machine.Layout, clock);
 
-        var running = command == "stop" ? control.StopAsync(Cancel) : control.DropAsync(["one", "two"], Cancel);
+        var running = command == "stop" ? control.StopAsync(Cancel) : control.AwaitRemovedAsync(["one", "two"], Cancel);
         await AdvanceUntilAsync(clock, running, stepSeconds: 61);
 
         var refusal = await Assert.ThrowsAsync<RefusalException>(() => running);

@@ -158,7 +158,7 @@ public sealed class SupervisorTakeOverTests : IDisposable
         }
 
         var clock = new TestClock();
-        var dropping = new SupervisorControl(_machine.Layout, clock).DropAsync(["leaving"], Cancel);
+        var dropping = new SupervisorControl(_machine.Layout, clock).AwaitRemovedAsync(["leaving"], Cancel);
         await clock.NextWaitAsync();
 
         Assert.Contains(message, await FinishAsync(clock, dropping), StringComparison.Ordinal);

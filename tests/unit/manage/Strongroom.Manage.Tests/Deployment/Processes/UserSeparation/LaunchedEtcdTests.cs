@@ -19,7 +19,7 @@ public sealed class LaunchedEtcdTests : EmptyDeployment
     [InlineData("--name=a --data-dir=/data=1", "/data=1")]
     [InlineData("--name a--data-dir /wrong --data-dir /data", "/data")]
     public void Data_folder_is_found_in_both_forms_of_the_option(string arguments, string folder) =>
-        Assert.Equal(folder, LaunchedEtcd.DataIn(arguments.Split(' ')));
+        Assert.Equal(folder, LaunchedEtcd.FindDataFolder(arguments.Split(' ')));
 
     [Fact]
     public async Task Sharing_continues_after_a_failure_and_logs_each_new_cause_once()
@@ -52,7 +52,7 @@ public sealed class LaunchedEtcdTests : EmptyDeployment
         Guest.SkipWithoutAcls();
         var (key, data) = (Put($"clusters/{ClusterA}/member.key"), At($"clusters/{ClusterA}/data"));
         var other = Put($"clusters/{ClusterA}/other.key");
-        Directory.CreateDirectory(Layout.OfEtcdUser);
+        Directory.CreateDirectory(Layout.EtcdUserFolder);
         using var stop = new CancellationTokenSource();
         using var stopEtcd = new CancellationTokenSource();
         using var output = new MemoryStream();
@@ -77,7 +77,7 @@ public sealed class LaunchedEtcdTests : EmptyDeployment
             seen.Add(await reader.ReadLineAsync(cancel));
             if ((await reader.ReadLineAsync(cancel))!.Contains("--data-dir", StringComparison.Ordinal))
             {
-                seen.AddRange(new[] { Layout.OfEtcdUser, data, key, other }.Select(Guest.RightsOn));
+                seen.AddRange(new[] { Layout.EtcdUserFolder, data, key, other }.Select(Guest.RightsOn));
             }
 
             // A renewal replaces the key while etcd runs.

@@ -23,8 +23,8 @@ public sealed class LaunchedPortTests : EmptyDeployment
     {
         Guest.SkipWithoutAcls();
         var files = new MemberFiles(Layout, Deployed.Id);
-        string[] shared = [Layout.OfEtcdUser, Put(files.Certificate), Put(files.Key)];
-        Directory.CreateDirectory(Layout.OfEtcdUser);
+        string[] shared = [Layout.EtcdUserFolder, Put(files.Certificate), Put(files.Key)];
+        Directory.CreateDirectory(Layout.EtcdUserFolder);
         using var stop = new CancellationTokenSource();
         using var ended = new CancellationTokenSource();
         using var output = new MemoryStream();

@@ -44,7 +44,7 @@ public sealed class LauncherTests : EmptyDeployment
         async Task<string> RunAsync(string part)
         {
             using var output = new MemoryStream();
-            var launched = LaunchedProgram.RunAsync(Layout, unit, part, () => [LaunchedProgram.WithArguments(["extra"])], output, Cancel);
+            var launched = LaunchedProgram.RunAsync(Layout, unit, part, () => [LaunchedProgram.ToArgumentsVariable(["extra"])], output, Cancel);
             Assert.False(await launched.WaitAsync(Waiting.Limit, Cancel));
             return Encoding.UTF8.GetString(output.ToArray());
         }
@@ -64,7 +64,7 @@ public sealed class LauncherTests : EmptyDeployment
         SharedFolder.Share(unit.Folder, UnixUser.Own, Guest.Id, canWrite: true);
         var database = Put("data/member/db");
         File.SetUnixFileMode(database, UnixFileMode.UserRead | UnixFileMode.UserWrite);
-        var arguments = LaunchedProgram.WithArguments(["-c", $"echo started; {ending}", "--data-dir", At("data")]);
+        var arguments = LaunchedProgram.ToArgumentsVariable(["-c", $"echo started; {ending}", "--data-dir", At("data")]);
         var running = new Launcher(Layout, unit, NullLogger.Instance) { EtcdProgram = "/bin/sh" }.RunAsync(stop.Token);
         try
         {
@@ -96,7 +96,7 @@ public sealed class LauncherTests : EmptyDeployment
         await caller.ConnectAsync((IPEndPoint)listener.LocalEndpoint, Cancel);
         using var accepted = await listener.AcceptTcpClientAsync(Cancel);
         var launcher = new Launcher(Layout, LauncherUnit.OfServers(Layout), NullLogger.Instance);
-        var start = Launcher.StartInfo(["/bin/sh", "-c", script], new() { ["GIVEN"] = "value" });
+        var start = Launcher.CreateStartInfo(["/bin/sh", "-c", script], new() { ["GIVEN"] = "value" });
 
         var running = launcher.RunAsync(part, start, accepted.GetStream(), hasLeft ? Task.CompletedTask : new TaskCompletionSource().Task);
 
@@ -119,7 +119,7 @@ public sealed class LauncherTests : EmptyDeployment
         var launcher = new Launcher(Layout, LauncherUnit.OfServers(Layout), NullLogger.Instance);
 
         // This is more than a pipe can store.
-        var start = Launcher.StartInfo(["head", "-c", "2000000", "/dev/zero"], []);
+        var start = Launcher.CreateStartInfo(["head", "-c", "2000000", "/dev/zero"], []);
         var running = launcher.RunAsync("servers", start, stream, new TaskCompletionSource().Task);
 
         Assert.Equal(0, await running.WaitAsync(Waiting.Limit, Cancel));
@@ -161,7 +161,7 @@ public sealed class LauncherTests : EmptyDeployment
 
         Task<bool> LaunchAsync(string data, string script, CancellationToken end)
         {
-            var arguments = LaunchedProgram.WithArguments(["-c", script, "--data-dir", At(data)]);
+            var arguments = LaunchedProgram.ToArgumentsVariable(["-c", script, "--data-dir", At(data)]);
             var launched = LaunchedProgram.RunAsync(Layout, unit, "etcd", () => [arguments], Stream.Null, end);
             return launched.WaitAsync(Waiting.Limit, Cancel);
         }

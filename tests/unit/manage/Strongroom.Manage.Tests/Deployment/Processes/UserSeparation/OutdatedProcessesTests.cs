@@ -36,7 +36,7 @@ public sealed class OutdatedProcessesTests : IDisposable
         using var etcd = new ScriptedMembers(states);
         MemberView.Simulated = etcd;
         _machine.AddMember();
-        _machine.List.Keep([.. etcd.All.Take(known)]);
+        _machine.List.SaveAndTrust([.. etcd.All.Take(known)]);
         var processes = new OutdatedProcesses(_machine.Layout, new TestClock());
 
         Assert.Equal(expected, await processes.IsMemberNeededAsync(TestContext.Current.CancellationToken));
@@ -107,7 +107,7 @@ public sealed class OutdatedProcessesTests : IDisposable
         using var etcd = new ScriptedMembers("leader voter voter");
         MemberView.Simulated = etcd;
         _machine.AddMember();
-        _machine.List.Keep(etcd.All);
+        _machine.List.SaveAndTrust(etcd.All);
         var (clock, own) = (new TestClock(), etcd.All[0].EtcdAddress);
         var before = etcd.Answers[own];
 
@@ -149,7 +149,7 @@ public sealed class OutdatedProcessesTests : IDisposable
         using var etcd = new ScriptedMembers("voter leader silent");
         MemberView.Simulated = etcd;
         _machine.AddMember();
-        _machine.List.Keep(etcd.All);
+        _machine.List.SaveAndTrust(etcd.All);
         using var programs = TemporaryDirectory.ForPrograms();
         var (program, usualPath) = (programs["etcd"], SystemPrograms.SearchPath);
         string[] words = ["-c", "cp /bin/sleep \"$0\" && exec -a sleep \"$0\" 1000", program];

@@ -35,7 +35,7 @@ public sealed class EndpointAuthorityTests
         files.Records.Change(all => Setting.Write(all, Setting.EndpointAuthority, stored));
         authority.Prepare(now);
 
-        using var replaced = X509Certificate2.CreateFromPem(authority.Text);
+        using var replaced = X509Certificate2.CreateFromPem(authority.Pem);
         Assert.Equal("CN=Strongroom endpoint CA", replaced.Subject);
     }
 
@@ -86,7 +86,7 @@ public sealed class EndpointAuthorityTests
             authority.Create(now);
             authority.Prepare(now);
 
-            using var created = X509Certificate2.CreateFromPem(authority.Text);
+            using var created = X509Certificate2.CreateFromPem(authority.Pem);
             using var key = created.GetECDsaPublicKey()!;
             var usage = created.Extensions.OfType<X509KeyUsageExtension>().Single();
             var constraints = created.Extensions.OfType<X509BasicConstraintsExtension>().Single();
@@ -108,7 +108,7 @@ public sealed class EndpointAuthorityTests
     {
         using var machine = new MachineFolder();
         var (files, clock) = (new EndpointFiles(machine.Layout), new TestClock());
-        var endpoint = new EndpointSetup(machine.Layout, clock).Run(IPAddress.Loopback);
+        var endpoint = new EndpointSetup(machine.Layout, clock).CreateIfMissing(IPAddress.Loopback);
         var authority = new EndpointAuthority(files);
         var service = state == "off" ? ServiceSettings.Vault : ServiceSettings.Kmip;
         files.Records.Change(all => all.With(ServiceSettings.Kind, new ServiceSettings(service, "a", 15696)));
@@ -147,7 +147,7 @@ public sealed class EndpointAuthorityTests
     {
         using var machine = new MachineFolder();
         var (files, clock) = (new EndpointFiles(machine.Layout), new TestClock());
-        new EndpointSetup(machine.Layout, clock).Run(IPAddress.Loopback);
+        new EndpointSetup(machine.Layout, clock).CreateIfMissing(IPAddress.Loopback);
         if (exists)
         {
             files.WriteRsaCertificate("earlier");
@@ -183,7 +183,7 @@ public sealed class EndpointAuthorityTests
         File.WriteAllText(Path.Combine(layout.Customer, "customerCA.key"), key.ExportPkcs8PrivateKeyPem());
         Assert.True(setup.HasAuthority);
 
-        setup.Run(IPAddress.Loopback);
+        setup.CreateIfMissing(IPAddress.Loopback);
 
         using var issued = X509CertificateLoader.LoadCertificateFromFile(new EndpointFiles(layout).Certificate);
         Assert.Equal("CN=customer", issued.Issuer);

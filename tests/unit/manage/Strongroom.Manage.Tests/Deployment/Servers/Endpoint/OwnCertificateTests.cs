@@ -19,7 +19,7 @@ public sealed class OwnCertificateTests : IDisposable
     public OwnCertificateTests()
     {
         _layout = new(_folder.Path);
-        new EndpointSetup(_layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(_layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
     }
 
     private string Served => File.ReadAllText(new EndpointFiles(_layout).Certificate).Trim();

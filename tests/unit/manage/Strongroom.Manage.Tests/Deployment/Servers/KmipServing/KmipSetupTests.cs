@@ -273,7 +273,7 @@ public sealed class KmipSetupTests : IAsyncLifetime
         foreach (var action in (string[])["Get", "Encrypt", "Decrypt", "Locate"])
         {
             var policy = $$"""{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":"kmip:{{action}}","Resource":"*"}]}""";
-            _machine.Files.Identities.Change(record => record.WithPolicy(record.Find(_account, "app"), new UserPolicy("narrow", policy)));
+            _machine.Files.Identities.Change(record => record.WithPolicy(record.FindUser(_account, "app"), new UserPolicy("narrow", policy)));
 
             var client = await enrolment.CreateAsync("app", "db", null, Cancel);
 

@@ -30,7 +30,7 @@ public sealed class KmsRotationTests
     [InlineData(70, "the KMS to re-encrypt 70 records")]
     public void Rotation_is_finished_only_when_no_record_has_the_old_key(int left, string? remaining)
     {
-        var found = KmsRotation.DescribeLeft(new(Epoch: 5, Left: left));
+        var found = KmsRotation.DescribeRecordsLeft(new(Epoch: 5, Left: left));
 
         Assert.Equal(remaining, found);
     }

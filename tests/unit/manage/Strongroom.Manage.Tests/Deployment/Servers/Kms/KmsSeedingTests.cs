@@ -32,7 +32,7 @@ public sealed class KmsSeedingTests : IAsyncDisposable
     {
         Assert.Empty(KmsSeeding.FindSeededKeys(_machine.Layout, null));
 
-        KmsSeeding.NoteHsmKeys(_machine.Layout, ["label"]);
+        KmsSeeding.RecordSeededHsmKeys(_machine.Layout, ["label"]);
 
         var findings = KmsSeeding.FindSeededKeys(_machine.Layout, ScriptedMachine.Healthy with { SeededKeys = ["arn"] });
         Assert.Equal(["arn", "label"], findings.Select(finding => finding.Subject));
@@ -57,7 +57,7 @@ public sealed class KmsSeedingTests : IAsyncDisposable
     {
         DeploymentFile.Change(_machine.Layout, all => all with { Clusters = [new(cluster, "FIPS", default)] });
 
-        KmsSeeding.NoteHsmKeys(_machine.Layout, ["a", "b"]);
+        KmsSeeding.RecordSeededHsmKeys(_machine.Layout, ["a", "b"]);
 
         var findings = KmsSeeding.FindSeededKeys(_machine.Layout, null);
         Assert.Equal(labels, string.Join(' ', findings.Select(finding => finding.Subject)));
@@ -66,7 +66,7 @@ public sealed class KmsSeedingTests : IAsyncDisposable
     [Fact]
     public void Finding_of_an_HSM_key_has_no_control_characters_and_names_the_file_that_lists_it()
     {
-        KmsSeeding.NoteHsmKeys(_machine.Layout, ["a\u001bb"]);
+        KmsSeeding.RecordSeededHsmKeys(_machine.Layout, ["a\u001bb"]);
 
         var finding = Assert.Single(KmsSeeding.FindSeededKeys(_machine.Layout, null));
 

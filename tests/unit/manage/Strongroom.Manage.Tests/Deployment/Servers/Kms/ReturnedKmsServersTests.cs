@@ -47,7 +47,7 @@ public sealed class ReturnedKmsServersTests
         {
             var reader = new StatusReader(machine.Layout, new TestClock());
             var status = await reader.ReadHsmsAsync(TestContext.Current.CancellationToken);
-            ReturnedKmsServers.NoteEnrolled(machine.Layout, status.Hsms);
+            ReturnedKmsServers.RememberEnrolled(machine.Layout, status.Hsms);
             return new SeenKmsServers(machine.Layout, machine.Cluster.Id).ReadWithdrawn();
         }
     }
@@ -70,9 +70,9 @@ public sealed class ReturnedKmsServersTests
         var folder = machine.Layout.Cluster(machine.Cluster.Id);
 
         Directory.CreateDirectory(Path.Combine(folder, "seen-kms-servers"));
-        Assert.Null(Record.Exception(() => ReturnedKmsServers.NoteEnrolled(machine.Layout, status.Hsms)));
+        Assert.Null(Record.Exception(() => ReturnedKmsServers.RememberEnrolled(machine.Layout, status.Hsms)));
 
         Directory.Delete(folder, recursive: true);
-        Assert.Null(Record.Exception(() => ReturnedKmsServers.NoteEnrolled(machine.Layout, status.Hsms)));
+        Assert.Null(Record.Exception(() => ReturnedKmsServers.RememberEnrolled(machine.Layout, status.Hsms)));
     }
 }

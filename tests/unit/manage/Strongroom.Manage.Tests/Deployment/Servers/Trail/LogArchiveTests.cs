@@ -74,10 +74,10 @@ public sealed class LogArchiveTests : IDisposable, IProgress<ProgressReport>
     public async Task Stored_part_is_freed_before_an_older_one()
     {
         await LiveAsync(days: 3);
-        var size = TrailPart.In(_log.Folder).Sum(part => new FileInfo(part.File).Length);
+        var size = TrailPart.ListIn(_log.Folder).Sum(part => new FileInfo(part.File).Length);
         new TrailKeeping(_log.Folder, _ => false, _ => { }) { ListStored = () => ["2100-01-02.0001"] }.Run(size - 1, None);
 
-        Assert.Equal([PartForm.Compressed, PartForm.Changes, PartForm.Plain], TrailPart.In(_log.Folder).Select(part => part.Form));
+        Assert.Equal([PartForm.Compressed, PartForm.Changes, PartForm.Plain], TrailPart.ListIn(_log.Folder).Select(part => part.Form));
     }
 
     [Fact]
@@ -127,11 +127,11 @@ public sealed class LogArchiveTests : IDisposable, IProgress<ProgressReport>
         await (wasSentCompressed ? SendAsync(long.MaxValue) : Task.CompletedTask);
         var before = Stored("*.0001.jsonl*");
 
-        await File.WriteAllBytesAsync(TrailPart.In(_log.Folder)[0].File, new byte[5000], None);
+        await File.WriteAllBytesAsync(TrailPart.ListIn(_log.Folder)[0].File, new byte[5000], None);
         await SendAsync();
 
         Assert.Equal(before, Stored("*.0001.jsonl*"));
-        Assert.Equal(TrailPart.In(_log.Folder)[0].File, _archive.Differing);
+        Assert.Equal(TrailPart.ListIn(_log.Folder)[0].File, _archive.Differing);
         Assert.Empty(_archive.Confirmed);
     }
 

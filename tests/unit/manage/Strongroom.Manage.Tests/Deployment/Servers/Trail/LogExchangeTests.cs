@@ -70,7 +70,7 @@ public sealed class LogExchangeTests : IDisposable
     {
         await CallAsync();
         await ExchangeAsync();
-        var part = TrailPart.In(_log.Folder)[0];
+        var part = TrailPart.ListIn(_log.Folder)[0];
         await _repository.PutAsync(Source, new($"{part.Name}.jsonl.gz", 0, 3, 3), [1, 2, 3], CancellationToken.None);
         await FetchAsync();
         Directory.Delete(Stored, recursive: true);

@@ -33,7 +33,7 @@ public sealed class LogForecastTests
     [InlineData(429, 100)]
     [InlineData(500, 100)]
     public void Repository_grows_unless_as_much_expires(int days, double expected) =>
-        Assert.Equal(expected, LogForecast.GrowthOf(Daily(days), TimeSpan.FromDays(400), Now));
+        Assert.Equal(expected, LogForecast.NetBytesPerDay(Daily(days), TimeSpan.FromDays(400), Now));
 
     [Theory]
     [InlineData(1, "now or within two days")]
@@ -43,9 +43,9 @@ public sealed class LogForecastTests
     [Fact]
     public void Young_log_counts_as_a_day_old_and_an_idle_one_fills_nothing()
     {
-        Assert.Equal(100.0, LogForecast.GrowthOf([(Now.AddHours(-1), 100L)], null, Now));
-        Assert.Equal(50.0, LogForecast.GrowthOf([(Now.AddDays(-2), 100L)], null, Now));
-        Assert.Null(LogForecast.DaysFor(0, 0));
+        Assert.Equal(100.0, LogForecast.NetBytesPerDay([(Now.AddHours(-1), 100L)], null, Now));
+        Assert.Equal(50.0, LogForecast.NetBytesPerDay([(Now.AddDays(-2), 100L)], null, Now));
+        Assert.Null(LogForecast.FindDaysUntilFull(0, 0));
     }
 
     [Theory]
@@ -58,7 +58,7 @@ public sealed class LogForecastTests
     public void Trail_without_a_repository_is_forecast_from_its_compressed_parts()
     {
         using var machine = new MachineFolder();
-        var folder = Directory.CreateDirectory(new TrailFolders(machine.Layout).Present).FullName;
+        var folder = Directory.CreateDirectory(new TrailFolders(machine.Layout).WriteFolder).FullName;
         foreach (var name in (string[])["2029-12-31.0001.jsonl.gz", "2030-01-01.0001.jsonl"])
         {
             using var sparse = File.Create(Path.Combine(folder, name));
@@ -66,7 +66,7 @@ public sealed class LogForecastTests
         }
 
         var shipping = new LogShipping(machine.Layout, new TestClock(Now));
-        shipping.Forecast();
+        shipping.UpdateForecasts();
 
         var finding = Assert.Single(shipping.Forecasts);
         Assert.Equal((FindingKind.RecordsAtRisk.Code, "trail"), (finding.Code, finding.Subject));
@@ -75,7 +75,7 @@ public sealed class LogForecastTests
 
     [Fact]
     public void Retention_shorter_than_a_week_frees_its_bytes_within_that_time() =>
-        Assert.Equal(20.0, LogForecast.GrowthOf(Daily(3), TimeSpan.FromDays(3), Now));
+        Assert.Equal(20.0, LogForecast.NetBytesPerDay(Daily(3), TimeSpan.FromDays(3), Now));
 
     private static (DateTimeOffset End, long Bytes)[] Daily(int days) => [.. Enumerable.Range(0, days).Select(day => (Now.AddDays(day - days + 0.5), 100L))];
 }

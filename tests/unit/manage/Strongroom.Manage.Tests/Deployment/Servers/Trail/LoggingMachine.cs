@@ -25,7 +25,7 @@ internal sealed class LoggingMachine : IDisposable
     public LoggingMachine(string folder, LogRepository repository, X509Certificate2 signer, TestClock clock)
     {
         (Layout, _repository, _key, _clock) = (new(folder), repository, signer.GetECDsaPrivateKey()!, clock);
-        Log = new(new TrailFolders(Layout).Present, long.MaxValue, clock);
+        Log = new(new TrailFolders(Layout).WriteFolder, long.MaxValue, clock);
         _marker = new(Log, (mark, _) => Task.FromResult<MarkSignature?>(Sign(mark)), clock) { Writer = () => (Path.GetFileName(folder), "") };
         File.WriteAllText(Path.Combine(Log.Folder, "hsm-a.crt"), signer.ExportCertificatePem());
     }
@@ -38,7 +38,7 @@ internal sealed class LoggingMachine : IDisposable
     public string Id => _archive!.Log;
 
     /// <summary>The size of the local parts that have their uses.</summary>
-    public long Bytes => TrailPart.In(Log.Folder).Where(part => part.Form <= PartForm.Compressed).Sum(part => new FileInfo(part.File).Length);
+    public long Bytes => TrailPart.ListIn(Log.Folder).Where(part => part.Form <= PartForm.Compressed).Sum(part => new FileInfo(part.File).Length);
 
     /// <summary>Signs, compresses, frees and sends. Returns whether the repository has answered.</summary>
     public async Task<bool> RunRoundAsync()

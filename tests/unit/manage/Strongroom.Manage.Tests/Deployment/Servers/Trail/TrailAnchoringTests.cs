@@ -36,7 +36,7 @@ public sealed class TrailAnchoringTests : IAsyncDisposable
     {
         ScriptedHsmSocket[] hsms = [_machine.Add(), _machine.Add()];
         Array.ForEach(hsms, hsm => File.WriteAllText(Path.Combine(_machine.Layout.Hsm(hsm.Deployed.Id), "owner-hardware.crt"), hsm.Name));
-        var folder = Directory.CreateDirectory(new TrailFolders(_machine.Layout).Present).FullName;
+        var folder = Directory.CreateDirectory(new TrailFolders(_machine.Layout).WriteFolder).FullName;
         var mark = new TrailMark("trail-a", "machine", "server", "2030-01-01.0001", 1, 2, "", "");
         var previous = Enumerable.Repeat((byte)7, 32).ToArray();
         var head = new AuditHead("cluster", "trail-a", 0, 9, default, DateTimeOffset.UnixEpoch, new byte[1]);
@@ -64,19 +64,19 @@ public sealed class TrailAnchoringTests : IAsyncDisposable
     public async Task Cause_names_each_HSM_that_has_joined()
     {
         var anchoring = new TrailAnchoring(_machine.Layout);
-        Assert.Null(await anchoring.ListAsync(Cancel));
+        Assert.Null(await anchoring.ListAnchorsAsync(Cancel));
         Assert.Equal("this machine has no HSM", anchoring.Cause);
         _machine.Folder.AddHsm();
         ScriptedHsmSocket[] hsms = [_machine.Add(), _machine.Add(), _machine.Add()];
         hsms[1].Stop();
         hsms[2].On<ListTrailsRequest, ListTrailsReply>(_ => new("it is sealed", []));
 
-        Assert.Null(await anchoring.ListAsync(Cancel));
+        Assert.Null(await anchoring.ListAnchorsAsync(Cancel));
 
         Assert.Equal($"{hsms[0].Name} runs an earlier release; {hsms[1].Name} does not answer; {hsms[2].Name}: it is sealed", anchoring.Cause);
 
         hsms[2].On<ListTrailsRequest, ListTrailsReply>(_ => throw new HsmRefusedException("", Ckr.DeviceError, "the store fails"));
-        Assert.Null(await anchoring.ListAsync(Cancel));
+        Assert.Null(await anchoring.ListAnchorsAsync(Cancel));
         Assert.EndsWith($"{hsms[2].Name}: the store fails", anchoring.Cause, StringComparison.Ordinal);
     }
 
@@ -102,9 +102,9 @@ public sealed class TrailAnchoringTests : IAsyncDisposable
         var anchor = new WireTrailAnchor("trail-a", "a", own, true, 1, 1, default);
 
         Assert.True(anchoring.HasOtherMachines);
-        Assert.Equal(ScriptedHsms.Remote, Assert.Single(anchoring.FindSilent([anchor])));
-        Assert.Empty(anchoring.FindSilent([anchor, anchor with { Hsm = ScriptedHsms.Remote }]));
-        Assert.Empty(anchoring.FindSilent(null));
+        Assert.Equal(ScriptedHsms.Remote, Assert.Single(anchoring.FindHsmsWithoutAnchor([anchor])));
+        Assert.Empty(anchoring.FindHsmsWithoutAnchor([anchor, anchor with { Hsm = ScriptedHsms.Remote }]));
+        Assert.Empty(anchoring.FindHsmsWithoutAnchor(null));
     }
 
     [Fact]
@@ -151,7 +151,7 @@ public sealed class TrailAnchoringTests : IAsyncDisposable
     public async Task Machine_that_answers_is_down_only_when_its_servers_fail_with_a_fault()
     {
         var address = HsmAddress.Choose(new HashSet<string>(), MachinePort.Port);
-        var (key, certificate) = MemberFiles.Generate("b", address);
+        var (key, certificate) = MemberFiles.GenerateIdentity("b", address);
         await using var port = new ScriptedPort(address, MachinePort.Port, certificate, key);
         _machine.Folder.AddMember();
         var other = new Machine("b", "b", $"{address}", certificate, "store") { Hsms = ["hsm-b"] };

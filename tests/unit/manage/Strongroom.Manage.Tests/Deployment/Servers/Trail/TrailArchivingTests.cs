@@ -20,7 +20,7 @@ public sealed class TrailArchivingTests : WrittenTrail
         await WriteAsync();
         var (next, layout) = (Change(place, key), new Layout(Folder["a"]));
         var regions = new RegionFiles(layout);
-        var region = Assert.Single(regions.Stored);
+        var region = Assert.Single(regions.RegionsWithRepository);
         Assert.Contains("logs", regions.ListUncopied(region));
 
         var former = new FormerLogs(layout, () => [next()]);
@@ -29,7 +29,7 @@ public sealed class TrailArchivingTests : WrittenTrail
         Assert.Equal(place == "next" ? "backups" : null, regions.ListUncopied(region).SingleOrDefault());
 
         var backups = new FormerRepositoryFiles(layout, region);
-        Array.ForEach(backups.Pending, file => backups.NoteCopied(file, Repository.Record, []));
+        Array.ForEach(backups.Pending, file => backups.MarkCopied(file, Repository.Record, []));
         Assert.Empty(regions.ListUncopied(region));
     }
 
@@ -129,8 +129,8 @@ public sealed class TrailArchivingTests : WrittenTrail
     {
         var (before, after) = (new Strongroom.Audit.Reading.AuditArchive(), new Strongroom.Audit.Reading.AuditArchive());
 
-        await ArchivedAuditLogs.AddAsync(before, Repository, CancellationToken.None);
-        await ArchivedAuditLogs.AddAsync(after, Change("next", 0)(), CancellationToken.None);
+        await ArchivedAuditLogs.AddRepositoryCopiesAsync(before, Repository, CancellationToken.None);
+        await ArchivedAuditLogs.AddRepositoryCopiesAsync(after, Change("next", 0)(), CancellationToken.None);
 
         Assert.Null(before.Unreachable);
         Assert.Contains("is incomplete", after.Unreachable, StringComparison.Ordinal);
@@ -175,7 +175,7 @@ public sealed class TrailArchivingTests : WrittenTrail
     public async Task Compressed_part_is_sent_only_when_it_has_the_lines_that_are_already_stored(bool isRewritten)
     {
         await WriteAsync();
-        var part = TrailPart.In(Own)[0];
+        var part = TrailPart.ListIn(Own)[0];
         var (name, start) = ($"{part.Name}.jsonl", new byte[20]);
         await using (var lines = part.Open())
         {
@@ -240,6 +240,6 @@ public sealed class TrailArchivingTests : WrittenTrail
         FolderRepository.Mark(record.Store);
         new RegionFiles(layout).Replace(Region, Repository.Record, new string('0', 64));
         new RegionFiles(layout).Replace(Region, record, Convert.ToHexString(key));
-        return () => new(record, key, "cluster") { Former = FormerLogFiles.In(layout, Region) };
+        return () => new(record, key, "cluster") { Former = FormerLogFiles.ListComplete(layout, Region) };
     }
 }

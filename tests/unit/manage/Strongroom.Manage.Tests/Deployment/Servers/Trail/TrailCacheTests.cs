@@ -14,7 +14,7 @@ public sealed class TrailCacheTests : WrittenTrail
         await WriteAsync();
 
         Assert.Equal(Calls, TrailSearch.All.Read((await ListAsync("b")).Logs[1]).Count());
-        Assert.Equal("2026-03-04.0002", Assert.Single(TrailPart.In(Cache)).Name);
+        Assert.Equal("2026-03-04.0002", Assert.Single(TrailPart.ListIn(Cache)).Name);
     }
 
     [Fact]
@@ -28,7 +28,7 @@ public sealed class TrailCacheTests : WrittenTrail
         (await ListAsync("b")).Trim(maxBytes: 1);
 
         var log = (await ListAsync("b")).Logs[1];
-        Assert.Equal(["2026-03-02.0001", "2026-03-03.0001", "2026-03-04.0002"], TrailPart.In(Cache).Select(part => part.Name));
+        Assert.Equal(["2026-03-02.0001", "2026-03-03.0001", "2026-03-04.0002"], TrailPart.ListIn(Cache).Select(part => part.Name));
         Assert.Equal(Calls, TrailVerifier.Run(log, new([Signer])).Calls);
         Assert.Empty(GapsOf(log));
     }

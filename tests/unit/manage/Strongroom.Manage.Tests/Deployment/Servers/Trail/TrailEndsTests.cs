@@ -130,7 +130,7 @@ public sealed class TrailEndsTests : WrittenTrail
                         Assert.Equal(step == "close" || isErased, log.IsClosed);
                         break;
                     case "begin":
-                        begun = log.Promise(1000);
+                        begun = log.Reserve(1000);
                         break;
                     case "end":
                         begun!.Append(EventOf("Call"));
@@ -152,7 +152,7 @@ public sealed class TrailEndsTests : WrittenTrail
         Assert.Equal(hasGap, new TrailEnds(listing, [anchor], []).FindGaps(default).Any());
         Assert.True(hasGap || found == answered);
 
-        byte[] EventOf(string name) => Encoding.UTF8.GetBytes(CallLog.EventOf("Strongroom", "AwsServiceEvent", name, [], Clock.Now).ToJsonString());
+        byte[] EventOf(string name) => Encoding.UTF8.GetBytes(CallLog.CreateInternalEvent("Strongroom", "AwsServiceEvent", name, [], Clock.Now).ToJsonString());
     }
 
     [Theory]
@@ -230,7 +230,7 @@ public sealed class TrailEndsTests : WrittenTrail
     {
         await WriteAsync();
         using var restored = new LoggingMachine(Folder["c"], Repository, Signer, Clock);
-        var call = CallLog.EventOf("app", "AwsApiCall", "Call", [], Clock.Now);
+        var call = CallLog.CreateInternalEvent("app", "AwsApiCall", "Call", [], Clock.Now);
         restored.Log.Append(Encoding.UTF8.GetBytes(call.ToJsonString()));
         Assert.True(await restored.RunRoundAsync());
         var folders = new TrailFolders(restored.Layout);

@@ -84,7 +84,7 @@ public sealed class TrailReaderTests : WrittenTrail
     {
         await WriteAsync();
         const string Name = "2026-03-01.0001.jsonl";
-        using var reader = new StreamReader(TrailPart.In(Own)[0].Open());
+        using var reader = new StreamReader(TrailPart.ListIn(Own)[0].Open());
         var text = await reader.ReadToEndAsync(CancellationToken.None);
         var prefix = Encoding.UTF8.GetBytes(text[..(text.TrimEnd().LastIndexOf('\n') + 1)]);
         await Repository.AddFolderAsync([Id, Name], isListed: false, CancellationToken.None);

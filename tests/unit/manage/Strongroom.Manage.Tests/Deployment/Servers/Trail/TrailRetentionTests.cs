@@ -22,7 +22,7 @@ public sealed class TrailRetentionTests : IAsyncDisposable
         _machine.AddKms(trailDays: 30, trailGigabytes: 2);
         var retention = new TrailRetention(_machine.Layout);
 
-        Assert.Equal((TimeSpan.FromDays(30), 2L << 30), retention.Find()!.Value);
+        Assert.Equal((TimeSpan.FromDays(30), 2L << 30), retention.FindTrailLimits()!.Value);
         Assert.Null(retention.FindInRepository(TestHsm.Cluster));
     }
 
@@ -41,7 +41,7 @@ public sealed class TrailRetentionTests : IAsyncDisposable
             records = records.Apply([new RecordWrite("cluster/quorum", [1])]);
         }
 
-        var limits = TrailRetention.LimitsUnder(records, (TimeSpan.FromDays(30), 4L << 30));
+        var limits = TrailRetention.RaiseToApproved(records, (TimeSpan.FromDays(30), 4L << 30));
 
         Assert.Equal((TimeSpan.FromDays(expectedDays), expectedGigabytes << 30), limits);
     }
@@ -96,7 +96,7 @@ public sealed class TrailRetentionTests : IAsyncDisposable
         var entry = new ClusterEntry(hsms.Cluster.Cluster, "111122223333", "xx-west-1", "hsm2m.medium", "FIPS", default) { HasQuorum = hasQuorum };
         new ApiRecordFile(hsms.Layout).Write(ApiRecord.Empty.With(entry));
 
-        Assert.Equal(hasQuorum, new TrailRetention(hsms.Layout).Find() is null);
+        Assert.Equal(hasQuorum, new TrailRetention(hsms.Layout).FindTrailLimits() is null);
     }
 
     [Fact]

@@ -130,7 +130,7 @@ public sealed class YearOfCallsTests : IDisposable
     private void Call(LoggingMachine machine, string operation, params string[] keys)
     {
         var isUse = operation == "Decrypt";
-        var logged = CallLog.EventOf("app", "AwsApiCall", operation, isUse ? [] : new JsonObject { ["aliasName"] = Alias }, _clock.Now);
+        var logged = CallLog.CreateInternalEvent("app", "AwsApiCall", operation, isUse ? [] : new JsonObject { ["aliasName"] = Alias }, _clock.Now);
         logged["readOnly"] = isUse;
         logged["resources"] = new JsonArray([.. keys.Select(key => new JsonObject { ["ARN"] = key })]);
         machine.Log.Append(Encoding.UTF8.GetBytes(logged.ToJsonString()));
@@ -144,7 +144,7 @@ public sealed class YearOfCallsTests : IDisposable
     {
         var logs = await DeploymentLogs.FetchAsync(_machines[0].Layout, _repository, _cluster, _clock, Cancel);
         var filter = new CallFilter { Key = new KeySelection(name).WithHistory(logs.Read) };
-        return (logs.ReadNewest(filter.ToSearch(), filter.Takes, int.MaxValue, Cancel), logs.GapsIn(filter.Since, filter.Until));
+        return (logs.ReadNewest(filter.ToSearch(), filter.Matches, int.MaxValue, Cancel), logs.GapsIn(filter.Since, filter.Until));
     }
 
     // Returns the uses that were not found.

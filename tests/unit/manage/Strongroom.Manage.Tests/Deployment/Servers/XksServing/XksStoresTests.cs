@@ -20,7 +20,7 @@ public sealed class XksStoresTests : IDisposable
     {
         _layout = new(_folder.Path);
         _stores = new(_layout, new TestClock());
-        new EndpointSetup(_layout, TimeProvider.System).Run(TestHsm.RandomLoopback());
+        new EndpointSetup(_layout, TimeProvider.System).CreateIfMissing(TestHsm.RandomLoopback());
     }
 
     public void Dispose() => _folder.Dispose();

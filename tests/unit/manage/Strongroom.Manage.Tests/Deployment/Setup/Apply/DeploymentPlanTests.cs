@@ -156,7 +156,7 @@ public sealed class DeploymentPlanTests : IDisposable
         var blank = _machine.AddHsm("b", "127.0.0.2").Hsm;
         var wanted = new WantedDeployment { Cluster = new() { Hsms = [.. zones.Split(' ').Select(zone => new WantedHsm { Zone = zone })] } };
 
-        var plan = new DeploymentPlan(_machine.Layout, new RecordedHsmCommands(), _machine, new TestClock(), _machine.Layout.Root, []).Of(wanted, [blank]);
+        var plan = new DeploymentPlan(_machine.Layout, new RecordedHsmCommands(), _machine, new TestClock(), _machine.Layout.Root, []).Plan(wanted, [blank]);
 
         Assert.Equal(expected.Replace("BLANK", blank), string.Join("; ", plan.Select(step => step.Text.Split(" cluster-")[0])));
     }
@@ -263,7 +263,7 @@ public sealed class DeploymentPlanTests : IDisposable
     public async Task Replaced_endpoint_has_the_wanted_values_keeps_its_names_and_is_started()
     {
         await using var supervisor = new ScriptedSupervisor(_machine.Layout.SupervisorSocket);
-        var former = new EndpointSetup(_machine.Layout, TimeProvider.System).Run(TestHsm.RandomLoopback(), names: "kms.test");
+        var former = new EndpointSetup(_machine.Layout, TimeProvider.System).CreateIfMissing(TestHsm.RandomLoopback(), names: "kms.test");
         var address = $"{TestHsm.RandomLoopback()}";
         var wanted = new WantedEndpoint
         {
@@ -289,12 +289,12 @@ public sealed class DeploymentPlanTests : IDisposable
         var region = new WantedRegion { Store = "backups", Key = "region.key" };
         var wanted = new WantedDeployment { Regions = new() { [regions.HomeRegion] = region } };
 
-        await Assert.Single(plan.Of(wanted, [])).RunAsync(Cancel);
+        await Assert.Single(plan.Plan(wanted, [])).RunAsync(Cancel);
 
         var key = await File.ReadAllTextAsync(_machine.PathOf("file/region.key"), Cancel);
         Assert.Equal(Convert.FromHexString(key.Trim()), regions.ReadKey(regions.HomeRegion));
         Assert.Equal(store, regions.Read(regions.HomeRegion)?.Store);
-        Assert.Empty(plan.Of(wanted, []));
+        Assert.Empty(plan.Plan(wanted, []));
     }
 
     [Fact]

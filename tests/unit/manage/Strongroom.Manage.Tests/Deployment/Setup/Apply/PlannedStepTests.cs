@@ -36,7 +36,7 @@ public sealed class PlannedStepTests : IDisposable
             Address = address,
             RootOfTrust = "passphrase",
         };
-        var step = Assert.Single(Plan.Of(new() { Cluster = new() { Hsms = [new() { Zone = "a" }, hsm] } }, []));
+        var step = Assert.Single(Plan.Plan(new() { Cluster = new() { Hsms = [new() { Zone = "a" }, hsm] } }, []));
 
         await Assert.ThrowsAsync<RefusalException>(() => step.RunAsync(Cancel));
 
@@ -51,7 +51,7 @@ public sealed class PlannedStepTests : IDisposable
         // Only the HSMs of a cluster in FIPS mode get the machine's module.
         new FipsFiles("/fips.so", "/cnf").SaveForMachine(_machine.Layout);
         var cluster = new WantedCluster { Mode = "FIPS", Hsms = [new() { Zone = "c" }] };
-        var step = Assert.Single(Plan.Of(new() { Cluster = cluster }, []));
+        var step = Assert.Single(Plan.Plan(new() { Cluster = cluster }, []));
 
         await Assert.ThrowsAsync<RefusalException>(() => step.RunAsync(Cancel));
 
@@ -64,7 +64,7 @@ public sealed class PlannedStepTests : IDisposable
         var (kept, blank) = (_machine.AddHsm(), _machine.AddHsm("b", "127.0.0.2"));
         var wanted = new WantedDeployment { Cluster = new() { Hsms = [new() { Zone = "a" }] } };
 
-        await Assert.Single(Plan.Of(wanted, [blank.Hsm])).RunAsync(Cancel);
+        await Assert.Single(Plan.Plan(wanted, [blank.Hsm])).RunAsync(Cancel);
 
         Assert.Equal(kept, Assert.Single(DeploymentFile.Read(_machine.Layout).Hsms));
         Assert.False(Directory.Exists(_machine.Layout.Hsm(blank.Id)));
@@ -97,9 +97,9 @@ public sealed class PlannedStepTests : IDisposable
             Zone = "b",
             Reach = ["true"],
         };
-        await Assert.Single(Plan.Of(new() { Hosts = [host] }, [])).RunAsync(Cancel);
+        await Assert.Single(Plan.Plan(new() { Hosts = [host] }, [])).RunAsync(Cancel);
 
-        await Assert.Single(Plan.Of(new() { Hosts = [host with { Directory = "/other" }] }, [])).RunAsync(Cancel);
+        await Assert.Single(Plan.Plan(new() { Hosts = [host with { Directory = "/other" }] }, [])).RunAsync(Cancel);
 
         Assert.Equal("/other", Assert.Single(new PoolHosts(_machine.Layout, Time).Read().Hosts).Directory);
     }
@@ -131,6 +131,6 @@ public sealed class PlannedStepTests : IDisposable
             "00"
         );
 
-        Assert.Empty(Plan.Of(new() { Regions = new() { ["xx-west-1"] = region } }, []));
+        Assert.Empty(Plan.Plan(new() { Regions = new() { ["xx-west-1"] = region } }, []));
     }
 }

@@ -31,11 +31,11 @@ public sealed class DevelopmentModeTests : IDisposable
         }
 
         Assert.Equal(isOn, DevelopmentMode.IsOn(layout));
-        Assert.Equal(isOn, DevelopmentMode.IsOf(DevelopmentMode.NewClusterId(layout)));
-        Assert.Equal(isOn, Record.Exception(() => DevelopmentMode.Refuse(layout)) is RefusalException);
-        DevelopmentMode.RequireSame(layout, isOn ? OfDevelopment : MachineFolder.ClusterName);
+        Assert.Equal(isOn, DevelopmentMode.IsDevelopmentCluster(DevelopmentMode.NewClusterId(layout)));
+        Assert.Equal(isOn, Record.Exception(() => DevelopmentMode.RequireOff(layout)) is RefusalException);
+        DevelopmentMode.RequireSameMode(layout, isOn ? OfDevelopment : MachineFolder.ClusterName);
         var other = isOn ? MachineFolder.ClusterName : OfDevelopment;
-        var refusal = Assert.Throws<RefusalException>(() => DevelopmentMode.RequireSame(layout, other));
+        var refusal = Assert.Throws<RefusalException>(() => DevelopmentMode.RequireSameMode(layout, other));
         var cause = isOn ? $"{layout.Root} is in development mode" : $"{other} was made in development mode";
         Assert.StartsWith(cause, refusal.Message, StringComparison.Ordinal);
     }

@@ -15,13 +15,13 @@ public sealed class ApplicationAccessTests
     public void Application_gets_one_key_of_its_own_user_and_never_that_of_another()
     {
         using var machine = new MachineFolder();
-        new EndpointSetup(machine.Layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(machine.Layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
         var (files, access) = (new Applications(machine.Layout), new ApplicationAccess(machine.Layout, machine, TimeProvider.System));
 
         // The second file stands for a run that was interrupted after it had created the user.
         foreach (var name in new[] { "web", "web", "admin" })
         {
-            files.NewPassword(name);
+            files.CreatePassword(name);
             access.CreateMissing(name);
         }
 
@@ -30,7 +30,7 @@ public sealed class ApplicationAccessTests
 
         var user = Assert.Single(new EndpointFiles(machine.Layout).Identities.Read().Record.Users, one => one.Name != "admin");
         var key = Assert.Single(user.Keys);
-        var lines = File.ReadAllLines(files.EnvironmentOf("web")).Select(line => line.Replace("'", "")).ToArray();
+        var lines = File.ReadAllLines(files.EnvironmentFileOf("web")).Select(line => line.Replace("'", "")).ToArray();
         Assert.Equal("web", user.Name);
         Assert.Contains($"export AWS_ACCESS_KEY_ID={key.Id}", lines);
         Assert.Contains($"export AWS_SECRET_ACCESS_KEY={key.Secret}", lines);
@@ -45,15 +45,15 @@ public sealed class ApplicationAccessTests
             {"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":"*","Resource":"*"}]}
             """;
         using var machine = new MachineFolder();
-        new EndpointSetup(machine.Layout, TimeProvider.System).Run(IPAddress.Loopback);
+        new EndpointSetup(machine.Layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
         var files = new Applications(machine.Layout);
         var access = new ApplicationAccess(machine.Layout, machine, TimeProvider.System);
-        files.NewPassword("web");
+        files.CreatePassword("web");
         access.CreateMissing("web");
         new EndpointFiles(machine.Layout).Identities.Change(record =>
             record.WithPolicy(ApplicationPolicy.FindUser(record, "web")!, new UserPolicy("wider", Document))
         );
-        files.NewPassword("web");
+        files.CreatePassword("web");
 
         access.CreateMissing("web");
 

@@ -45,7 +45,7 @@ public sealed class ClusterAdminsTests : IAsyncDisposable
     {
         _site.Hsm.On((GetQuorumSettingsRequest _) => new GetQuorumSettingsReply(3, 3, quorum, 0, 0));
 
-        var words = await _admins.CredentialsAsync(_site.Admin, Cancel);
+        var words = await _admins.GetCredentialsAsync(_site.Admin, Cancel);
 
         Assert.Equal(expected, string.Join(' ', words.Select(word => $"{word.User}:{Encoding.UTF8.GetString(word.Password.Span)}")));
         Assert.Equal(words.Select(word => $"Password of the admin {word.User} False"), _prompts);

@@ -235,7 +235,7 @@ public sealed class ProductionSetupTests : IDisposable
 
         Assert.Equal("ann Admin, shop CryptoUser", string.Join(", ", setup.Users.Select(user => $"{user.Name} {user.Role}")));
         Assert.Equal("created the admin ann", setup.DescribeUser("ann", Role.Admin));
-        Assert.EndsWith($" shop; {new Applications(_machine.Layout).EnvironmentOf("shop")} has its PIN", setup.DescribeUser("shop", Role.CryptoUser));
+        Assert.EndsWith($" shop; {new Applications(_machine.Layout).EnvironmentFileOf("shop")} has its PIN", setup.DescribeUser("shop", Role.CryptoUser));
     }
 
     [Fact]
@@ -462,16 +462,16 @@ public sealed class ProductionSetupTests : IDisposable
         var (folder, applications) = (new ClientFolder(site.Layout), new Applications(site.Layout));
         var cluster = site.Cluster.Cluster;
         folder.Create();
-        ClientConfiguration.Cluster earlier = new(cluster, "hsm1", folder.Authority, "", [new("127.0.0.1", 2223)]);
+        ClientConfiguration.Cluster earlier = new(cluster, "hsm1", folder.AuthorityFile, "", [new("127.0.0.1", 2223)]);
         new ClientConfiguration([earlier], new("log", "info")).Write(site.Layout);
-        applications.NewPassword("shop");
+        applications.CreatePassword("shop");
 
         await setup.LastSteps.Single(step => step.Id == "client-files").Run(Cancel);
 
         var hsms = ClientConfiguration.FindEntry(site.Layout, cluster)!["hsms"]!;
         Assert.Equal($"{site.EndPoint.Address}", (string?)hsms[0]!["address"]);
         Assert.True(applications.LacksAccessKey("shop"));
-        Assert.True(File.Exists(applications.BundleOf("shop")));
+        Assert.True(File.Exists(applications.BundleFileOf("shop")));
     }
 
     private static ProductionSetup CreateAt(ScriptedServingHsm site, InitAnswers answers)

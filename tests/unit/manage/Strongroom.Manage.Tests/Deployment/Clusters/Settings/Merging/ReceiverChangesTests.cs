@@ -104,7 +104,7 @@ public sealed class ReceiverChangesTests(TestHsm hsm) : TwoMachines(hsm)
     private void Share(string receivers)
     {
         var stored = Stored.Find(SharedValue.Kind, "hsm/audit");
-        var next = SharedValue.After(stored, known: 0, isNew: true, "hsm/audit", JsonOf(receivers));
+        var next = SharedValue.CreateSuccessor(stored, known: 0, isNew: true, "hsm/audit", JsonOf(receivers));
         Stored = Stored.With(SharedValue.Kind, next);
     }
 }

@@ -37,12 +37,12 @@ public sealed class SettingMergeTests : IDisposable
 
         Merge().Update(_written, _failures, onlyCommits: true);
         Assert.Equal(new SharedValue("a", "1", 1), _store.Find("a"));
-        Assert.Equal(new CommonValue(SharedValue.HashOf("1"), 1, null), _store.Files.CommonOf(_a));
+        Assert.Equal(new CommonValue(SharedValue.HashOf("1"), 1, null), _store.Files.FindLastMerged(_a));
         Assert.Null(_b.Read());
 
         Update();
         Assert.Same(_b, Assert.Single(_written));
-        Assert.Equal((2, 4L), ((int)_b.Read()!, _store.Files.CommonOf(_b)!.Revision));
+        Assert.Equal((2, 4L), ((int)_b.Read()!, _store.Files.FindLastMerged(_b)!.Revision));
     }
 
     [Fact]
@@ -115,7 +115,7 @@ public sealed class SettingMergeTests : IDisposable
         Update();
 
         Assert.Equal("2", _store.Find("a")?.Json);
-        Assert.Null(_store.Files.CommonOf(_a));
+        Assert.Null(_store.Files.FindLastMerged(_a));
     }
 
     [Fact]
@@ -130,7 +130,7 @@ public sealed class SettingMergeTests : IDisposable
         _store.Put("a", "0", 2);
         Merge().Set(_a, 7, () => _a.Edit("7"));
         Assert.Equal(new SharedValue("a", "7", 6), _store.Find("a"));
-        Assert.Equal(new CommonValue(SharedValue.HashOf("7"), 6, null), _store.Files.CommonOf(_a));
+        Assert.Equal(new CommonValue(SharedValue.HashOf("7"), 6, null), _store.Files.FindLastMerged(_a));
     }
 
     [Fact]
@@ -222,7 +222,7 @@ public sealed class SettingMergeTests : IDisposable
         Update();
 
         Assert.Null(_store.Find("a"));
-        Assert.Equal(3, _store.Files.CommonOf(_b)!.Revision);
+        Assert.Equal(3, _store.Files.FindLastMerged(_b)!.Revision);
         Assert.Equal("a Run: check|b Run: restart", string.Join('|', Merge().Check(Now).Select(finding => $"{finding.Subject} {finding.Remedy}")));
     }
 
@@ -335,7 +335,7 @@ public sealed class SettingMergeTests : IDisposable
 
         public void Edit(string json) => File.WriteAllText(FileName, json);
 
-        public override string? RestartFor(DateTime written) => Restart;
+        public override string? FindRestartCommand(DateTime written) => Restart;
 
         public override JsonNode? Read()
         {

@@ -14,7 +14,7 @@ public sealed class SharedValueTests
     [InlineData("other", 4, false, 4)]
     [InlineData("other", 5, true, 6)]
     public void Revision_grows_only_for_a_value_that_is_new(string json, long known, bool isNew, long revision) =>
-        Assert.Equal(new SharedValue("name", json, revision), SharedValue.After(new("name", "stored", 3), known, isNew, "name", json));
+        Assert.Equal(new SharedValue("name", json, revision), SharedValue.CreateSuccessor(new("name", "stored", 3), known, isNew, "name", json));
 
     [Fact]
     public void Json_has_sorted_members_at_each_depth_and_is_not_printed()

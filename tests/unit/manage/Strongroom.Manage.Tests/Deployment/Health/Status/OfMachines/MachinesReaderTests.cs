@@ -85,10 +85,10 @@ public sealed class MachinesReaderTests(TestHsm hsm)
     {
         await using var cluster = new ScriptedCluster(hsm, "leader");
         var address = TestHsm.RandomLoopback();
-        var (key, certificate) = MemberFiles.Generate("b", address);
+        var (key, certificate) = MemberFiles.GenerateIdentity("b", address);
         await using var third = new ScriptedPort(address, MachinePort.Port, certificate, key) { Answer = (status, closed) };
         var b = new Machine("b", "b", $"{address}", certificate, "store");
-        cluster.List.Keep([cluster.All[0], b, b with { Name = "c", Address = $"{TestHsm.RandomLoopback()}" }]);
+        cluster.List.SaveAndTrust([cluster.All[0], b, b with { Name = "c", Address = $"{TestHsm.RandomLoopback()}" }]);
 
         var lost = (await ReadAsync(cluster)).Observed[2];
 
@@ -119,7 +119,7 @@ public sealed class MachinesReaderTests(TestHsm hsm)
     public async Task Only_the_machine_whose_clock_differs_from_the_others_has_that_fault()
     {
         await using var cluster = new ScriptedCluster(hsm, "leader voter voter");
-        cluster.List.Keep([.. cluster.All.Select(machine => machine with { Stage = MachineStage.Member })]);
+        cluster.List.SaveAndTrust([.. cluster.All.Select(machine => machine with { Stage = MachineStage.Member })]);
         cluster.Answer("c", "\"2001-01-01T00:00:00Z\"");
         cluster.Answer("b", "\"2001-01-01T00:00:00Z\"");
 

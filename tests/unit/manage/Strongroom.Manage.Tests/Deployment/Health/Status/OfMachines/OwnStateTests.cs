@@ -16,7 +16,7 @@ public sealed class OwnStateTests
     public void Report_shows_the_HSM_that_does_not_serve(HsmRunState state, string cause, string shown)
     {
         HsmStatus[] hsms = [Healthy.Hsm, Healthy.Hsm with { State = state, Cause = cause }];
-        Assert.Equal(shown, OwnState.Of(Working, hsms, new([])).Hsm);
+        Assert.Equal(shown, OwnState.ApplyFindings(Working, hsms, new([])).Hsm);
     }
 
     [Theory]
@@ -28,7 +28,7 @@ public sealed class OwnStateTests
     public void APIs_fail_when_a_finding_stops_their_calls(string code, string before, string after)
     {
         var findings = new FindingList([new(FindingKind.Find(code)!, "subject", "text")]);
-        Assert.Equal(after, OwnState.Of(Working with { Apis = before }, [], findings).Apis);
+        Assert.Equal(after, OwnState.ApplyFindings(Working with { Apis = before }, [], findings).Apis);
     }
 
     [Theory]
@@ -38,7 +38,7 @@ public sealed class OwnStateTests
     [InlineData("server-failing", false)]
     public void Machine_can_serve_if_it_only_leaves_the_calls_to_a_faster_one(string codes, bool canServe)
     {
-        var state = OwnState.Of(Working, [], new(codes.Split(' ').Select(code => new Finding(FindingKind.Find(code)!, "subject", "text"))));
+        var state = OwnState.ApplyFindings(Working, [], new(codes.Split(' ').Select(code => new Finding(FindingKind.Find(code)!, "subject", "text"))));
         Assert.Equal((false, canServe), (state.Serves, state.CanServe));
     }
 
@@ -50,7 +50,7 @@ public sealed class OwnStateTests
         var fault = new Finding(FindingKind.HsmSealed, "one", "text") { Machine = machine };
         var findings = new FindingList([fault, fault with { Subject = "two" }, new(FindingKind.FewApprovers, "", "")]);
 
-        var state = OwnState.Of(Working, [], findings);
+        var state = OwnState.ApplyFindings(Working, [], findings);
 
         Assert.Equal((faults, machine is null), (string.Join(' ', state.Faults!), state.IsHsmUnusable));
     }
@@ -59,7 +59,7 @@ public sealed class OwnStateTests
     [InlineData(true, MachineState.NoAnswer)]
     [InlineData(false, "down")]
     public void Report_tells_a_silent_HSM_from_one_that_has_ended(bool isSilent, string shown) =>
-        Assert.Equal(shown, OwnState.Of(Working, [Healthy.Hsm with { State = HsmRunState.Down, IsSilent = isSilent }], new([])).Hsm);
+        Assert.Equal(shown, OwnState.ApplyFindings(Working, [Healthy.Hsm with { State = HsmRunState.Down, IsSilent = isSilent }], new([])).Hsm);
 
     [Fact]
     public void Only_the_own_row_follows_the_findings()

@@ -9,8 +9,8 @@ public sealed class TimeBudgetTests
     [Fact]
     public async Task Finished_part_counts_when_the_time_is_over()
     {
-        Assert.Equal(1, await _spent.OrAsync(Task.FromResult(1), 0, "etcd"));
-        await Assert.ThrowsAsync<IOException>(() => _spent.OrAsync(Task.FromException<int>(new IOException()), 0));
+        Assert.Equal(1, await _spent.WaitOrFallBackAsync(Task.FromResult(1), 0, "etcd"));
+        await Assert.ThrowsAsync<IOException>(() => _spent.WaitOrFallBackAsync(Task.FromException<int>(new IOException()), 0));
         Assert.Empty(_spent.Findings);
     }
 
@@ -20,7 +20,11 @@ public sealed class TimeBudgetTests
     {
         var never = new TaskCompletionSource<int>().Task;
 
-        var results = await Task.WhenAll(_spent.OrAsync(never, 1, "etcd"), _spent.OrAsync(never, 2, "etcd"), _spent.OrAsync(never, 3));
+        var results = await Task.WhenAll(
+            _spent.WaitOrFallBackAsync(never, 1, "etcd"),
+            _spent.WaitOrFallBackAsync(never, 2, "etcd"),
+            _spent.WaitOrFallBackAsync(never, 3)
+        );
 
         Assert.Equal([1, 2, 3], results);
         Assert.Equal("there was no time to check etcd", Assert.Single(_spent.Findings).Text);

@@ -51,14 +51,14 @@ public sealed class MemberProgramTests : IDisposable
             _machine.List.Data.Suspend();
         }
 
-        Assert.Equal(expected, MemberProgram.Wanted(_machine.Layout, DeploymentFile.Read(_machine.Layout)).Count());
+        Assert.Equal(expected, MemberProgram.ListWanted(_machine.Layout, DeploymentFile.Read(_machine.Layout)).Count());
     }
 
     [Fact]
     public async Task Supervisor_starts_no_voter_without_data_and_copies_the_database_first()
     {
         var list = _machine.List;
-        var program = MemberProgram.Wanted(_machine.Layout, DeploymentFile.Read(_machine.Layout)).Single();
+        var program = MemberProgram.ListWanted(_machine.Layout, DeploymentFile.Read(_machine.Layout)).Single();
         Assert.Contains("--initial-cluster-state=existing", program.Arguments);
         Assert.Contains("has lost its data", program.FindObstacle());
         Assert.Null(MemberProgram.Of(list.Files, list.Member, isNew: true).FindObstacle());
@@ -68,7 +68,7 @@ public sealed class MemberProgramTests : IDisposable
 
         Assert.Null(program.FindObstacle());
         Assert.True(list.Data.HasCopyAtStart);
-        Assert.Equal(program.Identity, Assert.Single(MemberProgram.In(_machine.Layout)).Identity);
+        Assert.Equal(program.Identity, Assert.Single(MemberProgram.ListWithData(_machine.Layout)).Identity);
     }
 
     [Fact]
@@ -97,7 +97,7 @@ public sealed class MemberProgramTests : IDisposable
             $"--peer-key-file={files.Key}",
         ];
         Assert.Empty(expected.Except(arguments));
-        Assert.Equal(files.DataOf("store"), LaunchedEtcd.DataIn([.. arguments]));
+        Assert.Equal(files.DataFolderOf("store"), LaunchedEtcd.FindDataFolder([.. arguments]));
     }
 
     [Fact]
@@ -105,7 +105,7 @@ public sealed class MemberProgramTests : IDisposable
     {
         var files = _machine.List.Files;
 
-        var reader = MemberProgram.Reader(files, "/data", new(IPAddress.Loopback, 1), new(IPAddress.Loopback, 2));
+        var reader = MemberProgram.ForSnapshotReader(files, "/data", new(IPAddress.Loopback, 1), new(IPAddress.Loopback, 2));
 
         Assert.Contains($"--trusted-ca-file={files.Certificate}", reader.Arguments);
         Assert.Contains("--listen-client-urls=https://127.0.0.1:1", reader.Arguments);

@@ -81,7 +81,7 @@ public sealed class OwnEtcdTests : IDisposable
         await using var member = new ScriptedPort(IPAddress.Parse(_members[1].Address), 2379, certificate, key) { Answer = (200, """{"health":"true"}""") };
 
         await Waiting.UntilAsync(() => Own.IsHealthyAsync(_members[1], Cancel));
-        await Own.WaitAsync(Cancel).WaitAsync(Waiting.Limit, Cancel);
+        await Own.WaitForLeaderAsync(Cancel).WaitAsync(Waiting.Limit, Cancel);
         await Own.WaitForMemberAsync(_members[1], Cancel).WaitAsync(Waiting.Limit, Cancel);
         using var stop = new CancellationTokenSource();
         await stop.CancelAsync();

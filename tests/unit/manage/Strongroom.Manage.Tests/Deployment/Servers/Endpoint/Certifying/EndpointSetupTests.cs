@@ -35,7 +35,7 @@ public sealed class EndpointSetupTests : IDisposable
     [Fact]
     public void Run_creates_a_certificate_and_an_admin_once()
     {
-        var made = _setup.Run(_address, 4443, "xx-west-1", names: "kms.example,127.0.0.9");
+        var made = _setup.CreateIfMissing(_address, 4443, "xx-west-1", names: "kms.example,127.0.0.9");
         var certificate = _files.ReadCertificate();
 
         Assert.Equal(($"https://{_address}:4443", "xx-west-1"), (made.Url, made.Region));
@@ -44,37 +44,37 @@ public sealed class EndpointSetupTests : IDisposable
         Assert.Equal("kms.example,127.0.0.9", Setting.Read(_files.Records.ReadNewest(), Setting.EndpointNames));
         Assert.Contains("export AWS_ACCESS_KEY_ID=", File.ReadAllText(_files.Environment), StringComparison.Ordinal);
         Assert.DoesNotContain("PRIVATE KEY", _files.ReadAuthority(), StringComparison.Ordinal);
-        Assert.Equal(made, _setup.Run(IPAddress.Loopback));
+        Assert.Equal(made, _setup.CreateIfMissing(IPAddress.Loopback));
         Assert.Equal(certificate, _files.ReadCertificate());
     }
 
     [Fact]
     public void Run_keeps_the_access_key_CA_and_origins_when_the_endpoint_was_deleted()
     {
-        _setup.Run(_address);
+        _setup.CreateIfMissing(_address);
         _setup.AllowOrigins(["https://a.example"]);
         var before = (File.ReadAllText(_files.Environment), _files.ReadAuthority());
         _files.Delete();
 
-        Assert.Equal("https://a.example", _setup.Run(_address).Origins);
+        Assert.Equal("https://a.example", _setup.CreateIfMissing(_address).Origins);
         Assert.Equal(before, (File.ReadAllText(_files.Environment), _files.ReadAuthority()));
     }
 
     [Fact]
     public void Run_allows_plain_HTTP_only_on_loopback()
     {
-        var refusal = Assert.Throws<RefusalException>(() => _setup.Run(IPAddress.Any, plainHttp: true));
+        var refusal = Assert.Throws<RefusalException>(() => _setup.CreateIfMissing(IPAddress.Any, plainHttp: true));
 
         Assert.Equal(Problem.AddressUnusable, refusal.Problem);
         Assert.False(_files.Exist);
-        Assert.Equal("http://[::1]:80", _setup.Run(IPAddress.IPv6Loopback, 80, plainHttp: true).Url);
+        Assert.Equal("http://[::1]:80", _setup.CreateIfMissing(IPAddress.IPv6Loopback, 80, plainHttp: true).Url);
     }
 
     [Fact]
     public void Certify_replaces_the_names_only_when_some_are_given()
     {
         Assert.Throws<RefusalException>(() => _setup.Certify(null));
-        _setup.Run(_address, names: "a.example");
+        _setup.CreateIfMissing(_address, names: "a.example");
         var first = _files.ReadCertificate();
 
         _setup.Certify(null);
@@ -92,7 +92,7 @@ public sealed class EndpointSetupTests : IDisposable
     [InlineData(9, 2049)]
     public void Certify_extends_the_CA_with_the_same_key_in_its_last_year(int years, int end)
     {
-        _setup.Run(_address);
+        _setup.CreateIfMissing(_address);
         using var before = X509Certificate2.CreateFromPem(_files.ReadAuthority());
         _clock.Jump(_clock.Now.AddYears(years).AddMonths(6) - _clock.Now);
 
@@ -107,7 +107,7 @@ public sealed class EndpointSetupTests : IDisposable
     [Fact]
     public void AllowOrigins_replaces_the_earlier_ones()
     {
-        _setup.Run(_address);
+        _setup.CreateIfMissing(_address);
 
         _setup.AllowOrigins(["https://a", "https://b", "https://a"]);
         Assert.Equal(["https://a", "https://b"], _files.Read()!.AllOrigins);
@@ -121,7 +121,7 @@ public sealed class EndpointSetupTests : IDisposable
     [InlineData(true)]
     public void Move_issues_a_certificate_unless_it_is_kept(bool keepsCertificate)
     {
-        _setup.Run(_address);
+        _setup.CreateIfMissing(_address);
 
         _setup.Move(IPAddress.Loopback, keepsCertificate);
 
@@ -136,10 +136,10 @@ public sealed class EndpointSetupTests : IDisposable
     [InlineData("new CA", "a.example", false)]
     public void AddNames_issues_a_certificate_only_from_the_CA_in_use(string state, string names, bool isIssued)
     {
-        _setup.Run(_address, names: "a.example");
+        _setup.CreateIfMissing(_address, names: "a.example");
         if (state == "awaits")
         {
-            _setup.AwaitCertificate();
+            _setup.MarkAwaitsCertificate();
         }
 
         if (state == "new CA")
@@ -158,13 +158,13 @@ public sealed class EndpointSetupTests : IDisposable
     [Fact]
     public void SetChartNames_removes_only_names_that_came_from_the_chart()
     {
-        _setup.Run(_address, names: "shared.example");
+        _setup.CreateIfMissing(_address, names: "shared.example");
         _setup.AddNames(["earlier.example"]);
         _setup.SetChartNames(["service.example", "shared.example", "extra.example"]);
         Assert.True(IsValidFor("extra.example"));
 
         _setup.SetChartNames(["service.example"]);
-        _setup.Follow();
+        _setup.SyncWithRecords();
         var certificate = _files.ReadCertificate();
         _setup.SetChartNames(["service.example"]);
 
@@ -176,7 +176,7 @@ public sealed class EndpointSetupTests : IDisposable
     [Fact]
     public void SetChartNames_postpones_a_removal_while_clients_lack_the_new_CA()
     {
-        _setup.Run(_address);
+        _setup.CreateIfMissing(_address);
         _setup.SetChartNames(["service.example", "extra.example"]);
         new EndpointAuthority(_files).Create(_clock.Now);
 
@@ -193,7 +193,7 @@ public sealed class EndpointSetupTests : IDisposable
     [InlineData(true)]
     public void Follow_adds_shared_names_unless_clients_lack_the_new_CA(bool hasNewAuthority)
     {
-        _setup.Run(_address, names: "a.example");
+        _setup.CreateIfMissing(_address, names: "a.example");
         _files.Records.Change(all => Setting.Write(all, Setting.EndpointNames, "b.example"));
         _files.Records.Change(all => Setting.Write(all, Setting.EndpointOrigins, "https://c"));
         if (hasNewAuthority)
@@ -201,9 +201,9 @@ public sealed class EndpointSetupTests : IDisposable
             new EndpointAuthority(_files).Create(_clock.Now);
         }
 
-        _setup.Follow();
+        _setup.SyncWithRecords();
         var certificate = _files.ReadCertificate();
-        _setup.Follow();
+        _setup.SyncWithRecords();
 
         Assert.Equal((true, !hasNewAuthority), (IsValidFor("a.example"), IsValidFor("b.example")));
         Assert.Equal("https://c", _files.Read()!.Origins);
@@ -218,7 +218,7 @@ public sealed class EndpointSetupTests : IDisposable
     [InlineData("other", true, false)]
     public void Adopt_keeps_a_free_address_unless_another_is_given(string? given, bool isTrial, bool stays)
     {
-        _setup.Run(_address);
+        _setup.CreateIfMissing(_address);
         var certificate = _files.ReadCertificate();
         var wanted = given == "same" ? _address : IPAddress.Loopback;
 
@@ -240,7 +240,7 @@ public sealed class EndpointSetupTests : IDisposable
     {
         using var other = new TcpListener(_address, 0);
         other.Start();
-        _setup.Run(_address, ((IPEndPoint)other.LocalEndpoint).Port);
+        _setup.CreateIfMissing(_address, ((IPEndPoint)other.LocalEndpoint).Port);
         var listens = isShared ? $"{_address}:443" : "127.0.0.2:443";
         XksSetup.FileOf(_layout).Change(_ => new XksRecord(XksRecord.CurrentFormat, "c", listens, "c", "k", "u", "p"));
 
@@ -267,7 +267,7 @@ public sealed class EndpointSetupTests : IDisposable
     [Fact]
     public void Certificate_is_valid_from_five_minutes_ago_until_its_CA_ends_and_is_no_CA()
     {
-        _setup.Run(_address);
+        _setup.CreateIfMissing(_address);
         _clock.Jump(TimeSpan.FromDays(1));
 
         _setup.Certify(null);
@@ -288,17 +288,17 @@ public sealed class EndpointSetupTests : IDisposable
     [Fact]
     public void Follow_issues_an_awaited_certificate_only_when_the_records_of_the_KMS_have_arrived()
     {
-        _setup.Follow();
+        _setup.SyncWithRecords();
         Assert.False(_files.Exist);
-        _setup.Run(_address);
-        _setup.AwaitCertificate();
+        _setup.CreateIfMissing(_address);
+        _setup.MarkAwaitsCertificate();
         _setup.AddNames(["a.example"]);
-        _setup.Follow();
+        _setup.SyncWithRecords();
         Assert.Equal((true, false), (_files.Read()!.AwaitsCertificate, IsValidFor("a.example")));
         var records = Setting.Write(_files.Records.ReadNewest(), Setting.EndpointNames, "b.example");
         _files.Records.Update(local => local with { Committed = records, Home = RecordHome.SharedKms, Revision = 1 });
 
-        _setup.Follow();
+        _setup.SyncWithRecords();
 
         Assert.Equal((false, true), (_files.Read()!.AwaitsCertificate, IsValidFor("a.example")));
         Assert.True(IsValidFor("b.example"));
@@ -307,7 +307,7 @@ public sealed class EndpointSetupTests : IDisposable
     [Fact]
     public void Adopt_keeps_plain_HTTP_on_loopback()
     {
-        _setup.Run(_address, plainHttp: true);
+        _setup.CreateIfMissing(_address, plainHttp: true);
 
         var adopted = _setup.Adopt(IPAddress.Any, isTrial: false, out var isWhereItWas);
 
@@ -318,8 +318,8 @@ public sealed class EndpointSetupTests : IDisposable
     [Fact]
     public void Adopt_keeps_the_settings_and_the_wait_for_a_certificate()
     {
-        var before = _setup.Run(_address, 4443, "xx-west-1", names: "a.example");
-        _setup.AwaitCertificate();
+        var before = _setup.CreateIfMissing(_address, 4443, "xx-west-1", names: "a.example");
+        _setup.MarkAwaitsCertificate();
 
         _setup.Adopt(IPAddress.Loopback, isTrial: false, out _);
 
@@ -333,12 +333,12 @@ public sealed class EndpointSetupTests : IDisposable
     [InlineData(RecordHome.File, "yes", true)]
     public void Follow_ends_the_wait_when_a_KMS_has_common_identities(RecordHome home, string? common, bool awaits)
     {
-        _setup.Run(_address);
-        _setup.AwaitCertificate();
+        _setup.CreateIfMissing(_address);
+        _setup.MarkAwaitsCertificate();
         var records = Setting.Write(_files.Records.ReadNewest(), Setting.CommonIdentities, common);
         _files.Records.Update(local => local with { Committed = records, Home = home });
 
-        _setup.Follow();
+        _setup.SyncWithRecords();
 
         Assert.Equal(awaits, _files.Read()!.AwaitsCertificate);
     }
@@ -346,13 +346,13 @@ public sealed class EndpointSetupTests : IDisposable
     [Fact]
     public void Follow_keeps_an_installed_certificate_when_the_wait_ends()
     {
-        _setup.Run(_address);
+        _setup.CreateIfMissing(_address);
         File.WriteAllText(_files.InstalledAuthority, "");
         var installed = _files.ReadCertificate();
-        _setup.AwaitCertificate();
+        _setup.MarkAwaitsCertificate();
         _files.Records.Update(local => local with { Home = RecordHome.SharedKms, Revision = 1 });
 
-        _setup.Follow();
+        _setup.SyncWithRecords();
 
         Assert.Equal((false, installed), (_files.Read()!.AwaitsCertificate, _files.ReadCertificate()));
     }
@@ -360,11 +360,11 @@ public sealed class EndpointSetupTests : IDisposable
     [Fact]
     public void Run_changes_no_records_that_several_machines_share()
     {
-        _setup.Run(_address, names: "a.example");
+        _setup.CreateIfMissing(_address, names: "a.example");
         _files.Delete();
         _files.Records.Update(local => local with { Home = RecordHome.SharedKms, Revision = 1 });
 
-        _setup.Run(_address, names: "b.example");
+        _setup.CreateIfMissing(_address, names: "b.example");
 
         Assert.Equal("a.example", Setting.Read(_files.Records.Read(), Setting.EndpointNames));
         Assert.True(IsValidFor("b.example"));
@@ -376,7 +376,7 @@ public sealed class EndpointSetupTests : IDisposable
         _layout.Create();
         _files.Identities.Change(record => record.WithUser(record.Accounts[0], "app", _clock.Now));
 
-        _setup.Run(_address);
+        _setup.CreateIfMissing(_address);
 
         var names = _files.Identities.Read().Record.Users.Select(user => user.Name);
         Assert.Equal("admin app", string.Join(' ', names.Order(StringComparer.Ordinal)));
@@ -391,7 +391,7 @@ public sealed class EndpointSetupTests : IDisposable
     public void Adopt_keeps_a_network_address_in_a_trial_only_when_it_is_given(string? given, bool isTrial, bool stays)
     {
         // Port 0 is always free.
-        _setup.Run(IPAddress.Any, port: 0);
+        _setup.CreateIfMissing(IPAddress.Any, port: 0);
 
         var adopted = _setup.Adopt(given is null ? null : IPAddress.Parse(given), isTrial, out var isWhereItWas);
 
@@ -401,14 +401,14 @@ public sealed class EndpointSetupTests : IDisposable
     [Fact]
     public void Restored_endpoint_keeps_its_certificate_while_its_CA_is_unknown()
     {
-        _setup.Run(_address);
+        _setup.CreateIfMissing(_address);
         var before = (_files.ReadAuthority(), _files.ReadCertificate());
         _files.Records.Change(all => Setting.Write(all, Setting.EndpointAuthority, null));
 
         _setup.AddNames(["a.example"]);
         _setup.Adopt(IPAddress.Loopback, isTrial: false, out _);
         _files.Records.Update(local => local with { Home = RecordHome.SharedKms, Revision = 1 });
-        _setup.Follow();
+        _setup.SyncWithRecords();
 
         Assert.True(_files.Read()!.AwaitsCertificate);
         Assert.Equal(before, (_files.ReadAuthority(), _files.ReadCertificate()));
@@ -422,8 +422,8 @@ public sealed class EndpointSetupTests : IDisposable
         Assert.Throws<RefusalException>(() => _setup.Certify("a.example"));
         Assert.Throws<RefusalException>(() => _setup.AllowOrigins(["https://a.example"]));
 
-        _setup.Run(_address);
-        _setup.Follow();
+        _setup.CreateIfMissing(_address);
+        _setup.SyncWithRecords();
 
         Assert.Null(_files.Read()!.Names);
         Assert.Null(_files.Read()!.Origins);

@@ -116,7 +116,7 @@ public sealed class EndpointChangesTests : IAsyncDisposable
     {
         await Assert.ThrowsAsync<RefusalException>(() => Changes.CertifyAsync([], true, Cancel));
 
-        Assert.Null(new EndpointAuthority(_machine.Files).Text);
+        Assert.Null(new EndpointAuthority(_machine.Files).Pem);
     }
 
     [Fact]

@@ -114,9 +114,9 @@ public sealed class KmsReturnTests : IAsyncDisposable
     {
         var cluster = new DeployedCluster(TestHsm.Cluster, "FIPS", default);
 
-        Assert.Null(KmsReturn.Announce(_machine.Layout, new DeployedCluster("cluster-zzzzzzzzzzz", "FIPS", default)));
-        Assert.True(KmsReturn.Announce(_machine.Layout, cluster)!.WentBack);
-        Assert.Null(KmsReturn.Announce(_machine.Layout, cluster));
+        Assert.Null(KmsReturn.AnnounceRollback(_machine.Layout, new DeployedCluster("cluster-zzzzzzzzzzz", "FIPS", default)));
+        Assert.True(KmsReturn.AnnounceRollback(_machine.Layout, cluster)!.WentBack);
+        Assert.Null(KmsReturn.AnnounceRollback(_machine.Layout, cluster));
     }
 
     [Fact]
@@ -139,8 +139,8 @@ public sealed class KmsReturnTests : IAsyncDisposable
         var folder = Directory.CreateDirectory(new KmsFiles(restored).Folder).FullName;
         File.WriteAllText(Path.Combine(restored.Root, "cluster"), waiting.Cluster);
 
-        Assert.Null(KmsReturn.Announce(_machine.Layout, new DeployedCluster("cluster-yyyyyyyyyyy", "FIPS", default)));
-        Assert.NotNull(KmsReturn.Announce(_machine.Layout, waiting));
+        Assert.Null(KmsReturn.AnnounceRollback(_machine.Layout, new DeployedCluster("cluster-yyyyyyyyyyy", "FIPS", default)));
+        Assert.NotNull(KmsReturn.AnnounceRollback(_machine.Layout, waiting));
 
         Assert.True(new OlderRecords(folder).WentBack);
         Assert.False(new OlderRecords(new KmsFiles(_machine.Layout).Folder).WentBack);

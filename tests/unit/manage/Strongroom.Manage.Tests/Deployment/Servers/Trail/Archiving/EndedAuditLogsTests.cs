@@ -207,5 +207,5 @@ public sealed class EndedAuditLogsTests : IAsyncDisposable
         regions.Replace(regions.HomeRegion, new RegionRecord(1, folder) { IsMarked = true }, new string('0', 64), hasLogs: true);
     }
 
-    private async Task<int> CountSourcesAsync() => (await LogRepository.Of(_machine.Layout, _machine.Cluster)!.ListSourcesAsync(Cancel)).Length;
+    private async Task<int> CountSourcesAsync() => (await LogRepository.FindFor(_machine.Layout, _machine.Cluster)!.ListSourcesAsync(Cancel)).Length;
 }

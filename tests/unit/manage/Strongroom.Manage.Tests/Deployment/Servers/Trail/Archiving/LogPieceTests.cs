@@ -25,8 +25,8 @@ public sealed class LogPieceTests
     {
         LogPiece[] pieces = [.. names.Split(' ').Select(name => LogPiece.Parse(new($"a~{name}", 0, default))!)];
 
-        Assert.Equal((long?)end, LogPiece.EndOf(pieces));
-        Assert.Equal(isWhole, LogPiece.Whole(pieces) is not null);
+        Assert.Equal((long?)end, LogPiece.FindContiguousLength(pieces));
+        Assert.Equal(isWhole, LogPiece.FindCompleteChain(pieces) is not null);
     }
 
     [Fact]
@@ -50,6 +50,6 @@ public sealed class LogPieceTests
     {
         LogPiece[] pieces = [new("a", 0, 2, 2), new("a", 0, 5, 9), new("a", 0, 4, 4)];
 
-        Assert.Equal(pieces[2], Assert.Single(LogPiece.Whole(pieces)!));
+        Assert.Equal(pieces[2], Assert.Single(LogPiece.FindCompleteChain(pieces)!));
     }
 }

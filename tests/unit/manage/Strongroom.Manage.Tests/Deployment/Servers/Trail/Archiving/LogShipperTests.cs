@@ -30,7 +30,7 @@ public sealed class LogShipperTests : IDisposable
 
         await NewShipper().RunAsync([(_folder[First], null)], _ => false, Cancel);
 
-        var pieces = LogPiece.Whole((await _store.ListFilesAsync(Source, Cancel)).Pieces)!;
+        var pieces = LogPiece.FindCompleteChain((await _store.ListFilesAsync(Source, Cancel)).Pieces)!;
         Assert.Equal([LogPiece.MaxLength, 1], pieces.Select(piece => piece.Length));
         Assert.Equal((byte)7, Assert.Single(await _store.GetAsync(Source, pieces[1], Cancel)));
     }
@@ -141,7 +141,7 @@ public sealed class LogShipperTests : IDisposable
         Assert.Equal(2, _missing.Count);
     }
 
-    private LogShipper NewShipper() => new(_store, Source) { NoteMissing = _missing.Add };
+    private LogShipper NewShipper() => new(_store, Source) { OnMissingFile = _missing.Add };
 
     private string Write(string name, string text)
     {

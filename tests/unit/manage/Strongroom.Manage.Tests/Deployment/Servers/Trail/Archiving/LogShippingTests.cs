@@ -39,7 +39,7 @@ public sealed class LogShippingTests : IAsyncDisposable
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    private LogRepository Store => LogRepository.Of(_machine.Layout, _cluster)!;
+    private LogRepository Store => LogRepository.FindFor(_machine.Layout, _cluster)!;
 
     public ValueTask DisposeAsync() => _machine.DisposeAsync();
 
@@ -54,7 +54,7 @@ public sealed class LogShippingTests : IAsyncDisposable
 
         Assert.Equal("1 first; 2 second, longer", await ReadStoredAsync());
         Assert.Equal(1u, StoredReceipt.Read(_audit));
-        _shipping.Forecast();
+        _shipping.UpdateForecasts();
         Assert.Empty(_shipping.Forecasts);
     }
 
@@ -142,7 +142,7 @@ public sealed class LogShippingTests : IAsyncDisposable
         var restarted = new LogShipping(_machine.Layout, _clock);
 
         await restarted.SendAuditLogsAsync(Cancel);
-        restarted.Forecast();
+        restarted.UpdateForecasts();
 
         Assert.Contains("differs from its copy", Assert.Single(restarted.Forecasts).Text, StringComparison.Ordinal);
         Assert.Equal(0u, StoredReceipt.Read(_audit));
@@ -158,7 +158,7 @@ public sealed class LogShippingTests : IAsyncDisposable
         SetAudit(audit);
         File.SetLastWriteTimeUtc(Path.Combine(_audit, "segment-00000001.log.gz"), _clock.Now.AddDays(-1).UtcDateTime);
 
-        _shipping.Forecast();
+        _shipping.UpdateForecasts();
 
         var found = _shipping.Forecasts.Select(finding => $"{finding.Code} {finding.Subject}").SingleOrDefault();
         Assert.Equal(warns ? $"{FindingKind.RecordsAtRisk.Code} {TestHsm.Hsm}" : null, found);
@@ -203,7 +203,7 @@ public sealed class LogShippingTests : IAsyncDisposable
         _machine.AddKms(trailGigabytes: 1);
         AddRepository("store");
         await LogSignedCallAsync();
-        var newest = Assert.Single(TrailPart.In(new TrailFolders(_machine.Layout).Present));
+        var newest = Assert.Single(TrailPart.ListIn(new TrailFolders(_machine.Layout).WriteFolder));
         var older = newest with { Day = newest.Day.AddDays(-1), Form = PartForm.Compressed };
         await File.WriteAllTextAsync(older.File, "calls", Cancel);
         await File.WriteAllTextAsync(older.Marks, "marks\n", Cancel);
@@ -261,7 +261,7 @@ public sealed class LogShippingTests : IAsyncDisposable
             await ended.TrySendErasedAsync(hsm, Cancel);
         }
 
-        Assert.Single(await LogRepository.Of(_machine.Layout, cluster)!.ListSourcesAsync(Cancel));
+        Assert.Single(await LogRepository.FindFor(_machine.Layout, cluster)!.ListSourcesAsync(Cancel));
     }
 
     [Fact]
@@ -316,11 +316,11 @@ public sealed class LogShippingTests : IAsyncDisposable
     public async Task Damaged_trail_does_not_keep_the_audit_log_from_the_repository()
     {
         AddRepository("store");
-        var trail = Directory.CreateDirectory(new TrailFolders(_machine.Layout).Present).FullName;
+        var trail = Directory.CreateDirectory(new TrailFolders(_machine.Layout).WriteFolder).FullName;
         Array.ForEach(["jsonl", "marks"], ending => File.WriteAllText(Path.Combine(trail, $"2030-01-01.0001.{ending}"), "damaged\n"));
         var delivery = new TrailDelivery(_machine.Layout, NullLogger.Instance, _clock);
         using var stop = new CancellationTokenSource();
-        delivery.End();
+        delivery.MarkEnded();
 
         var sending = delivery.Loops.Single(loop => loop.Name == "sending logs to the repository").Run(stop.Token);
         await Waiting.UntilAsync(() => StoredReceipt.Read(_audit) == 1);
@@ -343,13 +343,13 @@ public sealed class LogShippingTests : IAsyncDisposable
         await _shipping.SendAuditLogsAsync(Cancel);
         _clock.Advance(TimeSpan.FromHours(23));
 
-        _shipping.Forecast();
+        _shipping.UpdateForecasts();
 
         var finding = Assert.Single(_shipping.Forecasts);
         Assert.Equal((FindingKind.RecordsAtRisk.Code, TestHsm.Hsm), (finding.Code, finding.Subject));
         Assert.StartsWith($"the audit log of {TestHsm.Hsm} has lost records after {sent:u}:", finding.Text, StringComparison.Ordinal);
         _clock.Advance(TimeSpan.FromHours(1));
-        _shipping.Forecast();
+        _shipping.UpdateForecasts();
         Assert.Empty(_shipping.Forecasts);
     }
 
@@ -376,7 +376,7 @@ public sealed class LogShippingTests : IAsyncDisposable
 
         var sending = send(stopped);
         Assert.Null(StoredReceipt.Read(_audit));
-        delivery.End();
+        delivery.MarkEnded();
         await sending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
 
         // On a busy machine, an attempt can miss its deadline.
@@ -402,7 +402,7 @@ public sealed class LogShippingTests : IAsyncDisposable
             Array.ForEach([file, copy], path => File.SetLastWriteTimeUtc(path, _clock.Now.AddDays(-1).UtcDateTime));
         }
 
-        _shipping.Forecast();
+        _shipping.UpdateForecasts();
         AddRepository("store");
         await _shipping.SendAuditLogsAsync(Cancel);
 
@@ -421,12 +421,12 @@ public sealed class LogShippingTests : IAsyncDisposable
         Directory.Delete(_machine["store"], recursive: true);
         _clock.Advance(TimeSpan.FromMinutes(1));
         await Assert.ThrowsAnyAsync<IOException>(() => _shipping.SendAuditLogsAsync(Cancel));
-        _shipping.Forecast();
+        _shipping.UpdateForecasts();
         Assert.Empty(_shipping.Forecasts);
 
         File.Delete(Path.Combine(_audit, "segment-00000002.log"));
         WriteYesterday("segment-00000002.log.gz");
-        _shipping.Forecast();
+        _shipping.UpdateForecasts();
 
         Assert.Contains("does not reach a backup", Assert.Single(_shipping.Forecasts).Text, StringComparison.Ordinal);
     }
@@ -438,7 +438,7 @@ public sealed class LogShippingTests : IAsyncDisposable
         var delivery = new TrailDelivery(_machine.Layout, NullLogger.Instance, _clock);
         var send = delivery.Loops.Single(loop => loop.Name == "sending logs to the repository").Run;
         using var stop = new CancellationTokenSource();
-        delivery.End();
+        delivery.MarkEnded();
 
         var sending = send(stop.Token);
         await Waiting.UntilAsync(() => delivery.Failures.Any(found => found.Code == FindingKind.RecordsAtRisk.Code));
@@ -452,7 +452,7 @@ public sealed class LogShippingTests : IAsyncDisposable
     public async Task New_trail_is_sent_under_its_own_id()
     {
         AddRepository("store");
-        var trail = new TrailFolders(_machine.Layout).Present;
+        var trail = new TrailFolders(_machine.Layout).WriteFolder;
         for (var round = 0; round < 2; round++)
         {
             await LogSignedCallAsync();
@@ -466,7 +466,7 @@ public sealed class LogShippingTests : IAsyncDisposable
 
     private async Task LogSignedCallAsync()
     {
-        using var log = new TrailLog(new TrailFolders(_machine.Layout).Present, long.MaxValue, _clock);
+        using var log = new TrailLog(new TrailFolders(_machine.Layout).WriteFolder, long.MaxValue, _clock);
         var head = new AuditHead("cluster", "trail-a", 0, 1, default, _clock.Now, new byte[1]);
         var marker = new TrailMarker(log, (_, _) => Task.FromResult<MarkSignature?>(new(default, "hsm-a", head)), _clock) { Writer = () => ("a", "") };
         var line = Encoding.UTF8.GetBytes("""{"readOnly":true}""");

@@ -25,7 +25,7 @@ public sealed class RepositoryKeepingTests
                 .With(SharedValue.Kind, new SharedValue("hsm/audit", """{"keepDays":450}""", 1))
                 .Apply([new RecordWrite("cluster/quorum", [1])])
         );
-        Assert.Equal(420, new TrailRetention(machine.Layout).Find()?.Age.Days);
+        Assert.Equal(420, new TrailRetention(machine.Layout).FindTrailLimits()?.Age.Days);
 
         // The clock is behind the dates of the files. So it has not jumped ahead since they were written.
         var clock = new TestClock(new DateTimeOffset(2020, 1, 1, 0, 0, 0, TimeSpan.Zero));
@@ -34,7 +34,7 @@ public sealed class RepositoryKeepingTests
         FolderRepository.Mark(folder);
         var regions = new RegionFiles(machine.Layout);
         regions.Replace(regions.HomeRegion, new RegionRecord(1, folder) { IsMarked = true }, new string('0', 64), hasLogs: true);
-        var repository = LogRepository.Of(machine.Layout, machine.Cluster)!;
+        var repository = LogRepository.FindFor(machine.Layout, machine.Cluster)!;
         foreach (var (source, file) in new[] { ("hsm-a", "segment-00000001.log.gz"), ("trail-a.2", "2019-12-01.0001.jsonl.gz") })
         {
             await repository.AddFolderAsync([source], isListed: false, Cancel);

@@ -76,7 +76,7 @@ public sealed class ForwardedTrailTests : IDisposable
         using var log = new TrailLog(_folder.Path, long.MaxValue, _clock);
         var head = new AuditHead("cluster", "trail-a", 0, 1, default, Called, new byte[1]);
         var marker = new TrailMarker(log, (_, _) => Task.FromResult<MarkSignature?>(new(default, "hsm-a", head)), _clock) { Writer = () => ("a", "") };
-        log.Append(Encoding.UTF8.GetBytes(CallLog.EventOf("app", "AwsApiCall", "Call", [], _clock.Now).ToJsonString()));
+        log.Append(Encoding.UTF8.GetBytes(CallLog.CreateInternalEvent("app", "AwsApiCall", "Call", [], _clock.Now).ToJsonString()));
         await marker.RunAsync(isLast: true, Cancel);
         using var trail = Open();
 

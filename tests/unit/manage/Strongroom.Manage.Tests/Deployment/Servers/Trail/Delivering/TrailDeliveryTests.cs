@@ -64,11 +64,11 @@ public sealed class TrailDeliveryTests
     {
         await using var machine = new ScriptedMachine();
         machine.AddKms();
-        Directory.CreateDirectory(new TrailFolders(machine.Layout).Present);
+        Directory.CreateDirectory(new TrailFolders(machine.Layout).WriteFolder);
         var link = Path.Combine(new KmsFiles(machine.Layout).Folder, "trail");
         var delivery = new TrailDelivery(machine.Layout, NullLogger.Instance, TimeProvider.System);
         using var stop = new CancellationTokenSource();
-        delivery.End();
+        delivery.MarkEnded();
 
         var running = Task.WhenAll(delivery.Loops.Select(loop => loop.Run(stop.Token)));
         await Waiting.UntilAsync(() => Directory.Exists(link));

@@ -21,7 +21,7 @@ public sealed class TrailJobsTests
 
         await _jobs.TryAsync("a", _ => Task.CompletedTask, Cancel);
 
-        Assert.Equal((false, true), (_jobs.Fails("a"), _jobs.Fails("b")));
+        Assert.Equal((false, true), (_jobs.IsFailing("a"), _jobs.IsFailing("b")));
     }
 
     [Theory]

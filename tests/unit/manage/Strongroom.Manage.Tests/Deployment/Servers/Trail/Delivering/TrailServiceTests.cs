@@ -27,7 +27,7 @@ public sealed class TrailServiceTests
         var marker = new TrailMarker(calls.Open(), (_, _) => Task.FromResult<MarkSignature?>(new(default, "hsm-a", head)), clock) { Writer = () => ("a", "") };
         for (var day = 0; day < 2; day++)
         {
-            calls.Append(CallLog.EventOf("Strongroom", "AwsServiceEvent", "Call", [], clock.Now));
+            calls.Append(CallLog.CreateInternalEvent("Strongroom", "AwsServiceEvent", "Call", [], clock.Now));
             await marker.RunAsync(isLast: true, TestContext.Current.CancellationToken);
             clock.Advance(TimeSpan.FromDays(1));
         }
@@ -39,12 +39,12 @@ public sealed class TrailServiceTests
 
         // A round compresses first, and does not stop before it has deleted the expired parts.
         var keeping = service.Loops.Single(loop => loop.Name == "compressing the trail").Run(stop.Token);
-        await Waiting.UntilAsync(() => TrailPart.In(folders.Own)[0].Form != PartForm.Plain);
+        await Waiting.UntilAsync(() => TrailPart.ListIn(folders.LocalLog)[0].Form != PartForm.Plain);
         await stop.CancelAsync();
         await keeping;
 
-        Assert.Equal(isDeleted ? PartForm.Gone : PartForm.Compressed, TrailPart.In(folders.Own)[0].Form);
-        Assert.Equal(isDeleted, TrailSearch.All.Read(folders.Own).Any(line => line.Contains("DeleteExpiredCalls", StringComparison.Ordinal)));
+        Assert.Equal(isDeleted ? PartForm.Gone : PartForm.Compressed, TrailPart.ListIn(folders.LocalLog)[0].Form);
+        Assert.Equal(isDeleted, TrailSearch.All.Read(folders.LocalLog).Any(line => line.Contains("DeleteExpiredCalls", StringComparison.Ordinal)));
         Assert.Empty(service.Findings);
     }
 
@@ -58,8 +58,8 @@ public sealed class TrailServiceTests
         DeploymentFile.Change(machine.Layout, all => all with { Clusters = [new(TestHsm.Cluster, "FIPS", default)] });
         var (clock, answers, folders) = (new TestClock(), new ControlAnswers(), new TrailFolders(machine.Layout));
         using var calls = new CallLog(folders.Prepare, clock);
-        calls.Append(CallLog.EventOf("app", "AwsApiCall", "Call", [], clock.Now));
-        await new CommandEvents(machine.Layout).Begin(CallLog.EventOf("root", "Command", "Typed", [], clock.Now)).DisposeAsync();
+        calls.Append(CallLog.CreateInternalEvent("app", "AwsApiCall", "Call", [], clock.Now));
+        await new CommandEvents(machine.Layout).Begin(CallLog.CreateInternalEvent("root", "Command", "Typed", [], clock.Now)).DisposeAsync();
         var head = new AuditHead("cluster", "trail-a", 0, 1, default, clock.Now, new byte[1]);
         var hasEnded = false;
         answers.Add(ControlRequests.SignMark, _ => new MarkSignature(default, "hsm-a", head).Text);
@@ -73,17 +73,19 @@ public sealed class TrailServiceTests
         }
 
         var signing = service.Loops.Single(loop => loop.Name == "signing the trail").Run(stop.Token);
-        await Waiting.UntilAsync(() => closes ? TrailClosure.IsClosed(new TrailSource(folders.Own)) : DeploymentLogs.FindSigned(folders.Own) is not null);
+        await Waiting.UntilAsync(() =>
+            closes ? TrailClosure.IsClosed(new TrailSource(folders.LocalLog)) : DeploymentLogs.FindSigned(folders.LocalLog) is not null
+        );
         await stop.CancelAsync();
         await signing;
 
-        var mark = DeploymentLogs.FindSigned(folders.Own)!.Mark;
+        var mark = DeploymentLogs.FindSigned(folders.LocalLog)!.Mark;
         Assert.Equal(("machine", "kms-a", closes, true), (mark.Machine, mark.Server, service.IsClosed, hasEnded));
-        Assert.Equal(["Call", closes ? "CloseTrail" : "Typed"], TrailSearch.All.Read(folders.Own).Select(line => LoggedCall.Parse(line).Operation));
+        Assert.Equal(["Call", closes ? "CloseTrail" : "Typed"], TrailSearch.All.Read(folders.LocalLog).Select(line => LoggedCall.Parse(line).Operation));
         Assert.Empty(service.Findings);
 
         // A restart reopens the trail. A command can't date its event before the last signature.
-        var backdated = CallLog.EventOf("root", "Command", "Backdated", [], clock.Now.AddDays(-1));
+        var backdated = CallLog.CreateInternalEvent("root", "Command", "Backdated", [], clock.Now.AddDays(-1));
         await new CommandEvents(machine.Layout).Begin(backdated).DisposeAsync();
         clock.Advance(TimeSpan.FromHours(1));
         var control = new ControlPlaneClient(machine.Layout, answers);
@@ -94,7 +96,7 @@ public sealed class TrailServiceTests
         await stopAgain.CancelAsync();
         await signing;
 
-        var events = TrailSearch.All.Read(folders.Own).Select(line => LoggedCall.Parse(line)).ToArray();
+        var events = TrailSearch.All.Read(folders.LocalLog).Select(line => LoggedCall.Parse(line)).ToArray();
         Assert.Equal((false, closes), (restarted.IsClosed, events.Any(call => call.Operation == "ReopenTrail")));
         Assert.Equal(head.Time, Assert.Single(events, call => call.Operation == "Backdated").Time);
     }
@@ -106,8 +108,8 @@ public sealed class TrailServiceTests
         machine.Save(machine.Cluster);
         var (clock, folders) = (new TestClock(), new TrailFolders(machine.Layout));
         using var calls = new CallLog(folders.Prepare, clock);
-        calls.Append(CallLog.EventOf("app", "AwsApiCall", "Call", [], clock.Now));
-        File.Delete(Assert.Single(TrailPart.In(folders.Own)).File);
+        calls.Append(CallLog.CreateInternalEvent("app", "AwsApiCall", "Call", [], clock.Now));
+        File.Delete(Assert.Single(TrailPart.ListIn(folders.LocalLog)).File);
         var control = new ControlPlaneClient(machine.Layout, new ControlAnswers());
         var service = new TrailService(machine.Layout, calls, control, NullLogger.Instance, clock);
         using var stop = new CancellationTokenSource();
@@ -134,7 +136,7 @@ public sealed class TrailServiceTests
 
         await service.Loops.Single(loop => loop.Name == "signing the trail").Run(stopped);
 
-        Assert.False(Directory.Exists(folders.Present));
+        Assert.False(Directory.Exists(folders.WriteFolder));
     }
 
     [Fact]
@@ -149,13 +151,13 @@ public sealed class TrailServiceTests
         var marker = new TrailMarker(calls.Open(), (_, _) => signature, clock) { Writer = () => ("a", "") };
         for (var day = 0; day < 3; day++)
         {
-            calls.Append(CallLog.EventOf("Strongroom", "AwsServiceEvent", "Call", [], clock.Now));
+            calls.Append(CallLog.CreateInternalEvent("Strongroom", "AwsServiceEvent", "Call", [], clock.Now));
             await marker.RunAsync(isLast: true, TestContext.Current.CancellationToken);
             clock.Advance(TimeSpan.FromDays(1));
         }
 
         // A sparse file fills the trail.
-        var filler = new TrailPart(folders.Own, new DateOnly(2029, 12, 31), 1, PartForm.Compressed);
+        var filler = new TrailPart(folders.LocalLog, new DateOnly(2029, 12, 31), 1, PartForm.Compressed);
         await File.Create(filler.Index).DisposeAsync();
         await using (var sparse = File.Create(filler.File))
         {
@@ -176,8 +178,8 @@ public sealed class TrailServiceTests
         await keeping;
 
         File.Delete(filler.File);
-        Assert.Equal(stored[0], Assert.Single(TrailPart.In(folders.Own), part => part.Form == PartForm.Changes).Name);
-        var lines = TrailSearch.All.Read(folders.Own);
+        Assert.Equal(stored[0], Assert.Single(TrailPart.ListIn(folders.LocalLog), part => part.Form == PartForm.Changes).Name);
+        var lines = TrailSearch.All.Read(folders.LocalLog);
         var report = Assert.Single(lines, line => line.Contains("DeleteUsesOfKeys", StringComparison.Ordinal));
         Assert.Contains(stored[0], report, StringComparison.Ordinal);
     }

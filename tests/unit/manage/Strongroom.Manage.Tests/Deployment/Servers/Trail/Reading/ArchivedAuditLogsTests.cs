@@ -29,7 +29,7 @@ public sealed class ArchivedAuditLogsTests : IDisposable
         await PutAsync("hsm-b", Second, total: 0, (0, "fg"), (2, "hi"));
         await PutAsync("trail-a", First, total: 1, (0, "t"));
 
-        await ArchivedAuditLogs.AddAsync(_archive, _store, Cancel);
+        await ArchivedAuditLogs.AddRepositoryCopiesAsync(_archive, _store, Cancel);
 
         Assert.Equal("hsm-a 1 abcde; hsm-b 2 fghi", await ReadAsync(3));
         Assert.Equal("hsm-a 1 abc; hsm-b 2 fg", await ReadAsync(2));
@@ -45,7 +45,7 @@ public sealed class ArchivedAuditLogsTests : IDisposable
         await PutAsync("hsm-a.2", "hsm.crt", total: 3, (0, "ne"), (2, "w"));
         using var certificates = new MemoryStream();
 
-        await ArchivedAuditLogs.AddAsync(_archive, _store, Cancel);
+        await ArchivedAuditLogs.AddRepositoryCopiesAsync(_archive, _store, Cancel);
         await _archive.Certificates["hsm-a"](certificates, Cancel);
 
         Assert.Equal("new", Encoding.UTF8.GetString(certificates.ToArray()));
@@ -58,7 +58,7 @@ public sealed class ArchivedAuditLogsTests : IDisposable
         await PutAsync("hsm-a", First, total: 3, (0, "a"), (1, "b"), (2, "c"));
         await File.WriteAllBytesAsync(_folder[$"logs/cluster/hsm-a/{First}~1~1~3"], new byte[64], Cancel);
 
-        await ArchivedAuditLogs.AddAsync(_archive, _store, Cancel);
+        await ArchivedAuditLogs.AddRepositoryCopiesAsync(_archive, _store, Cancel);
 
         Assert.Equal("hsm-a 1 a", await ReadAsync(long.MaxValue));
     }

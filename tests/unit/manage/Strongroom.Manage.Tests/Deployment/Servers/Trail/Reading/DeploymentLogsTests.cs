@@ -93,7 +93,9 @@ public sealed class DeploymentLogsTests : IAsyncDisposable
     {
         foreach (var (name, seconds) in new[] { ("Third", 3), ("Other", 4), ("First", 1), ("Second", 2) })
         {
-            await new CommandEvents(_machine.Layout).Begin(CallLog.EventOf("root", "Command", name, [], _clock.Now.AddSeconds(seconds))).DisposeAsync();
+            await new CommandEvents(_machine.Layout)
+                .Begin(CallLog.CreateInternalEvent("root", "Command", name, [], _clock.Now.AddSeconds(seconds)))
+                .DisposeAsync();
         }
 
         var lines = (await FetchAsync()).ReadNewest(TrailSearch.All, line => !line.Contains("Other", StringComparison.Ordinal), 2, Cancel);
@@ -110,7 +112,7 @@ public sealed class DeploymentLogsTests : IAsyncDisposable
     [Fact]
     public async Task Command_that_has_just_reached_the_trail_is_listed_once()
     {
-        var logged = CallLog.EventOf("root", "Command", "Typed", [], _clock.Now);
+        var logged = CallLog.CreateInternalEvent("root", "Command", "Typed", [], _clock.Now);
         await new CommandEvents(_machine.Layout).Begin(logged).DisposeAsync();
         WritePart("jsonl", logged.ToJsonString());
 
@@ -134,7 +136,7 @@ public sealed class DeploymentLogsTests : IAsyncDisposable
 
         string Counted(int since, int until)
         {
-            var logged = CallLog.EventOf("app", "AwsApiCall", "Call", [], _clock.Now.AddHours(until));
+            var logged = CallLog.CreateInternalEvent("app", "AwsApiCall", "Call", [], _clock.Now.AddHours(until));
             logged["additionalEventData"] = new JsonObject { ["refusalsSince"] = $"2030-01-01T0{since}:00:00Z" };
             return logged.ToJsonString();
         }
@@ -146,7 +148,7 @@ public sealed class DeploymentLogsTests : IAsyncDisposable
         WritePart("jsonl", "damaged");
         WritePart("marks", "damaged");
 
-        Assert.Null(DeploymentLogs.FindSigned(new TrailFolders(_machine.Layout).Own));
+        Assert.Null(DeploymentLogs.FindSigned(new TrailFolders(_machine.Layout).LocalLog));
     }
 
     [Fact]
@@ -234,7 +236,7 @@ public sealed class DeploymentLogsTests : IAsyncDisposable
 
     private void WritePart(string ending, params string[] lines)
     {
-        var folder = Directory.CreateDirectory(new TrailFolders(_machine.Layout).Present).FullName;
+        var folder = Directory.CreateDirectory(new TrailFolders(_machine.Layout).WriteFolder).FullName;
         File.WriteAllLines(Path.Combine(folder, $"2030-01-01.0001.{ending}"), lines);
     }
 

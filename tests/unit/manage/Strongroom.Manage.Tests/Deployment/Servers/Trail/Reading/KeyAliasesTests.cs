@@ -31,7 +31,7 @@ public sealed class KeyAliasesTests
         });
         var layout = new Layout(folder.Path);
         Assert.Empty(await new KeyAliases(layout).ReadAsync(TestContext.Current.CancellationToken));
-        new EndpointSetup(layout, TimeProvider.System).Run(IPAddress.Loopback, server.Url.Port, plainHttp: true);
+        new EndpointSetup(layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback, server.Url.Port, plainHttp: true);
 
         foreach (var (lastPage, failingPage, found, asked) in new[] { (2, 0, 2, 2), (0, 3, 2, 3), (0, 0, 10, 10) })
         {

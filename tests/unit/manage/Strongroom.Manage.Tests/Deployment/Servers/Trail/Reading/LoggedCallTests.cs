@@ -105,13 +105,13 @@ public sealed class LoggedCallTests
             },
         ];
 
-        Assert.True(filter.Takes(Line));
-        Assert.All(others, other => Assert.False(other.Takes(Line)));
-        Assert.False((filter with { Result = null }).Takes(Call with { Error = "" }));
-        Assert.True(new CallFilter().Takes("damaged"));
-        Assert.All([Session, "alice", "arn:aws:iam::111:role/path/ops"], user => Assert.True((filter with { User = user }).Takes(Line)));
-        Assert.All(["arn:aws:iam::111:role/op", "arn:aws:iam::111:user/ops"], user => Assert.False((filter with { User = user }).Takes(Line)));
-        Assert.True((filter with { User = "alice" }).Takes(Call with { Caller = Alice, AssumedBy = "" }));
+        Assert.True(filter.Matches(Line));
+        Assert.All(others, other => Assert.False(other.Matches(Line)));
+        Assert.False((filter with { Result = null }).Matches(Call with { Error = "" }));
+        Assert.True(new CallFilter().Matches("damaged"));
+        Assert.All([Session, "alice", "arn:aws:iam::111:role/path/ops"], user => Assert.True((filter with { User = user }).Matches(Line)));
+        Assert.All(["arn:aws:iam::111:role/op", "arn:aws:iam::111:user/ops"], user => Assert.False((filter with { User = user }).Matches(Line)));
+        Assert.True((filter with { User = "alice" }).Matches(Call with { Caller = Alice, AssumedBy = "" }));
     }
 
     [Fact]
@@ -186,8 +186,8 @@ public sealed class LoggedCallTests
             new("222", "0") { Target = "alias/named" },
         ];
 
-        Assert.All(matching, search => Assert.True(search.Takes(Line)));
-        Assert.All(others, search => Assert.False(search.Takes(Line)));
+        Assert.All(matching, search => Assert.True(search.Matches(Line)));
+        Assert.All(others, search => Assert.False(search.Matches(Line)));
     }
 
     [Theory]
@@ -203,7 +203,7 @@ public sealed class LoggedCallTests
             {"eventTime":"2030-01-01T00:00:00Z","requestParameters":{"userName":"bob"},"resources":[{"ARN":"arn:aws:iam::111:policy/p"}]}
             """;
 
-        Assert.Equal(isTaken, new ActivitySearch(account, "111") { Target = target }.Takes(Change));
+        Assert.Equal(isTaken, new ActivitySearch(account, "111") { Target = target }.Matches(Change));
     }
 
     [Fact]
@@ -243,23 +243,23 @@ public sealed class LoggedCallTests
         var use = Call with { Error = "" };
         var change = use with { Operation = "DeleteAlias" };
 
-        Assert.Equal(Key, Assert.Single(new KeySelection("alias/named").After(use).After(use).KeysOfAlias));
+        Assert.Equal(Key, Assert.Single(new KeySelection("alias/named").WithKeysOf(use).WithKeysOf(use).KeysOfAlias));
         Assert.Equal(
             ["earlier", Key],
             new KeySelection("alias/a") { KeysOfAlias = ["earlier"] }
-                .After(change)
+                .WithKeysOf(change)
                 .KeysOfAlias
         );
-        Assert.Empty(new KeySelection("alias/named").After(Call).KeysOfAlias);
-        Assert.Empty(new KeySelection("alias/named").After(use with { Keys = [Key, "second"] }).KeysOfAlias);
+        Assert.Empty(new KeySelection("alias/named").WithKeysOf(Call).KeysOfAlias);
+        Assert.Empty(new KeySelection("alias/named").WithKeysOf(use with { Keys = [Key, "second"] }).KeysOfAlias);
         Assert.Empty(
             new KeySelection("alias/named") { Account = "222" }
-                .After(use)
+                .WithKeysOf(use)
                 .KeysOfAlias
         );
-        Assert.Empty(new KeySelection("alias/a").After(use).KeysOfAlias);
-        Assert.Empty(new KeySelection("alias/other").After(change).KeysOfAlias);
-        Assert.Empty(new KeySelection("t").After(change).KeysOfAlias);
+        Assert.Empty(new KeySelection("alias/a").WithKeysOf(use).KeysOfAlias);
+        Assert.Empty(new KeySelection("alias/other").WithKeysOf(change).KeysOfAlias);
+        Assert.Empty(new KeySelection("t").WithKeysOf(change).KeysOfAlias);
     }
 
     [Theory]
@@ -283,7 +283,7 @@ public sealed class LoggedCallTests
     {
         var search = new ActivitySearch("111", "0") { Show = "uses" };
 
-        Assert.Equal(isUse, search.Takes(Line.Replace("ReEncrypt", operation, StringComparison.Ordinal)));
+        Assert.Equal(isUse, search.Matches(Line.Replace("ReEncrypt", operation, StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -292,7 +292,7 @@ public sealed class LoggedCallTests
         var line = Line.Replace("team/alice", "team/a\\u002Bb", StringComparison.Ordinal);
         var search = new ActivitySearch("111", "0") { User = "a+b" };
 
-        Assert.True(search.Takes(line));
+        Assert.True(search.Matches(line));
     }
 
     [Theory]
@@ -304,7 +304,7 @@ public sealed class LoggedCallTests
     [InlineData("OK", true)]
     [InlineData("Denied", false)]
     public void Successful_call_has_only_the_result_ok(string result, bool isTaken) =>
-        Assert.Equal(isTaken, new CallFilter { Result = result }.Takes(Call with { Error = "" }));
+        Assert.Equal(isTaken, new CallFilter { Result = result }.Matches(Call with { Error = "" }));
 
     [Theory]
     [InlineData($"key/{Id}", Id, true)]
@@ -320,7 +320,7 @@ public sealed class LoggedCallTests
     {
         var selection = new KeySelection(wanted) { Account = "111" };
 
-        Assert.Equal(isTaken, selection.Takes(Call with { Keys = [], OtherNames = [], NamedKey = named }));
+        Assert.Equal(isTaken, selection.Matches(Call with { Keys = [], OtherNames = [], NamedKey = named }));
     }
 
     [Fact]
@@ -354,5 +354,5 @@ public sealed class LoggedCallTests
     [InlineData("""{"eventTime":"soon"}""")]
     [InlineData("""{"eventTime":"2030-01-01T00:00:00Z","a":1,"a":2}""")]
     [InlineData("""{"eventTime":"2030-01-01T00:00:00Z","a":"\uD800"}""")]
-    public void Search_skips_a_damaged_line(string line) => Assert.False(new ActivitySearch("111", "111").Takes(line));
+    public void Search_skips_a_damaged_line(string line) => Assert.False(new ActivitySearch("111", "111").Matches(line));
 }
