@@ -57,10 +57,17 @@ internal static class Program
         return CommandLineRun.RunAsync(args);
     }
 
-    // Returns argv[0] without its folder. On Linux, the tools' names are links, and .NET reports only their target.
-    // Count from the end of cmdline, which ends with \0, because an emulator can put its own arguments first.
-    private static string CalledAs() =>
-        OperatingSystem.IsWindows()
-            ? Path.GetFileNameWithoutExtension(Environment.ProcessPath!).ToLowerInvariant()
-            : Path.GetFileName(File.ReadAllText("/proc/self/cmdline").Split('\0')[^(Environment.GetCommandLineArgs().Length + 1)]);
+    // Returns argv[0] without its folder.
+    private static string CalledAs()
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            return Path.GetFileNameWithoutExtension(Environment.ProcessPath!).ToLowerInvariant();
+        }
+
+        // Each tool is a link, and .NET reports only the link's target. So ask the kernel.
+        var words = File.ReadAllText("/proc/self/cmdline").Split('\0')[..^1]; // Each word ends with \0.
+        var ownWordCount = Environment.GetCommandLineArgs().Length; // An emulator can put its own words first.
+        return Path.GetFileName(words[^ownWordCount]);
+    }
 }

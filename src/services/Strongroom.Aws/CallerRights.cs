@@ -44,8 +44,8 @@ public sealed class CallerRights
     public bool NeedsValues => _sessionPolicies is not null || Array.Exists(_policies, static policy => policy.NeedsValues);
 
     /// <summary>
-    /// Adds a value of a condition key that ends with a name chosen by clients, such as the name of a tag. Names that differ only in upper
-    /// and lower case are one condition key with several values.
+    /// Adds a value to a condition key such as aws:RequestTag/NAME, where the client chooses NAME.
+    /// Condition keys ignore case, so the tags Team and team give one key with two values.
     /// </summary>
     public void AddConditionValue(string key, string value)
     {
@@ -56,12 +56,12 @@ public sealed class CallerRights
     /// <summary>The deployment's first account. It is used if a request names no account.</summary>
     public string? FirstAccount => _identities?.Record.Accounts[0];
 
-    /// <summary>Decides only by the caller's own policies. Session policies deny all that they don't allow, so no key policy or grant can exceed them.</summary>
+    /// <summary>Decides by the caller's own policies and session policies, not by the resource's policy.</summary>
     public Decision Decide(string action, string resource)
     {
         if (DecideBySession(action, resource) != Decision.Allowed)
         {
-            return Decision.Denied;
+            return Decision.Denied; // An explicit denial, so that no key policy or grant can exceed the session.
         }
 
         var request = NeedsValues ? new PolicyRequest(action, resource, Context) : PolicyRequest.WithoutValues(action, resource);
@@ -71,14 +71,15 @@ public sealed class CallerRights
     /// <summary>Returns the best decision that a call could get, whatever its unknown values are. This does not authorise a call.</summary>
     public Decision Forecast(string action, string resource, Known known) => Forecast(action, resource, new Outlook(known));
 
-    /// <summary>Predicts a decision from the values that the outlook knows. This does not authorise a call.</summary>
+    /// <summary>Predicts the decision of a call. This does not authorise the call.</summary>
+    /// <param name="outlook">Says which facts of the call are already known.</param>
     public Decision Forecast(string action, string resource, Outlook outlook) =>
         !NeedsValues && outlook.Known.HasFlag(Known.Arn)
             ? Decide(action, resource)
             : Policy.Decide([Policy.RewriteForForecast(_policies, outlook)], new PolicyRequest(action, resource, Context));
 
     /// <inheritdoc cref="Forecast(string, string, Outlook)"/>
-    /// <param name="request">Has the values of <see cref="Context"/>, if <see cref="NeedsValues"/>.</param>
+    /// <param name="request">If <see cref="NeedsValues"/> is true, it must contain <see cref="Context"/>.</param>
     public Decision Forecast(PolicyRequest request, Outlook outlook) =>
         NeedsValues ? Policy.Decide([Policy.RewriteForForecast(_policies, outlook)], request) : Forecast(request.Action, request.Resource, outlook);
 
@@ -102,16 +103,18 @@ public sealed class CallerRights
         var roles = _identities!.Record.AllRoles().Where(role => role.Account == account).ToDictionary(role => role.Name);
         var namedSessions =
             from arn in named.Select(Partitions.ToStored).Distinct()
-            // A session's ARN is arn:aws:sts::ACCOUNT:assumed-role/ROLE/SESSION.
-            let parts = arn.Split(':', 6) is ["arn", _, "sts", "", var owner, var resource] && owner == account ? resource.Split('/') : []
-            where parts is ["assumed-role", _, _] && roles.ContainsKey(parts[1])
-            select (Sts.RoleSessions.CallerOf(roles[parts[1]], parts[2]), IsAnySession: false);
+            let parts = SplitStsResource(arn) // A session has assumed-role/ROLE/SESSION.
+            where parts is ["assumed-role", var roleName, _] && roles.ContainsKey(roleName)
+            select (Sts.RoleSessions.CallerOf(roles[parts[1]], session: parts[2]), IsAnySession: false);
         var users = _identities.Record.Users.Where(user => user.Account == account);
         var anySessions = roles.Values.Select(role => (Sts.RoleSessions.CallerOf(role, session: ""), IsAnySession: true));
         return users.Select(user => (user.ToCaller(), IsAnySession: false)).Concat(anySessions).Concat(namedSessions);
+
+        string[] SplitStsResource(string arn) =>
+            arn.Split(':', 6) is ["arn", _, "sts", "", var owner, var resource] && owner == account ? resource.Split('/') : [];
     }
 
-    /// <summary>Throws if the call would be refused whatever its unknown values are. Does not authorise it.</summary>
+    /// <summary>Throws if the call is certain to be refused. Passing this check does not authorise it.</summary>
     /// <param name="resource">An ARN or *. Null if it is not known yet.</param>
     public void RequirePossible(string action, string? resource)
     {
@@ -124,7 +127,7 @@ public sealed class CallerRights
         Require(action, resource ?? "*", Forecast(action, resource ?? "*", known));
     }
 
-    /// <summary>Returns the same caller's rights without the values that an API has added, to decide about another resource.</summary>
+    /// <summary>Copies these rights for another resource. Condition values that an API added are dropped.</summary>
     public CallerRights ForOtherResource() => Origin is { } origin ? new(_identities!, _caller!, origin, _now, _service!) : this;
 
     /// <summary>Returns the unique id of a user, role or session. Null if it does not exist or is an account.</summary>
@@ -160,11 +163,12 @@ public sealed class CallerRights
     /// <exception cref="AwsException">AccessDeniedException: a policy denies the action, or no policy allows it.</exception>
     public void Require(string action, string resource) => Require(action, resource, Decide(action, resource));
 
-    /// <summary>Requires an Allow that names the action, so that stored wildcards don't allow a new action.</summary>
+    /// <summary>Requires an Allow that lists this exact action. An old wildcard must not allow a new action.</summary>
     public void RequireByName(string action, string resource)
     {
         Require(action, resource);
-        if (Policy.Decide(_policies.Select(policy => policy.FilterByExactAction(action)), new PolicyRequest(action, resource, Context)) != Decision.Allowed)
+        var exactPolicies = _policies.Select(policy => policy.FilterByExactAction(action));
+        if (Policy.Decide(exactPolicies, new PolicyRequest(action, resource, Context)) != Decision.Allowed)
         {
             throw Denied(action, resource, "because no identity-based policy allows this action without a wildcard");
         }

@@ -29,8 +29,8 @@ public static class Partitions
     }
 
     /// <summary>
-    /// Returns a policy's pattern for users, roles or sessions with the partition aws. Otherwise a caller could avoid a Deny by signing its
-    /// request for a region of another partition. Other texts are returned unchanged.
+    /// Changes the partition of an IAM or STS ARN to "aws". Other texts are returned unchanged.
+    /// Without this, a caller could avoid a Deny by signing its request for a region in another partition.
     /// </summary>
     internal static string ToStoredIfGlobal(string pattern) => pattern.Split(':', 4) is [_, _, "iam" or "sts", _] ? ToStored(pattern) : pattern;
 

@@ -14,8 +14,8 @@ internal static class EveryHsm
     private static readonly TimeSpan RetryTimeout = TimeSpan.FromSeconds(9);
 
     /// <summary>
-    /// Returns the HSMs of the cluster, and whether they answer. This is for commands that fail without an HSM, so an HSM that is busy or
-    /// restarts gets a second, longer attempt.
+    /// Returns the HSMs of the cluster, and whether they answer. A needed HSM may be busy or restarting.
+    /// So if it does not answer and retries are on, all HSMs are asked again with a longer timeout.
     /// </summary>
     /// <param name="needed">The id of the only HSM that the command needs. Null if it needs all.</param>
     /// <exception cref="CommandRefusedException">No HSM answers.</exception>
@@ -49,7 +49,8 @@ internal static class EveryHsm
             : throw new CommandRefusedException($"Choose one of these HSMs with --hsm-id: {string.Join(", ", hsms.Select(hsm => hsm.Name))}");
     }
 
-    /// <summary>Returns the answers, in the order of the HSM ids. An HSM that is down delays them by <paramref name="within"/>.</summary>
+    /// <summary>Asks all HSMs, and returns their answers sorted by HSM id.</summary>
+    /// <param name="within">How long to wait for an HSM that is down.</param>
     /// <param name="ask">Asks one HSM. The client is connected to this HSM and not logged in. The HSM has already described itself.</param>
     /// <exception cref="CommandRefusedException">No HSM answers.</exception>
     public static async Task<IReadOnlyList<HsmAnswer<T>>> AskAsync<T>(
@@ -64,7 +65,7 @@ internal static class EveryHsm
         List<Task<Reply<T>>> replies = [.. configured.Select(hsm => AskOneAsync(cluster, hsm, ask, within, cancel))];
         WireHsmPlace[] places = [];
 
-        // The first HSM that lists the cluster's members decides which other addresses are asked.
+        // Wait for the first reply that lists the cluster's members. Then also ask members that are not configured.
         await foreach (var reply in Task.WhenEach(replies.ToArray()))
         {
             if ((await reply).Places is { Length: > 0 } listed)
@@ -96,8 +97,8 @@ internal static class EveryHsm
             yield return new HsmAnswer<T>(reply.Address, member.Hsm, member.Zone, reply.Value, reply.Cause);
         }
 
-        // HSMs of the first release do not name the others. If the cluster has named its HSMs, then an address in the configuration that
-        // does not answer does not belong to any of them.
+        // HSMs of the first release list no members, so all their replies count.
+        // With a list of members, a failed reply from any other address is dropped: it is not from one of the HSMs.
         bool IsUnlistedHsm(Reply<T> reply) => reply.Value is not null && members.All(member => member.Hsm != reply.Hsm);
         var unlisted = members is [] ? replies : replies.Where(IsUnlistedHsm);
         foreach (var reply in unlisted.DistinctBy(reply => reply.Hsm ?? reply.Address.ToString()))

@@ -39,10 +39,8 @@ internal static class HealthCommand
             ?? await TryListAsync(cluster, answeringHsm, client => client.ListSettingsAsync(call.Cancel));
         var users = await TryListAsync(cluster, answeringHsm, client => client.ListUsersAsync(call.Cancel));
         var admins = users.Count(user => user.Role == (ulong)Role.Admin);
-        string[] warnings =
-        [
-            .. hsms.SelectMany(hsm => ListWarnings(hsm, hsms.Count, settings)).Concat(WarnOfClientCertificates(cluster.Configuration)).Distinct(),
-        ];
+        var hsmWarnings = hsms.SelectMany(hsm => ListWarnings(hsm, hsms.Count, settings));
+        string[] warnings = [.. hsmWarnings.Concat(WarnOfClientCertificates(cluster.Configuration)).Distinct()];
         var isDegraded = hsms.Any(hsm => hsm.Value is null or { IsStoreAway: true });
         string StatusOfHsm(HsmAnswer<HsmHealth> hsm) => StatusOf(ListWarnings(hsm, hsms.Count, settings));
         var described = hsms.Select(hsm => Describe(hsm, HsmHealth.CountCommitsBehind(hsm.Value, answers), StatusOfHsm(hsm)));
@@ -94,13 +92,12 @@ internal static class HealthCommand
             );
 
     private static IEnumerable<string> WarnOfEarlierGcmUse(HsmHealth[] answers) =>
-        answers
-            .Where(answer => answer.EarlierGcm is { Complete: false } or { Keys: > 0 }) // Still searching, or found keys.
-            .Select(answer =>
-                answer.EarlierGcm!.Value.Complete
-                    ? $"{answer.Health.Hsm}: an earlier release encrypted or wrapped by CKM_AES_GCM with {answer.EarlierGcm.Value.Keys} of the present keys, the last time on {FormatDay(DateTimeOffset.FromUnixTimeSeconds((long)answer.EarlierGcm.Value.Last))}. If the program passed an IV of 12 zero bytes, as programs written for CloudHSM do, these messages can be compared and forged. The audit log does not record IVs, and knows nothing of uses before its first event. How to check and replace the keys: docs/reference/advisories.md"
-                    : $"{answer.Health.Hsm} is still looking in its audit log for keys that an earlier release used with CKM_AES_GCM. Ask again in some minutes"
-            );
+        from answer in answers
+        where answer.EarlierGcm is { Complete: false } or { Keys: > 0 } // Still searching, or found keys.
+        let search = answer.EarlierGcm!.Value
+        select search.Complete
+            ? $"{answer.Health.Hsm}: an earlier release encrypted or wrapped by CKM_AES_GCM with {search.Keys} of the present keys, the last time on {FormatDay(DateTimeOffset.FromUnixTimeSeconds((long)search.Last))}. If the program passed an IV of 12 zero bytes, as programs written for CloudHSM do, these messages can be compared and forged. The audit log does not record IVs, and knows nothing of uses before its first event. How to check and replace the keys: docs/reference/advisories.md"
+            : $"{answer.Health.Hsm} is still looking in its audit log for keys that an earlier release used with CKM_AES_GCM. Ask again in some minutes";
 
     private static string? SettingValue(WireSetting[] settings, string name) =>
         settings.Where(setting => setting.Name == name).Select(setting => setting.Value).FirstOrDefault();
@@ -135,24 +132,25 @@ internal static class HealthCommand
             hsmCount == 1
                 ? "keys are used, but changes are refused until it is back"
                 : $"keys are used for {SettingValue(settings, RevocationWithin) ?? DefaultRevocation} after it became unavailable, then everything is refused until it is back";
+        var storeWarnings = answer.IsStoreAway
+            ? [$"{health.Hsm} can't read the cluster's store: {consequence}. On its machine, `strongroom status` says why"]
+            : answer.LostStoreMembers.Select(member =>
+                $"{member} of the cluster's etcd does not answer. Changes work as long as a majority of the members answers. To start or replace it: docs/operate/etcd.md"
+            );
+        var expiring = health.Certificates.Where(certificate => certificate.Warning > 0);
         return
         [
-            .. health.State == (ulong)HsmState.Active ? [] : new[] { $"{health.Hsm}: the cluster is not activated" },
-            .. answer.IsStoreAway ? new[] { $"{health.Hsm} can't read the cluster's store: {consequence}. On its machine, `strongroom status` says why" } : [],
-            .. answer.IsStoreAway
-                ? []
-                : answer.LostStoreMembers.Select(member =>
-                    $"{member} of the cluster's etcd does not answer. Changes work as long as a majority of the members answers. To start or replace it: docs/operate/etcd.md"
-                ),
+            .. health.State != (ulong)HsmState.Active ? new[] { $"{health.Hsm}: the cluster is not activated" } : [],
+            .. storeWarnings,
             .. health.AuditFull ? new[] { $"{health.Hsm}: the audit log has no room" } : [],
             .. health.AuditFailing ? new[] { $"{health.Hsm}: the audit log can't be written" } : [],
             .. answer.FullDisks.Select(disk => $"{health.Hsm}: the disk of its {disk} is full; keys are used, but changes are refused until there is room"),
-            .. health
-                .Certificates.Where(life => life.Warning > 0)
-                .Select(life => DescribeExpiry($"{OwnerOf(life.Name)}the {life.Name} certificate", DateTimeOffset.FromUnixTimeSeconds((long)life.NotAfter))),
+            .. expiring.Select(life =>
+                DescribeExpiry($"{OwnerOf(life.Name)}the {life.Name} certificate", DateTimeOffset.FromUnixTimeSeconds((long)life.NotAfter))
+            ),
         ];
 
-        // Certificates of the cluster get no HSM's name, so that each is reported once.
+        // All HSMs report the cluster's certificates. Without an HSM's name, these warnings are equal and merged.
         string OwnerOf(string name) => hsmCount == 1 || name.StartsWith(HardwarePrefix, StringComparison.Ordinal) ? $"{health.Hsm}: " : "";
     }
 
@@ -165,7 +163,8 @@ internal static class HealthCommand
             foreach (var certificate in LogCertificates.Read(path))
             {
                 var ends = new DateTimeOffset(certificate.NotAfter.ToUniversalTime());
-                if (WarningDays.Any(days => ends - DateTimeOffset.UtcNow < TimeSpan.FromDays(days)))
+                var timeLeft = ends - DateTimeOffset.UtcNow;
+                if (WarningDays.Any(days => timeLeft < TimeSpan.FromDays(days)))
                 {
                     yield return DescribeExpiry($"{path}: {certificate.Subject}", ends);
                 }

@@ -38,7 +38,7 @@ internal sealed record HsmHealth(
 
     public static async Task<HsmHealth> AskAsync(HsmClient client, CancellationToken cancel)
     {
-        // Ask this first: the HSM reads the store for it, so that afterwards it reports the newest position.
+        // This request makes the HSM read the store. Send it first, so that GetHealth reports the newest position.
         var cluster = await TryCallAsync<GetClusterHealthRequest, GetClusterHealthReply>(client, new(), cancel);
         var began = Stopwatch.GetTimestamp();
         var health = await client.CallAsync<GetHealthRequest, GetHealthReply>(new(), cancel);

@@ -56,8 +56,11 @@ internal static class MtlsCommands
         return Call.Message($"Trust anchor with reference {FormatReference(reference)} deregistered successfully");
     }
 
-    private static async Task<JsonNode> ListAsync(Call call) =>
-        new JsonObject { ["trust_anchors"] = new JsonArray([.. (await call.Cluster().Client.ListTrustAnchorsAsync(call.Cancel)).Select(Describe)]) };
+    private static async Task<JsonNode> ListAsync(Call call)
+    {
+        var anchors = await call.Cluster().Client.ListTrustAnchorsAsync(call.Cancel);
+        return new JsonObject { ["trust_anchors"] = new JsonArray([.. anchors.Select(Describe)]) };
+    }
 
     private static async Task<JsonNode> GetEnforcementAsync(Call call)
     {

@@ -71,7 +71,7 @@ internal static class ReplicateCommands
 
         var destinationConfig = call.Need(Destination);
 
-        // The destination has its own configuration file, and DESTINATION_NAME overrides the variable NAME.
+        // The destination has its own configuration file. For any other variable X, it prefers DESTINATION_X.
         string? DestinationVariable(string name) =>
             name == CliConfiguration.Variable ? destinationConfig : call.Shell.Variable(DestinationPrefix + name) ?? call.Shell.Variable(name);
 
@@ -87,7 +87,7 @@ internal static class ReplicateCommands
         return await report(destination, received.Key);
     }
 
-    // Adds to a refusal which cluster waits for approvals. The HSM's text can't say it, because both have the same id.
+    // Says whether the source or the destination needs approvals. The HSM can't tell: both clusters have the same id.
     private static async Task<T> ExplainRefusalAsync<T>(string cluster, Task<T> call)
     {
         try

@@ -60,7 +60,8 @@ internal static class SettingCommand
         );
         set.Validators.Add(result =>
         {
-            if (!Settings.Any(setting => result.GetResult(setting) is { Implicit: false }))
+            bool IsGiven(Option setting) => result.GetResult(setting) is { Implicit: false };
+            if (!Settings.Any(IsGiven))
             {
                 result.AddError($"Give at least one of {string.Join(", ", Settings.Select(setting => setting.Name))}");
             }
@@ -75,13 +76,13 @@ internal static class SettingCommand
         var given = Settings.Where(option => call.Get(option) is not null);
         var changes = given.Select(option => new WireSetting(option.Name["--".Length..], call.Get(option)!)).ToArray();
         var cluster = await call.LoggedInAsync();
-        if (changes.Contains(new("require-fips-provider", "on")))
+        if (changes.Contains(new WireSetting("require-fips-provider", "on")))
         {
             const string Remedy = "Every HSM must run with a FIPS provider: docs/security/fips.md";
             await RequireNoObjectionAsync(cluster, CheckFipsProviderAsync, Remedy, call.Cancel);
         }
 
-        if (changes.Contains(new("local-socket", "off")))
+        if (changes.Contains(new WireSetting("local-socket", "off")))
         {
             await RequireNoObjectionAsync(cluster, CheckLocalSocketAsync, "Upgrade and start every HSM.", call.Cancel);
         }
@@ -95,15 +96,15 @@ internal static class SettingCommand
     private static Task<string> CheckFipsProviderAsync(HsmClient hsm, GetClusterInfoReply info, CancellationToken cancel) =>
         Task.FromResult(info is { Mode: "FIPS", FipsProvider: false } ? "has no FIPS provider" : "");
 
-    // Objects if the HSM does not know the setting local-socket, because it would then stop.
-    // The record format does not show this: some HSMs with format 10 lack the setting.
+    // An HSM that does not know the setting local-socket would stop, so return an objection for it.
+    // Check its list of settings, not its record format: some HSMs with format 10 lack the setting.
     private static async Task<string> CheckLocalSocketAsync(HsmClient hsm, GetClusterInfoReply info, CancellationToken cancel)
     {
         var settings = await hsm.ListSettingsAsync(cancel);
         return settings.Any(setting => setting.Name == "local-socket") ? "" : "does not know local-socket";
     }
 
-    // Refuses the change if an HSM objects or does not answer. `check` returns the objection, or "" for none.
+    // Refuses the change if an HSM objects or does not answer. `check` returns "" if the HSM agrees.
     private static async Task RequireNoObjectionAsync(
         ClusterLink cluster,
         Func<HsmClient, GetClusterInfoReply, CancellationToken, Task<string>> check,
@@ -112,7 +113,7 @@ internal static class SettingCommand
     )
     {
         var hsms = await EveryHsm.AskAsync(cluster, check, EveryHsm.AnswerTimeout, cancel);
-        if (hsms.FirstOrDefault(hsm => hsm.Value is not "") is { } objector)
+        if (hsms.FirstOrDefault(hsm => hsm.Value is null or { Length: > 0 }) is { } objector)
         {
             throw new CommandRefusedException($"{objector.Name} {objector.Value ?? "does not answer"}, so nothing was changed. {remedy}");
         }

@@ -72,7 +72,7 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
                 : throw new CommandRefusedException($"Several clusters are configured; choose one by --cluster-id: {string.Join(", ", names)}");
         }
 
-        // A single cluster can be configured without an id. With the given id, the client refuses any other cluster.
+        // The only cluster may have no id in the file. Give it this id, so that the client refuses other clusters.
         if (Clusters is [{ ClusterId: null } only])
         {
             return only with { ClusterId = id };
@@ -82,7 +82,7 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
         return named ?? throw new CommandRefusedException($"{path} has no cluster {id}");
     }
 
-    // Reads a cluster. Its learned_file, where clients store newer key pins and HSMs, overrides the configured ones.
+    // Reads a cluster. Clients save newer key pins and HSM addresses in its learned_file, and those take precedence.
     private static ClusterConfiguration ReadWithLearnedFile(string path, JsonNode entry)
     {
         var configured = ReadCluster(entry);
@@ -101,11 +101,12 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
         };
     }
 
+    // Reads a cluster in the PKCS#11 library's format, or in CloudHSM's format, which nests it under "cluster".
     private static ClusterConfiguration ReadCluster(JsonNode entry)
     {
         var isLibraryFormat = entry["hsms"] is not null;
-        var cluster = isLibraryFormat ? entry : entry["cluster"] ?? throw new JsonException("a cluster has neither \"hsms\" nor \"cluster\"");
-        var hsms = (isLibraryFormat ? cluster["hsms"] : cluster["servers"])?.AsArray() ?? throw new JsonException("a cluster has no \"servers\"");
+        var cluster = (isLibraryFormat ? entry : entry["cluster"]) ?? throw new JsonException("a cluster has neither \"hsms\" nor \"cluster\"");
+        var hsms = cluster[isLibraryFormat ? "hsms" : "servers"]?.AsArray() ?? throw new JsonException("a cluster has no \"servers\"");
         var addresses = ReadAddresses(hsms, isLibraryFormat);
         if (addresses.Length is 0 or > MaxHsms)
         {

@@ -48,7 +48,7 @@ internal static class ClusterDirectory
                 : throw new CommandRefusedException($"The CloudHSM API at {url.Host} refused: {ReadErrorMessage(text)} (HTTP {(int)answer.StatusCode})");
         }
         catch (Exception e)
-            when (e is HttpRequestException or TaskCanceledException or JsonException or InvalidOperationException && !cancel.IsCancellationRequested)
+            when ((e is HttpRequestException or TaskCanceledException or JsonException or InvalidOperationException) && !cancel.IsCancellationRequested)
         {
             throw new CommandRefusedException(
                 $"The CloudHSM API at {url.Host} did not return the addresses of {clusterId}: {e.Message}. Give the address of an HSM instead: -a ADDRESS",

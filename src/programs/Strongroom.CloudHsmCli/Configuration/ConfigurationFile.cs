@@ -67,8 +67,8 @@ internal sealed class ConfigurationFile(string path, JsonObject document, bool i
     public void Remove(JsonObject cluster) => Entries.Remove(Entries.OfType<JsonObject>().First(entry => ClusterIn(entry) == cluster));
 
     /// <summary>
-    /// Changes the section "logging", and creates it with defaults if it is missing. A file in the PKCS#11 library's
-    /// format has the section "log" instead, which is converted to "logging" only when a setting changes.
+    /// Changes the section "logging". A missing section is created with defaults.
+    /// The PKCS#11 library's format has a section "log" instead. If there are changes, "logging" replaces it.
     /// </summary>
     public void ChangeLog(Component component, IReadOnlyDictionary<string, string> changes)
     {

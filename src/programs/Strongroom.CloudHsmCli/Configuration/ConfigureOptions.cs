@@ -86,10 +86,18 @@ internal static class ConfigureOptions
     public static IEnumerable<Option> LogOptions => [LogFile, LogLevel, LogType, LogRotation];
 
     /// <summary>Returns the log settings that the options change, with their names in the file.</summary>
-    public static IReadOnlyDictionary<string, string> LogChanges(ParseResult parsed) =>
-        new (string Name, Option<string?> Option)[] { ("log_type", LogType), ("log_file", LogFile), ("log_level", LogLevel), ("log_interval", LogRotation) }
-            .Where(setting => parsed.GetValue(setting.Option) is not null)
-            .ToDictionary(setting => setting.Name, setting => parsed.GetValue(setting.Option)!);
+    public static IReadOnlyDictionary<string, string> LogChanges(ParseResult parsed)
+    {
+        (string Name, Option<string?> Option)[] settings =
+        [
+            ("log_type", LogType),
+            ("log_file", LogFile),
+            ("log_level", LogLevel),
+            ("log_interval", LogRotation),
+        ];
+        var given = settings.Where(setting => parsed.GetValue(setting.Option) is not null);
+        return given.ToDictionary(setting => setting.Name, setting => parsed.GetValue(setting.Option)!);
+    }
 
     private static Option<string?> Text(string name, string description, string helpName) => new(name) { Description = description, HelpName = helpName };
 

@@ -110,7 +110,7 @@ internal sealed record ConfigureSwitch(string Name, string Setting, bool Enabled
 
         if (enable || disable)
         {
-            settings[Setting] = enable ? Enabled : !Enabled; // Enabled is false for settings named disable_….
+            settings[Setting] = enable ? Enabled : !Enabled; // Settings named disable_… store the opposite.
         }
     }
 }

@@ -41,7 +41,7 @@ internal static class ConfigureTool
         failure is CommandRefusedException or HsmUnreachableException or HsmNotTrustedException
         || failure is IOException or UnauthorizedAccessException or PlatformNotSupportedException or System.Text.Json.JsonException;
 
-    // The given cluster replaces the file's only cluster. If the file has several, it must be one of them.
+    // Configures one cluster. If the file has one cluster, it is replaced. If it has several, the match is updated.
     private static async Task<int> SetAsync(Component component, ParseResult parsed, CancellationToken cancel)
     {
         var file = Open(component, parsed);
@@ -59,20 +59,21 @@ internal static class ConfigureTool
             return await ChangeSettingsAsync(component, parsed, file, cancel);
         }
 
-        var probed = await ConfiguredCluster.FindAsync(parsed, file.Find(clusterId) ?? file.Find(clusterId: null), cancel);
-        var cluster = file.Find(probed.Id);
-        if (cluster is null && file.Clusters.Count > 1)
+        var existing = file.Find(clusterId) ?? file.Find(clusterId: null);
+        var probed = await ConfiguredCluster.FindAsync(parsed, existing, cancel);
+        var entry = file.Find(probed.Id);
+        if (entry is null && file.Clusters.Count > 1)
         {
             throw new CommandRefusedException(
                 $"{file.FullName} has {file.Clusters.Count} clusters and {probed.Id} is not one of them. Add it with: {component.Tool} add-cluster --cluster-id {probed.Id}"
             );
         }
 
-        if (cluster is null && file.Clusters is [var only])
+        if (entry is null && file.Clusters is [var only])
         {
             if (probed.CanBe(only))
             {
-                cluster = only; // Keeps the settings of an entry that only lacked the cluster's id.
+                entry = only; // Keeps the settings of an entry that only lacked the cluster's id.
             }
             else
             {
@@ -80,7 +81,7 @@ internal static class ConfigureTool
             }
         }
 
-        probed.WriteTo(cluster ?? file.Add(probed.Id), component, parsed);
+        probed.WriteTo(entry ?? file.Add(probed.Id), component, parsed);
         file.ChangeLog(component, ConfigureOptions.LogChanges(parsed));
         return Save(file, probed, cancel);
     }

@@ -42,7 +42,7 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
         return new ConfiguredCluster(probe.ClusterId, probe.KeySha256, caFile, [.. addresses, .. others]);
     }
 
-    /// <summary>Whether a configured cluster without an id can be this cluster. It can't if another key is pinned.</summary>
+    /// <summary>Whether an entry in the file may be this cluster: it has no id, and it accepts this key.</summary>
     public bool CanBe(JsonObject cluster) => ConfigurationFile.IdOf(cluster) is null && ConfiguredKeys.Of(cluster).Accepts(KeySha256);
 
     public void WriteTo(JsonObject cluster, Component component, ParseResult parsed)
@@ -211,10 +211,13 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
         var reply = await cluster.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel);
         var members = reply.Hsms.Select(hsm => new IPEndPoint(IPAddress.Parse(hsm.Address), (int)hsm.Port)).ToArray();
 
-        // If no member has a given address, the clients come through a tunnel or NAT, and may not reach the members' own addresses.
-        return members.Intersect(given).Any()
-            ? [.. members.Except(given).Take(ClusterLimits.MaxHsms - addresses.Length).Select(hsm => new HostAndPort(hsm.Address.ToString(), hsm.Port))]
-            : [];
+        if (!members.Intersect(given).Any())
+        {
+            return []; // The given addresses are a tunnel or NAT. Clients may not reach the members' own addresses.
+        }
+
+        var others = members.Except(given).Take(ClusterLimits.MaxHsms - addresses.Length);
+        return [.. others.Select(hsm => new HostAndPort(hsm.Address.ToString(), hsm.Port))];
     }
 
     private static HostAndPort ParseAddress(string text)

@@ -19,7 +19,7 @@ internal sealed record ConfiguredKeys(string? PresentKey, string? NextKey)
         || string.Equals(PresentKey, key, StringComparison.OrdinalIgnoreCase)
         || string.Equals(NextKey, key, StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Pins the key that the cluster presented. If it is the next key, it replaces the former one.</summary>
+    /// <summary>Pins the key that the cluster presented. If it was the next key, clears that setting.</summary>
     public static void Pin(JsonObject cluster, string key)
     {
         if (string.Equals((string?)cluster[NextSetting], key, StringComparison.OrdinalIgnoreCase))

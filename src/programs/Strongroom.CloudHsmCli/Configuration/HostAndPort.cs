@@ -18,7 +18,8 @@ internal sealed record HostAndPort(string Host, int Port)
     public static IPEndPoint[] ResolveAny(IReadOnlyList<HostAndPort> hsms)
     {
         IPEndPoint[] found = [.. hsms.Select(hsm => hsm.TryResolve()).OfType<IPEndPoint>()];
-        return found.Length == 0 && hsms.Count > 0 ? [hsms[0].Resolve()] : found; // Resolve throws with the cause.
+        var allFailed = found.Length == 0 && hsms.Count > 0;
+        return allFailed ? [hsms[0].Resolve()] : found; // Unlike TryResolve, Resolve throws and gives the cause.
     }
 
     public IPEndPoint? TryResolve()

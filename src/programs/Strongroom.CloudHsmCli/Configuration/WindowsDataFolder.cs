@@ -18,7 +18,8 @@ internal static class WindowsDataFolder
         FileSystemRights.Delete | FileSystemRights.DeleteSubdirectoriesAndFiles | FileSystemRights.ChangePermissions | FileSystemRights.TakeOwnership;
     private const FileSystemRights ChangeRights = ReplaceRights | FileSystemRights.WriteData | FileSystemRights.AppendData;
 
-    /// <summary>If a file belongs in the data folder, creates the folder, or removes other users' permission to write there.</summary>
+    /// <summary>Creates the data folder, or takes write access to it away from other users.</summary>
+    /// <param name="file">The file that will be written. If it is outside the data folder, nothing is done.</param>
     public static void Prepare(string file)
     {
         var folder = new DirectoryInfo(DefaultPaths.DataFolder);
@@ -33,14 +34,15 @@ internal static class WindowsDataFolder
             throw new CommandRefusedException($"Only administrators can change {file}. Run this program as administrator, or use --config-file PATH");
         }
 
-        // The folder above keeps its ACL, which decides who can write logs.
+        // Leave the parent folder's ACL unchanged, because it decides who can write logs.
         folder.Parent!.Create();
         CheckWithParents(folder.Parent, ReplaceRights);
         var acl = new DirectorySecurity();
         acl.SetSecurityDescriptorSddlForm(Acl, AccessControlSections.Access);
         folder.Create(acl);
         var hasTrustedOwner = FindUntrustedUser(folder, rights: 0) is null;
-        if (hasTrustedOwner && FindUntrustedUser(folder, ChangeRights) is not null)
+        var needsNewAcl = hasTrustedOwner && FindUntrustedUser(folder, ChangeRights) is not null;
+        if (needsNewAcl)
         {
             folder.SetAccessControl(acl);
         }
@@ -82,19 +84,18 @@ internal static class WindowsDataFolder
         }
     }
 
-    // Returns the owner or a user with one of the rights, except the caller, SYSTEM and administrators. Else null.
+    // Finds an untrusted user who owns the entry or has one of these rights. Null if there is none.
     private static SecurityIdentifier? FindUntrustedUser(FileSystemInfo entry, FileSystemRights rights)
     {
         using var identity = WindowsIdentity.GetCurrent();
         FileSystemSecurity acl = entry is DirectoryInfo folder ? folder.GetAccessControl() : ((FileInfo)entry).GetAccessControl();
-        return acl.GetAccessRules(includeExplicit: true, includeInherited: true, typeof(SecurityIdentifier))
+        SecurityIdentifier?[] trusted = [identity.User, new(WellKnownSidType.LocalSystemSid, null), new(WellKnownSidType.BuiltinAdministratorsSid, null)];
+        var grantees = acl.GetAccessRules(includeExplicit: true, includeInherited: true, typeof(SecurityIdentifier))
             .Cast<FileSystemAccessRule>()
             .Where(rule => rule.AccessControlType == AccessControlType.Allow && !rule.PropagationFlags.HasFlag(PropagationFlags.InheritOnly))
             .Where(rule => (rule.FileSystemRights & rights) != 0)
-            .Select(rule => rule.IdentityReference)
-            .Prepend(acl.GetOwner(typeof(SecurityIdentifier)))
-            .OfType<SecurityIdentifier>()
-            .Except([identity.User, new(WellKnownSidType.LocalSystemSid, null), new(WellKnownSidType.BuiltinAdministratorsSid, null)])
-            .FirstOrDefault();
+            .Select(rule => rule.IdentityReference);
+        var owner = acl.GetOwner(typeof(SecurityIdentifier));
+        return grantees.Prepend(owner).OfType<SecurityIdentifier>().Except(trusted).FirstOrDefault();
     }
 }

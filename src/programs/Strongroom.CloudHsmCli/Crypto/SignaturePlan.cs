@@ -14,7 +14,7 @@ internal sealed record SignaturePlan(WireMechanism Mechanism, HashFunction? Hash
     /// <summary>The bytes before the digest.</summary>
     public byte[] Prefix { get; init; } = [];
 
-    /// <summary>Refuses a digest, or data that needs no hash, if the mechanism does not accept its length.</summary>
+    /// <summary>Checks the length of input that is signed without hashing, such as a digest.</summary>
     public byte[] RequireValidLength(byte[] data)
     {
         if (Hash is not null)

@@ -95,12 +95,13 @@ internal static class ImportKeyCommands
         var path = call.Need(Path);
         using var file = SecretFile.Read(path);
         using var key = read(call, path, file.Bytes);
-        var template = BuildTemplate(call, key.Class == Cko.PrivateKey ? NewKey.PrivateKeyDefaults : NewKey.SecretKeyDefaults, call.Need(Label), Attributes);
+        var isPrivate = key.Class == Cko.PrivateKey;
+        var template = BuildTemplate(call, isPrivate ? NewKey.PrivateKeyDefaults : NewKey.SecretKeyDefaults, call.Need(Label), Attributes);
         var publicTemplate = call.Get(PublicLabel) switch
         {
             null when call.Get(PublicAttributes) is [_, ..] => throw new CommandRefusedException($"{PublicAttributes.Name} needs {PublicLabel.Name}"),
             null => null,
-            _ when key.Class != Cko.PrivateKey => throw new CommandRefusedException($"{PublicLabel.Name}: a secret key has no public key"),
+            _ when !isPrivate => throw new CommandRefusedException($"{PublicLabel.Name}: a secret key has no public key"),
             var label => BuildTemplate(call, NewKey.PublicKeyDefaults, label, PublicAttributes),
         };
 
@@ -114,8 +115,8 @@ internal static class ImportKeyCommands
             answer["public_key"] = await KeyView.ReadAsync(session, publicKey, call.Cancel);
         }
 
-        string[] existed = stored.IsNew ? [] : ["the HSM already had this key with this label"];
-        string[] notes = [.. existed, .. key.Notes, .. await importer.DescribeOthersAsync(stored.Key)];
+        string[] duplicateNote = stored.IsNew ? [] : ["the HSM already had this key with this label"];
+        string[] notes = [.. duplicateNote, .. key.Notes, .. await importer.DescribeOthersAsync(stored.Key)];
         if (notes is not [])
         {
             answer["notes"] = new JsonArray([.. notes.Select(note => JsonValue.Create(note))]);

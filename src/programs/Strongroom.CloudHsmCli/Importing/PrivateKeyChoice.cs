@@ -19,10 +19,11 @@ internal static class PrivateKeyChoice
             throw new KeyFileException($"{path}: {ReasonOf(unread)}");
         }
 
-        var failure = contents.Keys.DistinctBy(key => Convert.ToHexString(key.PublicKey)).ToArray() switch
+        var distinctKeys = contents.Keys.DistinctBy(key => Convert.ToHexString(key.PublicKey)).ToArray();
+        var failure = distinctKeys switch
         {
             [] => "it contains no private key. `strongroom migrate files` imports certificates",
-            [var only] => only.Obstacle,
+            [var only] => only.Obstacle, // Null if the key can be imported.
             var several => $"it contains {several.Length} private keys. Save each in its own file, or import all with `strongroom migrate files`",
         };
         var others = skipped

@@ -62,7 +62,8 @@ internal static class RawKeyFile
         }
 
         var digits = text.TrimEnd((byte)'=');
-        if (digits.Length * 3 / 4 >= MinKeySize && !digits.ContainsAnyExcept(Base64Digits))
+        var decodedSize = digits.Length * 3 / 4;
+        if (decodedSize >= MinKeySize && !digits.ContainsAnyExcept(Base64Digits))
         {
             throw Refusal("Base64", digits.ContainsAny("-_"u8) ? $"basenc --base64url -di {path}" : $"base64 -di {path}");
         }
@@ -92,13 +93,13 @@ internal static class RawKeyFile
             return true;
         }
 
-        // In UTF-8, the letters of the alphabets from Latin to Arabic have only bytes below 0xE0.
+        // asUtf8 is the file converted to UTF-8. There, the alphabets from Latin to Arabic use only bytes below 0xE0.
         var isAlphabetic = hasUtf16Mark && CountBytesAtLeast(0xE0, asUtf8) == 0;
         var isMostlyAscii = CountBytesAtLeast(0x80, asUtf8) <= asUtf8.Length / 2;
         return IsPrintable(asUtf8) && Utf8.IsValid(asUtf8) && (isAlphabetic || isMostlyAscii);
     }
 
-    // ASCII with a few other characters. About one in 14,000 random keys of 16 bytes also passes, which only causes a note.
+    // Whether the text is mostly ASCII. One in 14,000 random 16-byte keys also passes, but that only prints a note.
     private static bool IsLatin1(ReadOnlySpan<byte> text)
     {
         var nonAscii = CountBytesAtLeast(0x80, text);

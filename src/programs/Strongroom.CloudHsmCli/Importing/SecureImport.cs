@@ -33,7 +33,8 @@ internal static class SecureImport
         try
         {
             var attributes = await session.GetAttributesAsync(pair.PublicHandle, [Cka.EcPoint], cancel);
-            var (ownPoint, wrapped) = Wrap(AttributeValue.WithoutOctetString((attributes[0].Value ?? default).Span), key.Bytes);
+            var hsmPoint = AttributeValue.WithoutOctetString((attributes[0].Value ?? default).Span);
+            var (ownPoint, wrapped) = Wrap(hsmPoint, key.Bytes);
             var agreed = await session.DeriveKeyAsync(
                 Mechanisms.EcdhX963Sha256(ownPoint, SharedInfo),
                 pair.PrivateHandle,
@@ -76,7 +77,7 @@ internal static class SecureImport
         );
 
         // The key derivation function of X9.63 with one block: the SHA-256 of the shared secret, a counter of 1, and the shared info.
-        var agreed = ownKey.DeriveKeyFromHash(hsmKey.PublicKey, HashAlgorithmName.SHA256, null, [0, 0, 0, 1, .. SharedInfo]);
+        var agreed = ownKey.DeriveKeyFromHash(hsmKey.PublicKey, HashAlgorithmName.SHA256, secretPrepend: null, secretAppend: [0, 0, 0, 1, .. SharedInfo]);
         using var clearedOnExit = new ClearedBytes(agreed);
         using var aes = Aes.Create();
         aes.SetKey(agreed);

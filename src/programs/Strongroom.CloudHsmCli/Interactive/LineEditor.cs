@@ -72,6 +72,7 @@ internal sealed class LineEditor(History history, Func<string, IReadOnlyList<str
     private static void Draw(string prompt, EditedLine line)
     {
         var afterCursor = line.Text.Length - line.Cursor;
-        Console.Out.Write($"\r\e[J{prompt}{line.Text}{(afterCursor > 0 ? $"\e[{afterCursor}D" : "")}");
+        var moveLeft = afterCursor > 0 ? $"\e[{afterCursor}D" : "";
+        Console.Out.Write($"\r\e[J{prompt}{line.Text}{moveLeft}");
     }
 }

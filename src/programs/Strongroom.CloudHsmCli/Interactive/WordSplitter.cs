@@ -11,8 +11,8 @@ internal static class WordSplitter
     private const int MaxLine = 1 << 16;
 
     /// <summary>
-    /// Whether the line ends with a backslash that is not escaped by another one. Always false if the line is longer than
-    /// <see cref="Split"/> accepts. On Windows, the backslash must follow a space.
+    /// Whether the line ends with an unescaped backslash. On Windows, it must end with a space and a backslash.
+    /// A line that is too long for <see cref="Split"/> never continues.
     /// </summary>
     public static bool ContinuesOnNextLine(string line)
     {
@@ -35,8 +35,9 @@ internal static class WordSplitter
         for (var i = 0; i < line.Length; i++)
         {
             var letter = line[i];
-            var isBackslash = letter == '\\' && !OperatingSystem.IsWindows() && i + 1 < line.Length;
-            var escapesNext = isBackslash && (quote is null || (quote == '"' && line[i + 1] is '"' or '\\'));
+            // As in a Unix shell, a backslash escapes any character outside quotes, but only " and \ inside "…".
+            var canEscape = letter == '\\' && !OperatingSystem.IsWindows() && i + 1 < line.Length;
+            var escapesNext = canEscape && (quote is null || (quote == '"' && line[i + 1] is '"' or '\\'));
             if (escapesNext)
             {
                 word.Append(line[++i]);

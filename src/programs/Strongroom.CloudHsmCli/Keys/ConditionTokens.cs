@@ -67,7 +67,8 @@ internal static class ConditionTokens
             }
             else if (position + 1 < text.Length && text[position + 1] == mark)
             {
-                value.Append(text[position++]);
+                value.Append(mark);
+                position++; // Skips the second mark.
             }
             else
             {

@@ -154,7 +154,7 @@ internal static class GenerateFileCommand
         return writer.Encode();
     }
 
-    // RFC 7512, section 2.3: reserved characters are written as %xx. In an id, every byte is written this way.
+    // Percent-encodes a value in a PKCS#11 URI (RFC 7512, 2.3). With `all`, even letters and digits are encoded.
     private static string Escape(ReadOnlySpan<byte> bytes, bool all = false)
     {
         var text = new System.Text.StringBuilder();

@@ -29,7 +29,8 @@ internal sealed class KeyFilter(ulong? handle, WireQueryTerm[] query)
         }
 
         var query = new QueryBuilder();
-        foreach (var (index, (attribute, value)) in AttributeList.Split(terms.Select(StripAttributePrefix)).Index())
+        var conditions = AttributeList.Split(terms.Select(StripAttributePrefix));
+        foreach (var (index, (attribute, value)) in conditions.Index())
         {
             query.Equal(attribute, value);
             if (index > 0)
@@ -79,7 +80,7 @@ internal sealed class KeyFilter(ulong? handle, WireQueryTerm[] query)
         return (total, keys);
     }
 
-    // Asks for the first key after reference - 1. The wanted key exists if that key has its handle.
+    // Finds one key by its handle. A search returns the keys after a handle, so start one below the wanted handle.
     private static async Task<KeyPage> FindReferenceAsync(HsmSession session, ulong reference, int skip, int count, ulong[] types, CancellationToken cancel)
     {
         var after = reference == 0 ? 0 : reference - 1;

@@ -32,7 +32,8 @@ internal static class KeyLength
         var isPrivate = AttributeValue.ReadNumber(read(Cka.Class).Span) == KeyClass.Private.Number;
         if (read(Cka.Modulus) is { Length: > 0 } modulus)
         {
-            return isPrivate ? RsaPkcs8Length(modulus.Length, read(Cka.PublicExponent).Length) : 2 * modulus.Length;
+            var publicLength = 2 * modulus.Length;
+            return isPrivate ? RsaPkcs8Length(modulus.Length, read(Cka.PublicExponent).Length) : publicLength;
         }
 
         if (read(Cka.EcParams) is { Length: > 0 } curve)
@@ -65,6 +66,7 @@ internal static class KeyLength
     {
         var prime = modulusLength / 2;
         var publicExponent = Math.Max(exponentLength, 1);
+        // The fields are n, e, d, p, q, dP, dQ and qInv.
         int[] lengths = [modulusLength + 1, publicExponent, modulusLength + 1, prime + 1, prime + 1, prime + 1, prime, prime];
         return Pkcs8Length(RsaAlgorithmLength, DerLength(VersionLength + lengths.Sum(DerLength)));
     }
@@ -77,9 +79,9 @@ internal static class KeyLength
         return Pkcs8Length(EcOidLength + curveLength, DerLength(VersionLength + privateKey + publicKey));
     }
 
-    private static int Pkcs8Length(int algorithm, int key) => DerLength(VersionLength + DerLength(algorithm) + DerLength(key));
+    private static int Pkcs8Length(int algorithmLength, int keyLength) => DerLength(VersionLength + DerLength(algorithmLength) + DerLength(keyLength));
 
-    // Returns the length of a DER value with its header. No key has 64 KiB.
+    // Adds the length of DER's header: 2 to 4 bytes. Longer headers begin at 64 KiB, and no key is that large.
     private static int DerLength(int content) =>
         content switch
         {

@@ -52,8 +52,8 @@ internal static class KeyView
     }
 
     /// <summary>
-    /// Returns the value to print for a flag that a key does not have. In PKCS#11, a public key does not have attributes such as sensitive
-    /// or extractable, but CloudHSM prints them for every key.
+    /// Returns the value to print for a flag that a key lacks: true for extractable, otherwise false.
+    /// CloudHSM prints all flags for every key, although a public key has neither sensitive nor extractable.
     /// </summary>
     public static bool ValueOfAbsentFlag(KeyAttribute flag) => flag.Type == Cka.Extractable;
 
@@ -99,7 +99,7 @@ internal static class KeyView
             return attribute.MayBeAbsent && bytes.IsEmpty ? null : AttributeValue.ToJson(attribute, bytes.Span);
         }
 
-        // The key lacks the attribute. CloudHSM still prints some of them, and null omits the others.
+        // The key lacks the attribute. For some attributes, CloudHSM prints a default. Null omits the attribute.
         return attribute.Type switch
         {
             Cka.Label => "",

@@ -22,7 +22,8 @@ internal static class NewKey
     private static readonly Option<ulong> ManagePrivateQuorum = QuorumOption("--manage-private-key-quorum-value", "managing the private key");
     private static readonly Option<ulong> UsePrivateQuorum = QuorumOption("--use-private-key-quorum-value", "using the private key");
 
-    /// <summary>Returns the options for sharing and approvals of a new key, or of a pair's private key.</summary>
+    /// <summary>Returns the options that share a new key and set its quorums.</summary>
+    /// <param name="ofPair">Selects the options for the private key of a key pair.</param>
     public static Option[] TermsOptions(bool ofPair = false) =>
         ofPair ? [ShareWith, ManagePrivateQuorum, UsePrivateQuorum] : [ShareWith, ManageQuorum, UseQuorum];
 

@@ -9,7 +9,7 @@ internal sealed class QueryBuilder
 
     public WireQueryTerm[] ToArray() => [.. _steps];
 
-    /// <summary>Matches keys for which commands print this text as the attribute's value.</summary>
+    /// <summary>Matches keys whose attribute has this value. The text has the form that `key list` prints.</summary>
     public QueryBuilder Equal(KeyAttribute attribute, string text)
     {
         var choices = AttributeValue.EncodeAlternatives(attribute, text);
@@ -19,9 +19,9 @@ internal sealed class QueryBuilder
             Compare(QueryOperator.Equal, attribute, choice).Or();
         }
 
-        // KeyView also prints flags that a key does not have. A search for the printed value must find these keys too.
-        var isTrue = choices[0] is [not 0];
-        var matchesAbsent = attribute.Form == AttributeForm.Flag && isTrue == KeyView.ValueOfAbsentFlag(attribute);
+        // `key list` prints a default for a flag that a key lacks. A search for that default must find the key too.
+        var wantsTrue = choices[0] is [not 0];
+        var matchesAbsent = attribute.Form == AttributeForm.Flag && wantsTrue == KeyView.ValueOfAbsentFlag(attribute);
         return matchesAbsent ? Present(attribute).Not().Or() : this;
     }
 
@@ -35,7 +35,7 @@ internal sealed class QueryBuilder
         Compare(QueryOperator.Above, attribute, AttributeValue.EncodeAlternatives(attribute, text)[0]);
 
     /// <summary>Matches keys that have the attribute with a value that is not empty.</summary>
-    public QueryBuilder Present(KeyAttribute attribute) => Compare(QueryOperator.Present, attribute, null);
+    public QueryBuilder Present(KeyAttribute attribute) => Compare(QueryOperator.Present, attribute, value: null);
 
     public QueryBuilder And() => AddLogicalOperator(QueryOperator.And);
 

@@ -19,7 +19,7 @@ internal static class ReferencePem
     private const int FillerBits = 96 * 8;
 
     /// <param name="publicKeyInfo">The key's SubjectPublicKeyInfo (RFC 5280, 4.1) in DER.</param>
-    /// <param name="legacy">Writes the EC form of earlier releases, with which software creates invalid signatures.</param>
+    /// <param name="legacy">Uses the old EC format. Software that signs with it gets invalid signatures.</param>
     /// <returns>An RSA PRIVATE KEY (RFC 8017, A.1.2) or an EC PRIVATE KEY (RFC 5915). Null for other types of keys.</returns>
     public static string? Write(ulong handle, ReadOnlyMemory<byte> publicKeyInfo, bool legacy)
     {
@@ -84,15 +84,17 @@ internal static class ReferencePem
         return writer;
     }
 
-    // Returns a fake private scalar: the encoded handle, then a filler. OpenSSL loads a scalar of over 96 bytes, but
-    // refuses to sign with it. Key agreement fails too, because the scalar is rounded up to a multiple of the order.
+    // Returns a fake private scalar: the encoded handle, followed by filler bits. OpenSSL can load it, but not use it:
+    // - It has over 96 bytes, so signing is refused.
+    // - It is a multiple of the curve's order, so key agreement fails.
     private static byte[] UnusableScalar(ulong handle, ReadOnlySpan<byte> publicKeyInfo)
     {
         using var key = ECDsa.Create();
         key.ImportSubjectPublicKeyInfo(publicKeyInfo, out _);
         var order = new BigInteger(key.ExportExplicitParameters(includePrivateParameters: false).Curve.Order, isUnsigned: true, isBigEndian: true);
         var number = new BigInteger(EncodeHandle(handle), isUnsigned: true, isBigEndian: true) << FillerBits;
-        return (number + order - (number % order)).ToByteArray(isUnsigned: true, isBigEndian: true);
+        var nextMultiple = number + order - (number % order);
+        return nextMultiple.ToByteArray(isUnsigned: true, isBigEndian: true);
     }
 
     // Returns the number that stands in for the private key: a marker, zeros, and the handle.

@@ -32,7 +32,7 @@ internal sealed class SearchCondition(IReadOnlyList<string> tokens)
             _query.Or();
         }
 
-        _depth--;
+        _depth--; // Undoes Descend.
     }
 
     private void ParseAnd()
@@ -52,7 +52,7 @@ internal sealed class SearchCondition(IReadOnlyList<string> tokens)
             Descend();
             ParseNot();
             _query.Not();
-            _depth--;
+            _depth--; // Undoes Descend.
         }
         else if (TryTake("("))
         {
@@ -122,7 +122,7 @@ internal sealed class SearchCondition(IReadOnlyList<string> tokens)
         _query.Equal(attribute, TakeValue());
         while (TryTake(","))
         {
-            _query.Equal(attribute, TakeValue()).Or();
+            _query.Equal(attribute, TakeValue()).Or(); // Postfix: Or joins this value with the earlier ones.
         }
 
         Expect(")");

@@ -47,14 +47,14 @@ internal static class UnwrapCommand
         var unwrappingKey = await filter.FindOneAsync(session, call.Cancel);
         foreach (var type in await ReadTemplateTypesAsync(session, unwrappingKey, call.Cancel))
         {
-            defaults.Remove(type);
+            defaults.Remove(type); // The unwrapping key's template sets this attribute.
         }
 
         var template = defaults.Set(Cka.Class, keyClass.Number).Set(given);
         await ApprovalFile.SendIfGivenAsync(call);
-        var key = await TryEachKeyTypeAsync(kind.Numbers, keyType =>
-            session.UnwrapKeyAsync(mechanism, unwrappingKey, wrapped, template.Set(Cka.KeyType, keyType).ToArray(), NewKey.ReadTerms(call), call.Cancel)
-        );
+        Task<ulong> UnwrapAsAsync(ulong keyType) =>
+            session.UnwrapKeyAsync(mechanism, unwrappingKey, wrapped, template.Set(Cka.KeyType, keyType).ToArray(), NewKey.ReadTerms(call), call.Cancel);
+        var key = await TryEachKeyTypeAsync(kind.Numbers, UnwrapAsAsync);
         return new JsonObject { ["key"] = await KeyView.ReadAsync(session, key, call.Cancel) };
     }
 
@@ -73,7 +73,7 @@ internal static class UnwrapCommand
         return await unwrap(keyTypes[^1]);
     }
 
-    // Returns the attributes that the unwrapping key's template sets. This program's defaults could contradict them.
+    // Returns the attribute types in the unwrapping key's CKA_UNWRAP_TEMPLATE. Our defaults could conflict with them.
     private static async Task<IEnumerable<ulong>> ReadTemplateTypesAsync(HsmSession session, ulong unwrapping, CancellationToken cancel) =>
         await session.GetAttributesAsync(unwrapping, [Cka.UnwrapTemplate], cancel) is [{ Nested: { } members }] ? members.Select(member => member.Type) : [];
 }

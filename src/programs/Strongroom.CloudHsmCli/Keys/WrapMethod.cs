@@ -51,6 +51,10 @@ internal sealed record WrapMethod(
     private static WireMechanism ReadGcmMechanism(Call call) =>
         Mechanisms.Gcm(call.Get(Aad) is { } aad ? AttributeValue.ParseHex("--aad", aad) : null, call.Need(TagBits));
 
-    private static WireMechanism ReadOaepMechanism(Call call, Func<ulong, ulong, WireMechanism> mechanism) =>
-        mechanism(HashFunction.Named(call.Need(HashFunction.Option)).Mechanism, HashFunction.OfMgf(call.Need(HashFunction.MgfOption)).Mgf);
+    private static WireMechanism ReadOaepMechanism(Call call, Func<ulong, ulong, WireMechanism> createMechanism)
+    {
+        var hash = HashFunction.Named(call.Need(HashFunction.Option));
+        var mgfHash = HashFunction.OfMgf(call.Need(HashFunction.MgfOption));
+        return createMechanism(hash.Mechanism, mgfHash.Mgf);
+    }
 }

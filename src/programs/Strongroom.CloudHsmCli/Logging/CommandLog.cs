@@ -32,7 +32,8 @@ internal static class CommandLog
             CultureInfo.InvariantCulture,
             $"{now:yyyy-MM-ddTHH:mm:ss.fffZ} cloudhsm-cli[{Environment.ProcessId}] {level.ToString().ToLowerInvariant()} {NameOf(command.CommandResult)}{options}: {result}{time}"
         );
-        Write(settings, string.Concat(line.Select(letter => char.IsControl(letter) ? ' ' : letter)), now);
+        var printable = string.Concat(line.Select(letter => char.IsControl(letter) ? ' ' : letter));
+        Write(settings, printable, now);
     }
 
     private static void Write(LogSettings settings, string line, DateTime now)

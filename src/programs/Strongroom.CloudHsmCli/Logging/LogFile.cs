@@ -20,7 +20,8 @@ internal static class LogFile
             var oldPeriod = StartOfPeriod(interval, file.LastWriteTimeUtc);
             if (oldPeriod != StartOfPeriod(interval, now))
             {
-                Rename(path, $"{path}.{oldPeriod.ToString(interval == LogInterval.Hourly ? "yyyy-MM-dd-HH" : "yyyy-MM-dd", CultureInfo.InvariantCulture)}");
+                var dateFormat = interval == LogInterval.Hourly ? "yyyy-MM-dd-HH" : "yyyy-MM-dd";
+                Rename(path, $"{path}.{oldPeriod.ToString(dateFormat, CultureInfo.InvariantCulture)}");
             }
         }
 
@@ -40,13 +41,16 @@ internal static class LogFile
     }
 
     // Returns the beginning of the hour, day or week that contains the time. Weeks begin on Monday.
-    private static DateTime StartOfPeriod(LogInterval interval, DateTime time) =>
-        interval switch
+    private static DateTime StartOfPeriod(LogInterval interval, DateTime time)
+    {
+        var daysSinceMonday = (time.DayOfWeek - DayOfWeek.Monday + 7) % 7;
+        return interval switch
         {
             LogInterval.Hourly => time.Date.AddHours(time.Hour),
-            LogInterval.Weekly => time.Date.AddDays(-(((int)time.DayOfWeek + 6) % 7)),
+            LogInterval.Weekly => time.Date.AddDays(-daysSinceMonday),
             _ => time.Date,
         };
+    }
 
     private static void Rename(string path, string archivePath)
     {

@@ -28,7 +28,7 @@ internal static class QuorumTokenCommands
         return JsonValue.Create("Deletion of quorum token(s) successful");
     }
 
-    // Tokens for admin services have no key (0), and are printed with other members than tokens for a key.
+    // A token for an admin service has Key = 0. It is printed with different fields than a token for a key.
     private static JsonObject Describe(WireQuorumToken token) =>
         token.Key == 0
             ? new JsonObject

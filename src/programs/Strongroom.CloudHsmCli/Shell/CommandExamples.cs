@@ -13,7 +13,8 @@ internal static partial class CommandExamples
         var hasExample = command.Description?.Contains(Mark, StringComparison.Ordinal) == true;
         if (command.Action is not null && name.Length > 0 && !hasExample)
         {
-            command.Description += $". {Mark}{Table.GetValueOrDefault(name) ?? BuildDefaultExample(name, command)}";
+            var example = Table.GetValueOrDefault(name) ?? BuildDefaultExample(name, command);
+            command.Description += $". {Mark}{example}";
         }
 
         foreach (var child in command.Subcommands)
@@ -22,6 +23,9 @@ internal static partial class CommandExamples
         }
     }
 
-    private static string BuildDefaultExample(string name, Command command) =>
-        string.Join(' ', command.Options.Where(option => option.Required).Select(option => $"{option.Name} {option.HelpName}").Prepend(name));
+    private static string BuildDefaultExample(string name, Command command)
+    {
+        var required = command.Options.Where(option => option.Required).Select(option => $"{option.Name} {option.HelpName}");
+        return string.Join(' ', required.Prepend(name));
+    }
 }

@@ -43,7 +43,7 @@ internal static class CommandLineRun
         }
     }
 
-    // The suggestion is part of the message, because AWS's form of an error has no other member for it.
+    // Returns text to append to the error message. AWS's error format has no separate field for suggestions.
     private static string SuggestSubcommand(ParseResult parsed)
     {
         var names = parsed.CommandResult.Command.Subcommands.Where(command => !command.Hidden).Select(command => command.Name);

@@ -50,10 +50,12 @@ internal sealed class CommandShell(Prompt prompt, TextWriter output, Func<string
     public ClusterLink Cluster(string? id)
     {
         var cluster = Configuration.Find(id ?? DefaultCluster);
-        if (!_links.TryGetValue(cluster.ClusterId ?? "", out var link))
+        var linkKey = cluster.ClusterId ?? "";
+        if (!_links.TryGetValue(linkKey, out var link))
         {
+            // An expired certificate must be renewable. Interactive mode shares the link, so it always checks dates.
             link = new ClusterLink(cluster with { IgnoresDates = RenewsCertificate && !IsInteractive });
-            _links.Add(cluster.ClusterId ?? "", link);
+            _links.Add(linkKey, link);
         }
 
         return link;
@@ -97,7 +99,8 @@ internal sealed class CommandShell(Prompt prompt, TextWriter output, Func<string
         command.Validators.Add(result =>
         {
             var fileOptions = result.Children.OfType<OptionResult>().Where(given => given.Option.HelpName == PathHelpName);
-            foreach (var file in fileOptions.Where(given => given.Tokens is [{ Value.Length: 0 }]))
+            var emptyPaths = fileOptions.Where(given => given.Tokens is [{ Value: "" }]);
+            foreach (var file in emptyPaths)
             {
                 file.AddError($"{file.Option.Name}: the name of a file is empty");
             }

@@ -50,7 +50,7 @@ internal static class TableOutput
             scalars.AddRow(Bold(name), new Text(FormatCell(value)));
         }
 
-        // Print a list at the start of the answer before the scalars. Its count above it would look like a heading.
+        // If the answer begins with a list, print that first. Above the list, a count would look like its heading.
         var isWholeAnswer = title is null;
         var leadingList = isWholeAnswer ? fields.Take(1).Where(field => field.Value is JsonArray).ToArray() : [];
         foreach (var (name, value) in leadingList)

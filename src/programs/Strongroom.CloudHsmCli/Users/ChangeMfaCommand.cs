@@ -25,7 +25,9 @@ internal static class ChangeMfaCommand
     {
         var identity = Identity.Of(call.Need(Username), call.Need(Role));
         var tokenPath = call.Get(Token);
-        if ((tokenPath is not null) == call.Get(Deregister))
+        var registers = tokenPath is not null;
+        var deregisters = call.Get(Deregister);
+        if (registers == deregisters)
         {
             throw new CommandRefusedException("Give either --token or --deregister");
         }

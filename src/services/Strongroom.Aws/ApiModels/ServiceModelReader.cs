@@ -23,7 +23,7 @@ internal static class ServiceModelReader
 
     private static ServiceModel Read(JsonElement model, JsonElement? additions)
     {
-        // DistinctBy keeps the first, so reversing lets Strongroom's shapes replace AWS's of the same name.
+        // Strongroom's additions come last, and replace AWS's shapes of the same name. DistinctBy keeps the first.
         JsonProperty[] definitions = [.. Enumerable.Reverse(WithAdditions("shapes")).DistinctBy(shape => shape.Name)];
         var shapes = definitions.ToDictionary(shape => shape.Name, shape => ReadShape(shape.Name, shape.Value), StringComparer.Ordinal);
         foreach (var shape in definitions)
@@ -61,7 +61,7 @@ internal static class ServiceModelReader
 
     private static Shape ReadShape(string name, JsonElement shape)
     {
-        // CloudHSM's model has ARNs of only two partitions. Clients must be able to send back the ARNs of all others too.
+        // CloudHSM's ARN patterns accept only the partitions aws and aws-us-gov. Widen them to all partitions.
         var pattern = shape.TryGetProperty("pattern", out var written)
             ? written.GetString()!.Replace("arn:aws(-(us-gov))?:", "arn:aws(-[a-z-]+)?:", StringComparison.Ordinal)
             : null;
@@ -93,6 +93,7 @@ internal static class ServiceModelReader
             shape.Key = ResolveShape(key, shapes);
         }
 
+        // The model calls a list's item "member", and a map's item "value".
         if (definition.TryGetProperty("member", out var item) || definition.TryGetProperty("value", out item))
         {
             shape.Item = ResolveShape(item, shapes);

@@ -44,11 +44,11 @@ public sealed class ConsoleApi : IAwsApi
 
     public void Forecast(AwsCall call)
     {
-        if (_operations[call.Operation].Resource is { } resource)
+        if (_operations[call.Operation].Resource is { } arnOf)
         {
-            // The resource is unknown (null) if the operation needs input, and the forecast has none.
+            // The ARN is computed from the input. If required input is missing, the ARN is unknown (null).
             var isResourceKnown = call.Input.Count > 0 || _model[call.Operation].Input is { Required.Count: 0 };
-            var arn = isResourceKnown ? resource(call) : null;
+            var arn = isResourceKnown ? arnOf(call) : null;
             call.Rights.RequirePossible($"{Model.SigningName}:{call.Operation}", arn);
         }
     }

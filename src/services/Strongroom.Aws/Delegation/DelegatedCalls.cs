@@ -22,7 +22,7 @@ public static class DelegatedCalls
         return user is null ? null : user.ToCaller() with { SessionBegan = call.Began };
     }
 
-    /// <summary>Runs or forecasts a call. For the other kinds, it only checks the call's permission, if any.</summary>
+    /// <summary>Runs a Call, or predicts a Forecast. For other kinds, only checks the permission, if any.</summary>
     /// <param name="api">The API to which the operation or the permission belongs.</param>
     public static async Task<DelegatedAnswer> RunAsync(
         DelegatedCall call,
@@ -52,7 +52,8 @@ public static class DelegatedCalls
             {
                 if (call.Permission is { } permission)
                 {
-                    CheckedCall.Authorize(api, permission.Split(':')[^1], call.Input, who, origin, requestId, now);
+                    var action = permission.Split(':')[^1]; // A permission is SERVICE:ACTION.
+                    CheckedCall.Authorize(api, action, call.Input, who, origin, requestId, now);
                 }
 
                 return new DelegatedAnswer([], Request: requestId);

@@ -32,7 +32,7 @@ public static class DelegationSocket
     }
 
     /// <summary>Sends a call from the console, and returns the server's answer, or ServiceUnavailable.</summary>
-    /// <param name="operation">The console's own work, or null. Runs if the server permits it. Must not throw.</param>
+    /// <param name="operation">Optional work that the console runs if the server permits it. Must not throw.</param>
     public static async Task<DelegatedAnswer> AskAsync(string path, DelegatedCall call, Func<Task<OperationOutcome>>? operation, CancellationToken cancel)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
@@ -58,7 +58,7 @@ public static class DelegationSocket
             return (await JsonSerializer.DeserializeAsync(stream, DelegationJson.Default.DelegatedAnswer, deadline.Token))!;
         }
         catch (Exception failed)
-            when (failed is SocketException or IOException or JsonException or OperationCanceledException && !cancel.IsCancellationRequested)
+            when ((failed is SocketException or IOException or JsonException or OperationCanceledException) && !cancel.IsCancellationRequested)
         {
             return new DelegatedAnswer(Output: null, "ServiceUnavailable", "The server of the APIs does not answer. Try again, or run: strongroom status");
         }
@@ -75,13 +75,12 @@ public static class DelegationSocket
             var line = await reader.ReadLineAsync(deadline.Token);
             var call = JsonSerializer.Deserialize(line ?? "", DelegationJson.Default.DelegatedCall)!;
 
-            // In a call of the kind Act, the console's next line is the outcome. In other calls, this read ends only
-            // if the console disconnects. The answer is computed on another thread, because it may block.
+            // For an Act, the console's next line is the outcome. For other kinds, this read detects a disconnect.
             var nextLine = reader.ReadLineAsync(deadline.Token).AsTask();
-            var answering = Task.Run(
-                () => answer(call, () => PermitAndAwaitOutcomeAsync(stream, nextLine, deadline.Token), deadline.Token),
-                CancellationToken.None
-            );
+            Task<OperationOutcome?> PermitAsync() => PermitAndAwaitOutcomeAsync(stream, nextLine, deadline.Token);
+
+            // Use another thread, because computing the answer may block.
+            var answering = Task.Run(() => answer(call, PermitAsync, deadline.Token), CancellationToken.None);
             if (call.Kind != DelegatedKind.Act && await Task.WhenAny(answering, nextLine) == nextLine)
             {
                 await deadline.CancelAsync(); // The console has left.

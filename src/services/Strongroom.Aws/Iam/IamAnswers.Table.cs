@@ -91,7 +91,7 @@ internal sealed class IamAnswers(AwsCall call, IdentityCall found, DeploymentRec
             "ListPolicyTags" => ListTags(found.Policy),
             "ListOpenIDConnectProviderTags" => ListTags(found.Provider),
 
-            // Terraform asks before it deletes a role. The role must exist, and is never in an instance profile.
+            // Terraform calls this before it deletes a role. The list is always empty, but the role must exist.
             "ListInstanceProfilesForRole" when found.Role is not null => ListEntities("InstanceProfiles", []),
             _ => [],
         };
@@ -102,8 +102,11 @@ internal sealed class IamAnswers(AwsCall call, IdentityCall found, DeploymentRec
         return answer;
     }
 
-    private IEnumerable<User> MembersOf(Group group) =>
-        _all.Users.IntersectBy(group.Members.Select(name => (found.Account, name)), user => (user.Account, user.Name));
+    private IEnumerable<User> MembersOf(Group group)
+    {
+        var members = group.Members.Select(name => (found.Account, name));
+        return _all.Users.IntersectBy(members, user => (user.Account, user.Name));
+    }
 
     // Returns a key that sorts the highest version (v1, v2, …) first.
     private static string NewestFirstSortKey(PolicyVersion version) =>
@@ -151,7 +154,8 @@ internal sealed class IamAnswers(AwsCall call, IdentityCall found, DeploymentRec
     {
         var kindFilter = found.Optional("EntityFilter");
         bool HasWantedKind(IIamEntity holder) => kindFilter is null || kindFilter == IamShapes.KindOf(holder);
-        var wanted = FilterByAccountAndPath(_all.HoldersOf(policy.Arn)).Where(holder => !WantsBoundaries && HasWantedKind(holder));
+        var holders = FilterByAccountAndPath(_all.HoldersOf(policy.Arn));
+        var wanted = WantsBoundaries ? [] : holders.Where(HasWantedKind); // No policy is a permissions boundary here.
         var (page, answer) = CutPage(wanted, item => $"{IamShapes.KindOf(item)}/{item.Name}");
         foreach (var kind in (string[])["User", "Group", "Role"])
         {
@@ -167,7 +171,8 @@ internal sealed class IamAnswers(AwsCall call, IdentityCall found, DeploymentRec
         return WithMember(answer, member, Members.Array(page.Select(write)));
     }
 
-    // Returns the page after the request's Marker, sorted by key, and an answer that has only the paging members.
+    // Sorts the items by key and returns the page after the request's Marker.
+    // The answer has only IsTruncated and Marker. The caller adds the items.
     private (T[] Page, JsonObject Answer) CutPage<T>(IEnumerable<T> all, Func<T, string> keyOf)
     {
         var lastKey = found.Optional("Marker") is { } marker

@@ -27,7 +27,8 @@ internal sealed class IamApi(IdentityStore identities, TimeProvider time) : IAws
         // Tags can give rights, so CreateRole with tags also needs iam:TagRole.
         if (call.Operation.StartsWith("Create", StringComparison.Ordinal) && call.Input["Tags"] is JsonArray { Count: > 0 })
         {
-            call.Rights.Require($"iam:Tag{call.Operation["Create".Length..]}", arn);
+            var entityKind = call.Operation["Create".Length..];
+            call.Rights.Require($"iam:Tag{entityKind}", arn);
         }
 
         return [arn];

@@ -83,7 +83,7 @@ internal sealed class IamProtocol(IdentityStore identities, Authentication authe
                 : throw new AwsException("ValidationError", "Must specify userName when calling with non-User credentials");
         }
 
-        // A value that is not a key's id may be its secret, which must not reach the log.
+        // The user may have passed the secret key instead of its id. Refuse it here, so that it is not logged.
         if (input.OptionalText("AccessKeyId") is { } id && !LoggedCaller.IsKeyId(id))
         {
             throw new AwsException("ValidationError", "AccessKeyId must be the id of an access key: AKIA…");

@@ -47,7 +47,7 @@ internal sealed class IamShapes(IdentityRecord record, string region)
     public static JsonObject DescribeProvider(OidcProvider provider) =>
         new()
         {
-            // AWS omits the scheme. Terraform can't parse such a URL if it has a port, and would replace the provider in each run.
+            // AWS omits "https://". Keep it if there is a port, or Terraform would recreate the provider in each run.
             ["Url"] = provider.Name.Contains(':', StringComparison.Ordinal) ? provider.Url : provider.Name,
             ["ClientIDList"] = Members.TextArray(provider.Audiences),
             ["ThumbprintList"] = Members.TextArray(provider.Thumbprints),
@@ -99,6 +99,6 @@ internal sealed class IamShapes(IdentityRecord record, string region)
             _ => ("Group", DeriveGroupId(entity.Arn), ((Group)entity).Created ?? DateTimeOffset.UnixEpoch),
         };
 
-    // No policy can name a group, so a group has no stored id.
+    // Groups have no stored id, because no policy can name a group. So derive a stable id from the ARN.
     private static string DeriveGroupId(string arn) => "AGPA" + Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(arn)), 0, 8);
 }

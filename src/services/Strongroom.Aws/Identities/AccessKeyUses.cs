@@ -29,7 +29,7 @@ public sealed class AccessKeyUses : IDisposable
         _timer = time.CreateTimer(_ => Save(), null, SaveEvery, SaveEvery);
     }
 
-    /// <summary>Reads the saved uses. A missing or damaged file gives none, because they only inform people.</summary>
+    /// <summary>Reads the saved uses. They are only informational, so a missing or damaged file is ignored.</summary>
     public static IReadOnlyDictionary<string, AccessKeyUse> Read(string folder)
     {
         try
@@ -54,7 +54,7 @@ public sealed class AccessKeyUses : IDisposable
     /// <summary>Records the use of an access key, or of a token's <see cref="Records.VaultToken.UseId"/>.</summary>
     public void RecordUse(string accessKeyId, string service, string region)
     {
-        // Requests of the same second only read, so that the threads of a busy server do not compete for the entry.
+        // Skip a repeated use within the same second, so that the threads of a busy server do not compete to write.
         var now = _time.GetUtcNow();
         if (_uses.TryGetValue(accessKeyId, out var last) && (now - last.Time).Duration() < Precision && last.Service == service && last.Region == region)
         {

@@ -59,7 +59,7 @@ internal static class EntityChanges
         }
     }
 
-    /// <summary>Returns null if empty. Empty lists are not stored, so that records can return to format 1.</summary>
+    /// <summary>Returns null for no items. A record fits the older format 1 only if its newer lists are null.</summary>
     public static T[]? ToArrayOrNull<T>(this IEnumerable<T> items) => items.ToArray() is [_, ..] some ? some : null;
 
     private static T[] ReplaceOrAdd<T>(T[] all, T changed)

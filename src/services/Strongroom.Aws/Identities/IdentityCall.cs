@@ -47,11 +47,15 @@ internal sealed record IdentityCall(IdentityRecord All, IdentityOperation Operat
 
     public UserPolicy[] DeletePolicy(UserPolicy[] policies) => IdentityChanges.RemovePolicy(policies, this["PolicyName"]);
 
-    public IdentityRecord Tag(IIamEntity entity) => All.WithTags(entity, TagSet.Add(entity.Tags, TagSet.ReadFrom(ParseJsonArray("Tags"))));
+    public IdentityRecord Tag(IIamEntity entity)
+    {
+        var newTags = TagSet.ReadFrom(ParseJsonArray("Tags"));
+        return All.WithTags(entity, TagSet.Add(entity.Tags, newTags));
+    }
 
     public IdentityRecord Untag(IIamEntity entity) => All.WithTags(entity, TagSet.Remove(entity.Tags, Texts("TagKeys")));
 
-    /// <summary>Returns the user, group or role. With OnlyIfEmpty, it throws if that is not empty.</summary>
+    /// <summary>Returns the holder. Throws if the call has the flag OnlyIfEmpty and the holder is not empty.</summary>
     public T RequireDeletable<T>(T holder)
         where T : IPolicyHolder
     {

@@ -13,20 +13,21 @@ internal static class IdentityDifference
     private const int MaxRepeatedLength = 100;
 
     /// <summary>Returns a sorted line for each fact that the change adds, sets or removes.</summary>
-    /// <param name="shown">The text above the list. A long value from that text is named by its hash instead.</param>
-    public static IEnumerable<string> Describe(IdentityRecord? before, IdentityRecord? after, string shown)
+    /// <param name="summary">The summary above these lines. Long values in it are repeated only as hashes.</param>
+    public static IEnumerable<string> Describe(IdentityRecord? before, IdentityRecord? after, string summary)
     {
-        var oldKeys = (before?.Users ?? []).SelectMany(user => user.Keys, (_, key) => key.Id).ToHashSet();
+        var oldKeys = (before?.Users ?? []).SelectMany(user => user.Keys).Select(key => key.Id).ToHashSet();
         var oldFacts = FactsOf(before, oldKeys);
         var newFacts = FactsOf(after, oldKeys);
-        var removed = oldFacts.Select(fact => fact.Subject).Except(newFacts.Select(fact => fact.Subject)).Select(subject => $"remove {subject}");
+        var removedSubjects = oldFacts.Select(fact => fact.Subject).Except(newFacts.Select(fact => fact.Subject));
+        var removed = removedSubjects.Select(subject => $"remove {subject}");
         var added = newFacts
             .Except(oldFacts)
             .Select(fact => fact.Value is "" ? $"add {fact.Subject}" : $"set {fact.Subject} to {Show(PolicyText.Format(fact.Value!))}");
         return added.Concat(removed).Order(StringComparer.Ordinal);
 
         string Show(string value) =>
-            value.Length > MaxRepeatedLength && shown.Contains(value, StringComparison.Ordinal) ? $"the text above with {DescribeHash(value)}" : value;
+            value.Length > MaxRepeatedLength && summary.Contains(value, StringComparison.Ordinal) ? $"the text above with {DescribeHash(value)}" : value;
     }
 
     // Flattens a record into facts that can be compared. Access keys whose ids are not in oldKeys count as new.
@@ -50,12 +51,13 @@ internal static class IdentityDifference
         return facts.FindAll(fact => fact.Value is not null); // A null value means that the subject does not exist.
     }
 
-    private static Fact[] CommonFactsOf(IIamEntity entity) =>
-        [
-            .. (entity.Tags ?? []).Select(tag => new Fact($"the tag {Quote(tag.Key)}", Quote(tag.Value))),
-            .. ((entity as IPolicyHolder)?.Policies ?? []).Select(policy => new Fact($"the policy {Quote(policy.Name)}", policy.Document)),
-            .. FactForEach("the attached policy", (entity as IPolicyHolder)?.Attached),
-        ];
+    private static Fact[] CommonFactsOf(IIamEntity entity)
+    {
+        var holder = entity as IPolicyHolder;
+        var tags = (entity.Tags ?? []).Select(tag => new Fact($"the tag {Quote(tag.Key)}", Quote(tag.Value)));
+        var policies = (holder?.Policies ?? []).Select(policy => new Fact($"the policy {Quote(policy.Name)}", policy.Document));
+        return [.. tags, .. policies, .. FactForEach("the attached policy", holder?.Attached)];
+    }
 
     private static Fact[] KindSpecificFactsOf(IIamEntity entity, HashSet<string> oldKeys) =>
         entity switch

@@ -21,13 +21,14 @@ public static class IdentityMerge
             Roles = MergeSameNames(roles, role => (role.Account, role.Name), MergeRole),
         };
 
-        // Members of groups are merged as ids. Each id then becomes the name of its merged user, if that still exists.
+        // Groups list their members by name, but a name can be reused. So merge the members by user id.
+        // Then turn the ids back into names, and drop deleted users.
         var mergedNames = joined.Users.ToDictionary(user => (user.Account, user.Name.ToUpperInvariant()), user => user.Name);
         var namesById = users.ToDictionary(user => user.Id, user => mergedNames[(user.Account, user.Name.ToUpperInvariant())]);
         var commonGroups = common is null ? null : GroupsWithMemberIds(common);
-        var groups = MergeLists(commonGroups, GroupsWithMemberIds(first), GroupsWithMemberIds(second), group => $"{group.Account}/{group.Name}", MergeGroup)
-            .Select(group => group with { Members = [.. group.Members.Where(namesById.ContainsKey).Select(id => namesById[id]).Distinct()] });
-        return joined with { Groups = [.. groups] };
+        var groups = MergeLists(commonGroups, GroupsWithMemberIds(first), GroupsWithMemberIds(second), group => $"{group.Account}/{group.Name}", MergeGroup);
+        string[] NamesOf(string[] ids) => [.. ids.Where(namesById.ContainsKey).Select(id => namesById[id]).Distinct()];
+        return joined with { Groups = [.. groups.Select(group => group with { Members = NamesOf(group.Members) })] };
     }
 
     // Three-way merge of a user. old is the last version that both servers had, or null.
@@ -66,8 +67,8 @@ public static class IdentityMerge
             Policies = MergeLists(old?.Policies, first.Policies, second.Policies, policy => policy.Name, PickChanged),
         };
 
-    // Keeps all items of both servers. Deletions need no handling: only release 0.1 leaves a common version to
-    // compare with, and it had no tags, managed policies or providers.
+    // Keeps all items of both servers. A deletion could be detected only against a common version. Only release 0.1
+    // saved such a version, and that release had no tags, managed policies or providers.
     private static T[]? Union<T>(IEnumerable<T>? first, IEnumerable<T>? second, Func<T, string> id) => (second ?? []).UnionBy(first ?? [], id).ToArrayOrNull();
 
     // Keeps the version that was changed, or the second if both were.
@@ -83,7 +84,7 @@ public static class IdentityMerge
         var firstById = first.ToDictionary(id);
         var secondById = second.ToDictionary(id);
 
-        // An item that only one server has is either new there, or was common and has been deleted on the other server.
+        // If only one server has an item, keep it only if it is new. Otherwise the other server has deleted it.
         bool IsNew(T item) => !commonById.ContainsKey(id(item));
         var keptOfSecond =
             from item in second
@@ -94,7 +95,7 @@ public static class IdentityMerge
         return [.. keptOfSecond, .. newInFirst];
     }
 
-    // Merges users or roles that both servers created under one name. A single server would have only one of them.
+    // Both servers may have created a user or role with the same name. Names must be unique, so merge the two.
     private static T[] MergeSameNames<T>(T[] items, Func<T, (string Account, string Name)> name, Func<T?, T, T, T> merge)
         where T : class =>
         [

@@ -75,6 +75,7 @@ public static class IdentityRecords
             _ => new Head(Format: 1, records.Find(Accounts, AllAccounts)!, ServesApi: false),
         };
 
+    // Writes the head: the record that lists the accounts. It uses format 1 if possible. Null removes it.
     private static RecordSet WithHead(RecordSet records, IdentityRecord? identities)
     {
         if (identities is null)

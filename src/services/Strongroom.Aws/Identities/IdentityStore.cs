@@ -16,7 +16,8 @@ public sealed class IdentityStore(DeploymentRecords records)
 
     public DeploymentRecords Records => records;
 
-    /// <summary>Replaces the key of session tokens. All sessions end at all servers, and an earlier copy of the records can't create valid tokens.</summary>
+    /// <summary>Ends all sessions on all servers, by replacing the key that encrypts session tokens.</summary>
+    /// <remarks>Afterwards, the key in an old copy of the records can't create valid tokens.</remarks>
     public void EndSessions() => records.Change(SessionKey.EndAll);
 
     /// <inheritdoc cref="DeploymentRecords.Read"/>
@@ -27,8 +28,8 @@ public sealed class IdentityStore(DeploymentRecords records)
         if (cached?.Source != all)
         {
             // Parsing is slow, so the identities are reused if only other records have changed.
-            var unchanged = cached is not null && all.SharesIdentities(cached.Source) ? cached.Identities : null;
-            var identities = unchanged ?? new KnownIdentities(all.Identities() ?? throw NoIdentitiesError());
+            var reusable = cached is not null && all.SharesIdentities(cached.Source) ? cached.Identities : null;
+            var identities = reusable ?? new KnownIdentities(all.Identities() ?? throw NoIdentitiesError());
             cached = new Cached(all, identities);
             _cached = cached;
         }

@@ -51,7 +51,7 @@ public sealed class KnownIdentities
 
         var managed = Array.ConvertAll(caller.Scope.PolicyIds ?? [], PoliciesOf);
 
-        // A deleted policy may have had a Deny, so the session then gets an empty list, which allows nothing.
+        // A deleted policy may have had a Deny. To be safe, return an empty list, which allows nothing.
         var isAnyDeleted = managed.Any(policies => policies is []);
         return isAnyDeleted ? [] : [.. caller.Scope.ParsedPolicy, .. managed.SelectMany(policies => policies)];
     }

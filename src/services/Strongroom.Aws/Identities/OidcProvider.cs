@@ -33,6 +33,9 @@ public sealed record OidcProvider(string Account, string Url, string Id, DateTim
     /// <summary>A text that changes with each setting that decides which keys are trusted.</summary>
     internal string KeySource => $"{string.Join(',', Thumbprints)}\0{Keys}\0{Authorities}";
 
-    internal static string ArnOf(string account, string url) =>
-        $"arn:aws:iam::{account}:oidc-provider/{(url.StartsWith(Scheme, StringComparison.Ordinal) ? url[Scheme.Length..] : url)}";
+    internal static string ArnOf(string account, string url)
+    {
+        var name = url.StartsWith(Scheme, StringComparison.Ordinal) ? url[Scheme.Length..] : url;
+        return $"arn:aws:iam::{account}:oidc-provider/{name}";
+    }
 }

@@ -53,14 +53,18 @@ public static class PrincipalBinding
     }
 
     /// <summary>Whether a principal is an account's number or its root.</summary>
-    public static bool IsAccount(string name) => IdentityChanges.IsAccount(name.Split(':') is ["arn", _, "iam", "", var account, "root"] ? account : name);
+    public static bool IsAccount(string name)
+    {
+        var accountId = name.Split(':') is ["arn", _, "iam", "", var ofRoot, "root"] ? ofRoot : name;
+        return IdentityChanges.IsAccount(accountId);
+    }
 
     /// <summary>Returns the id to which a principal was bound, if no user or role has it any more. Otherwise returns null.</summary>
     public static string? IdIfDeleted(this IdentityRecord record, string arn, string? boundId) =>
         boundId is null || boundId == record.IdOf(arn) ? null : boundId;
 
-    /// <summary>Lists a stored policy's deleted principals, which readers see as unique ids.</summary>
-    /// <remarks>The policy's next version may keep these ids, so that people can save what they have read.</remarks>
+    /// <summary>Lists the deleted users and roles in a stored policy. Clients see them as unique ids.</summary>
+    /// <remarks>A new version of the policy may contain these ids, so that a client can read and save it.</remarks>
     public static IEnumerable<(string Written, string Id)> FindDeleted(
         this IdentityRecord record,
         ResourcePolicy stored,
@@ -101,5 +105,6 @@ public static class PrincipalBinding
         return record;
     }
 
+    // The unique ids of users begin with AIDA, and those of roles with AROA.
     private static bool IsUniqueId(string name) => name.StartsWith("AIDA", StringComparison.Ordinal) || name.StartsWith("AROA", StringComparison.Ordinal);
 }

@@ -44,7 +44,7 @@ public static class RightsGain
 
     public static bool NeedsApproval(RecordSet records) => records.Find(Setting.Kind, SettingName) is not null;
 
-    /// <summary>Returns the settings of single sign-on that were committed, and so approved. Null if there are none.</summary>
+    /// <summary>Returns the stored settings of single sign-on, or null. Stored settings are approved.</summary>
     public static JsonNode? ConsoleProviderIn(RecordSet records) =>
         records.ContentOf("shared-settings/console") is { } content ? ProviderIn(JsonNode.Parse(content)) : null;
 
@@ -60,7 +60,7 @@ public static class RightsGain
             return null;
         }
 
-        // An approval is found only by this text. Different changes can have the same gains, so add their steps.
+        // This text identifies the approval. Two changes can have the same gains, so the text also lists the steps.
         var summary = string.Join("; ", gains);
         var edits = keepsIdentities ? [] : IdentityDifference.Describe(before.Identities(), after.Identities(), summary);
         var otherWrites = writes
@@ -105,7 +105,11 @@ public static class RightsGain
     }
 
     // Whether the setting's comma-separated list has gained an entry.
-    private static bool AddsProxy(JsonNode? old, JsonNode updated) => $"{updated["value"]}".Split(',').Except($"{old?["value"]}".Split(',')).Any();
+    private static bool AddsProxy(JsonNode? old, JsonNode updated)
+    {
+        static string[] ProxiesIn(JsonNode? setting) => $"{setting?["value"]}".Split(',');
+        return ProxiesIn(updated).Except(ProxiesIn(old)).Any();
+    }
 
     // Returns null unless an external key store gets new credentials or keys, or admits more callers.
     private static string? DescribeKeyStoreGain(JsonNode? old, JsonNode updated)
@@ -143,11 +147,9 @@ public static class RightsGain
                 gains.Add((isOldKey ? $"enable the access key {key.Id} of" : "create an access key for", user.Arn));
             }
 
-            ComparePolicies(
-                user.Arn,
-                old is null ? [] : [.. before!.PoliciesOf(old).Select(WithLabel), .. oldGroupPolicies[(old.Account, old.Name)]],
-                [.. after!.PoliciesOf(user).Select(WithLabel), .. newGroupPolicies[(user.Account, user.Name)]]
-            );
+            LabelledPolicy[] oldPolicies = old is null ? [] : [.. before!.PoliciesOf(old).Select(WithLabel), .. oldGroupPolicies[(old.Account, old.Name)]];
+            LabelledPolicy[] newPolicies = [.. after!.PoliciesOf(user).Select(WithLabel), .. newGroupPolicies[(user.Account, user.Name)]];
+            ComparePolicies(user.Arn, oldPolicies, newPolicies);
             CompareTags(old, user);
         }
 
@@ -192,8 +194,10 @@ public static class RightsGain
         {
             var allowing = DescribePoliciesOnlyIn(updated, old, denial: false).ToArray();
             gains.AddRange(allowing.Select(policy => ($"give the policy {policy} to", holder)));
-            newDenials.AddRange(DescribePoliciesOnlyIn(updated, old, denial: true).Except(allowing).Select(policy => ($"give the policy {policy} to", holder)));
-            gains.AddRange(DescribePoliciesOnlyIn(old, updated, denial: true).Select(policy => ($"take the policy {policy} from", holder)));
+            var onlyDenying = DescribePoliciesOnlyIn(updated, old, denial: true).Except(allowing);
+            newDenials.AddRange(onlyDenying.Select(policy => ($"give the policy {policy} to", holder)));
+            var removedDenials = DescribePoliciesOnlyIn(old, updated, denial: true);
+            gains.AddRange(removedDenials.Select(policy => ($"take the policy {policy} from", holder)));
         }
     }
 
@@ -206,20 +210,22 @@ public static class RightsGain
 
     private static LabelledPolicy WithLabel(UserPolicy policy) => new(RightsText.Quote(policy.Name), policy.Document);
 
-    // Describes the policies that the others lack, and that have a Deny (or, if denial is false, an Allow).
+    // Describes the policies that are not in `others` and have this effect: Deny for true, Allow for false.
     private static IEnumerable<string> DescribePoliciesOnlyIn(LabelledPolicy[] policies, LabelledPolicy[] others, bool denial) =>
         policies
-            .Where(policy => !Array.Exists(others, other => other.Document == policy.Document) && Policy.Parse(policy.Document).HasEffect(denial))
+            .Where(policy => !others.Select(other => other.Document).Contains(policy.Document))
+            .Where(policy => Policy.Parse(policy.Document).HasEffect(denial))
             .Select(policy => $"{policy.Label} with the text {PolicyText.Format(policy.Document)}");
 
     private static string FormatTags(IIamEntity? entity) =>
         entity?.Tags is { } tags ? string.Join(", ", tags.Select(tag => $"'{tag.Key}': '{tag.Value}'")) : "";
 
-    // Describes providers that are new, or have other keys, more audiences or another rule for the claim azp.
+    // Describes each OIDC provider that is new, or has new keys, more audiences or a changed check of the claim azp.
     private static IEnumerable<(string Change, string Holder)> DescribeProviderGains(OidcProvider[] before, OidcProvider[] after) =>
         from provider in after
         let old = Array.Find(before, other => other.Id == provider.Id && other.Arn == provider.Arn)
-        where old?.KeySource != provider.KeySource || provider.Audiences.Except(old!.Audiences).Any() || old.ChecksAzp != provider.ChecksAzp
+        let hasNewKeys = old?.KeySource != provider.KeySource // Also true for a new provider.
+        where hasNewKeys || provider.Audiences.Except(old!.Audiences).Any() || old.ChecksAzp != provider.ChecksAzp
         let audiences = Members.TextArray(provider.Audiences).ToJsonString()
         let keys = provider.Keys is { } stored ? RightsText.DescribeKeySet(stored) : "the issuer's published keys"
         let authorities = RightsText.DescribeAuthorities(provider.Authorities)

@@ -11,8 +11,11 @@ namespace Strongroom.Aws.Identities;
 public static class RightsText
 {
     /// <summary>Quotes a text that the requester has chosen, so that it can't imitate the words around it.</summary>
-    public static string Quote(string text) =>
-        '"' + OperationTexts.Escape(text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)) + '"';
+    public static string Quote(string text)
+    {
+        var escaped = text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal);
+        return '"' + OperationTexts.Escape(escaped) + '"';
+    }
 
     /// <summary>The fingerprint has the form that <c>openssl x509 -fingerprint -sha256</c> prints.</summary>
     public static string DescribeCertificate(X509Certificate2 certificate)
@@ -21,7 +24,8 @@ public static class RightsText
         return $"{Quote(certificate.Subject)} (SHA-256 fingerprint {fingerprint})";
     }
 
-    /// <summary>Returns a clause that lists the CAs, or "" for null, which means the machine's own CAs.</summary>
+    /// <summary>Returns a clause that lists the CAs in a PEM text.</summary>
+    /// <param name="pem">Null means the machine's own CAs. The clause is then empty.</param>
     internal static string DescribeAuthorities(string? pem)
     {
         if (pem is null)
@@ -76,7 +80,8 @@ public static class RightsText
             + $"the scopes {Show(provider["scopes"])}, names from {names}, and groups from the claim {Show(provider["groups_claim"])}"
             + $"{DescribeAuthorities((string?)provider["authorities"])}: {string.Join(", or else ", roles)}. Sessions end after {idleMinutes?.ToJsonString()} idle minutes";
 
-        // The secret can verify ID tokens. Without the prefix, a long secret's hash is its HMAC key (RFC 2104, 2).
+        // The secret can be the HMAC key of ID tokens. HMAC replaces a long key by its hash (RFC 2104, 2), so the plain
+        // hash would reveal that key. The prefix prevents this.
         static string HashOf(JsonNode value) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"client-secret:{value}")));
 
         static string Show(JsonNode? value) => Quote($"{value}");

@@ -50,9 +50,9 @@ public sealed record Role(string Account, string Name, string Id, DateTimeOffset
     /// <inheritdoc cref="StatementCheck.FindIneffective"/>
     public IEnumerable<string> FindIneffectiveTrust()
     {
-        var idle = StatementCheck.FindIneffective([.. ResourcePolicy.ParseTrust(Trust).Statements], admitsProviders: true);
+        var findings = StatementCheck.FindIneffective([.. ResourcePolicy.ParseTrust(Trust).Statements], admitsProviders: true);
         var ignoresProviders = !HasCurrentTrust && ReadTrust().Providers.Any();
-        return ignoresProviders ? idle.Append($"its Federated principals are not admitted, because {OutdatedTrustMessage}") : idle;
+        return ignoresProviders ? findings.Append($"its Federated principals are not admitted, because {OutdatedTrustMessage}") : findings;
     }
 
     /// <summary>Returns the trust policy, bound to unique ids and without Allows for missing principals.</summary>

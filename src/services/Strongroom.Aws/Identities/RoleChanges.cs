@@ -48,7 +48,8 @@ public static class RoleChanges
 
         // The new role is added before its trust policy is bound, because a role may trust itself.
         var cleaned = record.DistrustMissingPrincipals();
-        return cleaned.With(record.With(created).WithBoundTrust(created, exempt: []));
+        var bound = record.With(created).WithBoundTrust(created, exempt: []);
+        return cleaned.With(bound);
     }
 
     /// <summary>Changes a role's trust policy and the maximum duration of its sessions. Existing sessions continue.</summary>

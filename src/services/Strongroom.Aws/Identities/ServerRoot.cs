@@ -47,7 +47,7 @@ public sealed class ServerRoot : IDisposable
     {
         try
         {
-            // A shared file has an ACL. Its group bits then apply to the users that the ACL names, so they are allowed.
+            // A shared file may have group bits: with its ACL, they apply only to the users that the ACL names.
             var mode = File.GetUnixFileMode(file);
             var groupBits = SharedFolder.IsShared(file) ? UnixFileMode.GroupRead | UnixFileMode.GroupWrite : 0;
             var allowedBits = OwnerOnly | groupBits;

@@ -97,9 +97,9 @@ internal sealed class SessionTokens(IdentityStore identities)
             return null;
         }
 
-        var plaintext = keys
-            .All.Select(key => key.Open(Purpose, content.AsSpan(0, length)) ?? key.Open(ScopedPurpose, content.AsSpan(0, length)))
-            .FirstOrDefault(opened => opened is not null);
+        var encrypted = content.AsMemory(0, length);
+        byte[]? TryOpen(ServerRoot key) => key.Open(Purpose, encrypted.Span) ?? key.Open(ScopedPurpose, encrypted.Span);
+        var plaintext = keys.All.Select(TryOpen).FirstOrDefault(opened => opened is not null);
         if (plaintext is null || JsonSerializer.Deserialize(plaintext, IdentityJson.Default.Session) is not { } session)
         {
             return null;
@@ -110,7 +110,8 @@ internal sealed class SessionTokens(IdentityStore identities)
             keys.Opened.Clear();
         }
 
-        return keys.Opened[token] = session;
+        keys.Opened[token] = session;
+        return session;
     }
 
     /// <param name="All">The current key is first.</param>

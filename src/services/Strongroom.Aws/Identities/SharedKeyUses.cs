@@ -34,7 +34,8 @@ public sealed class SharedKeyUses(DeploymentRecords records)
         return uses;
     }
 
-    /// <summary>Shares this machine's uses once a minute, if <paramref name="canShare"/> says the KMS serves.</summary>
+    /// <summary>Shares this machine's uses of access keys once a minute.</summary>
+    /// <param name="canShare">Whether the KMS is serving. While it is not, nothing is shared.</param>
     public Task RunAsync(Func<bool> canShare, TimeProvider time, CancellationToken stop) =>
         Background.RepeatAsync(
             TimeSpan.FromMinutes(1),
@@ -58,10 +59,11 @@ public sealed class SharedKeyUses(DeploymentRecords records)
         records.ChangeIfNeeded(all => Merge(all, local));
     }
 
-    /// <summary>Deletes the uses of deleted keys and tokens, and adds local uses that are sufficiently newer.</summary>
+    /// <summary>Forgets deleted keys and tokens. Stores each local use that is new, or 15 minutes newer.</summary>
     internal static RecordSet Merge(RecordSet all, IReadOnlyDictionary<string, AccessKeyUse> local)
     {
-        var existingIds = (all.Identities()?.Users ?? []).SelectMany(user => user.Keys, (_, key) => key.Id).ToHashSet();
+        var users = all.Identities()?.Users ?? [];
+        var existingIds = users.SelectMany(user => user.Keys).Select(key => key.Id).ToHashSet();
         existingIds.UnionWith(all.All(VaultToken.Kind).Select(token => token.UseId));
         var merged = all.Without(Kind, entry => !existingIds.Contains(entry.AccessKeyId));
         foreach (var (id, use) in local.Where(entry => existingIds.Contains(entry.Key)))

@@ -17,10 +17,10 @@ public static class UniqueId
 
     public static AccessKey NewAccessKey(DateTimeOffset now) => new(NewAccessKeyId("AKIA"), NewSecret(), now);
 
-    /// <summary>Ends with a checksum, so that development mode can tell even a deleted key from a dummy.</summary>
+    /// <summary>Creates an id with a checksum, so that development mode can tell deleted keys from fakes.</summary>
     internal static string NewAccessKeyId(string prefix) => WithChecksum(Generate(prefix));
 
-    /// <summary>Whether any deployment since release 0.8.0 has issued this access key id. This authenticates nobody.</summary>
+    /// <summary>Access key ids have a checksum since release 0.8.0. It is not secret and proves nothing.</summary>
     internal static bool HasValidChecksum(string id) => id.Length > ChecksumLength && id == WithChecksum(id);
 
     internal static string NewSecret() => RandomNumberGenerator.GetString(SecretLetters, 40);

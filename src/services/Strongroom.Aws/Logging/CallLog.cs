@@ -57,7 +57,7 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
     /// <summary>Reserves room for the event of a call that is about to change something.</summary>
     public void Reserve(ServedCall call) => call.Place = Open().Reserve(SerializeEvent(call).Length + MaxOutcomeLength);
 
-    /// <summary>Logs a call, unless it is already logged, or is unsigned and succeeded without a session.</summary>
+    /// <summary>Logs a call at most once. An anonymous call that succeeded is not logged.</summary>
     public async Task WriteAsync(ServedCall call)
     {
         using var reserved = call.Place;
@@ -83,7 +83,7 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
         }
         catch (Exception failed) when ((failed is IOException or UnauthorizedAccessException) && call.Error is not null)
         {
-            // The call is refused anyway, and its own error says more.
+            // The call has already failed. Its own error helps the client more than this one.
         }
     }
 

@@ -32,10 +32,11 @@ public static class LoggedCaller
         json.WriteEndObject();
     }
 
-    /// <summary>Whether a text that a caller has given as an access key's id may be logged. Another text may be a secret in the wrong place.</summary>
+    /// <summary>Whether the text looks like an access key id. Don't log other texts: they may be secrets.</summary>
     public static bool IsKeyId(ReadOnlySpan<char> text) => text.Length is >= 16 and <= 30 && !text.ContainsAnyExcept(KeyIdLetters);
 
-    /// <summary>Returns the access key that a header Authorization names, even if the header is not valid. Null if there is none that may be logged.</summary>
+    /// <summary>Returns the access key id in an Authorization header, even if the header is invalid.</summary>
+    /// <returns>Null if the header has no id that is safe to log.</returns>
     internal static string? KeyIdIn(ReadOnlySpan<char> authorization)
     {
         const string Start = "Credential=";

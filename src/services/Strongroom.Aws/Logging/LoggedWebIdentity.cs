@@ -5,7 +5,7 @@ namespace Strongroom.Aws.Logging;
 /// <summary>A caller whose token is valid.</summary>
 internal sealed record LoggedWebIdentity(string Account, string ProviderArn, string Audience, string Subject)
 {
-    /// <summary>Writes the member userIdentity as CloudTrail does. It adds arn, by which lists and searches name a caller.</summary>
+    /// <summary>Writes CloudTrail's userIdentity, plus "arn", because lists and searches name callers by it.</summary>
     public void Write(Utf8JsonWriter json)
     {
         json.WriteStartObject();

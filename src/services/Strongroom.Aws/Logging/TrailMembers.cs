@@ -33,8 +33,8 @@ public static class TrailMembers
             select KeyValuePair.Create($"{char.ToLowerInvariant(member.Key[0])}{member.Key[1..]}Id", (JsonNode?)id.DeepClone())
         );
 
-    /// <summary>Writes the members into the current object. Their names begin with a small letter, as in CloudTrail.</summary>
-    /// <param name="isResponse">Nested names begin with a small letter only in responses.</param>
+    /// <summary>Writes the loggable members into the current object, in camelCase as in CloudTrail.</summary>
+    /// <param name="isResponse">In a response, nested names are also in camelCase. In a request, they are kept.</param>
     public static void Write(Utf8JsonWriter json, JsonObject members, Shape shape, bool isResponse)
     {
         Span<char> camelCase = stackalloc char[64];
@@ -58,10 +58,10 @@ public static class TrailMembers
         {
             case JsonObject members when isResponse && shape.Kind == ShapeKind.Structure:
                 json.WriteStartObject();
-                Write(json, members, shape, isResponse);
+                Write(json, members, shape, isResponse); // Converts the names to camelCase.
                 json.WriteEndObject();
                 break;
-            case JsonObject members:
+            case JsonObject members: // A map, or a structure in a request. Its names are kept.
                 json.WriteStartObject();
                 foreach (var (name, inner) in members)
                 {

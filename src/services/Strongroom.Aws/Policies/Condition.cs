@@ -34,9 +34,9 @@ internal sealed class Condition
     private Condition(string name, string key, string[] wanted, Converter<string, string> normalize)
     {
         Key = normalize(key);
-        Wanted = Array.ConvertAll(wanted, normalize);
+        var normalized = Array.ConvertAll(wanted, normalize);
         _isNamedByClient = ConditionKeys.IsNamedByClient(key);
-        Wanted = _isNamedByClient ? Wanted : Array.ConvertAll(Wanted, Partitions.ToStoredIfGlobal);
+        Wanted = _isNamedByClient ? normalized : Array.ConvertAll(normalized, Partitions.ToStoredIfGlobal);
         _given = (name, key, wanted);
 
         // The name has the form [Quantifier:]Comparison[IfExists].
@@ -115,7 +115,8 @@ internal sealed class Condition
             _ => false,
         };
 
-    /// <summary>Says how an Allow with this condition admits fewer requests than before release 0.10. Null if it needs no review.</summary>
+    /// <summary>Says why this condition makes an Allow stricter since release 0.10.</summary>
+    /// <returns>Null if the condition needs no review.</returns>
     public string? DescribeNarrowing()
     {
         if (IsPlainNegation && ConditionKeys.CanBeList(Key))
@@ -123,7 +124,8 @@ internal sealed class Condition
             return $"it no longer applies if only some values of {Key} are excluded. Write ForAllValues:{_given.Name} to confirm that";
         }
 
-        // A text in NFC loses only its look-alikes and needs no correction. Encryption contexts were always exact.
+        // Since 0.10, an Allow matches only the Unicode form in which it is written. That is harmless for the usual
+        // form, NFC. Encryption contexts were always compared exactly.
         var wasExact = Key.StartsWith("kms:EncryptionContext", StringComparison.OrdinalIgnoreCase);
         var isComposed = _exact is null;
         return wasExact || isComposed || IsNegated
@@ -147,7 +149,7 @@ internal sealed class Condition
             return false;
         }
 
-        // An Allow must also hold for the texts as they were written, unless normalising has changed none of them.
+        // That compared normalised texts. An Allow must also hold for the original texts, if they are different.
         var asWritten = _exact ?? this;
         var hasOneForm = _exact is null && request.Context == request.ExactContext;
         return hasOneForm || asWritten.Holds(request.ExactContext, isDenial: false);
@@ -157,8 +159,11 @@ internal sealed class Condition
     public bool HoldsFor(string[] values) => Holds(new Dictionary<string, string[]> { [Key] = values }, isDenial: true);
 
     // The operator Null takes true or false. A value with a variable can't be checked before it is expanded.
-    private bool IsValidOperand(string wanted) =>
-        _operator is null ? bool.TryParse(wanted, out _) : wanted.Contains("${", StringComparison.Ordinal) || _operator.Takes(wanted);
+    private bool IsValidOperand(string wanted)
+    {
+        var hasVariable = wanted.Contains("${", StringComparison.Ordinal);
+        return _operator is null ? bool.TryParse(wanted, out _) : (hasVariable || _operator.Takes(wanted));
+    }
 
     private bool Holds(IReadOnlyDictionary<string, string[]> context, bool isDenial)
     {
@@ -184,10 +189,14 @@ internal sealed class Condition
         return MustAllValuesPass(isDenial) ? values.All(value => Accepts(value, context)) : values.Any(value => Accepts(value, context));
     }
 
-    // Whether all of the request's values must pass the comparison, or only one. A client could hide a value behind
-    // another one: in names that differ only in case, or in a list under an operator such as StringNotEquals.
-    // In those cases, one value is enough for a Deny, but an Allow needs all.
-    private bool MustAllValuesPass(bool isDenial) => (_isNamedByClient || IsPlainNegation) ? !isDenial : _quantifier == Quantifier.AllValues;
+    // Whether all of the request's values must pass the comparison, or only one.
+    private bool MustAllValuesPass(bool isDenial)
+    {
+        // A client could add a harmless value to hide a forbidden one: under a name that differs only in case, or in a
+        // list under an operator such as StringNotEquals. Then a Deny needs only one value, and an Allow needs all.
+        var canHideValue = _isNamedByClient || IsPlainNegation;
+        return canHideValue ? !isDenial : _quantifier == Quantifier.AllValues;
+    }
 
     private bool Accepts(string value, IReadOnlyDictionary<string, string[]> context)
     {

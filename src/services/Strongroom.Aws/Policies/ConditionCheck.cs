@@ -7,10 +7,10 @@ internal static class ConditionCheck
 
     public static string? FindImpossible(Condition[] conditions)
     {
-        // These conditions hold only if the request has a value that matches.
-        foreach (var condition in conditions.Where(item => item is { IsNegated: false, NeedsValue: true, Wanted: not [] }))
+        var needingMatch = conditions.Where(item => item is { IsNegated: false, NeedsValue: true, Wanted: not [] });
+        foreach (var condition in needingMatch)
         {
-            if (Array.TrueForAll(condition.Wanted, wanted => !CanMatch(condition, wanted)))
+            if (!Array.Exists(condition.Wanted, wanted => CanMatch(condition, wanted)))
             {
                 return FindWrongValue(condition);
             }
@@ -43,7 +43,7 @@ internal static class ConditionCheck
     private static bool IsIncompleteArn(Condition condition, string wanted) =>
         condition.Comparison.StartsWith("Arn", StringComparison.Ordinal) && Wildcards.ArnParts(wanted).Length < 6;
 
-    // Whether any value that the key can have could match this value of the policy. True in doubt.
+    // Whether a request could ever match `wanted`, one of the condition's values. Returns true if that is unknown.
     private static bool CanMatch(Condition condition, string wanted)
     {
         if (IsIncompleteArn(condition, wanted))
@@ -61,25 +61,26 @@ internal static class ConditionCheck
             return Wildcards.HasVariables(wanted) || Array.Exists(values.Forms, value => comparison.Matches(value, wanted, NoVariables));
         }
 
-        return condition.Comparison.Replace("Not", "", StringComparison.Ordinal) switch
+        var positiveComparison = condition.Comparison.Replace("Not", "", StringComparison.Ordinal);
+        return positiveComparison switch
         {
             "StringLike" or "ArnLike" or "ArnEquals" => CanMatchForm(wanted, hasWildcards: true),
             "StringEquals" or "BinaryEquals" => CanMatchForm(wanted, hasWildcards: false),
             "StringEqualsIgnoreCase" or "Bool" => CanMatchForm(wanted, hasWildcards: false, ignoreCase: true),
-            _ => CanMatchForm("1*", hasWildcards: true), // Numbers, dates and addresses can begin with a digit.
+            _ => CanMatchForm("1*", hasWildcards: true), // Numeric, Date or IpAddress: can a value begin with a digit?
         };
 
         bool CanMatchForm(string text, bool hasWildcards, bool ignoreCase = false) =>
             Array.Exists(values.Forms, form => ValueForm.CanMatch(form, text, hasWildcards, ignoreCase));
     }
 
-    // Whether no value of the key meets all conditions. False if the possible values can't be listed.
+    // Whether the conditions on one key can never all be true. Returns false if that is unknown.
     private static bool Contradict(string key, Condition[] conditions)
     {
         var canHaveSeveralValues = ConditionKeys.CanBeList(key) || ConditionKeys.IsNamedByClient(key);
         if (canHaveSeveralValues || AllHold([]) || AllHold(ConditionKeys.OmittedFalse))
         {
-            return false;
+            return false; // A list may meet all conditions, or an omitted key does.
         }
 
         // Only these values could meet all conditions: those of an enumeration, or else those of a StringEquals.

@@ -151,15 +151,19 @@ public static class ConditionKeys
         }
     }
 
-    /// <summary>Whether clients choose the key's ending, e.g. a tag's name. It can have several values.</summary>
+    /// <summary>Whether a client chooses the end of the key's name, as in aws:RequestTag/NAME.</summary>
+    /// <remarks>Such a key can have several values.</remarks>
     internal static bool IsNamedByClient(string key) => Array.Exists(ClientNamedPrefixes, family => key.StartsWith(family, StringComparison.OrdinalIgnoreCase));
 
     internal static bool IsAlwaysAbsent(string key) => AlwaysAbsentKeys.Contains(key);
 
-    /// <summary>Whether a request can have several values for the key. Any claim of a token except its subject can be a list.</summary>
-    internal static bool CanBeList(string key) =>
-        MultiValuedKeys.Contains(key)
-        || (IsOfOtherService(key) && !key.StartsWith("iam:", StringComparison.OrdinalIgnoreCase) && !key.EndsWith(":sub", StringComparison.OrdinalIgnoreCase));
+    /// <summary>Whether a request can have several values for the key.</summary>
+    internal static bool CanBeList(string key)
+    {
+        // Any claim of an OIDC token can be a list, except its subject.
+        bool IsClaim() => IsOfOtherService(key) && !key.StartsWith("iam:", StringComparison.OrdinalIgnoreCase);
+        return MultiValuedKeys.Contains(key) || (IsClaim() && !key.EndsWith(":sub", StringComparison.OrdinalIgnoreCase));
+    }
 
     public static string SupportedKeysText =>
         string.Join(
@@ -171,7 +175,7 @@ public static class ConditionKeys
     {
         var context = CreateContext(origin, now);
 
-        // An empty list means that the key has no value. As in AWS, only temporary credentials have one for MFA.
+        // An empty list means that the key is absent. As in AWS, only temporary credentials have the MFA key.
         var isTemporary = caller.SessionBegan is not null || caller.RoleArn is not null;
         context["aws:MultiFactorAuthPresent"] = isTemporary ? False : [];
         context["aws:PrincipalAccount"] = [caller.AccountId];

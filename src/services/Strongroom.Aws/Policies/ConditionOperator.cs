@@ -19,13 +19,23 @@ internal sealed record ConditionOperator(bool IsNegated, Func<string, string, IR
         AddPair("StringLike", "StringNotLike", (value, wanted, context) => Wildcards.Match(wanted, value, context), _ => true);
         AddPair("ArnLike", "ArnNotLike", MatchArn, _ => true);
         AddPair("ArnEquals", "ArnNotEquals", MatchArn, _ => true);
-        Add("StringEquals", "StringNotEquals", (value, wanted) => value == wanted, _ => true);
-        Add("StringEqualsIgnoreCase", "StringNotEqualsIgnoreCase", (value, wanted) => value.Equals(wanted, StringComparison.OrdinalIgnoreCase), _ => true);
-        Add("IpAddress", "NotIpAddress", IsInNetwork, wanted => ParseNetwork(wanted) is not null);
-        Add("NumericEquals", "NumericNotEquals", (value, wanted) => Compare(ParseNumber, value, wanted) == 0, IsNumber);
-        Add("DateEquals", "DateNotEquals", (value, wanted) => Compare(ParseDate, value, wanted) == 0, IsDate);
-        Add("BinaryEquals", negated: null, (value, wanted) => value == wanted, _ => true);
-        Add("Bool", negated: null, (value, wanted) => value.Equals(wanted, StringComparison.OrdinalIgnoreCase), wanted => bool.TryParse(wanted, out _));
+        AddExpanding("StringEquals", "StringNotEquals", (value, wanted) => value == wanted, _ => true);
+        AddExpanding(
+            "StringEqualsIgnoreCase",
+            "StringNotEqualsIgnoreCase",
+            (value, wanted) => value.Equals(wanted, StringComparison.OrdinalIgnoreCase),
+            _ => true
+        );
+        AddExpanding("IpAddress", "NotIpAddress", IsInNetwork, wanted => ParseNetwork(wanted) is not null);
+        AddExpanding("NumericEquals", "NumericNotEquals", (value, wanted) => Compare(ParseNumber, value, wanted) == 0, IsNumber);
+        AddExpanding("DateEquals", "DateNotEquals", (value, wanted) => Compare(ParseDate, value, wanted) == 0, IsDate);
+        AddExpanding("BinaryEquals", negated: null, (value, wanted) => value == wanted, _ => true);
+        AddExpanding(
+            "Bool",
+            negated: null,
+            (value, wanted) => value.Equals(wanted, StringComparison.OrdinalIgnoreCase),
+            wanted => bool.TryParse(wanted, out _)
+        );
         (string Name, Func<int, bool> Holds)[] orders =
         [
             ("LessThan", order => order < 0),
@@ -35,8 +45,8 @@ internal sealed record ConditionOperator(bool IsNegated, Func<string, string, IR
         ];
         foreach (var (name, holds) in orders)
         {
-            Add("Numeric" + name, negated: null, (value, wanted) => Compare(ParseNumber, value, wanted) is { } order && holds(order), IsNumber);
-            Add("Date" + name, negated: null, (value, wanted) => Compare(ParseDate, value, wanted) is { } order && holds(order), IsDate);
+            AddExpanding("Numeric" + name, negated: null, (value, wanted) => Compare(ParseNumber, value, wanted) is { } order && holds(order), IsNumber);
+            AddExpanding("Date" + name, negated: null, (value, wanted) => Compare(ParseDate, value, wanted) is { } order && holds(order), IsDate);
         }
 
         return all;
@@ -45,15 +55,15 @@ internal sealed record ConditionOperator(bool IsNegated, Func<string, string, IR
         static bool IsDate(string text) => ParseDate(text) is not null;
 
         // Adds an operator that compares with the policy's value after its variables are expanded.
-        void Add(string name, string? negated, Func<string, string, bool> matches, Func<string, bool> takes) =>
-            AddPair(name, negated, (value, wanted, context) => Wildcards.Expand(wanted, context) is { } expanded && matches(value, expanded), takes);
+        void AddExpanding(string name, string? negated, Func<string, string, bool> matches, Func<string, bool> isValidOperand) =>
+            AddPair(name, negated, (value, wanted, context) => Wildcards.Expand(wanted, context) is { } expanded && matches(value, expanded), isValidOperand);
 
-        void AddPair(string name, string? negated, Func<string, string, IReadOnlyDictionary<string, string[]>, bool> matches, Func<string, bool> takes)
+        void AddPair(string name, string? negated, Func<string, string, IReadOnlyDictionary<string, string[]>, bool> matches, Func<string, bool> isValidOperand)
         {
-            all.Add(name, new ConditionOperator(IsNegated: false, matches, takes));
+            all.Add(name, new ConditionOperator(IsNegated: false, matches, isValidOperand));
             if (negated is not null)
             {
-                all.Add(negated, new ConditionOperator(IsNegated: true, matches, takes));
+                all.Add(negated, new ConditionOperator(IsNegated: true, matches, isValidOperand));
             }
         }
     }
@@ -63,7 +73,8 @@ internal sealed record ConditionOperator(bool IsNegated, Func<string, string, IR
     {
         var parts = value.Split(':', 6);
         var patterns = Wildcards.ArnParts(wanted);
-        return parts.Length == 6 && patterns.Length == 6 && parts.Zip(patterns).All(pair => Wildcards.Match(pair.Second, pair.First, context));
+        var areComplete = parts.Length == 6 && patterns.Length == 6;
+        return areComplete && patterns.Zip(parts, (pattern, part) => Wildcards.Match(pattern, part, context)).All(matches => matches);
     }
 
     private static bool IsInNetwork(string value, string wanted) =>
@@ -76,6 +87,7 @@ internal sealed record ConditionOperator(bool IsNegated, Func<string, string, IR
             return network;
         }
 
+        // A single address is a network with all bits in its prefix: /32 or /128.
         return IPAddress.TryParse(text, out var address) ? new IPNetwork(address, 8 * address.GetAddressBytes().Length) : null;
     }
 
@@ -88,9 +100,10 @@ internal sealed record ConditionOperator(bool IsNegated, Func<string, string, IR
     // Parses ISO 8601, or seconds since 1970 with an optional fraction.
     private static DateTimeOffset? ParseDate(string text)
     {
-        // A number up to 9999 can be a year. The upper limit is the beginning of the year 10000.
+        const long MaxYear = 9999; // A number up to this is not read as seconds, because it can be a year.
+        const long SecondsAtYear10000 = 253402300800;
         const NumberStyles Styles = NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent;
-        if (decimal.TryParse(text, Styles, CultureInfo.InvariantCulture, out var seconds) && seconds is > 9999 and < 253402300800)
+        if (decimal.TryParse(text, Styles, CultureInfo.InvariantCulture, out var seconds) && seconds is > MaxYear and < SecondsAtYear10000)
         {
             return DateTimeOffset.UnixEpoch.AddTicks((long)(seconds * TimeSpan.TicksPerSecond));
         }

@@ -27,20 +27,23 @@ internal static class ConditionWords
     public static string Describe(string operatorName, string key, string[] wanted)
     {
         const string IfExists = "IfExists";
-        var subject = operatorName.Split(':')[0] switch
+        var nameParts = operatorName.Split(':'); // [Quantifier:]Comparison[IfExists]
+        var subject = nameParts[0] switch
         {
             "ForAnyValue" => $"a value of {key}",
             "ForAllValues" => $"each value of {key}",
             _ => key,
         };
-        var comparison = operatorName.Split(':')[^1].Replace(IfExists, "", StringComparison.Ordinal);
+        var comparison = nameParts[^1].Replace(IfExists, "", StringComparison.Ordinal);
         if (comparison == "Null")
         {
-            return $"{key} is {string.Join(" or ", wanted.Select(value => bool.Parse(value) ? "missing" : "present"))}";
+            var states = wanted.Select(wantsNull => bool.Parse(wantsNull) ? "missing" : "present");
+            return $"{key} is {string.Join(" or ", states)}";
         }
 
         var orMissing = operatorName.EndsWith(IfExists, StringComparison.Ordinal) ? "is missing or " : "";
         var words = Array.Find(Comparisons, row => comparison.EndsWith(row.Ending, StringComparison.Ordinal)).Words;
-        return $"{subject} {orMissing}{words} {string.Join(" or ", wanted.Select(value => $"\"{value}\""))}";
+        var quotedValues = wanted.Select(value => $"\"{value}\"");
+        return $"{subject} {orMissing}{words} {string.Join(" or ", quotedValues)}";
     }
 }

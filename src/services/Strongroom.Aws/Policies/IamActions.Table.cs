@@ -51,6 +51,7 @@ internal static class IamActions
         .. Others.SelectMany(names => names.Split(' ')).Select(name => new PolicyAction($"iam:{name}", [""], [])),
     ];
 
+    // Returns the resource of the first target that the operation's input names, or "*".
     private static string ResourceOf(ServiceOperation operation) =>
         Targets.Where(target => operation.Input.Members.ContainsKey(target.Member)).Select(target => target.Resource).FirstOrDefault("*");
 }

@@ -46,7 +46,7 @@ public sealed class Policy
     /// <summary>Whether the policy has a statement with this effect: Deny for true, Allow for false.</summary>
     internal bool HasEffect(bool denial) => Array.Exists(_statements, statement => statement.IsDenial == denial);
 
-    /// <summary>Returns the statements that list an action without a wildcard.</summary>
+    /// <summary>Returns a policy of only the statements whose Action names this action, without wildcards.</summary>
     internal Policy FilterByExactAction(string action) =>
         new(Array.FindAll(_statements, rule => !rule.ExceptActions && rule.Actions.Contains(action, StringComparer.OrdinalIgnoreCase)));
 
@@ -56,7 +56,8 @@ public sealed class Policy
     internal static Policy RewriteForForecast(IEnumerable<Policy> policies, Outlook outlook) =>
         new(UnknownValues.Rewrite(policies.SelectMany(policy => policy._statements), outlook));
 
-    /// <summary>Omits the conditions that a forecast can't decide. Cached, because reports ask for each key.</summary>
+    /// <summary>Returns the policy without the conditions that a forecast can't decide.</summary>
+    /// <remarks>The last result is cached, because a report repeats this call for every KMS key.</remarks>
     internal Policy RewriteForForecast(Outlook outlook)
     {
         var last = _rewritten;
@@ -76,7 +77,8 @@ public sealed class Policy
     public static Decision Decide(IEnumerable<Policy> policies, PolicyRequest request)
     {
         var decision = Decision.NotAllowed;
-        foreach (var policy in policies as Policy[] ?? [.. policies])
+        var policyArray = policies as Policy[] ?? [.. policies]; // Looping over an array needs no enumerator.
+        foreach (var policy in policyArray)
         {
             foreach (var statement in policy._statements)
             {

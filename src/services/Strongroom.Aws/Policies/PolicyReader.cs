@@ -12,7 +12,7 @@ internal sealed class PolicyReader(int maxLength, bool isOfResource)
 
     public Statement[] Read(string document)
     {
-        // Most documents are far shorter, so their characters need not be counted.
+        // The limit does not count white space. Count exactly only if the whole text is over the limit.
         var length = document.Length > maxLength ? ResourcePolicy.LengthOf(document) : document.Length;
         if (length > maxLength)
         {
@@ -35,8 +35,8 @@ internal sealed class PolicyReader(int maxLength, bool isOfResource)
         }
         catch (Exception malformed) when (malformed is JsonException or InvalidOperationException)
         {
-            // InvalidOperationException means half of a surrogate pair. .NET counts lines from 0, and editors from 1.
-            var place = malformed is JsonException { LineNumber: { } line } ? $"line {line + 1}: " : "";
+            // InvalidOperationException is thrown for half of a surrogate pair.
+            var place = malformed is JsonException { LineNumber: { } lineIndex } ? $"line {lineIndex + 1}: " : "";
             var cause = malformed.Message.Split(" LineNumber:")[0].Replace(" Change the reader options.", "", StringComparison.Ordinal);
             throw new PolicyException($"It is not valid JSON: {place}{cause}", malformed);
         }
@@ -48,7 +48,8 @@ internal sealed class PolicyReader(int maxLength, bool isOfResource)
         var effectText = members.TryGetValue("Effect", out var effect) ? ReadText(effect, "Effect") : "";
         var (actions, exceptActions) = ReadMemberOrNegation(members, "Action", "NotAction");
         var (resources, exceptResources) = ReadMemberOrNegation(members, "Resource", "NotResource");
-        if (Array.Find(actions, name => name != "*" && name.Split(':') is not [{ Length: > 0 }, { Length: > 0 }]) is { } action)
+        static bool IsWellFormed(string name) => name == "*" || name.Split(':') is [{ Length: > 0 }, { Length: > 0 }];
+        if (Array.Find(actions, name => !IsWellFormed(name)) is { } action)
         {
             throw new PolicyException($"The action '{action}' is not * or service:operation.");
         }
@@ -67,7 +68,7 @@ internal sealed class PolicyReader(int maxLength, bool isOfResource)
         };
     }
 
-    // {"AWS": …} has accounts and users, and "*" is everybody. Others, such as AWS's services, can't call this server.
+    // Only "*" and {"AWS": …} name callers of this server. Other kinds, such as Service, are just recorded.
     private static Principals ReadPrincipals(Dictionary<string, JsonElement> members)
     {
         var isNotPrincipal = members.ContainsKey("NotPrincipal");
@@ -112,7 +113,7 @@ internal sealed class PolicyReader(int maxLength, bool isOfResource)
             select new Condition(comparison.Name, key.Name, ReadTexts(key.Value, key.Name)),
         ];
 
-    // Reads a member or its Not… form. AWS accepts a resource's statement without either; it then applies to nothing.
+    // Reads Action or NotAction, for example. As in AWS, a resource policy may omit both, which matches nothing.
     private (string[] Patterns, bool Except) ReadMemberOrNegation(Dictionary<string, JsonElement> members, string name, string negatedName) =>
         (members.TryGetValue(name, out var patterns), members.TryGetValue(negatedName, out var exceptions)) switch
         {

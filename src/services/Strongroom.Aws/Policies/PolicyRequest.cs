@@ -52,7 +52,7 @@ public sealed record PolicyRequest(string Action, string Resource, IReadOnlyDict
             .GroupBy(entry => TypedText.Normalize(entry.Key), StringComparer.OrdinalIgnoreCase)
             .ToDictionary(sameKey => sameKey.Key, ValuesOf, StringComparer.OrdinalIgnoreCase);
 
-        // Conditions recognise OmittedFalse by reference, so it must not be copied.
+        // OmittedFalse is a marker array that conditions compare by reference. So return it, not a copy.
         static string[] ValuesOf(IEnumerable<KeyValuePair<string, string[]>> sameKey) =>
             sameKey.First().Value == ConditionKeys.OmittedFalse
                 ? ConditionKeys.OmittedFalse

@@ -31,8 +31,8 @@ public static class PolicyText
             throw new PolicyException("Id and Sid must be strings.");
         }
 
-        var counts = sids.Select(id => $"{id}").Where(id => id.Length > 0).CountBy(id => id);
-        if (counts.FirstOrDefault(count => count.Value > 1).Key is { } repeated)
+        var givenSids = sids.Select(id => $"{id}").Where(id => id.Length > 0);
+        if (givenSids.GroupBy(id => id).FirstOrDefault(same => same.Count() > 1)?.Key is { } repeated)
         {
             throw new PolicyException($"Statement IDs (SID) in a single policy must be unique. Rename one of the statements {repeated}.");
         }

@@ -6,6 +6,7 @@ namespace Strongroom.Aws.Policies;
 /// <summary>Replaces principals in the text of a policy. All other text stays as the client wrote it, including the values of conditions.</summary>
 internal static class PrincipalText
 {
+    /// <summary>Renames the AWS principals in a policy's text. The rest of the text keeps its layout.</summary>
     /// <param name="policy">A valid policy.</param>
     /// <param name="replace">Returns the new name of a principal, or null to keep it. The new name must not need escaping in JSON.</param>
     public static string Replace(string policy, Func<string, string?> replace)
@@ -13,7 +14,7 @@ internal static class PrincipalText
         var text = Encoding.UTF8.GetBytes(policy);
         var reader = new Utf8JsonReader(text);
         var result = new StringBuilder();
-        var copied = 0;
+        var copiedBytes = 0;
         var principalDepth = -1; // The depth of the member Principal while the reader is in it, otherwise -1.
         var isInAwsMember = false;
         while (reader.Read())
@@ -21,7 +22,8 @@ internal static class PrincipalText
             var isInPrincipal = principalDepth >= 0 && reader.CurrentDepth > principalDepth;
             if (reader.TokenType == JsonTokenType.PropertyName && !isInPrincipal)
             {
-                principalDepth = reader.ValueTextEquals("Principal"u8) || reader.ValueTextEquals("NotPrincipal"u8) ? reader.CurrentDepth : -1;
+                var entersPrincipal = reader.ValueTextEquals("Principal"u8) || reader.ValueTextEquals("NotPrincipal"u8);
+                principalDepth = entersPrincipal ? reader.CurrentDepth : -1;
                 isInAwsMember = false;
             }
             else if (reader.TokenType == JsonTokenType.PropertyName)
@@ -33,12 +35,13 @@ internal static class PrincipalText
                 var written = reader.TokenType == JsonTokenType.String ? reader.GetString()! : Encoding.UTF8.GetString(reader.ValueSpan);
                 if (replace(written) is { } name)
                 {
-                    result.Append(Encoding.UTF8.GetString(text.AsSpan(copied..(int)reader.TokenStartIndex))).Append('"').Append(name).Append('"');
-                    copied = (int)reader.BytesConsumed;
+                    var textBefore = Encoding.UTF8.GetString(text.AsSpan(copiedBytes..(int)reader.TokenStartIndex));
+                    result.Append(textBefore).Append('"').Append(name).Append('"');
+                    copiedBytes = (int)reader.BytesConsumed;
                 }
             }
         }
 
-        return copied == 0 ? policy : result.Append(Encoding.UTF8.GetString(text.AsSpan(copied))).ToString();
+        return copiedBytes == 0 ? policy : result.Append(Encoding.UTF8.GetString(text.AsSpan(copiedBytes))).ToString();
     }
 }

@@ -45,9 +45,9 @@ internal sealed record Principals(string[] Names, bool Except)
             return listedAs;
         }
 
-        // As in AWS, an account in a Deny with NotPrincipal does not exempt the users of this account. They must be listed themselves.
-        var isCovered = listedAs == Match.None || (isDenial && listedAs == Match.Account);
-        return isCovered ? Match.Caller : Match.None;
+        // NotPrincipal exempts those that it lists. As in AWS, listing only the account exempts nobody from a Deny.
+        var isExempt = listedAs == Match.Caller || (listedAs == Match.Account && !isDenial);
+        return isExempt ? Match.None : Match.Caller;
     }
 
     // The account's number, or the ARN of its root.

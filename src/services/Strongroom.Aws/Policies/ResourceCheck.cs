@@ -56,7 +56,9 @@ internal static class ResourceCheck
             return $"IAM resource {resource} cannot contain region information. Write two colons before the account";
         }
 
-        if (parts is [_, _, "", ..] || (parts.Length < 6 && !CanSpanColons(resource)))
+        var lacksService = parts is [_, _, "", ..];
+        var hasTooFewParts = parts.Length < 6 && !CanSpanColons(resource);
+        if (lacksService || hasTooFewParts)
         {
             return $"Resource {resource} lacks a part. Write {Form}";
         }
@@ -95,10 +97,13 @@ internal static class ResourceCheck
     // Returns the text before the first wildcard or variable.
     private static string LiteralPrefix(string pattern) => pattern.Split('*', '?', '$')[0];
 
-    // Whether a text that matches the pattern can have this beginning.
-    private static bool CanBeginWith(string pattern, string beginning) =>
-        pattern.StartsWith(beginning, StringComparison.Ordinal)
-        || (LiteralPrefix(pattern) != pattern && beginning.StartsWith(LiteralPrefix(pattern), StringComparison.Ordinal));
+    // Whether the pattern can match a text that begins like this. Both "user/a" and "us*" can begin with "user/".
+    private static bool CanBeginWith(string pattern, string beginning)
+    {
+        var prefix = LiteralPrefix(pattern);
+        var hasWildcard = prefix != pattern;
+        return pattern.StartsWith(beginning, StringComparison.Ordinal) || (hasWildcard && beginning.StartsWith(prefix, StringComparison.Ordinal));
+    }
 
     // A * can stand for the missing colons only if it comes before the resource's type.
     private static bool CanSpanColons(string pattern) => pattern.Split('/')[0].Contains('*', StringComparison.Ordinal);

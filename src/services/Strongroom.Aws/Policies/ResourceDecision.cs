@@ -6,8 +6,9 @@ namespace Strongroom.Aws.Policies;
 public readonly record struct ResourceDecision(bool IsDenied, bool AllowsCaller, bool AllowsAccount)
 {
     /// <summary>
-    /// Combines the result with that of the caller's own policies. For a caller in the resource's account, one of the two must allow the
-    /// call; the caller's own policies count only if the resource's policy allows its account. A caller in another account needs both.
+    /// Combines this decision with <paramref name="own"/>, the decision of the caller's own policies.
+    /// A Deny in either wins. Both must allow the call, with one exception: in the resource's own account,
+    /// it is enough that the resource's policy allows the caller itself.
     /// </summary>
     public bool Allows(Decision own, bool isSameAccount)
     {

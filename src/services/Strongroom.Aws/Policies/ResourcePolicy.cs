@@ -56,8 +56,11 @@ public sealed class ResourcePolicy
 
     /// <summary>Replaces ARNs by unique ids, so that later users and roles with the same name don't match.</summary>
     /// <param name="ids">The unique ids by ARN. Principals without an id are not changed.</param>
-    public ResourcePolicy WithPrincipalIds(IReadOnlyDictionary<string, string> ids) =>
-        new(Array.ConvertAll(_statements, rule => WithNames(rule, rule.Principals!.Names.Select(name => ids.GetValueOrDefault(name, name)))));
+    public ResourcePolicy WithPrincipalIds(IReadOnlyDictionary<string, string> ids)
+    {
+        string IdOrName(string name) => ids.GetValueOrDefault(name, name);
+        return new(Array.ConvertAll(_statements, rule => WithNames(rule, rule.Principals!.Names.Select(IdOrName))));
+    }
 
     /// <exception cref="PolicyException">The policy is malformed or not supported, or AWS would refuse it.</exception>
     public static ResourcePolicy ParseNewTrust(string document)
@@ -79,11 +82,14 @@ public sealed class ResourcePolicy
         return WebTrust.ValidateNewPolicy(trust);
     }
 
-    /// <summary>Returns the policy without these principals where a name gives access: in an Allow, and in the NotPrincipal of a Deny.</summary>
+    /// <summary>Removes these principals wherever being listed gives them access.</summary>
     public ResourcePolicy WithoutAllowing(string[] names)
     {
-        static bool NamesGiveAccess(Statement rule) => rule.IsDenial == rule.Principals!.Except;
-        return new(Array.ConvertAll(_statements, rule => NamesGiveAccess(rule) ? WithNames(rule, rule.Principals!.Names.Except(names)) : rule));
+        return new(Array.ConvertAll(_statements, RemoveNames));
+
+        static bool NamesGiveAccess(Statement rule) => rule is { IsDenial: false, Principals.Except: false } or { IsDenial: true, Principals.Except: true };
+
+        Statement RemoveNames(Statement rule) => NamesGiveAccess(rule) ? WithNames(rule, rule.Principals!.Names.Except(names)) : rule;
     }
 
     /// <summary>Parses a role's trust policy. Its statements apply to the role, so they have no Resource.</summary>
@@ -125,8 +131,8 @@ public sealed class ResourcePolicy
         Array.Exists(_statements, statement => statement is { IsDenial: false, Conditions: [] } && statement.Principals!.Names.Contains("*"));
 
     /// <summary>
-    /// Lists each action that a statement could allow to a principal outside the account. Conditions and denials may
-    /// not stop every request, so they remove no entry. Only a condition that admits just this account does.
+    /// Lists each action that a statement could allow to a principal outside the account. An action is listed even
+    /// if it has denials or conditions, unless a condition limits the statement to this account.
     /// </summary>
     /// <returns>Each entry also has the statement's conditions in words, and a text of the action's denials.</returns>
     public IEnumerable<(string Principal, string Action, string Conditions, string Denials)> FindOutsiders(
@@ -142,13 +148,15 @@ public sealed class ResourcePolicy
         where IsOutside(principal, account)
         select (principal, action, DescribeConditions(statement), denials);
 
-    /// <summary>Returns a text for detecting changes of the denials that can apply outside an account.</summary>
+    /// <summary>Summarises the denials that can apply outside an account. Compare two texts to find changes.</summary>
     public string DenialsForOutsiders(string account, string action, string resource) =>
         string.Join(
             ';',
             from denial in StatementsThatMayApply(action, resource)
-            where denial.IsDenial && (denial.Principals!.Except || denial.Principals.Names.Any(name => IsOutside(name, account)))
-            select $"{denial.Principals!.Except} {string.Join(',', [.. denial.Principals.Names, .. denial.Resources])} {DescribeConditions(denial)}"
+            let principals = denial.Principals!
+            where denial.IsDenial && (principals.Except || principals.Names.Any(name => IsOutside(name, account)))
+            let namesAndResources = string.Join(',', [.. principals.Names, .. denial.Resources])
+            select $"{principals.Except} {namesAndResources} {DescribeConditions(denial)}"
         );
 
     public ResourceDecision Decide(Caller caller, PolicyRequest request)
@@ -187,7 +195,7 @@ public sealed class ResourcePolicy
     private IEnumerable<Statement> StatementsThatMayApply(string action, string resource) =>
         _statements.Where(statement => Widen(statement).AppliesTo(PolicyRequest.WithoutValues(action, resource)));
 
-    // Drops conditions and resources with variables, because some request may match them.
+    // Assumes that a request matches all conditions, and all resources that have variables.
     private static Statement Widen(Statement statement)
     {
         var unconditional = statement with { Conditions = [] };

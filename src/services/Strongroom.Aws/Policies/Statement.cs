@@ -19,8 +19,8 @@ internal sealed record Statement(bool IsDenial, string[] Actions, bool ExceptAct
     public bool NeedsValues => HasVariables || Conditions.Length > 0;
 
     /// <summary>
-    /// Checks the statements of a new policy. AWS compares a variable as plain text if the policy has no current version. Stored policies
-    /// from earlier releases need their variables replaced in every version. So new policies are refused if the two rules would differ.
+    /// Refuses a new policy that has variables but not the Version 2012-10-17. AWS would treat its variables as
+    /// plain text. This server always replaces them, because policies stored by earlier releases rely on that.
     /// </summary>
     /// <exception cref="PolicyException">A statement has a variable that AWS would not replace.</exception>
     public static void RequireVersion(Statement[] statements)
@@ -41,7 +41,7 @@ internal sealed record Statement(bool IsDenial, string[] Actions, bool ExceptAct
             return false;
         }
 
-        // In doubt a Deny applies: it covers the resource if one of its variables has several values.
+        // If a variable in Resource has several values, the match is ambiguous. To be safe, a Deny then applies.
         var variables = HasVariables ? request.Context : null;
         var isCovered = CoversResource(request.Resource, variables) || (IsDenial && variables is not null && HasAmbiguousResource(variables));
         if (!isCovered)
@@ -79,12 +79,13 @@ internal sealed record Statement(bool IsDenial, string[] Actions, bool ExceptAct
         var parts = arn.Split(':', 6);
         parts[3] = inAnyRegion ? "~" : parts[3]; // In a ValueForm, ~ stands for any text: here, any region.
         var form = string.Join(':', parts);
+        var storedForm = Partitions.ToStored(form);
         return Array.Exists(Resources, pattern =>
-            ValueForm.CanMatch(form, pattern, hasWildcards: true) || ValueForm.CanMatch(Partitions.ToStored(form), pattern, hasWildcards: true)
+            ValueForm.CanMatch(form, pattern, hasWildcards: true) || ValueForm.CanMatch(storedForm, pattern, hasWildcards: true)
         );
     }
 
-    // Policies stored by earlier releases have ARNs with the partition aws in every region. They must still apply.
+    // Also tries the ARN with the partition "aws", because earlier releases used that partition in all regions.
     private bool CoversResource(string resource, IReadOnlyDictionary<string, string[]>? variables)
     {
         var stored = Partitions.ToStored(resource);

@@ -22,9 +22,9 @@ internal static class StatementCheck
                 );
             }
 
-            if (FindUselessRestriction(statement) is { } empty)
+            if (FindUselessRestriction(statement) is { } useless)
             {
-                throw new PolicyException($"Statement {number}: {empty}.");
+                throw new PolicyException($"Statement {number}: {useless}.");
             }
 
             if (statement.IsDenial && FindWhyDeniesNothing(statement, admitsProviders) is { } cause)
@@ -39,7 +39,7 @@ internal static class StatementCheck
         }
     }
 
-    /// <summary>Refuses a Deny with no action of this service, because the policy is asked about no others.</summary>
+    /// <summary>Requires each Deny to cover an action of this service. The policy applies to no others.</summary>
     public static void RequireDenialsAbout(string service, Statement[] statements)
     {
         var index = Array.FindIndex(statements, statement => statement.IsDenial && !CanNameActionOf(statement, service));
@@ -49,15 +49,15 @@ internal static class StatementCheck
         }
     }
 
-    /// <summary>Says for each statement that can never apply, or that restricts less than it seems to, why that is so.</summary>
+    /// <summary>Explains each statement that never applies, or that restricts less than it seems to.</summary>
     public static IEnumerable<string> FindIneffective(Statement[] statements, bool admitsProviders = false) =>
         from numbered in statements.Index()
         let finding = FindWhyNeverApplies(numbered.Item, admitsProviders) is { } cause ? $"never applies, because {cause}" : FindIneffectivePart(numbered.Item)
         where finding is not null
         select $"statement {numbered.Index + 1} {finding}";
 
-    /// <summary>Says why a stored policy could not be stored again, and which of its statements allow less than before release 0.10.</summary>
-    /// <param name="requireNew">The check of new policies of its kind.</param>
+    /// <summary>Lists statements that allow less since release 0.10, and why the policy would now be refused.</summary>
+    /// <param name="requireNew">Checks the stored policy as if it were new, and throws if it is invalid.</param>
     public static List<string> FindOutdated(IEnumerable<Statement> statements, Func<object> requireNew)
     {
         List<string> findings =
@@ -100,7 +100,7 @@ internal static class StatementCheck
             return $"the service of the action '{spaced}' contains a space";
         }
 
-        // An issuer can have any name, so WebTrust checks the keys of its claims.
+        // Condition keys for OIDC tokens begin with the issuer's name, which can be anything. WebTrust checks those.
         var isForTokens = statement.Principals is { Federated: not [] };
         var conditionKeys = statement.Conditions.SelectMany(condition => condition.Keys);
         if (!isForTokens && FirstFault(conditionKeys, ServiceNames.FindTypo) is { } typo)
@@ -132,8 +132,10 @@ internal static class StatementCheck
             return unmatchable;
         }
 
+        // In an Allow, NotResource must name a resource to which one of the allowed actions can apply.
         var allowed = statement is { IsDenial: false, ExceptResources: true } ? KnownActionsOf(statement) : null;
-        if (allowed is [_, ..] && !allowed.Any(allowedAction => Array.Exists(statement.Resources, allowedAction.CanBeAbout)))
+        bool HasListedResource(PolicyAction allowedAction) => Array.Exists(statement.Resources, allowedAction.CanBeAbout);
+        if (allowed is [_, ..] && !allowed.Any(HasListedResource))
         {
             return $"its NotResource would except nothing, because {DescribeExpectedResource(allowed[0])}";
         }
@@ -144,8 +146,8 @@ internal static class StatementCheck
     // True for a Deny with Resource, and for an Allow with NotResource.
     private static bool RestrictsResources(Statement statement) => statement.IsDenial != statement.ExceptResources;
 
-    // Returns why a Deny can never apply, or null. A Deny that is only about AWS's services, networks or
-    // organisations is not reported, although no such requests exist here.
+    // Returns why a Deny can never apply, or null. Requests from AWS's services, networks or organisations never
+    // occur here, but a Deny for them is accepted.
     private static string? FindWhyDeniesNothing(Statement statement, bool admitsProviders)
     {
         if (!admitsProviders && statement.Principals is { Names: [], Federated: not [], Except: false })
@@ -169,7 +171,7 @@ internal static class StatementCheck
             ?? ConditionCheck.FindImpossible(statement.Conditions);
     }
 
-    // Finds a KMS resource that is listed to protect a key, but that no call of the statement's actions can name.
+    // Finds a KMS resource that is meant to restrict access, but never matches the statement's actions.
     private static string? FindUselessResource(Statement statement)
     {
         if (!RestrictsResources(statement))
@@ -178,9 +180,9 @@ internal static class StatementCheck
         }
 
         var actions = PolicyAction.Matching("*").Where(action => statement.CoversAction(action.Name)).ToArray();
-        var unused = Array.Find(statement.Resources, resource =>
-            Wildcards.ArnParts(resource) is [_, _, "kms", _, _, _] && !actions.Any(action => action.CanBeAbout(resource))
-        );
+        static bool IsKmsArn(string resource) => Wildcards.ArnParts(resource) is [_, _, "kms", _, _, _];
+        bool FitsAnAction(string resource) => actions.Any(action => action.CanBeAbout(resource));
+        var unused = Array.Find(statement.Resources, resource => IsKmsArn(resource) && !FitsAnAction(resource));
         return unused is null
             ? FirstFault(statement.Resources, ResourceCheck.FindWrongKeyId)
             : $"none of its actions is checked on {unused}. {ResourceCheck.UseKeyIdHint}";
@@ -191,7 +193,7 @@ internal static class StatementCheck
     {
         // A wrong value restricts nothing in a plain condition of a Deny, or in a negated condition of an Allow.
         var restrictions = statement.Conditions.Where(condition => condition.IsNegated != statement.IsDenial);
-        if (restrictions.Select(ConditionCheck.FindWrongValue).FirstOrDefault(fault => fault is not null) is { } wrong)
+        if (restrictions.Select(ConditionCheck.FindWrongValue).OfType<string>().FirstOrDefault() is { } wrong)
         {
             return $"has a value without effect: {wrong}";
         }
@@ -202,14 +204,15 @@ internal static class StatementCheck
         }
 
         var alias = Array.Find(statement.Resources, resource => resource.Contains(":alias/", StringComparison.Ordinal));
-        if (alias is not null && PolicyAction.All.Values.Any(action => action.Resources is ["key/"] && statement.CoversAction(action.Name)))
+        bool IsCoveredKeyAction(PolicyAction action) => action.Resources is ["key/"] && statement.CoversAction(action.Name);
+        if (alias is not null && PolicyAction.All.Values.Any(IsCoveredKeyAction))
         {
             return $"protects only the alias {alias}, and not its key. {ResourceCheck.UseKeyIdHint}";
         }
 
-        var listed = statement
-            .Actions.Where(action => !statement.ExceptActions && !action.Contains('*', StringComparison.Ordinal))
-            .SelectMany(PolicyAction.Matching);
+        var actionNames = statement.ExceptActions ? [] : statement.Actions;
+        var exactNames = actionNames.Where(name => !name.Contains('*', StringComparison.Ordinal));
+        var listed = exactNames.SelectMany(PolicyAction.Matching);
         return listed.FirstOrDefault(action => !CanCoverResourcesOf(statement, action)) is { } missed
             ? $"has an action without effect: {DescribeExpectedResource(missed)}"
             : null;
@@ -243,7 +246,8 @@ internal static class StatementCheck
 
         if (KnownActionsOf(statement) is not { } actions)
         {
-            return statement.ExceptActions || statement.Actions.Length > 1 ? null : ServiceNames.FindTypo(statement.Actions[0]);
+            var hasOneAction = !statement.ExceptActions && statement.Actions.Length == 1;
+            return hasOneAction ? ServiceNames.FindTypo(statement.Actions[0]) : null;
         }
 
         if (actions is [])
@@ -252,11 +256,13 @@ internal static class StatementCheck
         }
 
         var possibleActions = Array.FindAll(actions, action => CanCoverResourcesOf(statement, action));
-        return possibleActions is []
-            ? DescribeExpectedResource(actions[0])
-            : FindMissingValue(statement, condition =>
-                !possibleActions.Any(action => action.CanHave(condition.Key)) && !IsKeptForDenials(statement, condition)
-            );
+        return possibleActions is [] ? DescribeExpectedResource(actions[0]) : FindMissingValue(statement, LacksKey);
+
+        bool LacksKey(Condition condition)
+        {
+            var someActionHasKey = possibleActions.Any(action => action.CanHave(condition.Key));
+            return !someActionHasKey && !IsKeptForDenials(statement, condition);
+        }
     }
 
     private static string? FindMissingValue(Statement statement, Predicate<Condition> isMissing)
@@ -265,7 +271,7 @@ internal static class StatementCheck
         return unmet is null ? null : $"its requests have no value for {unmet.Key}";
     }
 
-    // A Deny sees kms:EncryptionAlgorithm even in actions that lack this key, see PolicyRequest.ContextOfDenials.
+    // Some actions have no kms:EncryptionAlgorithm. PolicyRequest.ContextOfDenials still provides it to a Deny.
     private static bool IsKeptForDenials(Statement statement, Condition condition) =>
         statement.IsDenial && condition.Key.Equals("kms:EncryptionAlgorithm", StringComparison.OrdinalIgnoreCase);
 
