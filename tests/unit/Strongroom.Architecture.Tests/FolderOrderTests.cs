@@ -60,11 +60,11 @@ public sealed partial class FolderOrderTests
             "Hsms",
             "Machines/Etcd/Configuration",
             "Clusters",
-            "Clusters/KeyRotation",
             "Processes/Sandbox",
             "Processes/Supervision",
             "Clients",
             "Clusters/Approvals",
+            "Clusters/KeyRotation",
             "Clusters/Settings/Merging",
             "Servers/KmipServing",
             "Servers/VaultServing",
@@ -170,7 +170,7 @@ public sealed partial class FolderOrderTests
     private static partial Regex Declared();
 
     // Matches a name where a type is allowed. A member of the same name comes after a dot or "string", or before "=", "," or a brace.
-    [GeneratedRegex(@"(?<![.\w]|string )[A-Z]\w+(?=[.<>?)\[(]| \w)")]
+    [GeneratedRegex(@"(?<![.\w]|string )[A-Z]\w+(?=[.<>?)\[(]| \w)|(?<=<)[A-Z]\w+(?=,)")]
     private static partial Regex Used();
 
     [GeneratedRegex(@"//.*")]

@@ -32,13 +32,13 @@ public sealed class MutationTests
     private static readonly TimeSpan MaxDuration = TimeSpan.FromMinutes(5);
 
     // One check of ownership, one of approvals, and one cell of the table of roles.
-    private static readonly string[] Samples = ["if (standing < rule.Least)", "if (gate.Pass(caller, login, rule.Service", "new(Permission.DestroyObjects,"];
+    private static readonly string[] Samples = ["if (standing < rule.Least)", "if (gate.TakeApproval(caller", "new(Permission.DestroyObjects,"];
 
     // Mutants that no caller can tell from the original. Each entry must match exactly one mutant.
     private static readonly (string Piece, string Line)[] Equivalents =
     [
         // QuorumGate.RefuseAtCommit has just refused the login of a deleted user. Both run on the thread that applies commits, so the user still exists.
-        ("user is not null", "Cause? replaced = user is not null && proven.IsOf(user) ? null : Refusals.PasswordReplaced;"),
+        ("user is not null", "Cause? replaced = user is not null && proven.MatchesCredentials(user) ? null : Refusals.PasswordReplaced;"),
     ];
 
     /// <summary>Disables three checks, as part of every test run.</summary>

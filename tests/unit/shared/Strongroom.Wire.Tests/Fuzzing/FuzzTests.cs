@@ -60,7 +60,7 @@ public sealed class FuzzTests(ITestOutputHelper output)
         switch (bug)
         {
             case "what follows the array is not looked at":
-                var end = Method(module, "FrameReader", "End");
+                var end = Method(module, "FrameReader", "EndFrame");
                 foreach (var call in Found(end, instruction => instruction.Operand is MethodReference { Name: "get_BytesRemaining" }))
                 {
                     end.Body.GetILProcessor().InsertAfter(call, Instruction.Create(OpCodes.Ldc_I4_0));

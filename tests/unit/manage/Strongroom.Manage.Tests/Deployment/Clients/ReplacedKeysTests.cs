@@ -68,13 +68,13 @@ public sealed class ReplacedKeysTests : IDisposable
         var revoked = clock.Now;
 
         clock.Advance(TimeSpan.FromSeconds(59));
-        await EndDueAsync(replaced, TestContext.Current.CancellationToken);
+        await DeleteDueKeysAsync(replaced, TestContext.Current.CancellationToken);
         Assert.Equal(2, ListKeys().Length);
         Assert.False(replaced.IsReplaced(IdOf("gone")) || replaced.IsReplaced(IdOf("lost")));
         Assert.True(ConsoleAccess.IsRevoked(files.Records.Read(), "AIDAOTHER", revoked));
 
         clock.Advance(TimeSpan.FromSeconds(1));
-        await EndDueAsync(replaced, TestContext.Current.CancellationToken);
+        await DeleteDueKeysAsync(replaced, TestContext.Current.CancellationToken);
         Assert.Equal(IdOf("new"), Assert.Single(ListKeys()).Id);
         Assert.False(replaced.IsReplaced(IdOf("old")));
         var logged = Assert.Single(new CommandEvents(layout).Read()).Event;
@@ -111,7 +111,7 @@ public sealed class ReplacedKeysTests : IDisposable
         await Waiting.UntilAsync(async () =>
         {
             replaced.ScheduleDeletion(IdOf("old"), end);
-            await EndDueAsync(replaced, TestContext.Current.CancellationToken);
+            await DeleteDueKeysAsync(replaced, TestContext.Current.CancellationToken);
             return replaced.IsReplaced(IdOf("old")) != ends;
         });
 
@@ -137,12 +137,12 @@ public sealed class ReplacedKeysTests : IDisposable
         await File.WriteAllTextAsync(records, "damaged", cancel);
         await Waiting.UntilAsync(() => new EndpointFiles(layout).Records.TryReadLocal() is null);
 
-        await EndDueAsync(new ReplacedKeys(layout, new TestClock()), cancel);
+        await DeleteDueKeysAsync(new ReplacedKeys(layout, new TestClock()), cancel);
     }
 
     // The loop that calls this method pauses in real time.
-    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "EndDueAsync")]
-    private static extern Task EndDueAsync(ReplacedKeys keys, CancellationToken cancel);
+    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "DeleteDueKeysAsync")]
+    private static extern Task DeleteDueKeysAsync(ReplacedKeys keys, CancellationToken cancel);
 
     private static string IdOf(string key) => $"AKIA{key.ToUpperInvariant()}".PadRight(20, 'A');
 
