@@ -8,7 +8,7 @@ namespace Strongroom.Deployment.Hsms;
 internal static class ExternalKeyTrial
 {
     /// <summary>Tries the HSM's external key. Returns the error; null if the key works, or if there is none.</summary>
-    /// <param name="isUnattended">True if a timer or script may call. No PIN is tried that could lock a token.</param>
+    /// <param name="isUnattended">True for timers and scripts. It then tries no PIN that could lock a token.</param>
     public static async Task<string?> FindFaultAsync(Layout layout, HsmStatus hsm, CancellationToken cancel, bool isUnattended = false)
     {
         if (RootOfTrustFiles.ExternalKeyOf(layout.Hsm(hsm.Id)) is null)

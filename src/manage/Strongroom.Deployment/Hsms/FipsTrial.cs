@@ -24,13 +24,11 @@ public static class FipsTrial
     /// <summary>Loads the module in a new process, as the start of an HSM does. Returns why that fails, or null.</summary>
     public static async Task<string?> FindFaultAsync(this FipsFiles fips, Layout layout, CancellationToken cancel)
     {
-        // A service can't see all folders that this process sees.
-        if (
-            ServiceUnit.FindInstalled(layout) is not null
-            && (FipsFiles.ExplainUnreadable(fips.Module) ?? FipsFiles.ExplainUnreadable(fips.Config)) is { } hidden
-        )
+        // The systemd service can't read all folders that this process can.
+        string? ExplainUnreadableFile() => FipsFiles.ExplainUnreadable(fips.Module) ?? FipsFiles.ExplainUnreadable(fips.Config);
+        if (ServiceUnit.FindInstalled(layout) is not null && ExplainUnreadableFile() is { } cause)
         {
-            return hidden;
+            return cause;
         }
 
         var start = HsmProgram.StartInfo(["try-fips", "--fips-module", fips.Module, "--fips-config", fips.Config]);

@@ -30,7 +30,7 @@ internal sealed class HsmDraft
         _folders.PrepareStart(_hsm, cluster);
     }
 
-    /// <summary>Removes the mark that lets commands delete a draft. Call it when strongroom.json lists it.</summary>
+    /// <summary>Protects the folder from the clean-up of drafts. Call it once strongroom.json lists the HSM.</summary>
     public void Finish() => HsmStateFolders.MarkFinished(Path);
 
     /// <summary>Deletes the folder. If a process still writes files there, the next draft deletes them.</summary>
@@ -43,11 +43,11 @@ internal sealed class HsmDraft
         }
         catch (IOException)
         {
-            // The reason why no HSM was created is more important, and must not be hidden.
+            // Don't hide the caller's error, which says why the HSM was not created.
         }
     }
 
-    /// <summary>Deletes the drafts that killed commands have left. A listed HSM is marked as finished.</summary>
+    /// <summary>Deletes the drafts of killed commands. Drafts in strongroom.json are finished instead.</summary>
     public static void DeleteAbandoned(Layout layout)
     {
         var listedFolders = DeploymentFile.Read(layout).Hsms.Select(hsm => layout.Hsm(hsm.Id)).ToHashSet();

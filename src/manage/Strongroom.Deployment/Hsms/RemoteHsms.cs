@@ -48,7 +48,8 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
     public async Task<HsmProbe?> ProbeAsync(IPEndPoint hsm, CancellationToken cancel)
     {
         HsmProbe? probe = null;
-        var trouble = await FindTroubleAtAsync(hsm, async (client, within) => probe = await HsmProbe.RunAsync(client, cluster.ClusterId!, within), cancel);
+        async Task RunProbeAsync(HsmClient client, CancellationToken within) => probe = await HsmProbe.RunAsync(client, cluster.ClusterId!, within);
+        var trouble = await FindTroubleAtAsync(hsm, RunProbeAsync, cancel);
         return trouble is NoTrouble ? probe : new(cluster.ClusterId!, trouble);
     }
 
@@ -67,7 +68,7 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
             }
             catch (HsmUnreachableException refused) when (refused.IsCertificateRefused)
             {
-                return false; // This refusal is an answer too, so it is no trouble.
+                return false; // The HSM has answered, so this counts as NoTrouble. The result is not used.
             }
         }
     }

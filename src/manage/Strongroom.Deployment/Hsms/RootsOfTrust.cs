@@ -26,8 +26,11 @@ public static class RootsOfTrust
     public static bool NeedsPerson(string name) => name is not (InFile or Tpm) && !IsExternal(name);
 
     /// <summary>Whether an HSM that reports the state Sealed will continue without a person.</summary>
-    public static bool IsStarting(HsmReport hsm) =>
-        hsm.IsRestarting || hsm.RootOfTrust == InFile || (!NeedsPerson(hsm.RootOfTrust) && hsm.SealedReason != SealedReason.RecoveryShares);
+    public static bool IsStarting(HsmReport hsm)
+    {
+        var unsealsItself = !NeedsPerson(hsm.RootOfTrust) && hsm.SealedReason != SealedReason.RecoveryShares;
+        return hsm.IsRestarting || hsm.RootOfTrust == InFile || unsealsItself;
+    }
 
     /// <summary>Writes an HSM's present root of trust into strongroom.json and hsm.json. The caller must have the deployment's lock.</summary>
     public static void UpdateSettings(Layout layout, HsmRecord hsm)

@@ -41,7 +41,7 @@ public sealed class MachineList(Layout layout, DeployedCluster cluster)
 
     internal MachineNotes Notes => new(Files);
 
-    /// <returns>Null if Strongroom runs no such etcd for this deployment.</returns>
+    /// <returns>Null if no cluster of this deployment has an etcd member on each machine.</returns>
     public static MachineList? Find(Layout layout) =>
         DeploymentFile.Read(layout).Clusters.FirstOrDefault(cluster => cluster.Member is not null) is { } found ? new(layout, found) : null;
 
@@ -75,9 +75,13 @@ public sealed class MachineList(Layout layout, DeployedCluster cluster)
     public Machine[] Read() => Change(all => all);
 
     /// <summary>Returns the machines of earlier etcds of this cluster.</summary>
-    public Machine[] ReadFormer() => Sort(_records.Change(all => all).All(Machine.Kind).Where(machine => !IsOfThisStore(machine)));
+    public Machine[] ReadFormer()
+    {
+        var records = _records.Change(unchanged => unchanged); // Only reads, but throws if the store is away.
+        return Sort(records.All(Machine.Kind).Where(machine => !IsOfThisStore(machine)));
+    }
 
-    /// <summary>Commits a change of the list that affects one machine. It is repeated after a conflict.</summary>
+    /// <summary>Commits a change of one machine in the list. After a conflict, it calls the function again.</summary>
     public Machine[] Change(Func<Machine[], IEnumerable<Machine>> change)
     {
         return PresentIn(_records.Change(Apply));
@@ -86,7 +90,8 @@ public sealed class MachineList(Layout layout, DeployedCluster cluster)
         {
             var before = PresentIn(records);
             var after = change(before).ToArray();
-            var remaining = records.Without(Machine.Kind, machine => IsOfThisStore(machine) && after.All(other => other.Name != machine.Name));
+            bool IsDropped(Machine machine) => IsOfThisStore(machine) && !after.Any(kept => kept.Name == machine.Name);
+            var remaining = records.Without(Machine.Kind, IsDropped);
             var addedOrChanged = after.Except(before);
             return addedOrChanged.Aggregate(remaining, (updated, machine) => updated.With(Machine.Kind, machine));
         }

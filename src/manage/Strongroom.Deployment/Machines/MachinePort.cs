@@ -45,12 +45,14 @@ public sealed class MachinePort(IPAddress address, byte[] pin)
         TryGetAsync(machine, "state", MachineJson.Default.MachineState, cancel);
 
     /// <inheritdoc cref="FindStateAsync"/>
-    public static async Task<DateTimeOffset?> FindTimeAsync(Machine machine, CancellationToken cancel) =>
-        DateTimeOffset.TryParse(await TryGetAsync(machine, "time", MachineJson.Default.String, cancel), CultureInfo.InvariantCulture, out var time)
-            ? time
-            : null;
+    public static async Task<DateTimeOffset?> FindTimeAsync(Machine machine, CancellationToken cancel)
+    {
+        var text = await TryGetAsync(machine, "time", MachineJson.Default.String, cancel);
+        return DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out var time) ? time : null;
+    }
 
-    /// <summary>Asks twice, because a busy machine can miss one deadline. For checks that null would pass.</summary>
+    /// <summary>Asks again if there is no answer, because a busy machine can miss one deadline.</summary>
+    /// <remarks>Use it for checks that let a silent machine pass.</remarks>
     internal static async Task<MachineState?> FindStateWithRetryAsync(Machine machine, CancellationToken cancel) =>
         await FindStateAsync(machine, cancel) ?? await FindStateAsync(machine, cancel);
 

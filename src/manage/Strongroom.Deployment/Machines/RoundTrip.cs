@@ -50,6 +50,9 @@ internal sealed record RoundTrip(TimeSpan? Time)
         time.TotalMilliseconds.ToString(time.TotalMilliseconds < 10 ? "0.0 ms" : "#,0 ms", CultureInfo.InvariantCulture);
 
     // Returns the shortest of three round trips, or null if none could be measured.
-    private static async Task<TimeSpan?> FindShortestAsync(string address, CancellationToken cancel) =>
-        (await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => MeasureAsync(address, cancel)))).Min(trip => trip?.Time);
+    private static async Task<TimeSpan?> FindShortestAsync(string address, CancellationToken cancel)
+    {
+        var trips = await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => MeasureAsync(address, cancel)));
+        return trips.Min(trip => trip?.Time);
+    }
 }

@@ -26,8 +26,8 @@ internal static class HsmRules
     private static bool KmsHasOtherHsm(HsmStatus hsm, DeploymentStatus status) =>
         status.Hsms.Any(other => other != hsm && other.Cluster == status.Kms?.Cluster && other is { IsServing: true, HasFullLog: false });
 
-    // Finds machines that report no fault of their own, but whose HSMs fail this machine's probe. The prober itself
-    // could be at fault, so a probe of one of this machine's HSMs must have worked: its Failure is then empty.
+    // Finds machines that report no fault of their own, but whose HSMs fail this machine's probe.
+    // It reports them only if a probe of a local HSM has worked, because otherwise this machine may be at fault.
     private static IEnumerable<Finding> CheckProbesOfOtherMachines(HealthFacts facts) =>
         from observed in facts.Status.Machines?.Observed ?? []
         where
@@ -50,7 +50,7 @@ internal static class HsmRules
     // Returns why another machine's HSM does not serve. Empty if its probe worked, and null if it was not probed.
     private static string? FailureOf(HsmDescription hsm) => hsm.Cause is "" ? hsm.Probe?.Failure : hsm.Cause;
 
-    // An HSM without an entry in Probes was not meant to be probed. A null entry means that the probe could not run.
+    // facts.Probes has no entry for an HSM that needed no probe. It has a null entry if the probe could not run.
     private static Finding CheckProbe(HsmStatus hsm, HealthFacts facts)
     {
         if (hsm.HasFullLog)
@@ -89,16 +89,16 @@ internal static class HsmRules
             _ => FindingKind.HsmFailed,
         };
         var step = NextCommand.For(status.Directory, hsm) is { Length: > 0 } command ? command : kind.Step;
-        var isNew = kind == FindingKind.HsmNotSetUp;
+        var isNotSetUp = kind == FindingKind.HsmNotSetUp;
         var remedy = hsm.IsSilent ? $"Wait if it has just started, or if the machine is overloaded. Otherwise, run:\n{step}" : step;
         return new(kind, hsm.Hsm, DescribeState(hsm, status.CountCommitsBehind(hsm)), remedy)
         {
             Summary = $"{hsm.Hsm} {(kind == FindingKind.HsmSealed ? "waits to be unsealed" : "does not serve")}.",
-            NewCluster = isNew || kind == FindingKind.HsmStarting ? hsm.Cluster : null,
-            Origin = isNew || kind == FindingKind.HsmUnaccepted ? step : null,
+            NewCluster = isNotSetUp || kind == FindingKind.HsmStarting ? hsm.Cluster : null,
+            Origin = isNotSetUp || kind == FindingKind.HsmUnaccepted ? step : null,
 
-            // A new HSM has no clients yet, so it must not take the machine's other HSMs out of service.
-            Stops = isNew && status.Hsms.Any(other => other.IsServing) ? Calls.None : kind.Stops,
+            // An HSM that is not set up has no clients. So its outage stops no calls while another HSM serves.
+            Stops = isNotSetUp && status.Hsms.Any(other => other.IsServing) ? Calls.None : kind.Stops,
         };
     }
 

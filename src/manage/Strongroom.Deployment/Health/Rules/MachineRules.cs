@@ -13,8 +13,10 @@ namespace Strongroom.Deployment.Health.Rules;
 /// <summary>The rules for the store and for the cluster's machines as a whole. <see cref="ObservedMachine"/> has those for each machine.</summary>
 internal static class MachineRules
 {
-    public static IEnumerable<Finding> Find(DeploymentStatus status) =>
-        [.. CheckStore(status), .. CheckSeparateEtcd(status), .. status.Machines is { } machines ? CheckMachines(machines, status) : CheckClocks(status)];
+    public static IEnumerable<Finding> Find(DeploymentStatus status) => [.. CheckStore(status), .. CheckSeparateEtcd(status), .. CheckMachinesOrClocks(status)];
+
+    private static IEnumerable<Finding> CheckMachinesOrClocks(DeploymentStatus status) =>
+        status.Machines is { } machines ? CheckMachines(machines, status) : CheckClocks(status);
 
     private static IEnumerable<Finding> CheckStore(DeploymentStatus status)
     {
@@ -61,7 +63,7 @@ internal static class MachineRules
         }
     }
 
-    // Without a list of machines, only the HSMs on other machines show those machines' clocks.
+    // For a cluster without a list of machines. It compares the clocks that the other machines' HSMs report.
     private static IEnumerable<Finding> CheckClocks(DeploymentStatus status)
     {
         var clocks = MachineClocks.OfHsms(status.Elsewhere);
@@ -102,7 +104,7 @@ internal static class MachineRules
         return new(FindingKind.ProcedureUnfinished, name, text, $"On {name}, run: strongroom status") { Machine = name };
     }
 
-    // Leaves out the faults in this machine's public report, because the other rules describe them in more detail.
+    // Diagnoses this machine like any other, but skips the faults that it reports itself. Other rules detail those.
     private static IEnumerable<Finding> CheckOwnMachine(ObservedMachine own, DeploymentStatus status)
     {
         var memberRemedy =
@@ -119,8 +121,8 @@ internal static class MachineRules
             };
     }
 
-    // This machine's member counts as running here. If starting it would restore the majority, its own finding has
-    // the remedy, and a recovery would not help.
+    // Counts this machine's etcd member as running, even if it is down. If starting it would restore the majority, the
+    // operator should do that instead of a recovery. Another finding says so.
     private static IEnumerable<Finding> CheckMajority(MachinesStatus machines, DeploymentStatus status)
     {
         var runningOrOwn = machines.Observed.Count(observed => observed.IsMemberRunning || observed.IsOwn);

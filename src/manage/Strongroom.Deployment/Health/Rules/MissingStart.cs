@@ -9,7 +9,8 @@ namespace Strongroom.Deployment.Health.Rules;
 /// <param name="HasPackages">Whether Strongroom's services are installed. Without them, a boot script that Strongroom can't see may start it.</param>
 public sealed record MissingStart(string? Service, bool HasPackages)
 {
-    /// <summary>Returns null if a unit starts DIR at boot, if none is needed now, or if systemd does not run.</summary>
+    /// <summary>Checks that a systemd unit starts DIR at boot.</summary>
+    /// <returns>Null if one does, if none is needed now, or if systemd does not run.</returns>
     internal static MissingStart? Read(Layout layout)
     {
         var service = ServiceUnit.FindInstalled(layout) is { } installed && ServiceUnit.FindUser(installed) is not null ? installed : null;
@@ -21,10 +22,11 @@ public sealed record MissingStart(string? Service, bool HasPackages)
 
         var runsInOtherUnit = ServiceUnit.FindRunning(layout) is { } running && running != service;
         var hasOwnUnit = runsInOtherUnit || SystemdFiles.HasEnabledUnitFor(layout.Root);
-        return hasOwnUnit ? null : new(service, HasPackages: ServiceUnit.FindInstalled(new(ServiceUnit.Home)) is not null);
+        return hasOwnUnit ? null : new MissingStart(service, HasPackages: ServiceUnit.FindInstalled(new Layout(ServiceUnit.Home)) is not null);
     }
 
-    // Whether a procedure is running, or DIR is from a drill. A set-up enables the service last. A drill needs none.
+    // Whether DIR needs no enabled service now. That is so while a procedure runs, because a set-up enables the service
+    // in its last step. It is also so for the deployment of a restore drill.
     internal static bool IsProvisional(Layout layout)
     {
         try

@@ -95,7 +95,8 @@ internal static class NeededFiles
         }
     }
 
-    // Reports a lost etcd log on one or two machines. With three, the member copies the store from the others.
+    // Reports that the local etcd member has lost its log. This matters only in a cluster of one or two machines.
+    // In a larger cluster, the member copies the store from the others.
     private static Finding[] CheckEtcdLog(Layout layout, DeploymentStatus status)
     {
         var list = MachineList.Find(layout);

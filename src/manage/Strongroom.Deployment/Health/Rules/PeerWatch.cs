@@ -33,7 +33,7 @@ public sealed class PeerWatch(Layout layout)
         var machinesByPort = answers
             .SelectMany(answer => answer.Closed, (answer, port) => (answer.Machine, Port: port))
             .ToLookup(closed => closed.Port, closed => closed.Machine);
-        var portsByKind = machinesByPort.GroupBy(blocked => KindOf(blocked.Key, isClosedForAll: blocked.Count() == answers.Length));
+        var portsByKind = machinesByPort.GroupBy(blocked => KindOf(port: blocked.Key, isClosedForAll: blocked.Count() == answers.Length));
         foreach (var ports in portsByKind.Where(group => group.Key is not null))
         {
             var portNumbers = string.Join(" and ", ports.Select(port => port.Key));
@@ -42,7 +42,8 @@ public sealed class PeerWatch(Layout layout)
         }
     }
 
-    // Returns null if the port needs no finding. Only the HSM's port counts if just some machines can't reach it.
+    // Returns the finding for a port that other machines can't reach.
+    // If some machines still reach the port, only the HSM's port gets a finding. Other ports get null.
     private static FindingKind? KindOf(int port, bool isClosedForAll)
     {
         if (port == HsmAddress.Port)
@@ -58,8 +59,8 @@ public sealed class PeerWatch(Layout layout)
         return MachinePort.AllPorts.Contains(port) ? FindingKind.MachinePortClosed : FindingKind.ClientPortClosed;
     }
 
-    // Returns the ports on which this machine listens, but which other machines can't reach. A port is no longer a
-    // suspect if this machine finds it closed too: at its own address or, for a client port, at another machine's.
+    // Returns the ports on which this machine listens, but which other machines can't reach.
+    // This machine tests each reported port itself, and drops it from the suspects if it can't connect either.
     private static async Task<(string Machine, int[] Closed)[]> FindClosedPortsAsync(MachineList list, CancellationToken cancel)
     {
         var others = list.OtherMembers;
@@ -77,7 +78,8 @@ public sealed class PeerWatch(Layout layout)
             return [];
         }
 
-        // Lost packets or a restart must not take this machine out of service. So a port must be closed twice, and listen before and after the second time.
+        // Ask again, because lost packets or a restart must not take this machine out of service.
+        // Then check that this machine still listens.
         var answers = await AskOthersAsync();
         await DropIfClosedAsync(list.Member.Address, suspects);
         return [.. answers.Select(answer => (answer.Machine, Array.FindAll(answer.Closed, suspects.Contains)))];
@@ -96,7 +98,8 @@ public sealed class PeerWatch(Layout layout)
             if (MachineList.Find(layout) is not { } list)
             {
                 var otherHsms = await new StatusReader(layout).ReadElsewhereAsync(cancel);
-                _findings = [.. Diagnose(MachineClocks.OfHsms(otherHsms).DescribeCertainFault(MachineClocks.Own), [])];
+                var clockFault = MachineClocks.OfHsms(otherHsms).DescribeCertainFault(MachineClocks.Own);
+                _findings = [.. Diagnose(clockFault, answers: [])];
                 return;
             }
 

@@ -13,7 +13,7 @@ internal static class PolicyChecks
 {
     private const int MaxShown = 20;
 
-    /// <param name="kms">Has the findings about key policies. Null if the servers do not answer.</param>
+    /// <param name="kms">The KMS's report on its key policies. Null if the servers do not answer.</param>
     public static IEnumerable<Finding> Find(Layout layout, MaintenanceReport? kms)
     {
         var idle = SearchIdentities(layout, DescribeIdle);
@@ -56,11 +56,11 @@ internal static class PolicyChecks
         }
     }
 
-    private static IEnumerable<Finding> ToCappedFindings(FindingKind kind, string[] texts, string overflowText) =>
-        texts
-            .Take(MaxShown)
-            .Concat(texts.Length > MaxShown ? [$"at least {texts.Length - MaxShown} more {overflowText}"] : [])
-            .Select(text => new Finding(kind, "policies", Printable.Text(text)));
+    private static IEnumerable<Finding> ToCappedFindings(FindingKind kind, string[] texts, string overflowText)
+    {
+        string[] overflow = texts.Length > MaxShown ? [$"at least {texts.Length - MaxShown} more {overflowText}"] : [];
+        return texts.Take(MaxShown).Concat(overflow).Select(text => new Finding(kind, "policies", Printable.Text(text)));
+    }
 
     private static string[] SearchIdentities(Layout layout, Func<IdentityRecord, IEnumerable<string>> find)
     {

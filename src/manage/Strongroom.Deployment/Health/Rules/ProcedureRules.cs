@@ -36,7 +36,7 @@ internal static class ProcedureRules
     }
 
     /// <summary>Returns advice to print before the command that continues a procedure, or "".</summary>
-    /// <remarks>That command names the admins of the last run, who may have been too few.</remarks>
+    /// <remarks>The printed command repeats the last run's options, which may have named too few admins.</remarks>
     public static string HintFor(string command) =>
         command switch
         {
@@ -49,15 +49,16 @@ internal static class ProcedureRules
     /// <remarks>The procedure's own finding is only a warning, so it can't replace the fault.</remarks>
     public static Finding AddProcedureAsCause(Finding finding, Finding[] checks)
     {
-        // Any unfinished procedure can explain why nothing runs. Other faults must have the procedure's origin.
+        // If nothing runs, any unfinished procedure can be the cause. Otherwise, both must have the same Origin.
         var isBeforeStart = finding.Kind == FindingKind.NoHsm || finding.Kind == FindingKind.NotRunning;
-        var procedure = Array.Find(checks, check => check.Kind == FindingKind.ProcedureUnfinished && (isBeforeStart || check.Origin == finding.Origin));
+        bool CanBeCause(Finding check) => isBeforeStart || check.Origin == finding.Origin;
+        var procedure = Array.Find(checks, check => check.Kind == FindingKind.ProcedureUnfinished && CanBeCause(check));
         if (procedure?.Origin is null)
         {
             return finding;
         }
 
-        // The procedure may be old, or belong to only one of the clusters.
+        // Also say how to just start Strongroom, because the procedure may be old or concern only one cluster.
         var howToOnlyStart = finding.Kind == FindingKind.NotRunning ? $"\nTo only start Strongroom, run:\n{finding.Remedy}" : "";
         return finding with { Text = $"{finding.Text.TrimEnd('.')}. {procedure.Text}", Remedy = procedure.Remedy + howToOnlyStart, Origin = procedure.Origin };
     }

@@ -7,8 +7,11 @@ namespace Strongroom.Deployment.Health.Rules;
 /// <summary>The rules for roots of trust: would each HSM start again, and does its root protect it?</summary>
 internal static class RootRules
 {
-    public static IEnumerable<Finding> Find(HealthFacts facts) =>
-        [.. facts.Status.Hsms.SelectMany(hsm => CheckStart(hsm, facts).Concat(CheckRoot(hsm, facts)).Concat(CheckTpm(hsm, facts))), .. CheckShareSets(facts)];
+    public static IEnumerable<Finding> Find(HealthFacts facts)
+    {
+        IEnumerable<Finding> CheckHsm(HsmStatus hsm) => [.. CheckStart(hsm, facts), .. CheckRoot(hsm, facts), .. CheckTpm(hsm, facts)];
+        return [.. facts.Status.Hsms.SelectMany(CheckHsm), .. CheckShareSets(facts)];
+    }
 
     private static IEnumerable<Finding> CheckStart(HsmStatus hsm, HealthFacts facts)
     {
@@ -82,7 +85,7 @@ internal static class RootRules
     {
         var root = facts.Roots.GetValueOrDefault(hsm.Hsm) ?? new();
 
-        // A PCR's value here is false if the machine measures nothing into it.
+        // Pcrs maps each PCR to whether the machine measures anything into it.
         var unmeasuredPcrs = root.Pcrs?.Where(pcr => !pcr.Value).Select(pcr => pcr.Key).ToArray();
         if (root.Pcrs is { Count: 0 })
         {
@@ -119,7 +122,7 @@ internal static class RootRules
             .. facts.Status.Elsewhere.Select(hsm => ($"{hsm.Hsm} at {hsm.Address}", hsm.Probe?.Cluster, hsm.Probe?.ShareSet)),
         ];
         return from cluster in allHsms.Where(hsm => hsm.Set is { Length: > 0 }).GroupBy(hsm => hsm.Cluster!)
-            let sets = cluster.GroupBy(hsm => hsm.Set, (set, hsms) => $"Set {set} opens {string.Join(", ", hsms.Select(hsm => hsm.Hsm))}").ToArray()
+            let sets = cluster.GroupBy(hsm => hsm.Set, hsm => hsm.Hsm).Select(set => $"Set {set.Key} opens {string.Join(", ", set)}").ToArray()
             where sets.Length > 1
             select new Finding(
                 FindingKind.ShareSetsDiffer,

@@ -126,7 +126,8 @@ internal static class ServerRules
         }
     }
 
-    // False only if no machine can have this KMS server. A machine that is still joining has not recorded its server.
+    // Whether some machine may run this KMS server. In doubt, it returns true. For example, a joining machine has not
+    // recorded its server yet.
     private static bool MayHaveMachine(DeploymentStatus status, string server) =>
         !status.HasAskedOthers
         || status.OtherHsms.Any()

@@ -68,7 +68,7 @@ public sealed class CertificateTable(Layout layout, Func<IEnumerable<DatedCertif
         });
     }
 
-    // The server or HSM that needs a damaged settings file reports it. The other rows must still be shown.
+    // Ignores a damaged settings file, so that the other rows are still shown. Its server or HSM reports the damage.
     private static T[] ReadOrEmpty<T>(Func<IEnumerable<T>> part)
     {
         try

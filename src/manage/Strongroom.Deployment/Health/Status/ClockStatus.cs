@@ -32,8 +32,9 @@ public sealed record ClockStatus(TimeSpan Late, DateTimeOffset? Jumped)
     /// <summary>Computes how long the recent clock jumps delay deletions. Returns null for less than an hour.</summary>
     internal static ClockStatus? FromTimeRecord(TimeRecord time)
     {
-        // Each entry of Jumps says how far the clock was ahead until the next entry. Only recent entries count,
-        // because the end of a waiting period is computed from the clock at its start.
+        // Each entry of Jumps says how far the clock was ahead, from its time until the next entry's time.
+        // An entry is recent if it still applies, or ended within ShownFor. Only such entries count, because
+        // the end of a waiting period is computed from the clock at its start.
         bool IsRecent(int i) => i == time.Jumps.Length - 1 || time.Counted - time.Jumps[i + 1].At < ShownFor;
         var recentJumps = time.Jumps.Where((_, i) => IsRecent(i)).ToArray();
         var ahead = recentJumps[^1].Ahead - recentJumps.Min(jump => jump.Ahead);

@@ -91,7 +91,7 @@ public sealed record DeploymentStatus(string Directory, int SupervisorPid, HsmSt
     /// <summary>Updates this machine's row, so that the table of machines agrees with the findings.</summary>
     public DeploymentStatus AgreeingWith(FindingList findings) => this with { Machines = Machines?.AgreeingWith(findings, Hsms) };
 
-    /// <summary>How many commits an HSM is behind the newest commit that any HSM of its cluster has. Null if the HSM does not report it.</summary>
+    /// <summary>How many commits an HSM is behind the other local HSMs of its cluster. Null if unknown.</summary>
     public ulong? CountCommitsBehind(HsmStatus hsm) =>
         hsm.Sequence == 0 ? null : Hsms.Where(other => other.Cluster == hsm.Cluster).Max(other => other.Sequence) - hsm.Sequence;
 }

@@ -51,8 +51,8 @@ public static class NextCommand
         return FormatCommand(directory, "root-of-trust set", ["--cluster", hsm.Cluster, "--hsm", hsm.Hsm, .. shares]);
     }
 
-    // Whether another HSM, server, backup or machine may have commits that the HSM's store lacks. Only the status of
-    // all machines then shows whether accepting the store would give up keys that still exist.
+    // Whether another HSM, server, backup or machine may have commits that the HSM's store lacks.
+    // If so, accepting the store could lose keys. The operator must first see the status of all machines.
     internal static bool MayHaveNewerCopy(string directory, HsmStatus hsm) =>
         new ForkFiles(new Layout(directory).Hsm(hsm.Id)).Missing.Any(commit => !commit.IsOwn || FindMember(directory, hsm) is not null);
 
@@ -64,7 +64,7 @@ public static class NextCommand
 
     private static string ToRepeat(string directory, JournalEntry entry) => OwnCommand.Stored(directory, entry.Command, entry.Options);
 
-    // Finds the unfinished procedure of the HSM's cluster. A set-up has no cluster id, and means the first cluster.
+    // Finds the unfinished procedure of the HSM's cluster. An entry without a cluster id sets up the first cluster.
     private static JournalEntry? FindProcedure(string directory, HsmStatus hsm)
     {
         bool IsInFirstCluster() => DeploymentFile.Read(new(directory)).Clusters.FirstOrDefault()?.Cluster == hsm.Cluster;

@@ -26,7 +26,7 @@ public sealed class Readiness(Layout layout, TimeProvider? time = null)
 
     public async Task<DeploymentStatus> StartAsync(CancellationToken cancel)
     {
-        // If a newer supervisor runs, this program's folder will be deleted. So DIR must not point to it again.
+        // Link DIR to this release's programs, unless a newer supervisor runs. This release will then be deleted.
         if (!await new SupervisorControl(layout, _time).IsNewerAsync(cancel))
         {
             InstalledPrograms.Link(layout);
@@ -58,8 +58,8 @@ public sealed class Readiness(Layout layout, TimeProvider? time = null)
         return (await WaitForHsmsAsync(new StatusReader(layout, _time), hsm, cancel)).Hsms.Single();
     }
 
-    // Waits until one HSM, or all if `only` is null, has started or keeps failing. It does not wait for the HSMs of a
-    // cluster whose records are being copied to a new etcd, because they don't run.
+    // Waits until the HSM `only` has started or keeps failing. If `only` is null, it waits for all HSMs.
+    // It skips a cluster that is paused while its records are copied to a new etcd.
     private async Task<DeploymentStatus> WaitForHsmsAsync(StatusReader reader, string? only, CancellationToken cancel)
     {
         var startsBefore = new Dictionary<string, int>();

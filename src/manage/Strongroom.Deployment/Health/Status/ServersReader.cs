@@ -50,7 +50,7 @@ internal sealed class ServersReader(Layout layout)
         };
     }
 
-    // Returns the finding's code for damaged settings if the server still runs: then only its next start fails.
+    // For damaged settings. A server that still runs fails only at its next start, so it gets the code KeyFileMissing.
     private static string? CodeIfRunning(ChildReport? report) => report?.State == ChildState.Running ? FindingKind.KeyFileMissing.Code : null;
 
     // Servers of earlier releases report no obstacle, so it is derived from their message.
@@ -94,7 +94,7 @@ internal sealed class ServersReader(Layout layout)
         }
     }
 
-    // Returns null if the deployment has no KMS. If its record is lost or damaged, the cluster is empty.
+    // Returns null if the deployment has no KMS. If the KMS's settings file is lost or damaged, Cluster is "".
     private KmsStatus? ReadKms(ChildReport? report, string? trouble)
     {
         try

@@ -39,7 +39,8 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
 
     public Task<DeploymentStatus> ReadAsync(CancellationToken cancel) => ReadAsync(ReadHsmsAsync(cancel), TimeBudget.Unlimited, cancel);
 
-    /// <summary>Adds everything else to the HSMs' status. Parts that exceed the budget get a fallback.</summary>
+    /// <summary>Adds the servers, etcd, settings, backups and other machines to the HSMs' status.</summary>
+    /// <remarks>A part that exceeds the time budget gets a fallback value.</remarks>
     internal async Task<DeploymentStatus> ReadAsync(Task<DeploymentStatus> hsms, TimeBudget budget, CancellationToken cancel)
     {
         // Start all requests before awaiting any, because each takes several seconds if an HSM does not answer.
@@ -72,7 +73,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
         Task<BackupStatus> WithGapAsync(BackupStatus backup) => budget.WaitOrFallBackAsync(AddBackupGapAsync(backup, hsmStatus, cancel), backup);
     }
 
-    // Adds what the newest backup lacks. That needs an active HSM, and the time and store position of that backup.
+    // Adds to the status whether keys or changes are newer than the last backup. Only an active HSM can tell.
     private async Task<BackupStatus> AddBackupGapAsync(BackupStatus backups, DeploymentStatus status, CancellationToken cancel)
     {
         var hasActiveHsm = status.Hsms.Any(hsm => hsm.Cluster == backups.Cluster && hsm.State == HsmRunState.Active);
@@ -132,7 +133,8 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
     private Finding[] CheckSettings(DeploymentStatus status) =>
         new SharedSettings(layout, MoreSettings).Check(_time.GetUtcNow(), cluster => status.Hsms.Any(hsm => hsm.Cluster == cluster && hsm.IsServing));
 
-    /// <summary>Adds the members of etcd. Skips clusters with a member on each machine, which Machines shows.</summary>
+    /// <summary>Adds the members of etcd.</summary>
+    /// <remarks>Skips clusters with one member per machine. The table of machines shows those members.</remarks>
     public async Task<DeploymentStatus> AddEtcdAsync(DeploymentStatus status, CancellationToken cancel)
     {
         var deployment = DeploymentFile.Read(layout);
@@ -180,7 +182,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
         return [.. (await Task.WhenAll(queries)).SelectMany(hsms => hsms)];
     }
 
-    // The members of an etcd that `up` does not run, as the HSMs see them. If one HSM gets an answer from a member, that member runs.
+    // Lists the members of an external etcd. A member counts as up if at least one HSM gets an answer from it.
     private static IEnumerable<EtcdStatus> ListForeignEtcdMembers(IEnumerable<HsmStatus> hsms) =>
         from member in hsms.SelectMany(hsm => hsm.Report.Module.StoreMembers)
         group member.IsUp by (member.Name, member.Address) into views
@@ -225,8 +227,11 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
     }
 
     /// <summary>Reads only the state of the endpoint, without asking the HSMs.</summary>
-    public async Task<EndpointStatus?> ReadEndpointAsync(CancellationToken cancel) =>
-        (await AskServersAsync(new(layout.Root, PidFile.FindSupervisorPid(layout) ?? 0, Hsms: []), cancel)).Endpoint;
+    public async Task<EndpointStatus?> ReadEndpointAsync(CancellationToken cancel)
+    {
+        var withoutHsms = new DeploymentStatus(layout.Root, PidFile.FindSupervisorPid(layout) ?? 0, Hsms: []);
+        return (await AskServersAsync(withoutHsms, cancel)).Endpoint;
+    }
 
     // Adds the servers' states. If their process does not answer, the supervisor's report supplies the cause.
     private async Task<DeploymentStatus> AskServersAsync(DeploymentStatus status, CancellationToken cancel)
@@ -265,7 +270,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
         }
         catch (HsmUnreachableException unreachable)
         {
-            // Silent means that it runs but does not answer: it got the request, or the supervisor sees its process.
+            // Silent means running without answering. The HSM runs if it got the request, or the supervisor says so.
             var isSilent = unreachable.MayHaveTakenEffect || child is { State: ChildState.Running, Cause: "" };
             var cause = isSilent && child is null ? unreachable.Message : ExplainWhyDown(child, unreachable.Message);
             return CreateHsmStatus(hsm, child, HsmRunState.Down, cause) with { IsSilent = isSilent };

@@ -65,7 +65,8 @@ internal sealed class EarlierChoices(Layout layout, DeployedCluster cluster, Hsm
 
     private static string? FullPath(string path) => path is "" ? null : Path.GetFullPath(path);
 
-    // Returns an option's earlier and new value, normalized for comparison. Null if the option can still be applied.
+    // Returns an option's value in the earlier run and in this run, both normalized for comparison.
+    // Returns null if the earlier run has not fixed the value yet.
     private (string? Earlier, string? Wanted)? FindValuesToCompare(string name, string value)
     {
         if (name == "--mode")
@@ -98,7 +99,7 @@ internal sealed class EarlierChoices(Layout layout, DeployedCluster cluster, Hsm
             "--zone" => (created.Zone, value),
             "--root-of-trust" => (created.RootOfTrust, value),
 
-            // The set is compared only if it can be read, because its medium may be back in the safe by now.
+            // Compare the share set only if its file can be read. Its medium may be back in the safe by now.
             "--share-set" when RootOfTrustFiles.ReadSetId(value) is { } id => (RootOfTrustFiles.ReadShareSetId(StateFolder), id),
             "--tpm" => (RootOfTrustFiles.ReadTpmDevice(StateFolder), value),
             "--pcrs" => (ToSortedList(RootOfTrustFiles.PcrsOf(StateFolder)?.Keys), ToSortedList(value.Split(','))),

@@ -80,11 +80,12 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
         var clusters = new ClusterControl(layout);
         var cluster = clusters.Adopt(id.Value, DeployedCluster.UnknownMode, time);
 
-        // Look for the HSM of an earlier run. FindUnjoinedAsync misses one that is down, as after a reboot.
+        // Look for an earlier run's HSM. Check the files first, because FindUnjoinedAsync misses an HSM that is down.
         var isNewHere = cluster.Mode == DeployedCluster.UnknownMode;
         var earlierHsm = isNewHere ? Array.Find(clusters.Hsms(cluster), candidate => !layout.HasJoined(candidate.Id)) : null;
         earlierHsm ??= await _provisioner.FindUnjoinedAsync(cluster, cancel);
         var hsm = earlierHsm ?? await _provisioner.CreateAsync(cluster, wanted(), cancel);
+        // A cluster that is not new here has other local HSMs, so only the new HSM may be deleted.
         var deleteCluster = OwnCommand.In(layout, "cluster delete", id.Value);
         var undo = isNewHere ? deleteCluster : OwnCommand.In(layout, "hsm delete", "--cluster", id.Value, hsm.Hsm);
         FipsFiles.RequireSameOptions(layout, hsm, options ?? [], undo);
@@ -95,7 +96,6 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
 
         if (earlierHsm is not null)
         {
-            // A cluster with a known mode has other HSMs here, which must stay.
             new EarlierChoices(layout, cluster, earlierHsm).RefuseConflicts(given ?? [], $"To begin again, first run: {undo}");
         }
 

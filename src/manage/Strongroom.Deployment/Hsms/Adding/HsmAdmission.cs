@@ -38,7 +38,8 @@ public sealed class HsmAdmission(Layout layout, DeployedCluster cluster)
     public static byte[] IdentityKeyOf(string request) =>
         CertificateRequest.LoadSigningRequestPem(request, HashAlgorithmName.SHA384).PublicKey.ExportSubjectPublicKeyInfo();
 
-    /// <summary>Refuses an application before admins see it. Its texts become lines that they sign, so none may contain another line.</summary>
+    /// <summary>Refuses an invalid application before admins see it.</summary>
+    /// <remarks>Admins sign its values as lines of text, so no value may contain a line break.</remarks>
     public void Check(SentApplication application)
     {
         if (FindInvalidPart(application) is { } part)
@@ -112,8 +113,9 @@ public sealed class HsmAdmission(Layout layout, DeployedCluster cluster)
             var reader = new CborReader(envelope.ReadByteString());
             reader.ReadStartArray();
             var signed = (reader.ReadInt32(), reader.ReadTextString(), reader.ReadTextString());
-            reader.SkipValue();
-            return signed == (1, application.Cluster, application.Hsm) && IPAddress.Parse(reader.ReadTextString()).Equals(IPAddress.Parse(application.Address));
+            reader.SkipValue(); // the wrapping key
+            var hasSameIds = signed == (1, application.Cluster, application.Hsm);
+            return hasSameIds && IPAddress.Parse(reader.ReadTextString()).Equals(IPAddress.Parse(application.Address));
         }
         catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException or FormatException)
         {

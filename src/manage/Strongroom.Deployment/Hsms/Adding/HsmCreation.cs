@@ -93,13 +93,15 @@ internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
             return cluster.Mode == DeployedCluster.UnknownMode ? ["--store-exists"] : [];
         }
 
-        // etcd trusts a machine that joins only after admins have approved it.
+        // A joining machine has no peers yet. It can open the store only after admins have approved the join.
         return cluster.Member.Peers is null ? ["--store-later"] : [];
     }
 
-    private FipsFiles? FindDefaultFipsModule(DeployedCluster cluster) =>
-        new ClusterControl(layout).Hsms(cluster).Select(other => FipsFiles.Of(layout, other.Id)).FirstOrDefault(fips => fips is not null)
-        ?? (cluster.Mode == "FIPS" ? FipsFiles.OfMachine(layout) : null);
+    private FipsFiles? FindDefaultFipsModule(DeployedCluster cluster)
+    {
+        var modulesInUse = new ClusterControl(layout).Hsms(cluster).Select(other => FipsFiles.Of(layout, other.Id)).OfType<FipsFiles>();
+        return modulesInUse.FirstOrDefault() ?? (cluster.Mode == "FIPS" ? FipsFiles.OfMachine(layout) : null);
+    }
 
     // Returns the backup or the other HSM that supplies the details of the root of trust that were not given.
     private string? FindTemplate(DeployedCluster cluster, HsmRecord record, NewHsm wanted)

@@ -46,8 +46,8 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
 
     /// <summary>Starts the HSM, and unseals it if its passphrase or shares are available.</summary>
     /// <exception cref="RefusalException">The HSM does not run, or is still sealed.</exception>
-    /// <param name="unsealsFromPipe">Whether piped secrets unseal it too. Released scripts for <c>cluster create</c>
-    /// and <c>hsm enroll</c> rely on an HSM that stays sealed.</param>
+    /// <param name="unsealsFromPipe">Whether secrets from a pipe may unseal it. Existing scripts for
+    /// <c>cluster create</c> and <c>hsm enroll</c> expect the HSM to stay sealed.</param>
     public async Task<HsmRunState> StartAsync(HsmRecord hsm, string again, CancellationToken cancel, bool unsealsFromPipe = false)
     {
         try
@@ -63,7 +63,7 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
     /// <summary>Like <see cref="StartAsync"/>, but keeps the piped secrets, so that a restore can use them.</summary>
     internal async Task<HsmRunState> StartAndKeepSecretsAsync(HsmRecord hsm, string again, bool unsealsFromPipe, CancellationToken cancel)
     {
-        // A run that was killed just after it listed the HSM has left it marked as a draft.
+        // The HSM may still be marked as a draft, if a run was killed just after adding it to strongroom.json.
         HsmStateFolders.MarkFinished(layout.Hsm(hsm.Id));
         var state = RequireRunning(await StartProcessAsync(hsm, cancel));
         var secretName = RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? "passphrase" : "shares";
@@ -152,7 +152,8 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
                 await CertifyAsync(hsm, ceremony, passphrase, cancel);
                 var applicant = new HsmApplicant(layout, time);
                 var certificates = await ReadCertificatesAsync(hsm, new CeremonyRoots(ceremony), cancel);
-                var admission = await new HsmAdmission(layout, cluster).AdmitAsync(await applicant.ApplyAsync(hsm, cancel), certificates, credentials, cancel);
+                var application = await applicant.ApplyAsync(hsm, cancel);
+                var admission = await new HsmAdmission(layout, cluster).AdmitAsync(application, certificates, credentials, cancel);
                 await applicant.JoinAsync(hsm, admission, cancel);
                 return hsm;
             },
@@ -171,8 +172,8 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
         return (await readiness.StartAsync(cancel)).Hsms.Single(status => status.Hsm == hsm.Hsm);
     }
 
-    // Finds the HSM that a recent, interrupted run of the same command has marked, and removes outdated marks.
-    // Callers without a mark get null: they count the HSMs themselves, so they do want another one.
+    // A command marks its new HSM's folder until it has finished. This finds the HSM of a recent, interrupted run of
+    // the same command, and removes outdated marks. Callers that set no mark count the HSMs themselves, and get null.
     private async Task<HsmRecord?> FindInterruptedHsmAsync(DeployedCluster cluster, NewHsm wanted, CancellationToken cancel)
     {
         if (wanted.Mark is not { } mark)
@@ -180,7 +181,7 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
             return null;
         }
 
-        // The oldest HSM's mark is outdated: the HSM that admitted it is gone.
+        // Skip the oldest HSM. Any mark on it is outdated, because the HSM that admitted it has been removed since.
         foreach (var hsm in _clusters.Hsms(cluster).Skip(1).Where(listed => _folders.IsMarked(listed.Id, mark)))
         {
             if (IsRecent(_folders.MarkedAt(hsm.Id, mark)) && !await IsDeadAsync(hsm, cancel))
@@ -194,7 +195,7 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
         return null;
     }
 
-    // The age of a mark from the future is unknown, because the clock has been set back.
+    // A time in the future does not count as recent: the clock has been set back, so the real age is unknown.
     private bool IsRecent(DateTimeOffset markedAt)
     {
         var age = time.GetUtcNow() - markedAt;
@@ -219,8 +220,8 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
         return status.State is HsmRunState.Down or HsmRunState.Failed;
     }
 
-    // Returns the HSM's state, or throws if it has failed to start. In a server, the API's callers see the message, so
-    // it must not name this machine's processes and sockets.
+    // Returns the HSM's state, or throws if it has failed to start.
+    // With IsInServer, API callers see the message. It must then not name this machine's processes and sockets.
     private HsmRunState RequireRunning(HsmStatus hsm) =>
         hsm.State switch
         {

@@ -8,6 +8,9 @@ public static class IdentityQuestion
     public static string Of(string signingRequest, string? identityCa) => identityCa is null ? signingRequest : $"{signingRequest}\n{Label} {identityCa}\n";
 
     /// <summary>Returns the value of the "identity-ca" line; null if it is missing, as in earlier releases.</summary>
-    public static string? FindIdentityCa(string question) =>
-        question.Split('\n').Select(line => line.Split(' ')).LastOrDefault(words => words is [Label, _])?[1];
+    public static string? FindIdentityCa(string question)
+    {
+        var lines = question.Split('\n').Select(line => line.Split(' '));
+        return lines.LastOrDefault(words => words is [Label, _]) is [_, var value] ? value : null;
+    }
 }

@@ -19,8 +19,8 @@ public sealed class FipsChoice(Layout layout, IProgress<ProgressReport> progress
         var deployment = DeploymentFile.Read(layout);
         fips.SaveForMachine(layout);
         progress.Done($"new HSMs in FIPS mode will use {fips.Module}, and new clusters in FIPS mode will require a FIPS provider");
-        var mayUseFips = deployment.Clusters.Where(cluster => cluster.Mode != "NON_FIPS");
-        foreach (var hsm in deployment.Hsms.Where(hsm => mayUseFips.Any(cluster => cluster.Cluster == hsm.Cluster)))
+        var fipsClusters = deployment.Clusters.Where(cluster => cluster.Mode != "NON_FIPS").Select(cluster => cluster.Cluster);
+        foreach (var hsm in deployment.Hsms.Where(hsm => fipsClusters.Contains(hsm.Cluster)))
         {
             HsmSettings.WriteFips(layout, hsm.Id, fips);
             progress.Done($"{hsm.Hsm} uses this module from its next start. To restart it:");

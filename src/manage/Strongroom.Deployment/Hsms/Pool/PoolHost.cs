@@ -16,7 +16,7 @@ public sealed record PoolHost(string Address, string Zone, string[] Reach, strin
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromMinutes(2);
 
     /// <summary>Whether all values are equal. The operator == can't be used, because it does not compare the content of <c>Reach</c>.</summary>
-    public bool IsSame(PoolHost other) => other is not null && Reach.SequenceEqual(other.Reach) && this == other with { Reach = Reach };
+    public bool IsSame(PoolHost other) => other is not null && Reach.SequenceEqual(other.Reach) && this == (other with { Reach = Reach });
 
     /// <summary>Runs a shell command on the machine.</summary>
     /// <param name="line">The command. Its standard output is returned. Messages must go to standard error.</param>

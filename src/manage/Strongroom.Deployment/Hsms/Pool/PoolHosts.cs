@@ -46,7 +46,7 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
             };
         });
 
-    /// <summary>The machine that has an HSM or will get it. Null if this is the local machine.</summary>
+    /// <summary>Returns the HSM's machine, or else a free one in the zone. Null means the local machine.</summary>
     public PoolHost? Choose(string hsm, string cluster, string zone)
     {
         var record = Read();
@@ -85,7 +85,7 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
         string[] fipsOption = usesFips ? ["--machine-fips-module"] : [];
         string[] enroll = ["strongroom", "host", "enroll", "--dir", host.Directory, .. hsmOptions, .. etcdOptions, .. fipsOption];
 
-        // The two commands take files. The shell lines pass them through standard output and standard input.
+        // `host enroll` writes a file and `host join` reads one. The scripts pass these through stdout and stdin.
         var application = await host.RunAsync(
             $"f=$(mktemp -d) && {ShellLine(enroll)} --out \"$f/application\" >&2 && cat \"$f/application\"; s=$?; rm -rf \"$f\"; exit $s",
             input: "",
@@ -119,7 +119,8 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
     public async Task DeleteAsync(PoolHost host, string cluster, string hsm, CancellationToken cancel)
     {
         var delete = ShellLine("strongroom", "cluster", "delete", "--dir", host.Directory, "--cluster", cluster, "--yes");
-        await host.RunAsync($"if grep -qs {ShellLine(hsm)} {ShellLine(host.Directory + "/strongroom.json")}; then {delete} >&2; fi", input: "", cancel);
+        var hostListsHsm = $"grep -qs {ShellLine(hsm)} {ShellLine(host.Directory + "/strongroom.json")}";
+        await host.RunAsync($"if {hostListsHsm}; then {delete} >&2; fi", input: "", cancel);
         _file.Change(record => record with { Hsms = [.. record.Hsms.Where(placed => placed.Hsm != hsm)] });
     }
 
@@ -130,7 +131,7 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
 
     private bool NeedsPassphrase(DeployedCluster cluster) => new ClusterControl(layout).RootOfTrust(cluster) != RootsOfTrust.InFile;
 
-    // Refuses a new machine if there are clusters in etcd, but the API can create an HSM for none of them.
+    // Refuses a new machine if all clusters in etcd need a passphrase, because the API could create no HSM on it.
     private void RequireUsableCluster(PoolHost host)
     {
         if (Attended is [var cluster, ..] && ClustersInEtcd.All(NeedsPassphrase))

@@ -29,6 +29,7 @@ internal sealed class HsmHandOver(Layout layout, TimeProvider time)
         return hasStarted ? null : "it has not ended";
     }
 
+    // Returns why the HSM can't restart itself and stay unsealed, or null if it can.
     private async Task<string?> RequestRestartAsync(HsmRecord hsm, bool checkOnly, CancellationToken cancel)
     {
         try

@@ -129,8 +129,8 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
 
     private Task<HsmStatus> ReadStatusAsync(HsmRecord hsm, CancellationToken cancel) => new StatusReader(layout, time).ReadHsmAsync(hsm.Hsm, cancel);
 
-    // After an HSM has moved, restarts the servers that would look for its new address only after a call has failed:
-    // the XKS proxy, and the KMS if it knows no other HSM.
+    // Restarts the servers after an HSM has moved, if a call would otherwise fail at the old address.
+    // This concerns the XKS proxy, and a KMS that has no other HSM.
     private async Task RestartServersIfNeededAsync(DeployedCluster cluster, HsmRecord hsm, CancellationToken cancel)
     {
         var isOnlyHsm = new ClusterControl(layout).Hsms(cluster).Length == 1;
@@ -156,7 +156,7 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
         var began = time.GetTimestamp();
         progress.Note($"Restarting {id}");
 
-        // An HSM reads its settings only at its start, and the servers may not have shared a recent edit yet.
+        // Write the shared settings now, because the HSM reads them only at its start. A recent edit may be missing.
         if (!isSilent)
         {
             new SharedSettings(layout).UpdateHsms(cluster.Cluster);
@@ -258,7 +258,7 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
 
         bool IsOtherServing(HsmDescription other) => other.Hsm != hsm.Hsm && other.State == CloudHsmState.Active;
 
-        // Ask without waiting for silent HSMs first, because the other answers would grow old during that wait.
+        // First ask without waiting for silent HSMs. After a long wait, the other HSMs' answers would be outdated.
         if ((await new ClusterControl(layout).DescribeAsync(cluster, cancel)).Hsms.Any(IsOtherServing))
         {
             return;
@@ -286,8 +286,8 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
         }
     }
 
-    // Whether a silent HSM may restart even if it still serves: another HSM serves, or it is the only one and can be
-    // unsealed. This asks only the other HSMs, which saves the minute that it takes to tell hung from busy.
+    // Whether a silent HSM may restart, even if it is only busy. It may if another HSM serves. The cluster's only HSM
+    // may if it can be unsealed. The silent HSM is not asked, because it takes a minute to tell hung from busy.
     private async Task<bool> MayRestartEvenIfServingAsync(DeployedCluster cluster, HsmRecord hsm, CancellationToken cancel)
     {
         var clusters = new ClusterControl(layout);

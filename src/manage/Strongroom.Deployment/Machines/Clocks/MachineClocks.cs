@@ -37,7 +37,8 @@ public sealed record MachineClocks(IReadOnlyDictionary<string, TimeSpan> Offsets
         return new(offsets);
     }
 
-    /// <summary>Says how a machine's clock differs from most others. Of two machines that differ, it names both.</summary>
+    /// <summary>Says how a machine's clock differs from most others.</summary>
+    /// <remarks>If there are only two machines and their clocks differ, both get a fault.</remarks>
     /// <returns>Null if the clock is right, or the machine has not answered.</returns>
     public string? DescribeFault(string machine)
     {
@@ -47,7 +48,8 @@ public sealed record MachineClocks(IReadOnlyDictionary<string, TimeSpan> Offsets
         }
 
         var differing = Offsets.Where(other => (other.Value - ownOffset).Duration() > MaxSkew).ToArray();
-        var differsFromMost = 2 * differing.Length > Offsets.Count - 1;
+        var otherCount = Offsets.Count - 1;
+        var differsFromMost = 2 * differing.Length > otherCount;
         if (!differsFromMost)
         {
             return null;

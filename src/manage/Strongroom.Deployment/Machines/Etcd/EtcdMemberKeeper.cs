@@ -60,8 +60,8 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
 
     private static bool IsNearQuota(MemberStatus status) => status.Bytes > MemberProgram.QuotaBytes * 0.9;
 
-    // Tries a read that needs a majority. Returns the time before that read, or null if it fails.
-    // The status proves nothing: a voter names a lost leader for some time, and a learner does so for ever.
+    // Proves contact with a majority, by a read that needs one. Returns when the read began, or null if it failed.
+    // A member's status is no proof, because a member can still report a leader that it has lost.
     private static async Task<DateTimeOffset?> ProveContactAsync(MachineList list, IEtcdAdministrator etcd, bool isLearner, CancellationToken cancel)
     {
         var began = Time.GetUtcNow();
@@ -134,9 +134,10 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
             return;
         }
 
-        // The members are read before the records. So a member without a record is not one that has just been added.
         _isSettled = false;
         _lastCheck = Time.GetTimestamp();
+
+        // Read the list again after etcd's members. Otherwise a newly added member could seem to have no record.
         var view = await MemberView.ReadAsync(etcd, machines, cancel);
         if (list.TryRead() is { } reread && reread.SequenceEqual(machines))
         {
@@ -144,7 +145,7 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
         }
     }
 
-    // Updates LastContact while there is a leader, and once more after its loss, to include the last commits.
+    // Updates LastContact while etcd has a leader. One more update after the leader is lost covers the last commits.
     private async Task RecordContactAsync(MachineList list, IEtcdAdministrator etcd, CancellationToken cancel)
     {
         if (Time.GetElapsedTime(_lastContact) < ContactEvery || list.Member is not { Peers: not null, IsRecovering: false })

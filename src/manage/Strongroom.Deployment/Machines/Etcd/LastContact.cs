@@ -26,7 +26,7 @@ internal sealed class LastContact(Layout layout, MachineList list)
     }
 
     /// <summary>Records the current positions. If the HSM or the KMS does not serve, its earlier position stays.</summary>
-    /// <param name="reached">The start of a read that a majority has just answered; null if it has not.</param>
+    /// <param name="reached">When this machine last reached a majority of etcd. Null if it has just failed to.</param>
     public async Task RecordAsync(DateTimeOffset? reached, CancellationToken cancel)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);

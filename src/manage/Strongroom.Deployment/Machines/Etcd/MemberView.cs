@@ -66,7 +66,7 @@ internal sealed record MemberView(string? Voter, ListedMember[] Listed, IReadOnl
 
     public bool IsVoting(Machine machine) => Answers.GetValueOrDefault(machine.Name) is { } status && IsWorkingVoter(status);
 
-    /// <summary>Whether the other voters that work are a majority.</summary>
+    /// <summary>Whether etcd keeps its majority without this machine. Losing a voter takes one spare voter.</summary>
     public bool HasMajorityWithout(Machine machine) => Spare >= (IsVoting(machine) ? 1 : 0);
 
     /// <summary>Whether a machine's member has answered, and is at most MaxEntriesBehind behind the leader.</summary>
@@ -78,7 +78,8 @@ internal sealed record MemberView(string? Voter, ListedMember[] Listed, IReadOnl
     /// <summary>Returns the first of these machines that can lead at once.</summary>
     public Machine? FindSuccessor(IEnumerable<Machine> candidates) => candidates.FirstOrDefault(machine => IsVoting(machine) && HasCaughtUp(machine));
 
-    /// <summary>Lets another voter lead if this machine's member does. Without that, writes would wait for an election when the member ends.</summary>
+    /// <summary>If the machine's member leads etcd, moves the lead to another voter.</summary>
+    /// <remarks>Otherwise, writes would wait for an election when that member stops.</remarks>
     /// <param name="successor">Null stands for any voter.</param>
     public async Task HandOverLeadAsync(IEtcdAdministrator etcd, Machine machine, CancellationToken cancel, Machine? successor = null)
     {

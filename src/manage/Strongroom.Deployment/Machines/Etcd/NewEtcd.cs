@@ -17,8 +17,8 @@ namespace Strongroom.Deployment.Machines.Etcd;
 /// </summary>
 public sealed class NewEtcd(Layout layout, TimeProvider time)
 {
-    /// <summary>Creates an empty etcd for a cluster without HSMs, unless it has one, and starts it.</summary>
-    /// <returns>The cluster's entry, and the location for its first HSM.</returns>
+    /// <summary>Starts etcd for a cluster without HSMs. Creates an empty etcd if the cluster has none.</summary>
+    /// <returns>The cluster's entry in strongroom.json, and the store location for its first HSM.</returns>
     public async Task<(DeployedCluster Cluster, string Location)> CreateAsync(DeployedCluster cluster, string name, IPAddress address, CancellationToken cancel)
     {
         if (cluster.Member is null)
@@ -31,11 +31,11 @@ public sealed class NewEtcd(Layout layout, TimeProvider time)
 
         if (cluster.Member!.Peers is null)
         {
-            cluster = await FillAsync(cluster, _ => Task.CompletedTask, cancel);
+            cluster = await FillAsync(cluster, fill: _ => Task.CompletedTask, cancel);
         }
 
         await new SupervisorControl(layout, time).StartAsync(cancel);
-        return (cluster, new MachineList(layout, cluster).StoreLocationWith([]));
+        return (cluster, new MachineList(layout, cluster).StoreLocationWith(others: []));
     }
 
     internal async Task CheckPreconditionsAsync(string name, IPAddress address, CancellationToken cancel)
@@ -50,8 +50,9 @@ public sealed class NewEtcd(Layout layout, TimeProvider time)
         MachinePort.RequireFree(address, MachinePort.AllPorts.Except([HsmAddress.Port]));
     }
 
-    /// <summary>Stops the cluster's HSMs, the servers and the member, until <see cref="FillAsync"/> has finished. That also holds after a reboot.</summary>
-    /// <param name="member">The entry for strongroom.json. Its Transfer must name the command that continues.</param>
+    /// <summary>Stops the cluster's HSMs, the servers and the local etcd member.</summary>
+    /// <remarks>They stay stopped, even after a reboot, until <see cref="FillAsync"/> has finished.</remarks>
+    /// <param name="member">The entry for strongroom.json. Its Transfer must name the unfinished command.</param>
     internal async Task<DeployedCluster> PauseAsync(DeployedCluster cluster, ManagedMember member, CancellationToken cancel)
     {
         cluster = DeploymentFile.Change(layout, cluster, entry => entry with { Member = member });
@@ -61,7 +62,7 @@ public sealed class NewEtcd(Layout layout, TimeProvider time)
         return cluster;
     }
 
-    /// <summary>Starts a new etcd, lets <paramref name="fill"/> write to its location, and switches to it.</summary>
+    /// <summary>Starts a new etcd, calls <paramref name="fill"/> with its location, and moves the HSMs to it.</summary>
     internal async Task<DeployedCluster> FillAsync(DeployedCluster cluster, Func<string, Task> fill, CancellationToken cancel)
     {
         var list = new MachineList(layout, cluster);
@@ -70,10 +71,10 @@ public sealed class NewEtcd(Layout layout, TimeProvider time)
         await new LeftProcesses(layout, time).StopAsync(name => name == MemberProgram.Name);
         list.Files.DeleteData(except: list.Member.Store);
         list.Files.CreateIdentity(nextMember.Name, IPAddress.Parse(nextMember.Address));
-        await ownMember.RunAloneAsync(nextMember, () => fill(list.StoreLocationWith([])), cancel);
+        await ownMember.RunAloneAsync(nextMember, () => fill(list.StoreLocationWith(others: [])), cancel);
         foreach (var hsm in new ClusterControl(layout).Hsms(cluster).Select(hsm => hsm.Id))
         {
-            HsmSettings.WriteStore(layout, hsm, list.StoreLocationWith([]));
+            HsmSettings.WriteStore(layout, hsm, list.StoreLocationWith(others: []));
             new HsmClusterFiles(layout, hsm).ForgetEtcdMembers();
         }
 

@@ -17,7 +17,8 @@ internal sealed class OwnMember(Layout layout, MachineList list, TimeProvider ti
 
     public static string PeersOf(ManagedMember member) => $"{member.Name}={MemberProgram.PeerUrl(member.Address)}";
 
-    /// <summary>Runs a sole member without the supervisor while <paramref name="use"/> runs. The member creates a new etcd if it has no data.</summary>
+    /// <summary>Runs a one-member etcd, without the supervisor, until <paramref name="use"/> returns.</summary>
+    /// <remarks>If the member has no data, it creates a new etcd.</remarks>
     public Task RunAloneAsync(ManagedMember member, Func<Task> use, CancellationToken cancel)
     {
         var program = MemberProgram.Of(list.Files, member with { Peers = PeersOf(member) }, isNew: true);
@@ -43,8 +44,9 @@ internal sealed class OwnMember(Layout layout, MachineList list, TimeProvider ti
         }
     }
 
-    /// <summary>Makes this machine's member an empty learner, whatever it was before. The other members must trust this machine.</summary>
-    /// <param name="keepsData">Whether its data may differ from the majority's, and is therefore moved aside instead of deleted.</param>
+    /// <summary>Removes this machine's etcd member, and adds it again as an empty learner.</summary>
+    /// <remarks>The other members must already trust this machine.</remarks>
+    /// <param name="keepsData">Whether to set the old data aside, because it may differ from the majority's.</param>
     /// <exception cref="StoreAwayException">etcd refuses that now, for example because it has another learner.</exception>
     public async Task JoinAsync(IEtcdAdministrator etcd, Machine own, Machine[] machines, CancellationToken cancel, bool keepsData = false)
     {

@@ -18,7 +18,8 @@ internal sealed class WatchedDefragmentation(Machine own, TimeProvider time)
 
     public required Func<CancellationToken, Task> Restart { get; init; }
 
-    /// <summary>Does nothing if the member leads or is behind. A later round tries again.</summary>
+    /// <summary>Defragments the local member, and restarts it if it loses its leader meanwhile.</summary>
+    /// <remarks>Does nothing if the member leads or is behind. A later round tries again.</remarks>
     public async Task RunAsync(CancellationToken cancel)
     {
         var view = await ReadView(cancel);

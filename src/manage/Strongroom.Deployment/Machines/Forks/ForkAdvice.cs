@@ -23,7 +23,7 @@ internal sealed class ForkAdvice(string directory, string cluster, ForkFacts fac
             );
         }
 
-        // A machine that does not know its history yet comes first, because it may have the most commits.
+        // Find the machine with the most commits. One that has not counted them yet ranks first, as it may have most.
         static ulong RankOf(ForkReport fork) => fork is { HasHistory: null, HasFailed: false } ? ulong.MaxValue : fork.Commits;
         var holder = machines.Where(machine => machine.Fork is { HasHistory: not false }).MaxBy(machine => RankOf(machine.Fork!));
         if (holder is not null)

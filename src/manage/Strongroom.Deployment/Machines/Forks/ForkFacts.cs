@@ -30,7 +30,7 @@ internal sealed record ForkFacts(WitnessedHead[] OfHsms, WitnessedHead[] OfKms)
     /// <summary>The end of this machine's anchors, as far as the stores lack them.</summary>
     public BackupPosition OwnEnd => new(OwnPosition(OfHsms).Epoch, OwnPosition(OfHsms).Sequence, OwnPosition(OfKms).Sequence);
 
-    /// <summary>Returns the id of the newest backup with commits that both the store and a copy with these heads lack; null if there is none.</summary>
+    /// <summary>Returns the id of the newest backup that is ahead of both the store and the copy, or null.</summary>
     public string? FindBackupAfter((HeadId Cluster, HeadId Kms) copy) => FindBackup(OfHsms, copy.Cluster.Position) ?? FindBackup(OfKms, copy.Kms.Position);
 
     /// <inheritdoc cref="Machines.MachineState.IsAccepting"/>
@@ -42,17 +42,18 @@ internal sealed record ForkFacts(WitnessedHead[] OfHsms, WitnessedHead[] OfKms)
     {
         var hsms = Array.ConvertAll(new ClusterControl(layout).Hsms(cluster), hsm => new ForkFiles(layout.Hsm(hsm.Id)));
         var (hasKms, kms) = await AskKmsAsync(layout, cluster, cancel);
-        return new([.. hsms.SelectMany(hsm => hsm.Missing)], WitnessedHead.Parse(kms?.MissingHeads ?? []))
+        return new(OfHsms: [.. hsms.SelectMany(hsm => hsm.Missing)], OfKms: WitnessedHead.Parse(kms?.MissingHeads ?? []))
         {
             Abandoned = [.. hsms.Select(hsm => hsm.Abandoned).Append(HeadId.Parse(kms?.AbandonedHead)).OfType<HeadId>()],
             IsKmsChecked = !hasKms || kms?.Sequence is not null,
         };
     }
 
+    // Returns the newest position that this machine has seen, or the default if it has seen none.
     private static HeadPosition OwnPosition(WitnessedHead[] heads) =>
         heads.Where(witnessed => witnessed.IsOwn).Select(witnessed => witnessed.Head.Position).DefaultIfEmpty().Max();
 
-    // Returns the id of the newest backup among the heads that is later than `after`, or null.
+    // Returns the id of the backup with the newest of these heads. Null if no backup's head is later than `after`.
     private static string? FindBackup(WitnessedHead[] heads, HeadPosition after) =>
         heads.Where(witnessed => witnessed.IsOfBackup && witnessed.Head.Position > after).MaxBy(witnessed => witnessed.Head.Position)?.Witness;
 

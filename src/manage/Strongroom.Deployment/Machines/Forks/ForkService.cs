@@ -38,7 +38,7 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
             CreateLoop("repairing the member of etcd", Interval, RepairMemberAsync),
         ];
 
-    /// <summary>Returns the heads that the KMS's records must contain: those of backups and other servers.</summary>
+    /// <summary>Lists the KMS heads known from backups and other servers. The KMS's store must have them.</summary>
     public async Task<string[]> ListKmsHeadsAsync(CancellationToken cancel)
     {
         var kms = new KmsFiles(layout).Require();
@@ -135,7 +135,8 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
         }
     }
 
-    // Backs up both sides of a fork if this machine has one, or else only the store. Cleans up when the fork is over.
+    // During a fork, backs up the cluster's store. If this machine has commits that the store lacks, it also backs up
+    // this machine's side. When the fork is over, it cleans up.
     internal async Task KeepSidesOnceAsync(CancellationToken cancel)
     {
         foreach (var cluster in DeploymentFile.Read(layout).Clusters.Where(cluster => cluster.Member is not { IsRecovering: true }))
@@ -176,7 +177,7 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
         }
     }
 
-    // Saves the present store once, because a recovery or a restore abandons it.
+    // Backs up the store once per fork, because a recovery or a restore would replace it.
     private async Task SaveStoreOnceAsync(DeployedCluster cluster, CancellationToken cancel)
     {
         if (!_clustersWithSavedStore.Contains(cluster.Cluster))
@@ -188,8 +189,8 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
         }
     }
 
-    // Publishes a head that this KMS server has seen and its store lacks. The record is never deleted.
-    // It stops no server once the store contains that head, or admins have accepted the store.
+    // Tells the other KMS servers that the store lacks a head that this server has seen.
+    // The record is never deleted. It loses its effect when the store has that head, or when admins accept the store.
     private void PublishMissingKmsHead(DeployedCluster cluster, ForkFacts facts)
     {
         var records = RecordsOf(cluster.Cluster);

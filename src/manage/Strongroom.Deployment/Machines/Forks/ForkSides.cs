@@ -16,7 +16,7 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
     /// <summary>This machine's side. It exists while <see cref="ForkReport.HasHistory"/> is true and the fork is not decided.</summary>
     public StorePair OwnSide => StorePair.InFolder(_folder);
 
-    /// <summary>Whether this machine's member has nothing that only it knows, so that its data may be replaced.</summary>
+    /// <summary>Whether the local etcd member's data may be replaced without losing a commit.</summary>
     public static bool AreSettled(MachineList list, ForkFacts facts) =>
         facts is { Missing: [], IsKmsChecked: true }
         && ForkReport.FindOpen(list) is null
@@ -31,7 +31,7 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
         {
             var isExported = await ExportLostSideAsync(facts.Own, store, cancel);
             var position = isExported ? await OwnSide.ReadPositionAsync(cancel) : null;
-            var commits = (position?.Sequence + position?.KmsSequence) ?? 0;
+            var commits = position is { KmsSequence: { } kmsSequence } ? position.Sequence + kmsSequence : 0;
             report = (report with { HasHistory = position is not null, Commits = commits }).Write(list);
         }
 
@@ -70,7 +70,8 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
         }
 
         var hasHistory = ForkReport.FindOpen(list)?.HasHistory ?? await ExportAbandonedAsync(facts.Abandoned, cancel);
-        var backup = hasHistory ? await BackUpOwnAsync(await SideComparison.RunAsync(OwnSide, FindMajorityStores(), cancel), cancel) : null;
+        var comparison = hasHistory ? await SideComparison.RunAsync(OwnSide, FindMajorityStores(), cancel) : null;
+        var backup = comparison is null ? null : await BackUpOwnAsync(comparison, cancel);
         new ForkReport(IdOf(facts.Abandoned)) { IsAbandoned = true, OwnBackup = backup }.Write(list);
         ExportFolders.Delete(_folder);
         return backup;
@@ -92,7 +93,8 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
         return name;
     }
 
-    // Asks only the other members if there are any, because this machine's member may answer from its own side.
+    // Returns the stores as the other etcd members have them, because the local member may have its own side of a fork.
+    // The local member is used only if there are no others.
     private StorePair FindMajorityStores()
     {
         string[] others = [.. list.Known.Where(machine => !list.IsOwn(machine)).Select(machine => machine.EtcdAddress)];
@@ -100,7 +102,8 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
         return StorePair.InEtcd(layout, list.Cluster, others is [] ? list.StoreLocationWith([]) : access.StoreOf(list.Cluster.Id));
     }
 
-    // Exports the side that admins have given up. Returns false if no database has it, or there is no other machine.
+    // Exports the side of the fork that admins have given up.
+    // Returns false if no database has that side, or if this is the only machine.
     private async Task<bool> ExportAbandonedAsync(HeadId[] lost, CancellationToken cancel)
     {
         try
@@ -109,16 +112,16 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
         }
         catch (RefusalException) when (list.Data.IsSuspended)
         {
-            return false; // MemberRepair sets the unreadable database aside, so it need not wait for a backup.
+            return false; // The database is unreadable. MemberRepair keeps a copy, so no backup is needed.
         }
     }
 
-    // Exports the member's databases in turn, until one has the lost side. False if none has. Each test is weaker than
-    // the one before, because the member may have been behind or ahead of its HSM. The present database comes first,
-    // because it also has the last moments before a power cut.
+    // Exports the local member's databases in turn, until one has the side of the fork that the store lacks.
+    // Returns false if none has it. The current database comes first: it has the last writes before a power cut.
     private async Task<bool> ExportLostSideAsync(HeadId[] lost, StorePair store, CancellationToken cancel)
     {
-        Func<Task<bool>>[] tests = [EndsWithAnchorAsync, () => OwnSide.HasCommitsMissingInAsync(store, cancel), HasOwnRecordsAsync];
+        // The strictest test comes first. The others cover a member that was behind or ahead of its HSM.
+        Func<Task<bool>>[] tests = [EndsWithLostHeadAsync, () => OwnSide.HasCommitsMissingInAsync(store, cancel), HasOwnRecordsAsync];
         RefusalException? lastFailure = null;
         foreach (var test in tests)
         {
@@ -142,7 +145,7 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
         // A database that could not be read may have the lost side, so false would be wrong then.
         return lastFailure is null ? false : throw lastFailure;
 
-        async Task<bool> EndsWithAnchorAsync()
+        async Task<bool> EndsWithLostHeadAsync()
         {
             var (cluster, kms) = await OwnSide.ReadHeadsAsync(cancel);
             return lost.Any(head => head.Hash == cluster.Hash || head.Hash == kms.Hash);

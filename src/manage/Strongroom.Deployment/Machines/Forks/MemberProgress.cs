@@ -22,7 +22,8 @@ internal sealed class MemberProgress(TimeProvider time)
     private long? _muteSince; // This machine's member has not answered since its start, although a majority does.
     private bool _hasAnswered;
 
-    /// <summary>Takes the next observation. Returns whether this machine's member must stop, and the others are a majority without it.</summary>
+    /// <summary>Records one observation of etcd, and returns whether this machine's member must be stopped.</summary>
+    /// <remarks>That is so only if the other members are a majority without it.</remarks>
     /// <param name="isCrashing">Whether this machine's member has ended, and its supervisor waits before it starts it again.</param>
     public bool IsUnfit(MemberView view, string own, int voters, bool isCrashing)
     {
@@ -38,7 +39,8 @@ internal sealed class MemberProgress(TimeProvider time)
         var votingAnswers = view.Answers.Where(answer => answer.Value is { IsLearner: false, Leader: not 0 });
         string[] otherVoters = [.. votingAnswers.Select(answer => answer.Key).Where(name => name != own)];
 
-        // A voter whose log contradicts the others' never finishes its start, and so never answers. If it leads, its heartbeats still prevent an election.
+        // A member is "mute" if it has not answered since its start. That happens if its log contradicts the others'.
+        // A mute leader still sends heartbeats, so the others hold no election.
         _hasAnswered = status is not null || (_hasAnswered && !isCrashing);
         var isMissedByMajority = !_hasAnswered && otherVoters.Length > voters / 2 && otherVoters.Length < voters;
         _muteSince = UpdateSince(_muteSince, isMissedByMajority);
@@ -63,12 +65,16 @@ internal sealed class MemberProgress(TimeProvider time)
 
     private bool HasLasted(long? since, TimeSpan period) => since is { } start && time.GetElapsedTime(start) >= period;
 
-    // Whether a follower of this leader has other data than the leader. If no read succeeds, every follower counts.
-    private static bool IsOutOfStep(MemberStatus member, MemberStatus leader, bool canRead) =>
-        !member.IsLeader && member.Leader == leader.Id && (!canRead || (member.Applied, member.Revision) != (leader.Applied, leader.Revision));
+    // Whether a member follows this leader, but has other data. Without canRead, every follower is out of step.
+    private static bool IsOutOfStep(MemberStatus member, MemberStatus leader, bool canRead)
+    {
+        var isFollower = !member.IsLeader && member.Leader == leader.Id;
+        var hasOtherData = member.Applied != leader.Applied || member.Revision != leader.Revision;
+        return isFollower && (hasOtherData || !canRead);
+    }
 
-    // Returns since when a member has made no progress. Applying entries is progress, unless the same entries give
-    // another revision than at the leader.
+    // Returns the time since which a member has made no progress. Applying more entries is progress.
+    // The exception is a member that has applied the same entries as the leader, but has another revision.
     private long FindStallStart(string name, MemberStatus member, MemberStatus leader)
     {
         var hasOtherData = member.Applied == leader.Applied && member.Revision != leader.Revision;

@@ -85,11 +85,12 @@ internal sealed class MemberRepair(Layout layout, MachineList list, TimeProvider
         && !DiskRoom.IsFull(list.Files.Folder)
         && !new MemberUpgrade(list.Files, Member.Store).IsRefused;
 
-    // Returns this member's id if etcd has found only it damaged, and the others are a majority without it.
+    // Returns the local member's id if it is the only damaged member, and the others are a majority. Otherwise null.
     private async Task<ulong?> FindOwnDamagedIdAsync(MemberView view, Machine[] machines, CancellationToken cancel)
     {
         var others = machines.Where(machine => machine.Name != Member.Name && view.IsVoting(machine)).ToArray();
-        if (!view.Answers.Values.Any(member => member.KnowsDamage) || others.Length <= view.Voters / 2)
+        var areOthersMajority = others.Length > view.Voters / 2;
+        if (!view.Answers.Values.Any(member => member.KnowsDamage) || !areOthersMajority)
         {
             return null;
         }
@@ -100,7 +101,8 @@ internal sealed class MemberRepair(Layout layout, MachineList list, TimeProvider
         return damaged.Length == 1 && damaged[0].Member == ownId ? ownId : null;
     }
 
-    // Sets the suspended member's data aside once that loses nothing. If that takes too long, starts the member again.
+    // Sets the suspended member's data aside, as soon as the majority is known to have all its commits.
+    // If that stays unknown for too long, it starts the member again with its old data.
     private async Task ContinueRepairAsync(MemberView view, ulong? damagedId, CancellationToken cancel)
     {
         await _supervisor.AwaitRemovedAsync([MemberProgram.Name], cancel);
@@ -129,7 +131,8 @@ internal sealed class MemberRepair(Layout layout, MachineList list, TimeProvider
         }
     }
 
-    // Whether the majority's store has all that this machine has seen. TryRead proves that an HSM has checked it.
+    // Whether the majority's store has every commit that this machine has seen.
+    // list.TryRead succeeds only if a local HSM has checked that store.
     private async Task<bool> ContainsAnchorsAsync(TimeSpan timeWithoutDoubt, CancellationToken cancel) =>
         time.GetElapsedTime(_lastDoubt) >= timeWithoutDoubt
         && list.TryRead() is not null

@@ -63,12 +63,12 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
             _isCompared = true;
             WarnOfUnprovenBackup(new(store.Epoch, store.Sequence));
 
-            // If no backup has a later epoch than the store, an unknown HSM was a former member, not a restore.
+            // A restore elsewhere would show as a later epoch. Without one, any unknown HSM is a former member.
             if (_listed?.All(backup => backup.Entry!.Position!.Epoch <= store.Epoch) == true)
             {
                 _files.WriteUnknownHsms([]);
 
-                // A restore of an old backup raises its epoch later, so a lower epoch must not be saved.
+                // Save the epoch only in this case. A store restored from an old backup has a lower epoch at first.
                 _files.WriteReachedEpoch(store.Epoch);
             }
         }
@@ -78,14 +78,15 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
     public async Task<string[]> ListKmsHeadsAsync(CancellationToken cancel) =>
         _proofs is not [] && await AskHsmToCompareAsync(cancel) is { } reply ? reply.KmsHeads.Split('\n') : [];
 
-    // Returns the signature of each HSM's newest backup, which has that HSM's latest epoch. Every HSM is needed,
-    // because an old disk accepts only the signatures of HSMs that it knows.
+    // Returns the signature of each HSM's newest backup. One HSM's signature is not enough: an HSM that starts from
+    // an old disk accepts signatures only from the HSMs that it knew then.
     private static IEnumerable<WireBackupProof> SignaturesOf(ListedBackup[] newestFirst) =>
         from backup in newestFirst.Where(backup => IsProof(backup.Entry!.Position!.Signature)).DistinctBy(backup => backup.Entry!.Hsm)
         select new WireBackupProof(backup.Id, Convert.FromBase64String(backup.Entry!.Position!.Signature!));
 
-    // Returns the backups' proofs: first the newest of each epoch, then the second newest of each, and so on. An old
-    // disk can decrypt only the proofs of its own epoch, so the caller's limit must not cut off a whole epoch.
+    // Returns the backups' proofs: first the newest of each epoch, then the second newest of each, and so on.
+    // The caller takes only the first proofs, and these must cover every epoch. That is because an HSM with an old disk
+    // can decrypt only the proofs of that disk's epoch.
     private static IEnumerable<WireBackupProof> ProofsOf(ListedBackup[] newestFirst) =>
         from backupsOfEpoch in newestFirst.GroupBy(backup => backup.Entry!.Position!.Epoch)
         from ranked in backupsOfEpoch.Index()
@@ -121,8 +122,8 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
         _files.WriteBackupWarning(cause is null ? "" : $"the store of {hsm.Cluster} is not compared with the newest backup yet: {cause.TrimEnd('.')}");
     }
 
-    // Warns if a backup claims a later position than the HSM's store. The backups were listed before the HSM reported
-    // this position, so no backup of the same history can be ahead of it.
+    // Warns if a backup claims to be newer than the HSM's store. A backup of this same store can't be newer, because
+    // the backups were listed before the HSM reported its position.
     private void WarnOfUnprovenBackup(HeadPosition store)
     {
         var newer = _listed?.FirstOrDefault(backup => new HeadPosition(backup.Entry!.Position!.Epoch, backup.Entry.Position.Sequence) > store);
@@ -147,7 +148,7 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
         }
         catch (HsmRefusedException)
         {
-            // The HSM runs an earlier release, and would log each refusal.
+            // The HSM runs an earlier release. Stop asking it, because it would log each refusal.
             _proofs = [];
             _isCompared = true;
             return null;

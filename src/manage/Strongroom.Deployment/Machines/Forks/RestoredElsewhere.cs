@@ -18,10 +18,10 @@ public static class RestoredElsewhere
 
     public static IEnumerable<Finding> Find(Layout layout) =>
         from hsm in DeploymentFile.Read(layout).Hsms.DistinctBy(hsm => hsm.Cluster)
-        let strangers = new HsmClusterFiles(layout, hsm.Id).ReadUnknownHsms() // a backup's id, then the unknown HSMs
-        where strangers.Length >= 2
-        let backup = strangers[0]
-        let unknownHsms = strangers[1..]
+        let backupAndHsms = new HsmClusterFiles(layout, hsm.Id).ReadUnknownHsms()
+        where backupAndHsms is [_, _, ..]
+        let backup = backupAndHsms[0]
+        let unknownHsms = backupAndHsms[1..]
         where !unknownHsms.Intersect(ListKnownHsms(layout, hsm)).Any()
         select new Finding(
             FindingKind.RestoredElsewhere,
@@ -29,8 +29,8 @@ public static class RestoredElsewhere
             $"{hsm.Cluster} may have been restored elsewhere: the repository has {backup} of a later epoch, by {unknownHsms[0]}, which this machine does not know"
         );
 
-    /// <summary>Like <see cref="Find"/>, but waits briefly until the servers have listed the repository after a start,
-    /// and warns if they have not. Call this before asking for shares.</summary>
+    /// <summary>Like <see cref="Find"/>, but first waits briefly until the backup repository has been listed.</summary>
+    /// <remarks>It warns if the repository could not be read. Call this before asking for shares.</remarks>
     public static async Task<Finding[]> AwaitAsync(Layout layout, IEnumerable<HsmId> sealedHsms, IProgress<ProgressReport> progress, CancellationToken cancel)
     {
         var hasRepository = new RegionFiles(layout).RegionsWithRepository is not [];
@@ -49,7 +49,8 @@ public static class RestoredElsewhere
         return [.. Find(layout)];
     }
 
-    /// <summary>Returns a backup of the newest epoch, and the HSMs that have made that epoch's backups. Empty unless all of them are new to this machine.</summary>
+    /// <summary>Returns the id of a backup of the newest epoch, followed by the HSMs that made such backups.</summary>
+    /// <remarks>The result is empty if this machine knows any of these HSMs.</remarks>
     /// <param name="backups">The cluster's backups, each with its id, its HSM and its epoch.</param>
     /// <param name="reached">See <see cref="HsmClusterFiles.ReadReachedEpoch"/>.</param>
     internal static string[] FindUnknownHsms((string Id, string Hsm, ulong Epoch)[] backups, string[] knownHsms, ulong? reached)
@@ -57,11 +58,12 @@ public static class RestoredElsewhere
         var newestEpoch = backups.Select(backup => backup.Epoch).DefaultIfEmpty().Max();
         var newest = Array.FindAll(backups, backup => backup.Epoch == newestEpoch);
 
-        // A freshly restored HSM also knows none of the newest backups' HSMs. Unlike that HSM, a replaced one has a
-        // lower epoch, or knows the HSM of some older backup.
-        var wasEarlier = newestEpoch > reached || backups.Any(backup => knownHsms.Contains(backup.Hsm));
-        var isOutranked = wasEarlier && !newest.Any(backup => knownHsms.Contains(backup.Hsm));
-        return isOutranked ? [newest[0].Id, .. newest.Select(backup => backup.Hsm).Distinct()] : [];
+        // A freshly restored HSM also knows none of these HSMs, but needs no warning. So check that this machine
+        // came earlier: it has reached only a lower epoch, or it knows the HSM of some backup.
+        bool IsByKnownHsm((string Id, string Hsm, ulong Epoch) backup) => knownHsms.Contains(backup.Hsm);
+        var cameEarlier = newestEpoch > reached || backups.Any(IsByKnownHsm);
+        var isReplaced = cameEarlier && !newest.Any(IsByKnownHsm);
+        return isReplaced ? [newest[0].Id, .. newest.Select(backup => backup.Hsm).Distinct()] : [];
     }
 
     internal static void RecordUnknownHsms(Layout layout, HsmRecord hsm, ListedBackup[] backups)

@@ -44,10 +44,10 @@ internal sealed class SideComparison
 
     public ForkDifference Counts => new(Summarize(_onlyOnMachine), Summarize(_onlyInStore), Summarize(_changed));
 
-    public static async Task<SideComparison> RunAsync(StorePair machine, StorePair store, CancellationToken cancel) =>
-        new(await ReadRecordHashesAsync(machine, cancel), await ReadRecordHashesAsync(store, cancel));
+    public static async Task<SideComparison> RunAsync(StorePair ownSide, StorePair store, CancellationToken cancel) =>
+        new(await ReadRecordHashesAsync(ownSide, cancel), await ReadRecordHashesAsync(store, cancel));
 
-    /// <summary>Identifies the content of one side. Bookkeeping does not change the result.</summary>
+    /// <summary>Returns a checksum of one side's records. It ignores internal records, such as the head.</summary>
     public static async Task<uint> FingerprintAsync(StorePair side, CancellationToken cancel)
     {
         var hashes = await ReadRecordHashesAsync(side, cancel);
@@ -67,7 +67,7 @@ internal sealed class SideComparison
     private static string Summarize(Item[] items)
     {
         var counts = items.OrderBy(item => item.Kind).CountBy(item => (Kinds[item.Kind].One, Kinds[item.Kind].Many));
-        return string.Join(", ", counts.Select(kind => $"{kind.Value} {(kind.Value == 1 ? kind.Key.One : kind.Key.Many)}"));
+        return string.Join(", ", counts.Select(kind => Plural.Of(kind.Value, kind.Key.One, kind.Key.Many)));
     }
 
     // Returns a record's name for people: an HSM key's reference in hex, or else the path without its folder.

@@ -27,8 +27,8 @@ internal sealed record StorePair(string Cluster, string Kms)
         (await ReadHeadAsync(Cluster, cancel), await ReadHeadAsync(Kms, cancel));
 
     /// <summary>
-    /// Whether this copy has commits that the other lacks. If it has none, each record that the other copy wrote before this one's end
-    /// is the same in both. The check can miss a fork whose records were all replaced since.
+    /// Whether this copy has commits that the other lacks. It compares the records that the other copy wrote up to this
+    /// copy's last commit. So it can miss a fork if all those records have been replaced since.
     /// </summary>
     public async Task<bool> HasCommitsMissingInAsync(StorePair other, CancellationToken cancel) =>
         await DiffersAsync(Cluster, other.Cluster, cancel) || await DiffersAsync(Kms, other.Kms, cancel);
@@ -62,7 +62,7 @@ internal sealed record StorePair(string Cluster, string Kms)
         }
     }
 
-    // Whether the other store has a record that is not newer than this store's head, but is missing or different here.
+    // Checks the records that the other store wrote up to this store's last commit. True if one is not the same here.
     private static async Task<bool> DiffersAsync(string location, string other, CancellationToken cancel)
     {
         var own = await ListAsync(location, cancel);

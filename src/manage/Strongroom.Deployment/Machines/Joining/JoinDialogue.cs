@@ -41,7 +41,7 @@ internal sealed class JoinDialogue(Layout layout, MachinePort inviter, IProgress
                 lastWaitsFor = answer.WaitsFor;
             }
 
-            // Admins may take any time. Each new wait for the member also restarts the limit.
+            // Restart the time limit while admins must approve, and whenever the local etcd member reaches a new step.
             if (answer.NeedsAdmins || (isNewWait && waitsForMember))
             {
                 stallTimer = new(MaxStandstill + answer.CopyTime, time);
@@ -52,7 +52,8 @@ internal sealed class JoinDialogue(Layout layout, MachinePort inviter, IProgress
         }
 
         // Read etcd's log before the join is undone, because that adds unrelated errors to it.
-        var stall = waitsForMember ? JoinStall.OfMember(LogTail.Read(MachineList.Require(layout).Files.Log, 100)) : JoinStall.OfCluster(lastWaitsFor);
+        string[] ReadEtcdLog() => LogTail.Read(MachineList.Require(layout).Files.Log, 100);
+        var stall = waitsForMember ? JoinStall.OfMember(ReadEtcdLog()) : JoinStall.OfCluster(lastWaitsFor);
         await ((Task)AskAsync("undo", request, cancel)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         throw new RefusalException(
             $"{request.Machine.Name} has not joined: {stall.Cause}",
@@ -66,8 +67,8 @@ internal sealed class JoinDialogue(Layout layout, MachinePort inviter, IProgress
         progress.Line(answer.NeedsAdmins ? $"The {answer.WaitsFor}.{advice}" : $"Waiting: {answer.WaitsFor.TrimEnd('.')}.");
     }
 
-    // Sends the request once, and starts this machine's member of etcd when the answer lists the machines.
-    // A failure that may pass is returned as a reason to wait.
+    // Sends the request once. If the answer lists the machines, it also starts this machine's etcd member.
+    // A temporary failure does not throw. It becomes an answer that says what to wait for.
     private async Task<JoinAnswer> StepAsync(JoinRequest request, CancellationToken cancel)
     {
         try

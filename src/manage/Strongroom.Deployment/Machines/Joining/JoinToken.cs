@@ -21,7 +21,8 @@ public sealed record JoinToken(ClusterId Cluster, DateTimeOffset Expires, byte[]
         BinaryPrimitives.WriteInt64BigEndian(signed, expires.ToUnixTimeSeconds());
         MachinePort.PinOf(files.ReadCertificate()).AsSpan(0, PinBytes).CopyTo(signed.AsSpan(sizeof(long)));
         var key = HKDF.DeriveKey(HashAlgorithmName.SHA256, files.ReadKey(), 32, info: "strongroom join token 1"u8.ToArray());
-        var data = Base64Url.EncodeToString([.. signed, .. HMACSHA256.HashData(key, signed).AsSpan(0, TagBytes)]);
+        var tag = HMACSHA256.HashData(key, signed).AsSpan(0, TagBytes);
+        var data = Base64Url.EncodeToString([.. signed, .. tag]);
         return Parse($"SR1-{cluster.Value["cluster-".Length..]}-{data}");
     }
 

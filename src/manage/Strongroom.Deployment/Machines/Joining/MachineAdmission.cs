@@ -94,10 +94,10 @@ internal sealed class MachineAdmission(Layout layout, MachineList list, TimeProv
         return new(WaitsFor: "") { Admission = await AdmitAsync(request, pending, cancel) };
     }
 
-    /// <summary>Removes a machine that gives up before it is admitted. The leader's machine then removes its learner.</summary>
+    /// <summary>Removes a machine that gives up joining. The machine that leads etcd then removes its member.</summary>
     public async Task<JoinAnswer> UndoAsync(JoinRequest request, CancellationToken cancel)
     {
-        // An expired token is accepted here, because it may have expired since the admins approved.
+        // This throws for a forged token. Ignore its result, because the token may have expired since the approval.
         new Invitation(layout, list, time).VerifyTokenIsCurrent(request.Token);
         _ = await _requests.FindAsync(request.Acts, cancel) ?? throw new RefusalException("There is no such request to join.");
         var certificate = request.Machine.Certificate;
@@ -106,10 +106,13 @@ internal sealed class MachineAdmission(Layout layout, MachineList list, TimeProv
         return new(WaitsFor: "");
     }
 
-    /// <summary>Whether a machine is leaving, or is not listed although it has joined before.</summary>
+    /// <summary>Whether a machine is leaving, or has joined before and is no longer listed.</summary>
     /// <param name="known">Its record in the present list; null if there is none.</param>
-    internal static bool WasRemoved(Machine wanted, Machine? known, bool isRequestUsed, Func<Machine[]> readFormer) =>
-        known is null ? isRequestUsed || readFormer().Any(former => former.Certificate == wanted.Certificate) : known.Stage == MachineStage.Leaving;
+    internal static bool WasRemoved(Machine wanted, Machine? known, bool isRequestUsed, Func<Machine[]> readFormer)
+    {
+        bool HasJoinedBefore() => isRequestUsed || readFormer().Any(former => former.Certificate == wanted.Certificate);
+        return known is null ? HasJoinedBefore() : known.Stage == MachineStage.Leaving;
+    }
 
     // Asks all members for their state, and returns the first that fails the test. Null if all pass.
     private static async Task<Machine?> FindFailingMemberAsync(Machine[] machines, Func<Machine, MachineState?, bool> passes, CancellationToken cancel)
@@ -119,7 +122,8 @@ internal sealed class MachineAdmission(Layout layout, MachineList list, TimeProv
         return members.Where((machine, index) => !passes(machine, states[index])).FirstOrDefault();
     }
 
-    // The record is built from checked parts only. A text with a second certificate would make the machines trust one that admins have not seen.
+    // Builds the machine's record from only the checked parts of the request.
+    // The PEM text must be exactly one certificate. A second one would be trusted although no admin has seen it.
     internal Machine BuildCheckedRecord(JoinRequest request)
     {
         new HsmAdmission(layout, list.Cluster).Check(request.Application);
@@ -161,6 +165,7 @@ internal sealed class MachineAdmission(Layout layout, MachineList list, TimeProv
             return $"{away.Name} does not work. Start and unseal it, or remove it with `strongroom machine delete {away.Name}`";
         }
 
+        // Add the machine only if the list is still the one that was checked above.
         var expected = Array.ConvertAll(machines, machine => (machine.Certificate, machine.Stage));
         var after = list.Change(all =>
         {
@@ -172,7 +177,7 @@ internal sealed class MachineAdmission(Layout layout, MachineList list, TimeProv
 
     private async Task<SentAdmission> AdmitAsync(JoinRequest request, WirePendingRequest approved, CancellationToken cancel)
     {
-        // From now on, nothing undoes the join by itself.
+        // Once the machine is a member, a stalled join no longer removes it.
         var machines = list.Change(request.Machine, machine => machine with { Stage = MachineStage.Member });
         if (!machines.Any(machine => machine.Certificate == request.Machine.Certificate))
         {

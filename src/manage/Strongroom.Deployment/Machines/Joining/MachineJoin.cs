@@ -125,7 +125,7 @@ public sealed class MachineJoin(
         DeploymentFile.Change(layout, cluster, entry => entry with { Member = new(name, address.ToString(), offer.Machines[0].Store) });
     }
 
-    // By default, the same people unseal the new HSM as the inviting one.
+    // By default, the new HSM gets the inviting HSM's root of trust and share set, so the same people unseal both.
     private async Task CreateHsmAsync(CancellationToken cancel)
     {
         var offer = _files.ReadOffer();

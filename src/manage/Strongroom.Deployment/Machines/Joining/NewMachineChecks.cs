@@ -46,7 +46,7 @@ internal sealed class NewMachineChecks(Layout layout, IPAddress inviter, JoinTok
             );
         }
 
-        // Check the inviter now. A later refusal would leave its wrong address in the journal, which `status` prints.
+        // Check the inviter's address now, before a wrong one gets into the journal that `status` prints.
         var offered = new JoinFiles(layout, token.Cluster).ReadOffer().Machines;
         var issuer = Array.Find(offered, peer => MachinePort.PinOf(peer.Certificate).AsSpan().StartsWith(token.Pin));
         if (issuer is not null && !IPAddress.Parse(issuer.Address).Equals(inviter))
@@ -70,12 +70,13 @@ internal sealed class NewMachineChecks(Layout layout, IPAddress inviter, JoinTok
         }
     }
 
-    /// <summary>The inviting machine checks the token, the version, the clock and this machine's ports. This machine checks the rest.</summary>
+    /// <summary>Gets the inviting machine's offer, and checks that this machine can accept it.</summary>
+    /// <remarks>The inviting machine checks the token, the version, the clock and this machine's ports.</remarks>
     public async Task<(JoinOffer Offer, IPAddress Address)> AskInviterAsync(CancellationToken cancel)
     {
         var etcd = await EtcdVersion.RequireAsync(cancel);
         var address = wanted.Address ?? FindSourceAddress();
-        HsmAddress.Check(address, new HashSet<string>());
+        HsmAddress.Check(address, taken: new HashSet<string>());
         var offer = await AskWhileListeningAsync(address, cancel);
         RequireFittingEtcd(etcd, offer);
         if (offer.RequiresFipsProvider && !wanted.Options.Contains("--fips-module") && FipsFiles.OfMachine(layout) is null)
@@ -105,7 +106,7 @@ internal sealed class NewMachineChecks(Layout layout, IPAddress inviter, JoinTok
         return (offer, address);
     }
 
-    /// <summary>Refuses an etcd that is a minor version behind the inviter's, or skips a necessary one.</summary>
+    /// <summary>Refuses a local etcd whose minor version is older than the inviter's, or too far ahead.</summary>
     internal static void RequireFittingEtcd(Version etcd, JoinOffer offer)
     {
         if (!Version.TryParse(offer.Etcd, out var inviterEtcd))

@@ -14,7 +14,7 @@ public sealed class BalancerConfiguration(Layout layout, Machine[] machines)
     private static readonly TimeSpan ListedWithin = TimeSpan.FromSeconds(30);
 
     /// <summary>Reads the machines, after waiting until the list has this machine and its KMS server.</summary>
-    /// <remarks>That takes a moment after a restore or a new KMS. Without them, nobody would be served.</remarks>
+    /// <remarks>Just after a restore or a new KMS, the list lacks them. A balancer would then have no server.</remarks>
     public static async Task<BalancerConfiguration> ReadAsync(Layout layout, CancellationToken cancel)
     {
         var list = MachineList.Require(layout);
@@ -22,7 +22,8 @@ public sealed class BalancerConfiguration(Layout layout, Machine[] machines)
         for (var poll = new PollTimer(ListedWithin); !poll.IsOver; await poll.PauseAsync(cancel))
         {
             var members = Array.FindAll(list.Read(), machine => machine.Stage == MachineStage.Member);
-            if (members.Any(machine => list.IsOwn(machine) && (machine.KmsServer is not null || !hasKms)))
+            bool IsComplete(Machine own) => !hasKms || own.KmsServer is not null;
+            if (members.Where(list.IsOwn).Any(IsComplete))
             {
                 return new(layout, members);
             }
@@ -32,8 +33,9 @@ public sealed class BalancerConfiguration(Layout layout, Machine[] machines)
     }
 
     /// <summary>
-    /// HAProxy passes TLS on. It notices a lost machine within two seconds, and then ends its connections, so clients retry elsewhere. The checks wait longer
-    /// than an election in etcd takes, so that one failure does not take all servers out.
+    /// Returns an HAProxy configuration that passes TLS through. HAProxy notices a lost machine within two seconds, and
+    /// closes the connections to it, so that clients retry elsewhere. The health checks outlast an election in etcd.
+    /// Otherwise, one machine's failure would take all servers out.
     /// </summary>
     /// <param name="bind">The address on which HAProxy listens; null for all.</param>
     public string FormatForHaproxy(IPAddress? bind)

@@ -36,8 +36,8 @@ public sealed class PrometheusTargets(Layout layout)
             + FormatScrapeJob("strongroom-servers", EndpointRecord.MetricsPort, [FindServersAddress(local[0])]);
     }
 
-    // Returns the address of the servers' metrics, in the order in which the servers choose it: the endpoint's, the XKS
-    // proxy's, the first HSM's. The HSM's address also replaces "all addresses", to which Prometheus can't connect.
+    // Returns the address of the servers' metrics: the endpoint's, or else the XKS proxy's, or else the first HSM's.
+    // Prometheus can't connect to a wildcard address, so the HSM's address replaces that.
     private IPAddress FindServersAddress(IPAddress firstHsm)
     {
         var listens = new EndpointFiles(layout).Read()?.Listens;

@@ -45,8 +45,9 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
 
     public async Task RunAsync(CancellationToken cancel)
     {
-        // A machine that still serves at its old address stays there until nothing can refuse the move.
-        // Otherwise it must move its HSM first, to open the request. The only machine must also move its member, to read its store.
+        // If the old address still works, the machine stays there until all checks and approvals have passed.
+        // Otherwise, the HSM moves first, because the approval request needs it.
+        // A cluster's only machine also moves its etcd member first, because the HSM needs the store.
         var member = new MemberMove(layout, _next, address, Time);
         var awaitAdmins = Ensure("wait for the admins", AwaitApprovalsAsync, id: "await-admins");
         ProcedureStep[] soleMachineSteps =
@@ -59,7 +60,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         ProcedureStep[] clusterSteps =
         [
             .. CreateServiceMoveSteps("-first").Select(step => step.Unless(async stop => ServesAtOldAddress() || await IsCommittedAsync(stop))),
-            // A repetition needs the HSM to read the approvals.
+            // A repeated run reads the approvals through the HSM, so the HSM must serve.
             Ensure("wait for the HSM", UnsealAsync, id: "unseal-first").Unless(async stop => !_next.IsInUse || await IsCommittedAsync(stop)),
             awaitAdmins.Unless(IsCommittedAsync).WithoutLock(),
             Ensure("check the other machines", RequireOthersReadyAsync, id: "check-others").Unless(() => _next.IsInUse),
@@ -103,8 +104,12 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         progress.Command(OwnCommand.In(layout, "config haproxy"));
     }
 
-    // Also skips the step once the move is complete. Another run may have finished it while this one waited.
-    private ProcedureStep UnlessMoved(ProcedureStep step) => step.Unless(async cancel => HasMoved() || (step.IsDone is not null && await step.IsDone(cancel)));
+    // Makes a step count as done once the move is complete. Another run may complete it while this run waits.
+    private ProcedureStep UnlessMoved(ProcedureStep step)
+    {
+        async Task<bool> IsStepDoneAsync(CancellationToken cancel) => step.IsDone is not null && await step.IsDone(cancel);
+        return step.Unless(async cancel => HasMoved() || await IsStepDoneAsync(cancel));
+    }
 
     private bool HasMoved() => List.Member.Address == address.ToString() && !_next.IsInUse;
 
@@ -124,11 +129,11 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
     {
         var (former, earlierTarget) = _next.Addresses!.Value;
 
-        // If the machine has that address, the move had finished, and a kill has left only the identity's files.
+        // If the machine already has that address, the earlier move finished. Only its files remain to be deleted.
         if (earlierTarget != List.Member.Address)
         {
             MoveEndpoint(earlierTarget, IPAddress.Parse(former));
-            await MoveHsmsAsync(earlierTarget, IPAddress.Parse(former), cancel, onlyWrites: former != address.ToString());
+            await MoveHsmsAsync(earlierTarget, IPAddress.Parse(former), cancel, skipsRestart: former != address.ToString());
 
             // Only an admin's signature can end a request.
             var code = OperationTexts.Code(DescribeMove(earlierTarget));
@@ -170,7 +175,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         }
     }
 
-    // The admins may approve hours later, and the next steps take this machine out of service.
+    // Repeats the checks, because the admins may have taken hours to approve, and the next steps stop this machine.
     private async Task CheckAfterWaitAsync(CancellationToken cancel)
     {
         if (_next.Addresses?.To != address.ToString())
@@ -185,7 +190,8 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         }
     }
 
-    // Each other machine must restart its member to trust the new certificate, and etcd must keep its majority without this one.
+    // All other machines must be ready, for two reasons. Each restarts its etcd member to trust the new certificate.
+    // And etcd needs a majority while this machine is away.
     private async Task RequireOthersReadyAsync(CancellationToken cancel)
     {
         using var etcd = MemberView.Connect(List.Files);
@@ -227,8 +233,8 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         }
     }
 
-    // Rewrites hsm.json, and restarts each HSM that needs it. With onlyWrites, a later step moves and restarts them.
-    private async Task MoveHsmsAsync(string from, IPAddress to, CancellationToken cancel, bool onlyWrites = false)
+    // Rewrites hsm.json, and restarts each HSM that needs it. With skipsRestart, a later step does the restarts.
+    private async Task MoveHsmsAsync(string from, IPAddress to, CancellationToken cancel, bool skipsRestart = false)
     {
         var movedCluster = List.Cluster with { Member = List.Member with { Address = to.ToString() } };
         var store = new MachineList(layout, movedCluster).StoreLocationWith(Others);
@@ -240,7 +246,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
                 HsmSettings.WriteAddress(layout, hsm.Id, to);
             }
 
-            if (onlyWrites)
+            if (skipsRestart)
             {
                 continue;
             }
@@ -253,8 +259,8 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         }
     }
 
-    // Restarts each HSM that is sealed or down, which lets a person unseal it. An HSM is sealed if the machine has
-    // rebooted since an earlier run. If that run only restarted it, it unseals itself.
+    // Restarts each HSM that is sealed or down, because the restart asks a person to unseal it.
+    // An HSM can be sealed here if the machine has rebooted since an earlier run.
     private async Task UnsealAsync(CancellationToken cancel)
     {
         foreach (var hsm in new ClusterControl(layout).Hsms(List.Cluster))
@@ -272,7 +278,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
 
     private async Task AwaitApprovalsAsync(CancellationToken cancel)
     {
-        // The empty change only reads the records. Without a quorum, the move needs no approval.
+        // The empty change only reads the records. If the cluster has no quorum policy, the move needs no approval.
         var records = new ClusterRecords(layout, List.Cluster.Cluster).Change(unchanged => unchanged);
         if (ClusterRecords.HasQuorum(records))
         {
@@ -284,7 +290,8 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
 
     private string DescribeMove(string to) => MachineOperationTexts.Move(List.Member.Name, FormerAddress, to, MachinePort.PinOf(_next.Certificate));
 
-    // Whether the list has the new certificate. The others then refuse the old one, so only they may be able to tell.
+    // Whether the list of machines has this machine's new certificate. Once it does, etcd refuses the old certificate,
+    // and this machine may be unable to read the list. In that case, the other machines are asked.
     private async Task<bool> IsCommittedAsync(CancellationToken cancel)
     {
         if (!_next.IsInUse)
@@ -303,7 +310,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
 
     private async Task CommitAsync(CancellationToken cancel)
     {
-        // The HSM needs a moment to leave a member that has just stopped.
+        // The local etcd member has just stopped. Wait until the HSM reads the list through another member.
         await new PollTimer(ServesWithin, Time).WaitUntilAsync(() => List.TryRead() is not null, cancel);
 
         Machine Move(Machine own) => own with { Address = address.ToString(), Certificate = _next.Certificate };

@@ -34,12 +34,13 @@ internal sealed class MemberMove(Layout layout, NextIdentity next, IPAddress add
         }
     }
 
-    /// <summary>Installs the new identity. Call it after <see cref="LeaveAsync"/>, when the list has it.</summary>
+    /// <summary>Deletes the local etcd member's data, and installs its new certificate and address.</summary>
+    /// <remarks>First call <see cref="LeaveAsync"/>, and commit the new identity to the list of machines.</remarks>
     public async Task SwitchAsync(CancellationToken cancel)
     {
         await StopMemberAsync(cancel);
 
-        // The HSM has committed to the majority's store since the member left, so that store has everything that this machine has seen.
+        // This loses nothing. The HSM has since committed to the other members, so they have all that it has seen.
         List.Files.DeleteData(except: null);
         InstallNextIdentity();
     }
@@ -71,7 +72,7 @@ internal sealed class MemberMove(Layout layout, NextIdentity next, IPAddress add
 
     private Task StopMemberAsync(CancellationToken cancel)
     {
-        List.ChangeMember(member => member with { Peers = null });
+        List.ChangeMember(member => member with { Peers = null }); // The supervisor stops a member without peers.
         return _supervisor.AwaitRemovedAsync([MemberProgram.Name], cancel);
     }
 

@@ -78,7 +78,7 @@ public sealed class StoreMove(Layout layout, string? clusterId, string name, IHs
         return [remove, OwnCommand.In(layout, "endpoint enable", ["--address", address, .. options])];
     }
 
-    // This state is in strongroom.json, not the journal: the supervisor must not start the HSMs during the copy.
+    // A move is marked in strongroom.json, not the journal, so that the supervisor starts no HSM during the copy.
     private bool HasBegun() => Cluster.Member is not null;
 
     private bool IsCopied() => Cluster.Member is { Transfer: not Command };

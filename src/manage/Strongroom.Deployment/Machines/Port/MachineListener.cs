@@ -49,7 +49,7 @@ public static class MachineListener
         PortReply reply;
         try
         {
-            // Anybody can state a length, so the buffer grows only as bytes arrive. Too long a body is left empty.
+            // The buffer grows only as bytes arrive, because ContentLength is untrusted. An oversized body is not read.
             using var body = new MemoryStream();
             if (request.ContentLength <= MachinePort.MaxMessageBytes)
             {

@@ -78,7 +78,7 @@ public sealed class MachineServer(
         return await MachinePort.FindClosedPortsAsync(machine.Address, MachinePort.ListServedPorts(layout).Except(workingPorts), cancel);
     }
 
-    // Serves the port until its listener ends or the member's etcd changes. Returns false if no member runs here.
+    // Serves the port until the listener ends, or this machine moves to a new etcd. Returns false if it runs no etcd.
     private async Task<bool> ServeAsync(CancellationToken stop)
     {
         if (MachineList.Find(layout) is not { Member.Peers: not null } list)
@@ -234,7 +234,7 @@ public sealed class MachineServer(
         var hsmsTask = reader.ReadHsmsAsync(cancel);
         var serversTask = servers(cancel);
 
-        // An HSM without its store can take longer to answer than the other machine waits.
+        // Ignore timeouts. An HSM without its store can be too slow, and the other machine must still get an answer.
         await Task.WhenAll(hsmsTask, serversTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var backups = Array.Find(BackupCheck.Run(layout, time.GetUtcNow()), backup => backup.Cluster == cluster);
         var serversReport = serversTask.IsCompletedSuccessfully ? await serversTask : null;

@@ -85,7 +85,7 @@ public sealed class MachineRecovery(
 
     public async Task RunAsync(CancellationToken cancel)
     {
-        // If machines have joined since an earlier run was interrupted during its backup, forget that run.
+        // An earlier run may have stopped during its final backup. If machines have joined since, forget that run.
         if (Machines is { Member.IsRecovering: false, Known.Length: > 1 })
         {
             new Journal(layout).End(Command, Machines.Cluster.Cluster);
@@ -105,12 +105,13 @@ public sealed class MachineRecovery(
         progress.Command(OwnCommand.In(layout, "machine invite"));
     }
 
-    // This state is in strongroom.json, not the journal: the supervisor must not start the HSM during the copy.
+    // A recovery is marked in strongroom.json, not the journal, so that the supervisor starts no HSM during the copy.
     private bool HasBegun() => Machines.Member.IsRecovering || IsFinished();
 
     private bool IsRebuilt() => HasBegun() && Machines.Member.Transfer is null;
 
-    // Whether an interrupted run has only its final backup left. If machines have joined since, it is a new recovery.
+    // Whether an interrupted run has done everything except its final backup.
+    // False if machines have joined since, because this run is then a new recovery.
     private bool IsFinished() =>
         Machines is { Member.IsRecovering: false, Known.Length: <= 1 } && new Journal(layout).Find(Command, Machines.Cluster.Cluster) is not null;
 
@@ -169,8 +170,8 @@ public sealed class MachineRecovery(
         }
     }
 
-    // Returns this machine's copy of the records. In a fork, that is the saved side, because the other side may have
-    // overwritten the member's database since.
+    // Returns this machine's copy of the records. If the store has forked, it returns the export made at the fork,
+    // because the other machines' records may since have overwritten the local etcd database.
     private async Task<StorePair> ExportAsync(MachineList list, CancellationToken cancel)
     {
         var copy = ForkReport.FindOpen(list) is { HasHistory: true }
@@ -266,7 +267,8 @@ public sealed class MachineRecovery(
         await StartHsmAsync(hsm, cancel);
         await using (var control = new ControlClient(_clusters.ControlSocket(hsm)))
         {
-            await control.SkipEpochsAsync(await ReadEpochAsync(cluster, cancel) + SkippedEpochs, cancel);
+            var storeEpoch = await ReadEpochAsync(cluster, cancel);
+            await control.SkipEpochsAsync(storeEpoch + SkippedEpochs, cancel);
         }
 
         await new StoreAcceptance(layout, cluster, askAdmins, progress, time).RunAsync(cancel);
@@ -296,7 +298,8 @@ public sealed class MachineRecovery(
         Machines.ChangeMember(member => member with { IsRecovering = false });
     }
 
-    // For a run that resumes after the acceptance. StoreAcceptance then only waits until the HSM and the KMS serve.
+    // For a repeated run, when admins have already accepted the store. StoreAcceptance then only waits until the HSM
+    // and the KMS serve.
     private async Task RestartAsync(CancellationToken cancel)
     {
         var cluster = Machines.Cluster;

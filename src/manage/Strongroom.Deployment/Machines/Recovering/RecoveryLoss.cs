@@ -12,7 +12,7 @@ internal sealed class RecoveryLoss(Layout layout, MachineList list, IProgress<Pr
     private readonly LastContact _contact = new(layout, list);
 
     /// <summary>Warns of the writes that would be lost. Throws if a backup or another machine may have them.</summary>
-    /// <param name="copy">The end of the records from which the recovery continues. The HSM may have seen more, through other members of etcd.</param>
+    /// <param name="copy">The last commit in this machine's copy. The HSM may have seen later ones elsewhere.</param>
     /// <param name="ignoresBackups">Whether a newer backup, or an unreadable repository, only warns.</param>
     public async Task CheckAsync(BackupPosition copy, bool ignoresBackups, CancellationToken cancel)
     {
@@ -66,11 +66,12 @@ internal sealed class RecoveryLoss(Layout layout, MachineList list, IProgress<Pr
         return (text, $"Start all machines, and follow `{OwnCommand.In(layout, "status")}`.");
     }
 
-    // Sequences can't tell the sides apart. A backup is of the other side if the store is proven to contain its head.
+    // Whether a backup may come from this machine's side of the fork. Sequence numbers can't show that.
+    // It may if it has no proof of its head, or if the cluster's store lacks that head.
     private static bool MayBeOfOwnSide(ListedBackup backup, ForkFacts facts) =>
         backup.Entry!.Position!.Proof is null || facts.Missing.Any(head => head.Witness == backup.Id);
 
-    // Describes a backup that is newer than the copy, or may be because it can't be read. Null if there is none.
+    // Describes a backup that is newer than this machine's copy, or is unreadable. Null if there is none.
     private async Task<(string Text, string Remedy)?> FindNewerBackupAsync(BackupPosition copy, Predicate<ListedBackup> isRelevant, CancellationToken cancel)
     {
         const string Repair = "Repair the backup repository, and repeat the command.";

@@ -12,13 +12,15 @@ internal sealed class KmsKeyChange(Layout layout, DeployedCluster cluster, IProg
 {
     private static readonly TimeSpan MaxStandstill = TimeSpan.FromMinutes(2);
 
-    /// <summary>Withdraws the servers, except our own. Returns the new metadata key's epoch; null for none.</summary>
+    /// <summary>Withdraws these KMS servers, except this machine's.</summary>
+    /// <returns>The epoch of the new metadata key. Null if no server was withdrawn.</returns>
     public async Task<ulong?> WithdrawAsync(IEnumerable<string?> servers, WireAdminWord[] credentials, CancellationToken cancel)
     {
         var clusters = new ClusterControl(layout);
         ulong? epoch = null;
         await using var control = new ControlClient(clusters.ControlSocket(await clusters.ServingHsmAsync(cluster, except: null, cancel)));
-        foreach (var server in servers.OfType<string>().Except([new KmsFiles(layout).Read()?.Server ?? ""]))
+        var ownServer = new KmsFiles(layout).Read()?.Server ?? "";
+        foreach (var server in servers.OfType<string>().Except([ownServer]))
         {
             epoch = await control.ChangeKmsServerAsync(server, publicKey: default, credentials, cancel);
         }
@@ -64,7 +66,7 @@ internal sealed class KmsKeyChange(Layout layout, DeployedCluster cluster, IProg
             rotation = (await kms.ReadAsync(cancel)).Rotation;
         }
 
-        // End the sessions last. Their new key must not be stored while the old metadata key can still reveal it.
+        // End the sessions last. This stores a new session key, which the old metadata key must not be able to decrypt.
         new EndpointFiles(layout).Identities.EndSessions();
         progress.Done("the KMS has a new metadata key and a new key for temporary credentials");
     }

@@ -143,7 +143,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
 
     private bool CountsAsStolen(Machine machine) => IsStolen || machine.IsStolen;
 
-    // Reads the list again, because another run with --stolen can set the mark at any time, and then be killed.
+    // Reads the current list, because another run with --stolen may have marked the machine and then been killed.
     private bool IsMarkedAsStolen(Machine machine) => Array.Exists(_list.Read(), listed => listed.Certificate == machine.Certificate && listed.IsStolen);
 
     private bool CanErase(Machine machine) => !CountsAsStolen(machine) && _states[machine.Name] is { Hsm: MachineState.Active };
@@ -154,7 +154,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         var machines = _list.Read();
         var named = Array.FindAll(machines, machine => names.Contains(machine.Name));
 
-        // An interrupted run may have finished with some of them.
+        // Accept former machines too, because an interrupted run may have removed some of the named ones.
         Machine[] presentOrFormer = named is [] ? [] : [.. named, .. _list.ReadFormer()];
         if (names.Except(presentOrFormer.Select(machine => machine.Name)).FirstOrDefault() is { } unknown)
         {
@@ -197,14 +197,14 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         }
     }
 
-    // Waits for the approval of one request per machine, because each machine looks for its own before it destroys its
-    // keys. All requests are opened first, so that admins can approve them in one visit.
+    // Waits until admins have approved one request per machine. A machine destroys its keys only if it finds its own
+    // request. All requests are opened first, so that admins can approve them together.
     private async Task AwaitApprovalsAsync(CancellationToken cancel)
     {
         var requests = new PendingRequests(layout, _list.Cluster);
         var hsms = await ListHsmsAsync(cancel);
 
-        // Until the machine is marked, only the request records the theft.
+        // An earlier run may have reported a theft. Until admins approve it, only its open request shows that.
         foreach (var machine in StillTrusted.Where(machine => !CountsAsStolen(machine) && HasAnyOfHsms(machine, hsms)))
         {
             if (await requests.FindAsync(OperationsOf(machine, _list.Cluster, isStolen: true), cancel) is { } request)
@@ -222,11 +222,13 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
             WarnOfEffects(hsms);
         }
 
-        // If a plain removal has withdrawn the HSMs, its request still applies, because this run can't end the tickets.
+        // Withdrawing a stolen HSM ends all login tickets. If an earlier run without --stolen has withdrawn the HSMs,
+        // this run can't do that, and reuses the earlier request.
         bool CanEndTickets(Machine machine) => !machine.IsBeingRemoved || HasAnyOfHsms(machine, hsms);
         var operations = Array.ConvertAll(StillTrusted, machine =>
             OperationsOf(machine, _list.Cluster, isStolen: machine.IsStolen || (IsStolen && CanEndTickets(machine)))
         );
+        // AwaitAsync, below, opens the first request.
         foreach (var laterOperation in operations[1..])
         {
             var opened = await requests.OpenAsync(laterOperation, question: "", QuorumService.Cluster, cancel);
@@ -270,9 +272,9 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         var hsms = await ListHsmsAsync(cancel);
         foreach (var leaving in StillTrusted)
         {
-            // Later runs conclude from the mark that the tickets end. So only a machine that still has an HSM is marked as stolen.
+            // Later runs take IsStolen to mean that login tickets end. They end only if an HSM is withdrawn.
             var marksTheft = IsStolen && HasAnyOfHsms(leaving, hsms);
-            var isTheftMarkedInTime = false; // The transaction sets it.
+            var isTheftMarkedInTime = false; // Set in the lambda below.
             var marked = _list.Change(all =>
             {
                 if (Array.Find(all, _list.IsOwn) is not { IsBeingRemoved: false, Stage: MachineStage.Member })
@@ -283,7 +285,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
                     );
                 }
 
-                // --stolen is too late if a plain removal has marked the machine, because that may still be running.
+                // --stolen comes too late if a run without it has marked the machine. That run may still be working.
                 bool IsInTime(Machine machine) => machine.IsStolen || (marksTheft && !machine.IsBeingRemoved);
                 isTheftMarkedInTime = Array.Exists(all, machine => IsLeaving(machine) && IsInTime(machine));
                 return all.Select(machine => IsLeaving(machine) ? Mark(machine) : machine);
@@ -348,7 +350,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         return [.. (await client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel)).Hsms.Select(hsm => hsm.Hsm)];
     }
 
-    // Removes all members before it marks a machine as leaving, because that mark makes the other members restart.
+    // Removes the machines' etcd members, and only then marks the machines as leaving. That mark restarts the others.
     private async Task RemoveMembersAsync(CancellationToken cancel)
     {
         using var etcd = MemberView.Connect(_list.Files);
@@ -415,18 +417,20 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         var trust = machines is null ? null : MemberFiles.HashOf(MachineList.CertificatesOf(machines));
         var members = (machines ?? _list.Known).Where(machine => machine.Stage == MachineStage.Member);
         var answers = await Task.WhenAll(members.Select(async machine => (machine.Name, State: await MachinePort.FindStateAsync(machine, cancel))));
-        return Array.FindAll(answers, answer => answer.State is not { IsBusy: false, Hsm: MachineState.Active } || answer.State.Trust != trust);
+        bool HasRestarted(MachineState? state) => state is { IsBusy: false, Hsm: MachineState.Active } && state.Trust == trust;
+        return Array.FindAll(answers, answer => !HasRestarted(answer.State));
     }
 
     private async Task BackUpAsync(CancellationToken cancel) =>
         _hasBackup = await new ManualBackups(layout).TryStoreAsync(_list.Cluster, progress, time, cancel);
 
-    // The record stays, with a Store that names no etcd. So the machine can't join with an approval from before.
+    // Keeps each machine's record, marked with RemovedStore, so that it can't join again with an old approval.
     private void MarkAsRemoved()
     {
         foreach (var machine in _leaving)
         {
-            _list.SaveAndTrust(_list.Change(machine, listed => listed with { Store = Machine.RemovedStore, Hsms = [], KmsServer = null }));
+            var machines = _list.Change(machine, listed => listed with { Store = Machine.RemovedStore, Hsms = [], KmsServer = null });
+            _list.SaveAndTrust(machines);
         }
     }
 }

@@ -24,6 +24,7 @@ internal sealed class DiskHistory
             _times.Dequeue();
         }
 
+        // The disk becomes slow after several slow syncs in a row. It recovers when all but one are quick.
         var becomesSlow = _times.TakeLast(SlowRounds).Count(sync => sync >= Slow) == SlowRounds;
         var staysSlow = _times.Count(sync => sync >= Quick) > 1;
         IsSlow = IsSlow ? staysSlow : becomesSlow;

@@ -33,7 +33,8 @@ internal sealed class LinkHistory
     /// <summary>The number of handshakes for the next round. More are needed to tell a lossy link from one lost packet.</summary>
     public int Handshakes => _rounds.Any(round => round.Lost > 0) ? 10 : 2;
 
-    /// <summary>The number of handshakes for each of a machine's links. A loss on one link may be the machine's own, so all get as many samples.</summary>
+    /// <summary>Returns the most handshakes that any link needs. All links get that many.</summary>
+    /// <remarks>One link's packet loss may come from this machine's network, and so affect all links.</remarks>
     public static int HandshakesFor(IEnumerable<LinkHistory> links) => links.Select(link => link.Handshakes).DefaultIfEmpty().Max();
 
     public void Add(RoundTrip?[] trips)
@@ -46,14 +47,15 @@ internal sealed class LinkHistory
             _rounds.Dequeue();
         }
 
-        // Lossy: at least 5 % lost, over several rounds. A cut link that returns loses packets in only one or two.
+        // Loss must span several rounds, because a cut and restored link loses packets in only one or two.
         var roundsWithLoss = _rounds.Count(round => round.Lost > 0);
         var lost = _rounds.Sum(round => round.Lost);
         var answered = _rounds.Sum(round => round.Answered);
-        var becomesLossy = roundsWithLoss >= LossyRounds && lost * 20 >= answered;
+        var hasLostFivePercent = lost * 20 >= answered;
+        var becomesLossy = roundsWithLoss >= LossyRounds && hasLostFivePercent;
         var becomesLong = _rounds.TakeLast(SlowRounds).Count(round => round.Time >= Slow) == SlowRounds;
 
-        // Once a state has begun, it lasts while more than one round is bad.
+        // A lossy or long link recovers only when at most one of the kept rounds is bad.
         _isLossy = _isLossy ? roundsWithLoss > 1 : becomesLossy;
         _isLong = _isLong ? _rounds.Count(round => round.Time >= Quick) > 1 : becomesLong;
         _roundsSinceSlow = _isLong || _isLossy ? Math.Min(_roundsSinceSlow, NewRounds) + 1 : 0;

@@ -69,7 +69,7 @@ public sealed class SpeedWatch(Layout layout, ILogger log)
 
     /// <summary>Returns the first machine in <paramref name="faster"/> that can lead etcd at once, or null.</summary>
     internal static Machine? ChooseSuccessor(MemberView view, Machine[] machines, string[] faster) =>
-        view.FindSuccessor(faster.SelectMany(name => machines.Where(machine => machine.Name == name)));
+        view.FindSuccessor(from name in faster join machine in machines on name equals machine.Name select machine);
 
     // The loops ignore these errors, because other findings name the unreadable file.
     private static bool IsUnreadable(Exception failed) => failed is RefusalException or IOException or UnauthorizedAccessException or CryptographicException;
@@ -99,8 +99,11 @@ public sealed class SpeedWatch(Layout layout, ILogger log)
         _measured = new(_disk.Sync, _disk.IsSlow, [.. links]) { HasSilentMachine = others.Any(other => !_links[other.Name].IsAnswering) };
     }
 
-    private static async Task MeasureAsync(LinkHistory link, Machine other, int handshakes, CancellationToken cancel) =>
-        link.Add(await Task.WhenAll(Enumerable.Range(0, handshakes).Select(_ => RoundTrip.MeasureAsync(other.Address, cancel))));
+    private static async Task MeasureAsync(LinkHistory link, Machine other, int handshakes, CancellationToken cancel)
+    {
+        var trips = Enumerable.Range(0, handshakes).Select(_ => RoundTrip.MeasureAsync(other.Address, cancel));
+        link.Add(await Task.WhenAll(trips));
+    }
 
     private SpeedFacts.Report[] ListReports() =>
         [.. _reports.Select(last => new SpeedFacts.Report(last.Key, last.Value.State, Time.GetElapsedTime(last.Value.At)))];

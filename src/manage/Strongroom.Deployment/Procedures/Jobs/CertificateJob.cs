@@ -79,7 +79,8 @@ public sealed class CertificateJob(JobRun run, bool withCluster)
         run.Progress.Line("Clients without a bundle need the CAs' new certificates before the old ones expire: docs/operate/certificates.md");
     }
 
-    // An HSM never shortens the life of a certificate. Returns the owners of those that it has kept for this reason.
+    // Returns the HSMs, and perhaps the cluster, whose certificates were not replaced.
+    // An HSM keeps its present certificate if that expires later than the offered one.
     private async Task<List<string>> ListUnchangedAsync(JsonNode arguments, CancellationToken cancel)
     {
         var records = run.Records.Read();
@@ -105,8 +106,8 @@ public sealed class CertificateJob(JobRun run, bool withCluster)
         return present?.NotAfter > offered.NotAfter;
     }
 
-    // A group gets its request only when the earlier groups are done. So a repeated command continues at the group
-    // that has an open job or request. Without either, it begins again, which does no harm.
+    // Certificates are renewed in groups, one after the other. A repeated command continues with the group that has an
+    // open job or approval request. If no group has one, the command begins with the first, which does no harm.
     private async Task<RenewalRequest[]> ListRemainingGroupsAsync(CancellationToken cancel)
     {
         var openJob = run.FindOpen(JobNames.Certificates)?.ParseArguments();
@@ -156,7 +157,7 @@ public sealed class CertificateJob(JobRun run, bool withCluster)
 
     private static async Task SaveAuthoritiesAsync(JobTurn turn, JsonNode arguments, CancellationToken cancel)
     {
-        // Save the job's roots only if it has this HSM's two certificates. Only then has the HSM checked the roots.
+        // Save the root certificates only if the HSM has checked them. It has if the job renews both its certificates.
         var isInJob = arguments["hsms"]!.AsArray().Any(named => (string?)named == turn.Hsm.Hsm);
         if (isInJob && arguments["identities"]?[turn.Hsm.Hsm] is JsonArray { Count: 2 })
         {

@@ -13,7 +13,8 @@ internal sealed record HsmIdentity(string Hsm, string Certificate)
     public static void Publish(Layout layout, JobRecords records)
     {
         var stored = records.Shared.Read()?.Records;
-        foreach (var hsm in records.OwnHsms.Where(hsm => stored is not null && JobRecords.Find(stored, Kind, hsm.Hsm) is null))
+        bool IsMissing(HsmRecord hsm) => stored is not null && JobRecords.Find(stored, Kind, hsm.Hsm) is null;
+        foreach (var hsm in records.OwnHsms.Where(IsMissing))
         {
             if (new HsmClusterFiles(layout, hsm.Id).ReadIdentity() is { } certificate)
             {

@@ -40,10 +40,10 @@ internal sealed record JobProgress(Job Job, JobMember[] Members)
 
     /// <summary>Returns the members that must vote in etcd again before this one restarts.</summary>
     public JobMember[] ListMissingVoters(JobMember restarting) =>
-        Array.FindAll(Members, member => restarting.IsNeededByEtcd && member.IsOutsideEtcd && member != restarting);
+        restarting.IsNeededByEtcd ? Array.FindAll(Members, member => member.IsOutsideEtcd && member != restarting) : [];
 
     /// <summary>Returns the member of this machine that may work now, or null.</summary>
-    /// <param name="isAttended">Whether a command asks. A person may restart the machines in any order.</param>
+    /// <param name="isAttended">True if a person runs a command. Restarts may then happen in any order.</param>
     public JobMember? FindOwnTurn(bool isAttended)
     {
         var next = Next;
@@ -57,14 +57,15 @@ internal sealed record JobProgress(Job Job, JobMember[] Members)
             return null;
         }
 
-        var isMissingAnother = Array.Exists(Away, member => member != next) || ListMissingVoters(next) is not [];
+        var mustWaitForOthers = Array.Exists(Away, member => member != next) || ListMissingVoters(next) is not [];
         var isBeforeRestart = IsRestart && next.Part.State != PartState.Working;
-        return isBeforeRestart && isMissingAnother ? null : next;
+        return isBeforeRestart && mustWaitForOthers ? null : next;
     }
 
     /// <summary>
-    /// Returns the members that begin again when a failed job continues. The correction may have been made on another machine, so
-    /// all trials are repeated. The failed members come last, because the job goes on when their parts are deleted.
+    /// Returns the members that must begin again when a failed job continues. This includes members that have passed
+    /// their trial round, because the operator may have changed their machines too. The failed members come last,
+    /// because the job continues as soon as their parts are deleted.
     /// </summary>
     public JobMember[] ListToRepeat()
     {

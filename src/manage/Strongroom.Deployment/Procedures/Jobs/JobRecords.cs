@@ -20,7 +20,7 @@ internal sealed class JobRecords(Layout layout, DeployedCluster cluster)
     public static IEnumerable<Job> ListOpenIn(RecordSet records) =>
         JobKind.All.Select(kind => Find(records, Job.Kind, kind.Name)).OfType<Job>().Where(job => !job.IsDone);
 
-    /// <summary>Null if the record is missing or damaged. A machine must not block jobs with a bad record.</summary>
+    /// <summary>Returns null for a missing record. A damaged one counts as missing, so it blocks no job.</summary>
     public static T? Find<T>(RecordSet records, RecordKind<T> kind, string name)
         where T : class
     {
@@ -40,7 +40,8 @@ internal sealed class JobRecords(Layout layout, DeployedCluster cluster)
     public JobProgress ProgressOf(Job job, RecordSet records) =>
         new(job, [.. ListMembers().Select(member => member with { Part = PartOf(job, member.Hsm, records) })]);
 
-    /// <summary>Returns the cluster's HSMs with empty parts. A machine's only HSM has that machine's title.</summary>
+    /// <summary>Returns a member for each HSM of the cluster, without its progress in any job.</summary>
+    /// <remarks>A member's title is its machine's name, if that machine has only one HSM.</remarks>
     public JobMember[] ListMembers()
     {
         var own = OwnHsms;
@@ -77,8 +78,8 @@ internal sealed class JobRecords(Layout layout, DeployedCluster cluster)
 
             var hsm = Array.Find(elsewhere, candidate => candidate.Hsm == member.Hsm);
 
-            // Null if no other machine in the list has this HSM. Then only the HSM's own state counts.
-            var stateTask = stateTasks.FirstOrDefault(machine => machine.Key.Hsms.Contains(member.Hsm)).Value;
+            // The state of the HSM's machine. Null if no listed machine has this HSM.
+            var stateTask = stateTasks.FirstOrDefault(entry => entry.Key.Hsms.Contains(member.Hsm)).Value;
             var isActive = hsm?.State == CloudHsmState.Active;
             var serves = isActive && (stateTask is null || await stateTask is { CanServe: true });
             return member with { Serves = serves, Version = ParseVersion(hsm?.Version) };
@@ -118,7 +119,7 @@ internal sealed class JobRecords(Layout layout, DeployedCluster cluster)
         }
     }
 
-    /// <summary>Marks a job as done. That also removes its arguments, which may have a credential.</summary>
+    /// <summary>Marks a job as done. <see cref="Job.AsDone"/> drops its arguments, which may be secret.</summary>
     public void Finish(Job job) => Shared.Change(records => Find(records, Job.Kind, job.Name) == job ? records.With(Job.Kind, job.AsDone()) : records);
 
     /// <summary>Lets a failed job continue, by deleting the parts that must begin again.</summary>

@@ -49,7 +49,7 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
             progress.Line($"These have not done their parts: {JobProgress.JoinTitles(unfinished)}. {JobKind.Find(job.Name)?.UntilDone}".TrimEnd());
         }
 
-        // The records can't show that nothing will spread, because a part that runs now may still change the setting.
+        // Warn even if no part has finished, because a running part may still change the setting.
         if (JobKind.Find(job.Name)?.ToUndo is { } toUndo)
         {
             var (command, words) = toUndo(job.ParseArguments());
@@ -72,12 +72,12 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
     /// <inheritdoc cref="RunAsync(string, JsonNode, CancellationToken)"/>
     /// <param name="prepare">Returns the arguments. It is called only if no such job is open.</param>
     /// <param name="isWanted">Whether an open job does what the command was asked for.</param>
-    /// <returns>The job with its arguments, which its record no longer has.</returns>
+    /// <returns>The job with its arguments. The stored record loses them when the job is done.</returns>
     internal async Task<Job> RunAsync(string name, Func<Task<JsonNode>> prepare, Predicate<Job> isWanted, CancellationToken cancel)
     {
         var job = FindOpen(name);
 
-        // A person who begins an upgrade expects no prompt for shares, even if the servers notice the need first.
+        // The command that opens a restart job must not prompt for shares. A person who begins an upgrade expects none.
         var mayAsk = job is not null || name != JobNames.Restart;
         if (job is null)
         {
@@ -124,8 +124,8 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
         var patience = job.Name == JobNames.Restart ? RestartsWithin : AwayAfter;
         IDisposable? jobLock = null;
 
-        // Only the first step may ask for secrets. If a part still needs a person after it, the secrets were wrong,
-        // and a pipe could not supply others.
+        // Ask for secrets only in the first step: the loop clears mayAsk after it. If a part still needs a person then,
+        // the secrets were wrong, and a pipe has no others.
         mayAsk &= commands.Source != SecretSource.None;
         try
         {
@@ -180,7 +180,11 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
         var state = Records.ProgressOf(job, records);
         return stored.IsDone ? null : state with { Members = Array.ConvertAll(state.Members, WithObservation) };
 
-        JobMember WithObservation(JobMember member) => (Array.Find(members, observed => observed.Hsm == member.Hsm) ?? member) with { Part = member.Part };
+        JobMember WithObservation(JobMember member)
+        {
+            var observed = Array.Find(members, other => other.Hsm == member.Hsm) ?? member;
+            return observed with { Part = member.Part };
+        }
     }
 
     private Job RequireOpenJob(string? name) =>

@@ -12,8 +12,11 @@ public sealed class JobService(Layout layout, ILogger log) : IProgress<ProgressR
     private readonly Dictionary<string, (DeployedCluster Cluster, JobRecords Records)> _clusters = [];
     private readonly RepeatFilter _failures = new(log.JobNotRun);
 
-    public Task RunAsync(CancellationToken stop) =>
-        Background.RepeatAsync(Interval, TimeProvider.System, cancel => Task.Run(() => StepAsync(cancel), cancel), JobWorker.IsFailure, _failures.Report, stop);
+    public Task RunAsync(CancellationToken stop)
+    {
+        Task StepOnThreadPoolAsync(CancellationToken cancel) => Task.Run(() => StepAsync(cancel), cancel);
+        return Background.RepeatAsync(Interval, TimeProvider.System, StepOnThreadPoolAsync, JobWorker.IsFailure, _failures.Report, stop);
+    }
 
     void IProgress<ProgressReport>.Report(ProgressReport value)
     {
@@ -46,7 +49,7 @@ public sealed class JobService(Layout layout, ILogger log) : IProgress<ProgressR
         static bool MayHaveWorkHere(JobProgress job) => job.Unfinished is [] || job.Unfinished.Any(member => member.IsHere);
         foreach (var open in records.ListOpen().Where(job => job.Failed is null && MayHaveWorkHere(job)))
         {
-            // A machine that is away makes this take seconds. A command must be able to claim the job meanwhile.
+            // Observe before claiming. It takes seconds if a machine is away, and a command may need the job meanwhile.
             var state = open with { Members = await records.ObserveAsync(open.Members, cancel) };
             var worker = new JobWorker(layout, cluster, records, person: null, this);
             var hasWork = state.Unfinished is [] || state.FindOwnTurn(isAttended: false) is not null;

@@ -108,7 +108,7 @@ internal sealed class JobView(Layout layout, IProgress<ProgressReport> progress)
             );
         }
 
-        // A person can do this machine's part before those that need a person elsewhere.
+        // Continue if this machine's part can run now, even if another machine's part waits for a person.
         bool CanWorkHere() => state.FindOwnTurn(isAttended: true) is { } own && (mayAskHere || own.Part.State != PartState.NeedsPerson);
         if (state.Next is not { } next || CanWorkHere())
         {

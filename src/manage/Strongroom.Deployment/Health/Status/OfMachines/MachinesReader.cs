@@ -26,7 +26,7 @@ public static class MachinesReader
     }
 
     /// <summary>Throws if a machine's disk is full, because each must restart etcd and store new keys.</summary>
-    /// <remarks>A machine that does not answer passes, because it must not delay the removal of a stolen one.</remarks>
+    /// <remarks>Machines that don't answer are ignored, so that they can't delay removing a stolen machine.</remarks>
     internal static Task RequireDiskRoomAsync(IEnumerable<Machine> machines, CancellationToken cancel) =>
         Task.WhenAll(
             machines.Select(async machine =>
@@ -38,7 +38,7 @@ public static class MachinesReader
             })
         );
 
-    // Whether a machine runs, but one of its parts may only have missed a deadline.
+    // Whether a running machine's fault could be just a missed deadline, so that asking again may help.
     private static bool IsLate(ObservedMachine observed) =>
         observed is { Ports: PortState.Open, State: null or { Hsm: MachineState.WithoutStore } }
         || observed is { Ports: PortState.Open, State: { Hsm: MachineState.Active, Apis: MachineState.Failing } }
@@ -97,16 +97,17 @@ public static class MachinesReader
             return observed;
         }
 
+        var mostOpen = portStates.Max();
         return observed with
         {
-            Ports = portStates.Max(), // Open if any port is open
+            Ports = mostOpen,
             IsMemberRunning = portStates[0] == PortState.Open, // etcd's client port
-            ReachedBy = portStates.Max() == PortState.Open ? null : await budget.WaitOrFallBackAsync(reachedBy, null),
+            ReachedBy = mostOpen == PortState.Open ? null : await budget.WaitOrFallBackAsync(reachedBy, fallback: null),
         };
     }
 
-    // Asks the other machines whether they reach `machine`. Only the first answer counts. Returns the name of its
-    // sender if that one reaches it, and otherwise null.
+    // Asks the other machines whether they reach `machine`, and uses only the first answer.
+    // Returns the name of the machine that answered, or null if it does not reach `machine` either.
     private static async Task<string?> FindMachineThatReachesAsync(Machine machine, IEnumerable<Machine> others, CancellationToken cancel)
     {
         var answers = others
@@ -137,7 +138,8 @@ public static class MachinesReader
     private static bool IsTrustedByNoPeer(Machine own, ObservedMachine[] all)
     {
         var trustLists = all.Where(peer => peer is { IsOwn: false, State.Trusts: [_, ..] }).Select(peer => peer.State!.Trusts).ToArray();
-        return trustLists is not [] && !trustLists.Any(hashes => hashes.Contains(MemberFiles.HashOf(own.Certificate)));
+        bool TrustsOwn(string[] hashes) => hashes.Contains(MemberFiles.HashOf(own.Certificate));
+        return trustLists is not [] && !trustLists.Any(TrustsOwn);
     }
 
     private static async Task<string?> FindAlarmAsync(IEtcdAdministrator etcd, Task<MemberView> members, CancellationToken cancel)

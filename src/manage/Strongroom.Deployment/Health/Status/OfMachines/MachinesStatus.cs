@@ -53,13 +53,14 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
 
     internal IEnumerable<string> Hsms => Observed.SelectMany(observed => observed.Machine.Hsms);
 
-    /// <summary>Builds the status. Both etcd's voters and the serving machines limit the spare machines.</summary>
+    /// <summary>Builds the status. A machine is spare if etcd keeps its majority and another machine serves.</summary>
     /// <param name="spareVoters"><see cref="MemberView.Spare"/>: negative if etcd has stopped.</param>
     internal static MachinesStatus Of(ObservedMachine[] observed, int spareVoters, string? alarm)
     {
         var spareServing = observed.Count(peer => peer.State is { Serves: true }) - 1;
         var spare = observed is [] ? 0 : Math.Min(spareVoters, spareServing);
-        string[] away = [.. observed.Where(peer => peer is { IsOwn: false, ReachedBy: null, Ports: not PortState.Open }).Select(peer => peer.Machine.Name)];
+        var unreachable = observed.Where(peer => peer is { IsOwn: false, ReachedBy: null, Ports: not PortState.Open });
+        string[] away = [.. unreachable.Select(peer => peer.Machine.Name)];
         return new MachinesStatus([], spare, observed.Max(peer => peer.State?.OffSiteBackup), alarm)
         {
             Observed = Array.ConvertAll(observed, peer => peer with { Away = away }),
@@ -71,13 +72,22 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
     internal static MachinesStatus OfRemoved(Machine own)
     {
         const string Silent = MachineStatus.Silent;
-        var row = new MachineStatus(own.Name, own.Zone, own.Address, Silent, Silent, Silent, Version: null, "it was removed from the cluster");
+        var row = new MachineStatus(
+            own.Name,
+            own.Zone,
+            own.Address,
+            Store: Silent,
+            Hsm: Silent,
+            Apis: Silent,
+            Version: null,
+            "it was removed from the cluster"
+        );
         row = row with { Remedy = MachineList.HowToBeginAgain };
         return new([row], SpareMachines: -1, OffSiteBackup: null, Alarm: null) { IsRemoved = true };
     }
 
-    /// <summary>Recomputes this machine's row and the summary from the findings. Other rows already agree.</summary>
-    /// <remarks>The report of this machine's servers is from another moment, and has fewer facts.</remarks>
+    /// <summary>Recomputes this machine's row and the summary from the findings.</summary>
+    /// <remarks>The row came from the servers' report, which is from another moment and has fewer facts.</remarks>
     internal MachinesStatus AgreeingWith(FindingList findings, HsmStatus[] hsms)
     {
         if (Array.Find(Observed, observed => observed.IsOwn) is not { State: { } reported } own)

@@ -26,7 +26,7 @@ internal sealed record ObservedMachine(Machine Machine, MachineState? State, str
     /// <summary>See <see cref="MachineClocks.DescribeFault"/>.</summary>
     public string? ClockFault { get; init; }
 
-    /// <summary>Returns its faults. Each text is a clause about "it", as the table of machines shows it.</summary>
+    /// <summary>Returns the machine's faults, as clauses such as "it is joining" for the table of machines.</summary>
     /// <param name="mayRemove">Whether the others have a majority and all keys, so that a removal loses nothing.</param>
     public IEnumerable<Finding> Diagnose(bool mayRemove)
     {
@@ -105,7 +105,7 @@ internal sealed record ObservedMachine(Machine Machine, MachineState? State, str
         }
     }
 
-    // The faults in the machine's own report, which has only codes because it is public. A wrong clock is listed once.
+    // Turns the fault codes that the machine reports into findings. Skips a wrong clock that ClockFault already has.
     private IEnumerable<Finding> ListReportedFaults() =>
         from kind in State?.ListFaults() ?? []
         where kind != FindingKind.ClockWrong || ClockFault is null

@@ -24,10 +24,10 @@ internal sealed class TimeBudget(CancellationToken over)
             : [new(FindingKind.CheckFailed, "time", $"there was no time to check {string.Join(", ", _late.Distinct())}", "`strongroom doctor` waits longer.")];
 
     /// <summary>Returns a part's result, or the fallback if the time is over first.</summary>
-    /// <param name="name">The check that the warning then names. Null if the part only adds details.</param>
+    /// <param name="name">The part's name in <see cref="Findings"/> if it is late. Null omits it.</param>
     public async Task<T> WaitOrFallBackAsync<T>(Task<T> part, T fallback, string? name = null)
     {
-        // The part gets a short grace time even if the budget is used up, and then the rest of the budget.
+        // First wait for a short grace time, even if the budget is used up. Then wait until the budget ends.
         using var grace = new AnswerDeadline(Grace, CancellationToken.None);
         await ((Task)part).WaitAsync(grace.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await ((Task)part).WaitAsync(over).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

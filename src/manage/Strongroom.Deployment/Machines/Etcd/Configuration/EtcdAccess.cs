@@ -16,6 +16,7 @@ public sealed record EtcdAccess(IReadOnlyList<string> Endpoints, string Ca, stri
     /// <summary>The reverse of <see cref="StoreOf"/>. Returns null if the location has another form.</summary>
     internal static EtcdAccess? Parse(string location)
     {
+        // The form is etcd://MEMBERS/CLUSTER?ca=PATH&cert=PATH&key=PATH.
         if (location.Split('?', 2) is not [var address, var query] || address.Split('/') is not [_, _, var members, _])
         {
             return null;

@@ -13,7 +13,7 @@ public static class EtcdVersion
 
     public static bool IsSafe(Version version) => version >= new Version(3, 5, 6) || (version >= new Version(3, 4, 22) && version < new Version(3, 5));
 
-    /// <summary>Returns the version that all members must run before this upgrade. Null if the upgrade needs no step in between.</summary>
+    /// <summary>Returns the intermediate version that this upgrade would wrongly skip, or null.</summary>
     internal static string? FindSkipped(Version from, Version to)
     {
         if (from < MinBeforeThreeSix && to >= new Version(3, 6))
@@ -21,7 +21,8 @@ public static class EtcdVersion
             return $"{MinBeforeThreeSix} or a later 3.5";
         }
 
-        return to.Major == from.Major && to.Minor > from.Minor + 1 ? $"{from.Major}.{from.Minor + 1}" : null;
+        var skipsMinorVersion = to.Major == from.Major && to.Minor > from.Minor + 1;
+        return skipsMinorVersion ? $"{from.Major}.{from.Minor + 1}" : null;
     }
 
     /// <returns>Null if etcd is not installed, or does not print a version.</returns>
@@ -34,7 +35,8 @@ public static class EtcdVersion
 
         var (_, output, _) = await ChildProcess.CaptureAsync(new ProcessStartInfo(program, ["--version"]), input: default, cancel);
         var firstLine = output.Split('\n')[0];
-        return Version.TryParse(firstLine.Split(' ')[^1].Split('-')[0], out var version) ? version : null;
+        var number = firstLine.Split(' ')[^1].Split('-')[0]; // "etcd Version: 3.6.0-rc.1" gives 3.6.0.
+        return Version.TryParse(number, out var version) ? version : null;
     }
 
     /// <summary>Returns the version for a new member.</summary>

@@ -36,14 +36,15 @@ public static class MemberProgram
             Prepare = data.CopyAtStartAsync,
         };
 
-    /// <summary>Returns the members with data in DIR. They lack options, and can only be found and ended.</summary>
+    /// <summary>Describes the etcd members with data in DIR, well enough to stop them but not to start them.</summary>
     internal static IEnumerable<ChildProgram> ListWithData(Layout layout) =>
         from files in MemberFiles.ListAll(layout)
         from data in files.ListData()
-        select Of(files, data, []);
+        select Of(files, data, options: []);
 
     /// <summary>Returns the program and options that start this machine's member.</summary>
-    /// <param name="isNew">Whether this creates the etcd. The supervisor never does, because a sole member that has lost its data would start empty.</param>
+    /// <param name="isNew">Whether to create a new etcd. The supervisor passes false, because otherwise a sole member
+    /// that has lost its data would start empty.</param>
     internal static ChildProgram Of(MemberFiles files, ManagedMember member, bool isNew)
     {
         var client = $"https://{ClientAddress(member.Address)}";
@@ -72,7 +73,7 @@ public static class MemberProgram
         };
     }
 
-    /// <summary>A sole member that only lets this machine read a restored snapshot. It runs beside the real member, on other ports.</summary>
+    /// <summary>Describes a temporary etcd that serves a snapshot. Its ports differ from the real member's.</summary>
     internal static ChildProgram ForSnapshotReader(MemberFiles files, string data, IPEndPoint clients, IPEndPoint peers)
     {
         string[] options =
@@ -99,8 +100,8 @@ public static class MemberProgram
         ];
     }
 
-    // The member is killed, because after SIGTERM etcd would wait several seconds for its clients. That is safe: it has
-    // written everything that it acknowledged, and the servers hand its leadership over.
+    // The supervisor stops the member with SIGKILL, because after SIGTERM etcd waits seconds for its clients. That is
+    // safe: etcd has written everything that it acknowledged, and EtcdMemberKeeper hands over the lead first.
     private static ChildProgram Of(MemberFiles files, string data, string[] options) =>
         new(Name, "etcd", options, OwnEtcd.Environment, files.Log)
         {

@@ -88,9 +88,9 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
 
     internal IEnumerable<ChildProgram> Programs() => members.Select(member => DescribeProgram(_files.Folder, member.Name, BuildOptions(member)));
 
-    /// <summary>All members with data in DIR, even those that strongroom.json lacks, to find and end them.</summary>
+    /// <summary>Describes all members with data in DIR, even unlisted ones, well enough to stop them.</summary>
     internal static IEnumerable<ChildProgram> ProgramsIn(Layout layout) =>
-        OwnEtcdFiles.FindMembers(layout, Names).Select(member => DescribeProgram(member.Folder, member.Name, []));
+        OwnEtcdFiles.FindMembers(layout, Names).Select(member => DescribeProgram(member.Folder, member.Name, options: []));
 
     // The members can be killed, because etcd has written to disk everything that it acknowledged. After SIGTERM, the last member would wait several seconds
     // for another member to take over.
