@@ -9,7 +9,7 @@ public static class AuthorityGeneration
 {
     public const string FirstName = "CN=Strongroom endpoint CA";
 
-    /// <summary>Returns the name of the CA that replaces this one, which is in PEM.</summary>
+    /// <summary>Takes a CA in PEM, and returns the name for its successor.</summary>
     public static string NameAfter(string authority) => string.Create(CultureInfo.InvariantCulture, $"{FirstName} {NumberOf(authority) + 1}");
 
     /// <summary>Whether a CA replaces another one: it has a higher number, or it has the same key and expires later. Both are in PEM.</summary>
@@ -25,7 +25,7 @@ public static class AuthorityGeneration
     private static BigInteger NumberOf(string authority)
     {
         using var certificate = X509Certificate2.CreateFromPem(authority);
-        var tail = certificate.Subject.Split(FirstName + " ") is ["", var rest] ? rest : "";
-        return BigInteger.TryParse(tail, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 1;
+        var afterName = certificate.Subject.Split(FirstName + " ") is ["", var rest] ? rest : "";
+        return BigInteger.TryParse(afterName, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 1;
     }
 }

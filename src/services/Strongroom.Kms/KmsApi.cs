@@ -39,7 +39,7 @@ internal sealed class KmsApi(
     /// <summary>Advice for the operator; null if there is nothing to do.</summary>
     public string? Advice => LoggedSecrets.Advise(store.State.Stores);
 
-    /// <summary>Logs a call, then answers. A call that can't be logged fails, and a change does not begin.</summary>
+    /// <summary>Runs a call and logs it, or fails. A change begins only if the trail has room for its event.</summary>
     public Task<JsonObject> AnswerAsync(AwsCall call, CancellationToken cancel) =>
         AnswerAsync(call, store.IsShared ? RunWithRetryAsync : operations[call.Operation], cancel);
 
@@ -146,7 +146,7 @@ internal sealed class KmsApi(
     {
         if (trail.IsClosed)
         {
-            return KmsErrors.Internal(failed.Message); // Not kept in _trouble: the health checks see a closed trail.
+            return KmsErrors.Internal(failed.Message); // The health checks detect a closed trail by themselves.
         }
 
         _wasDiskFull = trail.IsDiskFull;

@@ -100,7 +100,7 @@ internal sealed class KmsAvailability : IDisposable
         return _sync ?? throw KmsErrors.Unavailable(_outage.Sentence);
     }
 
-    /// <summary>Waits for the next attempt to start. <see cref="Wake"/> ends the pause early, and so does the token.</summary>
+    /// <summary>Pauses between attempts to start the KMS. <see cref="Wake"/> or cancellation ends the pause.</summary>
     public async Task PauseAsync(TimeSpan length, CancellationToken stop) =>
         await ((Task)_wake.WaitAsync(length, stop)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 

@@ -133,7 +133,8 @@ public sealed class KmsServer : IKmipService, IDisposable
 
     public string? RefuseCertificate(string fingerprint) => Running is { Api: var api } ? api.Kmip.FindRefusal(fingerprint) : _availability.Outage.Sentence;
 
-    /// <summary>Null if the keys of all KMIP clients can be used. Not for load balancers, because the other clients still work.</summary>
+    /// <summary>Returns why a KMIP client can't use its KMS key, or null if all clients can.</summary>
+    /// <remarks>Load balancers must not use this check, because the other clients still work.</remarks>
     public Trouble? FindTroubleOfClients(UserCalls? users) => Running?.Databases.FindTroubleOfClients(users);
 
     /// <summary>Like <see cref="FindTroubleOfClients"/>, for the secrets of Vault's API.</summary>
@@ -172,8 +173,12 @@ public sealed class KmsServer : IKmipService, IDisposable
 
     public void Dispose() => _availability.Dispose();
 
-    /// <summary>Does all work now that is due by the clock.</summary>
-    public async Task DoDueAsync(CancellationToken cancel) => await (await _availability.Serving.WaitAsync(cancel)).Work.DoDueAsync(cancel);
+    /// <summary>Waits until the KMS serves, then runs all background work that is due.</summary>
+    public async Task DoDueAsync(CancellationToken cancel)
+    {
+        var running = await _availability.Serving.WaitAsync(cancel);
+        await running.Work.DoDueAsync(cancel);
+    }
 
     /// <inheritdoc cref="BackgroundWork.KeyReset"/>
     public async Task<bool> TryResetAsync(CancellationToken cancel) => Running?.Reset is { } reset && await reset.TryDeleteAllAsync(cancel);

@@ -38,10 +38,11 @@ internal static class Paging
     {
         var limit = ReadLimit(call, defaultLimit, most);
         var after = ReadStartAfter(call);
-        return CreatePage(call, member, limit, [.. all.SkipWhile(item => string.CompareOrdinal(name(item), after) <= 0).Take(limit + 1)], name, show);
+        var remaining = all.SkipWhile(item => string.CompareOrdinal(name(item), after) <= 0);
+        return CreatePage(call, member, limit, [.. remaining.Take(limit + 1)], name, show);
     }
 
-    // If another page follows, the items include one more than this page has.
+    // The caller passes up to limit + 1 items. The extra item only shows that another page follows.
     private static JsonObject CreatePage<T>(AwsCall call, string member, int limit, T[] items, Func<T, string> name, Func<T, JsonNode?> show)
     {
         var answer = new JsonObject { [member] = Members.Array(items.Take(limit).Select(show).OfType<JsonNode>()), ["Truncated"] = items.Length > limit };

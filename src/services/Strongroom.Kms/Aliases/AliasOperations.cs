@@ -70,7 +70,11 @@ internal sealed class AliasOperations(RecordStore records, KmsState state, KeyAc
         await records.ChangeAsync(Delete, cancel);
         return [];
 
-        void Delete(ChangeSet set) => set.Delete((set.Alias(old.Region, old.Account, name) ?? throw NotFound(arn)).Path);
+        void Delete(ChangeSet set)
+        {
+            var alias = set.Alias(old.Region, old.Account, name) ?? throw NotFound(arn);
+            set.Delete(alias.Path);
+        }
     }
 
     public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
@@ -81,7 +85,8 @@ internal sealed class AliasOperations(RecordStore records, KmsState state, KeyAc
         if (call.Input.ContainsKey("KeyId"))
         {
             var names = state.AliasesOf(access.RequireWithoutPolicy(call).Record.Name).Order(StringComparer.Ordinal);
-            return Task.FromResult(Paging.CreatePage(call, "Aliases", 50, names, name => name, name => DescribeAlias(region, account, name)!, most: 100));
+            var page = Paging.CreatePage(call, "Aliases", defaultLimit: 50, names, name => name, name => DescribeAlias(region, account, name)!, most: 100);
+            return Task.FromResult(page);
         }
 
         // Returns the next names in order. The aliases of AWS services are listed even while they have no key.
@@ -93,7 +98,7 @@ internal sealed class AliasOperations(RecordStore records, KmsState state, KeyAc
             return [.. stored.Union(later).Order(StringComparer.Ordinal).Take(most)];
         }
 
-        return Task.FromResult(Paging.CreatePage(call, "Aliases", 50, Next, name => DescribeAlias(region, account, name), most: 100));
+        return Task.FromResult(Paging.CreatePage(call, "Aliases", defaultLimit: 50, Next, name => DescribeAlias(region, account, name), most: 100));
     }
 
     // Returns null for an unknown alias. An AWS service's alias is described even before its key exists.

@@ -25,7 +25,8 @@ internal sealed class KeyReset(RecordStore records, LastUses uses)
         ];
         foreach (var batch in paths.Chunk(Committer.ChangesPerProposal))
         {
-            await records.ChangeAsync(set => Array.ForEach(Array.FindAll(batch, set.Has), set.Delete), cancel);
+            void DeleteExisting(ChangeSet set) => Array.ForEach(Array.FindAll(batch, set.Has), set.Delete);
+            await records.ChangeAsync(DeleteExisting, cancel);
         }
 
         return true;

@@ -86,7 +86,8 @@ internal sealed class KeyTokenRenewal(
         var oldestOfKeys = materials.Select(material => Sealer.EpochOf(material.Token)).Append(newest).Min();
         var oldest = Math.Min(oldestOfKeys, rotation.OldestNeeded);
 
-        // A key that was set aside may be restored, and its epoch is unknown. Without a new report, the HSMs keep what the last one needed.
+        // A key record that was set aside as damaged may be restored, and its epoch is unknown.
+        // So skip the report in that case. The HSMs then keep all epochs that the previous report needed.
         if (!setAside.HasKeyRecord(() => state.Deployment.Records))
         {
             await fleet.KeepFromAsync(oldest, cancel);
@@ -143,30 +144,30 @@ internal sealed class KeyTokenRenewal(
     private async Task RenewAsync(List<KeyRecord> keys, List<Refused> refused, CancellationToken cancel)
     {
         var withTokens = keys.SelectMany(key => key.Materials, (key, material) => (Key: key, Material: material)).Where(entry => entry.Material.IsThere);
-        var renewed = new Dictionary<(KeyName, string), byte[]>();
+        var newTokens = new Dictionary<(KeyName, string), byte[]>();
         foreach (var batch in withTokens.Chunk(MaxBatchTokens))
         {
-            var tokens = await fleet.RenewAsync([.. batch.Select(entry => new WireKeyToken(entry.Key.Id, entry.Material.Token))], cancel);
-            foreach (var ((key, material), token) in batch.Zip(tokens))
+            var replies = await fleet.RenewAsync([.. batch.Select(entry => new WireKeyToken(entry.Key.Id, entry.Material.Token))], cancel);
+            foreach (var ((key, material), reply) in batch.Zip(replies))
             {
-                if (token.Token.Span.SequenceEqual(material.Token))
+                if (reply.Token.Span.SequenceEqual(material.Token))
                 {
                     continue; // It was already in the newest epoch.
                 }
 
-                if (!token.Token.IsEmpty)
+                if (!reply.Token.IsEmpty)
                 {
-                    renewed[(key.Name, material.Id)] = token.Token.ToArray();
+                    newTokens[(key.Name, material.Id)] = reply.Token.ToArray();
                 }
                 else if (state.Key(key.Name)?.Record is { } current && !KeyDeletion.IsWaitOver(current, passed))
                 {
-                    refused.Add(new Refused(key, material.Token, token.Cause));
-                    log.NotRenewed(key.Arn, token.Cause);
+                    refused.Add(new Refused(key, material.Token, reply.Cause));
+                    log.NotRenewed(key.Arn, reply.Cause);
                 }
             }
         }
 
-        if (renewed.Count > 0)
+        if (newTokens.Count > 0)
         {
             await records.ChangeAsync(PutRenewed, cancel);
         }
@@ -193,7 +194,7 @@ internal sealed class KeyTokenRenewal(
         {
             var before = Array.Find(key.Materials, earlier => earlier.Id == material.Id);
             var isUnchanged = before is not null && before.Token.AsSpan().SequenceEqual(material.Token);
-            return isUnchanged && renewed.TryGetValue((key.Name, material.Id), out var token) ? material with { Token = token } : material;
+            return isUnchanged && newTokens.TryGetValue((key.Name, material.Id), out var token) ? material with { Token = token } : material;
         }
     }
 }

@@ -29,7 +29,8 @@ internal sealed class KmsHealth(RecordStore records, KmsState state, KeyFleet fl
     /// <summary>Returns the custom key stores whose keys can't be used, and the causes. Stores that somebody has disconnected are not included.</summary>
     public async Task<IReadOnlyList<(KeyStoreRecord Store, string Cause)>> FindStoreTroublesAsync(CancellationToken cancel)
     {
-        var checks = await Task.WhenAll(state.Stores.ToArray().Select(async store => (Store: store, Cause: await FindTroubleAsync(store, cancel))));
+        var running = state.Stores.ToArray().Select(async store => (Store: store, Cause: await FindTroubleAsync(store, cancel)));
+        var checks = await Task.WhenAll(running);
         return [.. checks.Where(check => check.Cause is not null).Select(check => (check.Store, check.Cause!))];
     }
 

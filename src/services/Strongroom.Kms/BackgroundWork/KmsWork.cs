@@ -56,7 +56,7 @@ internal sealed class KmsWork(
     public Task AnswerRequestsAsync(CancellationToken stop) =>
         Background.RepeatAfterPauseAsync(RequestPollInterval, TimeProvider.System, AnswerRequestAsync, stop);
 
-    /// <summary>Runs after all earlier calls have ended. Two runs at once would compress the same file of the trail.</summary>
+    /// <summary>Queues a run of the due work. Parallel runs could both compress the same trail file.</summary>
     public Task DoDueAsync(CancellationToken cancel)
     {
         lock (_starting)
@@ -172,6 +172,7 @@ internal sealed class KmsWork(
             return;
         }
 
+        // The result is the event's details: empty after a deletion, and null if nothing was deleted.
         await events.RunAsync("DeleteKey", key, async () => await DeleteAsync(key, cancel) ? [] : null);
         log.KeyDeleted(key.Arn);
     }
@@ -218,7 +219,8 @@ internal sealed class KmsWork(
         }
     }
 
-    // If a primary has waited for the deletion of its last replica, its own waiting period begins now.
+    // Removes a region from a key's replicas. If the key is a primary that is scheduled for deletion,
+    // its waiting period begins when the last replica is removed.
     private static KeyRecord WithoutReplicaIn(KeyRecord key, string region, DateTimeOffset now)
     {
         string[] remainingRegions = [.. key.ReplicaRegions.Where(name => name != region)];

@@ -69,7 +69,7 @@ internal sealed class MetadataKeyRotation(KmsSetup setup, KeyFleet fleet, Metada
         var nextKey = instructions.NextKey;
         if (instructions.IsDue)
         {
-            await identity.RotateAsync(EnrolAsync, cancel);
+            await identity.RotateAsync(EnrolAsync, cancel); // EnrolAsync sets nextKey.
         }
 
         if (nextKey.IsEmpty || await identity.AdoptAsync(nextKey, cancel) is not { } instanceKey)
@@ -78,7 +78,7 @@ internal sealed class MetadataKeyRotation(KmsSetup setup, KeyFleet fleet, Metada
         }
 
         await fleet.SwitchAsync(setup.Hsms with { InstanceKey = instanceKey }, cancel);
-        await SendKeyToHsmsAsync(nextKey);
+        await SendKeyToHsmsAsync(nextKey); // Sending the key again, under the new identity, confirms it.
         return true;
 
         Task EnrolAsync(byte[] key)
@@ -90,7 +90,7 @@ internal sealed class MetadataKeyRotation(KmsSetup setup, KeyFleet fleet, Metada
         Task SendKeyToHsmsAsync(ReadOnlyMemory<byte> key) => fleet.AskAsync<ReplaceKmsIdentityRequest, ReplaceKmsIdentityReply>(new(key), cancel);
     }
 
-    // Re-encrypts the records under the metadata key that the HSMs name. Returns their instructions.
+    // Asks the HSMs which metadata key is current, and re-encrypts the records under it. Returns the HSMs' reply.
     private async Task<FollowKmsRotationReply> FollowKeyAsync(CancellationToken cancel)
     {
         var instructions = await fleet.FollowRotationAsync(records.Epoch, cancel);
@@ -99,7 +99,8 @@ internal sealed class MetadataKeyRotation(KmsSetup setup, KeyFleet fleet, Metada
             await records.ReadNewestAsync();
         }
 
-        // If they are still older, a withdrawn server may have written them. Re-encrypting would make them valid.
+        // If the records still have an old epoch, a withdrawn server may have written them.
+        // They must not be re-encrypted, because that would make them valid.
         if (records.Epoch < instructions.Reached)
         {
             _outdated.TrySetResult();

@@ -25,7 +25,8 @@ internal sealed record CiphertextName(string Key, string Material)
     public static CiphertextName? Read(ReadOnlySpan<byte> ciphertext)
     {
         var minLength = Size + IvAndTagSize + (ciphertext is [InHsms, ..] ? SaltSize : 0);
-        if (ciphertext.Length < minLength || ciphertext is not [InHsms or InCluster or BehindProxy, 0 or 1, ..])
+        var hasFormatAndRegionFlag = ciphertext is [InHsms or InCluster or BehindProxy, 0 or 1, ..];
+        if (ciphertext.Length < minLength || !hasFormatAndRegionFlag)
         {
             return null;
         }

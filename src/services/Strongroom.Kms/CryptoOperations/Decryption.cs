@@ -34,7 +34,7 @@ internal sealed record Decryption(KnownKey Key, Material? Material, string Algor
     public KeyFleet.Sealed ToSealedKey(AwsCall call) => new(call, Key.Record, Material ?? Key.Record.Current!);
 
     /// <summary>Returns the key with which a request decrypts, for conditions that compare keys; null if the key can't be found.</summary>
-    /// <param name="prefix">The beginning of the members' names: empty or Source.</param>
+    /// <param name="prefix">The prefix of the request's field names: "" for Decrypt, "Source" for ReEncrypt.</param>
     public static KnownKey? FindKey(KeyAccess access, KmsState state, AwsCall call, string prefix)
     {
         if (call.Input.OptionalText($"{prefix}KeyId") is { } keyId)
@@ -48,7 +48,7 @@ internal sealed record Decryption(KnownKey Key, Material? Material, string Algor
 
     /// <summary>Finds the key and checks that the caller can decrypt with it.</summary>
     /// <param name="operation">Decrypt or ReEncryptFrom.</param>
-    /// <param name="prefix">The beginning of the members' names: empty or Source.</param>
+    /// <param name="prefix">The prefix of the request's field names: "" for Decrypt, "Source" for ReEncrypt.</param>
     public static Decryption Authorise(KeyAccess access, KmsState state, AwsCall call, string operation, string prefix)
     {
         var context = EncryptionContext.Read(call.Input, $"{prefix}EncryptionContext");
@@ -90,7 +90,7 @@ internal sealed record Decryption(KnownKey Key, Material? Material, string Algor
             return new Decryption(key, namedMaterial, algorithm, context, ciphertext);
         }
 
-        // Each cluster gives the same material another id. So a ciphertext from another deployment does not show which material it needs.
+        // Material ids differ between clusters. So for a ciphertext from another deployment, try all usable materials.
         var mayBeFromOtherDeployment = header is not null && key.Record.Store is null && (key.Record.Origin == KeyRecord.Imported || access.IsForTests);
         var candidates = mayBeFromOtherDeployment ? Array.FindAll(key.Record.Materials, material => material is { IsThere: true, IsPending: false }) : [];
         return candidates is [var first, .. var others]

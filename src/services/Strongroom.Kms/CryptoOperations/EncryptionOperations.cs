@@ -52,22 +52,22 @@ internal sealed class EncryptionOperations(KmsState state, KeyAccess access, Key
         call.Rights.Context["kms:ReEncryptOnSameKey"] = [isSameKey ? "true" : "false"];
         var source = Decryption.Authorise(access, state, call, "ReEncryptFrom", "Source");
         var context = EncryptionContext.Read(call.Input, "DestinationEncryptionContext");
-        var key = access.Require(call, "ReEncryptTo", call.Input.Text("DestinationKeyId"), context);
-        var algorithm = UseRequest.RequireAlgorithm(call, key, "DestinationEncryptionAlgorithm");
+        var destination = access.Require(call, "ReEncryptTo", call.Input.Text("DestinationKeyId"), context);
+        var algorithm = UseRequest.RequireAlgorithm(call, destination, "DestinationEncryptionAlgorithm");
         EndIfOnlyPermissionCheck(source);
-        var (ciphertext, material) = await source.TryEachMaterialAsync(attempt => ReEncryptAsync(call, attempt, key, algorithm, context, cancel));
+        var (ciphertext, sourceMaterial) = await source.TryEachMaterialAsync(attempt => ReEncryptAsync(call, attempt, destination, algorithm, context, cancel));
         UseRequest.ThrowIfDryRun(call);
         uses.Add(call, source.Key);
-        uses.Add(call, key);
+        uses.Add(call, destination);
         var answer = new JsonObject
         {
             ["CiphertextBlob"] = Convert.ToBase64String(ciphertext.Span),
             ["SourceKeyId"] = source.Key.Arn,
-            ["KeyId"] = key.Arn,
+            ["KeyId"] = destination.Arn,
             ["SourceEncryptionAlgorithm"] = source.Algorithm,
             ["DestinationEncryptionAlgorithm"] = algorithm,
-            ["SourceKeyMaterialId"] = source.Key.Record.ShownId(material),
-            ["DestinationKeyMaterialId"] = algorithm == KeyKinds.Symmetric ? key.Record.ShownId(key.Record.Current) : null,
+            ["SourceKeyMaterialId"] = source.Key.Record.ShownId(sourceMaterial),
+            ["DestinationKeyMaterialId"] = algorithm == KeyKinds.Symmetric ? destination.Record.ShownId(destination.Record.Current) : null,
         };
         return Members.Compact(answer);
     }

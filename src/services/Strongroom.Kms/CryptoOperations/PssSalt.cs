@@ -19,9 +19,10 @@ internal static class PssSalt
         var hash = new HashAlgorithmName("SHA" + algorithm[^3..]);
         var hashSize = CryptographicOperations.HashData(hash, ReadOnlySpan<byte>.Empty).Length;
         var hashStart = ^(hashSize + 1); // The masked block is followed by the hash and 0xBC.
-        var mask = Enumerable.Range(0, 256).SelectMany(i => CryptographicOperations.HashData(hash, [.. encodedMessage[hashStart..^1], 0, 0, 0, (byte)i]));
+        byte[] Mgf1Block(int counter) => CryptographicOperations.HashData(hash, [.. encodedMessage[hashStart..^1], 0, 0, 0, (byte)counter]);
+        var mask = Enumerable.Range(0, 256).SelectMany(Mgf1Block); // Lazy: Zip takes only what it needs.
         byte[] block = [.. encodedMessage[..hashStart].Zip(mask, (masked, maskByte) => (byte)(masked ^ maskByte))];
-        block[0] &= 0x7F;
+        block[0] &= 0x7F; // The top bit is not part of the encoding.
         var isPssEncoding = encodedMessage[^1] == 0xBC;
         return isPssEncoding && block.AsSpan().TrimStart((byte)0) is [1, .. var salt] && salt.Length != hashSize;
     }

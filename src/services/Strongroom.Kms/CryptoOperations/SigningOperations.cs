@@ -65,16 +65,9 @@ internal sealed class SigningOperations(KeyAccess access, KeyFleet fleet, LastUs
     {
         var key = access.Require(call);
         var algorithm = UseRequest.RequireAlgorithm(call, key, "MacAlgorithm");
-        if (
-            !await fleet.VerifyAsync(
-                UseRequest.CurrentMaterial(call, key),
-                algorithm,
-                isDigest: false,
-                call.Input.Blob("Message"),
-                call.Input.Blob("Mac"),
-                cancel
-            )
-        )
+        var material = UseRequest.CurrentMaterial(call, key);
+        var message = call.Input.Blob("Message");
+        if (!await fleet.VerifyAsync(material, algorithm, isDigest: false, message, call.Input.Blob("Mac"), cancel))
         {
             throw new AwsException("KMSInvalidMacException", message: "");
         }

@@ -65,8 +65,11 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
         return (byte[])[.. header, .. encrypted.Span];
     }
 
-    public Task<ReadOnlyMemory<byte>> DecryptAsync(KeyFleet.Sealed key, byte[] context, ReadOnlyMemory<byte> ciphertext, CancellationToken cancel) =>
-        UseAsync(key, Wire.Use.Decrypt, [.. ciphertext[..CiphertextName.Size].Span, .. context], ciphertext[CiphertextName.Size..], cancel);
+    public Task<ReadOnlyMemory<byte>> DecryptAsync(KeyFleet.Sealed key, byte[] context, ReadOnlyMemory<byte> ciphertext, CancellationToken cancel)
+    {
+        var header = ciphertext[..CiphertextName.Size];
+        return UseAsync(key, Wire.Use.Decrypt, [.. header.Span, .. context], ciphertext[CiphertextName.Size..], cancel);
+    }
 
     public Task<ReadOnlyMemory<byte>> GenerateRandomAsync(int length, CancellationToken cancel) =>
         TranslateErrorsAsync("The key store", hsms.GenerateRandomAsync(length, cancel));

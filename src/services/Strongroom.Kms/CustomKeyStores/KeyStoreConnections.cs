@@ -33,7 +33,7 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
     /// <exception cref="AwsException">The store is not connected, or can't be reached.</exception>
     public Task<IKeyStore> GetOrOpenAsync(KeyRecord key, CancellationToken cancel) => GetOrOpenAsync(key.StorePlace, key.Arn, cancel);
 
-    /// <param name="subject">The object that can't be used without the store, for the error message.</param>
+    /// <param name="subject">The key or store that the error names if the store is not connected.</param>
     public async Task<IKeyStore> GetOrOpenAsync(KeyName store, string subject, CancellationToken cancel)
     {
         while (true)
@@ -53,7 +53,7 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
         }
     }
 
-    /// <summary>Needed to create or change a store, and to create keys. To connect and use it, one HSM is enough.</summary>
+    /// <summary>Creating or changing a store, or creating a key, needs HSMs in two zones. Other calls don't.</summary>
     /// <exception cref="AwsException">The cluster has HSMs in fewer than two zones.</exception>
     public static void RequireZones(string id, CustomerCluster? cluster)
     {

@@ -52,14 +52,21 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
                 interval: records.IsShared ? TakeOverAfter : RetryAfter,
                 (store, isAsked) => ConnectAsync(store, isOwnRequest: isAsked || !records.IsShared, stop)
             );
-            StartDueRuns(checking, KeyStoreRecord.Connected, _ => false, TimeSpan.Zero, HealthCheckInterval, (store, _) => CheckAsync(store, stop));
+            StartDueRuns(
+                checking,
+                KeyStoreRecord.Connected,
+                takeRequest: _ => false,
+                firstDelay: TimeSpan.Zero,
+                HealthCheckInterval,
+                (store, _) => CheckAsync(store, stop)
+            );
         }
     }
 
     public void Dispose() => _wake.Dispose();
 
-    // Runs `work` for each store in this state, one run per store at a time. A requested run starts at once.
-    // Others start after firstDelay, and repeat after the interval.
+    // Starts `work` for each store in this state, unless its previous run is unfinished. A run starts at once if
+    // takeRequest returns true. Otherwise, the first run is due after firstDelay, and later ones after the interval.
     private void StartDueRuns(
         Dictionary<KeyName, (Task Work, long DueAt)> runs,
         string state,
@@ -72,7 +79,8 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
         var now = Environment.TickCount64;
         KeyStoreRecord[] inState = [.. records.State.Stores.Where(store => store.State == state)];
         var inOtherStates = runs.Keys.Except(inState.Select(store => store.Place));
-        foreach (var place in inOtherStates.Where(store => runs[store].Work.IsCompleted).ToArray())
+        var obsolete = inOtherStates.Where(place => runs[place].Work.IsCompleted).ToArray();
+        foreach (var place in obsolete)
         {
             runs.Remove(place);
         }
@@ -86,10 +94,10 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
                 continue;
             }
 
-            var asked = takeRequest(store);
-            if (asked || now >= last.DueAt)
+            var isRequested = takeRequest(store);
+            if (isRequested || now >= last.DueAt)
             {
-                runs[store.Place] = (work(store, asked), now + (long)interval.TotalMilliseconds);
+                runs[store.Place] = (work(store, isRequested), now + (long)interval.TotalMilliseconds);
             }
         }
     }
@@ -98,7 +106,7 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
     {
         try
         {
-            // The store of another server may be in a cluster of which this machine has no HSM.
+            // Take over another server's request only if this machine knows the store's cluster.
             if (!isOwnRequest && store.Cluster is { } cluster && await clusters.FindAsync(cluster.Id, cancel) is null)
             {
                 return;
@@ -106,7 +114,8 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
 
             await records.RequirePermission(cancel);
 
-            // If the last failure could not be stored, it is stored now, so that a wrong password is not tried again.
+            // If the previous attempt's failure could not be stored, store it now instead of connecting again.
+            // Another attempt would repeat a wrong password.
             var hasFailedBefore = _unwrittenFailures.TryGetValue(store.Place, out var earlier) && earlier.Settings == store.Cluster;
             var failure = hasFailedBefore ? earlier.Failure : await TryConnectAsync(store, cancel);
             if (failure is not null)
@@ -134,9 +143,8 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
     {
         try
         {
-            var cluster = store.Cluster is { } settings
-                ? await KmsUserLogin.TakeOverAsync(clusters, settings, next => ChangeAsync(store, old => old with { Cluster = next }, cancel), cancel)
-                : null;
+            Task SaveAsync(ClusterStoreSettings next) => ChangeAsync(store, old => old with { Cluster = next }, cancel);
+            var cluster = store.Cluster is { } settings ? await KmsUserLogin.TakeOverAsync(clusters, settings, SaveAsync, cancel) : null;
             if (store.Proxy is { } proxy)
             {
                 await CheckProxyAsync(proxy, store.Region, cancel);
@@ -181,7 +189,7 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
         }
     }
 
-    // Changes a store that is being connected, but only while it still has the settings with which the connection began.
+    // Changes a store that is being connected. Throws if its state or settings have changed since `original`.
     private Task ChangeAsync(KeyStoreRecord original, Func<KeyStoreRecord, KeyStoreRecord> change, CancellationToken cancel)
     {
         return records.ChangeAsync(Put, cancel);

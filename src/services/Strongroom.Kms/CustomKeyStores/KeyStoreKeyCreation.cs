@@ -77,7 +77,7 @@ internal sealed class KeyStoreKeyCreation(RecordStore records, KmsState kmsState
         }
         catch (AwsException refusal) when (refusal.Code != KmsErrors.UnavailableCode)
         {
-            // The cluster has answered, so it will not create the key later.
+            // The cluster has refused, so the key will never exist. Let the background work delete the record now.
             await changes.ChangeAsync(key.Name, KeyNeed.None, unmade => unmade with { Deletion = time.GetUtcNow() }, cancel);
             throw;
         }
@@ -85,7 +85,7 @@ internal sealed class KeyStoreKeyCreation(RecordStore records, KmsState kmsState
         return await changes.ChangeAsync(key.Name, KeyNeed.None, made => made with { DeletionWait = null, Deletion = null }, cancel);
     }
 
-    // The deletion of the store uses the same lock, because it looks for the store's keys.
+    // Deleting the key store takes the same lock, so it can't miss a key that is being added.
     private Task<KeyRecord> AddAsync(KeyRecord key, CancellationToken cancel) =>
         records.ChangeUnderLockAsync(KeyStoreRecord.PathOf(key.StorePlace), set => Add(set, key), cancel);
 
@@ -103,7 +103,7 @@ internal sealed class KeyStoreKeyCreation(RecordStore records, KmsState kmsState
 
     private static void CheckUnique(KmsState state, KeyRecord key)
     {
-        if (key.ExternalKey is not null && state.Keys.Any(other => other.Record.Store == key.Store && other.Record.ExternalKey == key.ExternalKey))
+        if (key.ExternalKey is not null && state.Keys.Any(known => known.Record.Store == key.Store && known.Record.ExternalKey == key.ExternalKey))
         {
             throw new AwsException("XksKeyAlreadyInUseException", $"The external key {key.ExternalKey} belongs to another KMS key of {key.Store}.");
         }

@@ -32,7 +32,7 @@ internal sealed class KeyStoreOperations(
             throw NotFound(wanted);
         }
 
-        return Task.FromResult(Paging.CreatePage(call, "CustomKeyStores", 1000, stores, store => store.Id, DescribeStore));
+        return Task.FromResult(Paging.CreatePage(call, "CustomKeyStores", defaultLimit: 1000, stores, store => store.Id, DescribeStore));
     }
 
     public async Task<JsonObject> ConnectAsync(AwsCall call, CancellationToken cancel)
@@ -86,7 +86,7 @@ internal sealed class KeyStoreOperations(
                 throw InvalidState(old, "must be disconnected before it can be deleted");
             }
 
-            // Keys whose waiting period is over are ignored. They may be waiting for a connection that there will never be.
+            // Ignore keys whose waiting period is over. Their deletion may be waiting for this store to reconnect.
             var keys = set.State.Keys.Select(key => key.Record);
             if (keys.Any(key => key.Store == old.Id && key.Region == old.Region && !KeyDeletion.IsWaitOver(key, passed)))
             {

@@ -36,7 +36,8 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
         string Add(ChangeSet set)
         {
             // A client that got no answer repeats its request. It gets the store that exists already.
-            var existing = set.State.Stores.FirstOrDefault(other => other == store with { Id = other.Id, Created = other.Created });
+            bool HasSameSettings(KeyStoreRecord other) => other == (store with { Id = other.Id, Created = other.Created });
+            var existing = set.State.Stores.FirstOrDefault(HasSameSettings);
             if (existing is not null)
             {
                 return existing.Id;
@@ -186,7 +187,7 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
             isPublic ? null : owner
         )
         {
-            IsUnlogged = hasNewSecret || old!.IsUnlogged,
+            IsUnlogged = hasNewSecret || old!.IsUnlogged, // An earlier release wrote secrets into the trail.
         };
     }
 

@@ -40,6 +40,7 @@ internal static class KmsUserLogin
             var nextPassword = settings.NextPassword; // Set by an interrupted change, which may have reached the HSMs.
             if (nextPassword is null || !await TryLogInAsync(client, nextPassword, cancel))
             {
+                // The HSMs don't have a new password yet.
                 if (!await TryLogInAsync(client, settings.Password, cancel))
                 {
                     throw await ExplainRefusedLoginAsync(client, settings.Id, cancel);

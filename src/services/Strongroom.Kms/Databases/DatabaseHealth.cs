@@ -44,13 +44,13 @@ internal sealed class DatabaseHealth(KmsState state, KeyAccess access, MissingOb
             return keyState.ToString();
         }
 
-        // Each cluster gives imported material another id.
+        // The ids of imported material differ between clusters, so they are not compared.
         var hasMaterial =
             materialId is null || key.Record.Origin == KeyRecord.Imported || Array.Exists(key.Record.Materials, stored => stored.Id == materialId);
         return hasMaterial ? null : "missing the needed key material";
     }
 
-    // Returns why no program can read the secret, or null if there is no such cause.
+    // Returns why no program can read the secret. Null if no fault is found.
     private string? FindSecretFault(SecretKeyUse use, UserCalls? users)
     {
         KnownKey[] keys = [.. use.Keys.Select(state.Key).OfType<KnownKey>()];
@@ -60,7 +60,7 @@ internal sealed class DatabaseHealth(KmsState state, KeyAccess access, MissingOb
             return $"the KMS key {use.KeyId} of {use.Name} is {condition}. Make the key usable again. {use.Advice}";
         }
 
-        // The program's token may be created after the secret.
+        // If nobody has read the secret yet, its program may not have a token yet. That is not a fault.
         if (use.Secret.IsUnread)
         {
             return null;
@@ -106,7 +106,7 @@ internal sealed class DatabaseHealth(KmsState state, KeyAccess access, MissingOb
         }
     }
 
-    // Whether the client can read any of the newest objects. A single unreadable object can be intended.
+    // Whether the client can read at least one of the newest objects. Denying single objects may be intentional.
     private bool MayRead(KmipClient client, KnownKey key, UserCalls users)
     {
         var call = BeginDecrypt(users, new Caller(client.Account, client.UserArn, client.UserId), client.Region);

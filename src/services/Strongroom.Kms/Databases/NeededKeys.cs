@@ -34,7 +34,8 @@ internal sealed class NeededKeys(MissingObjects missing)
         var isScheduled = before.DeletionWait is null && after.DeletionWait is not null;
         var remainingIds = UsableMaterials(after).Select(material => material.Id);
         var losesMaterial = UsableMaterials(before).Any(material => !remainingIds.Contains(material.Id));
-        var hadNoExpiry = UsableMaterials(before).Any() && before.Materials.All(material => material.IsPending || material is { IsThere: true, ValidTo: null });
+        var activeBefore = before.Materials.Where(material => !material.IsPending);
+        var hadNoExpiry = activeBefore.Any() && activeBefore.All(material => material is { IsThere: true, ValidTo: null });
         var getsExpiry = hadNoExpiry && UsableMaterials(after).Any(material => material.ValidTo is not null);
         return isScheduled || losesMaterial || getsExpiry;
     }

@@ -32,7 +32,7 @@ public sealed record SecretKeyUse(VaultSecret Secret, string KeyId, string Mater
             .All(VaultSecret.Kind)
             .Where(secret => secret.Mount != VaultSecret.RetiredMount)
             .Select(Of)
-            .OfType<SecretKeyUse>()
+            .OfType<SecretKeyUse>() // Skips secrets without a data key.
             .Select(use => use with { Keys = Array.ConvertAll(regions, region => new KeyName(region, use.KeyId)) });
     }
 }

@@ -93,7 +93,10 @@ internal sealed class KeyDeletion(KmsState kmsState, KeyAccess access, KeyChange
         && passed.IsOver(end, key.IsUnmade ? KeyStoreKeyCreation.MaxCreationTime : TimeSpan.FromDays(days));
 
     /// <summary>Whether this record is the last one of a key in the KMS's own HSMs. A multi-Region key has one record for each region.</summary>
-    public static bool IsLastRegion(KeyRecord key, KmsState state) =>
-        key.Origin != KeyRecord.InCluster
-        && (!key.IsMultiRegion || KeyChange.RegionsOf(key).All(region => region == key.Region || state.Key(key.Name with { Region = region }) is null));
+    public static bool IsLastRegion(KeyRecord key, KmsState state)
+    {
+        return key.Origin != KeyRecord.InCluster && !(key.IsMultiRegion && KeyChange.RegionsOf(key).Any(HasOtherRecord));
+
+        bool HasOtherRecord(string region) => region != key.Region && state.Key(key.Name with { Region = region }) is not null;
+    }
 }

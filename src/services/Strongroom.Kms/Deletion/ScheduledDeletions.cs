@@ -28,7 +28,7 @@ internal sealed class ScheduledDeletions(KmsState state, KeyChange changes, KeyF
 
     public Task CancelAsync(KeyRecord key, CancellationToken cancel) => KeyDeletion.CancelAsync(key, Guid.NewGuid().ToString(), state, changes, fleet, cancel);
 
-    /// <summary>Compares the HSMs' knowledge with the records once an hour, and corrects it.</summary>
+    /// <summary>Once an hour, checks that the HSMs know each key's deletion state, and corrects them if not.</summary>
     /// <param name="isAsked">Whether to compare now, even if the hour is not over.</param>
     public async Task CompareAsync(bool isAsked, CancellationToken cancel)
     {
@@ -46,7 +46,8 @@ internal sealed class ScheduledDeletions(KmsState state, KeyChange changes, KeyF
                 continue;
             }
 
-            // The HSMs accept only a decision with a higher number than theirs. So raise the number, and resend.
+            // Each decision to schedule or cancel a deletion has a number, and the HSMs accept only a higher one.
+            // So raise the number above theirs, unless the record has a newer decision, and send the state again.
             KeyRecord Renumber(KeyRecord old) => old.Decisions == key.Decisions ? old with { Decisions = Math.Max(old.Decisions, (int)end.Version) + 1 } : old;
             var renumbered = await changes.ChangeAsync(key.Name, KeyNeed.None, Renumber, cancel);
             try
@@ -59,7 +60,7 @@ internal sealed class ScheduledDeletions(KmsState state, KeyChange changes, KeyF
             }
             catch (AwsException ended) when (ended.Code == "KMSInvalidStateException")
             {
-                // Older records list a key that the HSMs have deleted. The deletions of the other keys must still be corrected.
+                // The HSMs have already deleted this key, so the records are outdated. Continue with the other keys.
             }
         }
 

@@ -8,7 +8,7 @@ internal static class GrantConstraint
     private const int MaxPairs = 8;
     private const int MaxValueLength = 384;
 
-    /// <summary>Omits the empty second constraint of old Java SDKs, because no request could satisfy both.</summary>
+    /// <summary>Lists the constraints. Old Java SDKs send both kinds, one of them empty. That one is omitted.</summary>
     public static IEnumerable<KeyValuePair<string, JsonNode?>> ListEffective(JsonObject constraints)
     {
         var unused = (constraints[Equal], constraints[Subset]) switch

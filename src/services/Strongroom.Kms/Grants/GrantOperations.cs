@@ -27,7 +27,8 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
             var grants = set.State.GrantsOf(key.Name);
 
             // If a request with a name is repeated, it returns the same grant.
-            if (newGrant.Name is not null && grants.WithSameSubject(newGrant).Find(old => old.Name == newGrant.Name && IsSame(old, newGrant)) is { } existing)
+            bool IsRepeatOf(GrantRecord old) => old.Name == newGrant.Name && IsSame(old, newGrant);
+            if (newGrant.Name is not null && grants.WithSameSubject(newGrant).Find(IsRepeatOf) is { } existing)
             {
                 return existing;
             }
@@ -50,7 +51,8 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
         var grantee = PrincipalIn(call.Input, "GranteePrincipal");
         var isForService = call.Input.ContainsKey("GranteeServicePrincipal"); // No grant here has such a grantee.
         var matches = isForService ? [] : Filter(grants, id, grantee);
-        return Task.FromResult(Paging.CreatePage(call, "Grants", 50, matches, grant => grant.Id, grant => Describe(call, grant), most: 100));
+        var page = Paging.CreatePage(call, "Grants", defaultLimit: 50, matches, grant => grant.Id, grant => Describe(call, grant), most: 100);
+        return Task.FromResult(page);
     }
 
     private static IEnumerable<GrantRecord> Filter(KeyGrants grants, string? id, string? grantee)
@@ -74,7 +76,7 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
         }
 
         var retirable = state.RetirableBy(call.Region, principal);
-        return Task.FromResult(Paging.CreatePage(call, "Grants", 50, retirable.Next, ShowByName, most: 100));
+        return Task.FromResult(Paging.CreatePage(call, "Grants", defaultLimit: 50, retirable.Next, ShowByName, most: 100));
 
         // A name has the form KEY/GRANT.
         JsonObject? ShowByName(string name) =>
@@ -115,7 +117,8 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
             RequestConditions.AddContext(call, constraint);
         }
 
-        // An account must delegate this to its users. A principal that the grant names needs no policy, but a denial takes precedence.
+        // A caller who acts for the account needs an Allow in its own policies.
+        // A principal that the grant names needs no Allow, but an explicit Deny still applies.
         if (!isAllowedByGrant || call.Rights.Decide("kms:RetireGrant", arn) == Aws.Policies.Decision.Denied)
         {
             call.Rights.Require("kms:RetireGrant", arn);
@@ -138,7 +141,11 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
         await records.ChangeAsync(Delete, cancel);
         return [];
 
-        void Delete(ChangeSet set) => set.Delete((set.Grant(grant.KeyName, grant.Id) ?? throw NoGrant(grant.Id)).Path);
+        void Delete(ChangeSet set)
+        {
+            var current = set.Grant(grant.KeyName, grant.Id) ?? throw NoGrant(grant.Id);
+            set.Delete(current.Path);
+        }
     }
 
     private GrantRecord FindById(AwsCall call, string key, string id)
@@ -171,8 +178,8 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
             throw KmsErrors.Invalid("Operations is empty, so the grant would allow nothing. Name at least one operation.");
         }
 
-        var (equal, subset) = GrantConstraint.Read(input);
-        if ((equal ?? subset) is not null && key.Spec != KeyKinds.Symmetric)
+        var (contextEquals, contextSubset) = GrantConstraint.Read(input);
+        if ((contextEquals ?? contextSubset) is not null && key.Spec != KeyKinds.Symmetric)
         {
             throw KmsErrors.Invalid("Only grants for symmetric keys can have an encryption context constraint.");
         }
@@ -184,8 +191,8 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
             Retirer = retirer,
             RetirerId = retirerId,
             Name = input.OptionalText("Name"),
-            ContextEquals = equal,
-            ContextSubset = subset,
+            ContextEquals = contextEquals,
+            ContextSubset = contextSubset,
         };
     }
 
@@ -215,7 +222,7 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
         return Access.OperationRule.Of(operation).Usage == key.Usage && fitsSpec;
     }
 
-    // Grants store their principals with the partition aws.
+    // Converts the ARN to its stored form, whose partition is always "aws".
     private static string? PrincipalIn(JsonObject input, string member) => input.OptionalText(member) is { } arn ? Partitions.ToStored(arn) : null;
 
     private static bool IsSame(GrantRecord grant, GrantRecord other) =>

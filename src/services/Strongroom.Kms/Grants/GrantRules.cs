@@ -8,7 +8,7 @@ internal static class GrantRules
 {
     /// <summary>Whether a grant allows the caller an operation.</summary>
     /// <param name="context">The encryption context of the data. Null if the operation has none; then constraints have no effect.</param>
-    /// <param name="ownDecision">From the caller's own policies. A grant to a whole account needs their Allow.</param>
+    /// <param name="ownDecision">What the caller's own policies say. A grant to a whole account needs Allowed.</param>
     public static bool Allow(KeyGrants grants, AwsCall call, string operation, EncryptionContext? context, Decision ownDecision)
     {
         if (grants.ById.IsEmpty)
@@ -44,18 +44,26 @@ internal static class GrantRules
         bool PermitsNewGrant(GrantRecord grant) =>
             IsFor(grant, call.Caller)
             && grant.Operations.Contains("CreateGrant")
-            && newGrant.Operations.All(operation =>
-                grant.Operations.Contains(operation) && MayUse(call, operation, key, needsOwnPolicy: grant.Grantee == account)
-            )
+            && newGrant.Operations.All(operation => MayPassOn(grant, operation))
             && KeepsConstraintsOf(grant);
+
+        bool MayPassOn(GrantRecord grant, string operation) =>
+            grant.Operations.Contains(operation) && MayUse(call, operation, key, needsOwnPolicy: grant.Grantee == account);
 
         bool KeepsConstraintsOf(GrantRecord grant) =>
             (grant.ContextEquals is null || IsSameContext(grant.ContextEquals, newGrant.ContextEquals))
             && (grant.ContextSubset is null || (newGrant.RequiredContext is { } entries && Includes(entries, grant.ContextSubset)));
     }
 
-    public static bool IsSameContext(Dictionary<string, string>? first, Dictionary<string, string>? second) =>
-        first is null || second is null ? first == second : first.Count == second.Count && Includes(first, second) && Includes(second, first);
+    public static bool IsSameContext(Dictionary<string, string>? first, Dictionary<string, string>? second)
+    {
+        if (first is null || second is null)
+        {
+            return first is null && second is null;
+        }
+
+        return first.Count == second.Count && Includes(first, second) && Includes(second, first);
+    }
 
     /// <summary>Whether the grant is for this caller, and not for an earlier user with the same name.</summary>
     public static bool IsFor(GrantRecord grant, Caller caller) => grant.GranteeId is null || caller.Is(grant.GranteeId);

@@ -29,7 +29,7 @@ internal sealed class Enrolment(KeyFleet fleet, bool isShared)
         {
             await CheckWithHsmsAsync(deadline.Token);
         }
-        catch (Exception unanswered) when (!isShared && !cancel.IsCancellationRequested && unanswered is AwsException or OperationCanceledException)
+        catch (Exception unanswered) when (!isShared && !cancel.IsCancellationRequested && unanswered is (AwsException or OperationCanceledException))
         {
             // No HSM has answered. A server with its own records continues, so that keys can still be disabled.
         }

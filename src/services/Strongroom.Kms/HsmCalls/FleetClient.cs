@@ -34,7 +34,7 @@ internal sealed class FleetClient(HsmClient first) : IAsyncDisposable
     public async Task SwitchAsync(HsmClientOptions options, CancellationToken cancel)
     {
         var next = new HsmClient(options);
-        var toDispose = next;
+        var toDispose = next; // On failure, the new client. On success, the client that the previous switch replaced.
         try
         {
             // This call changes nothing. Once it succeeds, every HSM that answers knows the new identity's enrolment.

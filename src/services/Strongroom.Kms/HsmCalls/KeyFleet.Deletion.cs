@@ -5,7 +5,7 @@ namespace Strongroom.Kms.HsmCalls;
 // Deleting keys, and ending the epochs in which deleted keys were sealed.
 internal sealed partial class KeyFleet
 {
-    /// <summary>Schedules or cancels a deletion. A scheduled key is refused at once, and later for good.</summary>
+    /// <summary>Schedules or cancels a deletion. The HSMs refuse the key at once, and later permanently.</summary>
     /// <param name="days">The waiting period in days; 0 if the key will not be deleted.</param>
     /// <param name="version"><see cref="KeyRecord.Decisions"/>. The HSMs ignore a number that has not grown.</param>
     public async Task SetDeletionAsync(string request, string key, int days, int version, CancellationToken cancel)
@@ -13,7 +13,7 @@ internal sealed partial class KeyFleet
         var message = new SetKeyEndRequest(request, key, (ulong)days, (ulong)version);
         if (await AskIfSupportedAsync<SetKeyEndRequest, SetKeyEndReply>(message, cancel) is null)
         {
-            // HSMs of an earlier release apply these messages in the order in which they arrive.
+            // HSMs of earlier releases have only these requests. They have no version, so the last one wins.
             Task sending =
                 days == 0
                     ? AskAsync<CancelKeyEndRequest, CancelKeyEndReply>(new(request, key), cancel)
@@ -25,7 +25,7 @@ internal sealed partial class KeyFleet
     /// <summary>Whether the deletion of a key with this id was ever scheduled, as far as the HSMs remember.</summary>
     public async Task<bool> KnowsDeletionAsync(string key, CancellationToken cancel)
     {
-        // A page begins after the given text. The id without its last character sorts just before the id.
+        // The HSMs list the ids after a given text. Dropping the id's last character makes the list include the id.
         var page = await AskAsync<ListKeyEndsRequest, ListKeyEndsReply>(new(key[..^1]), cancel);
         return Array.Exists(page.Ends, end => end.Key == key);
     }

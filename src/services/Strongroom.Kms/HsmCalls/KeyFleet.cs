@@ -43,7 +43,7 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
                 return null;
             }
 
-            // An echo moves the client to an HSM whose log has space, if there is one.
+            // This HSM's audit log may be full. An echo request moves the client to an HSM with log space, if any.
             await Hsms.CallAsync<EchoRequest, EchoReply>(new(default), cancel);
             var probe = await Hsms.CallAsync<ProbeRequest, ProbeReply>(new(), cancel);
             return probe.Failure is "" ? null : new Trouble("the HSM uses no key", probe.Failure);
@@ -58,7 +58,7 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
         }
         catch (OperationCanceledException)
         {
-            // The client tries old addresses for much longer than a health check waits.
+            // The HSMs may have been replaced. Check that here, because the client would notice it much later.
             _ = RestartKmsIfAsync(areGone);
             throw;
         }
@@ -277,7 +277,8 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
         }
     }
 
-    /// <summary>Imports and wipes a test key. Only TLS protects it: an RSA key per import would slow the start.</summary>
+    /// <summary>Imports a test key, then wipes <paramref name="material"/>.</summary>
+    /// <remarks>Only TLS protects the key. Generating an RSA wrapping key per import would slow the start.</remarks>
     public async Task<Material> SeedAsync(string request, KeyRecord key, byte[] material, CancellationToken cancel)
     {
         using var clearedOnExit = new ClearedBytes(material);

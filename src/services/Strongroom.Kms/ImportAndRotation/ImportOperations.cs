@@ -76,7 +76,7 @@ internal sealed class ImportOperations(KeyAccess access, KeyChange changes, KeyF
         return Members.Compact(new JsonObject { ["KeyId"] = key.Arn, ["KeyMaterialId"] = id });
     }
 
-    // Returns the key with imported material: reimported, its first one, or a new one that waits for a rotation.
+    // Adds imported material to a key. It is a reimport, the key's first material, or material for the next rotation.
     private static KeyRecord WithMaterial(KeyRecord key, Material material, bool isNew)
     {
         if (Array.Find(key.Materials, old => old.Id == material.Id) is { } earlier)

@@ -69,18 +69,21 @@ internal sealed class RotationOperations(KmsState state, KeyAccess access, KeyCh
     {
         var key = RequireRotatable(call, allowsImported: true);
         var includesAll = call.Input.OptionalText("IncludeKeyMaterial") == "ALL_KEY_MATERIAL";
-        var shown = key.Materials.Index().Where(item => includesAll || item.Item.Rotated is not null);
-        return Task.FromResult(Paging.CreatePage(call, "Rotations", 100, shown, item => $"{item.Index:D4}", item => DescribeMaterial(key, item.Item)));
+        IEnumerable<(int Index, Material Material)> numbered = key.Materials.Index();
+        var shown = numbered.Where(entry => includesAll || entry.Material.Rotated is not null);
+        var page = Paging.CreatePage(call, "Rotations", defaultLimit: 100, shown, entry => $"{entry.Index:D4}", entry => DescribeMaterial(key, entry.Material));
+        return Task.FromResult(page);
     }
 
     // A multi-Region key can rotate only when each of its regions has the new material.
-    private bool IsInAllRegions(KeyRecord key, Material material) =>
-        !key.IsMultiRegion
-        || KeyChange
-            .RegionsOf(key)
-            .Select(region => state.Key(key.Name with { Region = region }))
-            .OfType<KnownKey>()
-            .All(copy => Array.Exists(copy.Record.Materials, other => other.Id == material.Id && other.IsThere));
+    private bool IsInAllRegions(KeyRecord key, Material material)
+    {
+        var regions = key.IsMultiRegion ? KeyChange.RegionsOf(key) : [];
+        var copies = regions.Select(region => state.Key(key.Name with { Region = region })).OfType<KnownKey>();
+        return copies.All(HasMaterial);
+
+        bool HasMaterial(KnownKey copy) => copy.Record.Materials.Any(other => other.Id == material.Id && other.IsThere);
+    }
 
     // The origin is checked before the state. So an imported key without material gets the error about its origin.
     private async Task<JsonObject> ChangeAsync(AwsCall call, Func<KeyRecord, KeyRecord> change, CancellationToken cancel)

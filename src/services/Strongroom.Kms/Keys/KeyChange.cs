@@ -45,8 +45,8 @@ internal sealed class KeyChange(RecordStore records, KeyAccess access, NeededKey
         return regions.Select(region => set.Key(key.Name with { Region = region })).OfType<KeyRecord>();
     }
 
-    /// <summary>Adapts the primary's materials for another region, which imports and deletes them by itself.</summary>
-    /// <param name="regional">The other region's materials until now. They keep their tokens and expiry dates.</param>
+    /// <summary>Copies the primary's list of materials for a replica. Each region imports its own tokens.</summary>
+    /// <param name="regional">The replica's current materials. Their tokens and expiry dates are kept.</param>
     public static Material[] WithOwnTokens(Material[] primary, Material[] regional) =>
         [
             .. from material in primary

@@ -45,7 +45,8 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
         key = key with { Materials = [await fleet.GenerateMaterialAsync(call.RequestId, key.Id, key.Spec, key.Usage, cancel)] };
         await records.ChangeAsync(PutUnlessAliasExists, cancel);
 
-        // Another request may have been faster. One commit has both: nobody could delete such a key without its alias.
+        // Another request may have created the alias meanwhile.
+        // The key and its alias are committed together, because nobody could delete a leftover managed key.
         void PutUnlessAliasExists(ChangeSet set)
         {
             if (set.Alias(key.Region, key.Account, alias) is null)

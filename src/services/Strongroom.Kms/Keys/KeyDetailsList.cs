@@ -22,30 +22,31 @@ internal sealed class KeyDetailsList(KmsState state, KeyAccess access, LastUses 
         // Other callers need the Allow, so that a stolen access key can't find the keys that it can use.
         var visible = new VisibleKeyDetails(call, state, access, uses);
         var findsUsableInConsole = visible.OnlyUsable && call.Rights.Origin is { IsConsole: true };
-        if (!findsUsableInConsole || call.Rights.Decide("kms:ListKeys", "*") == Decision.Denied)
+        var isExempt = findsUsableInConsole && call.Rights.Decide("kms:ListKeys", "*") != Decision.Denied;
+        if (!isExempt)
         {
             call.Rights.Require("kms:ListKeys", "*");
         }
 
-        var column = call.Input.OptionalText("SortBy");
+        var sortColumn = call.Input.OptionalText("SortBy");
         var limit = call.Input.Number("Limit") ?? DefaultLimit;
-        string[] forbidden = column is null ? ["Offset", "Descending"] : ["NextToken", "WithRegions"];
+        string[] forbidden = sortColumn is null ? ["Offset", "Descending"] : ["NextToken", "WithRegions"];
         if (Array.Exists(forbidden, call.Input.ContainsKey))
         {
             throw KmsErrors.Invalid("Offset and Descending need SortBy. NextToken and WithRegions can't be combined with SortBy.");
         }
 
         var filter = new KeyDetailsFilter(state, call.Input.OptionalText("Text") ?? "", call.Input.OptionalText("KeyState"));
-        var fewMatches = filter.FindFewMatches(call.Region, call.Caller.AccountId);
-        if (column is not null)
+        var shortList = filter.FindFewMatches(call.Region, call.Caller.AccountId); // Null if all keys must be scanned.
+        if (sortColumn is not null)
         {
-            var all = fewMatches ?? state.IndexOf(call.Region, call.Caller.AccountId).Keys.Copy().Select(state.WithoutExpired);
+            var all = shortList ?? state.IndexOf(call.Region, call.Caller.AccountId).Keys.Copy().Select(state.WithoutExpired);
             var matches = all.Where(key => visible.Matches(filter, key)).ToArray();
-            var page = visible.Sort(matches, column, call.Input.Flag("Descending")).Skip(call.Input.Number("Offset") ?? 0).Take(limit);
+            var page = visible.Sort(matches, sortColumn, call.Input.Flag("Descending")).Skip(call.Input.Number("Offset") ?? 0).Take(limit);
             return Task.FromResult(new JsonObject { ["Keys"] = Members.Array(page.Select(visible.Show)), ["Count"] = matches.Length });
         }
 
-        var keys = fewMatches is null ? InOrder(call, ReadMarker(call), visible.SeesAliases, cancel) : SortAfterMarker(fewMatches, ReadMarker(call), visible);
+        var keys = shortList is null ? InOrder(call, ReadMarker(call), visible.SeesAliases, cancel) : SortAfterMarker(shortList, ReadMarker(call), visible);
         var entries = keys.Where(entry => visible.Matches(filter, entry.Key)).Take(limit + 1).ToArray();
         var answer = new JsonObject
         {
@@ -76,7 +77,7 @@ internal sealed class KeyDetailsList(KmsState state, KeyAccess access, LastUses 
         }
     }
 
-    // Returns the keys after a marker, in the same order as InOrder, because "alias/" sorts before "key/".
+    // Returns the keys after a marker. As in the unfiltered list, keys with an alias come first: "alias/" < "key/".
     private static IEnumerable<(string Marker, KnownKey Key)> SortAfterMarker(KnownKey[] keys, string after, VisibleKeyDetails visible) =>
         keys.Select(key => (Marker: visible.NameOf(key), Key: key))
             .Where(entry => string.CompareOrdinal(entry.Marker, after) > 0)

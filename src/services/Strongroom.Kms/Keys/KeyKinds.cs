@@ -26,6 +26,6 @@ internal static class KeyKinds
             _ => "EncryptionAlgorithms",
         };
 
-    /// <summary>False for symmetric and HMAC keys, which are the specs with a secret length.</summary>
-    public static bool IsAsymmetric(string spec) => KmsKeySpec.Find(spec) is not { SecretLength: not null };
+    /// <summary>Only the specs of symmetric and HMAC keys have a secret length.</summary>
+    public static bool IsAsymmetric(string spec) => KmsKeySpec.Find(spec)?.SecretLength is null;
 }

@@ -27,7 +27,7 @@ internal sealed class KeyReading(KmsState state, KeyAccess access, LastUses uses
 
         // There is no Resource Access Manager, so no other account shares keys through it.
         var wantsOwn = !call.Input.ContainsKey("ResourceOwners") || call.Input.Texts("ResourceOwners").Contains("SELF");
-        return Task.FromResult(Paging.CreatePage(call, "Keys", 100, Next, Show));
+        return Task.FromResult(Paging.CreatePage(call, "Keys", defaultLimit: 100, Next, Show));
 
         string[] Next(string after, int count) => wantsOwn ? state.KeysOf(region, account).Next(after, count) : [];
 

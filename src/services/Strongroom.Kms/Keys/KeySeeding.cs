@@ -28,7 +28,7 @@ internal sealed class KeySeeding(
         var seed = SeedKey.FromRequest(call.Input);
         var key = seed.ToRecord(call.Caller.AccountId, call.Region, time.GetUtcNow()) with { Tags = TagRules.Read(call.Input) };
         string[] regions = [key.Region, .. key.ReplicaRegions];
-        AliasRecord[] aliases =
+        AliasRecord[] aliases = // Only those that don't point to this key yet.
         [
             .. from region in regions
             from name in (seed.Aliases ?? []).Distinct()
@@ -102,7 +102,8 @@ internal sealed class KeySeeding(
     private KeyRecord WithSeed(AwsCall call, KeyRecord old, KeyRecord seeded)
     {
         var updated = old with { IsSeeded = old.IsSeeded || seeded.IsSeeded };
-        var hasNewPrincipal = seeded.PrincipalIds?.Except(old.PrincipalIds ?? []).Any() == true; // such as a role that was created again
+        var newPrincipals = seeded.PrincipalIds?.Except(old.PrincipalIds ?? []) ?? [];
+        var hasNewPrincipal = newPrincipals.Any(); // For example, a role that was created again has a new id.
         if (call.Input.OptionalText("Policy") is { } policy && (policy != old.Policy || hasNewPrincipal))
         {
             Require("PutKeyPolicy");
@@ -125,7 +126,7 @@ internal sealed class KeySeeding(
         }
     }
 
-    // The caller also needs the permissions of the operations that this one replaces.
+    // Seeding creates keys and aliases, so the caller also needs the permissions of those operations.
     private void Authorise(AwsCall call, KeyRecord key, string[] regions, AliasRecord[] aliases)
     {
         foreach (var region in regions)
@@ -140,7 +141,7 @@ internal sealed class KeySeeding(
             var operation = old is null ? "CreateAlias" : "UpdateAlias";
             call.Rights.Context["aws:RequestedRegion"] = [alias.Region];
             call.Rights.Require($"kms:{operation}", alias.Arn);
-            AliasRecord[] newAndOld = [alias, old ?? alias];
+            AliasRecord[] newAndOld = [alias, old ?? alias]; // Both the new and the old target key must allow it.
             var targets = newAndOld.Select(entry => State.Key(new KeyName(entry.Region, entry.Key)));
             foreach (var target in targets.OfType<KnownKey>())
             {
@@ -149,7 +150,7 @@ internal sealed class KeySeeding(
         }
     }
 
-    // The development mode applies its seed at each start. A key policy that a test has left must not prevent that.
+    // Development mode seeds at each start. It ignores the key policy, because a test may have left one that denies.
     private void AuthoriseChange(AwsCall call, string operation, KnownKey key)
     {
         if (isDevelopment)
@@ -185,7 +186,7 @@ internal sealed class KeySeeding(
         foreach (var given in seed.ReadMaterials())
         {
             var material = await fleet.SeedAsync(call.RequestId, key, given, cancel);
-            materials.RemoveAll(earlier => earlier.Id == material.Id); // A repeated material keeps its last place.
+            materials.RemoveAll(earlier => earlier.Id == material.Id); // Of duplicates, only the last one is kept.
             materials.Add(material);
         }
 

@@ -53,10 +53,7 @@ internal sealed class VisibleKeyDetails(AwsCall call, KmsState state, KeyAccess 
                 ["KeyMetadata"] = CallerMay("DescribeKey", key) ? KeyDocument.Of(key.Record, state) : null,
                 ["Tags"] = CallerMay("ListResourceTags", key) ? Members.Array(key.Record.Tags.Select(TagRules.ToJson)) : null,
                 ["RotationDays"] = CallerMay("GetKeyRotationStatus", key) ? key.Record.RotationDays ?? 0 : null,
-                ["LastRotationDate"] =
-                    key.Record.Materials.Max(material => material.Rotated) is { } rotated && CallerMay("ListKeyRotations", key)
-                        ? Members.Seconds(rotated)
-                        : null,
+                ["LastRotationDate"] = LastRotationOf(key.Record) is { } rotated && CallerMay("ListKeyRotations", key) ? Members.Seconds(rotated) : null,
                 ["KeyLastUsage"] = CallerMay("GetKeyLastUsage", key) ? ShowLastUse(key) : null,
 
                 // The spec needs no DescribeKey here, because the caller would learn it by using the key.
@@ -68,13 +65,15 @@ internal sealed class VisibleKeyDetails(AwsCall call, KmsState state, KeyAccess 
     private JsonObject ShowLastUse(KnownKey key) =>
         Members.Compact(new JsonObject { ["Timestamp"] = uses.FindLastUse(state, key.Record.Name) is { } use ? Members.Seconds(use.Time) : null });
 
+    private static DateTimeOffset? LastRotationOf(KeyRecord key) => key.Materials.Max(material => material.Rotated);
+
     private bool HasText(KeyDetailsFilter filter, KnownKey key) =>
         filter.IsTextIn(key.Record.Id)
         || (SeesAliases && state.AliasesOf(key.Record.Name) is { Count: > 0 } aliases && aliases.Any(filter.IsTextIn))
         || (filter.IsTextIn(key.Record.Description) && CallerMay("DescribeKey", key))
         || (filter.IsInTags(key.Record) && CallerMay("ListResourceTags", key));
 
-    // Returns the operations that the caller may use. Its address is ignored, because its programs may run elsewhere.
+    // Returns the operations that the caller may use. Ignores the caller's IP address: its programs may run elsewhere.
     private IEnumerable<string> PermittedOperations(KnownKey key) =>
         OperationsByUsage[key.Record.Usage]
             .Where(operation => operation != "GenerateDataKey" || key.Record.Spec == KeyKinds.Symmetric)

@@ -124,19 +124,19 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
         JsonObject Revoke(ChangeSet set)
         {
             var old = RequireClient(call, set.KmipClient);
-            var remaining = fingerprint is null ? [] : Array.FindAll(old.Certificates, other => other.Fingerprint != fingerprint);
-            if (remaining is [])
+            var keptCertificates = fingerprint is null ? [] : Array.FindAll(old.Certificates, other => other.Fingerprint != fingerprint);
+            if (keptCertificates is [])
             {
                 set.Delete(old.Path);
                 return [];
             }
 
-            if (remaining.Length == old.Certificates.Length)
+            if (keptCertificates.Length == old.Certificates.Length)
             {
                 throw KmsErrors.NotFound($"The KMIP client {old.Name} has no certificate {fingerprint}.");
             }
 
-            set.Put(old with { Certificates = remaining });
+            set.Put(old with { Certificates = keptCertificates });
             return [];
         }
     }
@@ -147,7 +147,7 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
         var clients = records
             .State.Kmip.Clients.Where(client => (client.Account, client.Region) == (call.Caller.AccountId, call.Region))
             .OrderBy(client => client.Name, StringComparer.Ordinal);
-        return Task.FromResult(Paging.CreatePage(call, "Clients", 100, clients, client => client.Name, client => Show(call, client)));
+        return Task.FromResult(Paging.CreatePage(call, "Clients", defaultLimit: 100, clients, client => client.Name, client => Show(call, client)));
     }
 
     /// <summary>Returns the request's client, if the caller has the operation's permission for its scope.</summary>
@@ -193,7 +193,7 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
             ["LastUsedDate"] = certificate.LastUsed is { } used ? Members.Seconds(used) : null,
         };
 
-    // Returns the request's KeyId. With PreferKeyOfScope, returns the scope's key instead if that is another one.
+    // Returns the request's KeyId. If PreferKeyOfScope is set and the scope already uses another key, returns that key.
     private string ChooseKey(AwsCall call, KmipScope scope)
     {
         var requested = call.Input.Text("KeyId");
@@ -234,10 +234,10 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
         }
     }
 
-    // Whether all objects of the scope are older than the user, who has no client there yet.
+    // Whether the scope may belong to an earlier user with the same name: all its objects are older than this user,
+    // and this user has no client in it yet.
     private bool IsOfEarlierUser(KmipClient wanted, DateTimeOffset userCreated) =>
-        records.State.Kmip.ObjectsAfter(wanted.Account, wanted.Region, wanted.Scope + "/").FirstOrDefault() is { } newest
-        && newest.Scope == wanted.Place
+        records.State.Kmip.ObjectsIn(wanted.Place).FirstOrDefault() is { } newest
         && newest.Created < userCreated
         && !records.State.Kmip.Clients.Any(other => (other.Place, other.UserId) == (wanted.Place, wanted.UserId));
 }

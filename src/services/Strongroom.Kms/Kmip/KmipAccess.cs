@@ -22,7 +22,11 @@ internal static class KmipAccess
     public static KmipCall Authorise(AwsCall call, KmipRequest request, KmipClient? client, KmipIndex index, MissingObjects missing, DateTimeOffset now)
     {
         var cause = FindRefusal(client, request.Peer.Fingerprint, now);
-        cause ??= client!.HasUser(call) ? null : $"the user {client.UserName} was deleted";
+        if (cause is null && !client!.HasUser(call))
+        {
+            cause = $"the user {client.UserName} was deleted";
+        }
+
         if (cause is not null)
         {
             throw Refusals.Of(Reason.AuthenticationNotSuccessful, $"The client is refused: {cause}");
@@ -107,7 +111,8 @@ internal static class KmipAccess
     {
         var client = set.KmipClient(call.Client.Path);
         // The client's certificates and KMS key may have changed. Any other change makes it another client.
-        var isSameClient = client is not null && client with { Certificates = call.Client.Certificates, Key = call.Client.Key } == call.Client;
+        var comparable = client is null ? null : client with { Certificates = call.Client.Certificates, Key = call.Client.Key };
+        var isSameClient = comparable == call.Client;
         if (!isSameClient || client!.Certificate(call.Request.Peer.Fingerprint) is null)
         {
             throw Refusals.Of(Reason.AuthenticationNotSuccessful, "The client was revoked.");

@@ -38,10 +38,11 @@ internal sealed class KmipApi(RecordStore records, KmipOperations operations, Mi
 
             // The certificate may have been revoked, or given to another client, since the call began.
             var current = index.ClientWith(peer.Fingerprint);
-            var sameClient = (current?.Path, current?.UserId) == (client?.Path, client?.UserId) ? current : null;
+            var isSameClient = current?.Path == client?.Path && current?.UserId == client?.UserId;
+            var validClient = isSameClient ? current : null;
             payload = await Refusals.GuardAsync(async () =>
             {
-                var authorised = KmipAccess.Authorise(call, request, sameClient, index, missing, time.GetUtcNow());
+                var authorised = KmipAccess.Authorise(call, request, validClient, index, missing, time.GetUtcNow());
                 var response = await operations.RunAsync(authorised, cancel);
                 await _uses.RecordUseAsync(authorised);
                 return response;

@@ -35,7 +35,7 @@ internal sealed class KmipIndex
     public IEnumerable<KmipScope> Scopes =>
         Clients.Select(client => client.Place).Union(_counts.Where(entry => !entry.Value.IsEmpty).Select(entry => entry.Key));
 
-    /// <summary>False for PyKMIP's default names, which many objects share and which are not indexed.</summary>
+    /// <summary>Whether a name must be unique. PyKMIP's default names need not be, and are not indexed.</summary>
     public static bool IsUnique(string name) => !CommonNames.Contains(name);
 
     public KmipClient? Client(string path) => _clients.GetValueOrDefault(path);
@@ -59,8 +59,12 @@ internal sealed class KmipIndex
         Clients.Where(client => client.Place == scope).OrderBy(client => client.Name, StringComparer.Ordinal);
 
     /// <summary>Returns the KMS key of a scope. It has several during a move, or if an earlier release gave its clients different ones.</summary>
-    public string[] KeysOf(KmipScope scope) =>
-        [.. ClientsOf(scope).Select(client => client.Key).Union(CountsIn(scope).Keys.Select(kind => kind.Key).Order(StringComparer.Ordinal))];
+    public string[] KeysOf(KmipScope scope)
+    {
+        var ofClients = ClientsOf(scope).Select(client => client.Key);
+        var ofObjects = CountsIn(scope).Keys.Select(kind => kind.Key).Order(StringComparer.Ordinal);
+        return [.. ofClients.Union(ofObjects)];
+    }
 
     /// <summary>Returns a superset of the scope's objects that have all these texts, the newest first.</summary>
     public IEnumerable<KmipObject> FindCandidates(KmipScope scope, IEnumerable<string> texts)
@@ -85,12 +89,12 @@ internal sealed class KmipIndex
         }
     }
 
-    /// <summary>Returns the other objects that have this name, so that this object can't get it.</summary>
+    /// <summary>Returns the objects that prevent <paramref name="stored"/> from taking this name.</summary>
     public IEnumerable<KmipObject> OtherOwnersOfName(KmipObject stored, string name) =>
         FindByName(stored.Scope, name).Where(other => other.Deletion is null && other.Id != stored.Id && !stored.IsOtherHalfOf(other));
 
-    /// <summary>Returns those names of an object to be restored that other objects have taken meanwhile.</summary>
-    /// <param name="mayLose">If false, a taken name throws, because clients would get another key for it.</param>
+    /// <summary>Before a restore, returns the object's former names that other objects now have.</summary>
+    /// <param name="mayLose">If false, throws if a name is taken: clients would get the wrong key for it.</param>
     public string[] TakenNames(KmipObject old, bool mayLose)
     {
         var taken = Array.FindAll(old.Names, name => OtherOwnersOfName(old, name).Any());
@@ -169,7 +173,8 @@ internal sealed class KmipIndex
         }
 
         _objects[added.Id] = added;
-        Interlocked.Add(ref _additions, old?.Scope == added.Scope ? 0 : 1); // An update is not an addition.
+        var isUpdate = old is not null && old.Scope == added.Scope;
+        Interlocked.Add(ref _additions, isUpdate ? 0 : 1);
         _texts.Add(added);
         _positions.GetOrAdd((added.Scope.Account, added.Scope.Region), _ => new OrderedNames()).Add(added.Position);
         foreach (var name in added.Names.Where(IsUnique))
@@ -190,7 +195,7 @@ internal sealed class KmipIndex
     private void ChangeCount(KmipObject stored, int change)
     {
         var counts = CountsIn(stored.Scope);
-        var kind = (stored.Key, stored.Deletion is not null);
+        var kind = (stored.Key, IsDestroyed: stored.Deletion is not null);
         var count = counts.GetValueOrDefault(kind) + change;
         _counts[stored.Scope] = count > 0 ? counts.SetItem(kind, count) : counts.Remove(kind);
     }

@@ -60,6 +60,7 @@ internal sealed record KmipObject(KmipScope Scope, string Id, DateTimeOffset Cre
     /// <summary>Returns the object with these attributes. A new DestroyDate begins its waiting period.</summary>
     public KmipObject WithAttributes(AttributeSet attributes, DateTimeOffset now)
     {
+        var isDestroyed = attributes[KmipTag.DestroyDate] is not null;
         var needsNewerFormat =
             KmipScope.IsSubstitute(Id)
             || attributes.Type is ObjectType.Certificate or ObjectType.SplitKey
@@ -69,7 +70,7 @@ internal sealed record KmipObject(KmipScope Scope, string Id, DateTimeOffset Cre
             Attributes = attributes.Write(),
             Names = attributes.Names,
             Format = needsNewerFormat ? NewerFormat : Format,
-            Deletion = attributes[KmipTag.DestroyDate] is null ? null : Deletion ?? now + WaitingPeriod,
+            Deletion = isDestroyed ? Deletion ?? (now + WaitingPeriod) : null,
         };
     }
 }
@@ -90,7 +91,8 @@ internal sealed record KmipScope(
 
     public static bool IsSubstitute(string id) => id.StartsWith(Imported, StringComparison.Ordinal);
 
-    /// <summary>Returns the id of the record for an imported identifier that another scope has too, or that does not fit into a path.</summary>
+    /// <summary>Derives a record id from an imported identifier.</summary>
+    /// <remarks>It is used if another scope has the same identifier, or if the identifier can't be in a path.</remarks>
     public string SubstituteFor(string identifier) =>
         Imported + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{Account}/{Region}/{Name}/{identifier}")), 0, 16);
 

@@ -14,7 +14,9 @@ internal static class KmipOperationTexts
     public static string MoveScope(string scope, string keyArn) => $"move the KMIP scope {scope} to {keyArn}";
 
     public static string AllowGet(string objectArn, bool activates, bool keepsNames) =>
-        $"let KMIP clients fetch {objectArn}{(activates ? ", and activate it" : "")}{(keepsNames ? "" : ", without the names that other objects have taken")}";
+        $"let KMIP clients fetch {objectArn}"
+        + (activates ? ", and activate it" : "")
+        + (keepsNames ? "" : ", without the names that other objects have taken");
 
     private static string Describe(KmipClient client, byte[] encoded)
     {

@@ -63,7 +63,7 @@ internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryptio
             .Where(stored => call.Request.Batch.CountSearched(cancel) && filter.Matches(stored.Attributes, stored.Deletion is not null, call.Now))
             .Skip(call.Payload.Count(KmipTag.OffsetItems) ?? 0)
             .Take(call.Payload.Count(KmipTag.MaximumItems) ?? int.MaxValue)
-            .Take((call.Request.Room / MinSizeOfId) + 1) // One more than fits, so that Respond refuses.
+            .Take((call.Request.Room / MinSizeOfId) + 1) // One id too many makes Respond refuse the response.
             .Select(stored => Ttlv.Of(KmipTag.UniqueIdentifier, stored.Identifier))
             .ToArray();
         if (directMatches is null || ids is [])
@@ -140,7 +140,7 @@ internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryptio
         {
             var changed = attributes.Change(call.Request, call.Now);
             call.Call.Input["attributeName"] = changed.Name;
-            var isKmip1 = call.Request.Version < Versions.V2_0; // Only its responses repeat the attribute.
+            var isKmip1 = call.Request.Version < Versions.V2_0; // Only KMIP 1.x responses repeat the attribute.
             fields = Respond(call, [call.Id, isKmip1 ? changed.Write(call.Request.Version) : null]).Items;
         }
     }

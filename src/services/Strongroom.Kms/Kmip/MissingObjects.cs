@@ -22,7 +22,8 @@ internal sealed class MissingObjects(KmsState state, SetAsideRecords setAside, S
     /// <summary>Says which object of a scope is missing, and what to do. Null if none is.</summary>
     public string? CauseIn(KmipScope scope) => IdsIn(scope).Select(Describe).FirstOrDefault();
 
-    /// <summary>Like <see cref="Cause"/>, for missing objects that may need this key. Their key is unknown.</summary>
+    /// <summary>Describes a damaged object that may need this key. Null if there is none.</summary>
+    /// <remarks>A damaged object's key is unknown, so any object in the key's account and region counts.</remarks>
     public string? CauseFor(KeyRecord key)
     {
         if (key.Spec != KeyKinds.Symmetric || key.Origin == KeyRecord.Imported)
@@ -30,9 +31,9 @@ internal sealed class MissingObjects(KmsState state, SetAsideRecords setAside, S
             return null;
         }
 
-        return Ids.Where(id => scopes.ScopeOf(id) is not { } scope || (scope.Account, scope.Region) == (key.Account, key.Region))
-            .Select(Describe)
-            .FirstOrDefault();
+        return Ids.Where(MayNeedKey).Select(Describe).FirstOrDefault();
+
+        bool MayNeedKey(string id) => scopes.ScopeOf(id) is not { } scope || (scope.Account, scope.Region) == (key.Account, key.Region);
     }
 
     public void RequireNoneMissing(KmipScope scope) => RefuseIfMissing(IdsIn(scope).FirstOrDefault());
@@ -41,7 +42,7 @@ internal sealed class MissingObjects(KmsState state, SetAsideRecords setAside, S
         RefuseIfMissing(IdsIn(scope).FirstOrDefault(id => id == identifier || id == scope.SubstituteFor(identifier)));
 
     // An object whose scope is unknown is included for every scope.
-    private IEnumerable<string> IdsIn(KmipScope scope) => Ids.Where(id => (scopes.ScopeOf(id) ?? scope) == scope);
+    private IEnumerable<string> IdsIn(KmipScope scope) => Ids.Where(id => scopes.ScopeOf(id) is not { } known || known == scope);
 
     private static string Describe(string id) =>
         $"the damaged record {Folder}{id} is set aside. Run `strongroom kms record restore`, or `strongroom kms record set-aside --give-up`";

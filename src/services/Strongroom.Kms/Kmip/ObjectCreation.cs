@@ -48,7 +48,7 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
         call.Call.AddResource(call.Client.Place.ArnOf(id));
         if (payload.Choice<WrapType>(KeyWrapType) != WrapType.AsRegistered && ObjectContent.IsWrapped(content))
         {
-            payload.Require(KeyWrapType); // The request must say that the key is to be unwrapped.
+            payload.Require(KeyWrapType); // Throws if the field is missing: unwrapping must be requested explicitly.
             var wrapping = new KeyWrapping(content.Require(KeyBlock).Require(KeyWrappingData));
             var key = await encryption.OpenWrappingKeyAsync(call, index, wrapping.KeyId, cancel);
             content = wrapping.Unwrap(content, key.Attributes, key.Content, call.Request.Batch);
@@ -87,10 +87,9 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
         async Task<KmipObject> SealAsync(string id, AttributeSet attributes, ReadOnlyMemory<byte> key)
         {
             attributes.AddInitialAttributes(id, isGenerated: true, call.Now);
-            return (await encryption.SealAsync(call, id, AsymmetricKeys.ContentOf(key, attributes, call.Request.Batch), cancel)).WithAttributes(
-                attributes,
-                call.Now
-            );
+            var content = AsymmetricKeys.ContentOf(key, attributes, call.Request.Batch);
+            var encrypted = await encryption.SealAsync(call, id, content, cancel);
+            return encrypted.WithAttributes(attributes, call.Now);
         }
     }
 
@@ -103,7 +102,7 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
         await writes.WriteAsync(call, old => Rotate(old!), cancel);
         return [Ttlv.Of(UniqueIdentifier, id)];
 
-        // Inherits again from the newest version of the old key, which may have changed since the plan.
+        // The old key may have changed meanwhile, so its attributes are inherited again from its newest version.
         KmipObject[] Rotate(KmipObject old)
         {
             var attributes = Inherit(AttributeSet.Read(old.Attributes));
@@ -115,12 +114,14 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
 
         AttributeSet Inherit(AttributeSet old)
         {
-            if (old.Values(Link).FirstOrDefault(link => link.Find(KmipTag.LinkType)?.Number == (int)LinkType.Replacement) is { } replacement)
+            static bool IsReplacement(Ttlv link) => link.Find(KmipTag.LinkType)?.Number == (int)LinkType.Replacement;
+            if (old.Values(Link).FirstOrDefault(IsReplacement) is { } replacement)
             {
                 throw Refusals.Of(Reason.IllegalOperation, $"The key was already replaced by {replacement.Find(LinkedObjectIdentifier)?.Text}.");
             }
 
-            return Merge(old.CopyForReplacement(call.Payload.Find(Offset, ItemType.Interval)?.Number, call.Now), old.Type, given);
+            var offset = call.Payload.Find(Offset, ItemType.Interval)?.Number;
+            return Merge(old.CopyForReplacement(offset, call.Now), old.Type, given);
         }
 
         void MarkReplaced(AttributeSet old)

@@ -36,7 +36,8 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
         var (key, context) = RequireKey(call.Call, call.Client.Place, "GenerateDataKeyPair", call.Client.Key, id);
         if (key.Key.Store is not null)
         {
-            // Only the KMS's own HSMs generate pairs, and only under one of their keys. This key is used once and never stored.
+            // Custom key stores can't generate pairs. The KMS's own HSMs do it, and need a key to encrypt the result.
+            // So give them a temporary key that is never stored.
             var temporary = await fleet.GenerateMaterialAsync(key.Call.RequestId, id, KeyKinds.Symmetric, KeyKinds.EncryptDecrypt, cancel);
             key = new KeyFleet.Sealed(key.Call, key.Key with { Id = id }, temporary);
         }
@@ -47,7 +48,7 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
 
     /// <summary>Returns the record of a new object, without attributes.</summary>
     public Task<KmipObject> SealAsync(KmipCall call, string id, Ttlv content, CancellationToken cancel) =>
-        SealAsync(call.Call, new KmipObject(call.Client.Place, id, call.Now, call.Client.Key, [], []), content, call.Request.Batch, cancel);
+        SealAsync(call.Call, new KmipObject(call.Client.Place, id, call.Now, call.Client.Key, DataKey: [], Content: []), content, call.Request.Batch, cancel);
 
     public Task<Ttlv> OpenAsync(KmipCall call, KmipObject stored, CancellationToken cancel) => OpenAsync(call.Call, stored, call.Request.Batch, cancel);
 
@@ -78,7 +79,7 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
         using var secrets = new KmipBatch();
         var moved = await SealAsync(call, wanted, await OpenAsync(call, stored, secrets, cancel), secrets, cancel);
 
-        // The only readable copy is replaced, so this proves first that the new key's store decrypts too.
+        // The result will replace the only readable copy. So first check that it can be decrypted.
         await OpenAsync(call, moved, secrets, cancel);
         return moved;
     }

@@ -19,17 +19,14 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
         }
 
         RequireNoDestroyedOwner(client.Place, name);
-        Ttlv[] aes256 =
-        [
-            Ttlv.Of(KmipTag.ObjectType, ObjectType.SymmetricKey),
-            Ttlv.Of(KmipTag.CryptographicAlgorithm, Algorithm.Aes),
-            Ttlv.Of(KmipTag.CryptographicLength, 256),
-        ];
+        var objectType = Ttlv.Of(KmipTag.ObjectType, ObjectType.SymmetricKey);
+        Ttlv[] aes256 = [objectType, Ttlv.Of(KmipTag.CryptographicAlgorithm, Algorithm.Aes), Ttlv.Of(KmipTag.CryptographicLength, 256)];
         var usage = Ttlv.Of(KmipTag.CryptographicUsageMask, Usage.Encrypt | Usage.Decrypt | Usage.WrapKey | Usage.UnwrapKey);
         var attributes = Ttlv.Of(KmipTag.Attributes, [.. aes256, usage, Ttlv.Of(KmipTag.ActivationDate, now), NameAttribute(name)]);
         using var batch = new KmipBatch();
         using var peer = new KmipPeer(client.Certificates[^1].Fingerprint, Address: "");
-        var request = new KmipRequest(Operation.Create, Versions.All[0], Ttlv.Of(KmipTag.RequestPayload, aes256[0], attributes), peer, batch, int.MaxValue);
+        var payload = Ttlv.Of(KmipTag.RequestPayload, objectType, attributes);
+        var request = new KmipRequest(Operation.Create, Versions.All[0], payload, peer, batch, Room: int.MaxValue);
         try
         {
             await operations.RunAsync(new KmipCall(call, request, client, Target: null, now), cancel);
@@ -56,7 +53,7 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
         var scope = call.Input.OptionalText("Scope");
         var onlyDestroyed = call.Input.Flag("OnlyDestroyed");
         KmipAccess.RequireOperator(call, scope is null ? null : KmipScope.Of(call, scope));
-        return Task.FromResult(Paging.CreatePage(call, "Objects", 100, NextPositions, ShowAt));
+        return Task.FromResult(Paging.CreatePage(call, "Objects", defaultLimit: 100, NextPositions, ShowAt));
 
         string[] NextPositions(string after, int count)
         {
@@ -124,7 +121,7 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
             approvalText = KmipOperationTexts.AllowGet(target.Arn, call.Input.Flag("Activate"), call.Input.Flag("KeepNames"));
         }
 
-        // Restore sets these two.
+        // The local function Restore sets these two variables.
         string[] lostNames = [];
         var wasCompromised = false;
         var restored = Show(await rights.RunAsync(approvalText, () => ChangeAsync(call, Restore, cancel), cancel));
@@ -151,8 +148,12 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
         }
     }
 
-    private static Ttlv NameAttribute(string name) =>
-        Ttlv.Of(KmipTag.Name, Ttlv.Of(KmipTag.NameValue, name), Ttlv.Of(KmipTag.NameType, ItemType.Enumeration, 1));
+    private static Ttlv NameAttribute(string name)
+    {
+        const int UninterpretedText = 1;
+        var type = Ttlv.Of(KmipTag.NameType, ItemType.Enumeration, UninterpretedText);
+        return Ttlv.Of(KmipTag.Name, Ttlv.Of(KmipTag.NameValue, name), type);
+    }
 
     // Refuses a name that only destroyed objects have, because data may still need one of them.
     private void RequireNoDestroyedOwner(KmipScope scope, string name)
@@ -182,14 +183,18 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
             throw KmsErrors.NotFound($"There is no KMIP object {id} in {(scopeName is null ? call.Region : $"the scope {scopeName}")}.");
         }
 
-        if (scopeName is null && index.Scopes.Any(other => other != stored.Scope && HasIdentifier(other)))
+        if (scopeName is null && index.Scopes.Any(other => other != stored.Scope && HasSameIdentifier(other)))
         {
             throw KmsErrors.Invalid($"Several scopes have an object with the identifier {id}. Name the scope with --scope.");
         }
 
         return stored;
 
-        bool HasIdentifier(KmipScope scope) => scope == KmipScope.Of(call, scope.Name) && index.Object(scope, id) is not null;
+        bool HasSameIdentifier(KmipScope scope)
+        {
+            var isInCallersAccountAndRegion = scope == KmipScope.Of(call, scope.Name);
+            return isInCallersAccountAndRegion && index.Object(scope, id) is not null;
+        }
     }
 
     // Changes the attributes of the request's object, and turns KMIP's refusals into errors of the KMS API.
@@ -200,7 +205,8 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
         KmipObject Change(KmipObject old) => ObjectWrites.Change(old, attributes => change(old, attributes), time.GetUtcNow());
         try
         {
-            return (await writes.WriteAsync(target.Scope, set => [Change(RequireObject(call, set.KmipObject))], cancel))[0];
+            var written = await writes.WriteAsync(target.Scope, set => [Change(RequireObject(call, set.KmipObject))], cancel);
+            return written[0];
         }
         catch (AwsException refusal) when (Enum.TryParse<Reason>(refusal.Code, out var reason))
         {

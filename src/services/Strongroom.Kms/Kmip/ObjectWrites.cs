@@ -58,7 +58,7 @@ internal sealed class ObjectWrites(RecordStore records, MissingObjects missing, 
         return old.WithAttributes(attributes, now);
     }
 
-    private void RequireNew(ChangeSet set, KmipObject created, string keyOfScope)
+    private void RequireNew(ChangeSet set, KmipObject created, string currentScopeKey)
     {
         missing.RequireNotMissing(created.Scope, created.Identifier);
         if (set.KmipObject(created.Id) is { } other && other.Scope != created.Scope)
@@ -74,7 +74,7 @@ internal sealed class ObjectWrites(RecordStore records, MissingObjects missing, 
             );
         }
 
-        if (created.Key != keyOfScope)
+        if (created.Key != currentScopeKey)
         {
             throw Refusals.Of(Reason.GeneralFailure, "The scope has just moved to another KMS key. Repeat the request.");
         }
@@ -105,7 +105,7 @@ internal sealed class ObjectWrites(RecordStore records, MissingObjects missing, 
         var newNames = changed.Deletion is null ? changed.Names.Except(earlierNames).Where(KmipIndex.IsUnique) : [];
         foreach (var name in newNames)
         {
-            var owner = index.OtherOwnersOfName(changed, name).FirstOrDefault(other => Array.TrueForAll(written, sibling => sibling.Id != other.Id));
+            var owner = index.OtherOwnersOfName(changed, name).FirstOrDefault(other => !IsBeingWritten(other.Id));
             if (owner is not null)
             {
                 throw Refusals.Of(Reason.NonUniqueNameAttribute, $"The object {owner.Id} already has the name {name}.");
@@ -113,5 +113,7 @@ internal sealed class ObjectWrites(RecordStore records, MissingObjects missing, 
 
             missing.RequireNoneMissing(changed.Scope); // An object that is set aside as damaged might have the name.
         }
+
+        bool IsBeingWritten(string id) => Array.Exists(written, sibling => sibling.Id == id);
     }
 }

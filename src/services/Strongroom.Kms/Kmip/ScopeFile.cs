@@ -28,8 +28,8 @@ internal sealed class ScopeFile(string folder, KmipIndex index)
     /// <summary>Returns null if the file does not list the object, or can't be read.</summary>
     public KmipScope? ScopeOf(string id) => _cachedScopes.GetOrAdd(id, ReadScopeFromFile);
 
-    /// <summary>Writes the file after objects were added, and a last time at the stop.</summary>
-    /// <param name="missing">Returns the objects that are set aside. They stay in the file.</param>
+    /// <summary>Rewrites the file periodically and at shutdown, if objects were added.</summary>
+    /// <param name="missing">Returns the objects that are set aside as damaged. They stay listed in the file.</param>
     public async Task RunAsync(Func<IEnumerable<string>> missing, ILogger log, CancellationToken stop)
     {
         await Background.RepeatAsync(Round, TimeProvider.System, _ => SkipOrUpdateAsync(), stop);
@@ -49,7 +49,7 @@ internal sealed class ScopeFile(string folder, KmipIndex index)
             var additions = index.Additions;
             var stored = index.Objects.Select(entry => (entry.Id, Scope: (KmipScope?)entry.Scope));
             var objects = stored.Concat(missing().Select(id => (Id: id, Scope: ScopeOf(id)))).ToArray();
-            _roundsToSkip = objects.Length / ObjectsPerRound;
+            _roundsToSkip = objects.Length / ObjectsPerRound; // A larger file is written less often.
             var lines =
                 from entry in objects
                 where entry.Scope is not null
@@ -81,6 +81,7 @@ internal sealed class ScopeFile(string folder, KmipIndex index)
                 return null;
             }
 
+            // Each line has an account, a region and a scope, followed by the ids of the scope's objects.
             var lines = text.Split('\n').Select(line => line.Split('\t'));
             var fields = lines.FirstOrDefault(line => line.Skip(3).Contains(id));
             return fields is [var account, var region, var scope, ..] ? new KmipScope(account, region, scope) : null;

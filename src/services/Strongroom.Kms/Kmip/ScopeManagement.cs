@@ -25,11 +25,13 @@ internal sealed class ScopeManagement(
     public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
     {
         KmipAccess.RequireOperator(call, scope: null);
-        var scopes = Index.Scopes.Where(scope => scope == KmipScope.Of(call, scope.Name)).OrderBy(scope => scope.Name, StringComparer.Ordinal);
-        return Task.FromResult(Paging.CreatePage(call, "Scopes", 100, scopes, scope => scope.Name, Show));
+        var inCallersAccountAndRegion = Index.Scopes.Where(scope => scope == KmipScope.Of(call, scope.Name));
+        var scopes = inCallersAccountAndRegion.OrderBy(scope => scope.Name, StringComparer.Ordinal);
+        return Task.FromResult(Paging.CreatePage(call, "Scopes", defaultLimit: 100, scopes, scope => scope.Name, Show));
     }
 
-    /// <summary>Moves the clients, so that new objects get the new key, and then some objects. The caller repeats this while the answer has After.</summary>
+    /// <summary>Moves a scope to a new KMS key. The clients move first, so that new objects get that key.</summary>
+    /// <remarks>Each call moves a page of objects. The caller repeats it while the answer contains After.</remarks>
     public async Task<JsonObject> MoveAsync(AwsCall call, CancellationToken cancel)
     {
         var scope = KmipScope.Of(call, call.Input.Text("Scope"));
@@ -104,11 +106,14 @@ internal sealed class ScopeManagement(
         ];
 
     // Returns the position with a MAC, which proves that the move has passed its checks and its approval.
-    private string MarkerOf(string position, KmipScope scope, KeyRecord key) =>
-        $"{position} {Convert.ToHexStringLower(records.ProofOfStart($"move {scope.Arn} to {key.Id} after {position}"), 0, 16)}";
+    private string MarkerOf(string position, KmipScope scope, KeyRecord key)
+    {
+        var mac = records.ProofOfStart($"move {scope.Arn} to {key.Id} after {position}");
+        return $"{position} {Convert.ToHexStringLower(mac.AsSpan(0, 16))}";
+    }
 
-    // Returns a marker's position. Returns null, which restarts the move, if the marker is missing or forged,
-    // or if the object at that position is not under the new key.
+    // Returns the position at which a scope's move to a new key continues. Null restarts the move.
+    // The marker must be authentic, and the object at its position must already be encrypted under the new key.
     private string? ReadMarker(string? marker, KmipScope scope, KeyRecord key)
     {
         if (marker?.Split(' ') is not [var position, _])
@@ -135,7 +140,8 @@ internal sealed class ScopeManagement(
         return access.RequireForKmipScope(call, scope, call.Input.Text("KeyId")).Record;
     }
 
-    // Refuses the move if the new key denies a client what it may do now. A null Key stands for a future object.
+    // Refuses to move the scope to a new key if a client would lose the right to this operation.
+    // In `objects`, a null Key stands for an object that the client creates later.
     private void RequireNoLostAccess(AwsCall call, KmipScope scope, KeyRecord key, string operation, IEnumerable<(string Id, string? Key)> objects)
     {
         foreach (var client in Index.ClientsOf(scope))
@@ -147,7 +153,8 @@ internal sealed class ScopeManagement(
             var hasConditions =
                 asClient.Rights.NeedsValues
                 || Index.KeysOf(scope).Append(key.Id).Any(id => records.State.Key(new KeyName(scope.Region, id))?.Policy.NeedsValues == true);
-            foreach (var (id, currentKey) in hasConditions ? objects : objects.DistinctBy(entry => entry.Key))
+            var objectsToCheck = hasConditions ? objects : objects.DistinctBy(entry => entry.Key);
+            foreach (var (id, currentKey) in objectsToCheck)
             {
                 if (Forecast(id, currentKey ?? client.Key) is not { } denials)
                 {
@@ -155,7 +162,7 @@ internal sealed class ScopeManagement(
                 }
 
                 var newDenials = Forecast(id, key.Id)?.Except(denials).ToArray();
-                if (newDenials is not []) // The new key denies the operation always (null), or in more cases.
+                if (newDenials is null || newDenials.Length > 0) // Null means that the new key always denies it.
                 {
                     var cause = newDenials is null
                         ? $"a policy denies it kms:{operation} with {key.Arn}. Change that policy, or revoke the client"
@@ -176,7 +183,7 @@ internal sealed class ScopeManagement(
 
     private IEnumerable<KmipClient> ClientsToMove(KmipScope scope, KeyRecord key) => Index.ClientsOf(scope).Where(client => client.Key != key.Id);
 
-    // Returns whether more clients may be left.
+    // Moves one batch of clients to the new key. Returns true if the batch was full, so more clients may be left.
     private bool MoveClients(AwsCall call, ChangeSet set, KmipScope scope, KeyRecord key)
     {
         if (set.Key(key.Name)?.Id != RequireNewKey(call, scope).Id)

@@ -19,14 +19,16 @@ internal sealed class TextIndex
 
     public void Remove(KmipObject stored) => EntriesOf(stored).ForEach(entry => _entries.Remove(entry));
 
-    /// <summary>Returns the ids of the objects with the rarest of the texts. Null if every text has too many.</summary>
+    /// <summary>Finds the text that the fewest objects have, and returns their ids.</summary>
+    /// <returns>Null if each text occurs in too many objects.</returns>
     public string[]? Find(KmipScope scope, IEnumerable<string> texts)
     {
         string[]? rarest = null;
         foreach (var hash in texts.Select(text => HashOf(scope, text)))
         {
             var limit = rarest?.Length ?? MaxCandidates;
-            string[] ids = [.. _entries.GetViewBetween((hash, ""), (hash + 1, "")).Select(entry => entry.Id).Take(limit)];
+            var withHash = _entries.GetViewBetween((hash, ""), (hash + 1, ""));
+            string[] ids = [.. withHash.Select(entry => entry.Id).Take(limit)];
             rarest = ids.Length < limit ? ids : rarest;
         }
 

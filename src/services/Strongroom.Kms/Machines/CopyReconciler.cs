@@ -26,7 +26,8 @@ internal sealed class CopyReconciler(
     /// <inheritdoc cref="Withdrawals.UndonePolicies"/>
     public string[] UndonePolicies => withdrawals.UndonePolicies;
 
-    /// <summary>Takes one crash-safe step. Returns the copy once it is up to date, else null.</summary>
+    /// <summary>Takes one crash-safe step to reconcile the store and this machine's copy of its records.</summary>
+    /// <returns>The copy if it is up to date. Null if more steps are needed.</returns>
     public async Task<LocalRecords?> TakeStepAsync(StoredDeployment stored, RecordHome home, CancellationToken cancel)
     {
         var local = records.TryReadLocal() ?? SetAsideDamagedCopy(stored);
@@ -78,8 +79,8 @@ internal sealed class CopyReconciler(
             return null;
         }
 
-        // Earlier servers don't note that they have served a secret.
-        // Skip this in the stage Recovered. A commit would end it, and then no newer copy could replace the records.
+        // Servers before 0.11.0 don't record that a secret was read. While one exists, mark all secrets as read.
+        // The stage Recovered is excluded: a commit would end it, and then no newer copy could replace the records.
         var mayMissReads = servers.AnyIsBefore(new Version(0, 11, 0)) && stored.Head?.Stage == DeploymentStage.Complete;
         var withReads = mayMissReads ? VaultSecret.AssumeRead(stored.Records) : stored.Records;
         if (withReads != stored.Records)
@@ -94,7 +95,8 @@ internal sealed class CopyReconciler(
             return null;
         }
 
-        if (Array.Find(local.Queue, change => stored.Records.Find(Receipt.QueuedChanges, change.Id) is null) is { } queued)
+        bool IsUnapplied(QueuedChange change) => stored.Records.Find(Receipt.QueuedChanges, change.Id) is null;
+        if (Array.Find(local.Queue, IsUnapplied) is { } queued)
         {
             await DeploymentWriter.WithTimeLimitAsync(limit => ApplyAsync(stored, queued, limit), cancel);
             return null;
@@ -111,9 +113,12 @@ internal sealed class CopyReconciler(
         return copied.Queue is [] && IsUpToDate(copied, stored) ? copied : null;
     }
 
-    // Whether both sets have an import in common, or the first has none yet. If not, the machine has had another KMS.
-    private static bool IsSameDeployment(RecordSet first, RecordSet second) =>
-        !first.All(Receipt.Imports).Any() || first.All(Receipt.Imports).Any(receipt => second.Find(Receipt.Imports, receipt.Id) == receipt);
+    // Record sets of the same deployment share an import receipt. If `first` has none yet, it fits any deployment.
+    private static bool IsSameDeployment(RecordSet first, RecordSet second)
+    {
+        var imports = first.All(Receipt.Imports);
+        return !imports.Any() || imports.Any(receipt => second.Find(Receipt.Imports, receipt.Id) == receipt);
+    }
 
     private static bool IsUpToDate(LocalRecords local, StoredDeployment stored) =>
         local.Revision == stored.Head!.Revision && local.Committed.WritesTo(stored.Records) is [];
@@ -141,7 +146,8 @@ internal sealed class CopyReconciler(
     {
         var machineId = records.Machine;
         var now = time.GetUtcNow();
-        var joined = RecordImport.Join(stored.Records, local, machineId, machine?.IsUnused(local.WithQueue()) == true, now);
+        var isUnused = machine is not null && machine.IsUnused(local.WithQueue());
+        var joined = RecordImport.Join(stored.Records, local, machineId, isUnused, now);
         var writes = stored.Records.WritesTo(joined.Without(Receipt.AwaitedImports, awaited => awaited.Id == machine?.Server));
         await rights.RequireForImportAsync(stored.Records, writes, cancel);
         var receipt = Receipt.Write(Receipt.Imports, machineId, now);
@@ -177,7 +183,8 @@ internal sealed class CopyReconciler(
         return true;
     }
 
-    // Before the import, the damaged file is the only copy. So it stays, and Update throws its error.
+    // Moves a damaged local copy aside, but only if the store has already imported this machine's records.
+    // Before the import, that file is the only copy. It then stays, and Update throws because of the damage.
     private LocalRecords SetAsideDamagedCopy(StoredDeployment stored)
     {
         if (stored.Records.Find(Receipt.Imports, records.Machine) is not null)

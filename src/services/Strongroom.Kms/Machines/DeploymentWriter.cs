@@ -27,14 +27,14 @@ internal sealed class DeploymentWriter(RecordStore store)
         }
     }
 
-    /// <summary>Like <see cref="WriteAsync"/>, for a change of complete records. It has a time limit.</summary>
+    /// <summary>Calls <see cref="WriteAsync"/> with a time limit, for records in the stage Complete.</summary>
     public Task<bool> CommitAsync(StoredDeployment basis, RecordWrite[] writes, CancellationToken cancel) =>
         WithTimeLimitAsync(limit => WriteAsync(basis, writes, DeploymentStage.Complete, copied: 0, limit), cancel);
 
-    /// <summary>Commits writes in their order, and completes the head. Writes that exceed a transaction take several commits.</summary>
+    /// <summary>Commits writes in order, each commit with a new head. A large change takes several commits.</summary>
     /// <param name="basis">The records from which the writes were computed.</param>
     /// <param name="interimStage">The stage until the last commit.</param>
-    /// <param name="copied">If the store went back: the revision of the copy that the writes come from.</param>
+    /// <param name="copied">After a rollback of the store: the revision of the local copy that is restored.</param>
     /// <returns>False if another commit came first.</returns>
     /// <exception cref="AwsException">The write failed. KeyUnavailableException means nothing was written.</exception>
     public async Task<bool> WriteAsync(StoredDeployment basis, RecordWrite[] writes, DeploymentStage interimStage, long copied, CancellationToken cancel)
@@ -52,7 +52,7 @@ internal sealed class DeploymentWriter(RecordStore store)
                     return false;
                 }
             }
-            catch (Exception failed) when (portion != portions[0] && failed is AwsException or OperationCanceledException)
+            catch (Exception failed) when (portion != portions[0] && failed is (AwsException or OperationCanceledException))
             {
                 throw KmsErrors.Internal($"only a part of a large change was written: {failed.Message}");
             }
@@ -63,7 +63,7 @@ internal sealed class DeploymentWriter(RecordStore store)
         return true;
     }
 
-    // Returns the head that completes a change. A store that went back adopts the revision of the newer copy.
+    // Returns the head for a change's last commit. After a rollback, the store adopts the newer copy's revision.
     private static DeploymentHead LastHead(DeploymentHead? before, RecordWrite[] writes, DeploymentStage interimStage, long copyRevision)
     {
         var revision = before?.Revision ?? 0;
@@ -95,9 +95,10 @@ internal sealed class DeploymentWriter(RecordStore store)
         }
 
         set.Put(head, writes);
-        if (current.Identities is not null && head.Stage is DeploymentStage.Complete or DeploymentStage.Recovered)
+        var isImportFinished = head.Stage is DeploymentStage.Complete or DeploymentStage.Recovered;
+        if (current.Identities is not null && isImportFinished)
         {
-            set.Delete(IdentitiesRecord.Path); // The record of release 0.1 is fully imported.
+            set.Delete(IdentitiesRecord.Path); // Release 0.1 stored the identities in this record.
         }
 
         return true;

@@ -18,7 +18,8 @@ internal sealed class ForkWatch(RecordStore records, IMachine? machine, bool was
 
     private async Task CheckAsync(CancellationToken cancel)
     {
-        // Access keys would still work after a fork has stopped the HSM. So restart the KMS, which then needs an HSM.
+        // A running KMS would still accept access keys after a fork has stopped the HSM.
+        // So _found restarts the KMS, which can't start without an HSM.
         var isForked = machine is not null && await machine.HasForkedHsmAsync(cancel);
         if (isForked && !_wasForked)
         {

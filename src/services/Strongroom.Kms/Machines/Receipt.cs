@@ -15,8 +15,11 @@ internal sealed record Receipt(string Id, DateTimeOffset Time)
     /// <summary>By the name of a KMS server that has announced its upgrade. Its import deletes the record.</summary>
     public static RecordKind<Receipt> AwaitedImports { get; } = new("awaited-imports", MachineJson.Default.Receipt, receipt => receipt.Id);
 
-    public static RecordWrite Write(RecordKind<Receipt> kind, string id, DateTimeOffset now) =>
-        RecordSet.Empty.WritesTo(RecordSet.Empty.With(kind, new Receipt(id, now)))[0];
+    public static RecordWrite Write(RecordKind<Receipt> kind, string id, DateTimeOffset now)
+    {
+        var onlyReceipt = RecordSet.Empty.With(kind, new Receipt(id, now));
+        return RecordSet.Empty.WritesTo(onlyReceipt)[0];
+    }
 }
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]

@@ -27,24 +27,29 @@ internal static class RecordImport
             }
         }
 
-        // The machine's session key stays valid until its sessions expire. It doesn't become the current key,
-        // because all machines get that one.
+        return JoinSessionKeys(joined, stored, ofMachine, machine, now);
+    }
+
+    // The machine's session key stays valid until its sessions expire. It doesn't become the current key,
+    // because all machines get that one.
+    private static RecordSet JoinSessionKeys(RecordSet joined, RecordSet stored, RecordSet ofMachine, string machine, DateTimeOffset now)
+    {
+        bool HasSharedIdentities() => EarlierIdentities.FindLastSynchronized(ofMachine) is not null;
         var storedKey = stored.Find(SessionKey.Kind, SessionKey.Current);
         var machineKey = ofMachine.Find(SessionKey.Kind, SessionKey.Current);
         var storeHasEndedSessions = storedKey is { EndedOthers: true };
-        if (machineKey is { EndedOthers: true } && !storeHasEndedSessions && EarlierIdentities.FindLastSynchronized(ofMachine) is not null)
+        if (machineKey is { EndedOthers: true } && !storeHasEndedSessions && HasSharedIdentities())
         {
             // An admin has ended all sessions while the import waited.
             return joined.WithOnly(SessionKey.Kind, [machineKey]);
         }
 
         joined = joined.With(SessionKey.Kind, storedKey ?? SessionKey.New());
-        var keepsMachineKey =
-            machineKey is not null && !storeHasEndedSessions && (storedKey is null || EarlierIdentities.FindLastSynchronized(ofMachine) is not null);
+        var keepsMachineKey = machineKey is not null && !storeHasEndedSessions && (storedKey is null || HasSharedIdentities());
         return keepsMachineKey ? joined.With(SessionKey.Kind, new SessionKey(machine, machineKey!.Key) { Expires = now + SessionKey.LongestSession }) : joined;
     }
 
-    /// <summary>Returns the store's records with the machine's own changes of the identities and of the CA.</summary>
+    /// <summary>Merges this machine's changes of the identities and of the CA into the store's records.</summary>
     public static RecordSet JoinShared(RecordSet stored, RecordSet own, bool isUnused)
     {
         var mergeBase = EarlierIdentities.FindLastSynchronized(own); // Null if the machine has shared no identities.

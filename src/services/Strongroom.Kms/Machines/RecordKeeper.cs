@@ -53,7 +53,8 @@ internal sealed class RecordKeeper(KmsAvailability kms, DeploymentRecords record
         {
             var sync = kms.Sync;
             var needsExistingKms = needsKms && (sync is not null || !kms.IsAbsent);
-            if (needsExistingKms || _isWithdrawn || !records.Local.StandsAlone)
+            var mustSync = needsExistingKms || _isWithdrawn || !records.Local.StandsAlone;
+            if (mustSync)
             {
                 sync ??= await kms.AwaitSyncAsync(cancel);
                 await sync.FollowAsync(cancel);
@@ -85,7 +86,7 @@ internal sealed class RecordKeeper(KmsAvailability kms, DeploymentRecords record
         }
     }
 
-    /// <summary>Records that the HSMs refuse this server. Its copy authenticates nobody from now on, also after a restart.</summary>
+    /// <summary>Durably marks this server as refused by the HSMs. Its local records then authenticate nobody.</summary>
     public void MarkWithdrawn()
     {
         _isWithdrawn = true;

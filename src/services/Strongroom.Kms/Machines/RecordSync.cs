@@ -70,7 +70,7 @@ internal sealed class RecordSync(
             ("preparing the import", PrepareUntilImportedAsync),
         ];
 
-    /// <summary>Ensures that the copy has every change that is older than a second.</summary>
+    /// <summary>Ensures that this machine's copy of the records lags the store by at most a second.</summary>
     public async ValueTask FollowAsync(CancellationToken cancel)
     {
         await store.EnsureFreshAsync();
@@ -138,7 +138,7 @@ internal sealed class RecordSync(
         return _synced!;
     }
 
-    // Ends for good once the import has written the head. A store that is opened again gets new loops.
+    // Ends once the import has written the store's head. If the KMS reopens the store, it starts this loop again.
     private async Task PrepareUntilImportedAsync(CancellationToken stop)
     {
         while (store.State.Deployment.Head is null)
@@ -173,7 +173,8 @@ internal sealed class RecordSync(
     private Task<bool> SendToEarlierAsync(StoredDeployment stored, LocalRecords local, RecordWrite[] writes, CancellationToken cancel) =>
         DeploymentWriter.WithTimeLimitAsync(limit => earlier.SendAsync(stored, local, writes, limit), cancel);
 
-    // Runs a background step, and logs each new failure once. It need not throw: calls get the same failure themselves.
+    // Runs a background step, and logs each new failure once. It does not rethrow, because API calls
+    // run into the same failure and report it.
     private async Task RunStepAsync(Func<CancellationToken, Task> step, CancellationToken cancel)
     {
         try

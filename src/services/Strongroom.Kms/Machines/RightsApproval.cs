@@ -21,7 +21,7 @@ internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
 
     private readonly UnusedApprovals _unused = new(TimeProvider.System);
 
-    /// <summary>Returns the cluster's setting; null if no HSM answers.</summary>
+    /// <summary>Whether the cluster requires approval for new rights. Null if no HSM answers.</summary>
     public async Task<bool?> IsRequiredAsync(CancellationToken cancel) => (await AskAsync(operation: "", cancel)).IsRequired;
 
     /// <exception cref="AwsException">Admins have not approved the operation yet.</exception>
@@ -35,9 +35,14 @@ internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
         }
 
         var length = Encoding.UTF8.GetByteCount(operation);
-        if (length > MaxLengthOfOldHsms && !(await IsRequiredAsync(cancel) ?? RightsGain.NeedsApproval(store.State.Deployment.Records)))
+        if (length > MaxLengthOfOldHsms)
         {
-            return null; // The setting is off, but older HSMs would still refuse such a long operation.
+            // Older HSMs refuse such a long text even if approval is off. So ask only for the setting first.
+            var needsApproval = await IsRequiredAsync(cancel) ?? RightsGain.NeedsApproval(store.State.Deployment.Records);
+            if (!needsApproval)
+            {
+                return null;
+            }
         }
 
         if (length > OperationTexts.MaxLength)
@@ -75,8 +80,9 @@ internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
         }
     }
 
-    /// <summary>Makes an approved change that has one commit. If the KMS refuses the change, the approval is kept.</summary>
-    /// <param name="operation">Null if the change gives no right.</param>
+    /// <summary>Requires approval, then makes a change. If the KMS refuses it, the approval stays usable.</summary>
+    /// <param name="operation">The operation to approve. Null if the change gives no right, and so needs none.</param>
+    /// <param name="change">Must commit only once, so that a refusal means that nothing was changed.</param>
     public async Task<T> RunAsync<T>(string? operation, Func<Task<T>> change, CancellationToken cancel)
     {
         var approval = operation is null ? null : await RequireAsync(operation, cancel);
@@ -112,9 +118,11 @@ internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
         }
         catch (Exception unanswered) when (unanswered is HsmRefusedException or HsmUnreachableException or HsmNotTrustedException or OperationCanceledException)
         {
-            // A withdrawn server is stopped while the HSM refuses it. That refusal must not count as the failure of a loop.
+            // A withdrawn server gets refusals while it is being stopped. Report those as a cancellation.
             cancel.ThrowIfCancellationRequested();
-            return (null, null); // HSMs of earlier releases refuse too. The setting can't be on while they are members.
+
+            // HSMs of earlier releases refuse too. The setting can't be on while they are in the cluster.
+            return (IsRequired: null, Refusal: null);
         }
     }
 }

@@ -8,7 +8,7 @@ namespace Strongroom.Kms.Machines;
 /// <param name="events">Null if the KMS runs without the other servers.</param>
 internal sealed class RightsGate(RecordStore store, RightsApproval rights, OwnEvents? events)
 {
-    /// <summary>Gets approval, and writes. If nothing can have been stored, a retry reuses the approval.</summary>
+    /// <summary>Gets approval, then writes. If the write certainly stored nothing, the approval is kept.</summary>
     /// <param name="operation">Null if the change gives no right.</param>
     public async Task<bool> WriteApprovedAsync(string? operation, Func<Task<bool>> write, CancellationToken cancel)
     {
@@ -40,7 +40,8 @@ internal sealed class RightsGate(RecordStore store, RightsApproval rights, OwnEv
         }
     }
 
-    /// <summary>Whether a queued change needs approval. Its command may not have known the setting.</summary>
+    /// <summary>Whether a queued change needs approval. The command that queued it may not have known that.</summary>
+    /// <remarks>If no HSM answers, the stored records say whether approval is required.</remarks>
     public async Task<bool> LacksApprovalAsync(RecordSet stored, QueuedChange change, CancellationToken cancel) =>
         RightsGain.Describe(stored, change.Writes) is not null && (await rights.IsRequiredAsync(cancel) ?? RightsGain.NeedsApproval(stored));
 

@@ -13,7 +13,7 @@ public sealed record ServerVersion(string Server, string Version)
 
     public static RecordKind<ServerVersion> Kind { get; } = new("servers", MachineJson.Default.ServerVersion, entry => entry.Server);
 
-    /// <summary>Refuses the first use of the identities' format 2, or of a long inline policy, while a server can't read it.</summary>
+    /// <summary>Refuses writes that another server can't read: a newer identity format, or a long policy.</summary>
     /// <param name="others">The other enrolled servers.</param>
     internal static void RequireReadable(RecordSet records, RecordWrite[] writes, IEnumerable<string> others)
     {
@@ -23,13 +23,14 @@ public sealed record ServerVersion(string Server, string Version)
             RequireUpgraded(records, others);
         }
 
-        if (!after.SharesIdentities(records) && HasLongPolicy(after) && !HasLongPolicy(records))
+        var addsFirstLongPolicy = !after.SharesIdentities(records) && HasLongPolicy(after) && !HasLongPolicy(records);
+        if (addsFirstLongPolicy)
         {
             RequireVersion(records, others, new Version(0, 10, 0));
         }
     }
 
-    internal static void RequireUpgraded(RecordSet records, IEnumerable<string> others) => RequireVersion(records, others, new(0, 8, 0));
+    internal static void RequireUpgraded(RecordSet records, IEnumerable<string> others) => RequireVersion(records, others, new Version(0, 8, 0));
 
     /// <summary>Whether one of these servers last ran an earlier release. A server that has never started does not count.</summary>
     internal static bool AnyIsBefore(Version release, RecordSet records, IEnumerable<string> others) =>
@@ -42,7 +43,8 @@ public sealed record ServerVersion(string Server, string Version)
             .Users.SelectMany(user => user.Policies)
             .Concat(identities.AllGroups().SelectMany(userGroup => userGroup.Policies))
             .Concat(identities.AllRoles().SelectMany(role => role.Policies))
-            .Any(policy => policy.Document.Length > EarlierPolicyLength && ResourcePolicy.LengthOf(policy.Document) > EarlierPolicyLength);
+            .Where(policy => policy.Document.Length > EarlierPolicyLength) // A cheap check before the exact one.
+            .Any(policy => ResourcePolicy.LengthOf(policy.Document) > EarlierPolicyLength);
 
     private static void RequireVersion(RecordSet records, IEnumerable<string> others, Version needed)
     {

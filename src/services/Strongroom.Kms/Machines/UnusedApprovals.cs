@@ -15,7 +15,7 @@ internal sealed class UnusedApprovals(TimeProvider time)
 
     public void Keep(Approval approval) => _byOperation[approval.OperationText] = approval;
 
-    /// <summary>Drops expired approvals. Then removes and returns the operation's one, or returns null.</summary>
+    /// <summary>Removes and returns the operation's approval, or null. Also drops all expired approvals.</summary>
     public Approval? Take(string operation)
     {
         foreach (var expired in _byOperation.Where(kept => time.GetElapsedTime(kept.Value.Timestamp) > KeptFor))

@@ -80,21 +80,22 @@ internal sealed class Withdrawals(RecordStore store, string folder)
             .Concat(policiesBefore.Except(policiesAfter))
             .ToHashSet();
 
-        // Unedited policies keep their entries in the file, so that they are still reported after a restart.
+        // A policy change that a rollback has undone is reported until somebody edits the policy.
+        // Until then, its entry is kept, so that the report survives a restart.
         var unedited = FindUneditedPolicies(before, after);
-        var reported = unedited.Select(policy => policy.Right).ToHashSet();
+        var stillReported = unedited.Select(policy => policy.Right).ToHashSet();
         _undonePolicies = [.. unedited.Select(policy => policy.Holder).Distinct()];
 
-        var revoked = rightsBefore.Except(rightsAfter).Concat(Undone.Except(reported)).ToHashSet();
-        var outdated = rightsAfter.Concat(revoked).Except(reported).ToHashSet();
-        var revokedEarlier = Array.FindAll(RecordedDeletions, deletion => !outdated.Contains(deletion.Right));
-        if (revoked.Count == 0 && revokedEarlier.Length == RecordedDeletions.Length)
+        var revoked = rightsBefore.Except(rightsAfter).Concat(Undone.Except(stillReported)).ToHashSet();
+        var entriesToDrop = rightsAfter.Concat(revoked).Except(stillReported).ToHashSet();
+        var keptEntries = Array.FindAll(RecordedDeletions, deletion => !entriesToDrop.Contains(deletion.Right));
+        if (revoked.Count == 0 && keptEntries.Length == RecordedDeletions.Length)
         {
             return;
         }
 
-        _deleted = [.. revokedEarlier.Concat(revoked.Select(right => (right, store.NewestHead))).TakeLast(MaxKept)];
-        _undone = reported;
+        _deleted = [.. keptEntries.Concat(revoked.Select(right => (right, store.NewestHead))).TakeLast(MaxKept)];
+        _undone = stillReported;
         var lines = _deleted.Select(deletion => $"{deletion.Right} {deletion.Head}");
         try
         {
@@ -106,7 +107,7 @@ internal sealed class Withdrawals(RecordStore store, string folder)
         }
     }
 
-    /// <summary>Returns the writes that delete revoked rights again, after the store has gone back.</summary>
+    /// <summary>Returns the writes that revoke rights again after a rollback of the store has restored them.</summary>
     public RecordWrite[] PlanRepeatedDeletions(RecordSet records)
     {
         if (Undone.Count == 0)
@@ -120,18 +121,19 @@ internal sealed class Withdrawals(RecordStore store, string folder)
             writes.AddRange(records.WritesTo(SessionKey.EndAll(records)));
         }
 
-        foreach (var stored in RecordSet.Empty.WritesTo(records).Where(HasRights))
+        var allRecords = RecordSet.Empty.WritesTo(records);
+        foreach (var stored in allRecords.Where(HasRights))
         {
             var record = Parse(stored.Content!);
             var revoked = SelectUndone(DeletableRightsOf(stored.Path, record));
-            var disabledKeys = SelectUndone(EnabledKeysOf(stored.Path, record));
+            var keysToDisable = SelectUndone(EnabledKeysOf(stored.Path, record));
             if (revoked.Contains(record))
             {
                 writes.Add(new(stored.Path, Content: null)); // Deletes the whole record.
             }
-            else if (revoked.Count > 0 || disabledKeys.Count > 0)
+            else if (revoked.Count > 0 || keysToDisable.Count > 0)
             {
-                disabledKeys.ForEach(key => key["is_disabled"] = true);
+                keysToDisable.ForEach(key => key["is_disabled"] = true);
                 revoked.ForEach(entry => Remove(stored.Path, record, entry));
                 writes.Add(new(stored.Path, Encoding.UTF8.GetBytes(record.ToJsonString())));
             }
@@ -140,7 +142,8 @@ internal sealed class Withdrawals(RecordStore store, string folder)
         return [.. writes];
     }
 
-    // Any edit of the holder's policies ends the report, because the admin may choose another text than the lost one.
+    // Returns the undone policy changes whose holder's policies were not edited between `before` and `after`.
+    // Any edit counts as a repair, because the admin may choose another text than the lost one.
     private UndonePolicy[] FindUneditedPolicies(RecordSet before, RecordSet after)
     {
         var undone = FindUndonePolicies(after);
@@ -148,7 +151,7 @@ internal sealed class Withdrawals(RecordStore store, string folder)
         return Array.FindAll(undone, policy => !edited.Contains(policy.Right));
     }
 
-    // Finds the replaced texts that are in effect again, and the added policies that are missing again.
+    // Finds the policy changes that a rollback has undone: a replaced text is back, or an added policy is missing.
     private UndonePolicy[] FindUndonePolicies(RecordSet records)
     {
         if (Undone.Count == 0)
@@ -156,7 +159,8 @@ internal sealed class Withdrawals(RecordStore store, string folder)
             return [];
         }
 
-        var addedByOwner = Undone.Where(right => right.Contains(OwnerSeparator, StringComparison.Ordinal)).ToLookup(right => right.Split(OwnerSeparator)[0]);
+        var addedPolicies = Undone.Where(right => right.Contains(OwnerSeparator, StringComparison.Ordinal));
+        var addedByOwner = addedPolicies.ToLookup(right => right.Split(OwnerSeparator)[0]);
         var undone = new List<UndonePolicy>();
         foreach (var stored in RecordSet.Empty.WritesTo(records).Where(HasRights))
         {
@@ -206,7 +210,7 @@ internal sealed class Withdrawals(RecordStore store, string folder)
         return parts.Select(part => part.Right).Concat(PolicyTextsOf(path, record));
     }
 
-    // The name is not part of the right, because an import renames a key without ending its sessions.
+    // Hashes only each key's value, because an import renames a session key without ending its sessions.
     private static IEnumerable<string> SessionKeysIn(RecordSet records) =>
         records.All(SessionKey.Kind).Select(key => Hash($"session key\n{Convert.ToHexString(key.Key)}"));
 

@@ -87,14 +87,14 @@ public static class MaintenanceSocket
                 setAside.Forget(paths);
             }
 
-            var onlyActions = request with { CountKeysAfter = null, ChecksPolicies = false, FindKey = null };
-            var hasActions = onlyActions != new MaintenanceRequest();
+            var withoutQueries = request with { CountKeysAfter = null, ChecksPolicies = false, FindKey = null };
+            var hasActions = withoutQueries != new MaintenanceRequest();
             if (hasActions)
             {
                 kms.Wake();
             }
 
-            // The KMS writes a result before it deletes its request, so the request is read first.
+            // The KMS writes a check's result before it deletes the request file. So read that file before the result.
             var damage = damaged.Found;
             var isChecking = older.IsUndecided || check.IsAsked;
             var checkedState = request.ChecksPolicies ? kms.State : null;

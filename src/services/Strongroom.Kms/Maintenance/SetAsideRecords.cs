@@ -29,7 +29,7 @@ public sealed class SetAsideRecords(string folder, DeploymentRecords? records)
 
     public string[] Read()
     {
-        var pending = Pending; // An entry is committed before it leaves the file, so the file is read first.
+        var pending = Pending; // Entries move from the file to the store. Reading the file first misses none.
         try
         {
             return [.. pending.Union(IsShared ? PathsIn(records!.Read()) : [])];
@@ -51,7 +51,7 @@ public sealed class SetAsideRecords(string folder, DeploymentRecords? records)
         }
     }
 
-    /// <param name="stored">Reads the store. Called after the file is read, so a moving entry is not missed.</param>
+    /// <param name="stored">Reads the store. Entries move from the local file to the store, so it runs last.</param>
     internal IEnumerable<string> Read(Func<RecordSet> stored) => Pending.Concat(PathsIn(stored()));
 
     internal bool HasKeyRecord(Func<RecordSet> stored) => Read(stored).Any(path => path.StartsWith("keys/", StringComparison.Ordinal));
@@ -65,7 +65,7 @@ public sealed class SetAsideRecords(string folder, DeploymentRecords? records)
         }
     }
 
-    /// <summary>Commits the entries of the file. Blocks.</summary>
+    /// <summary>Moves the paths from this server's file into the shared store. Blocks until they are stored.</summary>
     internal void CommitPending()
     {
         if (File.Exists(PendingFile) && IsShared)

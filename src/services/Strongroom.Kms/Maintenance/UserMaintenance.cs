@@ -120,8 +120,9 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
             || permissions.ListForOtherAccounts().Any(entry => entry.Principal != userArn && OperationRule.Of(entry.Operation).Usage is not null)
             || call.Rights.CallersOf(view.Key.Record.Account, permissions.NamedPrincipals)
                 .Where(other => other.Caller.PrincipalId != call.Caller.PrincipalId)
-                .Any(other =>
-                    permissions.FindCryptoPermissions(other.Caller, other.IsAnySession).Any() && !permissions.Administers(other.Caller, other.IsAnySession)
-                );
+                .Any(other => IsNonAdminUser(other.Caller, other.IsAnySession));
+
+        bool IsNonAdminUser(Caller other, bool isAnySession) =>
+            permissions.FindCryptoPermissions(other, isAnySession).Any() && !permissions.Administers(other, isAnySession);
     }
 }

@@ -75,7 +75,8 @@ internal sealed class PartnerOperations(RecordStore records, KmsState state, Key
         }
     }
 
-    // Only certain members are copied from the other KMS's record. It must not decide that a key here belongs to a service, expires or will be deleted.
+    // Copies only selected members of the sender's record. The sender must not be able to make the key
+    // service-managed, let it expire, or schedule its deletion.
     private KeyRecord ReadReceivedKey(AwsCall call, ReceiveKeyTokensReply received)
     {
         var sent = ReadDetails(received.Details);
@@ -140,7 +141,7 @@ internal sealed class PartnerOperations(RecordStore records, KmsState state, Key
             throw KmsErrors.AlreadyExists($"Key {ofOtherAccount.Arn} already exists.");
         }
 
-        // The replica would become a primary here too, and rotate by itself.
+        // A local replica in the primary's region would become a second primary, and rotate independently.
         if (copies.FirstOrDefault(other => other.Region == key.PrimaryRegion) is { } inPrimaryRegion)
         {
             throw KmsErrors.InvalidState(
@@ -162,12 +163,13 @@ internal sealed class PartnerOperations(RecordStore records, KmsState state, Key
         }
 
         string[] regions = [.. copies.Select(other => other.Region).Union([key.Region]).Order(StringComparer.Ordinal)];
-        foreach (var other in copies.Where(other => other != old).Append(old ?? key))
+        var received = old ?? key;
+        foreach (var other in copies.Where(other => other != old).Append(received))
         {
             set.Put(WithShared(other));
         }
 
-        return WithShared(old ?? key);
+        return WithShared(received);
 
         KeyRecord WithShared(KeyRecord regional) =>
             regional with

@@ -41,7 +41,7 @@ internal sealed class RegionOperations(RecordStore records, KmsState state, KeyA
         return answer;
     }
 
-    /// <summary>Moves the primary, even away from another deployment, because that deployment may be lost.</summary>
+    /// <summary>Moves the primary. The old one may be in another deployment, which may have been lost.</summary>
     public async Task<JsonObject> UpdatePrimaryAsync(AwsCall call, CancellationToken cancel)
     {
         var key = access.Require(call).Record;

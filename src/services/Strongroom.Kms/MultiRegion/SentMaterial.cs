@@ -19,8 +19,9 @@ internal static class SentMaterial
             return null;
         }
 
-        var prefix = known.Zip(sent).TakeWhile(pair => pair.First.Id == pair.Second.Id).Count();
-        return [.. sent[..prefix], .. known[prefix..].Where(material => !Has(sent, material)), .. sent[prefix..]];
+        var commonCount = known.Zip(sent).TakeWhile(pair => pair.First.Id == pair.Second.Id).Count();
+        var lostBySender = known[commonCount..].Where(material => !Has(sent, material));
+        return [.. sent[..commonCount], .. lostBySender, .. sent[commonCount..]];
     }
 
     private static bool Has(Material[] materials, Material wanted) => Array.Exists(materials, other => other.Id == wanted.Id);

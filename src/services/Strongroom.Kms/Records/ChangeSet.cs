@@ -66,10 +66,9 @@ internal sealed class ChangeSet(KmsState state, ISealedView view, ulong oldestEp
 
         Put(key.Name.Path, JsonSerializer.SerializeToUtf8Bytes(key, RecordJson.Compact.KeyRecord));
 
-        bool IsNewButOfOldEpoch(Material material) =>
-            material.IsThere
-            && Sealer.EpochOf(material.Token) < oldestEpoch
-            && state.StoredKey(key.Name)?.Materials.Any(old => old.Token.AsSpan().SequenceEqual(material.Token)) != true;
+        bool IsNewButOfOldEpoch(Material material) => material.IsThere && Sealer.EpochOf(material.Token) < oldestEpoch && !IsStored(material.Token);
+
+        bool IsStored(byte[] token) => state.StoredKey(key.Name) is { } stored && stored.Materials.Any(old => old.Token.AsSpan().SequenceEqual(token));
     }
 
     public void Put(AliasRecord alias) => Put(alias.Path, JsonSerializer.SerializeToUtf8Bytes(alias, RecordJson.Default.AliasRecord));

@@ -26,7 +26,7 @@ public sealed class DamagedRecords(string folder)
     /// <summary>Returns the statement that admins approve, in one line.</summary>
     /// <param name="what">The beginning of the statement.</param>
     /// <param name="records">The paths and hashes of the records, one record per line.</param>
-    /// <param name="isShort">For servers of release 0.9.0, whose statements only count the records of a long list.</param>
+    /// <param name="isShort">True for release 0.9.0, which replaces the names with a count at a lower limit.</param>
     public static string StatementOf(string what, string records, bool isShort)
     {
         string[] paths = [.. Acceptance.OfDamage(records).DamagedPaths];
@@ -39,7 +39,7 @@ public sealed class DamagedRecords(string folder)
     /// <summary>Returns the statement that admins approve so that the KMS continues without these records.</summary>
     public static string StatementOf(string damaged, bool isShort = false) => StatementOf("go on without the damaged KMS records", damaged, isShort);
 
-    /// <summary>Returns the damaged records that belong to the deployment's records, by their paths in a machine's copy.</summary>
+    /// <summary>Returns the paths of the damaged deployment records, without their prefix in the store.</summary>
     public static IEnumerable<string> OfDeployment(string damaged) =>
         from path in Acceptance.OfDamage(damaged).DamagedPaths
         where path.StartsWith(DeploymentHead.Prefix, StringComparison.Ordinal)
@@ -59,7 +59,8 @@ public sealed class DamagedRecords(string folder)
             return null;
         }
 
-        // The short statement of release 0.9.0 is safe too: the KMS made the list, so nobody can hide a record in it.
+        // Release 0.9.0 approved a shorter statement. Accepting it is safe, because the KMS itself has listed
+        // the damaged records. So nobody can add a record to the list unnoticed.
         var approval = File.ReadAllBytes(_approvalFile);
         var isApproved =
             RepairApproval.IsValid(keys, StatementOf(damaged), approval) || RepairApproval.IsValid(keys, StatementOf(damaged, isShort: true), approval);

@@ -42,11 +42,15 @@ internal sealed record KeyGrants(
 
     public ImmutableList<GrantRecord> ForGrantee(string grantee) => ByGrantee.GetValueOrDefault(grantee, []);
 
-    /// <summary>Returns the grants that may allow a grantee something with data of this encryption context. The caller must check whether they do.</summary>
-    public IEnumerable<GrantRecord> ForGrantee(string grantee, IEnumerable<KeyValuePair<string, string>> context) =>
-        context.Select(entry => new Subject(grantee, entry)).Prepend(new Subject(grantee)).SelectMany(subject => ByContext.GetValueOrDefault(subject, []));
+    /// <summary>Returns a grantee's grants that may match this context. The caller must check each of them.</summary>
+    public IEnumerable<GrantRecord> ForGrantee(string grantee, IEnumerable<KeyValuePair<string, string>> context)
+    {
+        var withoutConstraint = new Subject(grantee);
+        var subjects = context.Select(entry => new Subject(grantee, entry)).Prepend(withoutConstraint);
+        return subjects.SelectMany(subject => ByContext.GetValueOrDefault(subject, []));
+    }
 
-    /// <summary>Returns the grants for the same grantee that require the same first entry of the encryption context, or that require none either.</summary>
+    /// <summary>Returns the grants with the same grantee and the same first required context entry, if any.</summary>
     public ImmutableList<GrantRecord> WithSameSubject(GrantRecord grant) => ByContext.GetValueOrDefault(Subject.Of(grant), []);
 
     /// <summary>A grantee, and one entry of the encryption context that a grant requires. The names of entries are not case-sensitive.</summary>

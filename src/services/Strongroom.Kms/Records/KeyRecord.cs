@@ -122,11 +122,16 @@ internal sealed record KeyRecord
         // Pending material has never encrypted, so its id is dropped too. But a replica keeps its primary's list.
         bool IsRemovedEntirely(Material other) => other.Id == material && other.IsPending && !isReplica;
         var remaining = Materials.Where(other => !IsRemovedEntirely(other));
-        return this with { Materials = [.. remaining.Select(other => other.Id == material ? other with { Token = [], ValidTo = null } : other)] };
+        Material ClearIfNamed(Material other) => other.Id == material ? other with { Token = [], ValidTo = null } : other;
+        return this with { Materials = [.. remaining.Select(ClearIfNamed)] };
     }
 
     /// <summary>Returns the key's ARN in a region. A primary in another deployment has its own account.</summary>
-    public string ArnIn(string region) => ArnOf(region, (region == PrimaryRegion ? PrimaryAccount : null) ?? Account, Id);
+    public string ArnIn(string region)
+    {
+        var isForeignPrimary = region == PrimaryRegion && PrimaryAccount is not null;
+        return ArnOf(region, isForeignPrimary ? PrimaryAccount! : Account, Id);
+    }
 
     public static string ArnOf(string region, string account, string id) => $"arn:{Partitions.Of(region)}:kms:{region}:{account}:key/{id}";
 }

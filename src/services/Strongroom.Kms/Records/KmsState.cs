@@ -48,8 +48,9 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
     /// <param name="name">An id, an alias, or the ARN of either.</param>
     public bool HasKeyInAnyAccount(string name)
     {
-        var resource = name.Split(':', 6)[^1];
-        return _aliases.Values.Any(alias => alias.Name == resource) || AnyKey(resource.Split('/')[^1]) is not null;
+        var resource = name.Split(':', 6)[^1]; // The sixth field of an ARN is alias/NAME or key/ID.
+        var keyId = resource.Split('/')[^1];
+        return _aliases.Values.Any(alias => alias.Name == resource) || AnyKey(keyId) is not null;
     }
 
     public AliasRecord? Alias(string region, string account, string name) => _aliases.GetValueOrDefault(AliasRecord.PathOf(region, account, name));
@@ -79,7 +80,7 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
 
     public AccountIndex IndexOf(string region, string account) => _accounts.GetOrAdd((region, account), _ => new AccountIndex());
 
-    public IEnumerable<string> RegionsOf(string account) => _regions.Keys.Where(region => KeysOf(region, account).Next(after: "", 1).Length > 0);
+    public IEnumerable<string> RegionsOf(string account) => _regions.Keys.Where(region => KeysOf(region, account).Next(after: "", most: 1) is not []);
 
     public OrderedNames KeysOf(string region, string account) => IndexOf(region, account).KeyIds;
 
@@ -104,8 +105,9 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
 
     public object? Prepare(string path, ReadOnlyMemory<byte> content) => RecordJson.Read(path, content);
 
-    // Whether the KMS may continue without a damaged record. The machines' copies repair the deployment's records.
-    // But without the identities of release 0.1, a server with older ones could bring back deleted users.
+    // Whether the KMS may continue without a damaged record. The only exception is release 0.1's identities record:
+    // without it, a server with older identities could bring back deleted users.
+    // The deployment's other records are repaired from the machines' copies.
     public bool CanLose(string path) => path != IdentitiesRecord.Path;
 
     public void Apply(IReadOnlyList<RecordChange> changes, HeadPosition position)
@@ -203,7 +205,7 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
         {
             if (_aliases[path] == alias)
             {
-                return; // It was only re-encrypted. Calls must find it at every moment.
+                return; // Only re-encrypted. Removing and adding it would briefly hide it from calls.
             }
 
             RemoveAlias(path);

@@ -19,7 +19,8 @@ internal sealed class LastChange
     {
         foreach (var change in changes)
         {
-            // The deployment's head changes with each of its records, even if a record only notes a use.
+            // Changes that only record a use don't count. The deployment's head is rewritten with each deployment
+            // record, so it doesn't count either if it comes with such a record.
             var isHeadOfObserved = change.Path == DeploymentHead.Path && changes.Any(IsOnlyObservation);
             var isOnlyUse = change.Prepared is LastUse || IsOnlyObservation(change) || isHeadOfObserved;
             _clients.Remove(change.Path, out var clientBefore);

@@ -32,7 +32,8 @@ internal sealed class MetadataKeys : IDisposable
 
     public ClusterKeys Keys { get; }
 
-    /// <summary>Gets the keys up to a newer epoch, which encrypts all further changes. Does nothing if the HSMs lack that epoch.</summary>
+    /// <summary>Fetches the metadata keys up to an epoch. The newest key encrypts all later changes.</summary>
+    /// <remarks>Does nothing if the HSMs lack that epoch.</remarks>
     /// <exception cref="StoreException">The HSMs refuse this server, or can't be reached.</exception>
     public async Task FetchAsync(ulong epoch, CancellationToken cancel)
     {

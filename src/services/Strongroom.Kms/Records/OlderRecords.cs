@@ -43,7 +43,7 @@ public sealed class OlderRecords(string folder)
         }
     }
 
-    /// <summary>Returns the statement that admins approve. It covers both heads, so the approval is not valid for another history.</summary>
+    /// <summary>Returns the statement that admins approve. Its hash limits it to this one rollback.</summary>
     public static string StatementOf(Acceptance asked) =>
         $"accept the older KMS records at sequence {asked.Head.Sequence}, SHA-256 {Convert.ToHexStringLower(SHA256.HashData(asked.Encode()))}";
 
@@ -71,7 +71,7 @@ public sealed class OlderRecords(string folder)
     /// <summary>Stores the admins' approval. The KMS reads it the next time that it tries to start.</summary>
     public void Approve(ReadOnlySpan<byte> approval) => DurableFile.Replace(_approvalFile, approval, OwnerOnly);
 
-    /// <summary>Removes the description. If the records still need a decision, the KMS writes it again the next time that it tries to start.</summary>
+    /// <summary>Deletes the report of older records. The next start writes it again if it still applies.</summary>
     public void Forget()
     {
         if (File.Exists(_foundFile))
@@ -86,10 +86,10 @@ public sealed class OlderRecords(string folder)
     /// </summary>
     public void NoteGoingBack() => DurableFile.Replace(_wentBackFile, [], OwnerOnly);
 
-    /// <summary>Undoes <see cref="NoteGoingBack"/> after the HSM has refused the admins.</summary>
+    /// <summary>Undoes <see cref="NoteGoingBack"/> if the HSM has refused the admins' approval.</summary>
     public void NoteStaying() => File.Delete(_wentBackFile);
 
-    /// <summary>Makes the KMS ask for an acceptance, even if no witness of newer records is known yet.</summary>
+    /// <summary>Makes the KMS wait until admins accept its records, even if it knows of no newer ones.</summary>
     public void RequireDecision() => DurableFile.Replace(_undecidedFile, [], OwnerOnly);
 
     /// <summary>Undoes <see cref="RequireDecision"/>.</summary>

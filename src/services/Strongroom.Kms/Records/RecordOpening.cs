@@ -47,7 +47,8 @@ internal sealed class RecordOpening(
         try
         {
             var isUndecided = _older.IsUndecided;
-            if (isUndecided && (accepted is null || !opened.Continues(new(accepted.Head, accepted.HeadHash))))
+            bool ContinuesAccepted() => accepted is not null && opened.Continues(new(accepted.Head, accepted.HeadHash));
+            if (isUndecided && !ContinuesAccepted())
             {
                 var (position, hash) = opened.Newest;
 
@@ -61,7 +62,7 @@ internal sealed class RecordOpening(
             // List damaged KMIP objects before they are removed, so that their names are not free after a crash.
             _damaged.BeginRepair([.. opened.Damaged.Where(MissingObjects.IsObjectPath)]);
 
-            // Other servers may have continued undecided records since the approval.
+            // Undecided records always need this commit, even if other servers have written since the approval.
             if (accepted is not null && (isUndecided || IsStillToApply(accepted, opened)))
             {
                 opened.SkipPast(accepted.IsOfBackup ? default : accepted.Anchor);
@@ -99,7 +100,7 @@ internal sealed class RecordOpening(
     /// <summary>Derives the key of a server's anchor from its first instance key. The caller must dispose it.</summary>
     public static SecretBuffer DeriveAnchorKey(ReadOnlySpan<byte> instanceKey) => Hkdf.DeriveKey(instanceKey, default, "strongroom kms anchor v1"u8, 32);
 
-    /// <summary>Creates an anchor that remembers nothing.</summary>
+    /// <summary>Creates an empty anchor. Later, this file holds the newest commit, to detect a rollback.</summary>
     public static void CreateAnchor(string path, SecretBuffer key, StoreClusterId cluster) => Anchor.Create(path, key, cluster, Server).Dispose();
 
     private static string DatabaseIn(string records) => Path.Combine(records, "kms.db");
@@ -113,7 +114,7 @@ internal sealed class RecordOpening(
             {
                 var set = new ChangeSet(state, view, oldestEpoch: 0);
                 change(set);
-                return Proposal.Write(true, set.Changes);
+                return Proposal.Write(true, set.Changes); // The result value is not used.
             },
             cancel
         );
@@ -123,16 +124,20 @@ internal sealed class RecordOpening(
         }
     }
 
-    // Whether the store is still at the accepted head, so that the acceptance needs its commit.
-    private bool IsStillToApply(Acceptance accepted, SealedStore opened) =>
-        (!accepted.IsOfBackup || accepted.Head.Epoch < reachedEpoch) && opened.Newest == (accepted.Head, accepted.HeadHash);
+    // An acceptance needs a commit while the store is still at the accepted head.
+    private bool IsStillToApply(Acceptance accepted, SealedStore opened)
+    {
+        var isBackupOfCurrentEpoch = accepted.IsOfBackup && accepted.Head.Epoch >= reachedEpoch;
+        return !isBackupOfCurrentEpoch && opened.Newest == (accepted.Head, accepted.HeadHash);
+    }
 
     private void RequireNoEarlierRecords(string place)
     {
         if (File.Exists(_hadRecordsFile))
         {
+            var paths = anchorCopy is null ? folder : $"{folder}, {anchorCopy}";
             throw new StoreException(
-                $"its records are missing from {place}. Put them back, or restore a backup. To begin without keys, delete {folder}{(anchorCopy is null ? "" : $", {anchorCopy}")} and {_hadRecordsFile}"
+                $"its records are missing from {place}. Put them back, or restore a backup. To begin without keys, delete {paths} and {_hadRecordsFile}"
             );
         }
     }
@@ -152,14 +157,15 @@ internal sealed class RecordOpening(
         }
     }
 
-    // Deletes the damaged records. The stage WentBack lets the machines repair the store from their newer copies.
-    // Otherwise a deleted access key would work again.
+    // Deletes the damaged records. If deployment records are lost or older, it also sets the stage WentBack.
+    // The machines then repair the store from their newer copies, so that a deleted access key can't work again.
     private static void ContinueWithout(ChangeSet set, IReadOnlyList<string> damaged, bool isOlder)
     {
         var hasLostRecords = damaged.Any(DeploymentHead.Covers);
         if (set.Deployment().Head is { } head && (isOlder || hasLostRecords))
         {
-            var revision = hasLostRecords ? head.Revision - 1 : head.Revision; // So a complete copy counts as newer.
+            // Lowering the revision makes a machine's complete copy count as newer.
+            var revision = hasLostRecords ? head.Revision - 1 : head.Revision;
             set.Put(DeploymentHead.New(Math.Max(0, revision), DeploymentStage.WentBack), []);
         }
 
@@ -169,8 +175,8 @@ internal sealed class RecordOpening(
         }
     }
 
-    // Lost records may have noted a secret's first read. Each secret gets its own commit, which limits the size.
-    // The revision stays, so that a newer copy still counts as newer.
+    // Marks all secrets as read, because a rollback may have lost that mark. One commit per secret limits the size.
+    // The revision is not raised, so that a machine's newer copy of the records still counts as newer.
     private static async Task AssumeSecretsReadAsync(SealedStore store, KmsState state, CancellationToken cancel)
     {
         var unread = state.Deployment.Records.All(VaultSecret.Kind).Count(secret => secret.IsUnread);
@@ -201,7 +207,8 @@ internal sealed class RecordOpening(
         }
     }
 
-    // Lost records may have cancelled the deletion. The HSMs restart their own period only if Decisions grows.
+    // A rollback may have lost the cancellation of this deletion, so the owner gets the full waiting period again.
+    // The HSMs restart their own period only if the counter Decisions grows.
     private void RestartWaitingPeriod(ChangeSet set, KeyName name)
     {
         if (set.Key(name) is { Deletion: not null, DeletionWait: { } days, IsUnmade: false } key)
@@ -226,8 +233,8 @@ internal sealed class RecordOpening(
         IStore store;
         try
         {
-            // The highest sequence marks the temporary anchor that replaces an unusable one. It must not be copied.
-            if (anchorCopy is not null && anchor.Position.Sequence != ulong.MaxValue && OpenOrCreateAnchorCopy(anchorCopy) is { } copy)
+            var isTemporaryAnchor = anchor.Position.Sequence == ulong.MaxValue; // It stands in for an unusable one.
+            if (anchorCopy is not null && !isTemporaryAnchor && OpenOrCreateAnchorCopy(anchorCopy) is { } copy)
             {
                 anchor.MirrorTo(copy);
             }
@@ -268,7 +275,7 @@ internal sealed class RecordOpening(
         }
     }
 
-    // Explains a rollback. It advises `store accept` only if no machine or backup may have the newer records.
+    // Explains a rollback. It omits the advice `store accept` if a machine or a backup may have newer records.
     private string ExplainRollback(IReadOnlyList<WitnessedHead> missing, Acceptance asked)
     {
         const string SeeStatus = "For the next step, run: strongroom status";
@@ -281,7 +288,8 @@ internal sealed class RecordOpening(
         return $"{OlderRecords.Describe(asked)}. {(mayBeElsewhere ? SeeStatus : "Put the newest records back, or run: strongroom store accept")}";
     }
 
-    // Without a usable anchor, the records need an acceptance, like a restored cluster. The old file stays until then.
+    // Opens the anchor, the file that detects a rollback of the records. An unusable anchor is replaced only
+    // after admins have accepted the records, as after a restore.
     private Anchor OpenAnchor(Acceptance? accepted)
     {
         var path = AnchorIn(folder);
@@ -290,12 +298,12 @@ internal sealed class RecordOpening(
         try
         {
             var anchor = Anchor.Open(path, anchorKey, keys.Cluster, Server);
-            if (accepted?.Anchor != anchor.Position || anchor.Position.Epoch <= keys.CurrentEpoch)
+            if (accepted is null || accepted.Anchor != anchor.Position || anchor.Position.Epoch <= keys.CurrentEpoch)
             {
                 return anchor;
             }
 
-            // The cluster has gone back to an earlier metadata key too, so no commit could advance this anchor.
+            // The accepted rollback has also restored an earlier metadata key. No commit could advance this anchor.
             anchor.Dispose();
         }
         catch (StoreDamagedException)

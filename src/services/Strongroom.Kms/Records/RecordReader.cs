@@ -263,7 +263,8 @@ internal ref struct RecordReader
 
     private bool NextElement() => _json.Read() && _json.TokenType != JsonTokenType.EndArray;
 
-    // Moves to an object's next value, and copies its name. For a null value, length is 0, so that no case matches.
+    // Moves to the next field's value, and copies the field's name. Returns false at the end of the object.
+    // If the value is null, the name is returned as empty, so that the caller's switch skips the field.
     private bool NextField(scoped Span<char> name, out int length)
     {
         if (!_json.Read() || _json.TokenType != JsonTokenType.PropertyName)

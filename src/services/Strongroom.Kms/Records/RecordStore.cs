@@ -160,8 +160,8 @@ internal sealed class RecordStore(ClusterKeys keys, SealedStore store, KmsState 
     public Task ChangeAsync(Action<ChangeSet> change, CancellationToken cancel) => ChangeAsync(AsFunction(change), cancel);
 
     /// <summary>
-    /// Writes a change that depends on other records than those that it writes, for example on records with the same name. Changes in the
-    /// same commit do not see each other. So this method makes the changes of one subject one after the other.
+    /// Runs the changes with the same subject one at a time, because changes in one commit do not see each other.
+    /// Use it if a change depends on records that it does not write, such as other records with the same name.
     /// </summary>
     /// <remarks>The rules of <see cref="ChangeAsync{T}"/> apply.</remarks>
     public async Task<T> ChangeUnderLockAsync<T>(string subject, Func<ChangeSet, T> change, CancellationToken cancel)
@@ -191,7 +191,10 @@ internal sealed class RecordStore(ClusterKeys keys, SealedStore store, KmsState 
         try
         {
             var value = change(set);
-            return set.Changes.Count > 0 ? Proposal.Write<(T, AwsException?)>((value, null), set.Changes) : Proposal.Refuse<(T, AwsException?)>((value, null));
+            (T, AwsException?) success = (value, null);
+
+            // Here, Refuse only means that there is nothing to write.
+            return set.Changes.Count > 0 ? Proposal.Write(success, set.Changes) : Proposal.Refuse(success);
         }
         catch (AwsException refusal)
         {
