@@ -44,7 +44,7 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
     public object? Prepare(string path, ReadOnlyMemory<byte> content) =>
         PrefixOf(path) switch
         {
-            ObjectRecord.Prefix => ObjectRecord.Read(path, content), // Put sets the version
+            ObjectRecord.Prefix => ObjectRecord.Read(path, content), // the version is set later, in Put
             UserRecord.Prefix => UserRecord.Read(path, content),
             DoneRequest.Prefix => DoneRequest.Read(path, content),
             AuditHeadRecord.Prefix => AuditHeadRecord.Read(path, content),
@@ -99,8 +99,8 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
         return path.AsSpan(0, slash < 0 ? path.Length : slash + 1);
     }
 
-    // Whether a change only records activity, so that it needs no new backup. Each backup is itself logged, so
-    // counting the audit logs' heads would cause endless backups.
+    // Whether a change only records activity, such as a login. Such a change needs no new backup.
+    // A new head of an audit log must count as activity. Otherwise logging one backup would trigger the next.
     private bool RecordsOnlyActivity(in RecordChange change)
     {
         if (change.Prepared is UserRecord user)
@@ -153,7 +153,8 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
                 view.Cluster = cluster;
                 break;
             case ClusterSettings settings:
-                view.Settings = settings with { TrustedGcmUnwrap = view.Settings.TrustedGcmUnwrap }; // stored apart
+                // Keep TrustedGcmUnwrap, because it has its own record (the next case).
+                view.Settings = settings with { TrustedGcmUnwrap = view.Settings.TrustedGcmUnwrap };
                 break;
             case ModuleRecord { Path: GcmUnwrapRecord.Path } gcm:
                 view.Settings = view.Settings with { TrustedGcmUnwrap = GcmUnwrapRecord.IsOn(gcm) };

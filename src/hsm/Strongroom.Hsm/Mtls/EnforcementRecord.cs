@@ -13,5 +13,5 @@ internal sealed record EnforcementRecord(bool IsEnforced)
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>
     public static EnforcementRecord Read(ReadOnlyMemory<byte> content) =>
-        RecordCbor.Read("The mTLS enforcement", content, 2, Format, reader => new EnforcementRecord(reader.ReadBoolean()));
+        RecordCbor.Read("The mTLS enforcement", content, length: 2, Format, reader => new EnforcementRecord(reader.ReadBoolean()));
 }

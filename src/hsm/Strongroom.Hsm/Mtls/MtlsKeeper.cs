@@ -67,14 +67,17 @@ internal sealed class MtlsKeeper(ClusterView state, Committer committer)
         );
 
     /// <summary>Sets whether clients need a certificate.</summary>
-    /// <param name="shown">The trust anchor of the caller's own certificate. It must still be registered.</param>
-    public ValueTask<Outcome> EnforceAsync(Mandate mandate, bool isEnforced, ClientTrustAnchor shown, CancellationToken cancel) =>
+    /// <param name="callerAnchor">The trust anchor of the caller's own certificate. It must still be registered.</param>
+    public ValueTask<Outcome> EnforceAsync(Mandate mandate, bool isEnforced, ClientTrustAnchor callerAnchor, CancellationToken cancel) =>
         committer.TryAsync(
             mandate,
             view =>
-                view.Version(TrustAnchorRecord.PathOf(shown.Reference)) is null || !state.Anchors.Values.Contains(shown)
-                    ? Proposal.Refuse<Outcome>(Refusals.MtlsOverMtlsOnly)
-                    : Proposal.Write(Outcome.Ok, Change.Put(EnforcementRecord.Path, new EnforcementRecord(isEnforced).Write())),
+            {
+                bool isStored = view.Version(TrustAnchorRecord.PathOf(callerAnchor.Reference)) is not null;
+                return isStored && state.Anchors.Values.Contains(callerAnchor)
+                    ? Proposal.Write(Outcome.Ok, Change.Put(EnforcementRecord.Path, new EnforcementRecord(isEnforced).Write()))
+                    : Proposal.Refuse<Outcome>(Refusals.MtlsOverMtlsOnly);
+            },
             cancel
         );
 

@@ -14,9 +14,9 @@ internal static class TrustAnchorRecord
 
     public static int ReferenceOf(string path) => int.Parse(path.AsSpan(Prefix.Length), CultureInfo.InvariantCulture);
 
-    public static byte[] Write(ClientTrustAnchor anchor) => RecordCbor.Write(2, Format, writer => writer.WriteTextString(anchor.Certificates));
+    public static byte[] Write(ClientTrustAnchor anchor) => RecordCbor.Write(length: 2, Format, writer => writer.WriteTextString(anchor.Certificates));
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>
     public static ClientTrustAnchor Read(string path, ReadOnlyMemory<byte> content) =>
-        RecordCbor.Read(path, content, 2, Format, reader => new ClientTrustAnchor(ReferenceOf(path), reader.ReadTextString()));
+        RecordCbor.Read(path, content, length: 2, Format, reader => new ClientTrustAnchor(ReferenceOf(path), reader.ReadTextString()));
 }

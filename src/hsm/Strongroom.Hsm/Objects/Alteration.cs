@@ -42,11 +42,11 @@ internal static class Alteration
         return Apply(copy, template, change => change != Mutability.Never);
     }
 
-    // A trusted certificate can't be modified (PKCS#11 3.2, 4.6.2). A trusted key keeps the templates that the admin has seen, because they protect the keys
-    // that it wraps. To change either, CKA_TRUSTED must be cleared first.
+    // A trusted certificate can't be modified (PKCS#11 3.2, 4.6.2). Neither can a trusted key's wrap and unwrap templates,
+    // because the admin relied on them to protect wrapped keys. Clearing CKA_TRUSTED lifts both rules.
     private static Cause? RefuseChangeOfTrusted(HsmObject item, Template template)
     {
-        bool clearsTrusted = (template.Given & ~template.Set & ObjectFlags.Trusted) != 0;
+        bool clearsTrusted = template.Given.HasFlag(ObjectFlags.Trusted) && !template.Set.HasFlag(ObjectFlags.Trusted);
         if (clearsTrusted)
         {
             return null;
@@ -67,8 +67,8 @@ internal static class Alteration
         return null;
     }
 
-    // Checks the copy of an object that can't be modified (PKCS#11 3.2, C_CopyObject: only attributes that "can ordinarily be modified").
-    // The copy can have another name and location and fewer uses, but no new use.
+    // Checks the template for copying an unmodifiable object. The copy can have another name, another location and fewer
+    // uses, but no new use (PKCS#11 3.2, C_CopyObject: only attributes that "can ordinarily be modified").
     private static Cause? RefuseNewUse(HsmObject item, Template template)
     {
         foreach (AttributeType type in template.Types)
@@ -136,14 +136,14 @@ internal static class Alteration
         };
     }
 
-    // In a copy, CKA_PRIVATE can only change to true (PKCS#11 3.2, C_CopyObject).
     private static bool AllowsFlagChange(AttributeRule rule, bool before, bool after, bool isAdmin) =>
         rule.Later switch
         {
-            Mutability.OnlyToTrue => after || !before,
-            Mutability.OnlyToFalse => before || !after,
+            Mutability.OnlyToTrue => after || after == before,
+            Mutability.OnlyToFalse => !after || after == before,
             Mutability.ByAdmin => isAdmin || !after,
-            Mutability.InCopy when rule.Type == AttributeType.Private => after || !before,
+            // In a copy, CKA_PRIVATE can only change to true (PKCS#11 3.2, C_CopyObject).
+            Mutability.InCopy when rule.Type == AttributeType.Private => after || after == before,
             _ => true,
         };
 }

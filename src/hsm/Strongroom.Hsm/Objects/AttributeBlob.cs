@@ -25,12 +25,14 @@ internal readonly struct AttributeBlob
         ReadOnlySpan<byte> rest = packed;
         while (rest.Length > 0)
         {
-            if (rest.Length < HeaderSize || BinaryPrimitives.ReadUInt32LittleEndian(rest[LengthOffset..]) > (uint)(rest.Length - HeaderSize))
+            bool isComplete = rest.Length >= HeaderSize && BinaryPrimitives.ReadUInt32LittleEndian(rest[LengthOffset..]) <= (uint)(rest.Length - HeaderSize);
+            if (!isComplete)
             {
                 throw new InvalidDataException("An object's attributes are truncated.");
             }
 
-            rest = rest[(HeaderSize + BinaryPrimitives.ReadInt32LittleEndian(rest[LengthOffset..]))..];
+            int valueLength = BinaryPrimitives.ReadInt32LittleEndian(rest[LengthOffset..]);
+            rest = rest[(HeaderSize + valueLength)..];
         }
 
         return new AttributeBlob(packed.ToArray());

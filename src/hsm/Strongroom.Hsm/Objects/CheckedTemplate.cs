@@ -114,7 +114,8 @@ internal sealed class CheckedTemplate
             draft.AddValueOrDefault(rule, template, origin);
         }
 
-        return draft.Values.Values.Sum(value => (long)value.Length) <= HsmObject.MaxAttributeBytes ? draft : Refusals.TemplateTooLong;
+        long totalBytes = draft.Values.Values.Sum(value => (long)value.Length);
+        return totalBytes <= HsmObject.MaxAttributeBytes ? draft : Refusals.TemplateTooLong;
     }
 
     private void AddValueOrDefault(AttributeRule rule, Template template, Origin origin)
@@ -123,8 +124,8 @@ internal sealed class CheckedTemplate
         if (flag != ObjectFlags.None)
         {
             bool isGiven = (template.Given & flag) != 0;
-            bool value = isGiven ? (template.Set & flag) != 0 : DefaultFlagValue(rule, origin, template.HasDefaultUses);
-            Flags |= value ? flag : ObjectFlags.None;
+            bool isSet = isGiven ? (template.Set & flag) != 0 : DefaultFlagValue(rule, origin, template.HasDefaultUses);
+            Flags |= isSet ? flag : ObjectFlags.None;
         }
         else if (!rule.Secret && !IsComputed(rule.Type) && template.TryGet(rule.Type, out ReadOnlyMemory<byte> value))
         {
@@ -132,8 +133,8 @@ internal sealed class CheckedTemplate
         }
     }
 
-    // Returns the value of a boolean that the template omits. With hasDefaultUses, uses get SoftHSM's defaults.
-    // The rest follows CloudHSM's guide: a generated secret key can sign and verify, and certificates are public.
+    // Returns the default of a boolean that the template omits. With hasDefaultUses, the usage flags follow SoftHSM.
+    // Other defaults follow CloudHSM's guide: a generated secret key can sign and verify, and certificates are public.
     private bool DefaultFlagValue(AttributeRule rule, Origin origin, bool hasDefaultUses) =>
         (rule.Type, Class) switch
         {

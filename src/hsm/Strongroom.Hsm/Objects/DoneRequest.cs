@@ -20,7 +20,7 @@ internal sealed record DoneRequest(CreationId Request, ObjectHandle Handle, Date
     public static string PathOf(CreationId creationId) =>
         string.Create(CultureInfo.InvariantCulture, $"{Prefix}{creationId.Instance}/{creationId.Number.Value:x16}");
 
-    public byte[] Write() => RecordCbor.Write(3, Format, writer =>
+    public byte[] Write() => RecordCbor.Write(length: 3, Format, writer =>
         {
             writer.WriteUInt64(Handle.Value);
             writer.WriteInt64(Done.ToUnixTimeMilliseconds());
@@ -31,7 +31,7 @@ internal sealed record DoneRequest(CreationId Request, ObjectHandle Handle, Date
     {
         try
         {
-            string[] pathParts = path.Split('/');
+            string[] pathParts = path.Split('/'); // prefix, instance, creation number
             var reader = new CborReader(content, CborConformanceMode.Canonical);
             if (pathParts.Length != 3 || reader.ReadStartArray() != 3 || reader.ReadInt32() != Format)
             {

@@ -19,8 +19,8 @@ internal sealed class HandleSource(LastingKeys keys) : IDisposable
     private long _sessions;
 
     /// <summary>Returns the handle of a token object.</summary>
-    /// <param name="part">0; 1 for the private key of a key pair.</param>
-    /// <param name="attempt">0, increased by one each time the handle is already used by another object.</param>
+    /// <param name="part">1 for the private key of a key pair, else 0.</param>
+    /// <param name="attempt">Starts at 0. The caller increases it if another object already has the handle.</param>
     public ObjectHandle ForToken(CreationId creationId, int part, int attempt)
     {
         Span<byte> input = stackalloc byte[16];
@@ -33,7 +33,7 @@ internal sealed class HandleSource(LastingKeys keys) : IDisposable
         return handle != 0 ? new ObjectHandle(handle) : ForToken(creationId, part, attempt + 1);
     }
 
-    /// <summary>Returns a handle unique in this process. The previous process used it with probability 2^-30.</summary>
+    /// <summary>Returns a new session object handle. The chance that the previous process used it is 2^-30.</summary>
     public ObjectHandle ForSession() => ObjectHandle.ForSession(_sessionBase | (ulong)Interlocked.Increment(ref _sessions));
 
     public void Dispose() => _key.Dispose();

@@ -79,7 +79,7 @@ internal sealed record HsmObject
     /// <summary>Whether at least one of the given flags is set.</summary>
     public bool Has(ObjectFlags flag) => (Flags & flag) != 0;
 
-    /// <summary>Whether this is a private RSA key with the modulus of another key.</summary>
+    /// <summary>Whether this is a private RSA key and has the same modulus as <paramref name="other"/>.</summary>
     public bool IsPrivateHalfOf(HsmObject other) =>
         this is { Class: ObjectClass.PrivateKey, KeyType: Objects.KeyType.Rsa }
         && Attributes.Get(AttributeType.Modulus).TrimStart((byte)0).SequenceEqual(other.Attributes.Get(AttributeType.Modulus).TrimStart((byte)0));
@@ -103,7 +103,8 @@ internal sealed record HsmObject
             }
         }
 
-        // CKM_RSA_PKCS also permits implicit rejection, which reveals less. An existing key's list can't be changed.
+        // CKM_RSA_PKCS also permits its implicit-rejection variant, which reveals less.
+        // Otherwise existing keys could never use the variant, because their lists can't be changed.
         return mechanism == Pkcs11.Ckm.SrRsaPkcsImplicitRejection && AllowsMechanism(Pkcs11.Ckm.RsaPkcs);
     }
 }

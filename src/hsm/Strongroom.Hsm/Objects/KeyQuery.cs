@@ -32,7 +32,7 @@ internal sealed class KeyQuery
         }
 
         var steps = new List<Step>(terms.Length);
-        var necessary = new Stack<List<RawAttribute>>();
+        var necessary = new Stack<List<RawAttribute>>(); // for each operand, the attributes that every match has
         foreach (QueryTerm term in terms)
         {
             Outcome<Step> step = Step.Decode(term);
@@ -54,7 +54,7 @@ internal sealed class KeyQuery
             return Refusals.QueryMalformed;
         }
 
-        // If the program requires two different labels, use only one here. The program itself will then match nothing.
+        // A template can't repeat a type, so keep the first value. If the values differ, the query matches nothing anyway.
         RawAttribute[] required = necessary.Count == 0 ? [] : [.. necessary.Pop().DistinctBy(attribute => attribute.Type)];
         Outcome<Template> template = Template.Decode(required);
         return template.IsOk ? new KeyQuery(steps, template.Value) : template.Cause;
@@ -93,7 +93,8 @@ internal sealed class KeyQuery
         return top == 0 || stack[0]; // an empty query matches every key
     }
 
-    // Tracks, for each result on the stack, the attributes that a match must have. False if an operand is missing.
+    // Applies one term to a stack that lists, for each operand, the attributes that every match has.
+    // AND keeps the attributes of both operands. OR and NOT guarantee none. Returns false if an operand is missing.
     private static bool TryTrackNecessary(Stack<List<RawAttribute>> stack, QueryTerm term)
     {
         switch (term.Operator)

@@ -13,7 +13,13 @@ internal sealed class KeyUseTimes
     public void RecordUse(ObjectHandle key)
     {
         long now = NowInSeconds;
-        if (!key.IsSession && (!_seconds.TryGetValue(key, out long lastUse) || lastUse != now))
+        if (key.IsSession)
+        {
+            return;
+        }
+
+        bool isUpToDate = _seconds.TryGetValue(key, out long lastUse) && lastUse == now;
+        if (!isUpToDate)
         {
             _seconds[key] = now;
         }

@@ -10,7 +10,7 @@ internal sealed class KeysInUse
     private readonly Lock _lock = new();
     private readonly Dictionary<ObjectHandle, Entry> _entries = [];
 
-    /// <summary>Marks a key as in use. Call it before the lookup, so that it can't be destroyed in between.</summary>
+    /// <summary>Marks a key as in use. Call this before looking the key up, so that no destruction comes in between.</summary>
     public HeldKey Hold(ObjectHandle handle)
     {
         lock (_lock)

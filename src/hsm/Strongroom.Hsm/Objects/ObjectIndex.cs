@@ -24,7 +24,7 @@ internal sealed class ObjectIndex
                 RemoveFromAll(old);
             }
 
-            _all.Add(0, item.Handle); // this index has only one key
+            _all.Add(key: 0, item.Handle); // All objects share one key in this index.
             _byClass.Add((ulong)item.Class, item.Handle);
             _byLabel.Add(Hash(item.Attributes.Get(AttributeType.Label)), item.Handle);
             _byId.Add(Hash(item.Attributes.Get(AttributeType.Id)), item.Handle);
@@ -61,7 +61,7 @@ internal sealed class ObjectIndex
 
     private void RemoveFromAll(HsmObject item)
     {
-        _all.Remove(0, item.Handle);
+        _all.Remove(key: 0, item.Handle);
         _byClass.Remove((ulong)item.Class, item.Handle);
         _byLabel.Remove(Hash(item.Attributes.Get(AttributeType.Label)), item.Handle);
         _byId.Remove(Hash(item.Attributes.Get(AttributeType.Id)), item.Handle);
@@ -74,7 +74,7 @@ internal sealed class ObjectIndex
         bool hasId = query.TryGet(AttributeType.Id, out ReadOnlyMemory<byte> idValue);
         if (useLabel && hasId)
         {
-            // Often many keys have the same label, or no id. So use the label only if it has few candidates.
+            // Either attribute can be the same for many keys. Use the label if it has few candidates, else the id.
             Span<ObjectHandle> probe = stackalloc ObjectHandle[32];
             useLabel = _byLabel.ReadHandles(Hash(labelValue.Span), ObjectHandle.None, probe) < probe.Length;
         }

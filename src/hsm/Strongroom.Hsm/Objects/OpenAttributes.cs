@@ -95,6 +95,6 @@ internal static class OpenAttributes
 
     public static byte[] EncodeNumber(ulong value) => BitConverter.GetBytes(value);
 
-    // Whether this kind of object has all these boolean attributes. A missing one matches neither true nor false.
+    // Whether this kind of object has all these boolean attributes. If it lacks one, even a query for false must fail.
     private static bool SupportsFlags(HsmObject item, ObjectFlags flags) => (ObjectRules.FlagsOf(item.Class, item.KeyType) & flags) == flags;
 }

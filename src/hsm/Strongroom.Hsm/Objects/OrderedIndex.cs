@@ -31,7 +31,7 @@ internal sealed class OrderedIndex
             return;
         }
 
-        int insertAt = ~place;
+        int insertAt = ~place; // BinarySearch returns the complement of the next larger entry's index.
         chunk.Insert(insertAt, entry);
         Count++;
         if (chunk.Count > ChunkSize)

@@ -18,9 +18,9 @@ internal sealed class RecentCreations(TimeSpan kept, int limit)
     private readonly Queue<(CreationId Id, TimeSpan Until)> _order = new();
 
     /// <summary>Adds a result. The two keys of a key pair are added one after the other, and combined to one result.</summary>
-    /// <param name="part">0; 1 for the private key of a key pair.</param>
+    /// <param name="part">1 for the private key of a key pair, else 0.</param>
     /// <param name="age">How long ago the request was carried out.</param>
-    /// <param name="now">The time of the boot clock. With it, results do not expire when the wall clock is changed.</param>
+    /// <param name="now">The time of the boot clock, so that a change of the wall clock does not expire results.</param>
     public void Add(CreationId id, int part, ObjectHandle handle, TimeSpan age, TimeSpan now)
     {
         if (age > kept)

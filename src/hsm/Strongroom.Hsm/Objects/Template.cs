@@ -160,7 +160,8 @@ internal sealed class Template
     // Checks one attribute and adds it to this template. Returns the refusal, or null if it was added.
     private Cause? Add(AttributeKinds.Row row, in RawAttribute raw, bool nested)
     {
-        if (row.Kind == ValueKind.Template && !nested && raw.Nested is not null) // only one level of nesting
+        bool mayNest = row.Kind == ValueKind.Template && !nested; // only one level of nesting
+        if (mayNest && raw.Nested is not null)
         {
             Outcome<Template> inner = Decode(raw.Nested, nested: true);
             if (inner.IsOk)
@@ -171,7 +172,8 @@ internal sealed class Template
             return inner.Cause;
         }
 
-        if (row.Kind == ValueKind.Template || raw.Nested is not null || !IsWellFormed(row, raw.Value.Span))
+        bool isPlainValue = row.Kind != ValueKind.Template && raw.Nested is null;
+        if (!isPlainValue || !IsWellFormed(row, raw.Value.Span))
         {
             return Refusals.AttributeValue.On(row.Type);
         }
@@ -198,7 +200,8 @@ internal sealed class Template
             ObjectFlags flag = AttributeKinds.FlagOf(type);
             if (flag != ObjectFlags.None)
             {
-                all.Add(type, new[] { (byte)((Set & flag) != 0 ? 1 : 0) });
+                bool isSet = (Set & flag) != 0;
+                all.Add(type, new[] { Convert.ToByte(isSet) });
             }
         }
 
@@ -210,7 +213,7 @@ internal sealed class Template
         {
             ValueKind.Boolean => value.Length == 1 && value[0] <= 1,
             ValueKind.Number => value.Length == sizeof(ulong),
-            ValueKind.Date => value.Length == 0 || (value.Length == 8 && value.IndexOfAnyExceptInRange((byte)'0', (byte)'9') < 0),
+            ValueKind.Date => value.Length is 0 or 8 && !value.ContainsAnyExceptInRange((byte)'0', (byte)'9'), // YYYYMMDD
             ValueKind.Mechanisms => value.Length % sizeof(ulong) == 0 && value.Length <= row.MaxLength,
             _ => value.Length <= row.MaxLength,
         };

@@ -37,7 +37,7 @@ internal sealed class TokenObjects
     public IEnumerable<HsmObject> PrivateHalvesOf(HsmObject key) =>
         _byModulus.Find(key).Select(Find).OfType<HsmObject>().Where(other => other.IsPrivateHalfOf(key));
 
-    /// <summary>Returns the keys that unwrap what this key wraps. There are none if a public key's private half is outside the cluster.</summary>
+    /// <summary>Returns the keys that can reverse a wrap by this key: the secret key itself, or its stored private halves.</summary>
     public HsmObject[] UnwrappingKeysOf(HsmObject key) => key.Class == ObjectClass.SecretKey ? [key] : [.. PrivateHalvesOf(key)];
 
     /// <summary>Counts the keys that were written after a commit. It scans all objects of the cluster.</summary>
@@ -51,12 +51,14 @@ internal sealed class TokenObjects
     /// <summary>Returns the index of the objects that a viewer can see, or null if there are none.</summary>
     public ObjectIndex? IndexOf(Viewer viewer) => _indexes.GetValueOrDefault(viewer);
 
-    /// <summary>Whether the owner of a new secret or private key has one with the same class, type and label.</summary>
+    /// <summary>Whether a new secret or private key has the same class, type and label as a key of its owner.</summary>
     public bool HasKeyWithSameLabel(HsmObject key)
     {
         ReadOnlySpan<byte> label = key.Attributes.Get(AttributeType.Label);
         ObjectIndex? owned = IndexOf(new Viewer(Viewer.Kind.Owner, key.Owner));
-        Span<ObjectHandle> candidate = [ObjectHandle.None]; // a page of one handle, which is also the cursor
+
+        // Read one candidate at a time. Each read continues after the previous candidate, and overwrites it.
+        Span<ObjectHandle> candidate = [ObjectHandle.None];
         while (owned?.ReadLabelCandidates(label, after: candidate[0], candidate) == 1)
         {
             HsmObject? other = Find(candidate[0]);
@@ -70,7 +72,7 @@ internal sealed class TokenObjects
         return false;
     }
 
-    /// <summary>Returns indexes that together contain every object once. Admins may list these objects.</summary>
+    /// <summary>Returns indexes that together list each object once. Shared indexes would repeat objects, and are left out.</summary>
     public IEnumerable<ObjectIndex> AllIndexes() => _indexes.Where(index => index.Key.Who != Viewer.Kind.Shared).Select(index => index.Value);
 
     public void Put(HsmObject item)
@@ -88,7 +90,7 @@ internal sealed class TokenObjects
             }
         }
 
-        // Update the index of each current viewer. Viewers that are then left in the list no longer see the object.
+        // Update each current viewer's index, and take that viewer out of formerViewers. The rest have lost access.
         List<Viewer> formerViewers = old is null ? [] : [.. Viewer.ViewersOf(old)];
         foreach (Viewer viewer in Viewer.ViewersOf(item))
         {
@@ -122,7 +124,7 @@ internal sealed class TokenObjects
 
     private static bool IsTrusted([NotNullWhen(true)] HsmObject? item) => item is { KeyType: KeyType.Aes or KeyType.Rsa } && item.Has(ObjectFlags.Trusted);
 
-    // Updates the list of trusted keys. The old version is null for a new object, the new one for a removed object.
+    // Updates the list of trusted keys. `old` is null if the object is new. `item` is null if the object is removed.
     private void ReplaceTrusted(HsmObject? old, HsmObject? item)
     {
         if (IsTrusted(old) || IsTrusted(item))

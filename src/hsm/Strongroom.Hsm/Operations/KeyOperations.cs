@@ -100,8 +100,8 @@ internal sealed class KeyOperations(
     }
 
     /// <summary>
-    /// Starts an operation in several parts. It is counted when it ends. A cipher returns data from the first part on, so it is logged
-    /// here, and again if it is refused later. Other operations are logged when they have a result.
+    /// Starts a multi-part operation. Operations are normally counted and logged when they end. A cipher is logged at its
+    /// start instead, because its first part already returns data. It is logged again only if a later part is refused.
     /// </summary>
     public Outcome<DrawnIv> Begin(CallingInstance caller, Session session, Use use, in MechanismCall call, ObjectHandle handle)
     {
@@ -254,21 +254,21 @@ internal sealed class KeyOperations(
 
     private Outcome<WrappedKey> WrapWith(Mechanism mechanism, CallingInstance caller, in MechanismCall call, ObjectHandle wrappingKey, ObjectHandle handle)
     {
-        Outcome<KeyLease> wrapping = ring.UseWith(wrappingKey, Use.Wrap, caller, call);
-        if (!wrapping.IsOk)
+        Outcome<KeyLease> wrapperLease = ring.UseWith(wrappingKey, Use.Wrap, caller, call);
+        if (!wrapperLease.IsOk)
         {
-            return wrapping.Cause;
+            return wrapperLease.Cause;
         }
 
-        using KeyLease wrapper = wrapping.Value;
-        Outcome<KeyLease> payload = ring.LeaseForExport(handle, wrapper.Object, caller);
-        if (!payload.IsOk)
+        using KeyLease wrapper = wrapperLease.Value;
+        Outcome<KeyLease> keyLease = ring.LeaseForExport(handle, wrapper.Object, caller);
+        if (!keyLease.IsOk)
         {
-            wrapper.ReportResult(payload.Cause);
-            return payload.Cause;
+            wrapper.ReportResult(keyLease.Cause);
+            return keyLease.Cause;
         }
 
-        using KeyLease key = payload.Value;
+        using KeyLease key = keyLease.Value;
         try
         {
             Outcome<WrappedKey> wrapped = mechanism.Wrap(call, wrapper.Material, key.Material, mode);
@@ -323,8 +323,8 @@ internal sealed class KeyOperations(
         return digested;
     }
 
-    // Checks whether an operation may continue. It may only continue under the login that started it, and only if the caller may still use
-    // the key. So withdrawing a share ends the operation, but destroying the key does not.
+    // An operation may continue only under the login that started it, and only while the caller may use the key.
+    // So withdrawing a share ends the operation. Destroying the key does not end it.
     private Outcome CheckMayContinue(OpenOperation operation, CallingInstance caller)
     {
         if (operation.Login is not null && !Equals(logins.Current(caller), operation.Login))

@@ -46,8 +46,7 @@ internal sealed class OperationCounters
     }
 
     /// <summary>
-    /// Returns the counters with all roles added up, and refusals only if there were some. The message that contains them has space for
-    /// 256 counters.
+    /// Returns the counters. Their message holds only 256, so this adds up all roles and omits refusal counts of zero.
     /// </summary>
     public IEnumerable<Counter> Read()
     {
@@ -64,7 +63,7 @@ internal sealed class OperationCounters
         }
     }
 
-    /// <summary>Returns counters by role and refusals by code. They name no users, as the port is public.</summary>
+    /// <summary>Counts operations by role, and refusals by code. Names no users, because the metrics are public.</summary>
     public IEnumerable<Counter> ReadByRole()
     {
         yield return SignatureCounter();

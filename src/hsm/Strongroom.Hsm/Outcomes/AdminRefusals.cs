@@ -15,7 +15,7 @@ public static class AdminRefusals
     public static Cause RequestWaits(ulong number, string operations, int missing) =>
         new(Rv.FunctionRejected, $"request {number} (code {OperationTexts.Code(operations)}) waits for {missing} more admin(s)");
 
-    /// <summary>Also names the other parts of a long operation, so that admins can approve all of them in one run.</summary>
+    /// <summary>Like the other overload, but lists all requests of a long operation, so admins can approve them at once.</summary>
     public static Cause RequestWaits(ulong number, string part, int missing, string operation)
     {
         Cause refusal = RequestWaits(number, part, missing);
@@ -25,8 +25,8 @@ public static class AdminRefusals
     }
 
     /// <summary>
-    /// Prefixes a "request waits" refusal with the words that CloudHSM's scripts look for. It also inserts "now", so
-    /// that released clients still report the refusal as ApprovalNeeded, and not as ApprovalPending.
+    /// Prefixes a "request waits" refusal with the words that CloudHSM's scripts look for. Also changes "waits" to "now
+    /// waits". Otherwise released clients would match the text and report ApprovalPending instead of ApprovalNeeded.
     /// </summary>
     public static Cause Requested(Cause waits) =>
         waits with

@@ -25,7 +25,7 @@ public sealed class Mandate
     /// <summary>Returns the changes that must be committed together with the permitted change.</summary>
     internal Change[] UseUp(ISealedView view) => _use?.Invoke(view) ?? [];
 
-    /// <summary>Returns why the change is no longer allowed, or null. Makes it depend on the records checked.</summary>
+    /// <summary>Returns why the change is no longer allowed, or null. The commit then depends on the checked records.</summary>
     internal Cause? FindRefusal(ISealedView view) => _refuse(view);
 
     /// <summary>Reports the result of the change. If it was refused, nothing has changed, and its approval can be used again.</summary>

@@ -77,7 +77,7 @@ public sealed class ApprovalRequests
     public IEnumerable<RequestInfo> Open =>
         Waiting.UnionBy(ValidRequests.Select(Describe).Where(request => !request.IsUsed), request => request.Id).Take(MaxWaiting);
 
-    /// <summary>Returns the request that has exactly these operations, and has not used them all. Returns null if there is none.</summary>
+    /// <summary>Returns the request for exactly these operations, if at least one of them is unused. Else null.</summary>
     /// <param name="service">A request of another service may need fewer approvals, so it is never returned.</param>
     public RequestInfo? Find(string operations, QuorumService service = QuorumService.Cluster) =>
         ValidRequests.FirstOrDefault(request => request.Service == service && request.Text == operations && request.HasUnusedOperation) is { } found
@@ -107,9 +107,10 @@ public sealed class ApprovalRequests
         }
 
         string id = $"{RandomNumber.Draw():x16}{RandomNumber.Draw():x16}";
-        var wanted = new RequestRecord(id, 0, Now + Day, service, question, Answer: "", [.. lines], [.. new ulong[lines.Length]], []);
+        ulong[] noUses = new ulong[lines.Length];
+        var wanted = new RequestRecord(id, Number: 0, Expires: Now + Day, service, question, Answer: "", [.. lines], [.. noUses], Signers: []);
         Outcome<RequestInfo> opened = await _committer.TryAsync(view => ProposeNewRequest(view, wanted), cancel);
-        if (opened.IsOk && opened.Value.Id == id) // another id: an equal request was opened meanwhile
+        if (opened.IsOk && opened.Value.Id == id) // The id differs if an equal request was opened meanwhile.
         {
             await _events.LogOpenedAsync(opened.Value, requester);
         }
@@ -118,8 +119,9 @@ public sealed class ApprovalRequests
     }
 
     /// <summary>Adds an admin's approval.</summary>
-    /// <param name="answer">Replaces the request's answer, unless it is empty. The HSM that uses it checks its certificates.</param>
-    /// <param name="sender">The connection that has brought the approval.</param>
+    /// <param name="answer">The new answer to the request's question, or empty to keep the old one. The answer's
+    /// certificates are checked later, by the HSM that uses them.</param>
+    /// <param name="sender">The client that sent the approval, for the audit log.</param>
     public async ValueTask<Outcome<RequestInfo>> ApproveAsync(
         string id,
         string admin,
@@ -144,8 +146,8 @@ public sealed class ApprovalRequests
     }
 
     /// <summary>
-    /// Ends an unused request by marking it as expired. One admin is enough, because the request can be opened again. The record stays until the next request,
-    /// so that its number is not used twice.
+    /// Ends an unused request by marking it as expired. One admin is enough, because the request can be opened again.
+    /// The record is kept until the next request is opened, so that its number is not used twice.
     /// </summary>
     public async ValueTask<Outcome> RejectAsync(string id, string admin, ReadOnlyMemory<byte> signature, CancellationToken cancel, AuditSubject? sender = null)
     {
@@ -173,6 +175,7 @@ public sealed class ApprovalRequests
             return permitted.Cause;
         }
 
+        // The commit uses up the approval. Writing NewestRequestPath keeps two uses from sharing a commit.
         Outcome done = await _committer.TryAsync(
             permitted.Value,
             _ => Proposal.Write(Outcome.Ok, Change.Put(NewestRequestPath, BitConverter.GetBytes(RandomNumber.Draw()))),
@@ -209,7 +212,8 @@ public sealed class ApprovalRequests
         return opened.IsOk ? AdminRefusals.RequestWaits(opened.Value.Number, opened.Value.Operations, opened.Value.Missing, operation) : opened.Cause;
     }
 
-    /// <summary>Opens a request for each part. Returns the first that lacks approvals, or else the first.</summary>
+    /// <summary>Opens a request for each part of an operation.</summary>
+    /// <returns>The first request that lacks approvals. If all are approved, the first request.</returns>
     internal async ValueTask<Outcome<RequestInfo>> OpenPartsAsync(
         string operation,
         QuorumService service,
@@ -219,7 +223,7 @@ public sealed class ApprovalRequests
     {
         string[] parts = OperationTexts.Split(operation);
         int unopened = parts.Count(part => Find(part, service) is null);
-        // An operation with several parts must leave room for the requests of short ones.
+        // An operation with several parts must not take the places that are reserved for operations with one part.
         if (unopened > 1 && Waiting.Count() + unopened > MaxWaiting - ReservedForShortOperations)
         {
             return TooMany;
@@ -241,7 +245,7 @@ public sealed class ApprovalRequests
     }
 
     /// <summary>Returns the permission for an operation if enough admins have approved a request with it. Otherwise returns null.</summary>
-    /// <param name="isFinal">False for a step that only prepares the operation, or repeats it without a change. It does not use the operation up.</param>
+    /// <param name="isFinal">Whether the approval is used up. False for a preparation or a repetition without effect.</param>
     internal Mandate? Permit(string operation, QuorumService service, bool isFinal = true)
     {
         string[] parts = OperationTexts.Split(operation);
@@ -257,8 +261,8 @@ public sealed class ApprovalRequests
         );
     }
 
-    // Returns the mandate for one part of an operation, or null if no request approves that part. The mandate marks the
-    // part as used with a random number, so that it recognizes its own mark if the commit is retried.
+    // Returns the mandate for one part of an operation, or null if no request approves that part.
+    // The mandate marks the part as used with a random number. If the commit is retried, that mark does not block it.
     private Mandate? PermitPart(string operation, QuorumService service, bool isFinal)
     {
         ulong mark = RandomNumber.Draw() | 1; // Never 0, which marks an operation as unused.
@@ -286,7 +290,7 @@ public sealed class ApprovalRequests
         }
     }
 
-    /// <summary>Returns the changes that end the unused requests for exactly this operation. Otherwise they could permit it a second time.</summary>
+    /// <summary>Returns the changes that end an operation's unused requests, so that they can't permit it again.</summary>
     internal Change[] EndRequestsFor(ISealedView view, string operation) =>
         [
             .. ValidRequests
@@ -306,7 +310,7 @@ public sealed class ApprovalRequests
         return ValidRequests.FirstOrDefault(request => request.Id == id) is { } found ? found : Unknown;
     }
 
-    /// <summary>Proposes approvals that the caller has verified. They replace earlier approvals of the same admins.</summary>
+    /// <summary>Adds verified approvals to a request. An admin's new approval replaces that admin's earlier one.</summary>
     internal Proposal<Outcome<RequestInfo>> AddApprovals(ISealedView view, RequestRecord asked, (UserId User, byte[] Key)[] added, string answer)
     {
         if (ReadCurrent(view, asked) is not { } request)
@@ -355,8 +359,8 @@ public sealed class ApprovalRequests
         return Proposal.Write(Outcome.Ok, [.. otherParts.Prepend(request).Select(ended => ended.End())]);
     }
 
-    // Whether the request is approved and an HSM that it withdraws is already leaving. No operation is marked as used
-    // then, but the HSM's keys may be gone, so the request can't be rejected.
+    // Whether this approved request withdraws an HSM that has already begun to leave. The request still looks unused at
+    // that stage. But it must not be rejected, because the HSM may have destroyed its keys.
     private bool HasReleasedHsm(ISealedView view, RequestRecord request)
     {
         Member[] named = [.. _state.Membership.Members.Values.Where(member => request.Operations.Contains(OperationTexts.WithdrawHsm(member.Hsm, _cluster)))];
@@ -378,10 +382,10 @@ public sealed class ApprovalRequests
         [
             .. StoredRequests.Where(other => other.Expires - Now is < -MaxSkew or > 2 * Day).Take(MaxWaiting).Select(other => Change.Delete(other.Path)),
         ];
-        // Release 0.10.0 can't read a request of the service Quorum, and can't read the format OnDemand either.
+        // Release 0.10.0 can't read a request of the service Quorum. The format OnDemand marks the HSMs that can.
         bool isTooOld =
             _state.Membership.WrittenForm < ModuleRecord.Form || (wanted.Service == QuorumService.Quorum && !_state.Membership.CanAllRead(FormRecord.OnDemand));
-        // Admins need approval keys, except for a job without a quorum: any admin's password approves that.
+        // Approving needs registered keys. The exception is a job that needs one approval: an admin's password is enough.
         bool needsKeys = _state.Quorum.ApprovalsFor(wanted.Service) > 1 || !wanted.Text.StartsWith(OperationTexts.JobBeginning, StringComparison.Ordinal);
         if (isTooOld)
         {
@@ -406,7 +410,7 @@ public sealed class ApprovalRequests
         return Proposal.Write<Outcome<RequestInfo>>(Describe(request), [request.Put(), newest, .. expired]);
     }
 
-    // Returns the request as it is now. The change then depends on it, on its approvers and on the quorum.
+    // Returns the current version of a request. Also makes the commit depend on the request, the quorum and the admins.
     private RequestRecord? ReadCurrent(ISealedView view, RequestRecord earlier)
     {
         view.Version(earlier.Path);

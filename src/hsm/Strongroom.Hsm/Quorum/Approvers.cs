@@ -31,7 +31,7 @@ internal static class Approvers
         return !affectsQuorum || CountAmongAdmins(state.Users, view, without: admin.Id) >= needed;
     }
 
-    /// <summary>Returns the approvers whose key another approver has too. Users with the same name are one person.</summary>
+    /// <summary>Returns the approvers who share their key with another person. Users of the same name are one person.</summary>
     public static IEnumerable<UserRecord> WithSharedKeys(IEnumerable<UserRecord> users) =>
         users
             .Where(user => user.Approves)
@@ -39,7 +39,7 @@ internal static class Approvers
             .Where(sameKey => sameKey.DistinctBy(user => user.Name).Count() > 1)
             .SelectMany(sameKey => sameKey);
 
-    /// <summary>Whether a changed user would approve with another user's key. The change then depends on all users.</summary>
+    /// <summary>Whether the changed user's approval key is also another user's. Makes the commit depend on all users.</summary>
     public static bool WouldShareKey(UserRecord changed, UserTable users, ISealedView view)
     {
         view.DependOnAll(UserRecord.Prefix);
@@ -49,7 +49,7 @@ internal static class Approvers
     /// <summary>Counts the users who can approve operations with a key: its owner, and the users with whom it is shared.</summary>
     public static int CountForKey(HsmObject key, UserTable users) => 1 + key.SharedWith.Count(user => users.Find(user) is not null);
 
-    /// <summary>Whether a key that is shared with this user would have too few approvers without the user.</summary>
+    /// <summary>Whether deleting this user would leave any shared key with too few approvers.</summary>
     public static bool IsNeededByAnyKey(UserRecord user, ClusterView state)
     {
         Template everything = Template.Decode([]).Value;

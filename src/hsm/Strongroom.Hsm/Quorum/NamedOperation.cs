@@ -29,7 +29,7 @@ public readonly record struct NamedOperation(ApprovedOperation Operation, string
     public static NamedOperation OnKeyOwner(string name, string newOwner) =>
         OnUser(ApprovedOperation.DeleteKeyOwner, $"{name} {newOwner}", Identifiers.Role.CryptoUser);
 
-    /// <summary>A new password for a crypto-user whose present one stays valid for some time.</summary>
+    /// <summary>A change of a crypto-user's password, after which the old password stays valid for some seconds.</summary>
     public static NamedOperation OnOverlap(string name, ulong seconds) =>
         OnUser(ApprovedOperation.ReplacePassword, $"{name} {seconds}", Identifiers.Role.CryptoUser);
 
@@ -46,8 +46,8 @@ public readonly record struct NamedOperation(ApprovedOperation Operation, string
         OperationTexts.RemovedKeys(withdrawn.HasFlag(KeyServices.Approvals), withdrawn.HasFlag(KeyServices.MultiFactor));
 
     /// <summary>
-    /// Whether a token for this operation permits the wanted one. A token that names no key permits any key. Released
-    /// clients ask for such tokens, and approvers see them as "ANY key".
+    /// Whether a token for this operation also permits <paramref name="wanted"/>. A token without a key permits any key.
+    /// Released clients request such tokens, and approvers see them as "ANY key".
     /// </summary>
     internal bool Covers(NamedOperation? wanted) => wanted is { } other && (this == other || this == other with { Key = null });
 }

@@ -35,7 +35,7 @@ internal sealed class QuorumKeeper(ClusterView state, Committer committer)
             return Refusals.TooFewApprovers;
         }
 
-        // The service Quorum protects these settings, so no other service may need more approvals than it.
+        // Changing these values needs the approvals of the service Quorum. So no other service may need more approvals.
         QuorumSettings changed = state.Quorum.With(service, value);
         return Math.Max(changed.User, changed.Cluster) > changed.Quorum ? Refusals.QuorumAboveItsGuard : null;
     }

@@ -88,8 +88,9 @@ internal sealed class QuorumTokens(string cluster, string hsm, Logins logins, Bo
         }
     }
 
-    /// <summary>Removes a matching, approved token; false if there is none. With judgeOnly, the token stays.</summary>
-    /// <param name="isGood">Whether its signers may still approve.</param>
+    /// <summary>Removes a matching, approved token. Returns false if there is none.</summary>
+    /// <param name="isGood">Checks that a token's signers may still approve.</param>
+    /// <param name="judgeOnly">If true, only checks that there is such a token, and does not remove it.</param>
     public bool TryTake(
         CallingInstance caller,
         Login? login,
@@ -130,7 +131,8 @@ internal sealed class QuorumTokens(string cluster, string hsm, Logins logins, Bo
         }
     }
 
-    /// <summary>Makes a refused operation's token usable again, unless tokens were deleted or no try is left.</summary>
+    /// <summary>Makes a token usable again after its operation was refused, if it has tries left.</summary>
+    /// <param name="deletions">The count of deletions when the token was taken. After any deletion, it stays used.</param>
     public void GiveBack(QuorumToken token, int deletions)
     {
         lock (_lock)
@@ -153,8 +155,8 @@ internal sealed class QuorumTokens(string cluster, string hsm, Logins logins, Bo
         }
     }
 
-    /// <param name="user">The user whose tokens to delete; null for all users.</param>
-    /// <param name="only">The hash of the approval data of the only token to delete; null for all tokens.</param>
+    /// <param name="user">If set, deletes only this user's tokens.</param>
+    /// <param name="only">If set, deletes only the token whose approval data has this hash.</param>
     public void Delete(UserId? user, Sha256Name? only = null)
     {
         lock (_lock)

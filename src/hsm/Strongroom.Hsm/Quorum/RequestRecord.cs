@@ -37,10 +37,13 @@ internal sealed record RequestRecord(
 
     public bool HasUsedOperation => Uses.Any(use => use != 0);
 
-    /// <summary>Takes the place of the key if an admin approves with a password. It matches no key, so older HSMs don't count the approval.</summary>
+    /// <summary>
+    /// Returns the value that a password approval stores instead of a public key. Older HSMs find no such key, so they
+    /// don't count the approval.
+    /// </summary>
     public static byte[] PasswordMark(UserRecord admin) => Encoding.ASCII.GetBytes($"password {admin.Generation}");
 
-    /// <summary>Whether an approval still counts: it has the admin's present key or password mark.</summary>
+    /// <summary>Whether the key stored with an approval is still the admin's public key or <see cref="PasswordMark"/>.</summary>
     public static bool IsCredentialOf(UserRecord admin, ReadOnlySpan<byte> key) =>
         (admin.Approves && key.SequenceEqual(admin.TokenKey.Span)) || (!admin.Locked && key.SequenceEqual(PasswordMark(admin)));
 
@@ -49,7 +52,7 @@ internal sealed record RequestRecord(
     /// <summary>Returns the change that marks the request as expired.</summary>
     public Change End() => (this with { Expires = 0 }).Put();
 
-    private byte[] Write() => Store.RecordCbor.Write(8, Format, writer =>
+    private byte[] Write() => Store.RecordCbor.Write(length: 8, Format, writer =>
         {
             writer.WriteUInt64(Number);
             writer.WriteInt64(Expires);

@@ -26,7 +26,7 @@ public sealed class AdminPasswordRequests
     }
 
     /// <summary>
-    /// Checks passwords, and permits nothing. Admins with a second factor are skipped, because nobody may test their passwords without that factor.
+    /// Only checks the passwords. Skips admins who have a second factor, so that their passwords can't be tested alone.
     /// </summary>
     public async ValueTask<Outcome> CheckAsync(IReadOnlyList<AdminCredential> credentials, CancellationToken cancel)
     {
@@ -52,8 +52,8 @@ public sealed class AdminPasswordRequests
     }
 
     /// <summary>
-    /// Approves a request if the credentials are those of as many admins as its service requires. This gives admins no new right, because the same
-    /// credentials can register an approval key.
+    /// Approves a request with passwords. It needs the credentials of as many admins as the request's service requires.
+    /// Admins gain no new right from this, because they could also register approval keys with these credentials.
     /// </summary>
     /// <param name="answer">See <see cref="ApprovalRequests.ApproveAsync"/>.</param>
     public async ValueTask<Outcome> ApproveAsync(string id, IReadOnlyList<AdminCredential> credentials, string answer, CancellationToken cancel)

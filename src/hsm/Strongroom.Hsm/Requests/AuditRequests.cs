@@ -36,11 +36,10 @@ public sealed class AuditRequests
     }
 
     /// <summary>
-    /// Call this before any reply is sent. It completes when the events that belong to the reply are written, and also fsynced if they are
-    /// not uses of keys. Usually this is at once.
+    /// Call this before sending any reply. It waits until the reply's events are written, which usually takes no time.
+    /// It also waits for their fsync, except for events that record the use of a key.
     /// </summary>
-    /// <param name="caller">The instance that gets the reply. Null if the replies are only for uses of keys, or if no instance is attached
-    /// yet.</param>
+    /// <param name="caller">The instance that gets the reply. Null if there is none yet, or if only keys were used.</param>
     /// <exception cref="AuditFailedException">The log can't be written. The connection must end without the reply.</exception>
     public ValueTask SettleAsync(CallingInstance? caller) => _journal.SettleAsync(caller);
 
@@ -67,7 +66,7 @@ public sealed class AuditRequests
         return permitted.IsOk ? await _log!.ListAsync(after, cancel) : permitted.Cause;
     }
 
-    /// <summary>Lists the HSMs whose logs the cluster can no longer read, each with the time by which it had left. For admins.</summary>
+    /// <summary>Lists the former HSMs and when each left, at the latest. Their logs can't be read. For admins.</summary>
     public Outcome<(string Hsm, DateTimeOffset Left)[]> ListFormerHsms(CallingInstance caller)
     {
         Outcome permitted = CheckReadPermission(caller);
@@ -98,7 +97,7 @@ public sealed class AuditRequests
 
     /// <summary>Checks that an admin or auditor may query audit logs that the servers keep outside this HSM.</summary>
     /// <param name="ticket">The ticket of the instance's login, at any HSM.</param>
-    /// <param name="signature">The instance's signature of the question. Tickets are not secret, so only this shows who asks.</param>
+    /// <param name="signature">The instance's signature of the question. A ticket is not secret, so it is no proof.</param>
     /// <param name="answer">The digest to log. Empty if there is no answer yet.</param>
     public async ValueTask<Outcome> PermitReadingAsync(
         InstanceKey instance,
@@ -126,7 +125,8 @@ public sealed class AuditRequests
         }
 
         Outcome permitted = _logins.WhyNotResumed(login) ?? Permissions.Check(login, Permission.ReadAudit);
-        if (!permitted.IsOk || !answer.IsEmpty) // a permitted query is logged later, with its answer
+        bool isLoggedLater = permitted.IsOk && answer.IsEmpty; // by a second call, which has the answer
+        if (!isLoggedLater)
         {
             var reader = new AuditSubject(login.Name, login.Role, instance, address: "");
             string detail = permitted.IsOk ? ReaderReceipt.TextOf(answer.Span) : ReaderReceipt.Source;
@@ -155,8 +155,8 @@ public sealed class AuditRequests
     public (bool IsFull, bool IsFailing) Trouble => _log?.ReadStatus() is { } status ? (status.IsFull, status.Failure is not null) : (false, false);
 
     /// <summary>
-    /// Counts the existing keys with which, according to the log, an earlier release encrypted using CKM_AES_GCM.
-    /// Outside FIPS mode, that release may have used an IV of zeros for all their messages.
+    /// Searches the log for keys that an earlier release used for CKM_AES_GCM encryption. Counts those that still exist.
+    /// Outside FIPS mode, that release may have encrypted every message with an IV of zeros.
     /// </summary>
     public async Task<EarlierGcmUse> FindEarlierGcmUseAsync(CancellationToken cancel)
     {

@@ -78,9 +78,11 @@ public sealed class ClusterRequests
     public async ValueTask<Outcome> ChangeSettingsAsync(CallingInstance caller, IReadOnlyList<(string Name, string Value)> changes, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
-        Outcome<ClusterSettings> wanted = ApplyChanges(ClusterSettings.Default, changes); // only to check and log
+        // Apply the changes to the defaults, only to check and log them. The commit applies them to the real settings.
+        Outcome<ClusterSettings> wanted = ApplyChanges(ClusterSettings.Default, changes);
         // Log only known names and values, not other text that the user has typed.
-        var named = ClusterSetting.All.Where(setting => changes.Any(change => change.Name == setting.Name));
+        var changedNames = changes.Select(change => change.Name);
+        var named = ClusterSetting.All.Where(setting => changedNames.Contains(setting.Name));
         string? detail = wanted.IsOk ? string.Join(' ', named.Select(setting => $"{setting.Name}={setting.Show(wanted.Value)}")) : null;
 
         // Admins must not be asked to approve a change that will fail.
@@ -122,7 +124,7 @@ public sealed class ClusterRequests
     public Outcome MayRequestCertificate(CallingInstance caller) => Permissions.Check(_logins.Current(caller), Permission.RequestCertificate);
 
     /// <summary>Generates the cluster's next TLS key. For admins.</summary>
-    /// <param name="generate">Stores the key with the permission (<see cref="MembershipRequests"/>).</param>
+    /// <param name="generate">Generates the key, and stores it with <see cref="MembershipRequests"/>.</param>
     public ValueTask<Outcome> RequestNextKeyAsync(CallingInstance caller, Func<Mandate, ValueTask<Outcome>> generate) =>
         ChangeCertificateAsync(caller, Permission.RequestCertificate, "request for the next key", generate);
 
@@ -133,8 +135,7 @@ public sealed class ClusterRequests
     public Outcome MayChangeSettings(CallingInstance caller) => Permissions.CheckRole(_logins.Current(caller), Permission.ChangeSettings);
 
     /// <summary>Replaces the cluster's certificate. For admins, with the approvals that changes of the cluster need.</summary>
-    /// <param name="renew">Replaces the certificate, or returns why it can't. It must pass the permission on to the code that writes the
-    /// change (<see cref="MembershipRequests"/>).</param>
+    /// <param name="renew">Replaces the certificate. It must pass the mandate to <see cref="MembershipRequests"/>.</param>
     /// <param name="describe">Names the certificates for approvers. Called only for an admin.</param>
     public ValueTask<Outcome> RenewCertificateAsync(CallingInstance caller, Func<string> describe, Func<Mandate, ValueTask<Outcome>> renew)
     {
@@ -142,7 +143,7 @@ public sealed class ClusterRequests
         return ChangeCertificateAsync(caller, Permission.RenewCertificate, detail: null, renew, operationText);
     }
 
-    // Refuses settings whose format some HSM can't read, or that require a FIPS provider which this HSM lacks.
+    // Refuses the settings if any HSM can't read their format, or if they require a FIPS provider and this HSM has none.
     private Cause? RefuseSettings(ClusterSettings wanted)
     {
         bool lacksFormat = wanted.NeedsForm && _state.Membership.WrittenForm < ClusterSettings.Form;
@@ -154,7 +155,7 @@ public sealed class ClusterRequests
         return wanted.RequireFipsProvider && !_options.FipsProvider ? Refusals.NoFipsProvider : null;
     }
 
-    // Applies the changes to the present settings. `wanted` is the defaults with the same changes, and is only checked.
+    // Applies the changes to the current settings. `wanted` (the same changes on the defaults) is only for RefuseSettings.
     private Proposal<Outcome> ProposeSettings(ISealedView view, ClusterSettings wanted, IReadOnlyList<(string Name, string Value)> requested)
     {
         ClusterSettings settings = ApplyChanges(_state.Settings, requested).Value;

@@ -39,11 +39,15 @@ public sealed class DevelopmentRequests
     public ValueTask<Outcome> InitTokenAsync(CallingInstance caller, ReadOnlyMemory<byte> pin, ReadOnlyMemory<byte> label, CancellationToken cancel)
     {
         // The label ends at a zero byte or is padded with spaces. Bytes that are not UTF-8 become "?".
-        string text = Encoding.UTF8.GetString(label.Span).Split('\0')[0].Replace('\uFFFD', '?').TrimEnd(' ');
+        string untilZero = Encoding.UTF8.GetString(label.Span).Split('\0')[0];
+        string text = untilZero.Replace('\uFFFD', '?').TrimEnd(' ');
         return EmptyAsync(caller, pin, Role.Admin, text, cancel);
     }
 
-    /// <summary>Leaves only admin and the PIN's crypto-user, both with the PIN's password. Their logins continue if they had this password.</summary>
+    /// <summary>
+    /// Deletes all objects and users, except "admin" and the crypto-user that the PIN names. Both get the PIN's password.
+    /// Their logins continue if they already had that password.
+    /// </summary>
     public ValueTask<Outcome> ResetAsync(CallingInstance caller, ReadOnlyMemory<byte> pin, CancellationToken cancel) =>
         EmptyAsync(caller, pin, Role.CryptoUser, label: null, cancel);
 
@@ -53,7 +57,7 @@ public sealed class DevelopmentRequests
         || !_state.Anchors.IsEmpty
         || !_state.Kms.Partners.IsEmpty;
 
-    // Deletes all objects, and all users except "admin" and, for the role CryptoUser, the user that the PIN names.
+    // Deletes all objects and users. Keeps "admin". If the role is CryptoUser, also keeps the user that the PIN names.
     private async ValueTask<Outcome> EmptyAsync(CallingInstance caller, ReadOnlyMemory<byte> pin, Role role, string? label, CancellationToken cancel)
     {
         if (!_isDevelopment)
@@ -89,9 +93,12 @@ public sealed class DevelopmentRequests
         deletedPaths.AddRange(_state.Users.All.Select(user => user.Path).Except(remaining.Select(user => user.Path)));
         IEnumerable<Change> written = remaining.Except(_state.Users.All).Select(user => Change.Put(user.Path, user.Write()));
         IEnumerable<Change> changes = written.Concat(deletedPaths.Select(Change.Delete));
-        foreach (Change[] batch in changes.Chunk(Committer.ChangesPerProposal)) // A failure skips the other batches.
+        foreach (Change[] batch in changes.Chunk(Committer.ChangesPerProposal))
         {
-            done = done.IsOk ? await _committer.TryAsync(_ => Proposal.Write(Outcome.Ok, batch), cancel) : done;
+            if (done.IsOk)
+            {
+                done = await _committer.TryAsync(_ => Proposal.Write(Outcome.Ok, batch), cancel);
+            }
         }
 
         _state.TokenLabel = label;
@@ -110,10 +117,12 @@ public sealed class DevelopmentRequests
         UserRecord? user = _state.Users.Find(role, name);
         if (user is { Failures: 0, Locked: false, TokenKey.IsEmpty: true })
         {
-            byte[] mac = new byte[32]; // remembers a verified password, because verifying the hash is slow
+            // Verifying the hash is slow. So _lastMatches caches a MAC of each user's last verified password.
+            byte[] mac = new byte[32];
             ReadOnlyMemory<byte> hash = user.PasswordHash;
             HmacSha256.Compute(hash.Span, password.Span, mac);
-            if (mac.AsSpan().SequenceEqual(_lastMatches.GetValueOrDefault(user.Path)) || await PasswordHash.VerifyAsync(password, hash, cancel))
+            bool isCached = mac.AsSpan().SequenceEqual(_lastMatches.GetValueOrDefault(user.Path));
+            if (isCached || await PasswordHash.VerifyAsync(password, hash, cancel))
             {
                 _lastMatches[user.Path] = mac;
                 return user;

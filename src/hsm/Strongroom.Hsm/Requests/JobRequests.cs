@@ -33,9 +33,12 @@ public sealed class JobRequests
 
         return FindArguments() is { } arguments ? (arguments, new Mandate(Refuse)) : Unapproved;
 
-        JsonNode? FindArguments() => IsUnchanged() ? _rules.FindApproved(name) : null;
-
-        bool IsUnchanged() => _state.Shared.ByName.GetValueOrDefault(JobRules.Prefix + name)?.Content.Span.SequenceEqual(content.Span) == true;
+        JsonNode? FindArguments()
+        {
+            SharedRecord? job = _state.Shared.ByName.GetValueOrDefault(JobRules.Prefix + name);
+            bool isUnchanged = job is not null && job.Content.Span.SequenceEqual(content.Span);
+            return isUnchanged ? _rules.FindApproved(name) : null;
+        }
 
         Cause? Refuse(ISealedView view) => view.Version(JobRules.MarkPrefix + name) is null || FindArguments() is null ? Unapproved : null;
     }
@@ -53,7 +56,7 @@ public sealed class JobRequests
     public bool HaveHoldersAgreed(string presentSet, string newSet) =>
         _state.ModuleRecords.GetValueOrDefault(JobRules.ConsentPath)?.Content.Span.SequenceEqual(HashConsent(presentSet, newSet)) == true;
 
-    // The hash includes the job's record, so that the holders must agree again if the job is cancelled.
+    // Includes the job's record, so that the share holders' consent ends when the job is cancelled.
     private byte[] HashConsent(string presentSet, string newSet)
     {
         SharedRecord? job = _state.Shared.ByName.GetValueOrDefault(JobRules.Prefix + Files.JobNames.Shares);

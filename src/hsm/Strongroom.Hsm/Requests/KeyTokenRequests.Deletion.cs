@@ -37,7 +37,7 @@ public sealed partial class KeyTokenRequests
     /// <returns>When the key is deleted.</returns>
     public async ValueTask<Outcome<DateTimeOffset>> ScheduleDeletionAsync(CallingInstance caller, KmsCall call, int days, CancellationToken cancel)
     {
-        // 0 days would cancel the deletion. So 0 becomes -1, which is refused and logged as a wrong waiting period.
+        // SetDeletionAsync takes 0 days as a cancellation. Pass -1 instead, which it refuses and logs as invalid.
         Outcome done = await SetDeletionAsync(caller, call, days == 0 ? -1 : days, version: null, cancel);
         return done.IsOk ? _ring.FindDeletionTime(call.Key) ?? _clock.Wall : done.Cause;
     }
@@ -70,7 +70,8 @@ public sealed partial class KeyTokenRequests
         bool cancels = days == 0;
         bool isScheduled = scheduled is { IsCancelled: false };
         bool changesNothing = cancels ? !isScheduled : isScheduled;
-        bool isKnownOrOutdated = version is null ? changesNothing : version <= scheduled?.Version;
+        bool isOutdated = scheduled is not null && version <= scheduled.Version;
+        bool isKnownOrOutdated = version is null ? changesNothing : isOutdated;
         if (isKnownOrOutdated)
         {
             return Proposal.Refuse(Outcome.Ok);

@@ -65,7 +65,7 @@ public sealed partial class KeyTokenRequests
         _maker = new KeyTokenMaker(_secrets, _clock, mode);
     }
 
-    /// <summary>Returns the first key under which the KMS encrypts its own records. Metadata keys are the only keys that leave the HSM.</summary>
+    /// <summary>Writes the original metadata key, which encrypts the KMS's records. Only metadata keys leave the HSM.</summary>
     public Outcome GetMetadataKey(CallingInstance caller, IBufferWriter<byte> output) => RevealMetadataKeys(caller, () =>
         {
             using SecretBuffer key = _secrets.Derive("metadata");
@@ -75,7 +75,7 @@ public sealed partial class KeyTokenRequests
     /// <summary>Writes the metadata keys of the epochs 2 to newest, each as its epoch (8 bytes) and the key.</summary>
     public Outcome GetMetadataKeys(CallingInstance caller, ulong newest, IBufferWriter<byte> output)
     {
-        // The epochs are listed before the caller is checked. So an identity never gets the key of an epoch from after its withdrawal.
+        // List the epochs before checking the caller. Then a withdrawn server never gets the key of a later epoch.
         ulong[] epochs = ListHeldLaterEpochs(newest);
         return RevealMetadataKeys(caller, () =>
         {
@@ -168,7 +168,8 @@ public sealed partial class KeyTokenRequests
                 return Refusals.KmsKeySpec;
             }
 
-            var allowed = _maker.FindAllowedSpec(spec, pairSpec.Row.Usages.First()); // any usage will do; this checks the mode
+            // Checks that the cluster's mode allows the spec. The usage does not matter for that.
+            var allowed = _maker.FindAllowedSpec(spec, pairSpec.Row.Usages.First());
             if (!allowed.IsOk)
             {
                 return allowed.Cause;
@@ -274,10 +275,10 @@ public sealed partial class KeyTokenRequests
     }
 
     /// <summary>
-    /// Receives a server's report that it has no tokens of earlier epochs than this one. When all servers have reported this, older epochs
-    /// can end. A report can name an earlier epoch than the last one, because the server's records may be an older copy.
+    /// Stores the oldest epoch in which a server still has key tokens. An epoch can end when no server needs it.
+    /// The reported epoch can go down, because the server's records may have been replaced by an older copy.
     /// </summary>
-    /// <param name="oldest">The epoch; 0 if the server only asks for the newest epoch.</param>
+    /// <param name="oldest">0 reports nothing, and only asks for the newest epoch.</param>
     /// <returns>The newest epoch.</returns>
     public async ValueTask<Outcome<ulong>> ReportOldestEpochAsync(CallingInstance caller, ulong oldest, CancellationToken cancel)
     {

@@ -90,7 +90,7 @@ public sealed class KmsRotationRequests
 
             DependOnRotation(view);
             return Current.Days == (int)days
-                ? Proposal.Refuse(Outcome.Ok)
+                ? Proposal.Refuse(Outcome.Ok) // succeeds without writing
                 : ProposeIfReadable(Put(Current with { Days = (int)days, Scheduled = _passed.Look().Wall }));
         }
     }
@@ -100,14 +100,14 @@ public sealed class KmsRotationRequests
     {
         Outcome done = _ring.Admit(caller);
 
-        // After admins have accepted an older store, the records can be in an epoch that has not begun again yet.
+        // The server's epoch can be ahead of the cluster's, if admins have accepted an older store.
         reached = Math.Min(reached, _state.Kms.SealingEpoch);
         if (done.IsOk && reached > Math.Max(1, Current.Reached) && CanWrite)
         {
             done = await ChangeAsServerAsync(caller, Events.UseMetadataKey, $"epoch {reached}", _ => ProposeReached(), cancel);
         }
 
-        // Read before MetadataEpoch, so that the answer never has a MetadataEpoch that is older than this value.
+        // Read this before MetadataEpoch, so that the reply's MetadataEpoch is never older than storedEpoch.
         ulong storedEpoch = Current.Reached;
         if (!done.IsOk)
         {
@@ -148,16 +148,24 @@ public sealed class KmsRotationRequests
 
         Proposal<Outcome> EnrolIfDue(EnrolledKmsServer server)
         {
-            Outcome ifNotDue = server.NextKey == next ? Outcome.Ok : Refusals.KmsRotationNotDue;
-            return IsNewIdentityDue(server) ? ProposeNextIdentity(server, next) : Proposal.Refuse(ifNotDue);
+            if (IsNewIdentityDue(server))
+            {
+                return ProposeNextIdentity(server, next);
+            }
+
+            Outcome result = server.NextKey == next ? Outcome.Ok : Refusals.KmsRotationNotDue; // A repetition succeeds.
+            return Proposal.Refuse(result);
         }
 
         Proposal<Outcome> Confirm(EnrolledKmsServer server)
         {
+            if (server.NextKey != next) // already confirmed, so nothing is written
+            {
+                return Proposal.Refuse(Outcome.Ok);
+            }
+
             EnrolledKmsServer confirmed = server with { Key = next, NextKey = null };
-            Change OrderNextEpoch() => Put(Current with { Wanted = _state.Kms.NewestEpoch + 1 });
-            bool isAlreadyConfirmed = server.NextKey != next;
-            return isAlreadyConfirmed ? Proposal.Refuse(Outcome.Ok) : ProposeIfReadable(Put(confirmed), OrderNextEpoch());
+            return ProposeIfReadable(Put(confirmed), Put(Current with { Wanted = _state.Kms.NewestEpoch + 1 }));
         }
     }
 
@@ -165,10 +173,18 @@ public sealed class KmsRotationRequests
 
     private static Change Put(EnrolledKmsServer server) => Change.Put(KmsRecords.PathOfServer(server.Name), KmsRecords.Write(server));
 
-    private bool IsNewIdentityDue(EnrolledKmsServer server) =>
-        Current is { Days: > 0 } rotation && _passed.Look().Since(server.Rotated ?? rotation.Scheduled) >= TimeSpan.FromDays(rotation.Days);
+    private bool IsNewIdentityDue(EnrolledKmsServer server)
+    {
+        if (Current is not { Days: > 0 } rotation)
+        {
+            return false;
+        }
 
-    // Stores a server's next identity, unless that key is already enrolled in another way.
+        var intervalStart = server.Rotated ?? rotation.Scheduled;
+        return _passed.Look().Since(intervalStart) >= TimeSpan.FromDays(rotation.Days);
+    }
+
+    // Stores a server's next identity key. Refuses an enrolled key, unless it already is this server's next key.
     private Proposal<Outcome> ProposeNextIdentity(EnrolledKmsServer server, InstanceKey next) =>
         server.NextKey != next && _state.Kms.FindServerByKey(next) is not null
             ? Proposal.Refuse<Outcome>(Refusals.KmsServerThere)
@@ -181,14 +197,15 @@ public sealed class KmsRotationRequests
     private EnrolledKmsServer? FindServer(ISealedView view, string name) =>
         view.Version(KmsRecords.PathOfServer(name)) is null ? null : _state.Kms.Servers.GetValueOrDefault(name);
 
-    // A change of the rotation may order the next epoch. So it must not share a commit with that epoch's creation.
+    // Makes the commit depend on the rotation record and on the next epoch's record. A change of the rotation may order
+    // that epoch, so it must not share a commit with the epoch's creation.
     private void DependOnRotation(ISealedView view)
     {
         view.Version(KmsRecords.PathOfRotation);
         view.Version(KmsRecords.PathOfEpoch(_state.Kms.NewestEpoch + 1));
     }
 
-    // Makes and logs a change for a KMS server, if it is still enrolled in the transaction.
+    // Commits and logs a change for the calling KMS server. The commit checks that the server is still enrolled.
     private async ValueTask<Outcome> ChangeAsServerAsync(
         CallingInstance caller,
         DetailEvent kind,
@@ -205,6 +222,8 @@ public sealed class KmsRotationRequests
         Proposal<Outcome> Propose(ISealedView view)
         {
             DependOnRotation(view);
+
+            // FindServer makes the commit depend on the server's record.
             return _state.Kms.FindServerByKey(caller.Instance) is { } server && FindServer(view, server.Name) is not null
                 ? change(server)
                 : Proposal.Refuse<Outcome>(Refusals.NotAKmsServer);

@@ -90,8 +90,8 @@ public sealed class KmsServerRequests
     }
 
     /// <summary>
-    /// Withdraws a KMS server. Every HSM refuses its next request. The same commit orders a new metadata key, if all
-    /// HSMs support that, and another server remains to re-encrypt the records.
+    /// Withdraws a KMS server, so that every HSM refuses its next request. The same commit orders a new metadata key.
+    /// That step is skipped if an HSM is too old for it, or if no server remains to re-encrypt the records.
     /// </summary>
     public ValueTask<Outcome> WithdrawAsync(CallingInstance caller, string name, CancellationToken cancel)
     {
@@ -106,9 +106,9 @@ public sealed class KmsServerRequests
         }
     }
 
-    /// <summary>Enrols or withdraws a server. A change that is already made needs no approval.</summary>
-    /// <param name="key">Null to withdraw the server, and to order a new metadata key in the same commit.</param>
-    /// <returns>The oldest epoch whose metadata key no withdrawn server knows.</returns>
+    /// <summary>Enrols or withdraws a server. If nothing would change, no approval is needed.</summary>
+    /// <param name="key">The key to enrol. Null withdraws the server, which also orders a new metadata key.</param>
+    /// <returns>The first epoch whose metadata key is unknown to all withdrawn servers.</returns>
     public async ValueTask<Outcome<ulong>> ChangeAsync(string name, InstanceKey? key, IReadOnlyList<AdminCredential> credentials, CancellationToken cancel)
     {
         Outcome done = Enrolments.IsValidName(name) ? await _committer.TryCatchUpAsync(cancel) : Refusals.KmsServerName;
@@ -130,12 +130,12 @@ public sealed class KmsServerRequests
         return done.IsOk ? _state.Kms.Rotation.Wanted : done.Cause;
 
         Proposal<Outcome> Propose(ISealedView view) =>
-            key is null ? ProposeRemoval(view, name, replacesKey: true) : ProposeEnrolment(view, new(name, key.Value));
+            key is null ? ProposeRemoval(view, name, replacesKey: true) : ProposeEnrolment(view, new EnrolledKmsServer(name, key.Value));
     }
 
     /// <summary>
-    /// Approves a repair of the KMS that no caller of its API may make. This needs as many admins as changes of the cluster do. The audit log contains the
-    /// whole statement.
+    /// Approves a repair of the KMS, which the KMS's API does not allow. It needs the quorum for cluster changes.
+    /// The whole statement is logged.
     /// </summary>
     /// <param name="statement">What is approved, in one line.</param>
     /// <returns>The proof of the approval for the KMS.</returns>
@@ -164,7 +164,8 @@ public sealed class KmsServerRequests
     // Deletes a server's records. With replacesKey, it also orders a new epoch, and so a new metadata key.
     private Proposal<Outcome> ProposeRemoval(ISealedView view, string name, bool replacesKey)
     {
-        view.Version(KmsRecords.PathOfRotation); // these two calls make the change depend on the records
+        // Make the commit depend on the rotation record and on the next epoch's record.
+        view.Version(KmsRecords.PathOfRotation);
         view.Version(KmsRecords.PathOfEpoch(_state.Kms.NewestEpoch + 1));
         MetadataRotation rotation = _state.Kms.Rotation with { Wanted = _state.Kms.NewestEpoch + 1 };
         if (view.Version(KmsRecords.PathOfServer(name)) is null)

@@ -43,8 +43,8 @@ public sealed class LoginRequests
     }
 
     /// <summary>
-    /// Attaches an instance on a new connection. The instance proves its key with an Ed25519 signature over "strongroom attach v1", 0, the
-    /// challenge, the cluster id, 0, the HSM id.
+    /// Attaches an instance on a new connection. The instance proves its key with an Ed25519 signature, which covers the
+    /// challenge and the ids of this cluster and HSM.
     /// </summary>
     /// <param name="challenge">The challenge that this HSM has generated for this connection; valid only once.</param>
     /// <param name="signature">64 bytes.</param>
@@ -83,7 +83,7 @@ public sealed class LoginRequests
     }
 
     /// <summary>Reports that a connection of the instance has ended. After the last one, the instance's state is kept for a minute.</summary>
-    /// <param name="isCutOff">Whether the HSM has ended the connection. Then session objects are kept for longer.</param>
+    /// <param name="isCutOff">True if the HSM closed the connection. Session objects then outlast that minute.</param>
     public void Detach(CallingInstance caller, bool isCutOff = false) => _instances.Detach(caller, isCutOff);
 
     /// <summary>C_Login with "user:password". The password hash takes tens of milliseconds by design.</summary>
@@ -154,7 +154,7 @@ public sealed class LoginRequests
 
     public Outcome<Ticket> RenewTicket(CallingInstance caller) => _loginService.RenewTicket(caller);
 
-    /// <summary>Requires a login for a Unix socket, because the HSM can't limit its peer's kernel resources.</summary>
+    /// <summary>A Unix socket needs a login, because the HSM can't limit the kernel resources that its client uses.</summary>
     public Outcome MayUseLocalSocket(CallingInstance caller) => Permissions.Check(_logins.Current(caller), Permission.UseLocalSocket);
 
     /// <summary>Returns the refusal to show. "Not logged in" is replaced by the reason why the login ended.</summary>
@@ -165,7 +165,7 @@ public sealed class LoginRequests
     }
 
     /// <summary>C_SetPIN. Changes the logged-in user's own password. Other logins of the user end. This login needs a new ticket.</summary>
-    /// <param name="request">The number of the request in its instance, by which a repetition is recognised. 0: no number.</param>
+    /// <param name="request">The client's number for the request, used to detect a repetition. 0 if it has none.</param>
     public async ValueTask<Outcome> SetPinAsync(
         CallingInstance caller,
         SessionId session,
@@ -177,7 +177,7 @@ public sealed class LoginRequests
     {
         AuditSubject who = caller.Subject;
         Outcome? result = session.IsReadWrite ? await _loginService.SetPinAsync(caller, oldPin, newPin, request, cancel) : (Outcome)Refusals.SessionReadOnly;
-        if (result is not { } done) // an earlier attempt of this request has made the change
+        if (result is not { } done) // Null means that an earlier attempt of this request has made the change.
         {
             return Outcome.Ok;
         }
@@ -214,7 +214,7 @@ public sealed class LoginRequests
 
     private void LogLogin(CallingInstance caller, LoginType type, ReadOnlyMemory<byte> pin, Rv result)
     {
-        ref var counter = ref result == Rv.Ok ? ref _loginsDone : ref _loginsRefused;
+        ref var counter = ref (result == Rv.Ok ? ref _loginsDone : ref _loginsRefused);
         Interlocked.Increment(ref counter);
         Role requestedRole = type == LoginType.SecurityOfficer ? Role.Admin : Role.CryptoUser;
         Outcome<(string Name, ReadOnlyMemory<byte> Password)> split = _users.SplitPin(pin, requestedRole);

@@ -12,7 +12,7 @@ public sealed partial class MembershipRequests
     /// <summary>The cluster's next TLS key, encrypted like <see cref="ClusterCertificate.SealedKey"/>; null if none was generated.</summary>
     public ReadOnlyMemory<byte>? NextKey => _membership.NextKey?.SealedKey;
 
-    /// <summary>Stores a key pair as the cluster's next TLS key, unless there is one. Returns the stored key.</summary>
+    /// <summary>Returns the cluster's next TLS key. If there is none yet, first stores the generated one.</summary>
     public async ValueTask<Outcome<ReadOnlyMemory<byte>>> KeepNextKeyAsync(Mandate mandate, ReadOnlyMemory<byte> generated, CancellationToken cancel)
     {
         Outcome done = await _committer.TryAsync(mandate, Propose, cancel);
@@ -26,10 +26,10 @@ public sealed partial class MembershipRequests
         Proposal<Outcome> Propose(ISealedView view) =>
             _membership.NextKey is null
                 ? Proposal.Write(Outcome.Ok, Change.Put(NextKeyRecord.Path, new NextKeyRecord(generated).Write()))
-                : Proposal.Refuse(Outcome.Ok);
+                : Proposal.Refuse(Outcome.Ok); // succeeds without writing
     }
 
-    /// <summary>Replaces the certificate of all HSMs. It and the certificate of its CA are in PEM.</summary>
+    /// <summary>Replaces the certificate of all HSMs. Both certificate parameters are PEM.</summary>
     /// <param name="mandate">Permission for this change. Null while the cluster is being initialized and has no admin yet.</param>
     /// <param name="nextKey">The cluster's next key, if the certificate is for that key. It then replaces the present key.</param>
     public async ValueTask<Outcome> ReplaceCertificateAsync(
@@ -49,7 +49,8 @@ public sealed partial class MembershipRequests
                     return Proposal.Write(Outcome.Ok, Put(current with { Certificate = certificate, CustomerCa = customerCa }));
                 }
 
-                return _membership.NextKey is { } stored && stored.SealedKey.Span.SequenceEqual(next.Span)
+                bool isStillNextKey = _membership.NextKey is { } stored && stored.SealedKey.Span.SequenceEqual(next.Span);
+                return isStillNextKey
                     ? Proposal.Write(Outcome.Ok, [Put(new ClusterCertificate(next, certificate, customerCa)), Change.Delete(NextKeyRecord.Path)])
                     : Proposal.Refuse<Outcome>(Refusals.HsmsChanged);
             },

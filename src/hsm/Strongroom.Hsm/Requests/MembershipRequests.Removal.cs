@@ -12,9 +12,9 @@ namespace Strongroom.Hsm.Requests;
 public sealed partial class MembershipRequests
 {
     /// <summary>
-    /// Agrees to the removal of another HSM. This is the first step of a removal; after it, the other HSM may destroy its keys. Admins must
-    /// approve this, unless the setting auto-join is on. This HSM then stays in the cluster, even if it was to be removed too. So if
-    /// several removals run at the same time, there is always one HSM that keeps the cluster's keys.
+    /// Lets another HSM leave and destroy its keys. This is the first step of a removal. Admins must approve it, unless
+    /// the setting auto-join is on. If this HSM was leaving too, it now stays. So one HSM always keeps the cluster's keys,
+    /// even if several removals run at the same time.
     /// </summary>
     public async ValueTask<Outcome> ReleaseAsync(string hsm, IReadOnlyList<AdminCredential> credentials, CancellationToken cancel)
     {
@@ -54,15 +54,14 @@ public sealed partial class MembershipRequests
         }
     }
 
-    /// <summary>States that this HSM has destroyed nothing after <see cref="LeaveAsync"/>. Other HSMs can rely on it again.</summary>
+    /// <summary>Undoes <see cref="LeaveAsync"/>, so that other HSMs rely on this one again. It must still have its keys.</summary>
     public async ValueTask<Outcome> StayAsync(CancellationToken cancel) =>
         await CatchUpAndCommitAsync(NoPermissionNeeded, view => Proposal.Write(Outcome.Ok, ClearOwnLeavingMark(view)), cancel);
 
     /// <summary>
-    /// Removes an HSM from the cluster, and begins a new epoch. So no copy of the removed HSM's disk or backups can decrypt later records.
-    /// Admins must approve this. If the setting auto-join is on, no approval is needed for an HSM that has proved that it was erased,
-    /// because it has already lost its keys. An HSM that was already removed can be removed again, so that an interrupted removal can
-    /// continue.
+    /// Removes an HSM from the cluster and begins a new epoch, so that its disk and backups can't decrypt later records.
+    /// Admins must approve this. The exception is an HSM that has proved its erasure, if the setting auto-join is on.
+    /// Removing an HSM a second time succeeds, so that an interrupted removal can continue.
     /// </summary>
     /// <param name="nextEpoch">Returns the key of the next epoch for the members that stay. It is called again if the store changes meanwhile.</param>
     public async ValueTask<Outcome> WithdrawAsync(
@@ -133,7 +132,7 @@ public sealed partial class MembershipRequests
         return isErased ? StolenMachines.RefuseReceipt(_state, view, hsm) : null;
     }
 
-    // Writes the cluster's record without changes. The commit creates a head that is encrypted under the key of the new epoch.
+    // Forces a commit by rewriting the cluster's record unchanged. The commit encrypts the head with the new epoch's key.
     private async ValueTask SealUnderNewEpochAsync()
     {
         CommitResult<bool> begun = await _committer.CommitAsync(_ => Proposal.Write(true, Change.Put(CreationRecord.Path, _state.Cluster!.Write())));
@@ -146,8 +145,8 @@ public sealed partial class MembershipRequests
 
     private string WithdrawalText(string hsm) => OperationTexts.WithdrawHsm(hsm, _options.Cluster);
 
-    // Returns why an HSM can't leave: no other HSM that stays would have the cluster's keys, or those of its KMS. It is evaluated in the
-    // change that lets the HSM leave. That change therefore depends on the record of every member.
+    // Refuses to let an HSM leave unless a remaining HSM has the cluster's keys and the KMS's keys.
+    // Call it inside the commit. Reading the versions makes that commit depend on every member's records.
     internal Cause? RefuseLeaving(ISealedView view, string hsm)
     {
         foreach (Member member in _membership.Members.Values)
@@ -177,8 +176,7 @@ public sealed partial class MembershipRequests
     // Whether a member has the KMS's current domain key, or there is no such key.
     private bool HasTokenKeys(Member member) => _state.Kms.Epochs.IsEmpty || _state.Kms.HasKey(member.Hsm, _state.Kms.SealingEpoch);
 
-    // Writes a removal record but keeps the member's record. A member with both counts as leaving, and released HSMs
-    // can already read both.
+    // A member counts as leaving if it also has a WithdrawnRecord. That needs no new record type, so older HSMs can read it.
     private Change MarkAsLeaving(string hsm)
     {
         var leaving = new WithdrawnRecord(WithdrawnRecord.PathOf(_membership.Members[hsm].IdentityKey), hsm, _options.Clock.GetUtcNow(), IsErased: false);

@@ -57,10 +57,15 @@ public sealed partial class MembershipRequests
     /// <summary>Writes the first member and the cluster's certificate, if there are none.</summary>
     public async ValueTask WriteFirstMemberAsync(Member first, ClusterCertificate certificate)
     {
-        ThrowIfUnconfirmed(await _committer.CommitAsync(_ => _membership.Certificate is null ? WriteFirstRecords() : Proposal.Refuse(true)));
+        ThrowIfUnconfirmed(await _committer.CommitAsync(Propose));
 
-        Proposal<bool> WriteFirstRecords()
+        Proposal<bool> Propose(ISealedView view)
         {
+            if (_membership.Certificate is not null)
+            {
+                return Proposal.Refuse(true); // succeeds without writing
+            }
+
             Change[] member = _membership.Members.IsEmpty ? [Put(first), .. RaiseForm([first])] : [];
             return Proposal.Write(true, [Put(certificate), .. member]);
         }
@@ -76,9 +81,9 @@ public sealed partial class MembershipRequests
                     return Proposal.Refuse(true); // not a member, so nothing is written
                 }
 
-                Member moved = existing with { Address = address, Port = port, RecordForm = Member.NewestForm };
-                Change[] member = existing == moved ? [] : [Put(moved)];
-                Change[] changes = [.. member, .. RaiseForm([moved, .. MembersExcept(hsm)])];
+                Member updated = existing with { Address = address, Port = port, RecordForm = Member.NewestForm };
+                Change[] member = existing == updated ? [] : [Put(updated)];
+                Change[] changes = [.. member, .. RaiseForm([updated, .. MembersExcept(hsm)])];
                 return Proposal.Write(true, changes);
             })
         );
@@ -105,7 +110,8 @@ public sealed partial class MembershipRequests
             return Proposal.Refuse<Outcome>(refusal);
         }
 
-        return _membership.Members.ContainsKey(wanted.Hsm) ? Proposal.Refuse(Outcome.Ok) : Proposal.Write(Outcome.Ok, Put(wanted));
+        bool isMember = _membership.Members.ContainsKey(wanted.Hsm); // Then it succeeds without writing.
+        return isMember ? Proposal.Refuse(Outcome.Ok) : Proposal.Write(Outcome.Ok, Put(wanted));
     }
 
     private Cause? RefuseAdmission(Member wanted)
@@ -135,12 +141,12 @@ public sealed partial class MembershipRequests
         return wanted.RecordForm < _membership.WrittenForm ? Refusals.HsmTooOld : null;
     }
 
-    // Applies other HSMs' commits, then commits the change. Otherwise a refusal, which writes nothing, could rest on
-    // outdated data without the store noticing.
+    // Applies other HSMs' commits before it commits the change. A refusal writes nothing, so the store would not notice
+    // if it were based on outdated data.
     private async ValueTask<Outcome> CatchUpAndCommitAsync(Mandate mandate, Func<ISealedView, Proposal<Outcome>> change, CancellationToken cancel) =>
         (await _committer.TryCatchUpAsync(cancel)).Cause ?? await _committer.TryAsync(mandate, change, cancel);
 
-    // Checks the admins' credentials. If there are none, the setting auto-join permits the step where that is allowed.
+    // Checks the admins' credentials. With allowsAutoJoin, the setting auto-join can replace missing credentials.
     private async ValueTask<Outcome<Mandate>> PermitAsync(
         IReadOnlyList<AdminCredential> credentials,
         bool allowsAutoJoin,

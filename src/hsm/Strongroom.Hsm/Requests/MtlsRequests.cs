@@ -50,8 +50,8 @@ public sealed class MtlsRequests
     }
 
     /// <summary>Registers a trust anchor.</summary>
-    /// <param name="read">Reads and checks its certificates. Called only if the caller may register them. PEM; issuing CA first, root
-    /// last.</param>
+    /// <param name="read">Checks the anchor's certificates and returns them in PEM, from the issuing CA to the root.
+    /// It is called only if the caller may register them.</param>
     /// <param name="describe">Names the certificates for approvers.</param>
     public async ValueTask<Outcome<ClientTrustAnchor>> RegisterAnchorAsync(
         CallingInstance caller,
@@ -79,7 +79,7 @@ public sealed class MtlsRequests
     {
         AuditSubject who = caller.Subject;
 
-        // References are used again, so the operation also names the certificates.
+        // A later anchor can get the same reference. So the text that admins approve also identifies the certificates.
         string fingerprintText = _state.Anchors.TryGetValue(reference, out ClientTrustAnchor? anchor)
             ? $" with the SHA-256 {SignerKey.Fingerprint(Encoding.UTF8.GetBytes(anchor.Certificates))}"
             : "";

@@ -75,7 +75,7 @@ public sealed class NewAdminRequests
             ?? UserNames.Normalize(name);
         UserRecord? before = normalName.IsOk ? _users.Find(Role.Admin, normalName.Value) : null;
 
-        // The generation of the credentials comes from the data, so that a repeated request is recognised.
+        // Derive the credentials' generation from the request. If the user already has it, this is a repeated request.
         ulong generation = BitConverter.ToUInt64(SHA256.HashData(encrypted.Span));
         if (before?.Generation == generation)
         {
@@ -95,7 +95,7 @@ public sealed class NewAdminRequests
         return done;
     }
 
-    // An existing admin without a registered key can be renewed. Any other name must be allowed for a new admin.
+    // Accepts the name of an existing admin who has no registered key. Checks any other name as that of a new admin.
     private Cause? RefuseTakenName(string name) =>
         _users.Find(Role.Admin, name) is { TokenKey.IsEmpty: true } ? null : _accounts.RefuseNewUser(name, Role.Admin);
 

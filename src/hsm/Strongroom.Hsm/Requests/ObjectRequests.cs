@@ -64,7 +64,7 @@ public sealed class ObjectRequests
         );
 
     /// <summary>Stops a request from storing token objects.</summary>
-    /// <returns>The object that it has already created, or the private key of the pair. <see cref="ObjectHandle.None"/> if there is none.</returns>
+    /// <returns>The object that the request has already created, or None. For a key pair, the private key.</returns>
     public async ValueTask<Outcome<ObjectHandle>> CancelAsync(CallingInstance caller, CreationNumber creation, CancellationToken cancel) =>
         (await _keeper.CancelAsync(caller, creation, cancel)).Then<ObjectHandle>(made => made.Last);
 
@@ -91,8 +91,7 @@ public sealed class ObjectRequests
         return open.IsOk ? _reader.Read(caller, handle, types) : open.Cause;
     }
 
-    /// <param name="request">The number of the request in its instance. With it, a repeated request is recognised and not carried out
-    /// again. 0: it has none.</param>
+    /// <param name="request">The client's number for the request, so that a repetition has no effect. 0 if none.</param>
     public async ValueTask<Outcome> SetAttributesAsync(
         CallingInstance caller,
         SessionId session,
@@ -113,7 +112,7 @@ public sealed class ObjectRequests
         return done;
     }
 
-    /// <summary>Reads attributes of several objects, without secret values. It leaves out objects that the caller can't see or that don't fit.</summary>
+    /// <summary>Reads non-secret attributes of several objects. Skips those that the caller can't see, or that overflow the reply.</summary>
     public Outcome<List<(ObjectHandle Handle, AttributeReading[] Attributes)>> Prefetch(
         CallingInstance caller,
         SessionId session,

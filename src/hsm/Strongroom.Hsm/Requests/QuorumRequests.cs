@@ -48,7 +48,7 @@ public sealed class QuorumRequests
     /// <summary>How many approvals the admins' services need, and how long tokens are valid. No login needed.</summary>
     public QuorumSettings Settings => _state.Quorum;
 
-    /// <summary>Generates a token for this login only. An admin can have one per service, but many for keys.</summary>
+    /// <summary>Generates a token for this login. A user can have only one for each of User, Quorum and Cluster.</summary>
     /// <param name="key">The key, for services that concern a key; else None.</param>
     /// <returns>The approval data. Its SHA-256 is the token, which the approvers sign.</returns>
     public Outcome<ReadOnlyMemory<byte>> GenerateToken(CallingInstance caller, QuorumService service, ObjectHandle key)
@@ -111,7 +111,7 @@ public sealed class QuorumRequests
         ObjectHandle key = _gate.FindKeyOfToken(caller, approvalData.Span);
         Outcome<IReadOnlyList<string>> done = _gate.Approve(caller, approvalData, signatures);
 
-        // Log one event for each known signer. A caller without a login can't make the log grow this way.
+        // Log one event for each known signer. Skip them if the caller has no login, so that it can't flood the log.
         int maxLogged = who.Role == Role.None ? 0 : ClusterLimits.MaxQuorumSignatures;
         IEnumerable<(string? Name, Role Role)> signers =
             from signature in signatures.Take(maxLogged)
@@ -251,7 +251,7 @@ public sealed class QuorumRequests
                 return await _accounts.RegisterQuorumKeyAsync(_gate.Admit(login), login, key, cancel);
             }
 
-            // Passwords must not count as approvals. So a password must not be enough to register an approval key.
+            // This cluster does not accept passwords as approvals. So an admin's password is not enough to register a key.
             string operationText = $"register the approval key with the SHA-256 {SignerKey.Fingerprint(key.Span)}";
             return await _gate.RunAsync(
                 caller,
@@ -262,8 +262,8 @@ public sealed class QuorumRequests
         }
     }
 
-    // Normalizes the user's name in the target; null if the target is invalid. After the name, DeleteKeyOwner has the
-    // new owner, and ReplacePassword has the overlap in seconds.
+    // Normalizes the user's name in the target. Returns null if the target is invalid.
+    // The target is "NAME NEW_OWNER" for DeleteKeyOwner, "NAME OVERLAP_SECONDS" for ReplacePassword, and else "NAME".
     private static NamedOperation? NormalizeUserOperation(NamedOperation operation)
     {
         string[] words = operation.Target.Split(' ');

@@ -84,8 +84,8 @@ public sealed class ReplicaRequests
         return done;
     }
 
-    // Encrypts an export if admins have approved it. Their approval is not used up, because the admin exports again
-    // when the destination's admins have approved.
+    // Encrypts an export if admins have approved it. The approval stays valid (isFinal: false), because the export is
+    // repeated once the destination's admins have approved the import.
     private async ValueTask<Outcome<Replica>> ApproveAndSealAsync(CallingInstance caller, Export export, CancellationToken cancel)
     {
         Outcome<Mandate> permitted = await _gate.AdmitOrRequestAsync(caller, Permission.Replicate, $"send {export.Name} to a clone", isFinal: false, cancel);
@@ -137,7 +137,7 @@ public sealed class ReplicaRequests
 
         if (sent.Path.StartsWith(UserRecord.Prefix, StringComparison.Ordinal))
         {
-            // The user gets new credentials here. So logins from before the user was deleted in this cluster stay ended.
+            // A new Generation keeps old logins invalid, in case this cluster once had the user and deleted it.
             UserRecord user = UserRecord.Read(sent.Path, content.Span.ToArray());
             return new Import(_names.Describe(user), ObjectHandle.None, [], () => RefuseImport(user)) { User = user with { Generation = RandomNumber.Draw() } };
         }
@@ -155,9 +155,10 @@ public sealed class ReplicaRequests
         return new Import(_names.Describe(item, components.Span), item.Handle, record, () => RefuseImport(item));
     }
 
-    private Cause? RefuseImport(UserRecord user) => _state.Users.Find(user.Id) is null ? _accounts.RefuseNewUser(user.Name, user.Role) : Refusals.UserExists;
+    private Cause? RefuseImport(UserRecord user) =>
+        _state.Users.Find(user.Id) is not null ? Refusals.UserExists : _accounts.RefuseNewUser(user.Name, user.Role);
 
-    // Refuses an object that exists already, whose owner or sharers are missing, or that can't be trusted here.
+    // Refuses an object if it already exists, if one of its users is missing, or if it can't be trusted in this cluster.
     private Cause? RefuseImport(HsmObject item)
     {
         if (_state.Objects.TryGet(item.Handle, out _))
@@ -171,7 +172,8 @@ public sealed class ReplicaRequests
 
     private async ValueTask<Outcome<ObjectHandle>> ApproveAndStoreAsync(CallingInstance caller, string path, Import import, CancellationToken cancel)
     {
-        // Admins must not be asked to approve a copy that will fail. Another HSM may have received the key's owner a moment ago.
+        // Check first, so that admins are not asked to approve a copy that will fail.
+        // Catch up before the check, because another HSM may just have imported the key's owner.
         Cause? obstacle = (await _committer.TryCatchUpAsync(cancel)).Cause ?? import.Refuse();
         if (obstacle is not null)
         {
@@ -192,7 +194,7 @@ public sealed class ReplicaRequests
     private Proposal<Outcome<ObjectHandle>> ProposeImport(ISealedView view, string path, Import import)
     {
         view.Version(path); // Makes the commit depend on this record.
-        view.DependOnAll(ObjectRecord.Prefix); // a trusted public key needs its private half
+        view.DependOnAll(ObjectRecord.Prefix); // For a trusted public key, Refuse looks for its private key.
         if (import.Refuse() is { } refusal)
         {
             return Proposal.Refuse<Outcome<ObjectHandle>>(refusal);

@@ -79,8 +79,8 @@ public sealed class RotationRequests
     }
 
     /// <summary>
-    /// Stores this HSM's new wrapping key after its root of trust has changed. The same commit begins a new epoch, so a store that names the
-    /// new key never uses a cluster key that the former one opens.
+    /// Stores this HSM's new wrapping key after its root of trust has changed. The same commit begins a new epoch, so
+    /// that the old wrapping key can't open the cluster key that is used from then on.
     /// </summary>
     public async ValueTask<Outcome> ReplaceWrappingKeyAsync(string hsm, ReadOnlyMemory<byte> key, CancellationToken cancel)
     {

@@ -32,9 +32,10 @@ public sealed class SessionRequests
             | (_state.Users.IsActive ? TokenFlags.UserPinInitialized : 0);
 
         // CK_TOKEN_INFO has space for 16 characters. Use the part of the id that differs between clusters.
-        string id = _options.Cluster[(_options.Cluster.IndexOf('-', StringComparison.Ordinal) + 1)..];
+        int afterPrefix = _options.Cluster.IndexOf('-', StringComparison.Ordinal) + 1;
+        string id = _options.Cluster[afterPrefix..];
         string serial = id.Length > 16 ? id[..16] : id;
-        int minNameAndColon = _state.Users.TakesShortPins ? 0 : 2;
+        int minNameAndColon = _state.Users.TakesShortPins ? 0 : "a:".Length;
         return new TokenInfo(
             Label: _state.TokenLabel ?? "hsm1",
             Model: "Strongroom",
@@ -58,8 +59,8 @@ public sealed class SessionRequests
     }
 
     /// <summary>
-    /// Ends a session and its operations, and deletes its session objects. Closing the last session does not log out, because after a
-    /// restart the HSM may not know all sessions. The client knows them.
+    /// Ends a session and its operations, and deletes its session objects. This never logs out: after a restart, only the
+    /// client knows whether a session is the last one.
     /// </summary>
     public Outcome Close(CallingInstance caller, SessionId session)
     {
@@ -81,6 +82,6 @@ public sealed class SessionRequests
         return open.IsOk ? _sessions.StateOf(caller, session) : open.Cause;
     }
 
-    /// <summary>Returns a session's kept replies (null: the instance's), or null if it can't be opened.</summary>
+    /// <inheritdoc cref="SessionTable.RepliesOf"/>
     public KeptReplies? RepliesOf(CallingInstance caller, SessionId? session) => _sessions.RepliesOf(caller, session);
 }

@@ -36,7 +36,8 @@ public sealed class SharedRecordRequests
 
     private bool IsSupported => _state.Membership.WrittenForm >= SharedRecord.Form;
 
-    /// <summary>Returns the records, ordered by name, and the time since their last change. The version is 0 while an HSM is too old for them.</summary>
+    /// <summary>Returns the records, ordered by name, and the time since their last change.</summary>
+    /// <returns>The version is 0 if any HSM of the cluster is too old to read shared records.</returns>
     public (ulong Version, TimeSpan Age, IEnumerable<SharedRecord> Records) Read()
     {
         SharedRecordSet shared = _guard.VisibleRecords;
@@ -46,7 +47,7 @@ public sealed class SharedRecordRequests
     /// <summary>Returns the content of a record; empty if there is none.</summary>
     public ReadOnlyMemory<byte> Find(string name) => _state.Shared.ByName.GetValueOrDefault(name)?.Content ?? default;
 
-    /// <summary>Records that admins accepted a restored backup, which approves its repository and log settings.</summary>
+    /// <summary>Notes that admins accepted a restored backup. The backup's repository and log settings then count as approved.</summary>
     public void NoteAcceptedBackup() => _guard.NoteAcceptedBackup();
 
     /// <summary>Writes or deletes a record if the records still have this version.</summary>

@@ -77,29 +77,35 @@ public sealed class UserReports
 
     private UserRecord? FindCryptoUser(string name) => _state.Users.FindByRawName(Role.CryptoUser, name);
 
-    // Returns the user's objects whose label or id also occurs on an object of the heir, or one shared with the heir.
-    // After the handover, the heir's programs could find the wrong one, because a search prefers own objects.
+    // Returns the user's objects that have the same label or id as an object that the heir owns or shares.
+    // Once the heir owns them, the heir's programs could find the wrong object, because a search prefers own objects.
     private UserKey[] FindNamesakes(UserRecord user, UserRecord heir)
     {
-        var shared = _state
+        var sharedWithHeir = _state
             .Objects.Handles.Select(_state.Objects.Find)
             .OfType<HsmObject>()
             .Where(item => item.Owner != user.Id && item.SharedWith.Contains(heir.Id));
-        var namesOfHeir = ObjectsOf(heir).Concat(shared).SelectMany(LabelAndIdOf).ToHashSet();
+        var namesOfHeir = ObjectsOf(heir).Concat(sharedWithHeir).SelectMany(LabelAndIdOf).ToHashSet();
         return [.. ObjectsOf(user).Where(item => LabelAndIdOf(item).Any(namesOfHeir.Contains)).Take(MaxNamesakes).Select(ToUserKey)];
     }
 
     private IEnumerable<HsmObject> ObjectsOf(UserRecord user) => _state.Objects.HandlesOf(user.Id).Select(_state.Objects.Find).OfType<HsmObject>();
 
-    // Returns a viewer's next keys: more than fit on a page if possible, so that the caller sees that more follow.
+    // Returns a viewer's next keys. Reads more than one page of them, so that the caller can tell whether more follow.
     private List<ObjectHandle> ReadNextKeys(Viewer viewer, ObjectHandle after)
     {
         var found = new List<ObjectHandle>();
         ObjectIndex? index = _state.Objects.IndexOf(viewer);
         var candidates = new ObjectHandle[KeysPerPage];
         Template everything = Template.Decode([]).Value;
-        while (found.Count <= KeysPerPage && index?.ReadCandidates(everything, after, candidates) is int count and > 0)
+        while (index is not null && found.Count <= KeysPerPage)
         {
+            int count = index.ReadCandidates(everything, after, candidates);
+            if (count == 0)
+            {
+                break;
+            }
+
             found.AddRange(candidates.Take(count).Where(handle => _state.Objects.Find(handle) is { IsKey: true }));
             after = candidates[count - 1];
         }
@@ -107,7 +113,7 @@ public sealed class UserReports
         return found;
     }
 
-    // Summarizes a key. Its record may name deleted users: such an owner is shown as "", and such shares don't count.
+    // Summarizes a key. A deleted owner is shown as "". Shares with deleted users are not counted.
     private UserKey ToUserKey(HsmObject key)
     {
         ReadOnlySpan<byte> label = key.Attributes.Get(AttributeType.Label);

@@ -102,7 +102,8 @@ public sealed class UserRequests
     public ValueTask<Outcome> ChangePasswordAsync(CallingInstance caller, string name, Role role, ReadOnlyMemory<byte> password, CancellationToken cancel) =>
         ChangePasswordAsync(caller, name, role, password, KeyServices.None, cancel);
 
-    /// <summary>Changes a password. The user's public key is no longer used for the withdrawn services.</summary>
+    /// <summary>Changes a password.</summary>
+    /// <param name="withdrawn">The services for which the user's public key stops being valid.</param>
     public async ValueTask<Outcome> ChangePasswordAsync(
         CallingInstance caller,
         string name,
@@ -117,7 +118,7 @@ public sealed class UserRequests
         bool wasLocked = IsLocked(auditName, role);
         Login? login = _logins.Current(caller);
         bool isOwn = login?.Role == role && string.Equals(login.Name, name, StringComparison.OrdinalIgnoreCase);
-        bool isSelfService = isOwn && role != Role.Admin; // an admin's own password is subject to the quorum
+        bool isSelfService = isOwn && role != Role.Admin; // admins need the quorum even for their own password
         Outcome<UserRecord> done = await _gate.RunAsync(
             caller,
             isSelfService ? Permission.ChangeOwnPassword : Permission.ChangePasswords,
@@ -127,7 +128,7 @@ public sealed class UserRequests
         return LogPasswordChange(caller, who, auditName, role, wasLocked, done.WithoutValue(), NamedOperation.Describe(withdrawn));
     }
 
-    /// <summary>Sets a crypto-user's password. The present one and its logins stay valid during the overlap. For admins.</summary>
+    /// <summary>Sets a crypto-user's password. The old one and its logins stay valid for overlapSeconds. For admins.</summary>
     public async ValueTask<Outcome> ReplacePasswordAsync(
         CallingInstance caller,
         string name,

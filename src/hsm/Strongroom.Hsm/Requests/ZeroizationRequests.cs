@@ -43,9 +43,9 @@ public sealed class ZeroizationRequests
         return done;
     }
 
-    /// <summary>Makes the final decision. If the result is OK, its event is durable in the audit log, and the keys must be destroyed.</summary>
+    /// <summary>Decides whether to zeroize. After OK, the event is durable and the caller must destroy the keys.</summary>
     /// <param name="mandate">The permission from <see cref="RunAsync"/>.</param>
-    /// <param name="leaveResult">The result of the check that another HSM has the keys. If it is OK, no other HSM relies on this one any more.</param>
+    /// <param name="leaveResult">OK if another HSM has the keys, and no HSM relies on this one any more.</param>
     public async ValueTask<Outcome> ConfirmAsync(CallingInstance caller, Mandate mandate, Outcome leaveResult)
     {
         if (!leaveResult.IsOk)

@@ -71,7 +71,7 @@ public sealed class CallingInstance
         set => Volatile.Write(ref field, value);
     }
 
-    /// <summary>Replaces a login, or no login, unless it has changed meanwhile.</summary>
+    /// <summary>Replaces the login if it is still <paramref name="before"/>. Null means logged out.</summary>
     internal bool TryReplaceLogin(Login? before, Login? after) => ReferenceEquals(Interlocked.CompareExchange(ref _login, after, before), before);
 
     /// <summary>The address of the instance's newest connection, for the audit log.</summary>
@@ -120,12 +120,12 @@ public sealed class CallingInstance
         }
     }
 
-    /// <summary>Records a context-specific login outside an operation, for one CKA_ALWAYS_AUTHENTICATE use.</summary>
-    /// <param name="ofAnyKind">Whether it is also valid for an operation with a C_…Init function. Programs of earlier releases need this,
-    /// because they do not say which operation they confirm.</param>
+    /// <summary>Permits one use of a CKA_ALWAYS_AUTHENTICATE key, after a login that named no operation.</summary>
+    /// <param name="ofAnyKind">False permits only a single call, such as C_UnwrapKey. True also permits an operation with
+    /// C_…Init. Clients of earlier releases need that, because they never name the operation.</param>
     internal void GrantContextLogin(bool ofAnyKind) => Volatile.Write(ref _contextLogins, ofAnyKind ? ForAnyUse : ForSingleCall);
 
-    /// <summary>Uses up the session's context-specific login for this use, or else the instance's. False if none.</summary>
+    /// <summary>Consumes a context-specific login: the session's if it has one, else the instance's.</summary>
     internal bool TakeContextLogin(SessionId session, Use use, ObjectHandle key)
     {
         if (Sessions.TryGetValue(session, out Session? open) && open.ContextLogins.TryTake(use, key))
@@ -133,6 +133,7 @@ public sealed class CallingInstance
             return true;
         }
 
+        // A single call accepts either kind of the instance's login. An operation with C_…Init accepts only ForAnyUse.
         bool isSingleCall = use is Use.Wrap or Use.Unwrap or Use.Derive or Use.Encapsulate or Use.Decapsulate;
         return isSingleCall
             ? Interlocked.Exchange(ref _contextLogins, NotGranted) != NotGranted

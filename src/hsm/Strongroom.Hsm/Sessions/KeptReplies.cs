@@ -64,7 +64,7 @@ public sealed class KeptReplies
         }
     }
 
-    /// <summary>Whether this part of a multi-part operation is already processed, or comes after a newer one.</summary>
+    /// <summary>Whether this part of a multi-part operation, or a later part, was already processed.</summary>
     public bool IsOutdatedPart(ulong request, ReplyKind kind)
     {
         lock (_lock)
@@ -73,9 +73,9 @@ public sealed class KeptReplies
         }
     }
 
-    /// <summary>Keeps a copy of the reply, and wakes the repetitions that wait for it.</summary>
+    /// <summary>Keeps a copy of the reply, and wakes any repeated request that waits for it.</summary>
     /// <param name="frame">Empty if there is no reply to keep.</param>
-    /// <param name="isFinal">False if a repetition must be executed.</param>
+    /// <param name="isFinal">True if a repeated request gets this reply. False if it must run again.</param>
     public void End(KeptReply reply, ReadOnlySpan<byte> frame, bool isFinal)
     {
         lock (_lock)
@@ -102,10 +102,11 @@ public sealed class KeptReplies
     }
 
     /// <summary>Waits until the request has ended, and writes its reply. Returns false if there is none.</summary>
-    /// <param name="function">The function of a repetition. Null to get any reply without a secret, even one that is not final.</param>
+    /// <param name="function">The function that the client repeats. Only a final reply of that function is written.
+    /// If null, any reply without a secret is written.</param>
     public async ValueTask<bool> TryReplayAsync(ulong request, ulong? function, IBufferWriter<byte> output, CancellationToken cancel)
     {
-        // Looks again after waiting, because a request can end without a reply that is kept.
+        // Find the entry again after each wait, because the request may have ended without keeping its reply.
         while (true)
         {
             Task ended;
@@ -133,7 +134,12 @@ public sealed class KeptReplies
     }
 
     /// <summary>Ages the ended replies, and removes expired ones. The Sweeper calls this every 30 seconds.</summary>
-    internal void ExpireOld() => RemoveWhere(reply => !reply.IsRunning && ++reply.Sweeps >= (reply.IsSecret ? SweepsOfSecret : SweepsOfChange));
+    internal void ExpireOld() =>
+        RemoveWhere(reply =>
+        {
+            int maxSweeps = reply.IsSecret ? SweepsOfSecret : SweepsOfChange;
+            return !reply.IsRunning && ++reply.Sweeps >= maxSweeps;
+        });
 
     internal void ForgetSecrets() => RemoveWhere(reply => reply.IsSecret);
 
@@ -149,10 +155,15 @@ public sealed class KeptReplies
         }
     }
 
-    // Returns a request's newest entry. A null function matches any. Requests above _highestRequest need no search.
+    // Returns the newest entry of a request. A null function matches any function.
     private KeptReply? Find(ulong request, ulong? function)
     {
-        for (int at = _replies.Count - 1; at >= 0 && request <= _highestRequest; at--)
+        if (request > _highestRequest)
+        {
+            return null;
+        }
+
+        for (int at = _replies.Count - 1; at >= 0; at--)
         {
             if (_replies[at].Request == request && (function is null || _replies[at].Function == function))
             {
@@ -163,7 +174,7 @@ public sealed class KeptReplies
         return null;
     }
 
-    // Gives the reply a buffer. Only one secret reply is kept, so a new one replaces the former, and reuses its buffer if it fits.
+    // Gives the reply a buffer. Only one secret reply is kept: a new one removes the former, and may reuse its buffer.
     private bool TryMakeRoom(KeptReply reply, int length)
     {
         KeptReply? former = reply.IsSecret ? _secretReply : null;
@@ -178,9 +189,9 @@ public sealed class KeptReplies
 
         Remove(former);
         int size = reply.IsSecret ? length + SpareBytes : length;
-        bool hasRoom = _bytes.TryAdd(size + BytesOfEntry); // Short replies are kept even without room.
+        bool hasRoom = _bytes.TryAdd(size + BytesOfEntry);
         reply.Charged = hasRoom ? size + BytesOfEntry : 0;
-        if (!hasRoom && length > ShortReply)
+        if (!hasRoom && length > ShortReply) // Short replies are kept even without room.
         {
             return false;
         }
@@ -189,10 +200,10 @@ public sealed class KeptReplies
         return true;
     }
 
-    // Removes the oldest replies above the limit, except running and secret ones. The limit is lower once a quarter of
-    // the memory for replies is used, because the rest is reserved for multi-part output.
+    // Removes the oldest replies above the limit, except running and secret ones.
     private void RemoveOldest(KeptReply newest)
     {
+        // Keep fewer replies once a quarter of their memory is used. The rest is reserved for multi-part output.
         int keptCount = _bytes.Count > SessionLimits.KeptOutput / 4 ? _minCount : _maxCount;
         for (int at = _replies.Count - keptCount - 1; at >= 0; at--)
         {

@@ -17,7 +17,7 @@ internal sealed record Login(UserId User, string Name, Role Role, ulong Generati
     /// <summary>Call this before the user's credentials are changed from this login. The change will then not end the login.</summary>
     public void AcceptNextGeneration(ulong generation) => Volatile.Write(ref _nextGeneration, generation);
 
-    /// <summary>Whether the user still has the credentials of this login, or credentials that were set from this login.</summary>
+    /// <summary>Whether the user's credentials are unchanged since this login, or were changed by this login.</summary>
     public bool MatchesCredentials(UserRecord user) =>
         user.Role == Role && (user.Generation == Generation || user.Generation == Volatile.Read(ref _nextGeneration));
 

@@ -50,7 +50,7 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
             return Refusals.LoginOfDeletedUser;
         }
 
-        // During an overlap, logins with the former password stay valid.
+        // After a password change, the former password can stay valid for a time. So can the logins that used it.
         if (!login.MatchesCredentials(user) && FormerPassword.FindValid(user, state, clock.Wall)?.Generation != login.Generation)
         {
             return Refusals.LoginOfOldPassword;
@@ -86,7 +86,7 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
     }
 
     /// <summary>Returns what ended the instance's last login; null if it was a logout, or if there was no login.</summary>
-    /// <remarks>The cause is determined again, because a user is deleted in two steps, and the first one looks like a changed password.</remarks>
+    /// <remarks>The stored cause can be outdated: the first step of deleting a user looks like a password change.</remarks>
     public Cause? WhatEnded(CallingInstance caller) => caller.Ended is { } ended ? WhyInvalid(ended.Login) ?? ended.Cause : null;
 
     /// <summary>Logs an instance in, unless its login has changed meanwhile.</summary>
@@ -114,9 +114,9 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
     public bool HasChangedPin(CallingInstance caller, ulong request) =>
         request != 0 && state.Recent.TryGet(new CreationId(caller.Instance, CreationNumber.OfChange(request)), out _);
 
-    /// <summary>Returns a record that identifies a repeated C_SetPIN, and one that continues the login, if any.</summary>
+    /// <summary>Returns the records of a C_SetPIN. The first detects a repetition. The second keeps the login valid.</summary>
     /// <param name="request">0 if the client does not repeat the request.</param>
-    /// <param name="generation">Of the new credentials. The records store it in place of an object handle.</param>
+    /// <param name="generation">The generation of the new credentials. It is stored in the records' handle field.</param>
     public DoneRequest[] RecordsOfPinChange(CallingInstance caller, ulong request, Login? login, ulong generation)
     {
         if (request == 0)
@@ -128,8 +128,8 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
         return login is null ? [done] : [done, done with { Request = new CreationId(caller.Instance, CreationNumber.OfGeneration(login.Generation)) }];
     }
 
-    // If this instance changed the user's PIN, returns its login with the new credentials, else null. So the login
-    // survives even if the HSM that made the change fails before it issues a new ticket.
+    // Returns the login with its new credentials if this instance has changed the user's PIN, else null.
+    // This keeps the login valid when an HSM fails after it changes the PIN, but before it issues a new ticket.
     private Login? ContinueAfterPinChange(CallingInstance caller, Login login)
     {
         if (!state.Recent.TryGet(new CreationId(caller.Instance, CreationNumber.OfGeneration(login.Generation)), out RecentCreations.Result change))
@@ -137,12 +137,12 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
             return null;
         }
 
-        ulong newGeneration = change.First.Value; // stored in place of a handle
+        ulong newGeneration = change.First.Value; // RecordsOfPinChange stores the generation in the handle field.
         var next = new Login(login.User, login.Name, login.Role, newGeneration, login.PasswordGiven) { Epoch = login.Epoch };
         return IsValid(next) ? next : null;
     }
 
-    // Remembers why a login ended. Each cause is logged only once, because every connection presents the same ticket.
+    // Remembers why a login ended. Logs each cause only once, although every connection of the instance runs into it.
     private void RecordEnd(CallingInstance caller, Login login, Cause cause)
     {
         bool isNew = caller.Ended?.Cause != cause;

@@ -134,7 +134,7 @@ internal sealed class Session(SessionId id, Budget budget) : IDisposable
         }
     }
 
-    // Call it with _lock held. If it returns no refusal, the budget counts the operation.
+    // Charges the operation to the budget, or returns why it can't be opened. The caller must hold _lock.
     private Cause? ReservePlace(OpenOperation operation)
     {
         if (_closed)

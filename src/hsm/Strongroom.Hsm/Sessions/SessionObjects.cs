@@ -20,8 +20,8 @@ internal sealed class SessionObjects(Tally tally)
 
     public HsmObject? Find(ObjectHandle handle) => _byHandle.GetValueOrDefault(handle);
 
-    /// <summary>Reserves room for new objects. Use it with <see cref="AddReserved"/>, or return it with <see cref="Release"/>.</summary>
-    /// <returns>False if they would exceed the HSM's limit or this instance's. The instance's limit ignores other reservations.</returns>
+    /// <summary>Reserves room for new objects. Afterwards, call <see cref="AddReserved"/> or <see cref="Release"/>.</summary>
+    /// <returns>False if a limit would be exceeded. Other reservations count only towards the HSM's limit.</returns>
     public bool TryReserve(int count) => count == 0 || (Count + count <= SessionLimits.ObjectsPerInstance && tally.TryAdd(count));
 
     public void Release(int count) => tally.Subtract(count);

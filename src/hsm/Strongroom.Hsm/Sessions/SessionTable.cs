@@ -10,7 +10,8 @@ internal sealed class SessionTable(Logins logins, Action<ObjectHandle> forgetKey
             return session;
         }
 
-        if (id.Value < 2) // An id is twice a positive number, plus 1 for a read-write session.
+        const int LowestId = 2; // The lowest bit marks a read-write session. The other bits are a positive number.
+        if (id.Value < LowestId)
         {
             return Refusals.SessionUnknown;
         }
@@ -66,10 +67,11 @@ internal sealed class SessionTable(Logins logins, Action<ObjectHandle> forgetKey
         caller.Objects.RemoveWhere(_ => true, forgetKey);
     }
 
-    /// <summary>Returns a session's kept replies (null: the instance's), or null if it can't be opened.</summary>
+    /// <summary>Returns the kept replies of a session, or of the instance if no session is given.</summary>
+    /// <returns>Null if the session can't be opened.</returns>
     public KeptReplies? RepliesOf(CallingInstance caller, SessionId? id)
     {
-        // If the login has ended, this clears its secret replies.
+        // Called for its side effect: if the login has become invalid, Current clears the replies that contain secrets.
         _ = logins.Current(caller);
         if (id is not { } sessionId)
         {

@@ -11,7 +11,6 @@ internal sealed class Sweeper(Instances instances, ClusterView state, Committer 
     /// <summary>Runs until it is cancelled, or the store has stopped.</summary>
     public Task RunAsync(CancellationToken cancel) => Background.RepeatAfterPauseAsync(Interval, clock, SweepAsync, cancel);
 
-    // After a temporary failure, such as a full disk, the next sweep removes the remaining records.
     private async Task SweepAsync(CancellationToken cancel)
     {
         instances.Sweep();
@@ -24,7 +23,7 @@ internal sealed class Sweeper(Instances instances, ClusterView state, Committer 
             }
         }
 
-        // Deletes the expired requests in batches, until none is left or a commit fails.
+        // Delete the expired requests in batches. If a commit fails, for example on a full disk, the next sweep continues.
         Outcome removed = Outcome.Ok;
         while (removed.IsOk && state.ExpiredRequests(Committer.ChangesPerProposal) is { Count: > 0 } expired)
         {

@@ -86,7 +86,7 @@ internal sealed class Tickets(ClusterKeys keys, Clock clock, MembershipView memb
         Moment now = clock.Now;
         TimeSpan age = now.Since(issued);
 
-        // The wall clock of another host may be slow. This must not make a login younger than the ticket states.
+        // If the hosts' wall clocks differ, the ticket's age can be negative. That must not make the login younger.
         TimeSpan sincePassword = passwordAge + (age > TimeSpan.Zero ? age : TimeSpan.Zero);
         var passwordGiven = new Moment(now.BootId, now.SinceBoot - sincePassword, now.Wall - sincePassword);
         bool hasEpoch = reader.PeekState() != CborReaderState.EndArray; // tickets of an earlier format have none

@@ -56,7 +56,13 @@ internal sealed record ClusterSetting(
         Func<ClusterSettings, bool, ClusterSettings> change,
         bool isOpen = false,
         bool isOfFipsMode = false
-    ) => new(name, settings => isOn(settings) ? On : Off, (settings, value) => value is On or Off ? change(settings, value == On) : null, isOpen, isOfFipsMode);
+    )
+    {
+        return new ClusterSetting(name, ShowValue, ChangeValue, isOpen, isOfFipsMode);
+
+        string ShowValue(ClusterSettings settings) => isOn(settings) ? On : Off;
+        ClusterSettings? ChangeValue(ClusterSettings settings, string value) => value is On or Off ? change(settings, value == On) : null;
+    }
 
     // Sets the login age. "off" is valid and means no limit. Returns null for an invalid value.
     private static ClusterSettings? ChangeLoginAge(ClusterSettings settings, string value)
@@ -96,6 +102,7 @@ internal sealed record ClusterSetting(
             return null;
         }
 
-        return count > 0 && count <= MaxDays * TimeSpan.TicksPerDay / ticksPerUnit ? new TimeSpan(count * ticksPerUnit) : null;
+        long maxCount = MaxDays * TimeSpan.TicksPerDay / ticksPerUnit;
+        return count > 0 && count <= maxCount ? new TimeSpan(count * ticksPerUnit) : null;
     }
 }

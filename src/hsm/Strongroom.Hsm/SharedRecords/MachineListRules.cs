@@ -53,7 +53,8 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
         before is { Stage: ListedMachine.Member, IsBeingRemoved: false, IsStolen: false }
         && before.Address != after.Address
         && before.Hsms.SequenceEqual(after.Hsms)
-        && before with { Address = after.Address, Certificate = after.Certificate, Hsms = after.Hsms } == after; // == compares Hsms by reference
+        // No other field may differ. Hsms is copied too, because == would compare it by reference.
+        && before with { Address = after.Address, Certificate = after.Certificate, Hsms = after.Hsms } == after;
 
     // Checks a change of a machine that keeps its zone, address, certificate and etcd.
     private Requirement CheckUpdate(ListedMachine before, ListedMachine after)
@@ -75,7 +76,8 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
             return Refused;
         }
 
-        // A resumed removal skips the HSMs of a leaving machine. Only their withdrawal replaces the cluster key.
+        // A machine's HSMs must be withdrawn before it reaches the stage Leaving, because that replaces the cluster key.
+        // A removal that resumes at this stage would skip them.
         if (after.Stage == ListedMachine.Leaving && before.Stage != ListedMachine.Leaving && HasHsm(before))
         {
             return Refused;
@@ -84,7 +86,7 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
         bool isMarkedNow = isStolenNow || (after.IsBeingRemoved && !before.IsBeingRemoved);
         if (after.Stage == ListedMachine.Leaving || (isMarkedNow && after.Stage == before.Stage))
         {
-            return new(MachineOperationTexts.Remove(before.Name, before.Address, before.ComputePin()), IsStep: true);
+            return new Requirement(MachineOperationTexts.Remove(before.Name, before.Address, before.ComputePin()), IsStep: true);
         }
 
         if (before.Stage == ListedMachine.Joining && after.Stage == ListedMachine.Member)
@@ -96,28 +98,41 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
     }
 
     // A removal withdraws the listed HSMs. So a stolen machine must not list another machine's HSM in place of its own.
-    private bool ClaimsForeignHsm(ListedMachine before, ListedMachine after) =>
-        after.Hsms.Except(before.Hsms).Any(hsm => ListMachinesOf(before.Store).Any(other => other.Hsms.Contains(hsm)));
+    private bool ClaimsForeignHsm(ListedMachine before, ListedMachine after)
+    {
+        return after.Hsms.Except(before.Hsms).Any(IsAlreadyListed);
 
-    // Whether admins have approved treating a machine that is being removed as stolen. That approval names only the
-    // machine, so CheckUpdate also requires the approval of the removal, which names the certificate.
+        bool IsAlreadyListed(string hsm) => ListMachinesOf(before.Store).Any(other => other.Hsms.Contains(hsm));
+    }
+
+    // Whether admins have approved marking this machine as stolen during its removal. That approval has only the machine's
+    // name. So CheckUpdate also requires the removal's approval, which identifies the certificate.
     private bool MayMarkAsStolen(ListedMachine before, ListedMachine after) =>
         after.IsBeingRemoved
         && after.Stage == before.Stage
         && requests.Permit(MachineOperationTexts.TreatAsStolen(before.Name), QuorumService.Cluster, isFinal: false) is not null;
 
-    // Whether the update unlists an HSM or the KMS server. A resumed removal withdraws only those that are listed.
-    private bool HidesFromRemoval(ListedMachine before, ListedMachine after) =>
-        before.Hsms.Except(after.Hsms).Any(state.Membership.Members.ContainsKey) || (before.KmsServer is not null && before.KmsServer != after.KmsServer);
+    // Whether the update drops a member HSM or the KMS server from the record. A resumed removal would then miss it.
+    private bool HidesFromRemoval(ListedMachine before, ListedMachine after)
+    {
+        bool dropsMember = before.Hsms.Except(after.Hsms).Any(state.Membership.Members.ContainsKey);
+        return dropsMember || (before.KmsServer is not null && before.KmsServer != after.KmsServer);
+    }
 
-    // Whether this is the first machine of a new etcd. It lists itself after init, a move, a restore or a recovery.
-    private bool IsFirstOfNewEtcd(ListedMachine? displaced, ListedMachine first) =>
-        !ListMachinesOf(first.Store).Any() && (displaced is null || displaced.Store == ListedMachine.Removed || IsOfAbandonedEtcd(displaced));
+    // Whether this is the first machine of a new etcd. Such a machine lists itself after init, move, restore or recovery.
+    private bool IsFirstOfNewEtcd(ListedMachine? displaced, ListedMachine first)
+    {
+        bool isNewEtcd = !ListMachinesOf(first.Store).Any();
+        return isNewEtcd && (displaced is null || displaced.Store == ListedMachine.Removed || IsOfAbandonedEtcd(displaced));
+    }
 
-    // Whether the machine's etcd is out of use: its other machines have no HSM. The machine itself has none either, or
-    // it has the cluster's only HSM, as the survivor of a recovery. A machine that only leaves does not count.
-    private bool IsOfAbandonedEtcd(ListedMachine machine) =>
-        !ListMachinesOf(machine.Store).Any(other => other.Name != machine.Name && HasHsm(other)) && (!HasHsm(machine) || state.Membership.IsAlone);
+    // Whether the machine's etcd is out of use: no machine of that etcd has an HSM. There is one exception: after a
+    // recovery, this machine may have the cluster's only HSM. It is not enough that this machine leaves the etcd.
+    private bool IsOfAbandonedEtcd(ListedMachine machine)
+    {
+        bool othersHaveHsms = ListMachinesOf(machine.Store).Any(other => other.Name != machine.Name && HasHsm(other));
+        return !othersHaveHsms && (!HasHsm(machine) || state.Membership.IsAlone);
+    }
 
     private IEnumerable<ListedMachine> ListMachinesOf(string store) =>
         state
@@ -135,7 +150,7 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
             .FirstOrDefault(Adds);
         return approved is null ? Refused : new(approved, IsStep: true);
 
-        // The approved text names the root of trust, but the record does not. So try each word of the text for it.
+        // The approved text includes the machine's root of trust, which the record lacks. So try each word as that root.
         bool Adds(string operation) =>
             operation.Split(' ').Any(word => operation == MachineOperationTexts.Add(machine.Name, machine.Address, machine.Zone, word, pin));
     }

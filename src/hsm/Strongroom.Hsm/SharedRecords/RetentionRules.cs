@@ -80,26 +80,28 @@ internal static class RetentionRules
         var retention = AuditRetention.Parse(after);
         IEnumerable<string> remaining = ListDeliveries(after).Select(delivery => delivery.Text);
         (string Text, JsonNode? Name)[] dropped = [.. ListDeliveries(before).ExceptBy(remaining, delivery => delivery.Text)];
-        string[] changed = [.. DescribeNewConnections(before, after)];
-        if (dropped is [] && changed is [] && !retention.KeepsLessThan(AuditRetention.Parse(before)))
+        string[] newConnections = [.. DescribeNewConnections(before, after)];
+        if (dropped is [] && newConnections is [] && !retention.KeepsLessThan(AuditRetention.Parse(before)))
         {
             return null;
         }
 
-        string stops = string.Concat(dropped.Select(delivery => $". Stop sending {delivery.Text}{Mention(delivery.Name)}"));
-        return $"keep the audit logs {retention.Describe()}{stops}{string.Concat(changed)}";
+        string droppedText = string.Concat(dropped.Select(delivery => $". Stop sending {delivery.Text}{ReceiverSuffix(delivery.Name)}"));
+        return $"keep the audit logs {retention.Describe()}{droppedText}{string.Concat(newConnections)}";
 
-        string Mention(JsonNode? name) => namesReceivers && name is not null ? $" (the receiver {name.ToJsonString()})" : "";
+        string ReceiverSuffix(JsonNode? name) => namesReceivers && name is not null ? $" (the receiver {name.ToJsonString()})" : "";
     }
 
-    // Describes the receivers whose protocol or CA changes, because a wrong one also ends the delivery.
+    // Describes the receivers that get a new protocol or CA. A wrong protocol or CA would stop the delivery of logs.
     private static IEnumerable<string> DescribeNewConnections(JsonNode? before, JsonNode? after)
     {
         ILookup<string?, string> formerConnections = ReceiversOf(before).ToLookup(AddressOf, DescribeConnection);
         return from receiver in ReceiversOf(after)
             let address = AddressOf(receiver)
-            where formerConnections.Contains(address) && !formerConnections[address].Contains(DescribeConnection(receiver))
-            select $". Connect to {address} {DescribeConnection(receiver)}";
+            where formerConnections.Contains(address)
+            let connection = DescribeConnection(receiver)
+            where !formerConnections[address].Contains(connection)
+            select $". Connect to {address} {connection}";
     }
 
     private static JsonArray ReceiversOf(JsonNode? audit) => audit?["forward"]?.AsArray() ?? [];
@@ -126,8 +128,8 @@ internal static class RetentionRules
         }
     }
 
-    // Once any region has a repository, every change needs approval: it can keep backups from arriving or from being
-    // read, and a further repository takes a region's backups away from the first. Null: no approval is needed.
+    // Returns the text to approve, or null if no approval is needed. Once any region has a repository, every change needs
+    // approval. A change can make backups fail or become unreadable, or divert a region's backups to another repository.
     private static string? DescribeRepositoryChange(SharedRecordSet records, string region, JsonNode? before, JsonNode? after)
     {
         string operation = after is null

@@ -61,7 +61,7 @@ internal sealed class SharedRecordGuard(ClusterView state, ApprovalRequests requ
     {
         ReadOnlySpan<char> text = requirement.OperationText;
         bool isReadable = text.Length <= MaxOperationLength && !text.ContainsAnyExceptInRange(' ', '~');
-        return isReadable ? requirement : new(Refusal: Malformed);
+        return isReadable ? requirement : new Requirement(Refusal: Malformed);
     }
 
     private Requirement FindRequirement(SharedRecord record)

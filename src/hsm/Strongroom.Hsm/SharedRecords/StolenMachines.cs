@@ -32,7 +32,7 @@ internal static class StolenMachines
         return hasMember ? null : TooLate;
     }
 
-    /// <summary>Refuses the erasure receipt of a stolen machine's HSM, because such a removal ends no ticket.</summary>
+    /// <summary>Refuses the erasure receipt of a stolen machine's HSM. A removal by receipt leaves login tickets valid.</summary>
     public static Cause? RefuseReceipt(ClusterView state, ISealedView view, string hsm)
     {
         foreach (SharedRecord record in state.Shared.ByName.Values)

@@ -37,7 +37,7 @@ internal static class SignerKey
     /// <summary>Returns the SHA-256 as <c>sha256sum</c> prints it.</summary>
     public static string Fingerprint(ReadOnlySpan<byte> info) => Convert.ToHexStringLower(HashToSign(info));
 
-    /// <summary>Returns a text that is the same for all encodings of one valid key: its modulus, its x coordinate, or its point.</summary>
+    /// <summary>Identifies a valid key in any encoding: by its RSA modulus, EC x coordinate or Ed25519 point.</summary>
     public static string IdentityOf(ReadOnlyMemory<byte> info)
     {
         AsnReader body = new AsnReader(info, AsnEncodingRules.DER).ReadSequence();
@@ -46,7 +46,7 @@ internal static class SignerKey
         return oid switch
         {
             Rsa => Convert.ToHexString(new AsnReader(bits, AsnEncodingRules.DER).ReadSequence().ReadIntegerBytes().Span),
-            Ec => Convert.ToHexString(bits, 1, 32), // x follows the byte for the point's format.
+            Ec => Convert.ToHexString(bits, offset: 1, length: 32), // x follows the byte for the point's format.
             _ => Convert.ToHexString(bits),
         };
     }

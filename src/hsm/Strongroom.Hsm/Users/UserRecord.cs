@@ -95,6 +95,8 @@ internal sealed record UserRecord(UserId Id, string Name, Role Role, ReadOnlyMem
             var reader = new CborReader(content, CborConformanceMode.Canonical);
             int? fields = reader.ReadStartArray();
             int format = reader.ReadInt32();
+
+            // From the newest format to the oldest. Each format has all fields of the older ones.
             bool hasAttempts = (format, fields) == (Format, Fields);
             bool hasBoot = hasAttempts || (format, fields) == (FormatWithoutAttempts, FieldsWithoutAttempts);
             bool hasKey = hasBoot || (format, fields) == (FormatWithoutBoot, FieldsWithoutBoot);

@@ -37,7 +37,7 @@ internal sealed class UserTable
     /// <summary>Whether the first admin has set a password.</summary>
     public bool IsActive => _byPath.Values.Any(user => user.Role == Role.Admin);
 
-    /// <summary>Splits NAME:PASSWORD. In development mode, a PIN without a name is that of a default user.</summary>
+    /// <summary>Splits NAME:PASSWORD. In development mode, a PIN without a colon is the default user's password.</summary>
     public Outcome<(string Name, ReadOnlyMemory<byte> Password)> SplitPin(ReadOnlyMemory<byte> pin, Role role) =>
         TakesShortPins && !pin.Span.Contains((byte)':')
             ? (role == Role.Admin ? UserNames.FirstAdmin : Files.DevelopmentCluster.User, pin)

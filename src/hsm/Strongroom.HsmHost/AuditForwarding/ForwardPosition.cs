@@ -19,8 +19,8 @@ internal sealed record ForwardPosition(uint Segment, ulong Sequence, DateTimeOff
     public static string FileOf(StateDirectory state, ForwardSettings receiver) => state.File($"audit-forward-{receiver.Name}.json");
 
     /// <summary>
-    /// Reads the saved position. Returns <see cref="Start"/> if the file is unreadable or is for another address,
-    /// because a new receiver can get an old name.
+    /// Reads the saved position. Returns <see cref="Start"/> if the file is unreadable or names another address.
+    /// The address differs if a new receiver has reused the name of an old one.
     /// </summary>
     public static ForwardPosition Read(string path, string to)
     {
@@ -47,7 +47,7 @@ internal sealed record ForwardPosition(uint Segment, ulong Sequence, DateTimeOff
             if (reader is null)
             {
                 var oldestSegment = await feed.NextAsync(0, cancel);
-                return oldestSegment > Segment; // If all segments are newer, this one was deleted as one of the oldest.
+                return oldestSegment > Segment; // Then the segment is missing due to its age, not due to a rollback.
             }
 
             return reader.Next() == SegmentStep.Record

@@ -49,7 +49,7 @@ internal sealed class Receivers : IAsyncDisposable
         forwarder.Start();
     }
 
-    /// <summary>Stops a receiver. Unless it is failing, it first gets the events so far, including its deletion.</summary>
+    /// <summary>Stops a receiver. First waits a limited time for it to get the events so far, including its deletion.</summary>
     public async Task StopAsync(ForwardSettings settings)
     {
         var (forwarder, log) = Array.Find(_all, receiver => receiver.Forwarder.Name == settings.Name);

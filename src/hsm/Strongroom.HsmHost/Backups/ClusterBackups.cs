@@ -96,7 +96,9 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         }
 
         ClusterIdentity.Discard(state);
-        state.WriteText(ClusterIdentity.RestoredItem, path); // Write this first. Otherwise an interrupted restore would look like a damaged cluster.
+
+        // Mark the restore before importing anything. Otherwise an interrupted restore would look like a damaged cluster.
+        state.WriteText(ClusterIdentity.RestoredItem, path);
         var cluster = new StoreClusterId(reader.Header.Cluster);
         using var imported = ClusterIdentity.Import(state, root, identity, cluster, item => reader.OpenItem(seal, item), clock.GetUtcNow());
         if (reader.Header.HasTokenKeys)
@@ -195,7 +197,8 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
             cancel
         );
 
-        // The keys at the start of the file must still fit the copied records. A StoreException repeats the backup.
+        // The domain keys were written before the records, and must still match them.
+        // After a StoreException, the caller repeats the backup.
         using var tokenKeysNow = tokenKeyItem.Read();
         var haveTokenKeysChanged = tokenKeysNow is not null && (tokenKeys is null || !tokenKeysNow.Span.SequenceEqual(tokenKeys.Span));
         if (haveTokenKeysChanged)
@@ -215,8 +218,8 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         using var reopenedSeal = reader.TryOpen(root) ?? throw new StateException($"{draft} can't be read back after it was written");
         using var keys = EpochKeyItem.Read(reader.OpenItem(reopenedSeal, BackupReader.ClusterKey), cluster.Identity.Cluster, draft);
 
-        // The verification can't notice that the newest key is missing, because the commit that begins an epoch is
-        // encrypted with the previous key. So read the store, and compare the epochs.
+        // The commit that begins an epoch is encrypted with the previous cluster key. So the verification passes even
+        // if the file lacks the newest key. To detect that, read the store (the result is not needed) and compare epochs.
         _ = await cluster.Module.FindStoreTroubleAsync(cancel);
         if (cluster.Identity.Keys.CurrentEpoch > keys.CurrentEpoch)
         {
@@ -225,9 +228,9 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
 
         // An unusable key is only reported. Refusing the backup would leave all other keys without one.
         var unusable = new List<string>();
-        var made = await VerifyAsync(reader.ReadAsync(reopenedSeal, BackupSeal.Page, cancel), keys, unusable, cancel);
+        var verifiedStore = await VerifyAsync(reader.ReadAsync(reopenedSeal, BackupSeal.Page, cancel), keys, unusable, cancel);
         var kmsRecords = hasKms ? await KmsSource.VerifyAsync(reader, reopenedSeal, cluster.Module, unusable, cancel) : 0;
         writer.Keep();
-        return (made, kmsRecords, unusable);
+        return (verifiedStore, kmsRecords, unusable);
     }
 }

@@ -12,8 +12,8 @@ internal sealed partial record KmsKeyRecord(string Id, string? Origin = null, in
     internal sealed record Material(byte[] Token);
 
     /// <summary>
-    /// Whether all tokens of a key can be decrypted. True for other records, for keys that are scheduled for
-    /// deletion, and for keys in a customer's cluster, which have a label in place of a token.
+    /// Whether all tokens of a key can be decrypted. Records that are not keys pass without a check. So do keys that are
+    /// scheduled for deletion, and keys in a customer's cluster (they have a label instead of a token).
     /// </summary>
     /// <exception cref="JsonException">The record has another format.</exception>
     public static bool IsUsable(string path, byte[] content, Func<KmsKeyId, ReadOnlyMemory<byte>, bool> opens)

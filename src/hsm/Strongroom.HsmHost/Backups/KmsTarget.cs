@@ -19,8 +19,8 @@ internal sealed record KmsTarget(string Location, string Folder)
 
     private bool RestoresKms => Location.Length > 0;
 
-    /// <summary>Removes the files that an interrupted restore has left in the folder. Refuses to overwrite anything else.</summary>
-    /// <exception cref="StateException">There is already a database at another location.</exception>
+    /// <summary>Deletes any KMS database that an interrupted restore has left in <see cref="Folder"/>.</summary>
+    /// <exception cref="StateException">The restore is not repeated, and a database exists outside that folder.</exception>
     public async Task PrepareAsync(bool isRepeated, CancellationToken cancel)
     {
         if (!RestoresKms)
@@ -47,8 +47,8 @@ internal sealed record KmsTarget(string Location, string Folder)
         }
     }
 
-    /// <summary>Writes the records, and then the files in the order in which they were backed up. Records that are in etcd already are moved aside.</summary>
-    /// <remarks>Call this only after the cluster's store was filled. Then the backup is known to be complete, and no other HSM restores into that etcd.</remarks>
+    /// <summary>Restores the records, and then the files in backup order. Existing records in etcd are moved aside.</summary>
+    /// <remarks>Fill the cluster's store first. That proves the backup complete, and keeps other HSMs out of that etcd.</remarks>
     /// <exception cref="StateException">The backup is damaged, or the files can't be written.</exception>
     public async Task RestoreAsync(BackupReader reader, BackupSeal seal, DateTimeOffset now, CancellationToken cancel)
     {
@@ -57,7 +57,7 @@ internal sealed record KmsTarget(string Location, string Folder)
         {
             await RestoreRecordsAsync(() => reader.ReadAsync(seal, BackupSeal.KmsPage, cancel), now, cancel);
 
-            // This folder shows that a KMS has arrived. The backup of a machine without a KMS server has no file in it.
+            // This folder marks that a KMS was restored. No file creates it if the backup's machine had no KMS server.
             Directory.CreateDirectory(Path.Combine(Folder, "kms"), OwnerOnly | UnixFileMode.UserExecute);
             DiskSync.Directory(Folder);
         }
@@ -81,7 +81,7 @@ internal sealed record KmsTarget(string Location, string Folder)
         var location = new StoreLocation(Location);
         if (!await readPages().AnyAsync(cancel))
         {
-            // The KMS of the backup had not started yet. It can't begin in a store that exists.
+            // The backup's KMS had never started. Its first start will need a location without a store.
             if (await location.ExistsAsync(cancel))
             {
                 throw new StateException($"the backup has no records of the KMS, but there are some at {location.Name}. Restore it with --without-kms");

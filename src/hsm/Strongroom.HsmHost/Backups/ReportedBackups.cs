@@ -20,7 +20,7 @@ internal sealed class ReportedBackups(StateDirectory state, TimeProvider clock)
         _arrived.TrySetResult();
     }
 
-    /// <summary>Waits for the first report if there is a repository. It gives up silently ten seconds after the start.</summary>
+    /// <summary>If backups have a repository, waits for the first report of them, until ten seconds after the start.</summary>
     public async Task WaitAsync(CancellationToken cancel)
     {
         var left = ArriveWithin - clock.GetElapsedTime(_started);
@@ -40,7 +40,10 @@ internal sealed class ReportedBackups(StateDirectory state, TimeProvider clock)
             select (new WitnessedHead(reported.Backup, proof.Cluster), new WitnessedHead(reported.Backup, proof.Kms)),
         ];
 
-    /// <summary>Returns the heads of later epochs that members have signed. An HSM that was removed is not a member, so it can't stop the cluster.</summary>
+    /// <summary>
+    /// Returns the backups' heads that are from a later epoch than this HSM's. Only the signatures of members count, so a
+    /// removed HSM can't stop the cluster with a forged head.
+    /// </summary>
     public WitnessedHead[] VerifyLaterEpochs(ClusterIdentity identity, IEnumerable<Member> members) =>
         [
             .. from reported in _proofs

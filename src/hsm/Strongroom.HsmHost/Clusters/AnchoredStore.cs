@@ -85,8 +85,8 @@ internal static class AnchoredStore
                 anchor.Remember(head.Position, head.Hash);
             }
 
-            // In a recovery, the highest sequence marks the store as a restored backup. So admins must accept it, and
-            // this HSM becomes the only member.
+            // A recovery treats the store like a restored backup: admins must accept it, and this HSM becomes the only
+            // member. The sequence ulong.MaxValue in the anchor marks that state.
             if (state.Has(Files.HsmPlace.RecoveryFileName))
             {
                 new KnownMembers(state, root).SaveAsLost();

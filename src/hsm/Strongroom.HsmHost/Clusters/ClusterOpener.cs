@@ -42,7 +42,7 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
     public async Task<(OpenCluster Cluster, string Code)> CreateAsync(ClusterIdentity identity, ClusterMode mode, CancellationToken cancel)
     {
         state.Remove(AnchoredStore.AnchorItem); // It may exist if an earlier creation was interrupted.
-        SealedStore? opened = null;
+        SealedStore? opened = null; // set when Module.CreateAsync calls OpenNewAsync
         var created = await Module.CreateAsync(CreateModuleOptions(identity), mode, OpenNewAsync, identity.Keys, cancel);
         var cluster = new OpenCluster(state, root, hardware, identity, opened!, created.Module, clock);
         await cluster.RegisterSelfAsync();
@@ -165,7 +165,12 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
         // several HSMs at once, and the commit decides whose key wins. So the key is stored only after the commit.
         (EpochKey, IReadOnlyList<Member>)? BeginEpoch(IReadOnlyList<Member> stored)
         {
-            if (decision?.Accepted is not { } accepted || (!accepted.AppliesTo(opened!.Position) && opened.Damaged.Count == 0))
+            if (decision?.Accepted is not { } accepted)
+            {
+                return null;
+            }
+
+            if (!accepted.AppliesTo(opened!.Position) && opened.Damaged.Count == 0)
             {
                 return null; // The epoch has already begun, or somebody has restored another store, which needs no acceptance.
             }
@@ -181,9 +186,9 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
             var epoch = usedEpochs.Max() + 1;
             identity.Keys.Add(epoch, SecretBuffer.CopyOf(epochKey.Span));
 
-            // A backup contains the HSMs that were members at that time, but none of them has the restored store. So this HSM is the only
-            // member. An older store lacks the HSMs that were added since, and would give the new key to those that were removed.
-            var members = accepted.IsOfBackup ? [] : new LastMembers(state, root).ReadIfNewer(accepted.Head) ?? stored;
+            // After a restore, this HSM is the only member, because the backup's members don't have the restored store.
+            // Otherwise prefer the members that this HSM saw last. An older store lacks new members, and lists removed ones.
+            var members = accepted.IsOfBackup ? [] : (new LastMembers(state, root).ReadIfNewer(accepted.Head) ?? stored);
             if (!members.Any(member => member.Hsm == state.Hsm.Hsm))
             {
                 members = [.. members, OpenCluster.CreateOwnMember(state, root, hardware, identity.Cluster, clock.GetUtcNow())];
@@ -230,7 +235,7 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
         }
     }
 
-    // Whether opening may have failed only because another HSM has begun an epoch whose key this HSM lacks.
+    // Whether the failure may be due to a new epoch: another HSM has begun one, and this HSM lacks its key.
     private static bool MayLackEpochKey(StoreException failed, StoreAcceptance.Decision? decision) =>
         (decision is not null || StoreAcceptance.IsOfUnknownEpoch(failed)) && !PassingFault.IsTemporary(failed);
 

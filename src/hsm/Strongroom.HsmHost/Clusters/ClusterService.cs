@@ -46,8 +46,8 @@ internal sealed class ClusterService : IAsyncDisposable
     public void PresentCertificate() => _listener?.Present(_cluster.Identity.LoadTlsCertificate(), _cluster.Identity.ReadIntermediates());
 
     /// <summary>
-    /// Stops serving applications and comparing heads with other HSMs. An HSM that fails calls this when it fails, and again when it ends.
-    /// The second call waits until the first is complete.
+    /// Stops serving applications, and stops comparing heads with other HSMs. A failing HSM calls this twice: at the
+    /// failure and at exit. The second call waits for the first.
     /// </summary>
     /// <param name="extraTime">How much longer than usual the running requests may take.</param>
     public async Task StopListeningAsync(TimeSpan extraTime = default)

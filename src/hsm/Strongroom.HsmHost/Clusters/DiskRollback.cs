@@ -10,8 +10,8 @@ namespace Strongroom.HsmHost.Clusters;
 internal static class DiskRollback
 {
     /// <summary>
-    /// If the TPM shows that the disk is an older copy, makes the HSM wait until admins accept the store. For that, it
-    /// stores a head that only a new epoch can pass, so the wait survives restarts. Call this before the cluster opens.
+    /// If the TPM shows that the disk is an older copy, makes the HSM wait until admins accept the store.
+    /// Call this before the cluster opens.
     /// </summary>
     public static void RequireAcceptanceIfFound(StateDirectory state, RootOfTrust trust, RootKey root)
     {
@@ -23,6 +23,8 @@ internal static class DiskRollback
         // `strongroom evidence create` recognises this event by its beginning.
         new PendingEvents(state, root).Add(AuditOperation.AuditRecovery, [$"the disk was rolled back: {cause}"]);
         using var cluster = ClusterIdentity.Open(state, root);
+
+        // Require a head that the store can reach only in a new epoch. So the wait survives restarts.
         counter.Write(counterValue, (Acceptance.AfterRollbackOfDisk(cluster.Keys.CurrentEpoch), Hash: default));
     }
 }

@@ -12,7 +12,10 @@ internal sealed class InterruptedCreation(StateDirectory state, RootKey root)
     // A creation writes fewer records.
     private const int MaxRecords = 16;
 
-    /// <summary>Deletes the records only if this HSM's key opens all of them, and nobody has initialized or activated their cluster.</summary>
+    /// <summary>
+    /// Deletes the records of an interrupted cluster creation. This HSM's key must open all of them, and the cluster must
+    /// be neither initialized nor activated.
+    /// </summary>
     /// <returns>Whether the store is now empty or does not exist.</returns>
     public async Task<bool> TryClearAsync(StoreClusterId cluster, CancellationToken cancel)
     {
@@ -47,7 +50,7 @@ internal sealed class InterruptedCreation(StateDirectory state, RootKey root)
         }
     }
 
-    // Deletes the records, unless anybody has written since they were read: every commit replaces the head among them.
+    // Deletes the records if none has changed. They include the head, so any commit since the read stops the deletion.
     private static async Task<Revision> DeleteAsync(IStore store, IReadOnlyList<StoredRecord> records, CancellationToken cancel)
     {
         var unchanged = records.Select(record => new StoreCompare(record.Path, record.Modified));

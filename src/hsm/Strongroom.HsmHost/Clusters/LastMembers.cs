@@ -19,7 +19,7 @@ internal sealed class LastMembers(StateDirectory state, RootKey root)
     public void Save(IReadOnlyList<Member> members, HeadPosition position)
     {
         // Encode both lists with the same position, so that only the members are compared.
-        if (Read() is ({ } stored, { } at) && Encode(stored, at).AsSpan().SequenceEqual(Encode(members, at)))
+        if (Read() is ({ } stored, { } storedAt) && Encode(stored, storedAt).AsSpan().SequenceEqual(Encode(members, storedAt)))
         {
             return;
         }

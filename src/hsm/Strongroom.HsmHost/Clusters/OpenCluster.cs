@@ -45,12 +45,12 @@ internal sealed class OpenCluster(
         return self with { Endorsement = hardware.AuditSigner.Sign(self.Statement(cluster.Value)) };
     }
 
-    /// <summary>If the store names a former wrapping key of this HSM, replaces that key and the cluster key.</summary>
+    /// <summary>Replaces this HSM's wrapping key in the store if it is outdated. That also replaces the cluster key.</summary>
     /// <returns>Why this is not possible now. Null if it is done or not needed.</returns>
     public async Task<string?> PublishMemberKeyAsync()
     {
         using var key = MemberKey.WasReplaced(state) ? MemberKey.Open(state, root) : null;
-        _newMemberKey = key?.ReadPoint(); // UsesFormerMemberKey compares this with the store.
+        _newMemberKey = key?.ReadPoint(); // Set this first, because UsesFormerMemberKey reads it.
         try
         {
             if (!UsesFormerMemberKey)
@@ -61,9 +61,9 @@ internal sealed class OpenCluster(
             var replaced = await Module.Rotation.ReplaceWrappingKeyAsync(state.Hsm.Hsm, _newMemberKey, CancellationToken.None);
             return replaced.Cause?.Text;
         }
-        catch (Exception passing) when (PassingFault.IsTemporary(passing))
+        catch (Exception fault) when (PassingFault.IsTemporary(fault))
         {
-            return PassingFault.Describe(passing);
+            return PassingFault.Describe(fault);
         }
     }
 
@@ -108,8 +108,8 @@ internal sealed class OpenCluster(
     }
 
     /// <summary>
-    /// Writes this HSM's member record and the cluster's certificate if the store lacks them, and otherwise updates this
-    /// HSM's address. Then it takes over the members and the certificate from the store.
+    /// Updates this HSM's address in the store, and then adopts the store's members and certificate.
+    /// If the store has no certificate yet, first writes it and this HSM's member record.
     /// </summary>
     public async Task RegisterSelfAsync()
     {
@@ -123,7 +123,7 @@ internal sealed class OpenCluster(
 
             await Module.Membership.UpdateMemberAsync(state.Hsm.Hsm, state.Hsm.Address, state.Hsm.DataEndPoint.Port);
         }
-        catch (StoreException passing) when (!passing.Fatal)
+        catch (StoreException failure) when (!failure.Fatal)
         {
             // The HSM can serve even if the disk is full. The next start tries again.
         }

@@ -23,7 +23,7 @@ internal sealed class PendingEvents(StateDirectory state, RootKey root)
     {
         foreach (var operationAndText in Read().Select(line => line.Split(' ', 2)))
         {
-            // A line is "operation text". A pending login is always a failed one, because the cluster was closed.
+            // A line is "operation text". A pending Login event always records a wrong password.
             var operation = Enum.Parse<AuditOperation>(operationAndText[0]);
             var text = operationAndText[1];
             await (operation == AuditOperation.Login ? module.Audit.RecordWrongPasswordAsync(text) : module.Audit.RecordAsync(operation, text));

@@ -25,7 +25,7 @@ internal sealed class RestoreClaim(string hsm, string file)
 
         if (await FindAsync(store, Head.Path, cancel) is { } head)
         {
-            // The store is complete. It is this HSM's if EndAsync has written the head's revision to the file.
+            // A restore has finished. If this HSM ran it, EndAsync has saved the head's revision in the local file.
             return File.Exists(file) && await File.ReadAllTextAsync(file, cancel) == head.Modified.ToString();
         }
 
@@ -34,7 +34,7 @@ internal sealed class RestoreClaim(string hsm, string file)
         return true;
     }
 
-    /// <summary>Removes the claim from a complete store. A file with the head's revision takes its place.</summary>
+    /// <summary>Removes the claim from a filled store. First saves the head's revision in a file, as proof of the claim.</summary>
     public async Task EndAsync(IStore store, CancellationToken cancel)
     {
         if (await FindAsync(store, Path, cancel) is { } claim && await FindAsync(store, Head.Path, cancel) is { } head)
@@ -46,7 +46,7 @@ internal sealed class RestoreClaim(string hsm, string file)
 
     // Returns the record at exactly this path, or null. The store reads by prefix, so the path is compared.
     private static async Task<StoredRecord?> FindAsync(IStore store, string path, CancellationToken cancel) =>
-        (await store.ReadAsync(new(path, Limit: 1), cancel)).Records is [var first] && first.Path == path ? first : null;
+        (await store.ReadAsync(new(Prefix: path, Limit: 1), cancel)).Records is [var first] && first.Path == path ? first : null;
 
     private static async Task CommitAsync(IStore store, StoreTransaction transaction, CancellationToken cancel)
     {

@@ -6,6 +6,7 @@ using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.Membership;
 using Strongroom.Store;
 using Strongroom.Store.Anchors;
+using Strongroom.Store.Commits;
 using Strongroom.Store.Sealing;
 
 namespace Strongroom.HsmHost.Clusters;
@@ -30,8 +31,8 @@ internal sealed class StoreAcceptance(StateDirectory state, RootKey root)
     public void SkipEpochs(ulong last) => state.WriteText(SkippedItem, Math.Max(last, LastSkippedEpoch).ToString(CultureInfo.InvariantCulture));
 
     /// <summary>
-    /// Checks whether enough admins accept the store, and writes nothing. Their credentials are checked against the
-    /// users in that same store, although the anchor does not match it.
+    /// Checks whether enough admins accept the store. Writes nothing. The credentials are checked against the users in
+    /// the store that is being accepted, although that store does not match this HSM's anchor.
     /// </summary>
     public async Task<Outcome> ProveAdminsAsync(
         Acceptance asked,
@@ -44,14 +45,10 @@ internal sealed class StoreAcceptance(StateDirectory state, RootKey root)
         using var identity = ClusterIdentity.Open(state, root);
         var statement = asked.Statement(identity.Cluster) + (waivesFipsProvider ? ", and waive the FIPS provider" : "");
         var lacksFipsProvider = !waivesFipsProvider && FipsModule.Loaded is null;
-        return await Module.ProveAdminsAsync(
-            (consumer, token) => AnchoredStore.OpenAsync(state, root, identity, consumer, asked, (_, _) => Task.FromResult(HeadsOfOthers()), token),
-            credentials,
-            statement,
-            clock,
-            cancel,
-            lacksFipsProvider: lacksFipsProvider
-        );
+        return await Module.ProveAdminsAsync(OpenStoreAsync, credentials, statement, clock, cancel, lacksFipsProvider: lacksFipsProvider);
+
+        Task<SealedStore> OpenStoreAsync(IRecordConsumer consumer, CancellationToken token) =>
+            AnchoredStore.OpenAsync(state, root, identity, consumer, asked, prepare: (_, _) => Task.FromResult(HeadsOfOthers()), token);
 
         WitnessedHead[] HeadsOfOthers() => Array.FindAll(new ForkFiles(state.Path).Missing, missing => !missing.IsOwn);
     }
@@ -93,8 +90,8 @@ internal sealed class StoreAcceptance(StateDirectory state, RootKey root)
     public void Forget() => state.Remove(Item);
 
     /// <summary>
-    /// Writes a decision that was carried out to the audit log, and removes it only afterwards. So if the process ends in between, the next
-    /// start continues here.
+    /// Logs that the admins' decision was carried out, and then deletes the stored decision.
+    /// If the process ends in between, the next start calls this method again.
     /// </summary>
     public async Task RecordAsync(Module module, Acceptance accepted, string admins)
     {
@@ -131,8 +128,8 @@ internal sealed class StoreAcceptance(StateDirectory state, RootKey root)
     }
 
     /// <summary>
-    /// Whether another HSM has begun an epoch in the store whose key this HSM does not have yet. If this HSM refused the store, this means
-    /// that admins have accepted it on the other HSM.
+    /// Whether the store has a new epoch, and this HSM lacks that epoch's key. If this HSM has refused the store, a new
+    /// epoch means that admins have accepted the store on another HSM.
     /// </summary>
     public async Task<bool> HasNewEpochAsync(CancellationToken cancel)
     {
@@ -140,7 +137,8 @@ internal sealed class StoreAcceptance(StateDirectory state, RootKey root)
         try
         {
             await using var store = await new StoreLocation(state).OpenAsync(cancel);
-            return (await StoredMembership.ReadAsync(store, identity.Keys, cancel)).Epochs.Any(key => !identity.Keys.Has(key.Epoch));
+            var membership = await StoredMembership.ReadAsync(store, identity.Keys, cancel);
+            return membership.Epochs.Any(key => !identity.Keys.Has(key.Epoch));
         }
         catch (StoreException)
         {
@@ -148,11 +146,11 @@ internal sealed class StoreAcceptance(StateDirectory state, RootKey root)
         }
     }
 
-    /// <summary>Whether opening the store failed because another HSM has begun an epoch whose key this HSM does not have.</summary>
+    /// <summary>Whether the store did not open because this HSM lacks the key of an epoch that another HSM began.</summary>
     public static bool IsOfUnknownEpoch(Exception? failed) =>
         failed is UnknownEpochException || (failed is not null && IsOfUnknownEpoch(failed.InnerException));
 
-    /// <summary>Returns the newest epoch at the time of the decision. Carrying it out begins a later one.</summary>
+    /// <summary>Returns the newest epoch when the admins accepted the store. Opening it then begins a later epoch.</summary>
     public static ulong LastEpochBefore(Acceptance accepted) => Math.Max(accepted.Anchor.Epoch, accepted.Head.Epoch);
 
     /// <param name="WaivesFipsProvider">Whether the admins also turn the setting require-fips-provider off.</param>
