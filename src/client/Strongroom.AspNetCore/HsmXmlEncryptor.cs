@@ -18,10 +18,11 @@ internal sealed class HsmXmlEncryptor(ProtectionCalls calls, StoredKeys stored, 
         return new(EncryptedKey.Seal(calls, key, label, plaintext).ToXml(), new DecryptorWithoutVersion());
     }
 
-    // Returns the AES key of the newest stored key, or null. Applications with other users can use that AES key too.
+    // Returns the AES key that encrypts the newest data protection key, or null.
+    // Applications that log in as other users can use that AES key too.
     private HsmAesGcm? FindKeyInUse()
     {
-        // A revoked key is chosen only if all keys with the label are revoked.
+        // The ordering prefers keys that are not revoked, and among them the newest.
         var withLabel = stored.Read().Where(entry => entry.Secret?.Label == label);
         var newest = withLabel.MaxBy(entry => (!entry.Key.IsRevoked, entry.Key.CreationDate));
         try

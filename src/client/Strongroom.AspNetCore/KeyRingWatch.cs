@@ -46,8 +46,8 @@ internal sealed class KeyRingWatch : IDisposable
                     await Interlocked.Exchange(ref _changed, new()).CancelAsync().ConfigureAwait(false);
                 }
 
-                // ASP.NET uses the old keys until one call has started a refresh and a later one has taken its result.
-                // This loop makes both calls, so that no request with a cookie of the new key fails.
+                // ASP.NET needs two calls to load new keys: one starts the refresh, and a later one takes its result.
+                // Calling in every round does both early, so that no request with a cookie of the new key fails.
                 services.GetRequiredService<IKeyRingProvider>().GetCurrentKeyRing();
             }
             catch (Exception)

@@ -26,7 +26,8 @@ internal sealed class ProtectionCalls(IServiceProvider services)
         {
             // Wait here instead of using CancelAfter, whose timer would need a thread of the pool.
             var call = startCall(keys, deadline.Token);
-            if (Task.WaitAny([call], AnswerWithin) < 0)
+            var hasTimedOut = Task.WaitAny([call], AnswerWithin) < 0;
+            if (hasTimedOut)
             {
                 deadline.Cancel();
             }
@@ -38,7 +39,7 @@ internal sealed class ProtectionCalls(IServiceProvider services)
             )
         {
             var message = failed is OperationCanceledException ? $"No HSM has answered within {AnswerWithin.TotalSeconds} s." : failed.Message;
-            _outage = new(message, keys.CheckAsync());
+            _outage = new(message, keys.CheckAsync()); // RequireNoOutage uses this check to detect the recovery.
             throw new HsmKeyUnavailableException(message, failed);
         }
     }

@@ -32,7 +32,8 @@ internal sealed class RereadingKeyManager : IDeletableKeyManager, IDisposable
     public CancellationToken GetCacheExpirationToken() =>
         CancellationTokenSource.CreateLinkedTokenSource(_keys.GetCacheExpirationToken(), _watch.Changed).Token;
 
-    // ASP.NET replaces a key that it can't read. That would hide the fault, and the other replicas might be unable to read the new key.
+    // Throws if a key that is still needed can't be read. ASP.NET would silently replace that key, which hides the
+    // fault. The other replicas might also be unable to read the new key.
     public IKey CreateNewKey(DateTimeOffset activationDate, DateTimeOffset expirationDate)
     {
         _stored.RequireReadable(_stored.Read(ReadKeys()).Where(entry => entry.Key.ExpirationDate > activationDate));
@@ -64,7 +65,7 @@ internal sealed class RereadingKeyManager : IDeletableKeyManager, IDisposable
         }
         catch (Exception)
         {
-            // Every cause can end: an HSM returns, the AES key is shared or restored, or the stored key is repaired.
+            // Retry with a newly read key, because any failure can be temporary: an HSM returns, or a key is restored.
             var newManager = ActivatorUtilities.CreateInstance<XmlKeyManager>(_services);
             var reread = newManager.GetAllKeys().FirstOrDefault(stored => stored.KeyId == key.KeyId) ?? key;
             _reread[key.KeyId] = reread;

@@ -30,7 +30,8 @@ internal sealed class StoredKeys(IServiceProvider services, ProtectionCalls call
         [
             .. from key in keys
             join element in elements.Where(node => node.Name == "key") on key.KeyId equals IdOf(element)
-            select new Entry(key, EncryptedKey.FindIn(element), element.Descendants().Any(node => (bool?)node.Attribute(RequiresEncryption) == true)),
+            let isUnencrypted = element.Descendants().Any(node => (bool?)node.Attribute(RequiresEncryption) == true)
+            select new Entry(key, EncryptedKey.FindIn(element), isUnencrypted),
         ];
     }
 
@@ -51,7 +52,7 @@ internal sealed class StoredKeys(IServiceProvider services, ProtectionCalls call
         }
     }
 
-    /// <summary>Null unless an unencrypted key is in use. ASP.NET also accepts the data of an expired key, so only revocation ends the use.</summary>
+    /// <summary>Warns of an unencrypted key until it is revoked, because ASP.NET still accepts expired keys.</summary>
     public static string? WarningAbout(Entry entry) =>
         entry is { IsUnencrypted: true, Key.IsRevoked: false }
             ? $"The data protection key {entry.Key.KeyId} is stored without encryption, so anybody with a copy can read and forge cookies. "
@@ -86,15 +87,20 @@ internal sealed class StoredKeys(IServiceProvider services, ProtectionCalls call
     // Throws if the AES key was deleted or is no longer shared. ASP.NET caches decrypted keys and would not notice.
     private void RequireAesKey(EncryptedKey secret, HashSet<ulong> usableHandles)
     {
-        var isKnown = _handles.TryGetValue(secret, out var handle);
-        if (isKnown && !usableHandles.Contains(handle))
+        if (_handles.TryGetValue(secret, out var handle))
         {
-            usableHandles.UnionWith(calls.Run((keys, cancel) => keys.FindAesGcmAsync(handle, secret.Label, cancel)).Select(key => key.Handle));
+            if (!usableHandles.Contains(handle))
+            {
+                var found = calls.Run((keys, cancel) => keys.FindAesGcmAsync(handle, secret.Label, cancel));
+                usableHandles.UnionWith(found.Select(key => key.Handle));
+            }
+
+            if (usableHandles.Contains(handle))
+            {
+                return;
+            }
         }
 
-        if (!isKnown || !usableHandles.Contains(handle))
-        {
-            _handles[secret] = secret.FindAesKey(calls).Handle;
-        }
+        _handles[secret] = secret.FindAesKey(calls).Handle; // Throws if no key decrypts the secret.
     }
 }

@@ -32,6 +32,8 @@ public static class StrongroomHosting
                 .PostConfigure(settings => settings.Complete())
                 .ValidateOnStart();
             services.AddSingleton(new AlreadyAdded()).TryAddSingleton(CreateKeyStore);
+
+            // These empty options only serve to run ReadFiles when the application starts.
             services.AddOptions<AlreadyAdded>().Configure<IServiceProvider>((_, provider) => ReadFiles(provider)).ValidateOnStart();
         }
 
@@ -39,8 +41,9 @@ public static class StrongroomHosting
     }
 
     /// <summary>
-    /// Encrypts the keys of ASP.NET's data protection with an AES key that has this label. New keys get the AES key of the stored ones. If
-    /// no stored key has the label, the user's own AES key is used or created. This method also calls <see cref="AddStrongroom"/>.
+    /// Encrypts the keys of ASP.NET's data protection with an AES key that has this label.
+    /// If stored keys already use such an AES key, new keys use it too. Otherwise the user's own is used or created.
+    /// This method also calls <see cref="AddStrongroom"/>.
     /// </summary>
     public static IDataProtectionBuilder ProtectKeysWithStrongroom(this IDataProtectionBuilder builder, string label)
     {
@@ -84,7 +87,7 @@ public static class StrongroomHosting
         };
         return new HsmKeyStore(options.ConfigureClient?.Invoke(client) ?? client, options.User!, cancel =>
         {
-            // If User has changed, keep the original settings. The new password would be wrong for this user.
+            // Read the settings again for a new password. If they now name another user, that password would be wrong.
             var current = factory.Create(Options.Options.DefaultName);
             return (current.User == options.User ? current : options).ReadPasswordAsync(cancel);
         });

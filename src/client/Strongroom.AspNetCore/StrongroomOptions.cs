@@ -87,6 +87,13 @@ public sealed class StrongroomOptions
         }
     }
 
-    internal ValueTask<string> ReadPasswordAsync(CancellationToken cancel) =>
-        ReadPassword?.Invoke(cancel) ?? new(Password ?? File.ReadAllText(PasswordFile!).TrimEnd('\r', '\n'));
+    internal ValueTask<string> ReadPasswordAsync(CancellationToken cancel)
+    {
+        if (ReadPassword is { } read)
+        {
+            return read(cancel);
+        }
+
+        return ValueTask.FromResult(Password ?? File.ReadAllText(PasswordFile!).TrimEnd('\r', '\n'));
+    }
 }

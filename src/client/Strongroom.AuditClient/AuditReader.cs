@@ -29,9 +29,12 @@ public sealed class AuditReader(IReadOnlyList<HsmHistory> hsms, AuditArchive arc
         ];
 
     /// <summary>Returns the gaps that could hide events from a result of <see cref="ReadNewestAsync"/>.</summary>
-    /// <remarks>If the result has enough events, an older gap changes nothing.</remarks>
-    public IReadOnlyList<LogGap> GapsAmong(IReadOnlyList<AuditEntry> newest, int count) =>
-        [.. Gaps.Where(gap => newest.Count < count || newest.Any(entry => entry.Event.Time <= gap.Until))];
+    /// <remarks>If the result has all the requested events, a gap before its oldest event hides nothing.</remarks>
+    public IReadOnlyList<LogGap> GapsAmong(IReadOnlyList<AuditEntry> newest, int count)
+    {
+        bool ReachesResult(LogGap gap) => newest.Any(entry => entry.Event.Time <= gap.Until);
+        return [.. Gaps.Where(gap => newest.Count < count || ReachesResult(gap))];
+    }
 
     /// <summary>Asks the cluster for its HSMs, and each HSM for its segments.</summary>
     /// <exception cref="HsmRefusedException">The user may not read audit logs.</exception>
@@ -53,7 +56,8 @@ public sealed class AuditReader(IReadOnlyList<HsmHistory> hsms, AuditArchive arc
             throw;
         }
 
-        // A restored cluster does not know the HSMs that joined after its backup. They left with the restore, like the HSMs that it knows.
+        // A restored cluster does not know the HSMs that joined after its backup, but the archive has their logs.
+        // The restore has removed them too, so they get the latest known time of departure.
         var lastDeparture = hsms.Max(hsm => hsm.Left);
         var forgotten = archive.Segments.Select(copy => copy.Hsm).Except(hsms.Select(hsm => hsm.Hsm)).ToArray();
         hsms.AddRange(forgotten.Select(hsm => new HsmHistory(hsm) { Left = lastDeparture }));

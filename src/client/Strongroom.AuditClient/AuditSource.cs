@@ -75,8 +75,11 @@ public sealed class AuditSource(HsmClient client) : IAuditFeed
     }
 
     /// <summary>Returns the segments that may contain entries from the given number and time on.</summary>
-    public static IEnumerable<WireAuditSegment> SelectSegmentsFrom(WireAuditSegment[] segments, ulong first, DateTimeOffset? since) =>
-        segments.Where((_, i) => i == segments.Length - 1 || !EndsBefore(next: segments[i + 1], first, since));
+    public static IEnumerable<WireAuditSegment> SelectSegmentsFrom(WireAuditSegment[] segments, ulong first, DateTimeOffset? since)
+    {
+        bool EndsTooEarly(int index) => index + 1 < segments.Length && EndsBefore(next: segments[index + 1], first, since);
+        return segments.Where((_, index) => !EndsTooEarly(index));
+    }
 
     public async ValueTask<AuditPart?> ReadAsync(uint segment, long offset, CancellationToken cancel)
     {
@@ -123,9 +126,10 @@ public sealed class AuditSource(HsmClient client) : IAuditFeed
         {
             part = await client.ReadAuditAsync(segment.Number, compressed, (ulong)to.Length, cancel);
             await to.WriteAsync(part.Data, cancel);
-            if (!segment.Finished && !part.Finished && (ulong)to.Length >= segment.Bytes)
+            var isStillOpen = !segment.Finished && !part.Finished;
+            if (isStillOpen && (ulong)to.Length >= segment.Bytes)
             {
-                to.SetLength((long)segment.Bytes); // The open segment has grown since it was listed.
+                to.SetLength((long)segment.Bytes); // Drops what the HSM has appended since the listing.
                 return;
             }
         } while (part.Data.Length > 0);

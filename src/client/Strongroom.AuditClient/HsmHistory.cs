@@ -29,7 +29,8 @@ public sealed record HsmHistory(string Hsm)
             {
                 // FirstSequence is 0 if the segment is damaged.
                 (ulong, DateTimeOffset)? start = listed.FirstSequence == 0 ? null : (listed.FirstSequence, AuditTime.FromMicroseconds((long)listed.Opened));
-                segments.Add(new SegmentCopy(hsm, (uint)listed.Number, (to, _, stop) => history.CopyAsync(source, listed, to, stop)) { Start = start });
+                Task DownloadAsync(Stream to, long _, CancellationToken stop) => history.CopyAsync(source, listed, to, stop);
+                segments.Add(new SegmentCopy(hsm, (uint)listed.Number, DownloadAsync) { Start = start });
             }
         }
         catch (Exception failed) when (failed is HsmUnreachableException or HsmRefusedException or HsmNotTrustedException)
@@ -76,7 +77,8 @@ public sealed record HsmHistory(string Hsm)
         }
         catch (Exception failed) when (failed is HsmUnreachableException or HsmRefusedException)
         {
-            UnreachableReason = (failed as HsmUnreachableException)?.Message; // Null after a refusal, so the HSM is asked again.
+            // An unreachable HSM is not asked again. A refusal leaves the reason null, so the next download asks again.
+            UnreachableReason = (failed as HsmUnreachableException)?.Message;
             throw new IOException(failed.Message, failed);
         }
     }

@@ -35,7 +35,7 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
     public async Task<IReadOnlyList<AuditEntry>> ReadNewestAsync(int count, Func<AuditEntry, bool> takes, CancellationToken cancel) =>
         await NewestEntries.FindAsync(await PlanAsync(cancel), index => ReadSegmentAsync(index, cancel), takes, count);
 
-    /// <summary>Notes a missing log, or its missing beginning. Returns the indexes of the segments to read.</summary>
+    /// <summary>Returns the indexes of the segments to read. Adds a gap if the log or its start is missing.</summary>
     public async Task<int[]> PlanAsync(CancellationToken cancel)
     {
         if (_segments.Count == 0)
@@ -45,8 +45,10 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
         }
 
         var wanted = await _segments.SelectAsync(first, filter.From, filter.Until, history.Left, cancel);
-        var lacksBeginning = _segments[0][0].Number > 1; // Segments are numbered from 1.
-        if (wanted is [0, ..] && lacksBeginning)
+        var oldestCopies = _segments[0];
+        var lacksBeginning = oldestCopies[0].Number > 1; // Segments are numbered from 1.
+        var wantsOldest = wanted is [0, ..];
+        if (wantsOldest && lacksBeginning)
         {
             var start = await _segments.GetStartAsync(0, cancel);
             if (start is null || start.Value.Sequence > first)
@@ -83,7 +85,7 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
 
             var isIntact = !scan.IsBroken && _segments.Failure is null;
 
-            // An earlier export has only the beginning of the segment that was open then.
+            // An export from before the segment was closed contains only the segment's beginning.
             isEarlyExport = archive.Unreachable is not null && copy.Start is null && isIntact;
             var isOpenInHsm = history.Segments is [.., var open] && copy == open;
             isWhole = scan.IsClosed || (isOpenInHsm && isIntact);
@@ -93,15 +95,16 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
             }
         }
 
+        var isListedByHsm = history.Segments.Count > 0;
         if (!isNewest)
         {
             await AddGapAfterAsync(index, last, isWhole, isEarlyExport, cancel);
         }
-        else if (!isWhole && (history.Segments.Count > 0 || _segments.Failure is not null))
+        else if (!isWhole && (isListedByHsm || _segments.Failure is not null))
         {
             AddUnreadGap(index, last?.Time, history.Left, _segments.Failure);
         }
-        else if (history.Segments.Count == 0)
+        else if (!isListedByHsm)
         {
             AddGapAtEnd();
         }
@@ -110,7 +113,8 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
     // Notes a gap if events are missing between this segment and the next one.
     private async Task AddGapAfterAsync(int index, EventRecord? last, bool isWhole, bool isEarlyExport, CancellationToken cancel)
     {
-        if (isWhole && _segments[index + 1][0].Number == _segments[index][0].Number + 1)
+        var isNextAdjacent = _segments[index + 1][0].Number == _segments[index][0].Number + 1;
+        if (isWhole && isNextAdjacent)
         {
             return;
         }
@@ -143,22 +147,26 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
     private void AddGapAtEnd()
     {
         var lastEventTime = _outline.Last?.Event.Time;
-        if (history.UnreachableReason is { } silence)
+        var reachesDeparture = lastEventTime >= history.Left; // False if either time is unknown.
+        if (history.UnreachableReason is { } reason)
         {
-            AddGap(GapCause.Unreachable, lastEventTime, until: null, $"the HSM does not answer: {silence}");
+            AddGap(GapCause.Unreachable, lastEventTime, until: null, $"the HSM does not answer: {reason}");
         }
         else if (_segments.Count == 0)
         {
             AddAbsentGap(since: null, history.Left, "the HSM has left the cluster, and no copy of its log can be read from here");
         }
-        else if (!_outline.EndsWithErasure && !(lastEventTime >= history.Left))
+        else if (!_outline.EndsWithErasure && !reachesDeparture)
         {
             AddGap(GapCause.UnknownEnd, lastEventTime, history.Left, "the HSM has left the cluster, and the copy of its log does not end with its erasure");
         }
     }
 
-    private void AddGap(GapCause cause, DateTimeOffset? since, DateTimeOffset? until, string reason) =>
-        _gaps.Add(LogGap.Of(history.Hsm, cause, $"The events of {history.Hsm}", since, until, $"{reason.TrimEnd('.')}. {archive.Unreachable}".TrimEnd()));
+    private void AddGap(GapCause cause, DateTimeOffset? since, DateTimeOffset? until, string reason)
+    {
+        var withArchiveFailure = $"{reason.TrimEnd('.')}. {archive.Unreachable}".TrimEnd();
+        _gaps.Add(LogGap.Of(history.Hsm, cause, $"The events of {history.Hsm}", since, until, withArchiveFailure));
+    }
 
     private void AddAbsentGap(DateTimeOffset? since, DateTimeOffset? until, string reason)
     {

@@ -25,8 +25,8 @@ internal sealed class LogSegments(IEnumerable<SegmentCopy> copies)
     /// <summary>Returns the indexes of the segments that can have wanted events, or can report their loss.</summary>
     public async Task<int[]> SelectAsync(ulong firstSequence, DateTimeOffset? since, DateTimeOffset? until, DateTimeOffset? hsmLeftAt, CancellationToken cancel)
     {
-        // The HSM lists when its segments start. Reading an archived segment's start costs a download, so skip the
-        // archived ("unlisted") segments if they ended before the period.
+        // The HSM lists the start times of the segments that it still has. Older ("unlisted") segments must be
+        // downloaded to get that time. So skip them if they ended before the period.
         var unlistedCount = _segments.TakeWhile(segment => segment[0].Start is null).Count();
         var endOfUnlisted = ListedStart(unlistedCount)?.Time ?? hsmLeftAt;
         var firstIndex = firstSequence == 0 ? 0 : await FindSegmentWithAsync(firstSequence, cancel);
@@ -36,7 +36,8 @@ internal sealed class LogSegments(IEnumerable<SegmentCopy> copies)
         }
 
         // A clock can be set back, so a binary search by time would miss segments.
-        var needsStarts = since is not null || endOfUnlisted - until > ClockMargin;
+        var endsAmongUnlisted = endOfUnlisted - until > ClockMargin;
+        var needsStarts = since is not null || endsAmongUnlisted;
         var startTimes = new DateTimeOffset?[Count];
         for (var index = firstIndex; index < Count; index++)
         {
@@ -51,6 +52,8 @@ internal sealed class LogSegments(IEnumerable<SegmentCopy> copies)
             var start = startTimes[index];
             var nextStart = startTimes.ElementAtOrDefault(index + 1);
             var startAfterNext = startTimes.ElementAtOrDefault(index + 2);
+
+            // Each test needs two start times to agree, because one of them may come from a wrong clock.
             var isEarly = nextStart < since && startAfterNext < since;
             var isLate = previousStart - until > ClockMargin && start - until > ClockMargin && nextStart is not null;
             var hasClockGoneBack = nextStart < start;

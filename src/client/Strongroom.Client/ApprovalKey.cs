@@ -45,12 +45,15 @@ public sealed class ApprovalKey : IDisposable
             case EcOid:
                 var ec = ECDsa.Create();
                 ec.ImportPkcs8PrivateKey(pkcs8, out _);
-                return ec.ExportParameters(false).Curve.Oid.Value == ECCurve.NamedCurves.nistP256.Oid.Value
+                var curve = ec.ExportParameters(includePrivateParameters: false).Curve;
+                return curve.Oid.Value == ECCurve.NamedCurves.nistP256.Oid.Value
                     ? new ApprovalKey(ec, ec.ExportSubjectPublicKeyInfo(), value => ec.SignHash(value, DSASignatureFormat.Rfc3279DerSequence))
                     : throw new CryptographicException("The key's curve is not P-256.");
             case Ed25519Oid:
                 var pair = new InstanceKeyPair(new AsnReader(key, AsnEncodingRules.DER).ReadOctetString());
-                byte[] prefix = [0x30, 0x2a, 0x30, 0x05, 0x06, 0x03, 0x2b, 0x65, 0x70, 0x03, 0x21, 0x00]; // RFC 8410, section 4
+
+                // The DER header of an Ed25519 SubjectPublicKeyInfo (RFC 8410, section 4).
+                byte[] prefix = [0x30, 0x2a, 0x30, 0x05, 0x06, 0x03, 0x2b, 0x65, 0x70, 0x03, 0x21, 0x00];
                 return new ApprovalKey(pair, [.. prefix, .. pair.PublicKey], value => pair.Sign(value));
             default:
                 throw new CryptographicException("The key is not of RSA, P-256 or Ed25519.");

@@ -28,8 +28,8 @@ internal static class ClusterConfigurationFile
             return options with { Trust = followed.Trust, Hsms = Resolve(followed.Read().Hsms) };
         }
 
-        var rereading = options.Trust.RenewedBy(_ => Task.FromResult(Read(fullPath, options.ClusterId, ReadTrust)));
-        return options with { Trust = rereading };
+        ClusterTrust ReadTrustAgain() => Read(fullPath, options.ClusterId, ReadTrust);
+        return options with { Trust = options.Trust.RenewedBy(_ => Task.FromResult(ReadTrustAgain())) };
     }
 
     public static T Read<T>(string path, string? cluster, Func<JsonNode, T> read) => Parse(path, root => read(SelectCluster(root, path, cluster)));
@@ -87,8 +87,11 @@ internal static class ClusterConfigurationFile
 
     private static HsmClientOptions ReadOptions(JsonNode entry)
     {
-        // CloudHSM's form has the values under "cluster", and names some of them differently.
-        var (cluster, hsmsMember, hostMember) = entry["cluster"] is { } inner ? (inner, "servers", "hostname") : (entry, "hsms", "address");
+        // CloudHSM's format nests the values under "cluster", and names some of them differently.
+        var isCloudHsmFormat = entry["cluster"] is not null;
+        var cluster = entry["cluster"] ?? entry;
+        var hsmsMember = isCloudHsmFormat ? "servers" : "hsms";
+        var hostMember = isCloudHsmFormat ? "hostname" : "address";
         return new()
         {
             ClusterId = ReadText(cluster, "cluster_id"),

@@ -44,7 +44,7 @@ public sealed class ClusterFacts
     internal bool IsSame(ClusterFacts other) => Key == other.Key && NextKey == other.NextKey && Hsms.SequenceEqual(other.Hsms);
 
     /// <summary>Applies learned facts to these configured ones. Values that were configured later win.</summary>
-    /// <param name="basis">What was configured when the facts were learned.</param>
+    /// <param name="basis">The configuration when the facts were learned. Other values are newer.</param>
     internal ClusterFacts MergeLearned(ClusterFacts basis, ClusterFacts learned)
     {
         if (Key != basis.Key)
@@ -57,7 +57,7 @@ public sealed class ClusterFacts
         return new(learned.Key, nextKey, hsms);
     }
 
-    /// <summary>Returns the facts in an HSM's reply. Keeps the old addresses if they use host names or NAT.</summary>
+    /// <summary>Takes keys and addresses from an HSM's reply. With host names or NAT, the old addresses stay.</summary>
     internal ClusterFacts UpdateFrom(GetClusterTrustReply reply, IPEndPoint asked)
     {
         var listed = Array.ConvertAll(reply.Hsms, hsm => new DnsEndPoint(hsm.Address, (int)hsm.Port));

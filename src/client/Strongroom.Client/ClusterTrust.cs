@@ -108,7 +108,7 @@ public sealed class ClusterTrust
         return new(facts.Key, facts.NextKey) { Followed = cluster };
     }
 
-    /// <summary>Returns a copy with the keys or the CA's certificates as their files have them now.</summary>
+    /// <summary>Returns a copy with the current cluster keys or CA certificates, read again from their files.</summary>
     internal ClusterTrust ReadAgain()
     {
         if (Followed is not null)

@@ -188,7 +188,8 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     public Task RenewCertificateAsync(string certificatePem, string trustAnchorPem, WireAdminWord[] words, CancellationToken cancel = default) =>
         CallAsync<RenewCertificateRequest, RenewCertificateReply>(new(certificatePem, trustAnchorPem, words), cancel);
 
-    /// <summary>Registers or replaces a CA for client certificates, and returns its reference. See RenewTrustAnchor in docs/reference/protocol.md.</summary>
+    /// <summary>Registers or replaces a CA for client certificates, and returns its reference.</summary>
+    /// <remarks>Also works if no client has a valid certificate. With <c>replaces</c> = 0, no CA is replaced.</remarks>
     public async Task<ulong> RenewTrustAnchorAsync(string certificatesPem, ulong replaces, WireAdminWord[] words, CancellationToken cancel = default) =>
         (await CallAsync<RenewTrustAnchorRequest, RenewTrustAnchorReply>(new(certificatesPem, replaces, words), cancel).ConfigureAwait(false)).Reference;
 
@@ -221,7 +222,8 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     public Task<SignBackupReply> SignBackupAsync(ReadOnlyMemory<byte> proof, CancellationToken cancel = default) =>
         CallAsync<SignBackupRequest, SignBackupReply>(new(proof), cancel, BackupWithin);
 
-    /// <summary>Reports the newest backups in the repository. The HSM stops if its store lacks the head of an authentic one.</summary>
+    /// <summary>Tells the HSM about the newest backups, so that it can detect a rolled-back store.</summary>
+    /// <remarks>The HSM stops if an authentic backup has a commit that the store lacks.</remarks>
     public Task<CompareBackupsReply> CompareBackupsAsync(WireBackupProof[] backups, CancellationToken cancel = default) =>
         CallAsync<CompareBackupsRequest, CompareBackupsReply>(new(backups), cancel, DescribeWithin);
 
@@ -229,7 +231,7 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     public Task<BackupCopyReply> BackupCopyAsync(BackupCopyRequest request, CancellationToken cancel = default) =>
         CallAsync<BackupCopyRequest, BackupCopyReply>(request, cancel, BackupWithin);
 
-    /// <summary>Makes a restored cluster skip the epochs that other backups use, up to this one.</summary>
+    /// <summary>Makes a restored cluster skip the epochs up to this one, because other backups use them.</summary>
     public Task SkipEpochsAsync(ulong last, CancellationToken cancel = default) => CallAsync<SkipEpochsRequest, SkipEpochsReply>(new(last), cancel);
 
     /// <summary>Makes the HSM restart into the installed program without being sealed.</summary>
@@ -251,7 +253,9 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
         return reply.Requests is [var found] ? found : null;
     }
 
-    /// <summary>Only checks admins' passwords. See CheckAdmins in docs/reference/protocol.md.</summary>
+    /// <summary>Checks admins' passwords before a procedure changes anything. Permits nothing.</summary>
+    /// <param name="words">The admins' credentials.</param>
+    /// <param name="copy">Path of a SQLite copy of the store, or empty. Used only if the HSM does not serve.</param>
     public Task CheckAdminsAsync(WireAdminWord[] words, string copy, CancellationToken cancel = default) =>
         CallAsync<CheckAdminsRequest, CheckAdminsReply>(new(words, copy), cancel);
 
@@ -270,12 +274,13 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     public Task<ListDeparturesReply> ListDeparturesAsync(CancellationToken cancel = default) =>
         CallAsync<ListDeparturesRequest, ListDeparturesReply>(new(), cancel);
 
-    /// <summary>Asks whether the login behind a <see cref="HsmClient.SignReading"/> may read the logs.</summary>
+    /// <summary>Asks whether the user who has signed a query may read the logs.</summary>
+    /// <param name="request">From <see cref="HsmClient.SignReading"/>.</param>
     public Task<PermitReadingReply> PermitReadingAsync(PermitReadingRequest request, CancellationToken cancel = default) =>
         CallAsync<PermitReadingRequest, PermitReadingReply>(request, cancel);
 
-    /// <summary>Enrols a KMS server. With an empty key, withdraws it and orders a new metadata key.</summary>
-    /// <returns>The oldest epoch whose metadata key no withdrawn server knows.</returns>
+    /// <summary>Enrols a KMS server. An empty public key withdraws the server, and orders a new metadata key.</summary>
+    /// <returns>The oldest epoch that is safe: its metadata key is unknown to all withdrawn servers.</returns>
     public async Task<ulong> ChangeKmsServerAsync(string name, ReadOnlyMemory<byte> publicKey, WireAdminWord[] words, CancellationToken cancel = default) =>
         (await CallAsync<ChangeKmsServerRequest, ChangeKmsServerReply>(new(name, publicKey, words), cancel).ConfigureAwait(false)).Epoch;
 

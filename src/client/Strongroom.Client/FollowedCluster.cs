@@ -58,7 +58,9 @@ public sealed class FollowedCluster
             try
             {
                 var stored = ClusterConfigurationFile.Read(_configuration, _cluster, ReadStored) ?? _stored;
-                _facts = stored.IsSame(_stored) ? _facts : stored.Facts; // Keeps facts that could not be written.
+
+                // If the files are unchanged, keep _facts. It can have learned changes that could not be written.
+                _facts = stored.IsSame(_stored) ? _facts : stored.Facts;
                 _stored = stored;
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
@@ -110,7 +112,8 @@ public sealed class FollowedCluster
             {
                 if (!OperatingSystem.IsWindows())
                 {
-                    File.SetUnixFileMode(stream.SafeFileHandle, ReadableByAll | InheritedWriteBits(Path.GetDirectoryName(Path.GetFullPath(file))!));
+                    var folder = Path.GetDirectoryName(Path.GetFullPath(file))!;
+                    File.SetUnixFileMode(stream.SafeFileHandle, ReadableByAll | InheritedWriteBits(folder));
                 }
 
                 stream.Write(Encoding.UTF8.GetBytes(text));
@@ -124,8 +127,8 @@ public sealed class FollowedCluster
         }
     }
 
-    // Returns the write permissions that the file gets from its folder, because programs under a seccomp filter can
-    // only overwrite the file. The group counts only with the setgid bit: changing it would need a native call.
+    // A user who may replace a file in the folder must also be able to overwrite it, because programs under a seccomp
+    // filter can only overwrite. The group's bit is copied only with setgid, which gives the file the folder's group.
     [UnsupportedOSPlatform("windows")]
     private static UnixFileMode InheritedWriteBits(string folder)
     {
@@ -160,8 +163,16 @@ public sealed class FollowedCluster
             return configured;
         }
 
-        ClusterFacts ApplyLearned(JsonNode root) =>
-            (int?)root["format"] == Format ? configured.MergeLearned(ClusterFacts.Read(root["configured"]!), ClusterFacts.Read(root["learned"]!)) : configured;
+        ClusterFacts ApplyLearned(JsonNode root)
+        {
+            if ((int?)root["format"] != Format)
+            {
+                return configured;
+            }
+
+            var configuredEarlier = ClusterFacts.Read(root["configured"]!);
+            return configured.MergeLearned(configuredEarlier, ClusterFacts.Read(root["learned"]!));
+        }
     }
 
     private sealed record Stored(string? LearnedFile, ClusterFacts Configured, ClusterFacts Facts)

@@ -29,7 +29,7 @@ public static partial class HsmCauses
         return (groups["admin"].Value, groups["text"].Value);
     }
 
-    /// <summary>Returns the code of the request for which the KMS has refused a new right. Null if the message is about something else.</summary>
+    /// <summary>Extracts the code from a KMS message that says a new right needs approval. Otherwise null.</summary>
     public static string? FindRightsCode(string message) => PendingRight().Match(message) is { Success: true } match ? match.Groups["code"].Value : null;
 
     /// <summary>Splits a refusal into the text that CloudHSM has for it, such as "Quorum Failed", and the details that Strongroom adds.</summary>
@@ -59,7 +59,7 @@ public static partial class HsmCauses
             return RefusalReason.SecondFactorMissing;
         }
 
-        // "now waits" means that this refusal has only just opened the request.
+        // A request that this very call has opened says "now waits". Only an older one counts as pending.
         if (PendingRequest().Match(cause) is { Success: true } request && !request.Groups["now"].Success)
         {
             return RefusalReason.ApprovalPending;

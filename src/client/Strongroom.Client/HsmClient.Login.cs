@@ -35,7 +35,7 @@ public sealed partial class HsmClient
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.UserTypeInvalid)
         {
-            // HSMs before 0.8.0 don't know UnattendedUser, for which a wrong password of all replicas counts once.
+            // HSMs before 0.8.0 don't know UnattendedUser. That type counts a wrong password once for all replicas.
             await SendAsync<LoginRequest, LoginReply>(new((ulong)UserType.User, pin), CancellationToken.None, requestId).InContext();
         }
     }
@@ -93,7 +93,8 @@ public sealed partial class HsmClient
         }
         catch when (Login.Number == loginNumber)
         {
-            // No HSM has confirmed the logout. So each one must end the login before it gets another call.
+            // The login number is unchanged, so no HSM has confirmed the logout. Record it locally.
+            // The client then ends the login at each HSM before its next call there.
             Login.Change(ticket: null, visit: null);
             throw;
         }

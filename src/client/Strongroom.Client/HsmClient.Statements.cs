@@ -20,6 +20,6 @@ public sealed partial class HsmClient
     {
         var ticket = _pool.Connector.Login.Ticket ?? throw new InvalidOperationException("The instance is not logged in.");
         var signature = _pool.Connector.InstanceKey.Sign(Encoding.UTF8.GetBytes($"strongroom reading v1\n{question}"));
-        return new(InstancePublicKey, ticket.Bytes, question, signature, default);
+        return new(InstancePublicKey, ticket.Bytes, question, signature, Answer: default);
     }
 }

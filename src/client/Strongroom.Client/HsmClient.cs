@@ -92,7 +92,7 @@ public sealed partial class HsmClient : IAsyncDisposable
                 giveUp = e.InnerException is OutageException ? giveUp : new Deadline(_options.ReachWithin);
                 isRepeated = true;
             }
-            catch (HsmUnreachableException e) when (_options.TriesAgain && !e.IsCertificateRefused && (!e.MayHaveTakenEffect || MayRepeat(e)) && !giveUp.IsOver)
+            catch (HsmUnreachableException e) when (MayTryAgain(e) && !giveUp.IsOver)
             {
                 // The next round looks for an HSM that answers.
             }
@@ -119,7 +119,7 @@ public sealed partial class HsmClient : IAsyncDisposable
                     throw new HsmUnreachableException(e.Message, mayHaveTakenEffect: isRepeated, e);
                 }
 
-                // The home gets a second chance, because it usually catches up within milliseconds.
+                // React only to every second such reply, because the home usually catches up within milliseconds.
                 behindReplies++;
                 if (behindReplies % 2 == 0)
                 {
@@ -129,6 +129,9 @@ public sealed partial class HsmClient : IAsyncDisposable
                 await OwnThreads.DelayAsync(HomeSearch.FirstPause.Length, cancel).InContext();
             }
         }
+
+        bool MayTryAgain(HsmUnreachableException failure) =>
+            _options.TriesAgain && !failure.IsCertificateRefused && (!failure.MayHaveTakenEffect || MayRepeat(failure));
 
         static bool MayRepeat(HsmUnreachableException lost) => lost.IsRepetitionRecognised || ProtocolRepeats.MayRepeat(TRequest.Function);
     }

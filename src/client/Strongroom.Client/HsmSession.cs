@@ -65,7 +65,7 @@ public sealed class HsmSession : IAsyncDisposable
     /// <summary>Returns the data of C_GetTokenInfo.</summary>
     public Task<GetTokenInfoReply> GetTokenAsync(CancellationToken cancel = default) => Client.CallAsync<GetTokenInfoRequest, GetTokenInfoReply>(new(), cancel);
 
-    /// <summary>Returns all matching handles, ascending. By label or id, the user's own objects come first.</summary>
+    /// <summary>Returns all matching handles, ascending. A search by label or id lists own objects first.</summary>
     public async Task<IReadOnlyList<ulong>> FindAsync(WireAttribute[] template, CancellationToken cancel = default)
     {
         var handles = new List<ulong>();
@@ -100,8 +100,13 @@ public sealed class HsmSession : IAsyncDisposable
     ) => Client.CallAsync<SearchKeysRequest, SearchKeysReply>(new(Id, query, after, skip, limit, count, types), cancel);
 
     /// <summary>Whether the client is still logged in. After a login has ended, searches succeed, but find only public objects.</summary>
-    public async Task<bool> IsLoggedInAsync(CancellationToken cancel = default) =>
-        (await Client.CallAsync<GetSessionInfoRequest, GetSessionInfoReply>(new(Id), cancel).InContext()).State is not (0 or 2); // CKS_…_PUBLIC_SESSION
+    public async Task<bool> IsLoggedInAsync(CancellationToken cancel = default)
+    {
+        const ulong ReadOnlyPublicSession = 0;
+        const ulong ReadWritePublicSession = 2;
+        var info = await Client.CallAsync<GetSessionInfoRequest, GetSessionInfoReply>(new(Id), cancel).InContext();
+        return info.State is not (ReadOnlyPublicSession or ReadWritePublicSession);
+    }
 
     /// <summary>C_GetAttributeValue. Each result has its own return value.</summary>
     public async Task<WireAttributeResult[]> GetAttributesAsync(ulong handle, ulong[] types, CancellationToken cancel = default) =>

@@ -41,7 +41,7 @@ internal sealed class InstanceKeyPair : IDisposable
         var signature = new byte[Ed25519.SignatureSize];
         Ed25519.Sign(_seed, 0, _publicKey, 0, message, 0, message.Length, signature, 0);
 
-        // Checked afterwards, because another thread may wipe the seed meanwhile.
+        // Check for disposal after signing, because another thread may have wiped the seed during the signature.
         Interlocked.MemoryBarrier();
         ObjectDisposedException.ThrowIf(_isDisposed, this);
         return signature;

@@ -28,7 +28,7 @@ internal sealed class LoginAttempts(HsmClient client, string user, Func<Cancella
 
     public int Count => _count;
 
-    /// <summary>Logs in, unless that has happened since <see cref="Count"/> was <paramref name="countBefore"/>.</summary>
+    /// <summary>Logs in, unless another call has done so since the caller read <see cref="Count"/>.</summary>
     /// <param name="onWrongPassword">Called with the cause if an HSM finds the password wrong.</param>
     /// <param name="cancel">Only ends the wait. The attempt continues, because its result decides whether the password is sent again.</param>
     public Task LogInAsync(int countBefore, TimeProvider time, Action<string>? onWrongPassword, CancellationToken cancel)
@@ -64,10 +64,9 @@ internal sealed class LoginAttempts(HsmClient client, string user, Func<Cancella
             _failure = null;
             _count++;
         }
-        catch (Exception failed)
-            when (failed is HsmRefusedException { Rv: Ckr.PinIncorrect or Ckr.PinLocked } || (failed is HsmUnreachableException && password is []))
+        catch (Exception failed) when (IsPasswordRefused(failed) || IsPasswordUnreadable(failed))
         {
-            // The password was refused, or could not be read and so is still empty. Don't log a cause twice in a row.
+            // Don't log the same cause twice in a row.
             if (failed.Message != _failure?.Cause)
             {
                 client.Logger.LoginRefused(user, failed.Message);
@@ -80,6 +79,9 @@ internal sealed class LoginAttempts(HsmClient client, string user, Func<Cancella
         {
             CryptographicOperations.ZeroMemory(password);
         }
+
+        static bool IsPasswordRefused(Exception e) => e is HsmRefusedException { Rv: Ckr.PinIncorrect or Ckr.PinLocked };
+        bool IsPasswordUnreadable(Exception e) => e is HsmUnreachableException && password is [];
     }
 
     private async Task<byte[]> ReadPasswordAsync()

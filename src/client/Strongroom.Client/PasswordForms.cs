@@ -23,9 +23,10 @@ public static class PasswordForms
         ArgumentNullException.ThrowIfNull(login);
         if (forms.Length > 1 && await TriesAllFormsAsync(client, cancel).InContext())
         {
-            // Start with the form that makes the HSM try most of the others, and drop those that it covers.
+            // The HSM itself tries several forms of each password that it gets. Those forms need not be sent.
             bool Covers(byte[] sent, byte[] other) => ContainsAndClear(formsOf(sent), other);
-            var best = forms.MaxBy(form => forms.Count(other => Covers(form, other)))!;
+            int CountCovered(byte[] sent) => forms.Count(other => Covers(sent, other));
+            var best = forms.MaxBy(CountCovered)!;
             forms = [best, .. forms.Where(other => !Covers(best, other))];
         }
 

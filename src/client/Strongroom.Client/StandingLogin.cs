@@ -87,7 +87,7 @@ public sealed class StandingLogin : IAsyncDisposable
         }
         catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.ObjectHandleInvalid or Ckr.KeyHandleInvalid)
         {
-            // Without a login, private handles look invalid too. The refusal is final only if the login has lasted.
+            // Private handles also look invalid after the login has ended. So throw only if the login has lasted.
             var opened = await session.InContext();
             if (await opened.IsLoggedInAsync(cancel).InContext() && _logins.Count == loginCount)
             {
@@ -149,7 +149,7 @@ public sealed class StandingLogin : IAsyncDisposable
     }
 
     /// <summary>Returns the only secret key with a label, or null. An own key is preferred to shared ones.</summary>
-    /// <exception cref="HsmRefusedException">Several keys have the label, and they are not interchangeable.</exception>
+    /// <exception cref="HsmRefusedException">Several own keys have the label, or only several shared ones.</exception>
     public Task<ulong?> FindOneAsync(string label, CancellationToken cancel = default) =>
         FindOneAsync(SecretKeyTemplate(label), $"secret keys with the label {label}", cancel);
 
@@ -161,7 +161,8 @@ public sealed class StandingLogin : IAsyncDisposable
     {
         var search = UsesOwnKeysOnly ? FindOwnAsync(template, cancel) : FindAsync(template, cancel);
         var matches = await search.InContext();
-        if (matches.Count > 1 && !UsesOwnKeysOnly && await FindOwnAsync(template, cancel).InContext() is { Count: > 0 } ownKeys)
+        var mayPreferOwnKeys = matches.Count > 1 && !UsesOwnKeysOnly;
+        if (mayPreferOwnKeys && await FindOwnAsync(template, cancel).InContext() is { Count: > 0 } ownKeys)
         {
             matches = ownKeys;
         }
@@ -281,7 +282,8 @@ public sealed class StandingLogin : IAsyncDisposable
     private async Task RequireSizeAsync(string label, ulong key, int size, CancellationToken cancel)
     {
         var attributes = await AskAsync(session => session.GetAttributesAsync(key, [Cka.ValueLen], cancel), cancel).InContext();
-        if (attributes[0].Value is not { Length: sizeof(ulong) } length || BitConverter.ToUInt64(length.Span) != (ulong)size)
+        var hasSize = attributes[0].Value is { Length: sizeof(ulong) } value && BitConverter.ToUInt64(value.Span) == (ulong)size;
+        if (!hasSize)
         {
             throw new HsmRefusedException("Perform", Ckr.KeySizeRange, $"{label} is not a key of {8 * size} bits");
         }

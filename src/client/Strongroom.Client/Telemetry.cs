@@ -20,7 +20,7 @@ internal static class Telemetry
     public static Counter<long> LostConnections { get; } =
         Meter.CreateCounter<long>("strongroom.client.connections.lost", "{connection}", "Connections that broke while calls were waiting.");
 
-    /// <param name="label">Only traces get the key's label, because a program can have any number of labels.</param>
+    /// <param name="label">The key's label. Metrics omit it, because it can have any number of values.</param>
     public static Task<T> MeasureAsync<T>(string operation, string? label, Func<Task<T>> call) =>
         Source.HasListeners() || Duration.Enabled ? RecordAsync(operation, label, call) : call();
 

@@ -19,7 +19,7 @@ internal sealed class WrongPassword(ulong request, string cause, TimeProvider ti
 
     public bool HasBecomeRight => _check is { IsCompletedSuccessfully: true, Result: true };
 
-    /// <summary>Retries the password if that is due. Waits only briefly, as the HSM delays a refusal.</summary>
+    /// <summary>Retries the password if that is due. Waits only briefly, because only a refusal takes long.</summary>
     public async Task CheckIfDueAsync(HsmClient client, string user, byte[] password)
     {
         if (_check.IsCompleted && !HasBecomeRight && time.GetElapsedTime(_checkedAt) >= _pause.Length)

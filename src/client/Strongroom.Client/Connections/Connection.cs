@@ -48,7 +48,8 @@ internal sealed class Connection : IAsyncDisposable
         _deadlines = new(_pending, hasOwnThread ? OwnTimers.Shared : TimeProvider.System);
         _closed.Token.UnsafeRegister(_ => _deadlines.Dispose(), null);
 
-        // Nobody disposes a connection that is retired or broken. Callbacks run in reverse order, so ShutDown runs before Dispose.
+        // Closing must release the stream, because nobody calls DisposeAsync for a retired or broken connection.
+        // The callbacks run in reverse order, so ShutDown runs before Dispose.
         _closed.Token.UnsafeRegister(_ => stream.Dispose(), null);
         if (hasOwnThread && stream is TlsSocketStream blocking)
         {
@@ -185,7 +186,7 @@ internal sealed class Connection : IAsyncDisposable
     public void Retire()
     {
         _isRetired = true;
-        Interlocked.MemoryBarrier();
+        Interlocked.MemoryBarrier(); // A call that ends now either sees the flag, or is no longer counted below.
         if (PendingCalls == 0)
         {
             Close();
@@ -284,7 +285,7 @@ internal sealed class Connection : IAsyncDisposable
             return;
         }
 
-        // An unanswered request must not reach the HSM after its repetition on another connection.
+        // A TCP reset discards unsent requests. They must not reach the HSM after they were repeated elsewhere.
         if (PendingCalls > 0 || UnansweredBytes > 0)
         {
             (_stream as TlsSocketStream)?.Reset();

@@ -37,7 +37,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         _watch = new SilenceWatch(connection => _silenceCheck!.ExamineAsync(connection), options.HasOwnThreads ? OwnTimers.Shared : TimeProvider.System);
         _scouts = new Scouts(options, Connector, _hsms, _watch, _disposed.Token);
 
-        // The synchronous calls of a key store can't be cancelled, so they must end in time.
+        // Only a key store has its own threads. Its synchronous calls can't be cancelled, so they need a time limit.
         var outageAfter = options.HasOwnThreads ? options.ReachWithin : (TimeSpan?)null;
         _silenceCheck = new(options.Patience, outageAfter, Connector, _hsms, _state, _watch, _scouts, _disposed.Token);
         _lagCheck = new LagCheck(options.Patience, Connector, _hsms, _disposed.Token);
@@ -69,7 +69,8 @@ internal sealed class ConnectionPool : IAsyncDisposable
             _home.MoveOrReviewIfDue();
         }
 
-        if (!_options.FollowCluster || !Spreading.MayGoAnywhere(request) || _state.HasApprovals)
+        var mayUseOtherHsm = _options.FollowCluster && Spreading.MayGoAnywhere(request) && !_state.HasApprovals;
+        if (!mayUseOtherHsm)
         {
             return CallHomeAsync<TRequest, TReply>(id, request, giveUp, cancel);
         }
@@ -79,7 +80,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
             : CallStatelessAtHomeAsync<TRequest, TReply>(id, request, giveUp, cancel);
     }
 
-    /// <summary>Leaves a home that does not catch up with the cluster. If the home has session state, <see cref="LagCheck"/> decides.</summary>
+    /// <summary>Leaves a home HSM that lags behind. If session state would be lost, starts a check instead.</summary>
     public void HandleLaggingHome(int movesBeforeCall)
     {
         if (_state.Exists && _hsms.Home is { } home)
@@ -92,8 +93,8 @@ internal sealed class ConnectionPool : IAsyncDisposable
         }
     }
 
-    /// <summary>Makes another HSM home, if there is one.</summary>
-    /// <param name="movesBeforeCall">Makes calls that fail together move the home only once.</param>
+    /// <summary>Marks the home HSM as lost, so that the next call chooses another one, if there is one.</summary>
+    /// <param name="movesBeforeCall">The earlier value of <see cref="Moves"/>. If it has changed, do nothing.</param>
     public void LeaveHome(int movesBeforeCall)
     {
         if (_hsms.Home is { } home && _hsms.Moves == movesBeforeCall && _hsms.All.Length > 1)
@@ -102,13 +103,13 @@ internal sealed class ConnectionPool : IAsyncDisposable
         }
     }
 
-    /// <summary>Records a login at the home whose reply was lost.</summary>
+    /// <summary>Records a login that succeeded at the home HSM, although its reply was lost.</summary>
     public void AdoptLogin(LoginTicket ticket) => Connector.Login.Change(ticket, _home.Visit);
 
     /// <summary>Records that the home has refused to renew a ticket.</summary>
     public void EndLogin(LoginTicket ticket) => _home.EndLogin(ticket);
 
-    /// <summary>Replaces every connection before its next call. The new one presents the client's certificate if the HSM now asks for it.</summary>
+    /// <summary>Makes later calls reconnect, so that an HSM can ask for the client's certificate.</summary>
     public void RenewConnections() => RetireAllBut(spared: null);
 
     public async ValueTask DisposeAsync()
@@ -158,7 +159,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         return connected is null ? null : _scouts.Pick(connected, lane);
     }
 
-    // Sends a call to an HSM other than the home. If it fails there, the home gets it.
+    // Sends a call to an HSM other than the home. If it fails there, sends it to the home instead.
     private async Task<TReply> CallOtherHsmAsync<TRequest, TReply>(Connection away, ulong id, TRequest request, CancellationToken cancel)
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>
@@ -211,7 +212,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
             }
             catch (HsmUnreachableException) when (connection.Hsm != _hsms.Home && !_options.TriesAgain)
             {
-                // Even without retries, a failure of the former home must not fail a call that the new home can serve.
+                // The home has moved during the call. Send the call to the new home, although retries are off.
             }
         }
     }
@@ -283,7 +284,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         }
     }
 
-    // Records a login or logout, and disconnects from the other HSMs. They delete the old login a minute later.
+    // Records a login or logout at one HSM. Disconnects from the others, which drop the old login a minute later.
     private void ChangeLogin(LoginTicket? ticket, Connection connection)
     {
         Connector.Login.Change(ticket, connection.Visit);
@@ -304,6 +305,8 @@ internal sealed class ConnectionPool : IAsyncDisposable
     private ValueTask<Connection> GetHomeConnectionAsync(Lane lane, bool mayRepeat, Deadline giveUp, CancellationToken cancel)
     {
         var connection = _hsms.Home is { } home ? _scouts.Pick(home, lane) : null;
+
+        // The HSM may have closed an idle connection. If the call can't be repeated, ConnectAsync checks that first.
         var isReady = connection is not null && (mayRepeat || !IsIdle(connection));
         return isReady ? ValueTask.FromResult(connection!) : new(ConnectAsync(connection, mayRepeat, giveUp, cancel));
     }
@@ -317,7 +320,8 @@ internal sealed class ConnectionPool : IAsyncDisposable
             while (true)
             {
                 connection ??= await _search.ConnectAsync(giveUp, cancelOrDispose.Token).InContext();
-                if (mayRepeat || !IsIdle(connection) || await IsStillOpenAsync(connection, cancelOrDispose.Token).InContext())
+                var needsPing = !mayRepeat && IsIdle(connection);
+                if (!needsPing || await IsStillOpenAsync(connection, cancelOrDispose.Token).InContext())
                 {
                     return connection;
                 }
@@ -345,7 +349,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         }
         catch (Exception e) when (e is HsmUnreachableException or HsmBehindException)
         {
-            // A broken connection gives false below. An HSM that is behind still serves some functions.
+            // Only IsOpen decides. An HSM that lags behind the cluster still serves some functions.
         }
 
         return connection.IsOpen;

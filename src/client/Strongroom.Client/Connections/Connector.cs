@@ -42,7 +42,7 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
 
     /// <summary>Returns an attached connection that has presented the ticket.</summary>
     /// <param name="within">Time limit for TCP and TLS together, and the same again for each reply.</param>
-    /// <param name="isTimed">Whether the time counts for <see cref="Hellos"/>. Background attempts wait long, so their time can include an outage.</param>
+    /// <param name="isTimed">Whether to measure the answer time. False if the wait may span an outage.</param>
     public async Task<Connection> OpenAsync(KnownHsm hsm, TimeSpan within, CancellationToken cancel, bool isTimed = false)
     {
         while (true)
@@ -61,7 +61,7 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
                 throw;
             }
 
-            connection.Retire(); // It was used up to close an old login. Present the ticket on a new connection.
+            connection.Retire(); // This connection has only closed an old login. The ticket needs a new connection.
         }
     }
 
@@ -160,9 +160,9 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
         var wasAskedForCertificate = false;
         using var timeout = new CancellationTokenSource(within, OwnThreads.Time);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel, timeout.Token);
-        // The handshake calls noteAsked if the HSM asks for a client certificate. That explains a failure of Hello.
-        var explainsRefusal = options.StopsWhenCertificateIsRefused || certificate is not null;
-        Action? noteAsked = explainsRefusal ? () => wasAskedForCertificate = true : null;
+        // If the HSM asks for a client certificate and Hello then fails, it has probably refused the certificate.
+        var reportsRefusal = options.StopsWhenCertificateIsRefused || certificate is not null;
+        Action? noteAsked = reportsRefusal ? () => wasAskedForCertificate = true : null;
         var stream = await SecureStream.OpenAsync(address, options.ClusterId, trust, certificate, cancel, deadline.Token, noteAsked).InContext();
         var connection = new Connection(stream, address.ToString(), _seen, options.HasOwnThreads) { Hsm = hsm, Logger = Logger };
         try
@@ -214,7 +214,7 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
         };
     }
 
-    // Presents the ticket. If the HSM has old sessions or an old login, closes these instead and returns false.
+    // Presents the login ticket. If the HSM still has an earlier login or its sessions, closes them and returns false.
     // The caller then needs a new connection, because each connection has only one chance to present a ticket.
     private async Task<bool> TryPresentLoginAsync(Connection connection, HelloReply hello, TimeSpan within, CancellationToken cancel)
     {

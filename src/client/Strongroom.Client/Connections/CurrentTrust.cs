@@ -18,9 +18,14 @@ internal sealed class CurrentTrust(ClusterTrust first)
     /// <summary>Renews the trust that has refused a server. Returns whether a newer trust exists afterwards.</summary>
     public async Task<bool> TryRenewAsync(ClusterTrust oldTrust, CancellationToken cancel)
     {
-        if (_renew is not { } renew || _value != oldTrust)
+        if (_value != oldTrust)
         {
-            return _value != oldTrust;
+            return true; // Another call has already renewed it.
+        }
+
+        if (_renew is not { } renew)
+        {
+            return false;
         }
 
         Task renewal;
@@ -39,7 +44,7 @@ internal sealed class CurrentTrust(ClusterTrust first)
         return _value != oldTrust;
     }
 
-    // Fetches the current trust. Returns the end of the pause before the next renewal.
+    // Fetches the current trust. Returns the earliest time for the next renewal.
     private async Task<Deadline> RenewAsync(Func<CancellationToken, Task<ClusterTrust>> renew)
     {
         using var deadline = new CancellationTokenSource(RenewWithin, OwnThreads.Time);
@@ -49,7 +54,7 @@ internal sealed class CurrentTrust(ClusterTrust first)
         }
         catch (Exception)
         {
-            // The call reports that the server is not trusted.
+            // Keep the old trust. The program's call then reports that the server is not trusted.
         }
 
         return new(PauseAfterRenewal);

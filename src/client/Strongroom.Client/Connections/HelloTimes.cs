@@ -21,9 +21,9 @@ internal sealed class HelloTimes(TimeProvider clock)
     {
         lock (_lock)
         {
-            var patience = PatienceFactor * DecayedSlowest;
-            patience = patience < MaxTimeout ? patience : MaxTimeout;
-            return patience > minimum ? patience : minimum;
+            var scaled = PatienceFactor * DecayedSlowest;
+            var capped = scaled < MaxTimeout ? scaled : MaxTimeout;
+            return capped > minimum ? capped : minimum;
         }
     }
 

@@ -65,6 +65,8 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
 
         var reviewAt = Volatile.Read(ref _reviewAt);
         var isReviewDue = Environment.TickCount64 >= reviewAt && hsms.Home is not null;
+
+        // long.MaxValue marks a running review, so only one thread starts it.
         if (isReviewDue && Interlocked.CompareExchange(ref _reviewAt, long.MaxValue, reviewAt) == reviewAt)
         {
             _ = OwnThreads.Start(ReviewAsync);
@@ -100,7 +102,7 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
         }
     }
 
-    // Asks again soon, except after a refusal: older HSMs always refuse, and the configured addresses then apply.
+    // Schedules an early refresh of the HSM list. A refusal is not retried, because older HSMs always refuse.
     private void PlanRetry(Exception failure)
     {
         if (failure is not HsmRefusedException)
@@ -113,7 +115,8 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
     {
         try
         {
-            var connection = state.MayMove && better != hsms.Home ? better.Connections.Pick() : null;
+            var shouldMove = state.MayMove && better != hsms.Home;
+            var connection = shouldMove ? better.Connections.Pick() : null;
             // TryMove fails while calls are running. Then _better stays set, and a later call tries again.
             var hasMoved = connection is not null && state.TryMove(() => MakeHome(connection));
             if (hasMoved || connection is null)

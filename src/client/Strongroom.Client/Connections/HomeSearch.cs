@@ -22,7 +22,9 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
 
     public async Task<Connection> ConnectAsync(Deadline giveUp, CancellationToken cancel)
     {
-        if (!await home.ChangeGate.TryEnterAsync(ClampTimeLimit(giveUp.Left, TimeSpan.FromDays(1)), cancel).InContext())
+        // Only one call searches at a time. The others wait for its result.
+        var waitLimit = ClampTimeLimit(giveUp.Left, max: TimeSpan.FromDays(1));
+        if (!await home.ChangeGate.TryEnterAsync(waitLimit, cancel).InContext())
         {
             throw new HsmUnreachableException(_failure?.Message ?? $"{Cluster}: no HSM answers", mayHaveTakenEffect: false, _failure);
         }
@@ -73,7 +75,8 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
             // Waiting does not help if a server is not part of this cluster or refuses this client. A stopping HSM
             // seems to refuse the certificate too, so only the second such refusal in a row is final.
             var isRefused = failure is HsmUnreachableException { IsCertificateRefused: true };
-            var mayRecover = failure is HsmUnreachableException && !(isRefused && wasRefused);
+            var isRefusedTwice = isRefused && wasRefused;
+            var mayRecover = failure is HsmUnreachableException && !isRefusedTwice;
             if (!mayRecover || !options.TriesAgain || giveUp.Left < pause.Length)
             {
                 throw failure switch
@@ -99,7 +102,8 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
         Exception? failure = null;
         var hasListed = false;
 
-        // If no HSM answered in the last round, the network may have failed. So try a home with state first.
+        // If no HSM answered in the last round, the network may have failed. The home may still have our session
+        // state then, so try it first.
         var homeWithState = !isFirstRound && state.Exists ? hsms.Home : null;
         for (var hsm = homeWithState ?? hsms.PickNext(tried); hsm is not null; hsm = hsms.PickNext(tried))
         {
@@ -109,7 +113,7 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
                 var connection = hsm.Connections.Pick() ?? await OpenAsync(hsm, limit, giveUp, cancel).InContext();
                 hsms.MarkReached(hsm, connection.Visit!.Hsm);
 
-                // A program that makes few calls may never have an open connection when the periodic request is due.
+                // Ask for changes now. A program with few calls may have no connection when the periodic check is due.
                 if (hsm == hsms.Home && options.FollowCluster)
                 {
                     await home.LearnChangesAsync(connection).InContext();
@@ -148,7 +152,8 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
                     connector.Logger.NotReached(e.Message);
                 }
 
-                failure = failure is null || RankFailure(e) > RankFailure(failure) ? e : failure;
+                var isMoreSignificant = failure is null || RankFailure(e) > RankFailure(failure);
+                failure = isMoreSignificant ? e : failure;
                 _failure = failure;
                 if (hsm == hsms.Home)
                 {
@@ -206,7 +211,8 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
     private static int RankFailure(Exception failure) =>
         failure switch
         {
-            HsmUnreachableException { IsCertificateRefused: false } unreachable => unreachable.IsCertificateExpired ? 1 : 0,
+            HsmUnreachableException { IsCertificateRefused: false, IsCertificateExpired: false } => 0,
+            HsmUnreachableException { IsCertificateRefused: false, IsCertificateExpired: true } => 1,
             _ => 2, // The server has refused this client, or is not trusted.
         };
 

@@ -31,7 +31,7 @@ internal sealed class HomeState
     /// <summary>Whether the client may leave a home that works.</summary>
     public bool MayMove => !_isManaging && !Exists;
 
-    /// <summary>Keeps the home until it fails, because management tools compare answers of one HSM.</summary>
+    /// <summary>Prevents moves to a better HSM, because management tools need all answers from the same HSM.</summary>
     public void PinHome()
     {
         lock (_lock)
@@ -55,7 +55,7 @@ internal sealed class HomeState
         }
     }
 
-    /// <summary>Called before a call that must go home. <see cref="EndCall"/> must follow.</summary>
+    /// <summary>Counts a call that only the home HSM can serve. <see cref="EndCall"/> must follow.</summary>
     public void BeginCall()
     {
         lock (_lock)

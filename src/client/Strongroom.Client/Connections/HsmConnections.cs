@@ -64,7 +64,7 @@ internal sealed class HsmConnections
     public bool IsHeardWithin(TimeSpan time) => _all.Any(connection => connection.SinceHeard < time);
 
     /// <summary>Adds a connection, and retires all that are no longer usable.</summary>
-    /// <param name="sibling">The connection that the new one supports, or null. If it is retired, both are.</param>
+    /// <param name="sibling">A connection that must still be in use, or null. Otherwise the new one is retired.</param>
     public void Add(Connection added, Connection? sibling = null)
     {
         Connection[] retired;
@@ -72,7 +72,8 @@ internal sealed class HsmConnections
         {
             Connection[] all = [.. _all.Union([added])];
             var isSiblingRetired = sibling is not null && !_all.Contains(sibling);
-            _all = [.. all.Where(connection => connection.IsUsable && !(isSiblingRetired && connection == added))];
+            var rejected = isSiblingRetired ? added : null;
+            _all = [.. all.Where(connection => connection.IsUsable && connection != rejected)];
             retired = [.. all.Except(_all)];
         }
 

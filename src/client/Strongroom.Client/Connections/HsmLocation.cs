@@ -48,12 +48,12 @@ internal sealed class HsmLocation(IPEndPoint first)
         return _tried = _last; // HasNewAddressAsync compares with _tried.
     }
 
-    /// <summary>Waits for the running DNS look-up. Returns whether it has found an address that is untried.</summary>
+    /// <summary>Waits for the running DNS look-up. Returns whether the address has changed since its use.</summary>
     public async Task<bool> HasNewAddressAsync(CancellationToken cancel)
     {
-        var tried = _tried;
+        var lastTried = _tried;
         await _lookUp.WaitAsync(LongWait, OwnThreads.Time, cancel).InContextQuietly();
-        return !tried.Equals(_last);
+        return !lastTried.Equals(Last);
     }
 
     // A name can have several addresses. Keep the last one while it works, and else try the next one.
@@ -66,7 +66,8 @@ internal sealed class HsmLocation(IPEndPoint first)
                 .Factory.StartNew(() => named.LookUp(named.Host), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)
                 .InContext();
             var lastIndex = Array.IndexOf(addresses, _last.Address);
-            if (addresses.Length > 0 && (lastIndex < 0 || isDown))
+            var needsOtherAddress = lastIndex < 0 || isDown;
+            if (addresses.Length > 0 && needsOtherAddress)
             {
                 _last = new IPEndPoint(addresses[(lastIndex + 1) % addresses.Length], _last.Port);
             }

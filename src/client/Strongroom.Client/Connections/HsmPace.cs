@@ -27,9 +27,17 @@ internal sealed class HsmPace
         var isKnown = IsKnown;
         _roundTrip = isKnown ? Math.Min(_roundTrip, milliseconds) : milliseconds;
 
-        // One sample can't separate network delay from work. Count it all as work, so that calls don't pile up here.
-        var measuredService = (milliseconds - _roundTrip) / inFlight;
-        _service = isKnown ? _service + ((measuredService - _service) / Smoothing) : milliseconds / inFlight;
+        if (isKnown)
+        {
+            var measuredService = (milliseconds - _roundTrip) / inFlight;
+            _service += (measuredService - _service) / Smoothing;
+        }
+        else
+        {
+            // One sample can't separate network delay from work. Count it all as work, so that calls don't pile up.
+            _service = milliseconds / inFlight;
+        }
+
         Volatile.Write(ref _validUntil, Environment.TickCount64 + ValidMilliseconds);
     }
 }

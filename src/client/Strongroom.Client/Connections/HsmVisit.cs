@@ -19,6 +19,6 @@ internal sealed class HsmVisit(string hsm, InstanceLogin login)
     /// <summary>Whether the HSM knows of the last login or logout. Only then may it get calls.</summary>
     public bool IsCurrent => login.Number <= _confirmed;
 
-    /// <summary>Records the login that the HSM knows of. Called under the lock of <see cref="InstanceLogin"/>.</summary>
+    /// <summary>Records this HSM's login number. Needs the lock of <see cref="InstanceLogin"/>.</summary>
     public void Confirm(int number) => _confirmed = number;
 }

@@ -32,7 +32,7 @@ internal sealed class InstanceLogin
     {
         lock (_lock)
         {
-            // The number changes last, so that calls never find this HSM outdated.
+            // Increment _number last. Otherwise a concurrent call could see this HSM with an outdated login number.
             visit?.PresentedNumber = _number + 1;
             visit?.Confirm(_number + 1);
             _ticket = ticket;
@@ -62,7 +62,7 @@ internal sealed class InstanceLogin
     }
 
     /// <summary>Returns the ticket and login number for a new connection, and records that the HSM gets them.</summary>
-    /// <returns>Null if the HSM has sessions or a login from before, which must be closed first.</returns>
+    /// <returns>Null if the HSM still has an earlier login or its sessions. The caller must close them first.</returns>
     public (LoginTicket? Ticket, int Number)? Present(HsmVisit visit)
     {
         lock (_lock)
@@ -72,12 +72,16 @@ internal sealed class InstanceLogin
                 return null;
             }
 
-            visit.PresentedNumber = _ticket is null ? visit.PresentedNumber : _number;
+            if (_ticket is not null)
+            {
+                visit.PresentedNumber = _number;
+            }
+
             return (_ticket, _number);
         }
     }
 
-    /// <summary>Records that an HSM knows of the login with this number, unless that is outdated by now.</summary>
+    /// <summary>Records that an HSM has the login with this number. Ignored if login or visit is outdated.</summary>
     public void Confirm(HsmVisit visit, int number)
     {
         lock (_lock)
@@ -89,7 +93,7 @@ internal sealed class InstanceLogin
         }
     }
 
-    /// <summary>Marks a former home. It may still have sessions and objects that the program has closed or lost since.</summary>
+    /// <summary>Marks a former home HSM, whose leftover sessions must be closed before it is used again.</summary>
     public void MarkOutdated(HsmVisit visit) => Reset(visit, HsmVisit.Outdated);
 
     /// <summary>Records that the HSM has closed all sessions and the login.</summary>

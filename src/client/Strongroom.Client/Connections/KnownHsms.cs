@@ -78,8 +78,9 @@ internal sealed class KnownHsms
                 return home;
             }
 
-            // Prefers HSMs that are not avoided, then those that are up, then the one that was lost earliest.
-            return _all.Except(tried).MinBy(hsm => (IsAvoided(hsm), hsm.IsDown, IsAvoided(hsm) ? hsm.LostAt : TimeSpan.Zero, SortKeyOf(hsm)));
+            // False sorts first. So this prefers HSMs that are not avoided, then those that are up.
+            TimeSpan AvoidedSince(KnownHsm hsm) => IsAvoided(hsm) ? hsm.LostAt : TimeSpan.Zero;
+            return _all.Except(tried).MinBy(hsm => (IsAvoided(hsm), hsm.IsDown, AvoidedSince(hsm), SortKeyOf(hsm)));
         }
     }
 
@@ -106,10 +107,11 @@ internal sealed class KnownHsms
         {
             if (!IsAvoided(lost))
             {
-                // An answer does not reset the count, because an HSM can accept connections and still fail each call.
+                // Only time resets the count of losses, because an HSM can accept connections and still fail each call.
                 var isLastLossLongAgo = Now - lost.LostAt > 2 * MaxAbsence;
                 lost.Losses = isLastLossLongAgo ? 1 : lost.Losses + 1;
-                var avoidFor = FirstAbsence * Math.Pow(2, Math.Min(lost.Losses - 1, 5));
+                const int MaxDoublings = 5;
+                var avoidFor = FirstAbsence * Math.Pow(2, Math.Min(lost.Losses - 1, MaxDoublings));
                 lost.LostAt = Now;
                 lost.LostUntil = Now + (avoidFor < MaxAbsence ? avoidFor : MaxAbsence);
                 lost.IsDown = true;
@@ -165,21 +167,30 @@ internal sealed class KnownHsms
     {
         var address = new IPEndPoint(IPAddress.Parse(place.Address), (int)place.Port);
 
-        // Prefer the working home with this id, then an HSM with this address, then one with this id.
-        // A configured address is kept, because the reported one may not be reachable from here.
-        var isWorkingHome = _home is { IsDown: false } home && home.Id == place.Hsm && _all.Contains(home);
-        var hsm = isWorkingHome ? _home : Array.Find(_all, known => address.Equals(known.Location.Last));
-        hsm ??= Array.Find(_all, known => known.Id == place.Hsm && !(known.IsConfigured && known.IsDown));
+        var hsm = FindKnown(place.Hsm, address);
         if (hsm is null)
         {
             hsm = new KnownHsm(address) { Rank = Array.Find(_all, known => known.Id == place.Hsm)?.Rank ?? NewRank() };
             _all = [.. _all, hsm];
         }
 
+        // A configured address is kept, because the reported one may not be reachable from here.
         hsm.Location = hsm.IsConfigured ? hsm.Location : new HsmLocation(address);
         hsm.Id = place.Hsm;
         hsm.Zone = place.Zone;
         hsm.IsListed = true;
         return hsm;
+    }
+
+    // Prefers the working home with this id, then an HSM with this address, then one with this id.
+    private KnownHsm? FindKnown(string id, IPEndPoint address)
+    {
+        if (_home is { IsDown: false } home && home.Id == id && _all.Contains(home))
+        {
+            return home;
+        }
+
+        static bool HasDeadFixedAddress(KnownHsm known) => known.IsConfigured && known.IsDown;
+        return Array.Find(_all, known => address.Equals(known.Location.Last)) ?? Array.Find(_all, known => known.Id == id && !HasDeadFixedAddress(known));
     }
 }

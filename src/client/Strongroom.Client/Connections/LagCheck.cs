@@ -25,6 +25,7 @@ internal sealed class LagCheck(TimeSpan patience, Connector connector, KnownHsms
     {
         try
         {
+            // Leave the home only if it still lags after it has had time to catch up.
             if (await IsHomeLaggingAsync(home).InContext())
             {
                 await OwnThreads.DelayAsync(patience, disposed).InContext();
@@ -44,22 +45,26 @@ internal sealed class LagCheck(TimeSpan patience, Connector connector, KnownHsms
         Volatile.Write(ref _isRunning, 0);
     }
 
-    // Whether another HSM serves while the home is behind. The home is asked last, as the store may return meanwhile.
+    // Whether the home HSM is behind although another HSM serves. The home is asked last, because an outage of the
+    // store may end between the two pings.
     private async Task<bool> IsHomeLaggingAsync(KnownHsm home)
     {
-        for (List<KnownHsm> asked = [home]; hsms.PickNext(asked) is { } other; asked.Add(other))
+        List<KnownHsm> asked = [home];
+        while (hsms.PickNext(asked) is { } other)
         {
             if (await FindPingFailureAsync(other).InContext() is null)
             {
                 var homeFailure = await FindPingFailureAsync(home).InContext();
                 return homeFailure is HsmBehindException or { InnerException: HsmBehindException };
             }
+
+            asked.Add(other);
         }
 
         return false;
     }
 
-    // Returns null if the HSM serves, and else the failure. An HSM that refuses the ticket also serves, because the program can log in again.
+    // Returns null if the HSM answers a ping. A refused login ticket is no failure, as the program can log in again.
     private async Task<Exception?> FindPingFailureAsync(KnownHsm hsm)
     {
         Connection? opened = null;

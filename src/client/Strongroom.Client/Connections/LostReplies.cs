@@ -7,7 +7,7 @@ internal sealed class LostReplies(Connector connector, TimeSpan answerWithin)
 {
     private static readonly TimeSpan ConnectWithin = TimeSpan.FromSeconds(3);
 
-    /// <summary>Whether the HSM recognises the repetition of a request that HSMs of earlier releases would execute twice.</summary>
+    /// <summary>Whether this HSM detects a repeated request. Older HSMs would run it twice.</summary>
     public static bool RecognisesRepetition(Function function, Connection connection) =>
         function switch
         {
@@ -17,8 +17,11 @@ internal sealed class LostReplies(Connector connector, TimeSpan answerWithin)
         };
 
     /// <summary>Whether a lost reply must be fetched from the HSM, because the request can't be sent again.</summary>
-    public static bool MustFetchLostReply(Function function, Connection connection) =>
-        connection.Version >= 3 && function != Function.ZeroizeAsAdmin && !ProtocolRepeats.MayRepeat(function) && !RecognisesRepetition(function, connection);
+    public static bool MustFetchLostReply(Function function, Connection connection)
+    {
+        var canFetch = connection.Version >= 3 && function != Function.ZeroizeAsAdmin;
+        return canFetch && !ProtocolRepeats.MayRepeat(function) && !RecognisesRepetition(function, connection);
+    }
 
     /// <summary>Throws if a key pair lacks its session key. HSMs before 0.10.0 omit it for repeated requests.</summary>
     public static void RequireBothHandles<TReply>(TReply reply)

@@ -51,7 +51,7 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
         StartSending(onThisThread: OwnThreads.IsBlockingCaller);
     }
 
-    /// <summary>Delays requests while a blocked caller wakes up, so that its next request shares their write.</summary>
+    /// <summary>Delays sending while a blocked caller wakes up, so that its next request joins the batch.</summary>
     public void Waking()
     {
         if (hasOwnThread)
@@ -63,16 +63,17 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
         }
     }
 
-    /// <summary>Sends the delayed requests. This thread has its reply and must not block, so it sends little.</summary>
+    /// <summary>Sends the requests that were delayed while this caller woke up.</summary>
     public void Awake()
     {
         if (CountCallerAwake())
         {
-            _ = SendAllAsync(onlyFewBytes: true);
+            _ = SendAllAsync(onlyFewBytes: true); // A large write could block the caller, which already has its reply.
         }
     }
 
-    /// <summary>Sends the delayed requests on another thread. If the reading loop blocked, the HSM could too.</summary>
+    /// <summary>Sends the delayed requests on another thread, because the reading loop must not block.</summary>
+    /// <remarks>If that loop stopped reading, the HSM could block on its own write.</remarks>
     public void EndDelivery()
     {
         if (CountCallerAwake())
@@ -96,10 +97,11 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
         }
     }
 
-    // Returns whether the caller must send now. Otherwise the thread that is writing, or the last to wake, does it.
+    // Returns whether this thread must send now. Requests wait for waking callers, unless the batch is full.
     private bool TryBeginSending()
     {
-        var isDue = !_isSending && (_wakingCallers == 0 || _queuedRequests >= FullBatch) && !_next.Written.IsEmpty;
+        var isBatchReady = _wakingCallers == 0 || _queuedRequests >= FullBatch;
+        var isDue = !_isSending && isBatchReady && !_next.Written.IsEmpty;
         _isSending |= isDue;
         return isDue;
     }
@@ -116,13 +118,13 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
         }
         else
         {
-            // Queued behind waiting work. On a busy machine that work adds more frames, which share the write.
+            // The global queue lets other waiting work run first. That work may add more frames to the same write.
             ThreadPool.UnsafeQueueUserWorkItem(static outbox => _ = outbox.SendAllAsync(), this, preferLocal: false);
         }
     }
 
-    // An HSM closes the connection if a request exceeds a limit, and all other calls on it would fail too. So each frame is first read as
-    // the HSM will read it.
+    // Parses each new frame as the HSM will, to check its limits. The HSM closes the connection for a frame that is
+    // too long, which would fail all other calls on that connection too.
     private void Append<TRequest, TReply>(ulong id, ulong epoch, ulong sequence, in TRequest request)
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>

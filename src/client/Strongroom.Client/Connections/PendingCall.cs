@@ -51,7 +51,7 @@ internal sealed class PendingCall<TReply>(Function function) : PendingCall
         var continuesInline = Task.CreationOptions == TaskCreationOptions.None;
         if (continuesInline)
         {
-            // The caller may hold locks that the continuation needs.
+            // Use another thread, because the caller of Fail may hold locks that the continuation needs.
             OwnThreads.Queue(_ => _source.TrySetException(cause), state: null);
         }
         else

@@ -53,7 +53,8 @@ internal sealed class ReplyDeadlines : IDisposable
                 var call = entry.Value;
                 if (call.DueAt <= now && !call.IsLate)
                 {
-                    call.DueAt = now + GraceMilliseconds; // Its reply may have arrived, but not have been read yet.
+                    // Extend the deadline once. The reply may have arrived, and still wait to be read.
+                    call.DueAt = now + GraceMilliseconds;
                     call.IsLate = true;
                 }
 

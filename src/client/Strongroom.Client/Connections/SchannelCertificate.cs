@@ -21,7 +21,7 @@ internal static class SchannelCertificate
         var pkcs12 = inMemory.Export(X509ContentType.Pkcs12);
         using var clearedOnExit = new ClearedBytes(pkcs12);
         var stored = X509CertificateLoader.LoadPkcs12(pkcs12, null, X509KeyStorageFlags.UserKeySet);
-        Imported.Add(stored, null);
+        Imported.Add(stored, null); // Disposes it when the process exits, which deletes the stored key.
         return stored;
     }
 }

@@ -16,12 +16,12 @@ internal sealed class Scouts(HsmClientOptions options, Connector connector, Know
     // One entry for each further connection that is being opened, or has just failed.
     private readonly List<(KnownHsm Hsm, Lane Lane)> _opening = [];
 
-    /// <summary>Connects and logs in to an HSM other than the home. False: it has failed, and is avoided.</summary>
+    /// <summary>Connects and logs in to an HSM other than the home. Returns false and avoids it on failure.</summary>
     public Task<bool> TryReachAsync(KnownHsm hsm)
     {
         lock (_lock)
         {
-            // Callers share a running attempt, which removes itself from _reaching when it ends.
+            // Callers share a running attempt. TryConnectAsync removes its entry when it ends.
             return _reaching.TryGetValue(hsm, out var running) ? running : _reaching[hsm] = OwnThreads.Start(() => TryConnectAsync(hsm));
         }
     }
@@ -44,7 +44,8 @@ internal sealed class Scouts(HsmClientOptions options, Connector connector, Know
     {
         lock (_lock)
         {
-            if (hsm.Connections.CountUsable(lane) + _opening.Count(entry => entry == (hsm, lane)) < max)
+            var openOrOpening = hsm.Connections.CountUsable(lane) + _opening.Count(entry => entry == (hsm, lane));
+            if (openOrOpening < max)
             {
                 _opening.Add((hsm, lane));
                 _ = OwnThreads.Start(() => OpenFurtherConnectionAsync(hsm, lane, sibling));
@@ -63,7 +64,7 @@ internal sealed class Scouts(HsmClientOptions options, Connector connector, Know
         }
         catch (Exception)
         {
-            // Nobody awaits this task. If the HSM has failed, the calls on the other connections notice it.
+            // Only delay the next attempt. If the HSM has failed, the calls on the other connections report it.
             await OwnThreads.DelayAsync(PauseAfterFailure, disposed).InContextQuietly();
         }
 

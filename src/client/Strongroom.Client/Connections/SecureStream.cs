@@ -48,7 +48,8 @@ internal static class SecureStream
             };
             if (OwnThreads.AreCurrent)
             {
-                // Asynchronous sockets need the thread pool. So another thread blocks here, until the deadline closes the socket.
+                // Asynchronous sockets need the thread pool. So switch to one of the client's own threads, and block.
+                // The deadline ends the wait by closing the socket.
                 await Task.Yield();
                 using (deadline.Register(socket.Dispose))
                 {

@@ -44,7 +44,7 @@ internal sealed class SilenceCheck(
         {
             var acceptsConnections = false;
 
-            // The silence before another HSM answered does not count, because this machine's network may have failed.
+            // The length of the silence when another HSM first answered. Until then, the local network may have failed.
             TimeSpan? excusedSilence = null;
             for (var pause = FirstPause; IsSilent(); pause = pause.Next)
             {
@@ -65,9 +65,7 @@ internal sealed class SilenceCheck(
                     excusedSilence = null;
                     if (connection.Silence >= outageAfter && IsSilent())
                     {
-                        // Give up all connections, or a repeated call would wait as long again on an idle one.
-                        var outage = new OutageException($"no HSM has answered for {outageAfter.Value.TotalSeconds:0} s");
-                        watch.Connections.ToList().ForEach(open => open.GiveUp(outage));
+                        GiveUpAllConnections(outageAfter.Value);
                     }
                 }
                 else
@@ -93,17 +91,20 @@ internal sealed class SilenceCheck(
 
     private async Task PingAsync(Connection connection) => await connector.PingAsync(connection, PingLifetime, disposed).InContextQuietly();
 
-    // Gives up a connection that stays silent although its HSM works. A firewall may have dropped the others too.
+    // Gives up a connection that stays silent although its HSM works.
+    // Also retires the HSM's other connections, because a firewall may have dropped them all.
     private void GiveUpIfSilentTooLong(Connection connection)
     {
-        if (connection.Silence >= patience + TimeSpan.FromSeconds(connection.UnansweredBytes / MinBytesPerSecond))
+        var timeToSend = TimeSpan.FromSeconds(connection.UnansweredBytes / MinBytesPerSecond);
+        if (connection.Silence >= patience + timeToSend)
         {
             connection.Hsm!.Connections.Retire();
             connection.GiveUp("the connection no longer answers");
         }
     }
 
-    // Gives up a silent HSM. A home with state is kept while it may recover, and only its stateless calls move.
+    // Stops using a silent HSM. A home HSM with session state is kept while it may recover.
+    // In that case, only the calls that need no state move to the other HSM.
     private async Task LeaveSilentHsmAsync(Connection silent, Exception failure, KnownHsm other, bool isOverdue)
     {
         const string Cause = "the HSM no longer answers";
@@ -122,16 +123,26 @@ internal sealed class SilenceCheck(
         }
     }
 
+    // Includes the idle connections, because a repeated call would otherwise wait as long again on one of them.
+    private void GiveUpAllConnections(TimeSpan silence)
+    {
+        var outage = new OutageException($"no HSM has answered for {silence.TotalSeconds:0} s");
+        watch.Connections.ToList().ForEach(open => open.GiveUp(outage));
+    }
+
     // Returns the best other HSM that answers, or null.
     private async Task<KnownHsm?> FindAnsweringHsmAsync(KnownHsm silent, TimeSpan within)
     {
-        for (List<KnownHsm> asked = [silent]; hsms.PickNext(asked) is { } other; asked.Add(other))
+        List<KnownHsm> asked = [silent];
+        while (hsms.PickNext(asked) is { } other)
         {
             if (other.Connections.IsHeardWithin(within) || await connector.FindHelloFailureAsync(other, within, disposed).InContext() is null)
             {
                 hsms.MarkReached(other, other.Id);
                 return other;
             }
+
+            asked.Add(other);
         }
 
         return null;

@@ -36,10 +36,10 @@ internal sealed class SilenceWatch : IAsyncDisposable
     public void Add(Connection connection)
     {
         connection.OnFirstCall = StartTimer;
-        _connections[connection] = false;
+        _connections[connection] = false; // It is not being examined.
         connection.Closed.UnsafeRegister((_, _) => _connections.TryRemove(connection, out _), null);
 
-        // DisposeAsync may have missed this connection.
+        // A concurrent DisposeAsync may have missed the new entry. The barrier makes one of the two see the other.
         Interlocked.MemoryBarrier();
         if (_isDisposed)
         {
@@ -71,11 +71,13 @@ internal sealed class SilenceWatch : IAsyncDisposable
         var now = Environment.TickCount64;
         var lastCheck = Interlocked.Exchange(ref _checkedAt, now);
 
-        // A longer time means that this process was paused, which is not the HSM's silence.
+        // Count at most two intervals. A longer time means that this process was paused, not that the HSM was silent.
         var passed = TimeSpan.FromMilliseconds(Math.Clamp(now - lastCheck, 0, 2 * Interval.TotalMilliseconds));
         foreach (var connection in Connections)
         {
             var isSilent = connection.AddSilence(passed) >= SuspiciousSilence;
+
+            // The value true marks a connection that is being examined.
             if (isSilent && _connections.TryUpdate(connection, newValue: true, comparisonValue: false))
             {
                 _ = ExamineAsync(connection);

@@ -23,8 +23,8 @@ internal static class Spreading
             _ => false,
         };
 
-    /// <summary>Returns the request with the one session that all calls share at HSMs other than the home.</summary>
-    /// <remarks>HSMs open a session at its first use, and only the home would learn that it was closed.</remarks>
+    /// <summary>Replaces the request's session. At HSMs other than the home, all calls share one session.</summary>
+    /// <remarks>Other sessions would leak: an HSM opens them at first use, but only the home closes them.</remarks>
     public static TRequest WithSession<TRequest>(TRequest request, ulong session) =>
         request switch
         {
@@ -75,7 +75,10 @@ internal static class Spreading
         return (connected.Hsm, unconnected.Time < connected.Time ? unconnected.Hsm : null);
 
         // An HSM without measurements counts as being as fast as the home.
-        double ExpectedTime(KnownHsm hsm) =>
-            (hsm.Pace.IsKnown ? hsm.Pace : home.Pace).EstimateMilliseconds(inFlight(hsm)) + (hsms.IsInPreferredZone(hsm) ? 0 : OtherZoneBias);
+        double ExpectedTime(KnownHsm hsm)
+        {
+            var pace = hsm.Pace.IsKnown ? hsm.Pace : home.Pace;
+            return pace.EstimateMilliseconds(inFlight(hsm)) + (hsms.IsInPreferredZone(hsm) ? 0 : OtherZoneBias);
+        }
     }
 }

@@ -40,7 +40,8 @@ public sealed class HsmECDiffieHellman : ECDiffieHellman
         var point = otherPartyPublicKey.ExportParameters().Q;
         byte[] uncompressedPoint = [0x04, .. point.X!, .. point.Y!];
         var mechanism = new WireMechanism(Ckm.Ecdh1Derive, (ulong)Shape.Ecdh, Iv: uncompressedPoint, Hash: Ckd.Null);
-        return await Key.DeriveSecretAsync(mechanism, (ulong)(KeySize + 7) / 8, cancel).InContext();
+        var secretBytes = (ulong)(KeySize + 7) / 8;
+        return await Key.DeriveSecretAsync(mechanism, secretBytes, cancel).InContext();
     }
 
     public override byte[] DeriveKeyMaterial(ECDiffieHellmanPublicKey otherPartyPublicKey) =>

@@ -42,7 +42,8 @@ internal sealed class HsmKey(StandingLogin login, ulong handle, string label)
         }
     }
 
-    // Derives a temporary key, reads it and destroys it, for HSMs before 0.7.0. Cancelling would leave it in the HSM.
+    // For HSMs before 0.7.0: derives a temporary key, reads it and destroys it.
+    // It takes no cancellation token, because cancelling would leave that key in the HSM.
     private async Task<byte[]> DeriveInStepsAsync(HsmSession session, WireMechanism mechanism, ulong length)
     {
         WireAttribute[] template =
@@ -121,7 +122,7 @@ internal sealed class HsmKey(StandingLogin login, ulong handle, string label)
         void AppendPlaintext(ReadOnlyMemory<byte> output) => System.Buffers.BuffersExtensions.Write(plaintext, output.Span);
     }
 
-    // Closes a session and ignores failures. The caller does not wait, because it takes long during an outage.
+    // Closes a session and ignores failures. Callers don't await this, because closing is slow during an outage.
     private static async Task CloseQuietlyAsync(HsmSession session) => await session.DisposeAsync().AsTask().InContextQuietly();
 
     private static byte[] CopyAndClear(ReadOnlyMemory<byte> output)
@@ -148,7 +149,7 @@ internal sealed class HsmKey(StandingLogin login, ulong handle, string label)
             }
         });
 
-    // Wraps a failure in a kind of CryptographicException. Released programs catch that and read its inner exception.
+    // Existing applications catch CryptographicException and read its inner exception, so every result keeps both.
     private static CryptographicException ToCryptographicException(Exception failed, bool isGcmDecryption)
     {
         if (failed is not HsmRefusedException refusal || refusal.Rv == Ckr.DeviceError)

@@ -154,8 +154,8 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
         CallAsync("Delete", label, () => _labelled.DeleteAllAsync(label, cancel), cancel);
 
     /// <summary>
-    /// Returns the certificate that the user has stored for a key. If there is none, it returns a public certificate for the key with the
-    /// key's label or id, which any user can have stored. The result has no private key.
+    /// Returns the certificate that the user has stored for a key. The result has no private key.
+    /// If there is none, it looks for a public certificate of that key, by label or id. Any user can store such a one.
     /// </summary>
     /// <param name="key">A key of this key store.</param>
     /// <exception cref="KeyNotFoundException">The key has no certificate.</exception>
@@ -181,8 +181,8 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
     public void Dispose() => OwnThreads.RunBlocking(LogOutAsync);
 
     /// <summary>
-    /// Returns the AES key with a handle, followed by all others with a label, including shared ones. Released versions of
-    /// Strongroom.AspNetCore call this method, so it must not change.
+    /// Returns the AES key that has this handle, and then all other AES keys with this label, including shared ones.
+    /// Released versions of Strongroom.AspNetCore call this method, so it must not change.
     /// </summary>
     internal Task<HsmAesGcm[]> FindAesGcmAsync(ulong? handle, string label, CancellationToken cancel) =>
         CallAsync(
@@ -202,7 +202,7 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
         return new(options with { HasOwnThreads = true });
     }
 
-    // Refuses an empty password, so that it does not count as a wrong attempt. A replaced file can briefly be empty.
+    // A password file can be empty while it is replaced. Throw then, because the HSM would count a wrong password.
     private static async ValueTask<byte[]> ReadPasswordAsync(Func<CancellationToken, ValueTask<string>> readPassword, CancellationToken cancel)
     {
         var password = await readPassword(cancel).InContext();
@@ -251,7 +251,7 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
     private Task<T> GetAsync<T>(KeyName name, Func<HsmKey, Task<T>> read, CancellationToken cancel) =>
         FindOrCreateKeyAsync("Get", name.Label, () => _labelled.FindAsync(name, cancel), key => read(key).WaitAsync(cancel), cancel);
 
-    // Gets a handle and builds the key's .NET object. Building is not cancelled, as a created key must be returned.
+    // Gets a handle and builds the key's .NET object. The build ignores cancellation, so a new key is always returned.
     private Task<T> FindOrCreateKeyAsync<T>(string operation, string label, Func<Task<ulong>> getHandle, Func<HsmKey, Task<T>> build, CancellationToken cancel)
     {
         return CallAsync(operation, label, GetKeyAsync, cancel);

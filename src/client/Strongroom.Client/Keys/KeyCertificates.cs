@@ -24,11 +24,12 @@ internal sealed class KeyCertificates(StandingLogin login)
 
         foreach (var search in searches)
         {
-            // Concurrent writers can leave several certificates. All programs then choose the same, newest one.
             var found = await FindAsync(search, publicKey, cancel).InContext();
             if (found.Count > 0)
             {
-                return X509CertificateLoader.LoadCertificate(found.MaxBy(stored => (stored.NotBefore, stored.Handle)).Value);
+                // Concurrent writers can leave several certificates. All programs then choose the same one.
+                var newest = found.MaxBy(stored => (stored.NotBefore, stored.Handle));
+                return X509CertificateLoader.LoadCertificate(newest.Value);
             }
         }
 

@@ -33,7 +33,8 @@ internal sealed class KeyCreation(StandingLogin login)
     {
         cancel.ThrowIfCancellationRequested();
         var key = template.BuildKeyAttributes(isUsable: true);
-        GenerateUniqueKeyRequest request = new(session.Id, session.Client.NextCreationNumber(), new(template.Mechanism, 0), key, template.PublicKeyAttributes);
+        var mechanism = new WireMechanism(template.Mechanism, (ulong)Shape.None);
+        GenerateUniqueKeyRequest request = new(session.Id, session.Client.NextCreationNumber(), mechanism, key, template.PublicKeyAttributes);
         try
         {
             return (await session.Client.CallAsync<GenerateUniqueKeyRequest, GenerateUniqueKeyReply>(request, cancel).InContext()).Handle;
@@ -54,7 +55,7 @@ internal sealed class KeyCreation(StandingLogin login)
     }
 
     // For HSMs before 0.7.0. Creates an unusable key, and enables it only if no other key has the label. Otherwise
-    // deletes it and tries again. A running attempt can't be cancelled, because its key would stay.
+    // deletes it and tries again. Once the key exists, the calls ignore cancellation, which would leave it in the HSM.
     private async Task<ulong?> TryCreateInStepsAsync(KeyTemplate template, CancellationToken cancel)
     {
         for (var attempt = 0; attempt < Attempts; attempt++)

@@ -18,7 +18,7 @@ internal sealed record KeyTemplate(KeyName Name, ulong Mechanism, ulong[] Uses, 
         new(
             new KeyName(label, HsmKeyKind.Rsa),
             Ckm.RsaPkcsKeyPairGen,
-            [Cka.Sign, Cka.Decrypt],
+            Uses: [Cka.Sign, Cka.Decrypt],
             [Flag(Cka.Verify), Flag(Cka.Encrypt), Number(Cka.ModulusBits, (ulong)keySize), new(Cka.PublicExponent, new byte[] { 1, 0, 1 })]
         );
 
@@ -28,7 +28,8 @@ internal sealed record KeyTemplate(KeyName Name, ulong Mechanism, ulong[] Uses, 
     public static KeyTemplate ECDiffieHellman(string label, ECCurve curve) =>
         new(new KeyName(label, HsmKeyKind.EllipticCurve), Ckm.EcKeyPairGen, Uses: [Cka.Derive], [Curve(curve)]);
 
-    public static KeyTemplate Aes(string label) => new(new(label, HsmKeyKind.Aes), Ckm.AesKeyGen, [Cka.Encrypt, Cka.Decrypt], [Number(Cka.ValueLen, 32)]);
+    public static KeyTemplate Aes(string label) =>
+        new(new KeyName(label, HsmKeyKind.Aes), Ckm.AesKeyGen, Uses: [Cka.Encrypt, Cka.Decrypt], [Number(Cka.ValueLen, 32)]);
 
     public static WireAttribute Label(string label) => new(Cka.Label, Encoding.UTF8.GetBytes(label));
 
@@ -37,8 +38,11 @@ internal sealed record KeyTemplate(KeyName Name, ulong Mechanism, ulong[] Uses, 
     public static WireAttribute Number(ulong type, ulong value) => new(type, BitConverter.GetBytes(value));
 
     /// <summary>The attributes of the secret or private key.</summary>
-    public WireAttribute[] BuildKeyAttributes(bool isUsable) =>
-        [.. IsPair ? [] : Parameters, .. BuildUsageFlags(isUsable), Label(Name.Label), Flag(Cka.Token), Flag(Cka.Private), Flag(Cka.Extractable, false)];
+    public WireAttribute[] BuildKeyAttributes(bool isUsable)
+    {
+        WireAttribute[] size = IsPair ? [] : Parameters; // For a pair, the public key has the size or curve.
+        return [.. size, .. BuildUsageFlags(isUsable), Label(Name.Label), Flag(Cka.Token), Flag(Cka.Private), Flag(Cka.Extractable, false)];
+    }
 
     public WireAttribute[] BuildUsageFlags(bool isUsable) => [.. Uses.Select(use => Flag(use, isUsable))];
 

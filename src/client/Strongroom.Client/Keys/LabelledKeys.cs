@@ -32,15 +32,16 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
     public async Task<ulong[]> FindAllAsync(ulong? handle, KeyName name, CancellationToken cancel)
     {
         var withLabel = await login.FindAsync(name.SearchTemplate, cancel).InContext();
-        if (handle is { } wanted && (withLabel.Contains(wanted) || await login.TryReadAsync(wanted, [Cka.KeyType], cancel).InContext() is not null))
+        if (handle is not { } wanted)
         {
-            return [wanted, .. withLabel.Where(other => other != wanted)];
+            return [.. withLabel];
         }
 
-        return [.. withLabel];
+        var exists = withLabel.Contains(wanted) || await login.TryReadAsync(wanted, [Cka.KeyType], cancel).InContext() is not null;
+        return exists ? [wanted, .. withLabel.Where(other => other != wanted)] : [.. withLabel];
     }
 
-    // Throws if the label is in use. Searching first only saves generating a key: the HSM checks the label again.
+    // Throws if the label is in use. The search only avoids generating a key in vain: the HSM checks the label again.
     public async Task<ulong> CreateAsync(KeyTemplate template, CancellationToken cancel)
     {
         var existing = await login.FindOwnAsync(template.Name.SearchTemplate, cancel).InContext();

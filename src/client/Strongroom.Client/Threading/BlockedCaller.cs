@@ -30,14 +30,15 @@ internal sealed class BlockedCaller
     [field: ThreadStatic]
     public static IWaker? WakerOfThread { get; set; }
 
-    /// <summary>Ends <see cref="Wait"/>. This thread's waker, if any, delays requests until the caller runs.</summary>
+    /// <summary>Ends <see cref="Wait"/>. The connection that has read the reply delays sending until then.</summary>
     public void Wake()
     {
         var waker = WakerOfThread;
         waker?.Waking();
-        if (Interlocked.Exchange(ref _meeting, waker) == HasLeft)
+        var hasCallerLeft = Interlocked.Exchange(ref _meeting, waker) == HasLeft;
+        if (hasCallerLeft)
         {
-            waker?.Awake(); // The caller was interrupted and has stopped waiting, so it can't report this itself.
+            waker?.Awake(); // The caller was interrupted, so its Wait can no longer end the delay.
         }
         else if (_poolSignal is null)
         {
@@ -49,7 +50,7 @@ internal sealed class BlockedCaller
         }
     }
 
-    /// <summary>Blocks until <see cref="Wake"/>. It can return early if the last wait was interrupted.</summary>
+    /// <summary>Blocks until <see cref="Wake"/>. May return early if the previous wait was interrupted.</summary>
     public void Wait()
     {
         try
@@ -66,7 +67,7 @@ internal sealed class BlockedCaller
         finally
         {
             var waker = Interlocked.Exchange(ref _meeting, HasLeft) as IWaker;
-            waker?.Awake(); // Lets it send the requests that it has delayed for this thread.
+            waker?.Awake(); // The connection has delayed its requests while this thread woke up. It can send them now.
         }
     }
 }

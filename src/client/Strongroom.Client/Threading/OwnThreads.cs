@@ -51,7 +51,8 @@ internal sealed class OwnThreads : SynchronizationContext
         return task.GetAwaiter().GetResult();
     }
 
-    /// <summary>Starts a call in this context. The program's continuations run outside it. A blocking wait for the task needs no thread of the pool.</summary>
+    /// <summary>Starts a call on the client's own threads. The caller's continuations run on other threads.</summary>
+    /// <remarks>A blocking wait for the task works even if the thread pool is exhausted.</remarks>
     public static Task<T> CallAsync<T>(Func<Task<T>> call) =>
         RunInContext(() =>
         {
@@ -92,7 +93,7 @@ internal sealed class OwnThreads : SynchronizationContext
             return Task.Run(work);
         }
 
-        // A key store's background work outlives the request that starts it, and must not keep its AsyncLocal values alive.
+        // The work can outlive the request that starts it. So it must not capture that request's AsyncLocal values.
         using var detached = ExecutionContext.SuppressFlow();
         return LaterAsync();
 
@@ -167,17 +168,21 @@ internal sealed class OwnThreads : SynchronizationContext
         (SendOrPostCallback Run, object? State) next;
         lock (_work)
         {
-            _isWaking &= !isNewThread; // The start of a new thread completes a wake-up.
-            var isWoken = true;
+            if (isNewThread)
+            {
+                _isWaking = false; // WakeOne has started this thread, and may now wake another one.
+            }
+
+            var hasTimedOut = false;
             while (!_work.TryDequeue(out next))
             {
-                if (!isWoken)
+                if (hasTimedOut)
                 {
                     return false;
                 }
 
                 _idle++;
-                isWoken = Monitor.Wait(_work, IdleLifetime);
+                hasTimedOut = !Monitor.Wait(_work, IdleLifetime);
                 _idle--;
                 _isWaking = false;
             }

@@ -131,12 +131,13 @@ public sealed class AuditLog : IAsyncDisposable
     }
 
     /// <summary>Writes the events like <see cref="SettleAsync()"/>, and fsyncs them up to a position.</summary>
-    /// <param name="durable">The value from <see cref="Append"/>; 0 if there was no management event.</param>
+    /// <param name="durable">The position that <see cref="Append"/> has returned, or 0 if no fsync is needed.</param>
     /// <exception cref="AuditFailedException">The log can't be written. No reply may be sent.</exception>
     public ValueTask SettleAsync(long durable)
     {
         var settled = SettleAsync();
-        var needsFurtherSync = durable != 0 && _options.Mode != AuditMode.Durable;
+        var syncsEveryEvent = _options.Mode == AuditMode.Durable;
+        var needsFurtherSync = durable != 0 && !syncsEveryEvent;
         return needsFurtherSync ? _sync.WaitAsync(durable) : settled;
     }
 
@@ -173,8 +174,8 @@ public sealed class AuditLog : IAsyncDisposable
         return await _reader.ListAsync(newest, after, cancel);
     }
 
-    /// <summary>Reads a part of a segment. For the open segment, it returns what is already in the kernel.</summary>
-    /// <returns>At most 256 KiB. Null if the segment does not exist, or not in this form.</returns>
+    /// <summary>Reads a part of a segment. Events that are still queued in memory are not included.</summary>
+    /// <returns>At most 256 KiB. Null if the segment does not exist, or its compression is not as requested.</returns>
     public AuditPart? Read(uint number, bool compressed, long offset) => _reader.Read(number, compressed, offset);
 
     /// <summary>Closes the log: writes a last head and a closing record, and calls fsync.</summary>

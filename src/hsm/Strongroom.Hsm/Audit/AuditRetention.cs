@@ -17,7 +17,7 @@ internal sealed record AuditRetention(TimeSpan? Keep, AuditFull? WhenFull, long 
             Keep: (int?)audit?["keepDays"] is { } days ? TimeSpan.FromDays(days) : null,
             WhenFull: audit?["whenFull"] is { } full ? Enum.Parse<AuditFull>(full.ToString(), ignoreCase: true) : null,
             Capacity: ((int?)audit?["capacityMiB"] * MiB) ?? Default.Capacity,
-            SegmentBytes: Math.Max(MiB, ((int?)audit?["segmentMiB"] * MiB) ?? Default.SegmentBytes) // The value was never validated.
+            SegmentBytes: Math.Max(MiB, ((int?)audit?["segmentMiB"] * MiB) ?? Default.SegmentBytes) // Nothing has validated it.
         );
 
     /// <summary>Whether these settings can lose an event that the other settings would keep.</summary>
@@ -34,13 +34,15 @@ internal sealed record AuditRetention(TimeSpan? Keep, AuditFull? WhenFull, long 
             return false;
         }
 
-        bool losesSameEvents = WhenFull == other.WhenFull || (WhenFull is null && other.WhenFull == AuditFull.RemoveOldest);
+        // The default (null) either removes the oldest events or loses none, so it is no worse than RemoveOldest.
+        bool isHarmlessDefault = WhenFull is null && other.WhenFull == AuditFull.RemoveOldest;
+        bool losesSameEvents = WhenFull == other.WhenFull || isHarmlessDefault;
 
         // The log reserves and deletes whole segments, so larger ones leave less room for old events.
         return !losesSameEvents || Capacity < other.Capacity || SegmentBytes > other.SegmentBytes;
     }
 
-    /// <summary>Returns these settings, with the approved value wherever they would keep less.</summary>
+    /// <summary>Returns these settings, raised so that they keep no fewer events than the approved ones.</summary>
     public AuditRetention AtLeast(AuditRetention approved)
     {
         if (!KeepsLessThan(approved))
@@ -48,8 +50,9 @@ internal sealed record AuditRetention(TimeSpan? Keep, AuditFull? WhenFull, long 
             return this;
         }
 
+        bool keepsLonger = Keep is null || Keep > approved.Keep; // Null means forever.
         return new(
-            Keep is null || Keep > approved.Keep ? Keep : approved.Keep,
+            keepsLonger ? Keep : approved.Keep,
             WhenFull == AuditFull.Refuse ? WhenFull : approved.WhenFull,
             Math.Max(Capacity, approved.Capacity), // Never shrinks, so another machine can't fill a running log.
             Math.Min(SegmentBytes, approved.SegmentBytes)

@@ -27,7 +27,7 @@ internal sealed class CountedEvents(AuditOptions options, SegmentRoom room)
     public bool TryCount(in AuditEvent e)
     {
         bool isLoggedIn = e.Subject.Role != Role.None;
-        bool isCounted = isLoggedIn ? room.IsFull && ShouldCountWhenFull(e) : ShouldCountAnonymous(e);
+        bool isCounted = isLoggedIn ? (room.IsFull && ShouldCountWhenFull(e)) : ShouldCountAnonymous(e);
         if (isCounted)
         {
             _counts[e.Operation] = _counts.GetValueOrDefault(e.Operation) + 1;
@@ -50,7 +50,8 @@ internal sealed class CountedEvents(AuditOptions options, SegmentRoom room)
 
     private static bool OpensOrClosesSession(AuditOperation operation) => operation is AuditOperation.OpenSession or AuditOperation.CloseSession;
 
-    // Whether the request had no effect. With the listed results, a key, a password or a change may have been tried.
+    // Whether the HSM refused before it did anything. The results below can follow the use of a key or password,
+    // or a change.
     private static bool IsRefusal(Rv result) =>
         result
             is not (
@@ -84,17 +85,18 @@ internal sealed class CountedEvents(AuditOptions options, SegmentRoom room)
         return true;
     }
 
-    // Whether an event without a login is only counted. If it is logged instead, it uses up some daily allowance.
+    // Whether to only count an event that has no login. Such events are logged until a daily allowance is used up.
     private bool ShouldCountAnonymous(in AuditEvent e)
     {
         bool needsNoKey =
             OpensOrClosesSession(e.Operation) || e.Operation is AuditOperation.Digest or AuditOperation.GenerateRandom or AuditOperation.SeedRandom;
-        if (e.Subject == AuditSubject.Hsm || (e.Result == Rv.Ok && !needsNoKey))
+        bool isAlwaysLogged = e.Subject == AuditSubject.Hsm || (e.Result == Rv.Ok && !needsNoKey);
+        if (isAlwaysLogged)
         {
             return false;
         }
 
-        // Wrong passwords can lock an existing user, so they have their own daily allowance, if the log has room for logins.
+        // Wrong passwords have their own allowance, because they can lock an existing user.
         if (e.Result == Rv.PinIncorrect && !string.IsNullOrEmpty(e.TargetUser))
         {
             return !room.HasRoomForLogin(isAdmin: false) || !_wrongPasswords.TryTake();

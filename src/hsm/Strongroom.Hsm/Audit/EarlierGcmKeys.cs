@@ -18,7 +18,7 @@ internal static class EarlierGcmKeys
             cancel.ThrowIfCancellationRequested();
             if (e.Operation == AuditOperation.Start && e.Detail.Length > 0)
             {
-                break; // The affected releases logged no version at their start, so this is a later release.
+                break; // Only later releases log their version at the start. Their events don't matter here.
             }
 
             if (e is not { Mechanism: (uint)Ckm.AesGcm, Result: 0, Key: { } key })

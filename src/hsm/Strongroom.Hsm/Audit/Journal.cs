@@ -51,7 +51,7 @@ internal sealed class Journal(AuditLog? log)
         LogUseWithDigest(who, session, use, mechanism, key, result, isSigned ? digest : default, detail);
     }
 
-    /// <summary>Logs the use of a key with the SHA-256 of its data, or none, as after a multi-part operation.</summary>
+    /// <summary>Logs a key's use. The digest is the data's SHA-256. It is empty if that is not known.</summary>
     public void LogUseWithDigest(
         AuditSubject who,
         SessionId session,
@@ -96,6 +96,7 @@ internal sealed class Journal(AuditLog? log)
             return;
         }
 
+        // An event without a detail is logged once, with a null part.
         foreach (string? part in EventText.Split(e.Detail ?? "").DefaultIfEmpty())
         {
             caller.RaiseMustBeDurable(log.Append(e with { Detail = part }));
@@ -104,7 +105,7 @@ internal sealed class Journal(AuditLog? log)
         ManagedByThisThread++;
     }
 
-    /// <summary>Logs a management event for the caller's user. Only for requests that can't end the login.</summary>
+    /// <summary>Logs a management event for the caller's current user. The request must not end the login.</summary>
     public void LogManagement(CallingInstance caller, DetailEvent kind, string? detail, Rv result) =>
         LogManagement(caller, kind.Of(caller.Subject, result, detail));
 

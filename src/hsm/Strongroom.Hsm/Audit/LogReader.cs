@@ -15,19 +15,19 @@ internal sealed class LogReader(string directory, LogWriter writer)
     /// <param name="after">0, or the last number of the previous page.</param>
     public async Task<AuditListing> ListAsync(AuditHead newest, uint after, CancellationToken cancel)
     {
-        var (current, written) = writer.Current;
-        var numbers = LogFiles.Segments(directory).Select(s => s.Number).Where(n => n > after && n <= current).ToList();
+        var (openSegment, openBytes) = writer.Current;
+        var numbers = LogFiles.Segments(directory).Select(s => s.Number).Where(n => n > after && n <= openSegment).ToList();
         var certificatesPath = Path.Combine(directory, LogFiles.Certificates);
         var certificates = File.Exists(certificatesPath) ? await File.ReadAllTextAsync(certificatesPath, cancel) : "";
-        var page = numbers.Take(SegmentsPerPage).Select(number => Describe(number, number == current ? written : null));
+        var page = numbers.Take(SegmentsPerPage).Select(number => Describe(number, number == openSegment ? openBytes : null));
         return new AuditListing(newest, certificates, [.. page.OfType<AuditSegment>()], numbers.Count > SegmentsPerPage);
     }
 
     /// <inheritdoc cref="AuditLog.Read"/>
     public AuditPart? Read(uint number, bool compressed, long offset)
     {
-        var (current, written) = writer.Current;
-        if (number == 0 || number > current || offset < 0 || (number == current && compressed))
+        var (openSegment, openBytes) = writer.Current;
+        if (number == 0 || number > openSegment || offset < 0 || (number == openSegment && compressed))
         {
             return null;
         }
@@ -37,10 +37,10 @@ internal sealed class LogReader(string directory, LogWriter writer)
             var path = Path.Combine(directory, LogFiles.NameOf(number, compressed));
             const FileShare WithWriter = FileShare.ReadWrite | FileShare.Delete;
             using var file = File.OpenHandle(path, FileMode.Open, FileAccess.Read, WithWriter);
-            var end = number == current ? written : RandomAccess.GetLength(file);
+            var end = number == openSegment ? openBytes : RandomAccess.GetLength(file);
             var part = new byte[Math.Clamp(end - offset, 0, MaxPart)];
             var read = RandomAccess.Read(file, part, offset);
-            return new AuditPart(part.AsMemory(0, read), number < current);
+            return new AuditPart(part.AsMemory(0, read), IsFinished: number < openSegment);
         }
         catch (FileNotFoundException)
         {
@@ -48,7 +48,7 @@ internal sealed class LogReader(string directory, LogWriter writer)
         }
     }
 
-    // Returns null if the segment was deleted or can't be parsed. Only the open segment has a writtenBytes.
+    // Returns null if the segment was deleted or can't be parsed. writtenBytes is null for a finished segment.
     private AuditSegment? Describe(uint number, long? writtenBytes)
     {
         for (var attempt = 0; attempt < Attempts; attempt++)

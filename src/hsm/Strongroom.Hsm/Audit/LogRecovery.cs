@@ -35,7 +35,7 @@ internal sealed record LogRecovery(
             return Nothing;
         }
 
-        // Under load, the newest head in the store may belong to an earlier segment.
+        // Under load, the stored head may be in an earlier segment. Search backwards, unless it is newer than the log.
         var last = ReadSegment(files[^1], storedHead);
         var hasStoredHead = last.HasStoredHead;
         for (var i = files.Count - 2; i >= 0 && !hasStoredHead && storedHead?.Sequence <= last.Sequence; i--)
@@ -86,7 +86,8 @@ internal sealed record LogRecovery(
             step = reader.Next();
         }
 
-        var tornBytes = step == SegmentStep.End || file.Compressed ? 0 : new FileInfo(file.Path).Length - reader.Offset;
+        var isComplete = step == SegmentStep.End || file.Compressed;
+        var tornBytes = isComplete ? 0 : new FileInfo(file.Path).Length - reader.Offset;
         return new LogRecovery(
             opening.Segment,
             opening.Reboot,

@@ -24,7 +24,7 @@ internal sealed partial record LogSegment(uint Number, string Path, SafeFileHand
         return IsTruncated(written) ? $"{Path} was truncated while this HSM wrote to it" : null;
     }
 
-    // Uses lseek, because after fstat Linux 6.13 and later must record a new timestamp at the next write.
+    // Gets the file's size with lseek. With fstat, Linux 6.13 and later would update the timestamp at the next write.
     public bool IsTruncated(long written) => lseek(File, 0, FromEnd) < written;
 
     // The open file's present path; for a removed file it ends in "(deleted)" (proc(5)).

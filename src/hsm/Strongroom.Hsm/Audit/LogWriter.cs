@@ -100,11 +100,14 @@ internal sealed class LogWriter : IDisposable
             {
                 var used = _directory.ClosedBytes + _queue.Room.Taken;
                 var ofCapacity = (double)used / _options.Capacity;
+
+                // Without a next segment, the open one can fill up before the capacity is reached.
+                var fraction = _lacksNext ? Math.Max(ofCapacity, _queue.Room.Fraction) : ofCapacity;
                 return new LogUsage(
                     _queue.LastSequence,
                     _files.Current.Number,
                     used,
-                    _lacksNext ? Math.Max(ofCapacity, _queue.Room.Fraction) : ofCapacity,
+                    fraction,
                     _queue.Room.IsFull,
                     _queue.Unlogged,
                     _files.Writes,
@@ -167,7 +170,7 @@ internal sealed class LogWriter : IDisposable
         }
     }
 
-    /// <summary>Queues an event, and makes room if needed. Returns <see cref="Appended"/> after the event.</summary>
+    /// <summary>Queues an event, and makes room if needed. Returns the log's position after the event.</summary>
     /// <exception cref="AuditFailedException">There is no space, not even in the reserve.</exception>
     public long Append(in AuditEvent e)
     {
@@ -283,7 +286,7 @@ internal sealed class LogWriter : IDisposable
         return durableEnd;
     }
 
-    /// <summary>Reserves the space of the next segment. If there is no space and the open segment is at its end, the log is full.</summary>
+    /// <summary>Reserves the next segment. If that fails, the log is full when the open segment is.</summary>
     public void PrepareNextSegment()
     {
         // Do this before taking the lock, so that other threads can still write to the open segment while the disk is slow.
@@ -338,6 +341,7 @@ internal sealed class LogWriter : IDisposable
                         return true;
                     }
 
+                    // If other threads have queued more records meanwhile, the loop writes those first.
                     if (_queue.IsEmpty)
                     {
                         return TryRotate();
@@ -350,7 +354,7 @@ internal sealed class LogWriter : IDisposable
     // Call it with _writing held. Takes the queued records, adds them to the hash chain and writes them to the kernel.
     private void WriteQueuedRecords()
     {
-        // After a failed write, its bytes are still here and must be written first.
+        // Take new records only if _unwritten is empty. It still has the old ones if the last write has failed.
         if (_unwrittenLength == 0)
         {
             (_unwritten, _unwrittenLength, _unwrittenEnd) = _queue.SwapBuffer(_unwritten);
@@ -376,7 +380,8 @@ internal sealed class LogWriter : IDisposable
         }
         catch (AuditFailedException) when (_files.Failure is not null)
         {
-            _admits = _options.WhenFull == AuditFull.Continue; // Otherwise refuse operations until a write works.
+            // Refuse operations until a write works again, unless the settings allow unlogged operations.
+            _admits = _options.WhenFull == AuditFull.Continue;
             throw;
         }
 
@@ -398,7 +403,8 @@ internal sealed class LogWriter : IDisposable
         }
 
         var record = new byte[RecordLayout.MaxSize];
-        var closing = record.AsSpan(0, RecordWriter.Closing(record, new ClosingRecord(Stopped: false, _options.Clock.GetUtcNow())));
+        var length = RecordWriter.Closing(record, new ClosingRecord(Stopped: false, _options.Clock.GetUtcNow()));
+        var closing = record.AsSpan(0, length);
         var chain = new LogChain(_chain.Value);
         chain.Extend(closing);
         Write(closing);

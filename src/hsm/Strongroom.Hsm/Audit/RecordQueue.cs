@@ -55,7 +55,7 @@ internal sealed class RecordQueue(AuditOptions options, ulong lastSequence)
 
     public static byte[] NewBuffer() => GC.AllocateUninitializedArray<byte>(BufferSize, pinned: true);
 
-    /// <summary>Queues an event, or only counts it if it must not use up the log.</summary>
+    /// <summary>Queues an event. Events that could flood the log are only counted.</summary>
     /// <returns>The value of <see cref="Appended"/> after the event; null if there is no space.</returns>
     public long? TryAppend(in AuditEvent e, long microseconds, out bool needsNextSegment)
     {

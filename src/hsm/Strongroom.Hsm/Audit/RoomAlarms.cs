@@ -25,8 +25,8 @@ internal sealed class RoomAlarms(AuditOptions options, LogWriter writer)
     {
         var usage = writer.ReadUsage();
         // An alarm ends only 2 % below its threshold, so that small changes don't raise it repeatedly.
-        var alarmsInRange = Alarms.Count(alarm => usage.Fraction >= alarm.Fraction - 0.02);
-        _raisedAlarms = Math.Min(_raisedAlarms, alarmsInRange);
+        var mayStayRaised = Alarms.Count(alarm => usage.Fraction >= alarm.Fraction - 0.02);
+        _raisedAlarms = Math.Min(_raisedAlarms, mayStayRaised);
         while (_raisedAlarms < Alarms.Length && usage.Fraction >= Alarms[_raisedAlarms].Fraction)
         {
             var text = Alarms[_raisedAlarms++].Text;

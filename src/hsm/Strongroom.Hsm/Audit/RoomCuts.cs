@@ -19,14 +19,17 @@ internal sealed class RoomCuts(AuditOptions options, SegmentDirectory directory,
             return null;
         }
 
-        // Prefer segments that the receivers and the backup repository have. At the limit, any oldest one will do.
+        // Prefer segments that were already forwarded to the log receivers and copied to the backup repository.
         uint? lastInRepository = StoredReceipt.Read(options.Directory);
         CutRecord? preferredCut = FindOldest(excess, options.Forwarded(), lastInRepository, mayLose: lastInRepository is null);
+
+        // If no further segment fits, delete the oldest one even if it was not forwarded.
         bool mustFree = preferredCut is null && isAtLimit;
         return mustFree ? FindOldest(bytes: 1, lastEvent: ulong.MaxValue, lastInRepository, mayLose: true) : preferredCut;
     }
 
-    // Plans to delete the oldest segments that the backup repository has. With mayLose, others may be deleted too.
+    // Plans to delete the oldest segments. Prefers those with a copy in the backup repository.
+    // Segments without a copy are deleted only if mayLose is true.
     private CutRecord? FindOldest(long bytes, ulong lastEvent, uint? lastInRepository, bool mayLose)
     {
         DateTimeOffset now = options.Clock.GetUtcNow();
@@ -35,6 +38,7 @@ internal sealed class RoomCuts(AuditOptions options, SegmentDirectory directory,
             return archived with { Reason = StoredReceipt.CutReason };
         }
 
-        return mayLose && options.RemovesOldest ? directory.PlanCutOfOldest(bytes, lastEvent, uint.MaxValue, now) : null;
+        const uint AnySegment = uint.MaxValue;
+        return mayLose && options.RemovesOldest ? directory.PlanCutOfOldest(bytes, lastEvent, AnySegment, now) : null;
     }
 }

@@ -65,7 +65,7 @@ internal sealed class SegmentDirectory : IDisposable
         }
     }
 
-    /// <summary>Rewrites the two segments that may have been open, in case an fsync has failed to store them.</summary>
+    /// <summary>Rewrites the two newest segments, because a failed fsync may have left them only in memory.</summary>
     public void WriteNewestAgain()
     {
         foreach (var segment in LogFiles.Segments(_options.Directory).Where(file => !file.Compressed).TakeLast(2))
@@ -119,8 +119,8 @@ internal sealed class SegmentDirectory : IDisposable
 
     /// <summary>Creates the file of a segment and reserves its space on the disk.</summary>
     /// <param name="bytesInUse">Number of bytes that the open segment may still use.</param>
-    /// <param name="isFirst">Whether the HSM starts with this segment. Then the segment has at least the reserve. With the reserve, admins can log in and make
-    /// space, but no key can be used.</param>
+    /// <param name="isFirst">True at the HSM's start. Even a full log then gets a small segment, so that admins
+    /// can log in and free space. No key can be used until they do.</param>
     /// <returns>Null if there is no space, in the log or on the disk.</returns>
     public LogSegment? TryCreateSegment(uint number, long bytesInUse, bool isFirst = false)
     {
@@ -216,12 +216,18 @@ internal sealed class SegmentDirectory : IDisposable
         CutRecord? cut = null;
         foreach (var closed in ListClosed().TakeWhile(segment => segment.File.Number <= lastSegment))
         {
-            if (bytesToFree <= 0 || ReadNextOpening(closed.File.Number) is not { } next || next.FirstSequence - 1 > lastEvent)
+            if (bytesToFree <= 0 || ReadNextOpening(closed.File.Number) is not { } next)
             {
                 break;
             }
 
-            cut = new CutRecord(closed.File.Number, next.FirstSequence - 1, next.Before, now, "newer events needed the space");
+            var lastOfSegment = next.FirstSequence - 1;
+            if (lastOfSegment > lastEvent)
+            {
+                break;
+            }
+
+            cut = new CutRecord(closed.File.Number, lastOfSegment, next.Before, now, "newer events needed the space");
             bytesToFree -= closed.Bytes;
         }
 
@@ -245,7 +251,11 @@ internal sealed class SegmentDirectory : IDisposable
 
     private long RoomForNext(long bytesInUse) => Math.Min(_options.SegmentBytes, _options.Capacity - ClosedBytes - bytesInUse);
 
-    private bool IsTooSmall(long room) => room < Math.Min(_options.SegmentBytes, 4 * LogSegment.ReserveBytesOf(_options.SegmentBytes));
+    private bool IsTooSmall(long room)
+    {
+        const int MinReserves = 4;
+        return room < Math.Min(_options.SegmentBytes, MinReserves * LogSegment.ReserveBytesOf(_options.SegmentBytes));
+    }
 
     private Closed[] ListClosed()
     {

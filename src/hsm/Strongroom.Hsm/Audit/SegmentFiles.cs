@@ -20,7 +20,7 @@ internal sealed class SegmentFiles : IDisposable
     {
         _directory = directory;
         _damage = damage;
-        Current = directory.TryCreateSegment(first, 0, isFirst: true)
+        Current = directory.TryCreateSegment(first, bytesInUse: 0, isFirst: true)
             ?? throw new AuditFailedException($"{path}: there is no space for the audit log") { LacksRoom = true };
         _next = directory.TryCreateSegment(first + 1, Current.Room);
     }
@@ -46,7 +46,7 @@ internal sealed class SegmentFiles : IDisposable
     {
         _damage.ThrowIfFound();
 
-        // Check for truncation first. A write would restore the file's length and hide the hole.
+        // Check for truncation first. A write would restore the file's length, and hide that records are missing.
         if (Current.IsTruncated(Position) && Current.FindDamage(Position) is { } damage)
         {
             _damage.Report(damage);
@@ -68,8 +68,8 @@ internal sealed class SegmentFiles : IDisposable
         Writes++;
     }
 
-    /// <summary>Creates the next segment if needed, and returns whether it exists. Writes can go on.</summary>
-    /// <param name="bytesInUse">The number of bytes that the open segment will have used; null: all its space.</param>
+    /// <summary>Creates the next segment if needed, and returns whether it exists. Does not block writes.</summary>
+    /// <param name="bytesInUse">The final size of the open segment. Null: all the space that it has reserved.</param>
     public bool PrepareNext(long? bytesInUse = null)
     {
         try

@@ -30,7 +30,7 @@ internal sealed class SegmentRoom(long segmentBytes)
 
     public void Take(int bytes) => Taken += bytes;
 
-    /// <summary>Whether a login can be logged. In a full log, users get the first quarter of the reserve, and admins all but the last eighth.</summary>
+    /// <summary>Whether a login can be logged. If full, users must leave 6/8 of the reserve, admins 1/8.</summary>
     public bool HasRoomForLogin(bool isAdmin) => !IsFull || IsReserveLeft(eighths: isAdmin ? 1 : 6, afterBytes: 0);
 
     /// <summary>Reserves space for a request's events, until <see cref="Release"/>.</summary>
@@ -62,22 +62,29 @@ internal sealed class SegmentRoom(long segmentBytes)
         SetFullAt(hasNextSegment);
     }
 
-    /// <summary>Records whether the next segment exists. Without it, the log is full at the reserve.</summary>
+    /// <summary>Records whether a next segment exists. If not, the log is full when only the reserve is free.</summary>
     public void SetHasNextSegment(bool hasNext)
     {
         IsFull = !hasNext && Taken >= _fullAt;
         SetFullAt(hasNext);
     }
 
-    // A text can be logged twice, for its request and for its refusal. The events' other fields can double that.
+    // Factor 4: both the request and its refusal can log the text, and the other fields can double each event.
     private static int EstimateRequestBytes(int textBytes) => Math.Max(RoomOfRequest, 4 * textBytes);
 
     private void SetFullAt(bool hasNext)
     {
         _fullAt = hasNext ? long.MaxValue : _room - LogSegment.ReserveBytesOf(segmentBytes);
-        IsFull &= Taken >= _fullAt; // Clears IsFull if there is room again, but never sets it.
+        if (Taken < _fullAt)
+        {
+            IsFull = false;
+        }
     }
 
-    // Whether this many eighths of the reserve would still be free after writing afterBytes more.
-    private bool IsReserveLeft(int eighths, int afterBytes) => _room - Taken - _reserved - afterBytes >= LogSegment.ReserveBytesOf(segmentBytes) * eighths / 8;
+    // Whether this many eighths of the segment's reserve would still be free after one more write.
+    private bool IsReserveLeft(int eighths, int afterBytes)
+    {
+        long freeAfterWrite = _room - Taken - _reserved - afterBytes;
+        return freeAfterWrite >= LogSegment.ReserveBytesOf(segmentBytes) * eighths / 8;
+    }
 }

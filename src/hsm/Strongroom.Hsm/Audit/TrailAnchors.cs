@@ -77,7 +77,8 @@ public sealed class TrailAnchors
         string path = Prefix + log;
         view.Version(path); // Makes the commit depend on this record.
         Anchor? last = _state.ModuleRecords.GetValueOrDefault(path) is { } record ? Read(record) : null;
-        var next = new Anchor(log, machine, _hsm, (last?.Sequence ?? 0) + 1, _clock.Wall, last?.Chain ?? default, mark);
+        ulong sequence = (last?.Sequence ?? 0) + 1;
+        var next = new Anchor(log, machine, _hsm, sequence, _clock.Wall, Previous: last?.Chain ?? default, mark);
         if (_state.Membership.WrittenForm < ModuleRecord.Form)
         {
             return Proposal.Refuse<Outcome<Anchor>>(Refusals.ProgramTooOld);

@@ -115,7 +115,8 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
                 return Refusals.ApproverNeeded;
             }
 
-            return overlap > TimeSpan.Zero && state.Membership.WrittenForm < ModuleRecord.Form ? NoOverlap : null;
+            bool hasOldHsm = state.Membership.WrittenForm < ModuleRecord.Form; // It can't read a former password.
+            return overlap > TimeSpan.Zero && hasOldHsm ? NoOverlap : null;
         }
 
         Proposal<Outcome<UserRecord>> Replace(UserRecord current)
@@ -180,9 +181,8 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
             }
 
             // Approvals and the second factor use the same key.
-            return user.MultiFactor && !user.TokenKey.Span.SequenceEqual(key.Span)
-                ? Refuse(Refusals.TokenKeyDiffers)
-                : WriteWithKey(view, user with { TokenKey = key, Approves = true });
+            bool wouldChangeMfaKey = user.MultiFactor && !user.TokenKey.Span.SequenceEqual(key.Span);
+            return wouldChangeMfaKey ? Refuse(Refusals.TokenKeyDiffers) : WriteWithKey(view, user with { TokenKey = key, Approves = true });
         }
     }
 
@@ -231,7 +231,9 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
                 return Write(WithoutKeyServices(changed, KeyServices.MultiFactor));
             }
 
-            if (current.Approves && !changeQuorum && !current.TokenKey.Span.SequenceEqual(factor.Span))
+            // Approvals and the second factor use the same key.
+            bool wouldChangeApprovalKey = current.Approves && !current.TokenKey.Span.SequenceEqual(factor.Span);
+            if (wouldChangeApprovalKey && !changeQuorum)
             {
                 return Refuse(Refusals.TokenKeyDiffers);
             }
@@ -250,7 +252,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
 
         // Admins and auditors both log in as PKCS#11's security officer, so their names must differ.
         bool isOfficer = role is Role.Admin or Role.Auditor;
-        if (isOfficer && (_users.Find(Role.Admin, name) ?? _users.Find(Role.Auditor, name)) is not null)
+        if (isOfficer && (_users.Find(Role.Admin, name) is not null || _users.Find(Role.Auditor, name) is not null))
         {
             return Refusals.OfficerExists;
         }
@@ -260,7 +262,8 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
 
     public Proposal<Outcome<UserRecord>> ProposeNew(ISealedView view, UserRecord user)
     {
-        view.Version(UserRecord.PathOf(Role.Admin, user.Name)); // Makes the commit depend on these two records.
+        // Makes the commit fail if an admin or auditor with this name is created meanwhile.
+        view.Version(UserRecord.PathOf(Role.Admin, user.Name));
         view.Version(UserRecord.PathOf(Role.Auditor, user.Name));
         if (RefuseNewUser(user.Name, user.Role) is { } refusal)
         {
@@ -278,13 +281,13 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
             : Refuse(Refusals.ProgramTooOld);
     }
 
-    /// <summary>Writes a user unless another has its approval key. All changes of such keys must call this.</summary>
+    /// <summary>Writes a user, unless two users would share an approval key. Use it for each key change.</summary>
     public Proposal<Outcome<UserRecord>> WriteWithKey(ISealedView view, UserRecord user) =>
         user.Approves && Approvers.WouldShareKey(user, _users, view) ? Refuse(Refusals.ApprovalKeyInUse) : Write(user);
 
     public UserRecord? FindAdminOrCryptoUser(string name, Role role) => role is Role.Admin or Role.CryptoUser ? _users.FindByRawName(role, name) : null;
 
-    /// <summary>Changes the user's present record, unless the user was deleted or there is a refusal.</summary>
+    /// <summary>Rereads the user's record, checks it with <paramref name="refuse"/>, and proposes the change.</summary>
     public Proposal<Outcome<UserRecord>> ProposeChange(UserRecord user, Func<UserRecord, Cause?> refuse, Func<UserRecord, Proposal<Outcome<UserRecord>>> change)
     {
         if (_users.FindCurrent(user) is not { } current)

@@ -19,10 +19,10 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
     private const int MaxQuotedLength = 920;
 
     /// <summary>Permits a statement if the cluster's quorum of admins approves it, or else opens a request.</summary>
-    /// <param name="credentials">The admins' credentials. A single one without a name stands for the approvals of a request.</param>
+    /// <param name="credentials">The admins' credentials. A single nameless one means: use an approval request.</param>
     /// <param name="statement">The statement in one line. A second factor signs its SHA-256.</param>
-    /// <param name="isFinal">See <see cref="ApprovalRequests.Permit"/>.</param>
-    /// <param name="isRenewal">Whether approvers may be unable to connect, so that passwords count under every setting.</param>
+    /// <param name="isFinal">False for a step that must not use up the approval, such as a preparation.</param>
+    /// <param name="isRenewal">If true, passwords always count, because approvers may be unable to connect.</param>
     public async ValueTask<Outcome<Mandate>> ProveAsync(
         IReadOnlyList<AdminCredential> credentials,
         string statement,
@@ -61,7 +61,7 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
         return new Mandate(ofAdmins.FindRefusal, use: view => isFinal ? requests.EndRequestsFor(view, statement) : []);
     }
 
-    /// <summary>Whether passwords count as approvals. Without a quorum they do, as one login is enough.</summary>
+    /// <summary>Whether passwords count as approvals. They always count if one admin is enough.</summary>
     public bool PasswordsMayApprove(QuorumService service) => state.Settings.PasswordApprovals || state.Quorum.ApprovalsFor(service) < 2;
 
     /// <summary>Checks all credentials, and returns each admin once. A wrong one is logged as a failed login.</summary>
@@ -113,7 +113,7 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
         });
 
     /// <summary>Returns the admins' names for the audit log. An unknown name is not logged, because it may be a mistyped password.</summary>
-    /// <param name="isDone">Whether the operation was permitted. With too few names, a request permitted it.</param>
+    /// <param name="isDone">Whether the operation was permitted. If by too few admins, "request" is added.</param>
     public string NamesForAudit(IReadOnlyList<AdminCredential> credentials, bool isDone)
     {
         if (StandsForRequest(credentials))
@@ -141,10 +141,10 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
         state.Users.Find(admin.Id) is { Locked: false } current && current.Role == admin.Role && current.Generation == admin.Generation;
 
     // Permits a statement whose request is approved, or else opens that request and refuses for now.
-    // tooFew is the refusal that asks for more passwords, or null if passwords were not tried.
+    // If the caller has sent too few passwords, tooFew is the refusal that says so. Otherwise it is null.
     private async ValueTask<Outcome<Mandate>> PermitOrOpenRequestAsync(string statement, bool isFinal, Cause? tooFew, CancellationToken cancel)
     {
-        // The approvers of a request see only its text. Admins who type their passwords also see what the command has printed.
+        // Approvers of a request would see only the shortened text. So such a statement needs passwords.
         if (OperationTexts.IsShortened(statement))
         {
             Cause refusal = AdminRefusals.TooFew(state.Quorum.ApprovalsFor(QuorumService.Cluster));

@@ -104,7 +104,8 @@ internal sealed class KeyHandover(ClusterView state, Committer committer, Accoun
 
             byte[] record = ObjectRecord.Write(handedOver.Value);
             bytes += record.Length;
-            if (changes.Count == MaxObjectsAtOnce || (changes.Count > 0 && bytes > MaxBytesAtOnce))
+            bool isTooLarge = changes.Count > 0 && bytes > MaxBytesAtOnce; // The first object is always accepted.
+            if (changes.Count == MaxObjectsAtOnce || isTooLarge)
             {
                 break;
             }
@@ -119,7 +120,7 @@ internal sealed class KeyHandover(ClusterView state, Committer committer, Accoun
             changes.Add(Change.Delete(current.Path));
         }
 
-        // Without changes, the user has got new objects since the handles were listed. The caller lists them again.
+        // No changes means that the user owns only objects that are newer than the list. The caller then lists again.
         return changes.Count > 0 ? Proposal.Write<Outcome<(int, bool)>>((given, isLast), changes) : Refuse((0, false));
 
         static Proposal<Outcome<(int, bool)>> Refuse(Outcome<(int, bool)> answer) => Proposal.Refuse(answer);

@@ -44,23 +44,30 @@ internal sealed class Lockout(UserTable users, Clock clock)
         UserRecord counted;
         if (isCorrect)
         {
-            // The tags stay. Otherwise a program that repeats its request would be counted again after each login of another program.
+            // Keep the tags of failed attempts, so that a repeated request is not counted again after this login.
             counted = user with { Failures = 0, NotBefore = null, LastLogin = now.Wall };
         }
         else
         {
-            IReadOnlyList<ulong> tags = attempt == 0 ? user.Attempts : [.. user.Attempts.TakeLast(UserRecord.MaxAttempts - 1), attempt];
-            counted = user with { Failures = user.Failures + 1, Attempts = tags };
-            if (counted.Failures >= LoginLimits.WrongPasswords)
-            {
-                // The last admin is only delayed, because nobody could unlock this user.
-                counted = IsLastAdmin(view, user) ? counted with { NotBefore = now.Add(DelayAfter(counted.Failures)) } : counted with { Locked = true };
-            }
+            counted = WithFailure(view, user, attempt, now);
         }
 
         locks = counted.Locked;
         Outcome<UserRecord> answer = isCorrect ? counted : Refusals.PinWrong;
         return Proposal.Write(answer, Change.Put(counted.Path, counted.Write()));
+    }
+
+    private UserRecord WithFailure(ISealedView view, UserRecord user, ulong attempt, Moment now)
+    {
+        IReadOnlyList<ulong> tags = attempt == 0 ? user.Attempts : [.. user.Attempts.TakeLast(UserRecord.MaxAttempts - 1), attempt];
+        UserRecord counted = user with { Failures = user.Failures + 1, Attempts = tags };
+        if (counted.Failures < LoginLimits.WrongPasswords)
+        {
+            return counted;
+        }
+
+        // The last admin is only delayed, because nobody could unlock this user.
+        return IsLastAdmin(view, user) ? counted with { NotBefore = now.Add(DelayAfter(counted.Failures)) } : counted with { Locked = true };
     }
 
     /// <summary>Whether this is the only admin who can log in.</summary>
@@ -74,7 +81,8 @@ internal sealed class Lockout(UserTable users, Clock clock)
         bool othersAreLocked = true;
         foreach (UserRecord other in users.All.Where(other => other.Role == Role.Admin && other.Id != user.Id))
         {
-            view.Version(other.Path); // The commit depends on it, so two admins can't be locked or deleted at once.
+            // Makes the commit fail if this admin changes meanwhile. So two admins can't be locked or deleted at once.
+            view.Version(other.Path);
             othersAreLocked &= other.Locked;
         }
 
@@ -83,7 +91,9 @@ internal sealed class Lockout(UserTable users, Clock clock)
 
     private static TimeSpan DelayAfter(int failures)
     {
-        TimeSpan delay = LoginLimits.FirstWaitOfLastAdmin * Math.Pow(2, Math.Min(failures - LoginLimits.WrongPasswords, 10));
+        const int MaxDoublings = 10;
+        int doublings = Math.Min(failures - LoginLimits.WrongPasswords, MaxDoublings);
+        TimeSpan delay = LoginLimits.FirstWaitOfLastAdmin * Math.Pow(2, doublings);
         return delay < LoginLimits.MaxWaitOfLastAdmin ? delay : LoginLimits.MaxWaitOfLastAdmin;
     }
 }

@@ -26,8 +26,10 @@ internal sealed class LoginAttempts(LastingKeys keys) : IDisposable
         }
 
         byte[] name = Encoding.UTF8.GetBytes(user);
+
+        // Layout: instance key (zeros for any instance), request number, name, and a zero byte that ends the name.
         byte[] attempt = new byte[InstanceKey.Size + sizeof(ulong) + name.Length + 1];
-        byte[] sender = request == OfAnyInstance ? [] : instance.ToArray(); // Zeros stand for any instance.
+        byte[] sender = request == OfAnyInstance ? [] : instance.ToArray();
         sender.CopyTo(attempt, 0);
         BinaryPrimitives.WriteUInt64BigEndian(attempt.AsSpan(InstanceKey.Size), request);
         name.CopyTo(attempt, InstanceKey.Size + sizeof(ulong));

@@ -54,11 +54,12 @@ internal sealed partial class LoginService
         await caller.LoginGate.WaitAsync(cancel);
         using var releasedOnExit = new EnteredSemaphore(caller.LoginGate);
 
-        // Taking the challenge uses it up, even if the login fails. An invalid one is passed on as an empty one.
+        // Taking the challenge uses it up, even if the login fails.
         string path = UserRecord.PathOf(role, split.Value.Name);
         TimeSpan now = clock.Now.SinceBoot;
         bool isChallengeValid = caller.Challenges.TryTake(ChallengePurpose.MfaLogin, path, challenge.Span, now);
-        return await AuthenticateAndLogInAsync(caller, role, pin, SecondFactor.Of(isChallengeValid ? challenge : default, signature), request: 0, cancel);
+        SecondFactor factor = SecondFactor.Of(isChallengeValid ? challenge : default, signature);
+        return await AuthenticateAndLogInAsync(caller, role, pin, factor, request: 0, cancel);
     }
 
     /// <summary>Returns a challenge for registering a key as a user's second factor.</summary>
@@ -119,7 +120,7 @@ internal sealed partial class LoginService
             operationText: change.Password is null ? operationText : $"{operationText}, and set a new password"
         );
 
-        // If the caller has logged out meanwhile, it stays logged out.
+        // Move the login to the new credentials. TryLogIn does nothing if the caller has logged out meanwhile.
         if (changed.IsOk && ownLogin is not null)
         {
             var continued = new Login(ownLogin.User, ownLogin.Name, ownLogin.Role, changed.Value.Generation, ownLogin.PasswordGiven) { Epoch = ownLogin.Epoch };

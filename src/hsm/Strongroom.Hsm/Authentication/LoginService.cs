@@ -91,7 +91,7 @@ internal sealed partial class LoginService(
     /// old PIN names (PKCS#11 3.2, 5.5.9: R/W public sessions).
     /// This instance stays logged in. All other logins of the user end.
     /// </summary>
-    /// <returns>Null if an earlier attempt of this request has made the change. Its old PIN is no longer right.</returns>
+    /// <returns>Null if this request is a repetition, and its first attempt has already changed the password.</returns>
     public async ValueTask<Outcome?> SetPinAsync(
         CallingInstance caller,
         ReadOnlyMemory<byte> oldPin,
@@ -111,7 +111,8 @@ internal sealed partial class LoginService(
         Outcome changed = await SetOwnPinAsync(caller, oldPin, newPin, request, cancel);
 
         // Another HSM may have finished the first attempt meanwhile.
-        return !changed.IsOk && logins.HasChangedPin(caller, changeNumber) ? default(Outcome?) : changed;
+        bool wasChangedElsewhere = !changed.IsOk && logins.HasChangedPin(caller, changeNumber);
+        return wasChangedElsewhere ? default(Outcome?) : changed;
     }
 
     // Identifies a PIN change by its request and both PINs, to recognise a repetition. 0 if the request has no number.
@@ -155,7 +156,7 @@ internal sealed partial class LoginService(
             NamedOperation.OnPassword(login.Name, login.Role, KeyServices.None)
         );
 
-        // If the caller has logged out meanwhile, it stays logged out.
+        // Move the login to the new password. TryLogIn does nothing if the caller has logged out meanwhile.
         if (changed.IsOk)
         {
             Logins.TryLogIn(caller, logins.Create(login.User, login.Name, login.Role, changed.Value.Generation), before: login);

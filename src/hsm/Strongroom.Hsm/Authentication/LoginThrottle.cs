@@ -15,7 +15,7 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
     private readonly Dictionary<string, Source> _sources = [];
     private readonly Dictionary<(string Address, string User), LoginLock> _locks = [];
 
-    /// <summary>Runs an attempt after the user's earlier delays. Delays the answer to a wrong password.</summary>
+    /// <summary>Checks a password when earlier attempts have ended. Delays the answer if it is wrong.</summary>
     /// <param name="address">The address of the client. Empty if there is none; then the attempt is not delayed.</param>
     /// <param name="tag">From <see cref="LoginAttempts"/>, or 0. A repeated tag causes no delay.</param>
     public async ValueTask<Outcome<UserRecord>> RunAttemptAsync(
@@ -101,7 +101,7 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
 
             if (source.Tags.Contains(tag))
             {
-                return TimeSpan.Zero;
+                return TimeSpan.Zero; // The client has repeated an attempt that is already counted.
             }
 
             if (tag != 0)
@@ -114,7 +114,13 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
             source.LastFailure = now;
             source.FailuresByUser[name] = source.FailuresByUser.GetValueOrDefault(name) + 1;
             int earlierFailures = source.FailuresByUser.Values.Sum() - 1;
-            TimeSpan wait = earlierFailures == 0 ? TimeSpan.Zero : LoginLimits.FirstDelayOfAddress * Math.Pow(2, Math.Min(earlierFailures - 1, 10));
+            if (earlierFailures == 0)
+            {
+                return TimeSpan.Zero;
+            }
+
+            const int MaxDoublings = 10;
+            TimeSpan wait = LoginLimits.FirstDelayOfAddress * Math.Pow(2, Math.Min(earlierFailures - 1, MaxDoublings));
             return wait < LoginLimits.MaxDelayOfAddress ? wait : LoginLimits.MaxDelayOfAddress;
         }
     }
@@ -124,7 +130,13 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
     {
         lock (_lock)
         {
-            if (_sources.TryGetValue(address, out Source? source) && source.FailuresByUser.Remove(user) && source.FailuresByUser.Count == 0)
+            if (!_sources.TryGetValue(address, out Source? source))
+            {
+                return;
+            }
+
+            bool hadFailures = source.FailuresByUser.Remove(user);
+            if (hadFailures && source.FailuresByUser.Count == 0)
             {
                 _sources.Remove(address);
             }

@@ -41,12 +41,15 @@ internal sealed class NewAdmin(byte[] password, byte[] key) : IDisposable
         {
             using var sealer = new Sealer(keys, Purpose);
             using SecretBuffer content = sealer.OpenSecret(name, encrypted);
+
+            // Layout: expiry time (8 bytes), length of the password (1 byte), password, key.
             if (BinaryPrimitives.ReadInt64BigEndian(content.Span) < now.ToUnixTimeSeconds())
             {
                 return Expired;
             }
 
-            byte[] password = GC.AllocateArray<byte>(content.Span[sizeof(long)], pinned: true);
+            int passwordLength = content.Span[sizeof(long)];
+            byte[] password = GC.AllocateArray<byte>(passwordLength, pinned: true);
             content.Span.Slice(HeadLength, password.Length).CopyTo(password);
             return new NewAdmin(password, content.Span[(HeadLength + password.Length)..].ToArray());
         }

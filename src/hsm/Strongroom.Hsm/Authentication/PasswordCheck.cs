@@ -65,7 +65,7 @@ internal sealed class PasswordCheck(ClusterView state, Committer committer, Clus
         isCorrect |= former is not null && await MatchesAsync(password, former.Hash, cancel);
         Outcome<UserRecord> outcome = await CountAttemptAsync(user, isCorrect, attempt, cancel);
 
-        // A login with the former password ends with that password.
+        // Return the former password's generation, so that the login ends when that password expires.
         return outcome.IsOk && former is not null ? outcome.Value with { Generation = former.Generation } : outcome;
     }
 
@@ -126,7 +126,8 @@ internal sealed class PasswordCheck(ClusterView state, Committer committer, Clus
             await journal.RecordAsync(Events.LockUser.Of(AuditSubject.Hsm, Rv.Ok, user.Name, user.Role));
         }
 
-        // After an attempt that may not have been counted, even the correct password needs a commit.
+        // Remember if the store may not have counted this attempt. Then the correct password needs a commit too,
+        // so that the answers don't reveal it.
         if (counted.Cause == Refusals.StoreFull || counted.Cause == Refusals.StoreBusy || counted.Cause == Refusals.CommitUnknown)
         {
             _uncounted[user.Id] = true;
@@ -140,7 +141,7 @@ internal sealed class PasswordCheck(ClusterView state, Committer committer, Clus
         return counted.Cause == Refusals.CommitUnknown && isTagged ? Refusals.StoreBusy : counted;
     }
 
-    // Returns the user if a correct password needs no commit: nothing to clear, and the last login time is recent.
+    // Returns the user if a successful login needs no commit: no failure must be cleared, and the last login is recent.
     private UserRecord? FindIfNoCommitNeeded(UserRecord tried)
     {
         if (_uncounted.ContainsKey(tried.Id) || FindUnchanged(tried) is not { Failures: 0, Locked: false, NotBefore: null } user)

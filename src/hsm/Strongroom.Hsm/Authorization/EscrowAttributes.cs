@@ -47,7 +47,8 @@ internal static class EscrowAttributes
         return ReadTemplate(key, AttributeType.UnwrapTemplate).All(required => FitsEveryKey(required.Key, required.Value.Span, ofWrapped));
     }
 
-    // Whether an unwrap template's attribute suits every wrapped key. Others could refuse a key or make it useless.
+    // Whether this attribute of an unwrap template works for every key that the trusted key can wrap.
+    // Any other attribute could make the unwrapping fail, or make the unwrapped key useless.
     private static bool FitsEveryKey(AttributeType type, ReadOnlySpan<byte> value, Dictionary<AttributeType, ReadOnlyMemory<byte>> ofWrapped) =>
         type switch
         {
