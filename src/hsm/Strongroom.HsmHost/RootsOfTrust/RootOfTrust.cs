@@ -24,7 +24,7 @@ internal abstract class RootOfTrust
     /// <summary>The content of root.json. Null if this root of trust has no such file.</summary>
     public virtual RootFile? Described => null;
 
-    /// <summary>Appends this root of trust to the version, which is cut to fit into the audit event Start.</summary>
+    /// <summary>Appends this root of trust to the version for the audit event Start. Cuts the version to fit.</summary>
     /// <remarks><c>strongroom evidence create</c> reads it there.</remarks>
     public string AppendToVersion(string version)
     {

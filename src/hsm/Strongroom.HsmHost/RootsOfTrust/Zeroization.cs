@@ -28,37 +28,39 @@ internal static class Zeroization
     }
 
     /// <summary>Zeroizes an HSM. A mark in the directory makes the next start complete an interrupted zeroization.</summary>
-    /// <returns>Null, or the cause why the TPM's part could not be removed.</returns>
+    /// <returns>Null on success. Otherwise why the TPM's part of the root key remains.</returns>
     public static string? Run(string directory, string reason, DateTimeOffset now)
     {
         var mark = Encoding.UTF8.GetBytes($"on {now.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture)} UTC {reason}\n");
         TryCreate(directory, MarkItem, mark);
         var tpmFailure = DestroyRootKey(directory);
         Shred(directory, [.. Directory.EnumerateFiles(directory, "*.sealed*").Select(path => Path.GetFileName(path))]);
-        TryCreate(directory, MarkItem, mark); // If the disk was full, it has room now.
+        TryCreate(directory, MarkItem, mark); // The first try fails on a full disk. Shredding has freed space.
         return tpmFailure;
     }
 
     /// <summary>Destroys the root key: first its part in the TPM, then its files.</summary>
-    /// <returns>Null, or the cause why the TPM's part could not be removed. The next call tries again.</returns>
+    /// <returns>Null on success. Otherwise why the TPM's part remains. The next call tries again.</returns>
     public static string? DestroyRootKey(string directory)
     {
         var slot = FindTpmSlot(directory);
         var removal = Task.Run(() => (SlotTrouble: slot?.TryRemove(), LeftoverTrouble: TpmLeftovers.RemoveAll(directory)));
 
         // If the TPM fails or hangs, record its entries before root.json is destroyed, so that a retry finds them.
-        if (slot is not null && (!removal.Wait(MaxWaitForTpm) || removal.Result.SlotTrouble is not null))
+        var mayRemainInTpm = slot is not null && (!removal.Wait(MaxWaitForTpm) || removal.Result.SlotTrouble is not null);
+        if (mayRemainInTpm)
         {
             TryCreate(directory, LeftInTpmItem, JsonSerializer.SerializeToUtf8Bytes(slot, RootJson.Default.TpmSlot));
         }
 
         Shred(directory, [.. RootOfTrust.Items.SelectMany(item => new[] { item, item + ".new" })]);
-        if (slot is not null && removal.Result.SlotTrouble is null)
+        var (slotTrouble, leftoverTrouble) = removal.Result; // Waits for the TPM, now without a time limit.
+        if (slot is not null && slotTrouble is null)
         {
             File.Delete(Path.Combine(directory, LeftInTpmItem));
         }
 
-        return removal.Result.SlotTrouble ?? removal.Result.LeftoverTrouble;
+        return slotTrouble ?? leftoverTrouble;
     }
 
     /// <summary>Overwrites and deletes the files that exist.</summary>

@@ -49,8 +49,10 @@ internal sealed record AuditSettings
                 "audit.mode must be kernel or durable; audit.whenFull must be refuse, continue or removeOldest",
             { Forward: null or { Count: > MaxReceivers } } => $"audit.forward can have at most {MaxReceivers} receivers",
             _ when Forward.DistinctBy(receiver => receiver?.Name).Count() < Forward.Count => "audit.forward: two receivers have the same name",
-            _ => Forward.Select(f => f is null ? "audit.forward: a receiver is missing" : f.Check()).FirstOrDefault(cause => cause is not null),
+            _ => Forward.Select(FindReceiverProblem).FirstOrDefault(cause => cause is not null),
         };
+
+    private static string? FindReceiverProblem(ForwardSettings? receiver) => receiver is null ? "audit.forward: a receiver is missing" : receiver.Check();
 
     public bool IsSameAs(AuditSettings other)
     {
@@ -59,7 +61,7 @@ internal sealed record AuditSettings
         return hasSameReceivers && hasSameOtherFields;
     }
 
-    /// <param name="forwarded">Returns the number of the last event that a receiver has.</param>
+    /// <param name="forwarded">Given a log receiver, returns the number of the last event that it has.</param>
     public AuditOptions ToOptions(
         string directory,
         string cluster,

@@ -105,7 +105,7 @@ internal sealed partial class StateDirectory : IDisposable
     {
         try
         {
-            // Read the time first, so that the report never has a later time than the content that was compared.
+            // Read the time first. If the file changes meanwhile, the report has the older time, and so looks outdated.
             var written = System.IO.File.GetLastWriteTimeUtc(File(HsmFileName));
             var onDisk = HsmFile.ReadFrom(Path);
             List<string> inEffect = [];
@@ -199,9 +199,12 @@ internal sealed partial class StateDirectory : IDisposable
     {
         try
         {
-            return new FileInfo(File(item)) is { Exists: true, Length: > MaxItemLength }
-                ? throw new StateException($"{File(item)} has more than {MaxItemLength} bytes")
-                : System.IO.File.ReadAllBytes(File(item));
+            if (new FileInfo(File(item)) is { Exists: true, Length: > MaxItemLength })
+            {
+                throw new StateException($"{File(item)} has more than {MaxItemLength} bytes");
+            }
+
+            return System.IO.File.ReadAllBytes(File(item));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -209,9 +212,8 @@ internal sealed partial class StateDirectory : IDisposable
         }
     }
 
-    // Returns the store's current location. hsm.json has the path from the time when the HSM was created, but DIR may
-    // have been moved or copied since. For an HSM in DIR/hsms, the store with the same name in DIR/clusters is the
-    // right one, even if the old path still exists.
+    // Returns the store's current location. The path in hsm.json is outdated if DIR was moved or copied.
+    // So prefer the store of the same name in this DIR's clusters folder, even if the old path still exists.
     private static string FindStore(string stateDirectory, string store)
     {
         if (store.StartsWith("etcd://", StringComparison.Ordinal))
@@ -232,12 +234,12 @@ internal sealed partial class StateDirectory : IDisposable
         return Directory.Exists(currentFolder) ? System.IO.Path.Combine(currentFolder, name) : store;
     }
 
-    // Moves a certificate's path in an etcd URL into this deployment, if the certificate's folder exists there.
-    private static string RebaseOn(string deployment, Match file)
+    // The match is a certificate's folder in an etcd URL. Returns the same folder in this deployment, if it exists.
+    private static string RebaseOn(string deployment, Match match)
     {
-        var folder = file.Groups["folder"].Value;
-        var escaped = deployment.Replace("%", "%25", StringComparison.Ordinal).Replace("&", "%26", StringComparison.Ordinal);
-        return Directory.Exists(deployment + Uri.UnescapeDataString(folder)) ? escaped + folder : file.Value;
+        var folder = match.Groups["folder"].Value;
+        var escapedDeployment = deployment.Replace("%", "%25", StringComparison.Ordinal).Replace("&", "%26", StringComparison.Ordinal);
+        return Directory.Exists(deployment + Uri.UnescapeDataString(folder)) ? escapedDeployment + folder : match.Value;
     }
 
     [GeneratedRegex("(?<==)[^&]*(?<folder>/clusters/[^/&]+/etcd)(?=/[^/&]+(&|$))", RegexOptions.CultureInvariant)]

@@ -74,7 +74,8 @@ internal sealed class UsedFiles(string directory)
         {
             using var file = File.OpenHandle(Path.Combine(directory, item), share: FileShare.ReadWrite | FileShare.Delete);
             content = GC.AllocateArray<byte>((int)Math.Min(RandomAccess.GetLength(file), MaxLength), pinned: true);
-            return Convert.ToHexString(SHA256.HashData(content.AsSpan(0, RandomAccess.Read(file, content, 0))));
+            var length = RandomAccess.Read(file, content, fileOffset: 0);
+            return Convert.ToHexString(SHA256.HashData(content.AsSpan(0, length)));
         }
         catch (Exception unread) when (unread is IOException or UnauthorizedAccessException)
         {

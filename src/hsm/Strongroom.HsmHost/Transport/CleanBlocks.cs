@@ -45,5 +45,9 @@ internal static class CleanBlocks
         }
     }
 
-    private static Stack<byte[]> FreeBlocksOf(int bits) => Free[(Thread.GetCurrentProcessorId() % CoreGroups * SizeCount) + bits - MinBits];
+    private static Stack<byte[]> FreeBlocksOf(int bits)
+    {
+        var coreGroup = Thread.GetCurrentProcessorId() % CoreGroups;
+        return Free[(coreGroup * SizeCount) + bits - MinBits];
+    }
 }

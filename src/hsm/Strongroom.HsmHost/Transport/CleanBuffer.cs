@@ -24,7 +24,7 @@ internal sealed class CleanBuffer : IBufferWriter<byte>, IDisposable
 
     public Memory<byte> GetMemory(int sizeHint = 0)
     {
-        var length = Length; // Clear resets Length.
+        var length = Length; // Saved because Clear, which wipes the old block, resets Length.
         var needed = Length + Math.Max(sizeHint, 1);
         if (needed > _block.Length)
         {
@@ -43,6 +43,7 @@ internal sealed class CleanBuffer : IBufferWriter<byte>, IDisposable
     {
         if (count > 0)
         {
+            // _expectedLength sizes the next block. It follows the peak length, until the content is much shorter.
             var isMuchShorter = Length < _expectedLength / 16;
             var estimate = isMuchShorter ? Length : Math.Max(Length, _expectedLength);
             _expectedLength = Math.Min(estimate, MaxExpected);

@@ -82,7 +82,7 @@ internal sealed class ClientSocket : IDisposable
         return true;
     }
 
-    /// <summary>Waits until <see cref="Read"/> may find data. Returns false if nothing more is read.</summary>
+    /// <summary>Waits until <see cref="Read"/> may find data. Returns false if the input has ended.</summary>
     /// <inheritdoc cref="SocketWait.WaitForInputAsync" path="/param"/>
     public async ValueTask<bool> WaitAsync(bool mayPoll = false)
     {
@@ -124,7 +124,7 @@ internal sealed class ClientSocket : IDisposable
         } while (hasMore && buffer.Length < limit);
     }
 
-    /// <exception cref="TimeoutException">The client has not made room in time. The connection is aborted.</exception>
+    /// <exception cref="TimeoutException">The client reads too slowly. The connection is aborted.</exception>
     /// <exception cref="IOException">The connection has ended.</exception>
     public async ValueTask WriteAsync(CleanBuffer buffer, TimeSpan within)
     {
@@ -146,7 +146,7 @@ internal sealed class ClientSocket : IDisposable
         {
             if (!IsLocal)
             {
-                // Otherwise the kernel would keep the unsent replies after the socket is closed. Unix sockets have no such option.
+                // Make the kernel drop the unsent replies when the socket closes. Unix sockets have no such option.
                 _tcp.LingerState = new(enable: true, seconds: 0);
             }
 
@@ -155,7 +155,7 @@ internal sealed class ClientSocket : IDisposable
         }
     }
 
-    /// <summary>Updates <see cref="Closed"/> while nothing is read.</summary>
+    /// <summary>Cancels <see cref="Closed"/> if the client has hung up. For times when nothing is read.</summary>
     public void CheckForClose()
     {
         if (_wait.HasHungUp())
@@ -185,7 +185,7 @@ internal sealed class ClientSocket : IDisposable
         _local?.Dispose();
         if (!IsLocal)
         {
-            // Closing a TCP socket with unread data resets the connection, and the client may then lose the last replies.
+            // Discard unread data. Otherwise closing resets the connection, and the client may lose the last replies.
             _ = _tcp.Receive(stackalloc byte[4 * RecordSize], SocketFlags.None, out _);
         }
     }
@@ -198,7 +198,7 @@ internal sealed class ClientSocket : IDisposable
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
-            // The client has reset the connection, or the connection has left this socket.
+            // The client has reset the connection, or this TCP socket was closed after the move to the Unix socket.
         }
     }
 

@@ -30,7 +30,7 @@ internal sealed unsafe partial class Epoll
         return poll(&wanted, 1, milliseconds) > 0;
     }
 
-    /// <summary>Makes <see cref="Wait"/> report the socket's next event. Closing the socket removes it.</summary>
+    /// <summary>Makes <see cref="Wait"/> report the socket's next event. Closing a socket unregisters it.</summary>
     public void Arm(int socket, long id, uint events, bool isKnown)
     {
         var entry = stackalloc byte[EventSize];

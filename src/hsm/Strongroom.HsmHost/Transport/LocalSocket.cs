@@ -42,7 +42,7 @@ internal sealed unsafe partial class LocalSocket : IDisposable
         {
             local = new LocalSocket();
 
-            // The kernel closes descriptors that a client sends, and this can block. Linux 6.16 and later can refuse them.
+            // Refuse file descriptors from the client (Linux 6.16 and later). Closing them in the kernel can block.
             _ = setsockopt(local.Descriptor, SocketLevel, PassRights, 0, sizeof(int));
 
             // Because of the prefix, a client can't make the HSM connect to another service.

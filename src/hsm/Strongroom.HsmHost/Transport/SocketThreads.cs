@@ -19,7 +19,7 @@ internal static class SocketThreads
     [ThreadStatic]
     private static SocketWait? _servedSocket;
 
-    /// <summary>Whether the calling thread may stay with this socket. One thread must remain for all others.</summary>
+    /// <summary>Whether the calling thread may keep serving this socket. Another thread must be free.</summary>
     public static bool MayStayWith(SocketWait socket) => _servedSocket == socket && Volatile.Read(ref _freeThreads) > 0;
 
     /// <summary>Whether each busy connection has a core for itself, and one for its client.</summary>

@@ -28,7 +28,7 @@ internal sealed class SocketWait : IDisposable
     public bool HasHungUp() => Epoll.WaitFor(_socket, Epoll.HungUp, 0);
 
     /// <summary>Waits for input through epoll. A thread that serves this socket first blocks briefly.</summary>
-    /// <param name="mayPoll">Whether the client has only one caller. Several callers need the core themselves.</param>
+    /// <param name="mayPoll">Allows busy polling. False for a client with several callers, which need the core.</param>
     public Task WaitForInputAsync(bool mayPoll)
     {
         if (SocketThreads.MayStayWith(this) && WaitBrieflyForInput(mayPoll))
@@ -86,7 +86,8 @@ internal sealed class SocketWait : IDisposable
         TaskCompletionSource? input;
         lock (_gate)
         {
-            input = (events & (Epoll.Readable | Epoll.Broken)) == 0 ? null : Interlocked.Exchange(ref _input, null);
+            var endsInputWait = (events & (Epoll.Readable | Epoll.Broken)) != 0;
+            input = endsInputWait ? Interlocked.Exchange(ref _input, null) : null;
             if ((events & (Epoll.Writable | Epoll.Broken)) != 0)
             {
                 Interlocked.Exchange(ref _room, null)?.SetResult();
@@ -112,8 +113,11 @@ internal sealed class SocketWait : IDisposable
         }
     }
 
-    private bool WaitBrieflyForInput(bool mayPoll) =>
-        (mayPoll && SocketThreads.HasSpareCore && _polling.PollForInput(_socket)) || Epoll.WaitFor(_socket, Epoll.Readable, BusyMilliseconds);
+    private bool WaitBrieflyForInput(bool mayPoll)
+    {
+        var hasInput = mayPoll && SocketThreads.HasSpareCore && _polling.PollForInput(_socket);
+        return hasInput || Epoll.WaitFor(_socket, Epoll.Readable, BusyMilliseconds);
+    }
 
     private Task Arm(TaskCompletionSource waiting)
     {

@@ -14,7 +14,7 @@ public static class ClientFiles
     public const string TokenLabel = "hsm1";
 
     /// <summary>Writes DIR/client and DIR/env for an initialized cluster, and replaces existing files.</summary>
-    /// <param name="pin"><c>user:password</c> for DIR/env. If null, the user of the file must set it.</param>
+    /// <param name="pin"><c>user:password</c> for DIR/env. If null, the operator must set the PIN.</param>
     public static async Task WriteAsync(Layout layout, DeployedCluster cluster, string? pin, CancellationToken cancel)
     {
         var developmentLabel = DevelopmentMode.IsDevelopmentCluster(cluster.Cluster) ? DevelopmentRecord.Read(layout).Label : null;

@@ -30,7 +30,8 @@ internal sealed class CardKey
         var errorPrefix = $"the card key of {holder} can't be read from '{path}'";
         try
         {
-            using var key = new FileInfo(path).Length is > 0 and <= MaxFileLength ? Parse(ReadDer(path), errorPrefix) : null;
+            var hasValidLength = new FileInfo(path).Length is > 0 and <= MaxFileLength;
+            using var key = hasValidLength ? Parse(ReadDer(path), errorPrefix) : null;
             return key?.KeySize is >= 2048 and <= 8192
                 ? new CardKey(key)
                 : throw new ShareException($"{errorPrefix}: the file must contain one public RSA key of at least 2048 bits, or its certificate");
@@ -43,8 +44,10 @@ internal sealed class CardKey
 
     public byte[] Encrypt(SecretBuffer text)
     {
-        // OAEP does not depend on the collision resistance of its hash. Some tokens, such as SoftHSM 2.6, offer only SHA-1 for it.
+        // Some tokens, such as SoftHSM 2.6, offer only SHA-1. That is safe, because OAEP needs no collision resistance.
         var scheme = RsaEncryption.Oaep(DigestAlgorithm.Sha1, DigestAlgorithm.Sha1, default);
+
+        // .NET's numbers are big-endian, and OpenRsaPublic takes little-endian ones.
         using var key = EvpKey.OpenRsaPublic([.. Enumerable.Reverse(_parameters.Modulus!)], [.. Enumerable.Reverse(_parameters.Exponent!)]);
         var encrypted = new byte[_parameters.Modulus!.Length];
         return key.IsPublicKeyValid() && key.TryEncrypt(scheme, text.Span, encrypted)
@@ -52,7 +55,8 @@ internal sealed class CardKey
             : throw new ShareException($"the card key with SHA-256 {Sha256} is not a valid RSA key. No shares were created");
     }
 
-    // Returns no bytes for several PEM blocks. One could be a CA's certificate, and the CA would then get the share.
+    // Returns an empty array if the file has several PEM blocks. The first could be a CA's certificate, and the share
+    // would then be encrypted for that CA.
     private static byte[] ReadDer(string path)
     {
         var text = SavedText.ReadPemFile(path);

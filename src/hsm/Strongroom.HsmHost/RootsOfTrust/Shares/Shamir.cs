@@ -66,7 +66,8 @@ internal static unsafe partial class Shamir
             throw new StateException($"key shares need {Library}, which is not installed. Run: apt-get install libgfshare2");
         }
 
-        *(delegate* unmanaged<byte*, uint, void>*)NativeLibrary.GetExport(library, "gfshare_fill_rand") = &FillRandom;
+        var fillRandVariable = (delegate* unmanaged<byte*, uint, void>*)NativeLibrary.GetExport(library, "gfshare_fill_rand");
+        *fillRandVariable = &FillRandom;
     }
 
     // An exception here ends the process. That is intended: libgfshare has no way to report a failed generator.

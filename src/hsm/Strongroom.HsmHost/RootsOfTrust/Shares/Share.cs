@@ -37,7 +37,7 @@ internal sealed class Share(string set, int number, SecretBuffer value) : IDispo
     public static bool IsUnfinished(ReadOnlySpan<byte> text)
     {
         using var digits = SecretBuffer.Allocate(text.Length + 1);
-        return ReadDigits(text, digits.Span) < 2 * (CheckedSize + ChecksumSize);
+        return ReadDigits(text, digits.Span) is { } count && count < 2 * (CheckedSize + ChecksumSize);
     }
 
     /// <summary>Reads a share's text. Case, spaces and hyphens do not matter. O is read as 0, and l and I are read as 1.</summary>
@@ -104,6 +104,8 @@ internal sealed class Share(string set, int number, SecretBuffer value) : IDispo
     private static int? ReadDigits(ReadOnlySpan<byte> text, Span<byte> digits)
     {
         text = text.Trim(" \t"u8);
+
+        // The prefix ends with the digit 1, which may be mistyped as a letter.
         var hasPrefix =
             text.Length >= Prefix.Length
             && Ascii.EqualsIgnoreCase(text[..(Prefix.Length - 1)], Prefix[..^1])

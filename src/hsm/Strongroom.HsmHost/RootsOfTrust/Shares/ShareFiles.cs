@@ -16,7 +16,7 @@ internal sealed class ShareFiles(string folder, ShareSet set, DateTimeOffset now
 
     private string Time => now.UtcDateTime.ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);
 
-    /// <summary>Writes one share. With a protection, the share goes through a pipe to age, and only its ciphertext is on disk.</summary>
+    /// <summary>Writes one share. A protected share is encrypted by age, and its plaintext is never on disk.</summary>
     /// <param name="protection">An age recipient, <see cref="ByPassword"/>, or null for a file to print.</param>
     /// <exception cref="StateException">The file can't be written, or age failed.</exception>
     public void Write(Share share, string? protection)

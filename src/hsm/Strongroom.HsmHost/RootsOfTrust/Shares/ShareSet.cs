@@ -34,7 +34,8 @@ internal sealed record ShareSet(int Format, string Id, int Threshold, byte[] Pub
         using var secret = key.ReadNumber("priv", Share.Size);
         var point = key.ReadPoint();
         var id = ComputeId(point);
-        Share[] shares = [.. Shamir.Split(secret, threshold, holders.Count).Select((value, index) => new Share(id, index + 1, value))];
+        var values = Shamir.Split(secret, threshold, holders.Count);
+        Share[] shares = [.. values.Select((value, index) => new Share(id, number: index + 1, value))];
         var shareHolders = holders.Zip(shares, (name, share) => new ShareHolder(name, share.Fingerprint()));
         return (new ShareSet(Format: 1, id, threshold, point, [.. shareHolders]), shares);
     }
@@ -46,9 +47,12 @@ internal sealed record ShareSet(int Format, string Id, int Threshold, byte[] Pub
         path = Directory.Exists(path) ? Path.Combine(path, FileName) : path;
         try
         {
-            return new FileInfo(path).Length > MaxFileLength
-                ? throw new StateException($"{path} is not a {FileName}: it has more than {MaxFileLength} bytes")
-                : Parse(SavedText.ReadFile(path), path);
+            if (new FileInfo(path).Length > MaxFileLength)
+            {
+                throw new StateException($"{path} is not a {FileName}: it has more than {MaxFileLength} bytes");
+            }
+
+            return Parse(SavedText.ReadFile(path), path);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -21,7 +21,7 @@ internal sealed class RollbackCounter(string directory, TpmSlot slot, RootKey ro
     /// <summary>Each counter has its own file, so that replacing root.json switches to the new counter in one step.</summary>
     public static string FileNameOf(TpmEntry counter) => $"{Prefix}{counter.Handle:x8}.sealed";
 
-    /// <summary>Returns the head that the counter protects. Null if the file is missing or damaged, which <see cref="Check"/> refuses.</summary>
+    /// <summary>Returns the store's head from the counter's file. Null if the file is missing or damaged.</summary>
     public (HeadPosition Position, HeadHash Hash)? ReadHead() => Read()?.Head;
 
     public void Write(ulong value, (HeadPosition Position, HeadHash Hash) head)
@@ -65,7 +65,8 @@ internal sealed class RollbackCounter(string directory, TpmSlot slot, RootKey ro
                 var stored = Read()?.Value;
                 var value = TpmCounter.Open(tpm, slot.Counter, root).Read();
                 var onDisk = stored is null ? "no valid value" : $"{stored}";
-                return stored >= value ? null : ($"the TPM's counter is {value}, and the disk has {onDisk}", value);
+                var isCurrent = stored is not null && stored >= value;
+                return isCurrent ? null : ($"the TPM's counter is {value}, and the disk has {onDisk}", value);
             });
         }
         catch (TpmException)

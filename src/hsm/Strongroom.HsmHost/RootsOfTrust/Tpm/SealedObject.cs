@@ -58,9 +58,14 @@ internal static unsafe class SealedObject
 
     public static void Remove(TpmConnection tpm, TpmEntry entry)
     {
+        if (tpm.Find(entry) is not { } handle)
+        {
+            return;
+        }
+
         // EvictControl deletes an object that is already persistent.
-        var code = tpm.Find(entry) is { } handle ? Esys_EvictControl(tpm.Context, Owner, handle, Password, None, None, entry.Handle, out _) : 0;
-        if (code != 0 && tpm.Find(entry) is not null) // Another process may have removed it at the same time.
+        var code = Esys_EvictControl(tpm.Context, Owner, handle, Password, None, None, entry.Handle, out _);
+        if (code != 0 && tpm.Find(entry) is not null) // Ignore the failure if another process has just removed it.
         {
             tpm.Check(code);
         }

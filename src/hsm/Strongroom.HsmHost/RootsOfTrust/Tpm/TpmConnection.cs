@@ -39,7 +39,7 @@ internal sealed unsafe partial class TpmConnection : IDisposable
 
     private static ReadOnlySpan<ushort> Aes128Cfb => [0x06, 128, 0x43];
 
-    /// <summary>Whether a text names a TPM. tpm2-tss accepts more forms, but with them it would load other libraries or run commands.</summary>
+    /// <summary>Whether a text names a TPM. Other forms would make tpm2-tss load libraries or run commands.</summary>
     public static bool IsDevice(string device) => DeviceForm().IsMatch(device);
 
     /// <summary>Connects, runs a task and disconnects. The task has its own thread, because calls to a TPM can't be cancelled.</summary>
@@ -47,7 +47,8 @@ internal sealed unsafe partial class TpmConnection : IDisposable
     public static T Run<T>(string device, Func<TpmConnection, T> task)
     {
         var running = Task.Factory.StartNew(Work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-        return Task.WaitAny([running], AnswerTimeout) == 0
+        var hasFinished = Task.WaitAny([running], AnswerTimeout) == 0; // Unlike Wait, it does not throw the task's error.
+        return hasFinished
             ? running.GetAwaiter().GetResult()
             : throw new TpmException(
                 $"the TPM {device} did not answer within {AnswerTimeout.TotalSeconds:0} s. Check whether another program uses it",
@@ -106,7 +107,7 @@ internal sealed unsafe partial class TpmConnection : IDisposable
     /// <summary>Finds a stored object or index. Returns null if its handle is unused or contains something else.</summary>
     public uint? Find(TpmEntry entry) => Find(entry.Handle) is { } handle && NameOf(handle).AsSpan().SequenceEqual(entry.Name) ? handle : null;
 
-    /// <summary>Finds the object or index with a handle of the TPM. Returns null if the handle is unused.</summary>
+    /// <summary>Returns tpm2-tss's handle for a handle of the TPM, or null if the TPM's handle is unused.</summary>
     public uint? Find(uint tpmHandle)
     {
         const uint NoSuchHandle = 0x8B;
@@ -129,7 +130,8 @@ internal sealed unsafe partial class TpmConnection : IDisposable
             return;
         }
 
-        var (cause, isTemporary) = (code >> 16, BaseCodeOf(code)) switch
+        var layer = code >> 16;
+        var (cause, isTemporary) = (layer, BaseCodeOf(code)) switch
         {
             (TransportLayer, _) => (
                 $"can't be reached. Check that it exists, that user {Environment.UserName} may use it (group tss), and that no other program has locked it",

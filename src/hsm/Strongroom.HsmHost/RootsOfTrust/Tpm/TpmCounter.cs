@@ -33,7 +33,7 @@ internal sealed unsafe class TpmCounter
         );
         tpm.Unload(session);
 
-        // The first increment gives the counter a value, and changes its name.
+        // A counter has no value before its first increment. That also changes its TPM name, so read the name later.
         var counter = new TpmCounter(tpm, handle, root);
         counter.Increment();
         return (new TpmEntry(index, tpm.NameOf(handle)), counter.Read());
@@ -47,8 +47,13 @@ internal sealed unsafe class TpmCounter
 
     public static void Remove(TpmConnection tpm, TpmEntry entry)
     {
-        var code = tpm.Find(entry) is { } handle ? Esys_NV_UndefineSpace(tpm.Context, Owner, handle, Password, None, None) : 0;
-        if (code != 0 && tpm.Find(entry) is not null) // Another process may have removed it at the same time.
+        if (tpm.Find(entry) is not { } handle)
+        {
+            return;
+        }
+
+        var code = Esys_NV_UndefineSpace(tpm.Context, Owner, handle, Password, None, None);
+        if (code != 0 && tpm.Find(entry) is not null) // Ignore the failure if another process has just removed it.
         {
             tpm.Check(code);
         }
@@ -72,7 +77,8 @@ internal sealed unsafe class TpmCounter
     private static SecretBuffer DerivePassword(RootKey root)
     {
         using var password = root.Derive("TPM counter");
-        password.Span[^1] |= 1; // A TPM removes zeros at the end of a password, and not every version of tpm2-tss does.
+        // The last byte must not be zero. A TPM strips trailing zeros, but some versions of tpm2-tss keep them.
+        password.Span[^1] |= 1;
         return TpmStructures.SizedBuffer(password.Span);
     }
 }

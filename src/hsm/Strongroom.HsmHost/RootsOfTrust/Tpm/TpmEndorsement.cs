@@ -21,12 +21,16 @@ internal static unsafe class TpmEndorsement
         }
 
         var length = 4 + BinaryPrimitives.ReadUInt16BigEndian(size);
-        return length > MaxCertificateLength
-            ? null
-            : [.. Enumerable.Range(0, length).Chunk(MaxReadLength).SelectMany(offsets => ReadIndex(tpm, index, offsets[0], offsets.Length))];
+        if (length > MaxCertificateLength)
+        {
+            return null;
+        }
+
+        var chunks = Enumerable.Range(0, length).Chunk(MaxReadLength);
+        return [.. chunks.SelectMany(chunk => ReadIndex(tpm, index, offset: chunk[0], chunk.Length))];
     }
 
-    /// <summary>Decrypts a challenge for the endorsement key and another key. Null if the TPM refuses.</summary>
+    /// <summary>Decrypts a challenge. The TPM refuses (null) unless it has the endorsement key and this key.</summary>
     public static byte[]? TryOpenChallenge(TpmConnection tpm, uint key, ReadOnlySpan<byte> credential, ReadOnlySpan<byte> seed)
     {
         // The policy of the endorsement key demands the password of the endorsement hierarchy.
@@ -54,6 +58,7 @@ internal static unsafe class TpmEndorsement
 
     private static byte[] ReadIndex(TpmConnection tpm, uint index, int offset, int length)
     {
+        // The index is passed twice, because it also authorizes its own read.
         tpm.Check(Esys_NV_Read(tpm.Context, index, index, Password, None, None, (ushort)length, (ushort)offset, out var data));
         return TpmStructures.Take(data);
     }

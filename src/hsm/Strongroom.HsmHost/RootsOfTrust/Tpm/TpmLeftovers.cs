@@ -12,14 +12,15 @@ internal static class TpmLeftovers
     private const string Prefix = "tpm-entry-";
 
     /// <exception cref="StateException">The record can't be written.</exception>
-    public static void Record(string directory, string device, TpmEntry entry) =>
-        StateFile.Write(
-            Path.Combine(directory, $"{Prefix}{entry.Handle:x8}-{Convert.ToHexStringLower(entry.Name.AsSpan(^4))}.json"),
-            JsonSerializer.SerializeToUtf8Bytes(new Leftover(device, entry), RootJson.Default.Leftover)
-        );
+    public static void Record(string directory, string device, TpmEntry entry)
+    {
+        var endOfName = Convert.ToHexStringLower(entry.Name.AsSpan(^4));
+        var path = Path.Combine(directory, $"{Prefix}{entry.Handle:x8}-{endOfName}.json");
+        StateFile.Write(path, JsonSerializer.SerializeToUtf8Bytes(new Leftover(device, entry), RootJson.Default.Leftover));
+    }
 
     /// <summary>Removes the recorded entries from their TPMs, except those that root.json names.</summary>
-    /// <returns>Null, or the cause why an entry is left. The next call tries again.</returns>
+    /// <returns>Null on success. Otherwise why an entry remains. The next call tries again.</returns>
     /// <exception cref="StateException">root.json is damaged. Nothing was removed.</exception>
     public static string? RemoveUnused(string directory) => Remove(directory, RootFile.Find(directory)?.Tpm);
 
@@ -33,7 +34,8 @@ internal static class TpmLeftovers
         return Array.Find(failures, failure => failure is not null);
     }
 
-    // Deletes a record, and also its entry in the TPM unless that is in use. Returns why that failed, or null.
+    // The file at path names a TPM entry. Removes the entry unless it is in use, and deletes the file.
+    // Returns null on success, and otherwise the reason.
     private static string? TryRemove(string path, TpmSlot? inUse)
     {
         try

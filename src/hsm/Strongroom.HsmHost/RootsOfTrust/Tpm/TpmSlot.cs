@@ -45,11 +45,12 @@ internal sealed record TpmSlot(string Device, byte[] StorageKey, SortedDictionar
                 : throw new TpmException($"'{list}' is not a list of PCRs. Write numbers from 0 to {LastPcr} with commas, or {NoPcrs}");
     }
 
-    /// <summary>Stores a secret and a new counter in a TPM, and records them as <see cref="TpmLeftovers"/> of the state directory.</summary>
+    /// <summary>Stores a secret and a new counter in a TPM.</summary>
+    /// <remarks>Records both in <see cref="TpmLeftovers"/>, so that they are removed if they are never used.</remarks>
     public static (TpmSlot Slot, ulong Count) Create(string directory, string device, int[] pcrs, SecretBuffer secret, RootKey root) =>
         TpmConnection.Run(device, tpm =>
         {
-            var values = new SortedDictionary<int, byte[]>(pcrs.ToDictionary(pcr => pcr, pcr => SealedObject.ReadPcr(tpm, pcr)));
+            var pcrValues = new SortedDictionary<int, byte[]>(pcrs.ToDictionary(pcr => pcr, pcr => SealedObject.ReadPcr(tpm, pcr)));
             var stored = SealedObject.Store(tpm, secret.Span, pcrs, entry => TpmLeftovers.Record(directory, device, entry));
             var (counter, count) = TpmCounter.Create(tpm, root);
             try
@@ -62,7 +63,7 @@ internal sealed record TpmSlot(string Device, byte[] StorageKey, SortedDictionar
                 throw;
             }
 
-            return (new TpmSlot(device, tpm.NameOf(tpm.StorageKey), values, stored, counter), count);
+            return (new TpmSlot(device, tpm.NameOf(tpm.StorageKey), pcrValues, stored, counter), count);
         });
 
     /// <summary>Connects to the TPM, checks that it is the right one, and runs a task.</summary>

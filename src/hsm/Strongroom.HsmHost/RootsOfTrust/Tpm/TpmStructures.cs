@@ -55,13 +55,15 @@ internal static unsafe class TpmStructures
     }
 
     /// <summary>Sealed data that only a policy opens: fixedTPM, fixedParent, adminWithPolicy, noDA.</summary>
+    /// <remarks>Fields: keyed hash, SHA-256, attributes, policy size and digest, no scheme, no unique.</remarks>
     public static byte[] SealedData(ReadOnlySpan<byte> policy) =>
         ParsePublicArea("0008" + "000B" + "00000492" + "0020" + Convert.ToHexString(policy) + "0010" + "0000");
 
-    /// <summary>A counter of 8 bytes that needs its password: authWrite, authRead, noDA.</summary>
+    /// <summary>The TPM2B_NV_PUBLIC of an 8-byte counter that needs a password: authWrite, authRead, noDA.</summary>
     public static byte[] Counter(uint index)
     {
-        var wire = Convert.FromHexString($"000E{index:X8}000B0204001400000008");
+        // Size, index, SHA-256, attributes, no policy, size of the data.
+        var wire = Convert.FromHexString($"000E{index:X8}" + "000B" + "02040014" + "0000" + "0008");
         var structure = Empty;
         Check(Tss.Tss2_MU_TPM2B_NV_PUBLIC_Unmarshal(wire, (nuint)wire.Length, 0, structure));
         return structure;
@@ -82,21 +84,23 @@ internal static unsafe class TpmStructures
     /// <summary>A TPM2B_SENSITIVE_CREATE: its size, an empty password, the secret's size, and the secret.</summary>
     public static SecretBuffer Sensitive(ReadOnlySpan<byte> secret)
     {
-        using var wire = SecretBuffer.Allocate(6 + secret.Length);
-        BinaryPrimitives.WriteUInt16BigEndian(wire.Span, (ushort)(4 + secret.Length));
-        BinaryPrimitives.WriteUInt16BigEndian(wire.Span[4..], (ushort)secret.Length);
-        secret.CopyTo(wire.Span[6..]);
+        const int SecretSizeAt = 4;
+        const int SecretAt = 6;
+        using var wire = SecretBuffer.Allocate(SecretAt + secret.Length);
+        BinaryPrimitives.WriteUInt16BigEndian(wire.Span, (ushort)(SecretAt + secret.Length - sizeof(ushort)));
+        BinaryPrimitives.WriteUInt16BigEndian(wire.Span[SecretSizeAt..], (ushort)secret.Length);
+        secret.CopyTo(wire.Span[SecretAt..]);
         using var structure = SecretBuffer.Allocate(StructureSize);
         Check(Tss.Tss2_MU_TPM2B_SENSITIVE_CREATE_Unmarshal(wire.Span, (nuint)wire.Length, 0, structure.Span));
         return structure.Move();
     }
 
     /// <summary>A TPM2B_AUTH, or another TPM2B of plain bytes.</summary>
-    public static SecretBuffer SizedBuffer(ReadOnlySpan<byte> password)
+    public static SecretBuffer SizedBuffer(ReadOnlySpan<byte> content)
     {
         using var structure = SecretBuffer.Allocate(StructureSize);
-        _ = BitConverter.TryWriteBytes(structure.Span, (ushort)password.Length);
-        password.CopyTo(structure.Span[sizeof(ushort)..]);
+        _ = BitConverter.TryWriteBytes(structure.Span, (ushort)content.Length);
+        content.CopyTo(structure.Span[sizeof(ushort)..]);
         return structure.Move();
     }
 
@@ -129,14 +133,15 @@ internal static unsafe class TpmStructures
 
     private static (byte[], byte[]) ReadTwoSizedBuffers(ReadOnlySpan<byte> wire)
     {
-        var first = wire.Slice(2, BinaryPrimitives.ReadUInt16BigEndian(wire));
-        var rest = wire[(2 + first.Length)..];
-        return (first.ToArray(), rest.Slice(2, BinaryPrimitives.ReadUInt16BigEndian(rest)).ToArray());
+        var first = wire.Slice(sizeof(ushort), BinaryPrimitives.ReadUInt16BigEndian(wire));
+        var rest = wire[(sizeof(ushort) + first.Length)..];
+        var second = rest.Slice(sizeof(ushort), BinaryPrimitives.ReadUInt16BigEndian(rest));
+        return (first.ToArray(), second.ToArray());
     }
 
     private static byte[] ParsePublicArea(string hex)
     {
-        var wire = Convert.FromHexString($"{hex.Length / 2:X4}{hex}");
+        var wire = Convert.FromHexString($"{hex.Length / 2:X4}{hex}"); // A TPM2B: its size in bytes, then the bytes.
         var structure = Empty;
         Check(Tss.Tss2_MU_TPM2B_PUBLIC_Unmarshal(wire, (nuint)wire.Length, 0, structure));
         return structure;

@@ -64,7 +64,7 @@ public sealed class ApiFile : IDisposable
     /// <summary>Changes one backup, if it still exists. Nothing is written if the result is equal.</summary>
     public void ChangeBackup(string id, Func<BackupEntry, BackupEntry> change) => Change(record => record.WithBackup(id, change));
 
-    /// <summary>Like <see cref="Change"/>, but begins with the current <see cref="SharedChoices"/> of a cluster and its backups, and commits them for all machines.</summary>
+    /// <summary>Changes the <see cref="SharedChoices"/> of a cluster and its backups, for all machines.</summary>
     /// <param name="change">May run several times.</param>
     /// <exception cref="RefusalException">The change was not committed, or it is not known whether it was.</exception>
     public ApiRecord ChangeSettings(string cluster, Func<ApiRecord, ApiRecord> change) =>
@@ -109,8 +109,8 @@ public sealed class ApiFile : IDisposable
     public ApiRecord ChangeSettingsOfBackup(string backup, Func<ApiRecord, ApiRecord> change) =>
         ChangeSettings(Array.Find(_current.Backups, entry => entry.Backup == backup)?.Content ?? "", change);
 
-    /// <summary>Copies the choices that callers have made at other machines, or that a restore has brought.</summary>
-    /// <returns>The clusters with choices that only this machine has. <see cref="ChangeSettings"/> commits them.</returns>
+    /// <summary>Copies the shared settings into this file. Other machines or a restore may have changed them.</summary>
+    /// <returns>The clusters with unshared local settings. <see cref="ChangeSettings"/> shares them.</returns>
     public string[] FollowSettings()
     {
         var unshared = new List<string>();
@@ -133,6 +133,7 @@ public sealed class ApiFile : IDisposable
                 Change(Follow);
             }
 
+            // WithOwner returns the same object unless it has to write the cluster's owner.
             bool LacksOwnerRecord() => !ReferenceEquals(WithOwner(_current, cluster, shared), shared);
             if (SharedChoices.HasUnshared(_current, cluster, shared) || LacksOwnerRecord())
             {
@@ -143,11 +144,12 @@ public sealed class ApiFile : IDisposable
         return [.. unshared];
     }
 
-    /// <summary>Throws and opens a request if the cluster has a quorum that has not approved this deletion.</summary>
+    /// <summary>If the cluster has a quorum and its approval is missing, opens a request and throws.</summary>
     /// <param name="subject">What is deleted. Approvers read it after the words "give up".</param>
     public void PermitDeletion(string cluster, string subject)
     {
-        if (_current.NeedsApprovals(cluster) || (SharedRecordsOf(cluster).Read() is { } shared && ClusterRecords.HasQuorum(shared.Records)))
+        bool HasSharedQuorum() => SharedRecordsOf(cluster).Read() is { } shared && ClusterRecords.HasQuorum(shared.Records);
+        if (_current.NeedsApprovals(cluster) || HasSharedQuorum())
         {
             SharedRecordsOf(cluster).PermitDeletion(subject);
         }

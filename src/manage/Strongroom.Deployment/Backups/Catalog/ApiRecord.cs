@@ -49,7 +49,7 @@ public sealed record ApiRecord(int Format, ClusterEntry[] Clusters, BackupEntry[
             )
         );
 
-    /// <summary>The backup for a cluster without HSMs: its newest since its creation, or else its source.</summary>
+    /// <summary>The backup that a cluster's first HSM loads: the newest, or else the cluster's source backup.</summary>
     public BackupEntry? BackupToRestore(ClusterEntry cluster) =>
         BackupsOf(cluster)
             .LastOrDefault(backup => backup is { State: BackupState.Ready, IsDeleted: false, Damage: null } && BackupHistory.IsSinceCreation(cluster, backup))

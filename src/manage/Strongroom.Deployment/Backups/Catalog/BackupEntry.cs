@@ -114,7 +114,7 @@ public sealed record BackupEntry(
 
     public string Arn => Arns.Of(Region, Account, $"backup/{Backup}");
 
-    /// <summary>Whether a key may work in an older backup, but not in this one. This one must then not replace it.</summary>
+    /// <summary>If true, the older backup must be kept: it may have keys that are unusable in this one.</summary>
     public bool HasMoreUnusableKeysThan(BackupEntry older) => Position?.UnusableKeys > (older.Position?.UnusableKeys ?? 0);
 
     /// <summary>Whether the hash is the recorded one. Also true if no hash was recorded.</summary>

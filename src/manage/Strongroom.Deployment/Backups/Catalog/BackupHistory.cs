@@ -4,10 +4,10 @@ namespace Strongroom.Deployment.Backups.Catalog;
 public static class BackupHistory
 {
     /// <summary>
-    /// Sorts backups from the oldest to the newest state of the cluster. An automatic backup is newer than all that were listed before it, because it copied
-    /// the running cluster. A file that was found in a region's folder can have any age.
+    /// Sorts backups from the oldest to the newest state of the cluster. An automatic backup is appended, because it
+    /// copied the running cluster. A backup that was found as a file can have any age, so it is inserted by age.
     /// </summary>
-    /// <param name="listed">Its backups, in the order in which they were made or found.</param>
+    /// <param name="listed">The cluster's backups, in the order in which they were made or found.</param>
     public static List<BackupEntry> Sort(ClusterEntry cluster, IEnumerable<BackupEntry> listed)
     {
         var history = new List<BackupEntry>();
@@ -30,7 +30,7 @@ public static class BackupHistory
     {
         if (IsSinceCreation(cluster, backup) != IsSinceCreation(cluster, other))
         {
-            return IsSinceCreation(cluster, other);
+            return !IsSinceCreation(cluster, backup);
         }
 
         return backup.Position is null || other.Position is null ? backup.Created < other.Created : BackupOrder.IsNewer(other, backup);

@@ -23,7 +23,7 @@ public static class BackupOrder
         var remaining = backups.OrderByDescending(backup => (BackupPosition.GetSortKey(entryOf(backup).Position), entryOf(backup).Created)).ToList();
         while (remaining is [var first, ..])
         {
-            // A backup that another machine made during this one has the newer KMS, so it counts as newer.
+            // A backup that another machine made while `first` was being written wins: its KMS records are newer.
             var overlapping = remaining.Where(backup => WasMadeDuring(entryOf(backup), entryOf(first)));
             var newest = overlapping.MaxBy(backup => entryOf(backup).Position!.KmsSequence) ?? first;
             remaining.Remove(newest);
@@ -38,8 +38,8 @@ public static class BackupOrder
         && mine.Epoch == theirs.Epoch
         && (mine.Sequence > theirs.Sequence || mine.KmsSequence > theirs.KmsSequence);
 
-    // Whether another HSM made inner while outer was being written. A higher KMS sequence alone does not prove that,
-    // because a recreated KMS counts from zero.
+    // Whether another HSM made the inner backup while the outer backup was being written. A higher KMS sequence
+    // does not prove that by itself, because a recreated KMS counts from zero again.
     private static bool WasMadeDuring(BackupEntry inner, BackupEntry outer) =>
         inner.Position?.KmsSequence > outer.Position?.KmsSequence
         && inner.Position!.Epoch == outer.Position!.Epoch

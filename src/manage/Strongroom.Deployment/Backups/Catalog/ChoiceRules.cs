@@ -9,7 +9,8 @@ namespace Strongroom.Deployment.Backups.Catalog;
 /// </remarks>
 internal static class ChoiceRules
 {
-    /// <param name="mark">This machine's last known revision. Null if it chose without the shared record.</param>
+    /// <summary>Decides how to merge this machine's settings with the record that all machines share.</summary>
+    /// <param name="mark">The last revision seen here. Null if the settings were chosen without that record.</param>
     /// <param name="storedRevision">Null if the store has no record.</param>
     /// <param name="isDefault">Whether nobody has chosen anything on this machine.</param>
     /// <param name="isOwn">False for the backup of another machine.</param>

@@ -47,9 +47,9 @@ internal sealed class ClusterChoices(ClusterEntry entry) : SharedChoices
 
     private static string Write(ClusterValues values) => JsonSerializer.Serialize(values, ChoicesJson.Default.ClusterValues);
 
-    // An adopted cluster was not created through the API, so nobody chose its subnets here. The shared ones then win.
-    private ZoneSubnet[] MergeSubnets(ClusterValues other) =>
+    // An adopted cluster was created outside the API, so nobody chose its local subnets. Prefer the shared ones.
+    private ZoneSubnet[] MergeSubnets(ClusterValues shared) =>
         entry.IsAdopted
-            ? [.. other.Subnets.UnionBy(entry.Subnets, subnet => subnet.Zone).OrderBy(subnet => subnet.Zone, StringComparer.Ordinal)]
+            ? [.. shared.Subnets.UnionBy(entry.Subnets, subnet => subnet.Zone).OrderBy(subnet => subnet.Zone, StringComparer.Ordinal)]
             : entry.Subnets;
 }

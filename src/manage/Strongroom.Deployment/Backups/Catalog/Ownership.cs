@@ -10,8 +10,9 @@ public static class Ownership
     public const string Nobody = "";
 
     /// <summary>
-    /// Assigns clusters and backups without an account to this account. Also assigns the clusters that commands created, because the first account changes when
-    /// the KMS joins other servers. Can be repeated after an interruption.
+    /// Gives this account all clusters and backups that have no account. Can be repeated after an interruption.
+    /// Clusters that commands created also move to it. They belong to the first account, which changes when the KMS
+    /// joins other servers.
     /// </summary>
     public static void AssignToAccount(ApiFile records, Layout layout, string account, string region)
     {
@@ -29,7 +30,8 @@ public static class Ownership
 
         records.Change(record =>
         {
-            if (!record.Clusters.Any(NeedsOwner) && record.Backups.All(backup => backup.Account != Nobody))
+            var needsChange = record.Clusters.Any(NeedsOwner) || record.Backups.Any(backup => backup.Account == Nobody);
+            if (!needsChange)
             {
                 return record;
             }

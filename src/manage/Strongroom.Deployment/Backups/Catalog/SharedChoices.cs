@@ -81,7 +81,7 @@ internal abstract class SharedChoices
         return (record, shared);
     }
 
-    /// <summary>Marks the entries whose choices differ between two versions of the API's record as not committed.</summary>
+    /// <summary>Marks each entry whose settings have changed, so that it is shared later.</summary>
     /// <param name="isFinal">False if other machines may change the same choices before this machine can commit.</param>
     public static ApiRecord MarkChanged(ApiRecord before, ApiRecord after, string cluster, bool isFinal)
     {

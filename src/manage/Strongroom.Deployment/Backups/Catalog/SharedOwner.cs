@@ -9,7 +9,8 @@ internal static class SharedOwner
 {
     private const string Name = "api/owner";
 
-    /// <summary>Adds the record if this machine has created the cluster. Returns the same object if nothing is missing.</summary>
+    /// <summary>Stores the cluster's account and region in the shared records, if this machine created it.</summary>
+    /// <returns>The same object if nothing changes.</returns>
     public static RecordSet Share(ClusterEntry? entry, RecordSet shared)
     {
         if (entry is not { IsAdopted: false, Deleted: null })

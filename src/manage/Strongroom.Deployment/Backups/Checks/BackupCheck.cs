@@ -51,13 +51,13 @@ public sealed class BackupCheck
             _restorable = [.. ready.Where(backup => BackupHistory.IsSinceCreation(entry, backup))];
         }
 
-        // On a machine without a KMS server, the last automatic backup has found out whether the cluster has a KMS.
-        _hasKms =
-            new KmsFiles(layout).Read()?.Cluster == cluster.Cluster
-            || _restorable.LastOrDefault(backup => !backup.IsFound) is { HasKms: true } or { KmsFault: not null };
+        // On a machine without a KMS server, the last automatic backup shows whether the cluster has a KMS.
+        var lastAutomatic = _restorable.LastOrDefault(backup => !backup.IsFound);
+        var hasKmsServer = new KmsFiles(layout).Read()?.Cluster == cluster.Cluster;
+        _hasKms = hasKmsServer || lastAutomatic is { HasKms: true } or { KmsFault: not null };
     }
 
-    /// <param name="hsms">This machine's HSMs. If none is known to serve, no backup's epoch is too high.</param>
+    /// <param name="hsms">This machine's HSMs. If none serves, the backups' epochs are not checked.</param>
     public static BackupStatus[] Run(Layout layout, DateTimeOffset now, HsmStatus[]? hsms = null) =>
         [
             .. from cluster in DeploymentFile.Read(layout).Clusters
@@ -103,7 +103,8 @@ public sealed class BackupCheck
             var text = lastMade is null
                 ? "has no complete backup here"
                 : string.Create(CultureInfo.InvariantCulture, $"was last backed up on {lastMade.Value.UtcDateTime:yyyy-MM-dd}");
-            problems = [.. problems, new(BackupProblemKind.Overdue, $"{_cluster.Cluster} {text}", IsGraceOver(DateTimeOffset.MinValue))];
+            var isFault = IsGraceOver(DateTimeOffset.MinValue);
+            problems = [.. problems, new(BackupProblemKind.Overdue, $"{_cluster.Cluster} {text}", isFault)];
         }
 
         var position = PositionOfBackupMadeAt(lastMade, manual);
@@ -111,17 +112,18 @@ public sealed class BackupCheck
             backup is { IsForeign: true, State: BackupState.Ready, IsDeleted: false, Origin: null } && backup.Content == _cluster.Cluster && IsUsable(backup)
         );
 
-        // A restore takes any machine's backup, so the newest of them decides which keys are at risk.
+        // A restore can use another machine's backup. If that is newer, it decides which keys are at risk.
         var newestForeign = _repository is null ? null : BackupOrder.Newest(foreignBackups.Where(backup => backup.Position?.Epoch <= _servingEpoch));
         if (newestForeign is not null && (lastMade is null || newestForeign.Created > lastMade))
         {
             position = newestForeign.Position;
         }
 
+        var foreignTimes = foreignBackups.Select(backup => (DateTimeOffset?)backup.Created);
         return new BackupStatus(_cluster.Cluster, _region, _repository, lastMade, problems)
         {
             Position = position,
-            LastOfAnyMachine = _repository is null ? null : foreignBackups.Select(backup => (DateTimeOffset?)backup.Created).Append(lastMade).Max(),
+            LastOfAnyMachine = _repository is null ? null : foreignTimes.Append(lastMade).Max(),
         };
     }
 
@@ -181,15 +183,17 @@ public sealed class BackupCheck
             var text = $"{damaged.Backup}, the newest backup of {_cluster.Cluster}, is damaged in the repository {_repository}: {damage}";
             yield return new(BackupProblemKind.Damaged, text, IsFault: true);
         }
-        else if (_restorable.Where(backup => backup is { Damage: not null, IsMissing: false }).ToArray() is [.., var last] damagedOlder)
+        else if (_restorable.Where(IsDamaged).ToArray() is [.., var last] damagedOlder)
         {
             var text = $"the repository {_repository} has damaged {damagedOlder.Length} of the older backups of {_cluster.Cluster}, such as {last.Backup}";
             yield return new(BackupProblemKind.Damaged, text, IsFault: false);
         }
+
+        static bool IsDamaged(BackupEntry backup) => backup is { Damage: not null, IsMissing: false };
     }
 
-    // Reports if a restore would prefer another backup to this machine's newest. This needs no clock: the record lists
-    // backups in the order in which this machine learned of them, and lists an automatic one before it begins.
+    // Reports a fault if a restore would prefer another backup to this machine's newest. This needs no clock, because
+    // the record lists backups in the order in which this machine learned of them. Automatic ones are listed at start.
     private IEnumerable<BackupProblem> FindOutranked()
     {
         var stored = Array.FindAll(_record.Backups, backup =>
@@ -211,7 +215,7 @@ public sealed class BackupCheck
             yield break;
         }
 
-        // Compare the backups from before this machine's last automatic one with its own backups since then.
+        // Split the list at this machine's last automatic backup, and compare the newest backup of each part.
         var earlier = BackupOrder.Newest(stored[..lastOwnIndex])!;
         var newest = BackupOrder.Newest(stored[lastOwnIndex..].Where(backup => !backup.IsForeign))!;
         if (earlier.Position != newest.Position && BackupOrder.IsNewer(earlier, newest))
@@ -283,11 +287,11 @@ public sealed class BackupCheck
 
     private bool IsUsable(BackupEntry backup) => IsComplete(backup.HasKms) && backup is { IsMissing: false, Damage: null } && !_regions.AwaitsUpload(backup);
 
-    // A backup is incomplete only if it is known to lack the cluster's KMS. Earlier releases have recorded null.
-    private bool IsComplete(bool? hasKms) => hasKms != false || !_hasKms;
+    // If the cluster has a KMS, a backup must have it too. Null means unknown (earlier releases), and is accepted.
+    private bool IsComplete(bool? hasKms) => !_hasKms || (hasKms ?? true);
 
-    // Whether the servers have had enough time to make or store a backup. The grace period restarts when they start, or
-    // get a repository or a KMS. The dates come from files, and a missing file has the year 1601.
+    // Whether the servers have had enough time to make or store a backup. The grace period restarts when the servers
+    // start, get a repository, or get a KMS. These times are file dates. A missing file counts as long ago (year 1601).
     private bool IsGraceOver(DateTimeOffset since)
     {
         if (_now - since <= Grace)

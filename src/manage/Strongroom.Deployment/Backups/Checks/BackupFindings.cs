@@ -102,7 +102,7 @@ public static class BackupFindings
         };
     }
 
-    // The KMS of an interrupted restore waits only for the next step. Replacing an endpoint or deleting the KMS would be wrong.
+    // After an interrupted restore, the right advice is to continue it, not to replace an endpoint or delete the KMS.
     private static string? ExplainContinuingRestore(Layout layout, string cluster)
     {
         var entry = Array.Find(new Journal(layout).ReadIfIntact(), open => open.Command == LoadedBackup.Command && open.Cluster == cluster);

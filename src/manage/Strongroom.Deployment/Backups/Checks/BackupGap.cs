@@ -29,7 +29,7 @@ internal readonly record struct BackupGap(bool Exists, ulong Keys = 0)
         var newHsmKeys = hsms.DefaultIfEmpty().Max(hsm => hsm.Keys); // All HSMs count the keys of the same store.
         return new BackupGap(kms.Exists || hsms.Any(hsm => hsm.Exists), kms.Keys + newHsmKeys);
 
-        // HSMs before release 0.10 report only their keys.
+        // HSMs before release 0.10 report only new keys, and no other changes.
         async Task<BackupGap> AskHsmAsync(HsmRecord record)
         {
             await using var control = new ControlClient(layout.ControlSocket(record.Id));
@@ -51,7 +51,7 @@ internal readonly record struct BackupGap(bool Exists, ulong Keys = 0)
                 MaintenanceSocket.AskAsync(layout.KmsSocket, new() { CountKeysAfter = backup.KmsSequence }, deadline.Token)
             );
 
-            // The KMS writes its anchor at each commit. So the anchor's date shows a change if there are no sequences to compare.
+            // If a sequence is unknown, use the date of the anchor, a file that the KMS writes at each commit.
             var isChanged =
                 report?.LastChange is { } lastChange && backup.KmsSequence is { } copiedSequence
                     ? lastChange > copiedSequence
@@ -83,6 +83,6 @@ internal readonly record struct BackupGap(bool Exists, ulong Keys = 0)
         }
     }
 
-    // A date in the future comes from a wrong clock, and would cause endless backups.
+    // Ignores a date in the future. It comes from a wrong clock, and would make every new backup look outdated.
     private static bool WasWrittenSince(DateTime written, DateTimeOffset since) => written >= since && written <= TimeProvider.System.GetUtcNow();
 }

@@ -15,7 +15,7 @@ internal static class StoredBackupCheck
         var findings = new List<Finding>();
         try
         {
-            // The status already names the damage that the servers have found.
+            // Skip backups that are known to be damaged, because `strongroom status` already reports them.
             foreach (var backup in ReadBack.Newest(ApiFile.ReadFrom(layout), regions).Where(backup => backup.Damage is null))
             {
                 findings.Add(await CheckAsync(layout, regions, backup, cancel));
@@ -23,7 +23,7 @@ internal static class StoredBackupCheck
         }
         catch (RefusalException)
         {
-            // The status names the file that can't be read.
+            // A file can't be read. `strongroom status` reports that.
         }
 
         return [.. findings];

@@ -69,7 +69,7 @@ public sealed class KmsInBackups(Layout layout)
 
     /// <summary>Prepares <see cref="WaitingFolder"/> for the KMS of a cluster's backup. The caller must have the deployment's lock.</summary>
     /// <param name="replacesKms">Whether the backup's KMS may replace the one that the deployment has for this cluster.</param>
-    /// <returns>False if the deployment keeps its KMS of this cluster, or if the KMS of another cluster waits there.</returns>
+    /// <returns>False if this cluster's KMS must stay, or if the folder is in use for another cluster.</returns>
     public bool TryReserve(DeployedCluster cluster, bool replacesKms = false)
     {
         var hasSameKms = _kms.Read()?.Cluster == cluster.Cluster;
@@ -80,14 +80,15 @@ public sealed class KmsInBackups(Layout layout)
 
         if (WaitingCluster is { } waiting && waiting != cluster.Cluster)
         {
-            _waiting.Delete(); // Its cluster was deleted.
+            _waiting.Delete(); // The folder was reserved for a cluster that no longer exists.
         }
 
         _waiting.Reserve(cluster.Cluster, replacesKms: hasSameKms);
         return true;
     }
 
-    /// <summary>Removes what an earlier restore of a cluster has left waiting, so that the files of two backups don't mix. The cluster must have no HSM.</summary>
+    /// <summary>Deletes the KMS files of an earlier restore, so that two backups don't mix.</summary>
+    /// <remarks>The cluster must have no HSM.</remarks>
     internal void DiscardWaiting(string cluster)
     {
         if (WaitingCluster == cluster)
@@ -96,7 +97,8 @@ public sealed class KmsInBackups(Layout layout)
         }
     }
 
-    /// <summary>Moves the deployment's endpoint, and a KMS that is replaced, out of the way of a restored KMS. This can be repeated after an interruption.</summary>
+    /// <summary>Moves the files of the present endpoint and KMS away, to make room for a restored KMS.</summary>
+    /// <remarks>Moves nothing if the present KMS must stay. Can be repeated after an interruption.</remarks>
     /// <returns>The folder that has their files now. Null if nothing was moved.</returns>
     public string? SetAside(TimeProvider time)
     {
@@ -132,9 +134,9 @@ public sealed class KmsInBackups(Layout layout)
         }
     }
 
-    /// <summary>Writes a backup with its parts besides the cluster. Repeats it if the KMS has meanwhile got a file that a restore needs.</summary>
+    /// <summary>Calls <paramref name="write"/> with the KMS and the settings that a backup must contain.</summary>
     /// <param name="file">The file that <paramref name="write"/> creates.</param>
-    /// <param name="write">Gets the KMS's store, which is empty if the backup gets no KMS, and the files. Gets null if there are no such parts.</param>
+    /// <param name="write">Gets the KMS's store ("" for no KMS) and the files. Gets null if there are neither.</param>
     internal async Task<T> WriteAsync<T>(
         DeployedCluster cluster,
         bool withKms,
@@ -169,7 +171,7 @@ public sealed class KmsInBackups(Layout layout)
             : Path.Combine(WaitingFolder, Path.GetRelativePath(layout.Root, _kms.Store));
 
     /// <summary>Moves a restored KMS to its place. This can be repeated after an interruption.</summary>
-    /// <param name="address">The endpoint's new address, if clients can't use the old one; null for a loopback address.</param>
+    /// <param name="address">Used only if the endpoint can't keep its old address. Null means loopback.</param>
     /// <returns>The endpoint for AWS clients, and whether it has kept its address. Null if there is no restored KMS.</returns>
     /// <exception cref="RefusalException">The deployment has its own endpoint or KMS. All files stay.</exception>
     public (EndpointRecord Endpoint, bool IsWhereItWas)? Install(DeployedCluster cluster, IPAddress? address, TimeProvider time, bool isTrial = false)
@@ -195,10 +197,10 @@ public sealed class KmsInBackups(Layout layout)
             new KmsFiles(layout.RestoredKms).CreateUnenrolled(cluster.Cluster);
         }
 
-        // Programs trust this CA. It is moved before the endpoint to which it belongs, and never again after that.
+        // Move the endpoint's CA, which programs trust, before the endpoint. A repeated run does not move it again.
         _waiting.MoveAuthority();
 
-        // Lend the servers no file that the restored settings name, because the old servers could edit those settings.
+        // Begin with no lent files. The old servers could edit the restored settings, and so name any file in them.
         new LentFiles(layout).CreateFolderOnce(() => []);
         _waiting.HoldBackEndpoint();
         _waiting.HoldBackProxy();
@@ -221,8 +223,8 @@ public sealed class KmsInBackups(Layout layout)
         return settings is [] ? [] : [.. settings, .. new IdentityCaInBackups(layout, cluster).SaveForBackup()];
     }
 
-    // Lists the servers' folders that block the restored KMS. Until the move begins, that includes the folders that the
-    // backup lacks, so that the files of two deployments don't mix.
+    // Lists the servers' folders that must go before the restored KMS is installed. Before the move begins, these are
+    // all folders, so that two deployments don't mix. Later, they are only those that still wait to be replaced.
     private string[] ListFoldersInTheWay() => [.. _servers.List().Where(folder => _waiting.IsUntouched || _waiting.Has(folder))];
 
     private string? FindOtherWaitingCluster(string cluster) => WaitingCluster is { } other && other != cluster && ClusterExists(other) ? other : null;
@@ -241,12 +243,12 @@ public sealed class KmsInBackups(Layout layout)
         }
         catch (IdentityException)
         {
-            // Damaged users may be the reason for the restore.
+            // The IAM users can't be read. Continue, because this damage may be the reason for the restore.
         }
     }
 
-    // Whether a backup can leave out this file, the machine's copy of the shared IAM users and settings. A large copy
-    // does not fit, and that of a withdrawn server is outdated. The restored KMS writes it again from its records.
+    // Whether the file is this machine's copy of the shared IAM users and settings, and a backup can omit it.
+    // A copy is omitted if it is too large, or outdated because its server was withdrawn. The restored KMS rebuilds it.
     private bool IsNeedlessCopy(string file)
     {
         try

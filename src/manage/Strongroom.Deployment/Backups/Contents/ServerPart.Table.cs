@@ -36,11 +36,12 @@ internal sealed record ServerPart(string Folder, params string[] Rebuilt)
     /// <summary>The paths of the files that a backup contains.</summary>
     public IEnumerable<string> ListBackedUpFiles(Layout layout) => FilesIn(layout).Where(IsBackedUp);
 
-    /// <summary>Names the files that no server declares, such as a person's copy of a certificate. A restore would lack them.</summary>
+    /// <summary>Reports files in the servers' folders that backups omit, such as a stray certificate.</summary>
     public static IEnumerable<Finding> FindOmitted(Layout layout) =>
         from part in All
         from file in part.FilesIn(layout)
-        where !IsBackedUp(file) && !TemporaryExtensions.Contains(Path.GetExtension(file)) && !part.Rebuilt.Contains(Path.GetFileName(file))
+        let isDispensable = TemporaryExtensions.Contains(Path.GetExtension(file)) || part.Rebuilt.Contains(Path.GetFileName(file))
+        where !IsBackedUp(file) && !isDispensable
         select new Finding(FindingKind.FileNotBackedUp, Printable.Text(file), $"backups don't contain {Printable.Text(file)}");
 
     private static DatedCertificate[] ReadEndpointCertificates(Layout layout) =>

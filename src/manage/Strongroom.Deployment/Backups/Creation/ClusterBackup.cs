@@ -13,7 +13,7 @@ internal sealed class ClusterBackup(Layout layout, ClusterControl clusters)
 
     /// <param name="cluster">An initialized cluster.</param>
     /// <param name="file">An absolute path.</param>
-    /// <param name="withKms">Whether to include the KMS whose keys the cluster makes, if the deployment has one.</param>
+    /// <param name="withKms">Whether to include the deployment's KMS, if that uses this cluster.</param>
     /// <param name="report">Receives the progress regularly: how many records are copied, and how many keys the cluster has.</param>
     public async Task<BackupDescription> WriteAsync(DeployedCluster cluster, string file, bool withKms, Action<string>? report, CancellationToken cancel)
     {
@@ -39,7 +39,7 @@ internal sealed class ClusterBackup(Layout layout, ClusterControl clusters)
 
         var description = await writing;
 
-        // An HSM of an earlier release refuses this. Its backup can be restored, but can't expose a rolled-back disk.
+        // HSMs of earlier releases give no proof. The backup still works, but can't show that a disk was rolled back.
         var proved = await NullIfRefusedAsync(control.ProveBackupAsync(file, cancel));
 
         // Refused if the HSM runs an earlier release, or if another epoch has just begun.
@@ -52,7 +52,8 @@ internal sealed class ClusterBackup(Layout layout, ClusterControl clusters)
         };
     }
 
-    /// <summary>Counts the keys in an HSM's last backup that it could not decrypt. Before release 0.10, HSMs made no such backups.</summary>
+    /// <summary>Returns how many keys the HSM could not decrypt during its last backup.</summary>
+    /// <remarks>Before release 0.10, HSMs made no backups with such keys.</remarks>
     public static async Task<ulong> CountUnusableKeysAsync(ControlClient control, CancellationToken cancel)
     {
         for (var attempt = 1; ; attempt++)

@@ -90,7 +90,8 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
             return [];
         }
 
-        _rootKeys.CopyKeys(DeploymentFile.Read(layout).Hsms.Where(hsm => newBackups.Any(backup => backup.File.Hsm == hsm.Hsm)));
+        var sourceHsms = newBackups.Select(backup => backup.File.Hsm);
+        _rootKeys.CopyKeys(DeploymentFile.Read(layout).Hsms.Where(hsm => sourceHsms.Contains(hsm.Hsm)));
         return newBackups;
     }
 
@@ -128,9 +129,16 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
     public string? RepositoryOf(BackupEntry backup) => _regions.FindRepositoryRegion(backup);
 
     // A backup whose epoch or sequences are unknown counts as outdated.
-    public async Task<bool> LacksChangesAsync(BackupEntry backup, CancellationToken cancel) =>
-        backup is { Position: null } or { HasKms: true, Position.KmsSequence: null }
-        || (await BackupGap.FindAsync(layout, backup.Content, backup.Position, backup.Created, TimeSpan.FromSeconds(30), cancel)).Exists;
+    public async Task<bool> LacksChangesAsync(BackupEntry backup, CancellationToken cancel)
+    {
+        if (backup is { Position: null } or { HasKms: true, Position.KmsSequence: null })
+        {
+            return true;
+        }
+
+        var gap = await BackupGap.FindAsync(layout, backup.Content, backup.Position, backup.Created, within: TimeSpan.FromSeconds(30), cancel);
+        return gap.Exists;
+    }
 
     public async Task UpdateNoticeAsync(string backup, ApiFile records, DateTimeOffset now, CancellationToken cancel)
     {

@@ -66,7 +66,7 @@ public sealed class ManualBackups(Layout layout)
 
     private async Task<BackupDescription> WriteAsync(DeployedCluster cluster, string file, bool withKms, Action<string>? report, CancellationToken cancel)
     {
-        // The file states its time in whole seconds. Beginning in a new second makes that time later than those of all earlier backups.
+        // Wait until 10 ms after the next full second. Backup times have whole seconds, and must not be equal.
         await Task.Delay(1010 - TimeProvider.System.GetUtcNow().Millisecond, cancel);
         var made = await new ClusterBackup(layout, _clusters).WriteAsync(cluster, file, withKms, report, cancel);
         made.ToPosition().Record(layout, file);
@@ -144,7 +144,7 @@ public sealed class ManualBackups(Layout layout)
     {
         new SharedSettings(layout).InheritRepositories();
 
-        // The servers take a file as soon as it is in the region's folder. By then, its position must be recorded.
+        // Write a draft first. The servers upload a published file at once, and need its position by then.
         var file = RegionFiles.PrepareBackupPath(layout, region, _clusters.Hsms(cluster));
         var made = await WriteAsync(cluster, RegionFiles.DraftOf(file), withKms, report, cancel);
         RegionFiles.Publish(file);
@@ -181,7 +181,7 @@ public sealed class ManualBackups(Layout layout)
         return (await _clusters.ReportAsync(hsm, cancel)).Module.HasKmsServers;
     }
 
-    // Waits until the servers have uploaded a backup and deleted its local file. Returns null then, or else the cause.
+    // Waits until the servers have uploaded a backup and deleted its local file. Returns null, or why that failed.
     internal async Task<string?> AwaitArrivalAsync(string region, string id, TimeProvider time, CancellationToken cancel)
     {
         var pickUpTimer = new PollTimer(PickUpTimeout, time);
@@ -194,7 +194,8 @@ public sealed class ManualBackups(Layout layout)
                 return fault.Cause;
             }
 
-            if (pickUpTimer.IsOver && record.Backups.All(backup => backup.Backup != id))
+            var isPickedUp = record.Backups.Any(backup => backup.Backup == id);
+            if (pickUpTimer.IsOver && !isPickedUp)
             {
                 return "the deployment's servers, which move it, do not run.";
             }

@@ -20,17 +20,19 @@ internal static class Notices
     /// <summary>Whether <see cref="Transfers.ListByNameAsync"/> shows an active notice: an empty file.</summary>
     public static bool HasNotice(this IReadOnlyDictionary<string, StoredFile> files, string name) => files.GetValueOrDefault(name) is { Bytes: 0 };
 
-    /// <summary>Maps NOTICE~RANDOM to NOTICE. Other names stay, so no backup or manifest can be replaced.</summary>
+    /// <summary>Maps NOTICE~RANDOM to NOTICE. Other names are not mapped, so no file can pose as a backup.</summary>
     public static string OriginalNameOf(string name) => name.Split('~') is [var notice, _] && Endings.Contains(Path.GetExtension(notice)) ? notice : name;
 
-    /// <summary>Keeps only the newest file of each notice. On equal dates, a withdrawal (not empty) wins.</summary>
+    /// <summary>Keeps only the newest file of each notice, and all other files.</summary>
+    /// <remarks>A notice is an empty file. A file with content withdraws it, and wins on equal dates.</remarks>
     public static IReadOnlyList<StoredFile> KeepNewestNotices(IEnumerable<StoredFile> files)
     {
         static bool IsCurrentNotice(StoredFile file) => Endings.Contains(Path.GetExtension(OriginalNameOf(file.Name))) && file.Version is null;
-        var byIsNotice = files.ToLookup(IsCurrentNotice);
-        var byNotice = byIsNotice[true].GroupBy(file => OriginalNameOf(file.Name));
+        StoredFile[] all = [.. files];
+        var otherFiles = all.Where(file => !IsCurrentNotice(file));
+        var byNotice = all.Where(IsCurrentNotice).GroupBy(file => OriginalNameOf(file.Name));
         var newest = byNotice.Select(group => group.MaxBy(file => (file.Written, file.Bytes))! with { Name = group.Key });
-        return [.. byIsNotice[false], .. newest];
+        return [.. otherFiles, .. newest];
     }
 
     public static Task AnnounceAsync(this IBackupRepository repository, string name, CancellationToken cancel) => WriteAsync(repository, name, [], cancel);

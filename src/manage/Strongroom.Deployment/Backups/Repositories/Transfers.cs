@@ -58,7 +58,7 @@ internal static class Transfers
     {
         foreach (var batch in names.Order(StringComparer.Ordinal).Chunk(MaxBatch))
         {
-            // The first file shows whether the repository refuses, or only hides files behind delete markers.
+            // Delete the first file singly. That shows whether the repository refuses deletions or only hides files.
             await repository.DeleteAsync(batch[0], cancel);
             var remaining = batch.Length > 1 ? await repository.DeleteBatchAsync(batch[1..], cancel) : [];
             foreach (var name in remaining)

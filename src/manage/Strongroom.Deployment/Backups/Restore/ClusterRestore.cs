@@ -112,7 +112,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
         return earlierRun is not null && RestoreChecks.IsDrill(earlierRun);
     }
 
-    /// <summary>Whether DIR has an HSM from a restore that is neither a drill nor without the KMS.</summary>
+    /// <summary>Whether DIR has an HSM from a real restore: one without --drill and without --without-kms.</summary>
     public static bool HasReplacedLostSite(Layout layout) => DeploymentFile.Read(layout).Hsms.Any(hsm => new HsmClusterFiles(layout, hsm.Id).ReplacesLostSite);
 
     /// <summary>Returns this machine's name if an unfinished restore has created an etcd. Otherwise returns null.</summary>
@@ -148,7 +148,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
         return _parts?.Missing ?? [];
     }
 
-    // Returns the --address of an earlier run, or null. Without that option, the HSM has got a loopback address.
+    // Returns the --address of an earlier run, or null. A loopback address means that the option was not given.
     private IPAddress? FindEarlierAddress()
     {
         var address = IPAddress.Parse(Hsm.Address);
@@ -166,8 +166,9 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
         _checks = new(layout, input, _earlierRun, progress);
         _checks.RequireFittingOptions(hsms);
 
-        // Skip the comparison if the cluster is already here without an unfinished restore. A later step refuses that.
-        if (_earlierRun is not null || !hsms.Any(hsm => layout.HasJoined(hsm.Id)))
+        // If the cluster is already here, a later step refuses the restore.
+        var isAlreadyHere = _earlierRun is null && hsms.Any(hsm => layout.HasJoined(hsm.Id));
+        if (!isAlreadyHere)
         {
             new EarlierChoices(layout, Cluster, hsms.FirstOrDefault()).RefuseConflicts(_newHsm.Given, EarlierChoices.AdviseEmptyFolder(layout));
         }
@@ -193,7 +194,8 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
         await _provisioner.CreateAsync(Cluster, _newHsm, cancel);
     }
 
-    // The same secret usually unseals the new HSM and opens the backup. A pipe has it only once, so the HSM's program keeps it.
+    // The same secret usually unseals the new HSM and opens the backup. A pipe delivers it only once, so
+    // strongroom-hsm keeps it for the second use.
     private async Task StartHsmAsync(CancellationToken cancel)
     {
         var needsPipe = commands.Source != SecretSource.Terminal && RootsOfTrust.NeedsPerson(Hsm.RootOfTrust);
@@ -223,7 +225,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
             _copies.Delete();
         }
 
-        // The HSM also refuses if it has meanwhile finished the load of a killed run. Its state is then Unaccepted.
+        // The HSM has refused. That is fine if it has just finished loading for a killed run: it is then Unaccepted.
         var description = await _clusters.DescribeHsmAsync(Hsm, cancel);
         if ((HsmState)description.State != HsmState.Unaccepted)
         {
@@ -237,7 +239,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
     {
         CryptographicOperations.ZeroMemory(input.RootsPassphrase);
         commands.ForgetSecrets();
-        _copies.Delete(); // A killed run may have left them.
+        _copies.Delete(); // Also deletes the copies that a killed run has left.
         _options.WhenLoaded?.Invoke();
     }
 
@@ -329,8 +331,8 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
     private void UpdateJournal(Func<LoadedBackup?, LoadedBackup?> change) =>
         _journal.Change(LoadedBackup.Command, Cluster.Cluster, entry => entry is null ? null : entry with { Backup = change(entry.Backup) });
 
-    // Returns the error for a failed load. If the HSM got its secret through a pipe, this also seals it again. So the
-    // next run reads the same lines, and a mistyped new passphrase can't go unnoticed.
+    // Returns the error for a failed load. An HSM that was unsealed from a pipe is also restarted, which seals it.
+    // The next run then expects the same input lines, and notices a mistyped new passphrase.
     private async Task<RefusalException> ExplainFailureAsync(CancellationToken cancel)
     {
         var failed = $"{Hsm.Hsm} did not restore the backup; the line above says why.";

@@ -27,7 +27,8 @@ internal sealed class LostKmsServers(Layout layout, DeployedCluster cluster, IPr
     {
         if (ArePending && _file.Read() is [])
         {
-            _file.Write((await ReadReportAsync(cancel)).KmsLagSeconds.Keys);
+            var serverNames = (await ReadReportAsync(cancel)).KmsLagSeconds.Keys;
+            _file.Write(serverNames);
         }
     }
 
@@ -39,7 +40,7 @@ internal sealed class LostKmsServers(Layout layout, DeployedCluster cluster, IPr
         var kms = new KmsFiles(layout).Require();
         var otherServers = report.KmsLagSeconds.Keys.Where(server => server != kms.Server && !IsOnKnownMachine(server));
 
-        // If the names were not recorded, any server may have been enrolled after the restore. So a person decides.
+        // Without the backup's list of servers, a lost server can't be told from a new one. A person must then decide.
         var serversInBackup = _file.Read();
         var areNamesRecorded = serversInBackup.Length > 0;
         var lost = areNamesRecorded ? otherServers.Intersect(serversInBackup) : otherServers;
@@ -85,7 +86,7 @@ internal sealed class LostKmsServers(Layout layout, DeployedCluster cluster, IPr
         {
             while (servers.Count > 0)
             {
-                // A second factor's signature fits only the acceptance. Here it would count like a wrong password.
+                // A second factor has signed only the store's acceptance. Here it would count as a wrong password.
                 var passwords = Array.ConvertAll(ask(), credential => credential with { Signature = null });
                 var server = servers.Peek();
                 await keyChange.WithdrawAsync([server], passwords, cancel);

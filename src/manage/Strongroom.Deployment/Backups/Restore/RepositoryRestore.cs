@@ -52,7 +52,7 @@ public sealed class RepositoryRestore(
     /// <param name="restore">Null to show only the plan.</param>
     public async Task<IReadOnlyList<RefusalException>> RunAsync(Restore? restore, CancellationToken cancel)
     {
-        // Destroy the plaintext root key if a signal ends the process, such as while it waits for a person.
+        // A signal such as Ctrl+C at a prompt skips the finally block, so a handler destroys the plaintext root key.
         var signals = restore is null ? [] : Signals;
         var handlers = Array.ConvertAll(signals, signal => PosixSignalRegistration.Create(signal, _ => _folder.ShredRootKey()));
         try
@@ -75,12 +75,13 @@ public sealed class RepositoryRestore(
         var key = keyFile is null ? null : new RegionKeyFile(keyFile).Read();
         var listed = await ListedBackup.ListAsync(settings, cancel);
 
-        // Keep the backup that an interrupted run has accepted, although that cluster may have written newer ones.
+        // If an interrupted run has accepted a backup, continue with it, even if newer ones were written since.
         var interrupted = new Journal(layout).Read().Where(entry => !entry.IsPaused && (Cluster is null || entry.Cluster == Cluster));
         var acceptedIds = interrupted.Select(entry => entry.Backup?.AcceptedId);
         Backup ??= acceptedIds.FirstOrDefault(id => listed.Any(backup => backup.Id == id));
         var candidates = ListCandidates(listed);
-        var ofSameClusters = listed.Where(backup => candidates.Any(chosen => chosen.Entry?.Content == backup.Entry?.Content));
+        var candidateClusters = candidates.Select(backup => backup.Entry?.Content);
+        var ofSameClusters = listed.Where(backup => candidateClusters.Contains(backup.Entry?.Content));
         await MoveNotice.WarnAsync(settings, ofSameClusters, progress, cancel);
         var needsKms = Backup is null && !options.WithoutKms && ListedBackup.AnyWholeHasKms(candidates);
         var skipped = Backup is null ? await _folder.ReadSkippedAsync(cancel) : [];
@@ -110,8 +111,8 @@ public sealed class RepositoryRestore(
         );
     }
 
-    // Returns the id of the backup that an earlier run has loaded. A repeated drill must keep it, although production
-    // writes newer ones. The id is not put into Backup, because that would turn off the check for a doubtful choice.
+    // Returns the id of the backup that an earlier run has loaded. A repeated drill must keep it, even if newer ones
+    // exist. Don't store the id in Backup: a backup named there is not checked against the position that it claims.
     private string? FindLoadedBackupId(ListedBackup[] candidates) =>
         new Journal(layout)
             .Read()
@@ -172,11 +173,12 @@ public sealed class RepositoryRestore(
         }
 
         var named = Array.FindAll(all, backup => backup.Id == Backup);
-        ListedBackup.RequireComplete(named is [] ? all : named, settings.Store);
+        var relevant = named is [] ? all : named; // If the named backup is listed, unread other backups don't matter.
+        ListedBackup.RequireComplete(relevant, settings.Store);
         return Array.FindAll(named, backup => Cluster is null || backup.Entry is null || backup.Entry.Content == Cluster);
     }
 
-    // `later` is a backup that claims to be older but reached the repository later. It makes the choice doubtful.
+    // `later` is another backup that claims to be older, but was uploaded after this one. Usually it is null.
     private async Task<IReadOnlyList<RefusalException>> TryRestoreAsync(
         ListedBackup backup,
         ListedBackup? later,
@@ -191,7 +193,7 @@ public sealed class RepositoryRestore(
         var rootKey = usesManifestKey && regionKey is not null ? OpenRootKey(backup, regionKey) : null;
         using var clearedKey = new ClearedBytes(rootKey);
 
-        // The restore refuses a cluster that is already here, so a plan would mislead.
+        // Show no plan if the cluster is already restored here, because the restore will then refuse.
         if (restore is null || !IsAlreadyRestored(backup))
         {
             ShowPlan(backup);
@@ -230,7 +232,7 @@ public sealed class RepositoryRestore(
             var restoreOptions = options with
             {
                 RootKey = needsRootKey ? WriteRootKey(backup, rootKey) : options.RootKey,
-                AtLeast = claimedPosition ?? new BackupPosition(0, 0), // Null would mean a file that a person chose.
+                AtLeast = claimedPosition ?? new BackupPosition(0, 0), // Not null: that means "not from a repository".
                 Source = (settings, regionKey),
                 IsDoubtful = IsDoubtful,
                 IdentityCa = backup.Manifest?.IdentityCa,
@@ -245,8 +247,8 @@ public sealed class RepositoryRestore(
         }
     }
 
-    // Downloads the first version whose hash is right. With a null path, it only checks the hash.
-    // A repository failure ends the command instead of skipping the backup, which may be whole.
+    // Downloads the first version of the backup that has the right hash. If path is null, only checks the hash.
+    // A repository failure ends the command. It does not skip the backup, because the backup may be intact.
     private async Task FetchAsync(ListedBackup backup, string? path, CancellationToken cancel)
     {
         try

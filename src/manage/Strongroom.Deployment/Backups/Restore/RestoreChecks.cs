@@ -37,7 +37,8 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
             );
         }
 
-        if (_options.WithoutRegionStore && isLoaded && earlier is { Backup: { WithoutKms: false, WithoutRegionStore: false } })
+        var isDrill = _options.WithoutRegionStore;
+        if (isDrill && isLoaded && earlier is { Backup: { WithoutKms: false, WithoutRegionStore: false } })
         {
             throw new RefusalException(
                 $"{_cluster} was already restored into {layout.Root} with its backup repository.",
@@ -53,7 +54,7 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
             );
         }
 
-        if (!_options.WithoutRegionStore && !_options.WithoutKms && FindTrialOption(isLoaded) is { } option)
+        if (!isDrill && !_options.WithoutKms && FindTrialOption(isLoaded) is { } option)
         {
             throw new RefusalException(
                 $"The restore into {layout.Root} began as a trial. Without {option}, it would write to the backup repository of the original cluster.",
@@ -76,7 +77,8 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
     // The journal stores --drill under its former name, --without-region-store.
     public static bool IsDrill(JournalEntry restore) => restore.Backup is { WithoutRegionStore: true } || restore.Options.Contains("--without-region-store");
 
-    /// <summary>Only warns if the CAs differ: their loss must not lose the keys, and manifests can be forged.</summary>
+    /// <summary>Warns if the ceremony's identity CAs differ from those of the backup.</summary>
+    /// <remarks>It does not refuse, because the CAs may be lost, or the backup's manifest may be forged.</remarks>
     public static void CompareIdentityCas(string ceremony, string? backupCaId, IProgress<ProgressReport> progress)
     {
         if (backupCaId is null)
@@ -134,12 +136,13 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
     {
         var isRecorded = earlier?.Backup is not null;
         var isSameBackup = earlier?.Backup?.Fingerprint == BackupFingerprint.Of(input.Path);
-        if (isSameBackup && (state == HsmRunState.Unaccepted || (state == HsmRunState.Active && !earlier!.IsPaused)))
+        var isUnfinished = state == HsmRunState.Unaccepted || (state == HsmRunState.Active && earlier is { IsPaused: false });
+        if (isSameBackup && isUnfinished)
         {
             return;
         }
 
-        // Continue if only the KMS is left. A restore by the CloudHSM API also ends so, without an entry in the journal.
+        // Continue if only the KMS remains to be restored. A restore by the CloudHSM API leaves no journal entry.
         var hasCluster = state is HsmRunState.Unaccepted or HsmRunState.Active;
         if (IsKmsWaiting && (isSameBackup || !isRecorded) && hasCluster)
         {
@@ -168,7 +171,7 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
         );
     }
 
-    // Returns the option that has made the earlier run a trial, or null.
+    // Returns --drill or --without-kms if the earlier run of this restore had that option. Otherwise null.
     private string? FindTrialOption(bool isLoaded)
     {
         if (earlier is null)

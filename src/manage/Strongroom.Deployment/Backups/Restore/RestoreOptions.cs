@@ -54,6 +54,6 @@ public sealed record RestoreOptions(string? RootKey, IPAddress? Address, bool Wi
         }
     }
 
-    /// <summary>The choices for a copy that must not write to the repository and the receivers of the original.</summary>
+    /// <summary>Options for a trial. It must not write to the original's backup repository or log receivers.</summary>
     public static RestoreOptions ForTrial(string? rootKey) => new(rootKey, Address: null, WithoutKms: false, WithoutRegionStore: true, ReplaceEndpoint: false);
 }

@@ -28,7 +28,9 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
     /// <summary>Whether the KMS came without a server, so that admins must enrol the new one.</summary>
     public bool NeedsEnrolment { get; private set; }
 
-    /// <param name="address">The endpoint's address, if it can't keep the one in the backup. Null: that of the replaced endpoint, or a loopback address.</param>
+    /// <param name="address">
+    /// Used if the endpoint can't keep the backup's address. Defaults to the replaced endpoint's address, or loopback.
+    /// </param>
     /// <param name="replacesEndpoint">Whether the backup's endpoint may replace the deployment's.</param>
     public async Task InstallKmsAsync(IPAddress? address, bool replacesEndpoint, CancellationToken cancel)
     {
@@ -50,8 +52,8 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         {
             SetAside("KMS and endpoint");
 
-            // The running KMS has the old records in memory, and would write them into the restored files. It may also have created its folders again.
-            // The new servers can't serve before the cluster is accepted, so KmsReturn waits for them later.
+            // Restart the KMS, which would write its old records from memory into the restored files. It may have
+            // recreated its folders meanwhile, so set them aside again. KmsReturn later waits until the KMS serves.
             await new SupervisorControl(layout, time).RestartAsync(ServersProgram.Name, cancel);
             _kms.SetAside(time);
         }
@@ -82,7 +84,8 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         }
     }
 
-    // Raises the epoch above that of all stored backups, even a trial's, because a restore chooses the highest epoch.
+    // A restore chooses the backup with the highest epoch. So the HSMs skip the epochs of all stored backups,
+    // including those that a trial restore has made.
     private async Task OutrankStoredBackupsAsync(ListedBackup[] listed, CancellationToken cancel)
     {
         const ulong MaxEpoch = 1_000_000;

@@ -27,8 +27,11 @@ internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster,
 
     private string Region => _regions.FindTargetRegion(_regions.RegionOf(cluster)) ?? _regions.RegionOf(cluster);
 
-    /// <summary>Switches to the command's repository if the restored one fails here or was replaced by it.</summary>
-    /// <remarks>Otherwise the restored credentials stay, because those of a recovery may allow more.</remarks>
+    /// <summary>Chooses between the repository settings from the backup and those of the restore command.</summary>
+    /// <remarks>
+    /// The backup's settings are preferred, because the command's credentials may allow more than is needed.
+    /// The command's are used if the backup's don't work here, or if the cluster has moved to that repository since.
+    /// </remarks>
     /// <param name="isChosenHere">Whether the deployment had its repository before the restore.</param>
     public async Task ChooseRepositoryAsync(RegionRecord source, string? key, bool isChosenHere, CancellationToken cancel)
     {
@@ -128,22 +131,22 @@ internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster,
 
     private async Task<KeyUse> FindLatestKeyUseAsync(RegionRecord repository, ListedBackup[] listed, string key, CancellationToken cancel)
     {
-        var id = KeyIdOf(key);
+        var keyId = KeyIdOf(key);
         var newest = FindNewestManifest(listed);
-        var withKey = Array.FindAll(listed, backup => backup.Manifest?.RegionKeyId == id);
-        if (withKey is [])
+        var backupsWithKey = Array.FindAll(listed, backup => backup.Manifest?.RegionKeyId == keyId);
+        if (backupsWithKey is [])
         {
             var logs = new LogRepository(repository, Convert.FromHexString(key), cluster.Cluster);
             return await CanDecryptLogsAsync(logs, cancel) ? KeyUse.AfterAllBackups : KeyUse.NotRecent;
         }
 
-        // A newer backup of another cluster counts too, because a deployment can change its key after deleting this one.
-        var isUsedLater = withKey.Any(backup => backup.Entry!.Content != cluster.Cluster && backup.Entry.Created > newest?.Backup.Created);
-        return newest?.RegionKeyId == id || isUsedLater ? KeyUse.NewestBackup : KeyUse.NotRecent;
+        // A newer backup of another cluster also counts: the key may have changed after this cluster was deleted.
+        var isUsedLater = backupsWithKey.Any(backup => backup.Entry!.Content != cluster.Cluster && backup.Entry.Created > newest?.Backup.Created);
+        return newest?.RegionKeyId == keyId || isUsedLater ? KeyUse.NewestBackup : KeyUse.NotRecent;
     }
 
-    // Whether the key decrypts a source's newest log. Logs use a new key within seconds, before any backup does.
-    // The new HSM is skipped, because its log has the restored key.
+    // Whether the region key of `logs` decrypts the newest log of any source. Logs use a new key within seconds, long
+    // before a backup does. The newly restored HSM is skipped, because its log always uses the restored key.
     private async Task<bool> CanDecryptLogsAsync(LogRepository logs, CancellationToken cancel)
     {
         try

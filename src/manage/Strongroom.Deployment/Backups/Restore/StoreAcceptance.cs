@@ -72,18 +72,19 @@ public sealed class StoreAcceptance(
             EndRestore();
         }
 
-        // This also starts the KMS again. It is done even if there was nothing to accept, because an earlier run may have been interrupted here.
+        // Start all servers, including the KMS. Do so even if nothing was accepted: an earlier run may have ended here.
         await new SupervisorControl(layout, time).StartAsync(cancel);
 
-        // An HSM that served during the acceptance fails at the new epoch, and gets its key when the supervisor has restarted it.
-        var hsms = await AwaitSettledAsync(hsm => IsStarting(hsm) || (isDecided && hsm is { State: HsmRunState.Failed, IsSupervised: true }), cancel);
+        // An HSM that served during the acceptance fails at the new epoch. The supervisor then restarts it.
+        bool WillRestart(HsmStatus hsm) => isDecided && hsm is { State: HsmRunState.Failed, IsSupervised: true };
+        var hsms = await AwaitSettledAsync(hsm => IsStarting(hsm) || WillRestart(hsm), cancel);
         var failed = Array.FindAll(hsms, hsm => !Serves(hsm));
         foreach (var hsm in failed)
         {
             progress.Warning($"{hsm.Hsm} is {hsm.State.ToText()}{(hsm.Cause.Length > 0 ? $": {hsm.Cause}" : "")}");
         }
 
-        // This comes before the wait for the KMS, which fails if the store lacks this machine's present server.
+        // Warn before waiting for the KMS. That wait fails if the accepted store lacks this machine's KMS server.
         ReturnedKmsServers.Warn(layout, cluster, hsms, progress);
         var anyServes = failed.Length < hsms.Length;
         if (anyServes && new KmsFiles(layout).Read()?.Cluster == cluster.Cluster && new EndpointFiles(layout).Exist)
@@ -110,7 +111,8 @@ public sealed class StoreAcceptance(
         await ApplySettingsAsync(cancel);
     }
 
-    /// <summary>Removes a restore from the journal, unless its KMS still waits. A later acceptance has another cause.</summary>
+    /// <summary>Removes the restore from the journal, unless its KMS still waits to be installed.</summary>
+    /// <remarks>A later acceptance is then not mistaken for a part of this restore.</remarks>
     internal void EndRestore()
     {
         if (new KmsInBackups(layout).WaitingCluster != cluster.Cluster)
@@ -119,8 +121,8 @@ public sealed class StoreAcceptance(
         }
     }
 
-    // Writes the cluster's settings into this machine's files, and waits until the servers have done the same for those
-    // of the KMS. The shared settings can be read only after admins have accepted the cluster.
+    // Writes the cluster's restored settings into this machine's files, and waits until the servers have written the
+    // KMS's settings. The settings can be read only after admins have accepted the cluster.
     private async Task ApplySettingsAsync(CancellationToken cancel)
     {
         var settings = new SharedSettings(layout);
@@ -137,7 +139,7 @@ public sealed class StoreAcceptance(
         }
     }
 
-    // Refuses during a restore, whose open steps would then never run.
+    // Refuses if a restore has not reached its acceptance step. Accepting now would skip the steps before it.
     private void RequireRestoreIsReady()
     {
         var restore = IsRecovering ? null : new Journal(layout).Find(LoadedBackup.Command, cluster.Cluster);
@@ -150,8 +152,8 @@ public sealed class StoreAcceptance(
         }
     }
 
-    // Waits until other machines have backed up the commits that an acceptance gives up. A missing backup only warns,
-    // because admins can always overrule a stop. That machine keeps its database, and tries again.
+    // An acceptance discards the commits that only other machines have, so wait until those have backed them up.
+    // Without a backup this only warns, because admins have the last word. That machine keeps its database and retries.
     private async Task AwaitForkBackupsAsync(CancellationToken cancel)
     {
         var machines = cluster.Member is { IsRecovering: false } ? new MachineList(layout, cluster).Known : [];
@@ -166,7 +168,8 @@ public sealed class StoreAcceptance(
         }
     }
 
-    // The KMS presents the certificate that the clients' file names. After a restore, that file must exist before a person can set the certificate.
+    // Refuses if the cluster enforces mTLS and does not accept the KMS's client certificate.
+    // First writes DIR/client if it is missing, because the operator must configure that certificate there.
     private async Task RequireClientCertificateAsync(HsmStatus[] hsms, CancellationToken cancel)
     {
         await ClientFiles.WriteMissingAsync(layout, cluster, cancel);
@@ -183,12 +186,13 @@ public sealed class StoreAcceptance(
         }
     }
 
-    // Returns whether the admins have accepted a store. The HSM that has seen the most decides first, because it knows the newest members and
-    // the epoch numbers that are already used. The others then continue by themselves within seconds.
+    // Returns whether the admins have accepted a store. Begins at the HSM that has seen the newest write, because it
+    // knows the newest members and the used epoch numbers. The other HSMs follow by themselves within seconds.
     private async Task<bool> AcceptAtHsmsAsync(CancellationToken cancel)
     {
         var hsms = await AwaitSettledAsync(IsStarting, cancel);
-        if (WaivesFipsProvider && !hsms.Any(IsUnaccepted) && hsms.Any(hsm => hsm.Report.Module.Fips is { RequiresProvider: true }))
+        bool RequiresProvider(HsmStatus hsm) => hsm.Report.Module.Fips is { RequiresProvider: true };
+        if (WaivesFipsProvider && !hsms.Any(IsUnaccepted) && hsms.Any(RequiresProvider))
         {
             throw new RefusalException(
                 "There is nothing to accept, so --waive-fips-provider has no effect.",
@@ -235,7 +239,7 @@ public sealed class StoreAcceptance(
         // The KMS opens its records as soon as an HSM serves, so it must be told first.
         var announcement = KmsReturn.AnnounceRollback(layout, cluster);
         var needsKmsDecision = isFork && !IsRecovering;
-        // Keep the KMS's shared records only if this call marks them as undecided, so that a failure can undo that.
+        // markedRecords is null unless this call marks the KMS's records as undecided. A failure then undoes the mark.
         var markedRecords = needsKmsDecision && FindSharedRecords() is { IsUndecided: false } records ? records : null;
         markedRecords?.RequireDecision();
         var hsm = _clusters.Hsms(cluster).First(other => other.Hsm == id);
@@ -270,7 +274,7 @@ public sealed class StoreAcceptance(
         return _clusters.ApproveRepairAsync(cluster, statement, AskAdminsForKms(), cancel);
     }
 
-    // Drops signatures that were already used. Each fits only one statement, and would count like a wrong password.
+    // A signature is valid for only one statement. Used again, it would count as a wrong password, so it is dropped.
     private WireAdminWord[] AskAdminsForKms()
     {
         var credentials = Array.ConvertAll(askAdmins(), credential => _areSignaturesUsed ? credential with { Signature = null } : credential);
@@ -278,7 +282,7 @@ public sealed class StoreAcceptance(
         return credentials;
     }
 
-    // Returns null unless this machine has a server of the cluster's KMS whose records are shared.
+    // Returns a result only if this machine runs the cluster's KMS, and that KMS shares its records in etcd.
     private OlderRecords? FindSharedRecords()
     {
         var files = new KmsFiles(layout);

@@ -23,7 +23,7 @@ public sealed class WaitingKms(Layout layout, IProgress<ProgressReport> progress
             return missing;
         }
 
-        // The KMS can't serve before its cluster does. If admins must still accept that, `store accept` waits instead.
+        // Wait for the KMS only if its cluster serves. Otherwise `store accept` waits for it later.
         if (new KmsFiles(layout).Read() is { } kms && await IsClusterServingAsync(kms.Cluster, cancel))
         {
             await KmsReturn.AwaitAsync(layout, approve: null, progress, time, cancel);
@@ -68,7 +68,7 @@ public sealed class WaitingKms(Layout layout, IProgress<ProgressReport> progress
         await parts.InstallRepositoriesAsync(takesRepositories: !isTrial, cancel);
         if (new Journal(layout).Find(LoadedBackup.Command, waitingCluster) is { IsPaused: false } interrupted)
         {
-            // Mark the interrupted restore as paused. At most the acceptance is left, and the HSM's state shows that.
+            // Only the admins' acceptance can still be missing. So the restore now counts as paused, not interrupted.
             new Journal(layout).Change(interrupted.Command, waitingCluster, _ => interrupted with { IsPaused = true });
         }
 

@@ -48,17 +48,18 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
         var now = lastWrite < time.GetUtcNow() ? lastWrite : time.GetUtcNow();
         var due = listed.Where(backup => !backup.IsUnread && IsDue(backup)).ToArray();
         var announced = listed.Where(backup => AgeOfNotice(backup, Notices.Deleting) is not null);
-        var tooYoung = announced.Count(backup => AgeOf(backup).TotalDays < keptDays);
-        if (tooYoung > 0)
+        var tooYoungCount = announced.Count(backup => AgeOf(backup).TotalDays < keptDays);
+        if (tooYoungCount > 0)
         {
             progress.Warning(
-                $"The deletion of {tooYoung} of the backups is announced, "
+                $"The deletion of {tooYoungCount} of the backups is announced, "
                     + $"but they stay until they are {Plural.Of(keptDays, "day")} old. "
                     + "If nobody has asked for that, a machine may be compromised."
             );
         }
 
-        var ofSameClusters = listed.Where(backup => due.Any(other => other.Entry?.Content == backup.Entry?.Content));
+        var dueClusters = due.Select(backup => backup.Entry?.Content);
+        var ofSameClusters = listed.Where(backup => dueClusters.Contains(backup.Entry?.Content));
         var lastWhole = await FindLastWholeAsync(repository, ofSameClusters, cancel);
         var deleted = 0;
         var refused = 0;
@@ -137,8 +138,11 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
             && entry.Content != IncludingLastOf
             && !entry.IsExtra
             && keptDays > 0
-            && (AgeOf(backup) - AgeOfNotice(backup, Notices.Deleting))?.TotalDays < keptDays
+            && WasAnnouncedEarly(backup)
             && !listed.Any(later => later.Entry?.Content == entry.Content && later.Arrived >= arrived.AddDays(keptDays));
+
+        bool WasAnnouncedEarly(ListedBackup backup) =>
+            AgeOfNotice(backup, Notices.Deleting) is { } noticeAge && (AgeOf(backup) - noticeAge).TotalDays < keptDays;
 
         TimeSpan AgeOf(ListedBackup backup) => now - versions[backup.Id + RegionUpload.Ending].Select(file => file.Written).DefaultIfEmpty().Min();
 
@@ -154,7 +158,7 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
         return [.. endings.SelectMany(ending => byName[backup.Id + ending]).Distinct()];
     }
 
-    // Deletes probes, and notices whose backup no longer exists, once they are a day old.
+    // Deletes leftovers that are a day old: the files of write tests, and the notices of deleted backups.
     private static async Task DeleteLeftOversAsync(
         IBackupRepository repository,
         IEnumerable<StoredFile> files,
@@ -165,7 +169,8 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
     {
         var ids = listed.Select(backup => backup.Id).ToHashSet();
         var leftOvers = files.GroupBy(file => file.Name).Where(group => IsLeftOver(Notices.OriginalNameOf(group.Key), ids));
-        foreach (var leftOver in leftOvers.Where(group => group.All(file => now - file.Written >= ExtraRetention)))
+        bool IsOld(StoredFile file) => now - file.Written >= ExtraRetention;
+        foreach (var leftOver in leftOvers.Where(versions => versions.All(IsOld)))
         {
             await TryDeleteAsync(repository, [leftOver.Key], cancel);
         }
@@ -178,8 +183,8 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
         return ResourceName.IsValid(name, "probe-") || (isNotice && !backupIds.Contains(id));
     }
 
-    // Returns each cluster's newest whole backup, and the older ones that no newer one replaces. A forged manifest
-    // can claim any position, so a backup never replaces one that arrived after it.
+    // Returns each cluster's newest intact backup. Also returns older ones with parts that the newer ones lack.
+    // A backup never replaces one that arrived later, because a forged manifest can claim to be the newest.
     private static async Task<HashSet<ListedBackup>> FindLastWholeAsync(
         IBackupRepository repository,
         IEnumerable<ListedBackup> listed,
@@ -189,13 +194,7 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
         var lastWhole = new HashSet<ListedBackup>();
         foreach (var backup in listed.Where(backup => backup.Fault is null))
         {
-            var isReplaced = lastWhole.Any(newer =>
-                newer.Entry!.Content == backup.Entry!.Content
-                && newer.Arrived >= backup.Arrived
-                && (newer.Entry.HasKms == true || backup.Entry.HasKms == false)
-                && !newer.Entry.HasMoreUnusableKeysThan(backup.Entry)
-            );
-            if (isReplaced)
+            if (lastWhole.Any(newer => Replaces(newer, backup)))
             {
                 continue;
             }
@@ -208,6 +207,12 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
         }
 
         return lastWhole;
+
+        static bool Replaces(ListedBackup newer, ListedBackup older) =>
+            newer.Entry!.Content == older.Entry!.Content
+            && newer.Arrived >= older.Arrived
+            && (newer.Entry.HasKms == true || older.Entry.HasKms == false)
+            && !newer.Entry.HasMoreUnusableKeysThan(older.Entry);
     }
 
     // Deletes the files in order. Returns the first refusal, or null if all are deleted.

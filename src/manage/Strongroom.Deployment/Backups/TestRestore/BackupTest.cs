@@ -67,14 +67,14 @@ public sealed class BackupTest(
 
     private BackupFile Backup => BackupFile.Read(_fetched.Path);
 
-    /// <summary>For the supervisor: removes the secrets that a killed test or a power cut has left. `doctor` reports a folder that can't be removed.</summary>
+    /// <summary>Runs in the supervisor. Removes the secrets that a killed test or a power cut has left.</summary>
     public static Task CleanUpAsync(Layout layout, TimeProvider time, CancellationToken stop) =>
         Background.RepeatAsync(
             TimeSpan.FromSeconds(1),
             time,
             _ => TrialHsm.RemoveLeftoversAsync(layout, time),
             failed => failed is IOException or UnauthorizedAccessException,
-            _ => { },
+            _ => { }, // Ignores failures, because `doctor` reports a folder that can't be removed.
             stop
         );
 
@@ -84,10 +84,12 @@ public sealed class BackupTest(
         RequireOwnRoots();
         await FailedBackupTest.RecordAsync(layout, cluster.Cluster, time, () => NewestBackup.FindAsync(layout, cluster, time, cancel));
         var status = await new StatusReader(layout, time).ReadHsmsAsync(cancel);
-        RequireUser(status.Hsms.Any(hsm => hsm.Cluster == cluster.Cluster && hsm.Report.Module.Keys > 0));
+        var hasKeys = status.Hsms.Any(hsm => hsm.Cluster == cluster.Cluster && hsm.Report.Module.Keys > 0);
+        RequireUser(hasKeys);
     }
 
-    /// <summary>Returns only if the keys were used. The temporary HSM and its folder are removed in every case.</summary>
+    /// <summary>Restores the backup into a temporary HSM, and uses its keys. Throws if that fails.</summary>
+    /// <remarks>The temporary HSM and its folder are always removed.</remarks>
     /// <returns>The folder with the proof: the signed audit log of the temporary HSM.</returns>
     public async Task<string> RunAsync(BackupTestSecrets secrets, CancellationToken cancel)
     {
@@ -203,7 +205,7 @@ public sealed class BackupTest(
             progress.Done(await ClusterKeyTrial.RunAsync(client, user, _secrets.UserPassword, cancel));
         }
 
-        var (arn, isEnrolled) = Backup.HasKms ? await UseKmsAsync(client, cancel) : (null, true);
+        var (arn, isEnrolled) = Backup.HasKms ? await UseKmsAsync(client, cancel) : (Arn: null, IsEnrolled: true);
         if (arn is not null)
         {
             progress.Done($"the KMS has used {arn}");
@@ -236,11 +238,11 @@ public sealed class BackupTest(
         {
             var asServer = client with { InstanceKey = _restoredKms.InstanceKey() };
             var arn = await KmsKeyTrial.RunAsync(_restoredKms.Folder, asServer, _restoredKms.FirstInstanceKey(), time, cancel);
-            return (arn, true);
+            return (arn, IsEnrolled: true);
         }
         catch (KmsObstacleException failed) when (failed.Obstacle == KmsObstacle.NotEnrolled)
         {
-            return (null, false);
+            return (Arn: null, IsEnrolled: false);
         }
         catch (Exception failed) when (failed is StoreException or HsmRefusedException or Aws.AwsException)
         {
@@ -264,7 +266,7 @@ public sealed class BackupTest(
         }
     }
 
-    // An auditor checks all logs of the evidence against one root. A proof under another root would make this check fail.
+    // The test's audit log must be certified by the cluster's own root CA. An auditor checks all logs against one root.
     private void RequireOwnRoots()
     {
         using var root = X509Certificate2.CreateFromPem(new CeremonyRoots(ceremony).Certificate(RootKind.Owner));

@@ -39,9 +39,9 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry, string? reg
             var entry = record.Find(cluster.Cluster);
             var listed = entry is { Deleted: null } ? record.BackupsOf(entry).Where(backup => BackupHistory.IsSinceCreation(entry, backup)) : [];
             var newest = BackupOrder.Newest(listed.Where(backup => backup is { State: BackupState.Ready, IsDeleted: false }).Reverse());
-            var isWaiting = newest is not null && regions.AwaitsUpload(newest);
+            var awaitsUpload = newest is not null && regions.AwaitsUpload(newest);
             var unlisted = fileIds.Except(record.Backups.Select(backup => backup.Backup)).FirstOrDefault();
-            if ((isWaiting || unlisted is not null) && !poll.IsOver)
+            if ((awaitsUpload || unlisted is not null) && !poll.IsOver)
             {
                 await poll.PauseAsync(cancel);
                 continue;
@@ -55,16 +55,16 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry, string? reg
                 );
             }
 
-            if (isWaiting)
+            if (awaitsUpload)
             {
                 throw new RefusalException($"{newest!.Backup} has not reached the repository of {region}.", OwnCommand.In(layout, "status"));
             }
 
-            // If the repository has lost this machine's newest backup, the test must fail with that one, and not pass with an older one.
-            var stored = await FindStoredAsync(regions.ReadTarget(region), cluster, cancel);
-            if (stored is not null && (newest is null || BackupOrder.IsNewer(stored, newest)))
+            // Use the repository's backup only if it is newer. An older one would hide the loss of the newest backup.
+            var newestInRepository = await FindStoredAsync(regions.ReadTarget(region), cluster, cancel);
+            if (newestInRepository is not null && (newest is null || BackupOrder.IsNewer(newestInRepository, newest)))
             {
-                return new(layout, stored, regions.FindTargetRegion(region));
+                return new(layout, newestInRepository, regions.FindTargetRegion(region));
             }
 
             if (newest is not null)
@@ -122,7 +122,7 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry, string? reg
 
         var candidates = ListedBackup.InOrderOfRestore(listed, cluster.Cluster, repository!.Store);
         var needsKms = ListedBackup.AnyWholeHasKms(candidates);
-        var whole = candidates.Where(backup => backup.Fault is null).Select(backup => backup.Entry!);
-        return whole.FirstOrDefault(entry => !needsKms || entry.HasKms != false);
+        var intact = candidates.Where(backup => backup.Fault is null).Select(backup => backup.Entry!);
+        return intact.FirstOrDefault(entry => !needsKms || entry.HasKms is true or null);
     }
 }

@@ -133,7 +133,7 @@ internal sealed class TrialHsm(Layout layout, TimeProvider time) : IAsyncDisposa
         }
     }
 
-    // Waits until the HSM asks for its passphrase. The task errorOutput completes only when the process has ended.
+    // Waits until the HSM asks for its passphrase. If errorOutput completes, the process has ended.
     private async Task AwaitStartAsync(Task<string> errorOutput, CancellationToken cancel)
     {
         for (var poll = new PollTimer(StartAndStopTimeout, time); !errorOutput.IsCompleted && !poll.IsOver; await poll.PauseAsync(cancel))
@@ -155,7 +155,7 @@ internal sealed class TrialHsm(Layout layout, TimeProvider time) : IAsyncDisposa
         throw NotStartedError(errorOutput.IsCompleted ? await errorOutput : "it does not answer.");
     }
 
-    // Ends all processes that use the folder, such as one that still waits for a passphrase, and then deletes it.
+    // Ends all HSM processes that use the folder, and then deletes the folder. One may still wait for a passphrase.
     private static async Task RemoveAsync(TrialHsmFolder folder, TimeProvider time)
     {
         while (ProcessHandle.FindByCommandLine(Path.GetFileName(InstalledPrograms.Hsm), ["--state", folder.StateFolder]) is { } running)

@@ -35,8 +35,8 @@ internal sealed record BackupManifest(int Format, BackupEntry Backup, byte[]? Ro
     public static BackupManifest Of(BackupEntry backup, byte[]? rootKey, byte[] regionKey) =>
         new(CurrentFormat, backup, rootKey is null ? null : Seal(backup, rootKey, regionKey)) { RegionKeyId = KeyIdOf(regionKey) };
 
-    /// <summary>Anybody who can write to the repository can write a manifest, so its content is only a hint.</summary>
-    /// <param name="id">The backup after which the manifest is named.</param>
+    /// <summary>Parses a manifest. Don't trust it: anybody who can write to the repository can forge it.</summary>
+    /// <param name="id">The backup id in the manifest's file name.</param>
     /// <exception cref="DamagedManifestException">The manifest can't be read, is of another version, or belongs to another backup.</exception>
     public static BackupManifest Parse(byte[] text, string id)
     {
@@ -96,7 +96,7 @@ internal sealed record BackupManifest(int Format, BackupEntry Backup, byte[]? Ro
     }
 
     /// <summary>Decrypts the root key only to check it, and clears the plaintext.</summary>
-    /// <returns>False if a passphrase or shares open the backup.</returns>
+    /// <returns>Whether the manifest has a root key. It has none if a passphrase or shares open the backup.</returns>
     /// <exception cref="DamagedManifestException">The root key was encrypted under another region key.</exception>
     public bool CheckRootKey(byte[] regionKey)
     {

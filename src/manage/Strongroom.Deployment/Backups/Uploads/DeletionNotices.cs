@@ -16,7 +16,7 @@ public static class DeletionNotices
     // A notice that is later than this gets its full period.
     private static readonly TimeSpan MaxDelay = TimeSpan.FromHours(1);
 
-    /// <param name="snapshot">The backup's entry from before the repository was listed. So the listing is not older than the entry.</param>
+    /// <param name="snapshot">The backup's entry. It must have been read before the files were listed.</param>
     internal static async Task UpdateAsync(
         ApiFile records,
         IBackupRepository repository,
@@ -31,7 +31,7 @@ public static class DeletionNotices
         var hasNotice = files.HasNotice(name); // snapshot.IsAnnounced is what this machine has last recorded.
         if (snapshot.IsDeleted || snapshot.State == BackupState.Creating)
         {
-            // As long as the repository has refused the deletion, other machines can still cancel it.
+            // The repository has refused the deletion. Another machine has since cancelled it by removing the notice.
             if (snapshot.Refused is not null && isPending && !hasNotice && RegionUpload.IsListed(files, snapshot))
             {
                 records.ChangeBackup(snapshot.Backup, entry =>
@@ -42,8 +42,8 @@ public static class DeletionNotices
             return;
         }
 
-        // If none of its files is left, `strongroom backup prune` has deleted the backup. An empty listing does not
-        // prove that, because it may come from an empty mount point.
+        // If none of the backup's files is left, `strongroom backup prune` has deleted it. An empty listing does not
+        // prove that, because the repository's disk may not be mounted.
         bool IsOfBackup(string file) => file.StartsWith(snapshot.Backup + ".", StringComparison.Ordinal);
         if (snapshot.IsAnnounced && files.Count > 0 && !files.Keys.Any(IsOfBackup))
         {
@@ -67,7 +67,7 @@ public static class DeletionNotices
         }
         else if (hasNotice != isPending && RegionUpload.IsListed(files, snapshot))
         {
-            // Another machine has changed the notice. IsListed rules out an empty mount point, which has no notices.
+            // Another machine has added or removed the notice. IsListed rules out a disk that is not mounted.
             records.ChangeBackup(snapshot.Backup, entry =>
             {
                 var isUnchanged = entry.State == snapshot.State && entry.IsAnnounced == snapshot.IsAnnounced;

@@ -38,18 +38,18 @@ internal sealed record ForeignBackups(BackupEntry[] Backups)
             && !regions.AwaitsUpload(newer);
     }
 
-    // A cluster can have a deployment on each of several machines. Backups that name a common HSM are of the same machine.
+    // Groups a cluster's backups by the machine that made them. Backups that name a common HSM are of the same machine.
     private static List<List<BackupEntry>> SplitByMachine(IEnumerable<BackupEntry> backups)
     {
-        var machines = new List<List<BackupEntry>>();
+        var groups = new List<List<BackupEntry>>();
         foreach (var backup in backups)
         {
-            var overlapping = machines.FindAll(machine => machine.SelectMany(HsmsOf).Intersect(HsmsOf(backup)).Any());
-            List<BackupEntry> merged = [.. overlapping.SelectMany(machine => machine), backup];
-            machines = [.. machines.Except(overlapping), merged];
+            var overlapping = groups.FindAll(members => members.SelectMany(HsmsOf).Intersect(HsmsOf(backup)).Any());
+            List<BackupEntry> merged = [.. overlapping.SelectMany(members => members), backup];
+            groups = [.. groups.Except(overlapping), merged];
         }
 
-        return machines;
+        return groups;
 
         static IEnumerable<string?> HsmsOf(BackupEntry backup) => [backup.Hsm, .. backup.Hsms ?? []];
     }

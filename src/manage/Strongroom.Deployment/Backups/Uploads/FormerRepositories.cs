@@ -22,7 +22,7 @@ internal sealed class FormerRepositories(Layout layout, string region)
     {
         using var heldLock = _files.Lock();
 
-        // A killed copy leaves its download, which would keep deleted keys for ever.
+        // A killed run leaves a downloaded backup behind. Delete it, because it may contain keys that were deleted.
         _files.DeleteDownloads();
         string? failure = null;
         foreach (var file in _files.Pending)
@@ -35,7 +35,7 @@ internal sealed class FormerRepositories(Layout layout, string region)
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)
             {
                 var logs = FormerLogFiles.ListComplete(layout, region).Where(files => files.TryRead()?.Record.Store == former.Store);
-                var paths = string.Join(" and the folder ", logs.Select(files => files.Folder).Prepend(file));
+                var paths = file + string.Concat(logs.Select(files => $" and the folder {files.Folder}"));
                 failure =
                     $"New backups go to {present.Store}, but older ones were not copied there from {former.Store}: {error.Message}\nRepair that. The servers keep trying. If {former.Store} is permanently lost, delete {paths}.";
             }
@@ -47,13 +47,14 @@ internal sealed class FormerRepositories(Layout layout, string region)
         }
     }
 
-    /// <summary>Deletes the originals of backups that no longer exist. <c>strongroom doctor</c> reports failures.</summary>
+    /// <summary>Deletes a backup from the former repositories once it no longer exists in the present one.</summary>
+    /// <remarks><c>strongroom doctor</c> reports failures.</remarks>
     /// <param name="exists">Whether the API lists a backup, or the present repository has it.</param>
     public async Task ExpireAsync(Func<string, bool> exists, DateTimeOffset now, CancellationToken cancel)
     {
         foreach (var (file, originals) in _files.WithOriginals)
         {
-            var hasFailedRecently = (now - originals.Failed)?.Duration() < RetryAfter;
+            var hasFailedRecently = originals.Failed is { } lastFailure && (now - lastFailure).Duration() < RetryAfter;
             if (hasFailedRecently || originals.Backups.All(exists))
             {
                 continue;
@@ -98,22 +99,23 @@ internal sealed class FormerRepositories(Layout layout, string region)
         }
 
         using var target = Open(present);
-        var arrived = await target.ListByNameAsync(cancel);
+        var targetFiles = await target.ListByNameAsync(cancel);
         var isFolderGone = former.Bucket is null && !FolderRepository.Exists(former);
-        if (isFolderGone && ownBackups.All(backup => backup.IsDeleted || RegionUpload.IsListed(arrived, backup)))
+        if (isFolderGone && ownBackups.All(backup => backup.IsDeleted || RegionUpload.IsListed(targetFiles, backup)))
         {
             return []; // The folder was renamed, or is mounted elsewhere now.
         }
 
         using var source = Open(former);
-        var originals = await source.ListByNameAsync(cancel);
-        ownBackups = [.. ownBackups.Where(backup => originals.ContainsKey(backup.Backup + RegionUpload.Ending))];
+        var sourceFiles = await source.ListByNameAsync(cancel);
+        ownBackups = [.. ownBackups.Where(backup => sourceFiles.ContainsKey(backup.Backup + RegionUpload.Ending))];
 
         foreach (var backup in ownBackups.Where(backup => !backup.IsDeleted))
         {
-            // Skip a backup that is already whole in the target. An earlier run may have copied it, or both
-            // repositories may be the same place.
-            if (!RegionUpload.IsListed(arrived, backup) || await ReadBack.FindDamageAsync(target, backup, _regions.ReadKey(region), cancel) is not null)
+            // An earlier run may have copied the backup, or both repositories may be the same place.
+            var isIntactInTarget =
+                RegionUpload.IsListed(targetFiles, backup) && await ReadBack.FindDamageAsync(target, backup, _regions.ReadKey(region), cancel) is null;
+            if (!isIntactInTarget)
             {
                 await CopyAsync(source, target, backup, cancel);
             }

@@ -63,7 +63,7 @@ public sealed class ListedBackup
         }
     }
 
-    /// <summary>Refuses a listing that can't be trusted to show the repository's backups. An empty one is usually that of a mistyped prefix.</summary>
+    /// <summary>Refuses a listing that is empty (often a mistyped prefix), or that has an unread backup.</summary>
     public static void RequireComplete(IReadOnlyCollection<ListedBackup> listed, string repository)
     {
         if (listed.Count == 0)
@@ -77,8 +77,9 @@ public sealed class ListedBackup
         }
     }
 
-    /// <summary>Returns the backups that a restore tries, the newest first. Those without a manifest come before all, because they may be newer.</summary>
-    /// <param name="cluster">Null: the only one in the repository.</param>
+    /// <summary>Returns the backups that a restore tries, the newest first.</summary>
+    /// <remarks>Backups without a manifest come first, because they may be the newest.</remarks>
+    /// <param name="cluster">Can be null if the repository has backups of only one cluster.</param>
     internal static ListedBackup[] InOrderOfRestore(ListedBackup[] listed, string? cluster, string repository)
     {
         RequireComplete(listed, repository);
@@ -97,11 +98,13 @@ public sealed class ListedBackup
 
     internal static async Task<ListedBackup[]> ListAsync(IBackupRepository repository, IReadOnlyList<StoredFile> files, CancellationToken cancel)
     {
-        var versions = Notices.KeepNewestNotices(files).OrderBy(file => file.Written).ThenBy(file => file.Version is null).ToLookup(file => file.Name);
+        const int ParallelReads = 8;
+        var oldestFirst = Notices.KeepNewestNotices(files).OrderBy(file => file.Written).ThenBy(file => file.Version is null);
+        var versions = oldestFirst.ToLookup(file => file.Name);
         var listed = new List<ListedBackup>();
         var idsWithFile = RegionUpload.IdsIn(files, RegionUpload.Ending);
         var idsWithManifest = RegionUpload.IdsIn(files, BackupManifest.Ending);
-        foreach (var batch in idsWithFile.Union(idsWithManifest).Chunk(8))
+        foreach (var batch in idsWithFile.Union(idsWithManifest).Chunk(ParallelReads))
         {
             listed.AddRange(await Task.WhenAll(batch.Select(id => ReadAsync(repository, id, versions, cancel))));
         }
@@ -112,15 +115,16 @@ public sealed class ListedBackup
         return [.. sorted, .. listed.Where(backup => backup.Entry is null)];
     }
 
-    /// <summary>Whether a whole backup has the KMS. A restore then skips the backups that lack it.</summary>
+    /// <summary>Whether any intact backup has the KMS. If so, a restore skips the backups without the KMS.</summary>
     internal static bool AnyWholeHasKms(ListedBackup[] candidates) => candidates.Any(backup => backup is { Fault: null, Entry.HasKms: true });
 
     // Describes a backup by its oldest valid manifest, because an attacker can add versions but can't remove them.
     private static async Task<ListedBackup> ReadAsync(IBackupRepository repository, string id, ILookup<string, StoredFile> versions, CancellationToken cancel)
     {
         var files = versions[id + RegionUpload.Ending].ToArray();
+        const int MaxVersionsTried = 4;
         var fault = "it has no card";
-        foreach (var version in versions[id + BackupManifest.Ending].Take(4))
+        foreach (var version in versions[id + BackupManifest.Ending].Take(MaxVersionsTried))
         {
             try
             {

@@ -70,7 +70,8 @@ public sealed class LostBackups(Layout layout, string named)
             throw new RefusalException("Nothing was changed.");
         }
 
-        if (record.NeedsApprovals(cluster) && (includesLast || keptDays < record.Find(cluster)!.RetentionDays))
+        var overridesRetention = includesLast || keptDays < record.Find(cluster)?.RetentionDays;
+        if (record.NeedsApprovals(cluster) && overridesRetention)
         {
             new ClusterRecords(layout, cluster).PermitDeletion(
                 $"the backups of lost machines in {_region} when they are {keptDays} days old{(includesLast ? ", including the last ones" : "")}"
@@ -87,12 +88,12 @@ public sealed class LostBackups(Layout layout, string named)
         var settings = RequireRepository();
         string[] backups = [.. RequireMachinesOf(ApiFile.ReadFrom(layout), cluster).SelectMany(machine => machine.Backups).Select(backup => backup.Backup)];
 
-        // This deployment's requests end even if the repository is unreachable. Otherwise they could be due when it returns.
+        // Delete the local requests first. If the repository is down, they could otherwise be due when it returns.
         Array.ForEach(backups, DeleteRequest);
         using var repository = BackupRepositories.Open(settings);
         var files = await repository.ListByNameAsync(cancel);
 
-        // A deletion that the repository has refused has also left a .deleting notice.
+        // A backup has a .deleting notice too if the repository has refused to delete it.
         var notices = backups.SelectMany(backup => new[] { backup + ExpiryRequest.Ending, backup + Notices.Deleting });
         foreach (var notice in notices.Where(files.HasNotice))
         {
@@ -160,7 +161,7 @@ public sealed class LostBackups(Layout layout, string named)
         return true;
     }
 
-    /// <summary>Removes the notices of this deployment's own backups, so that no other deployment deletes them.</summary>
+    /// <summary>Removes expiry notices for this deployment's backups, so that no other one deletes them.</summary>
     internal static async Task WithdrawOwnNoticesAsync(
         IBackupRepository repository,
         IReadOnlyDictionary<string, StoredFile> files,
@@ -168,7 +169,8 @@ public sealed class LostBackups(Layout layout, string named)
         CancellationToken cancel
     )
     {
-        foreach (var notice in backups.Where(backup => !backup.IsForeign).Select(backup => backup.Backup + ExpiryRequest.Ending).Where(files.HasNotice))
+        var notices = backups.Where(backup => !backup.IsForeign).Select(backup => backup.Backup + ExpiryRequest.Ending);
+        foreach (var notice in notices.Where(files.HasNotice))
         {
             await repository.WithdrawAsync(notice, cancel);
         }
@@ -241,7 +243,7 @@ public sealed class LostBackups(Layout layout, string named)
 
         foreach (var request in requests)
         {
-            // The new notice must not revive an earlier request whose notice was removed.
+            // Delete any earlier request first. It may have been cancelled, and the new notice would revive it.
             DeleteRequest(request.Backup);
             await repository.AnnounceAsync(request.Backup + ExpiryRequest.Ending, cancel);
             request.Write(layout, _region);

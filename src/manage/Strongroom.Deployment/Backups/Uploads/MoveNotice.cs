@@ -44,7 +44,7 @@ public static class MoveNotice
             former,
             async (repository, files) =>
             {
-                // A folder without backups may be only a mount point.
+                // Write nothing into a folder without backups. It may be the mount point of a disk that is not mounted.
                 if (RegionUpload.IdsIn(files.Values, RegionUpload.Ending).Any())
                 {
                     await repository.UploadAsync(cluster + Ending, Encoding.UTF8.GetBytes(place + "\n"), cancel);
@@ -53,7 +53,7 @@ public static class MoveNotice
             cancel
         );
 
-    /// <summary>Removes or empties the move notices in a repository that the clusters use from now on.</summary>
+    /// <summary>Removes the clusters' move notices from their new repository. Empties those that it keeps.</summary>
     internal static Task WithdrawAsync(RegionRecord present, IEnumerable<string> clusters, CancellationToken cancel) =>
         TryUseAsync(
             present,

@@ -44,7 +44,8 @@ internal static class RegionUpload
             // An interrupted attempt has left a manifest. It has another nonce, so compare its fields instead.
             var earlier = await BackupManifest.ReadAsync(repository, backup.Backup, cancel);
             var isSame = earlier.Backup.Sha256 == stored.Sha256 && earlier.RegionKeyId == manifest.RegionKeyId;
-            if (!isSame || (rootKey is not null && !earlier.CheckRootKey(regionKey)))
+            var isUsable = isSame && (rootKey is null || earlier.CheckRootKey(regionKey));
+            if (!isUsable)
             {
                 throw;
             }
@@ -76,7 +77,7 @@ internal static class RegionUpload
         await repository.WithdrawAsync(notice, cancel);
     }
 
-    /// <summary>The ending of the notice with which a refused deletion is announced.</summary>
+    /// <summary>The file name ending of the notice that is left if the repository refuses a deletion.</summary>
     public static string NoticeEndingOf(BackupEntry backup) => backup is { IsExtra: true, State: BackupState.Ready } ? Notices.Replaced : Notices.Deleting;
 
     public static bool IsListed(IReadOnlyDictionary<string, StoredFile> files, BackupEntry backup) =>

@@ -41,8 +41,8 @@ internal static class RepositoryProbe
         }
     }
 
-    // If the region key fits no backup, returns the id of one that needs another key. One fitting backup is enough,
-    // because earlier releases let people change the key. It matters only for backups whose root of trust is a file.
+    // Returns the id of a backup that needs another region key. Returns null if the key fits at least one backup,
+    // because earlier releases let people change the key. Only backups whose root of trust is a file need the key.
     private static async Task<string?> FindBackupOfOtherKeyAsync(IBackupRepository repository, byte[] key, CancellationToken cancel)
     {
         string? idWithOtherKey = null;

@@ -45,11 +45,8 @@ internal sealed class RepositoryRound(Layout layout, ApiFile records, string nam
         await ReadBackNewestAsync(cancel);
         RetryRefusedDeletions(stored, files);
         var (found, unreadable) = await FindForeignBackupsAsync(settings, files, cancel);
-        await new FormerRepositories(layout, name).ExpireAsync(
-            id => files.ContainsKey(id + RegionUpload.Ending) || records.Current.Backups.Any(backup => backup.Backup == id),
-            now,
-            cancel
-        );
+        bool IsKnown(string id) => files.ContainsKey(id + RegionUpload.Ending) || records.Current.Backups.Any(backup => backup.Backup == id);
+        await new FormerRepositories(layout, name).ExpireAsync(IsKnown, now, cancel);
         var withdrawn = stored.Where(backup => backup is { IsForeign: true, IsDeleted: false } && !IsAvailable(files, backup.Backup));
         return new RegionSnapshot(found, Gone: [.. withdrawn.Select(backup => backup.Backup)], copyFailure ?? unreadable);
     }
@@ -79,7 +76,7 @@ internal sealed class RepositoryRound(Layout layout, ApiFile records, string nam
     {
         var stored = await RegionUpload.PutAsync(layout, repository, _key, backup, _regions.FileOf(backup), cancel);
 
-        // If the region has got another repository meanwhile, the next round puts the file there.
+        // Record the upload only if the repository's settings are unchanged. Otherwise the next round uploads again.
         if (_regions.Read(name) == settings)
         {
             records.ChangeBackup(backup.Backup, entry =>
@@ -115,7 +112,8 @@ internal sealed class RepositoryRound(Layout layout, ApiFile records, string nam
         }
     }
 
-    // Reads the newest backups back until none is due. If one is damaged, the one before it becomes due.
+    // Downloads and checks the newest backups until no check is due. If one is damaged, the one before it becomes due.
+    // The loop ends because each pass sets Checked.
     private async Task ReadBackNewestAsync(CancellationToken cancel)
     {
         while (ReadBack.Newest(records.Current, _regions).FirstOrDefault(IsDue) is { } backup)
@@ -127,13 +125,14 @@ internal sealed class RepositoryRound(Layout layout, ApiFile records, string nam
         bool IsDue(BackupEntry backup)
         {
             var interval = backup.Damage is null ? ReadBack.Interval : ReadDamagedEvery;
-            var isCheckedRecently = (now - backup.Checked)?.Duration() < interval;
+            var isCheckedRecently = backup.Checked is { } lastCheck && (now - lastCheck).Duration() < interval;
             return _regions.FindRepositoryRegion(backup) == name && backup.Damage != WrongSize && !isCheckedRecently;
         }
     }
 
-    // Clearing Refused retries a deletion. That happens when the notice is gone, which `strongroom backup prune`
-    // deletes last. It also happens for one overdue backup per round, because an object lock ends silently.
+    // Clears Refused, so that the deletion is tried again. This is done for:
+    // - each backup whose deletion notice is gone, because `strongroom backup prune` deletes the notice last;
+    // - one overdue backup per round, because nothing reports the end of an object lock.
     private void RetryRefusedDeletions(BackupEntry[] stored, Dictionary<string, StoredFile> files)
     {
         var refused = stored.Where(backup => backup.Refused is not null).ToArray();
@@ -173,7 +172,8 @@ internal sealed class RepositoryRound(Layout layout, ApiFile records, string nam
         return ([.. found], unreadable);
     }
 
-    // A backup of this deployment's cluster keeps its region if that region uses this repository. Other backups are listed in the repository's region.
+    // Returns the entry for a backup that another machine has stored. It is listed in the repository's region.
+    // But a backup of this deployment's cluster keeps its own region, if that region uses this repository.
     private async Task<BackupEntry> ReadForeignAsync(RegionRecord settings, string id, bool isAnnounced, CancellationToken cancel)
     {
         var manifest = await BackupManifest.ReadAsync(repository, id, cancel);
@@ -184,8 +184,8 @@ internal sealed class RepositoryRound(Layout layout, ApiFile records, string nam
             throw new IOException("its card is too large");
         }
 
-        var isSamePlace = _regions.ReadTarget(backup.Region) is { } target && (target.Store, target.S3Endpoint) == (settings.Store, settings.S3Endpoint);
-        var isOfThisCluster = isSamePlace && records.Current.Find(backup.Content) is { Deleted: null };
+        var usesThisRepository = _regions.ReadTarget(backup.Region) is { } target && (target.Store, target.S3Endpoint) == (settings.Store, settings.S3Endpoint);
+        var keepsRegion = usesThisRepository && records.Current.Find(backup.Content) is { Deleted: null };
         if (manifest.OpenRootKey(_key) is { } rootKey)
         {
             using var clearedKey = new ClearedBytes(rootKey);
@@ -194,8 +194,8 @@ internal sealed class RepositoryRound(Layout layout, ApiFile records, string nam
 
         return backup with
         {
-            Region = isOfThisCluster ? backup.Region : name,
-            Store = isOfThisCluster ? _regions.FindTargetRegion(backup.Region) : name,
+            Region = keepsRegion ? backup.Region : name,
+            Store = keepsRegion ? _regions.FindTargetRegion(backup.Region) : name,
             IsForeign = true,
             State = isAnnounced ? BackupState.PendingDeletion : BackupState.Ready,
             Deletion = isAnnounced ? now + DeletionNotices.Period : null,

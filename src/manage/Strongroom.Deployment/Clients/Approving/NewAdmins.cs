@@ -8,7 +8,8 @@ namespace Strongroom.Deployment.Clients.Approving;
 /// <summary>The steps before an admin is added or removed.</summary>
 public static class NewAdmins
 {
-    /// <summary>Lets the cluster encrypt a newcomer's password and public key, writes both files, and returns the fingerprint that approvers will see.</summary>
+    /// <summary>Lets the cluster encrypt a new admin's password and public key, and writes the files.</summary>
+    /// <returns>The fingerprint that approvers will see.</returns>
     public static async Task<string> PrepareAsync(
         HsmClient client,
         string cluster,

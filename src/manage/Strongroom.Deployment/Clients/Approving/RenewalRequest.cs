@@ -24,17 +24,17 @@ public sealed record RenewalRequest(string[] Hsms, bool WithCluster)
 
     internal string OperationText => OperationTexts.RenewCertificates(Hsms, WithCluster);
 
-    /// <summary>Parses a request by rebuilding its text from the HSMs in it. Null if it is not a renewal.</summary>
+    /// <summary>Parses a request. Returns null if it is not a renewal.</summary>
     public static RenewalRequest? Find(WirePendingRequest request)
     {
         string[] hsms = [.. request.Acts.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries).Where(word => ResourceName.IsValid(word, "hsm-"))];
         RenewalRequest[] candidates = [new(hsms, WithCluster: true), new(hsms, WithCluster: false)];
-        return Array.Find(candidates, candidate => candidate.OperationText == request.Acts);
+        return Array.Find(candidates, candidate => candidate.OperationText == request.Acts); // Checks the whole text.
     }
 
     /// <summary>Issues the new certificates. The CAs sign only names and keys that they have signed before.</summary>
     /// <param name="customer">The CA of the cluster's certificate. It must have the same passphrase as the identity CAs, or none.</param>
-    /// <param name="clusterKey">The SHA-256 of the key with which the cluster serves this admin. The CA may have signed other servers too.</param>
+    /// <param name="clusterKey">The SHA-256 of the cluster's TLS key. Other servers of the CA are not renewed.</param>
     /// <exception cref="RefusalException">A CA can't be opened, or has not signed the present certificate.</exception>
     public string Answer(
         string question,
@@ -121,7 +121,7 @@ public sealed record RenewalRequest(string[] Hsms, bool WithCluster)
         };
     }
 
-    /// <summary>Whether a job with these arguments renews these HSMs, and the same kinds of certificates.</summary>
+    /// <summary>Whether the job's arguments cover all HSMs of this request, and agree on WithCluster.</summary>
     internal bool IsFor(JsonNode arguments) =>
         (bool?)arguments["with_cluster"] == WithCluster && Hsms.ToHashSet().IsSubsetOf(arguments["hsms"]!.AsArray().Select(hsm => (string)hsm!));
 
@@ -142,7 +142,8 @@ public sealed record RenewalRequest(string[] Hsms, bool WithCluster)
         {
             using var parsed = X509Certificate2.CreateFromPem(certificate);
             var isHsm = ResourceName.IsValid(owner, "hsm-");
-            if (HsmCertificates.IsIssuer(authority, certificate) && (!isHsm || parsed.Subject.Contains(owner, StringComparison.Ordinal)))
+            bool NamesOwner() => !isHsm || parsed.Subject.Contains(owner, StringComparison.Ordinal);
+            if (HsmCertificates.IsIssuer(authority, certificate) && NamesOwner())
             {
                 return;
             }

@@ -10,14 +10,16 @@ namespace Strongroom.Deployment.Clients.Approving;
 /// <summary>An admin's side of a request.</summary>
 public static class RequestApproval
 {
-    /// <summary>Whether the request has a certificate signing request for exactly the HSM that its operations admit. The roots must certify no other.</summary>
+    /// <summary>Whether the request's CSR has the key of the HSM that the request admits.</summary>
+    /// <remarks>The identity CAs must not certify any other key.</remarks>
     public static bool HasMatchingCsr(WirePendingRequest request, string cluster)
     {
         try
         {
             var key = HsmAdmission.IdentityKeyOf(request.Question);
             var operations = request.Acts.Split('\n');
-            return operations.Any(operation => operation.Split(' ') is ["admit", var hsm, ..] && operation == OperationTexts.AdmitHsm(hsm, key, cluster));
+            bool AdmitsThisKey(string operation) => operation.Split(' ') is ["admit", var hsm, ..] && operation == OperationTexts.AdmitHsm(hsm, key, cluster);
+            return operations.Any(AdmitsThisKey);
         }
         catch (Exception broken) when (broken is System.Security.Cryptography.CryptographicException or ArgumentException)
         {
@@ -25,7 +27,7 @@ public static class RequestApproval
         }
     }
 
-    /// <summary>Adds the machine that a request adds. Otherwise the admin would not know the last machine that has joined.</summary>
+    /// <summary>If the request lets a machine join, adds its address, so that the admin's bundle knows it.</summary>
     public static Bundle WithMachineOf(Bundle bundle, WirePendingRequest request)
     {
         if (Machines.Joining.JoinRequest.FindAddress(request.Acts) is not { } address || bundle.Hsms.Length >= ClusterLimits.MaxHsms)
@@ -43,7 +45,7 @@ public static class RequestApproval
             cancel
         );
 
-    /// <summary>Signs exactly the operations that the admin has seen, whatever the HSM has stored.</summary>
+    /// <summary>Approves a request. Signs the text that the admin has seen, not the HSM's copy of it.</summary>
     /// <param name="answer">The certificates that the request asks for. Empty if this admin has no CA.</param>
     public static async Task<WirePendingRequest> ApproveAsync(
         HsmClient client,

@@ -88,7 +88,8 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
 
     public void Write(string file) => BundleFiles.Write(file, this);
 
-    /// <summary>Rewrites a file, or a link's target, if it still contains <paramref name="given"/>. Its owner and permissions stay.</summary>
+    /// <summary>Writes this bundle to the file, if the file still contains <paramref name="given"/>.</summary>
+    /// <remarks>Follows a symbolic link. Keeps the file's owner and permissions.</remarks>
     public void Rewrite(string file, Bundle given) => BundleFiles.Update(file, given, this);
 
     /// <summary>Returns the keys, CAs and addresses of <paramref name="newer"/> with the credentials of this bundle.</summary>
@@ -121,12 +122,12 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
     }
 
     // A record compares arrays by reference, so Hsms is compared separately.
-    public bool IsSame(Bundle other) => Hsms.SequenceEqual(other.Hsms) && this == other with { Hsms = Hsms };
+    public bool IsSame(Bundle other) => Hsms.SequenceEqual(other.Hsms) && this == (other with { Hsms = Hsms });
 
     // The default implementation would print the credentials.
     public override string ToString() => Cluster;
 
-    // The endpoint's first name without a wildcard is assumed to be its load balancer.
+    // Prefers the load balancer's name to the endpoint's address. Assumes that this is the first non-wildcard name.
     private static string UrlOf(EndpointRecord endpoint)
     {
         var balancer = endpoint.IsOfDrill ? null : endpoint.AllNames.FirstOrDefault(name => !name.StartsWith('*'));

@@ -16,11 +16,11 @@ public sealed record BundleConnection(IPAddress? Only, string? CertificateFile, 
     /// <summary>Connects without a login, and returns the bundle with the cluster's present keys, CA and HSMs.</summary>
     public async Task<Bundle> UseAsync(Bundle bundle, Func<HsmClient, Task> use, CancellationToken cancel)
     {
-        // The answer must come over a connection that trusts only one key. So first ask which of the two is in use.
+        // The real connection must trust only one TLS key. So first ask whether the cluster already uses its next key.
         if (bundle.NextClusterKey is { } next)
         {
-            await using var either = Connect(bundle, ClusterTrust.FromKeys(bundle.ClusterKey, next));
-            var probe = await GetTrustAsync(either, bundle, cancel);
+            await using var probeClient = Connect(bundle, ClusterTrust.FromKeys(bundle.ClusterKey, next));
+            var probe = await GetTrustAsync(probeClient, bundle, cancel);
             bundle = HasKey(probe, next) ? bundle with { ClusterKey = next } : bundle;
         }
 
@@ -62,13 +62,13 @@ public sealed record BundleConnection(IPAddress? Only, string? CertificateFile, 
             ClusterKey = answer.Key,
             NextClusterKey = answer.NextKey is "" ? null : answer.NextKey,
 
-            // An operator may have added the next CA for libraries before 0.10.0.
+            // Keep any CA that follows the cluster's own. Libraries before 0.10.0 need the next CA appended there.
             ClusterCa = bundle.ClusterCa.StartsWith(answer.TrustAnchor.Trim(), StringComparison.Ordinal) ? bundle.ClusterCa : answer.TrustAnchor,
             Hsms = [.. (reachable is [] ? endPoints : reachable).Select(endPoint => endPoint.ToString())],
         };
 
-        // A restored copy has the identity of its original, but none of its HSMs. Its clients must not call the
-        // original's endpoint, so they get the same URL with the copy's address.
+        // If the bundle lists none of the cluster's HSMs, the cluster is a restored copy. Its clients must not call
+        // the original's endpoint, so the URL gets the copy's address.
         if (Only is null || bundle.Endpoint is null || bundle.Hsms.Select(IPEndPoint.Parse).Intersect(endPoints).Any())
         {
             return updated;

@@ -14,8 +14,8 @@ public static class BundleInstallation
 {
     internal const string NewCredentialsAdvice = "Use the application's newest bundle, or create one with `strongroom app rotate`.";
 
-    /// <param name="newer">A bundle that replaces everything that <paramref name="given"/> and this client know of the cluster.</param>
-    /// <returns>The bundle as it is now, whose PIN has worked. If its access key could not be confirmed, also the reason.</returns>
+    /// <param name="newer">If set, its keys, CAs and addresses replace all known ones.</param>
+    /// <returns>The updated bundle, whose PIN has worked. Also why its access key was not confirmed, or null.</returns>
     public static async Task<(Bundle Bundle, string? EndpointFailure)> RunAsync(
         Layout layout,
         Bundle given,
@@ -51,8 +51,9 @@ public static class BundleInstallation
         var hasAccessKey = bundle is { Endpoint: not null, AccessKeyId: not null };
         var failure = hasAccessKey ? await EndpointTrial.RunAsync(trusted, isRepair: newer is not null, TimeProvider.System, cancel) : null;
 
-        // Users who could read the former files must not get the credentials of another application.
         folder.Create();
+
+        // For another application, delete the old files. Users who could read them must not get the new credentials.
         if (installed is null || installed.User != bundle.User)
         {
             BundleFiles.DeleteInstalled(layout);
@@ -60,8 +61,8 @@ public static class BundleInstallation
 
         WriteClientFiles(layout, trusted, connection);
 
-        // A drill uses a restored copy of the cluster, with other HSMs. Its endpoint must not replace that of the
-        // original for good. The record also leaves out the secrets.
+        // Record the bundle without its secrets. Keep the original endpoint, because a drill's endpoint is temporary.
+        // A drill uses a restored copy of the cluster, which has other HSMs.
         var mayBeDrill = connection.Only is not null && !expected.Hsms.Intersect(bundle.Hsms).Any();
         var record = bundle with
         {
@@ -74,7 +75,8 @@ public static class BundleInstallation
         return (bundle, failure);
     }
 
-    /// <summary>Names the endpoint's CAs that an operator has added, because no bundle removes them after a theft. Null if there are none.</summary>
+    /// <summary>Returns a warning that lists the endpoint's CAs that an operator has added, or null.</summary>
+    /// <remarks>A new bundle never removes such a CA, even if its key was stolen.</remarks>
     public static string? DescribeAddedCas(Layout layout, Bundle bundle)
     {
         var added = TrustedCas.FindAdded(new ClientFolder(layout).FindEndpointAuthority(), bundle.EndpointCa);
@@ -83,7 +85,7 @@ public static class BundleInstallation
             : $"{new EndpointFiles(layout).Authority} keeps CAs that the bundle lacks: {Printable.Text(string.Join("; ", added))}. Remove those that you no longer trust.";
     }
 
-    // An unattended user's stale password counts as one wrong guess, so a daily `connect` never locks the application.
+    // In an unattended login, repeats of a stale password count as one wrong guess. So a daily `connect` locks nobody.
     private static async Task LoginAsync(HsmClient client, Bundle bundle, UserType type, CancellationToken cancel)
     {
         if (bundle.Pin?.Split(':', 2) is not [var user, var password])
@@ -97,7 +99,7 @@ public static class BundleInstallation
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.UserTypeInvalid && type != UserType.User)
         {
-            // HSMs before 0.8.0 don't know the other type.
+            // HSMs before 0.8.0 don't know the user type for unattended logins.
             await LoginAsync(client, bundle, UserType.User, cancel);
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.PinIncorrect)
@@ -144,7 +146,7 @@ public static class BundleInstallation
         ShellEnvironment.Write(layout, folder.FindLabel() ?? ClientFiles.TokenLabel, bundle.Pin, variables);
     }
 
-    // A login can't detect an old bundle, because its credentials work during the overlap.
+    // A test login can't detect an old bundle, because replaced credentials stay valid for a while.
     private static void RefuseOlderBundle(Layout layout, Bundle given)
     {
         if (BundleFiles.ReadInstalled(layout) is not { User: not null } installed || installed.Cluster != given.Cluster)

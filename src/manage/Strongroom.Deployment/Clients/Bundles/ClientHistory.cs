@@ -15,17 +15,18 @@ internal static class ClientHistory
             return updated;
         }
 
+        var isFormerEndpoint = (installed.FormerEndpoints ?? []).Contains(given.Endpoint);
         var isFormerCa = (installed.FormerEndpointCas ?? []).Any(former =>
             former == given.EndpointCa || TrustedCas.HasRetired(given.EndpointCa, former, installed.EndpointCa)
         );
         return updated with
         {
-            Endpoint = (installed.FormerEndpoints ?? []).Contains(given.Endpoint) ? installed.Endpoint : given.Endpoint,
+            Endpoint = isFormerEndpoint ? installed.Endpoint : given.Endpoint,
             EndpointCa = isFormerCa ? installed.EndpointCa : given.EndpointCa,
         };
     }
 
-    /// <summary>Returns the present bundle, with the values that it has replaced in its Former lists.</summary>
+    /// <summary>Returns the present bundle. Its Former lists get the values that are no longer in use.</summary>
     public static Bundle WithFormerValues(Bundle present, Bundle given, Bundle? installed, bool mayBeDrill)
     {
         return present with
@@ -43,8 +44,9 @@ internal static class ClientHistory
         }
     }
 
-    // Replaces a bundle's keys with those that the client has learned since, and adds the learned addresses. So an old
-    // bundle keeps working, and can't bring back a key that may be stolen. A bundle with an unknown key is unchanged.
+    // Updates a bundle with the TLS keys and addresses that the client has learned from the cluster (facts).
+    // An old bundle then keeps working, and can't bring back a key that may be stolen.
+    // Returns the bundle unchanged if this client has never trusted its key.
     private static Bundle WithLearned(Bundle given, Bundle? installed, ClusterFacts? facts)
     {
         var trustedKeys = (installed?.FormerClusterKeys ?? []).Append(installed?.ClusterKey);
@@ -66,7 +68,8 @@ internal static class ClientHistory
         return withKeys with { Hsms = [.. learned.OfType<string>().Union(given.Hsms)] };
     }
 
-    // Returns the present and former addresses of this client. Empty if the bundle has none of them, because the folder may be set up for a drill.
+    // Returns all HSM addresses that this client uses or has used. Returns none if the given bundle has none of them,
+    // because the client may then be set up for a drill's copy of the cluster.
     private static string[] FollowedHsms(Bundle given, Bundle? installed)
     {
         string[] all = installed is null ? [] : [.. installed.Hsms, .. installed.FormerHsms ?? []];

@@ -13,8 +13,8 @@ internal static class EndpointTrial
     // The server of another machine learns a new access key within a second.
     private static readonly TimeSpan KeyPropagationTime = TimeSpan.FromSeconds(2);
 
-    /// <param name="isRepair">Whether to return a stale access key as a failure. It must not prevent the replacement of a stolen TLS key.</param>
-    /// <returns>Null if the call has worked. Otherwise a failure that is not the bundle's fault: the load balancer may not exist yet.</returns>
+    /// <param name="isRepair">If true, a stale access key does not throw: a stolen TLS key must be replaceable.</param>
+    /// <returns>Null on success. Otherwise a failure that is not the bundle's fault, such as a timeout.</returns>
     /// <exception cref="RefusalException">The bundle's CA or access key is stale.</exception>
     public static async Task<string?> RunAsync(Bundle bundle, bool isRepair, TimeProvider time, CancellationToken cancel)
     {
@@ -66,7 +66,7 @@ internal static class EndpointTrial
                 return null;
             }
 
-            // A wrong secret has the same code as a wrong clock, so it does not prove that the bundle is stale.
+            // Only an unknown key id proves a stale bundle. A wrong secret has the same error code as a wrong clock.
             if (FindElementText(answer, "Code") != "InvalidClientTokenId")
             {
                 return Printable.Text(FindElementText(answer, "Message") ?? $"HTTP status {(int)response.StatusCode}");

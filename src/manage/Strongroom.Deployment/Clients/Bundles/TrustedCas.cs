@@ -6,7 +6,7 @@ namespace Strongroom.Deployment.Clients.Bundles;
 /// <summary>Compares and merges lists of CA certificates in PEM.</summary>
 internal static class TrustedCas
 {
-    /// <summary>Applies the change from <paramref name="before"/> to <paramref name="now"/> to a file that an operator may have edited.</summary>
+    /// <summary>A three-way merge of lists of CAs in PEM. It keeps the operator's edits to the file.</summary>
     /// <param name="isRepair">Whether to also add the CAs that the operator has removed.</param>
     public static string Merge(string? file, string? before, string now, bool isRepair)
     {
@@ -34,12 +34,15 @@ internal static class TrustedCas
         return hasNoEdits ? now : string.Concat(merged.Select(ca => ca.Pem + "\n"));
     }
 
-    /// <summary>Whether <paramref name="pem"/> has a CA that was dropped between the two other lists.</summary>
+    /// <summary>Whether <paramref name="pem"/> has a CA that was trusted before, and is not trusted now.</summary>
     public static bool HasRetired(string? pem, string before, string? now) => FindRetiredKeys(before, now).Overlaps(Parse(pem).Select(ca => ca.Key));
 
     /// <summary>The subjects of the CAs that only <paramref name="file"/> has.</summary>
-    public static string[] FindAdded(string? file, string? bundle) =>
-        [.. Parse(file).ExceptBy(Parse(bundle).Select(ca => ca.Key), ca => ca.Key).Select(ca => ca.Subject)];
+    public static string[] FindAdded(string? file, string? bundle)
+    {
+        var keysInBundle = Parse(bundle).Select(ca => ca.Key);
+        return [.. Parse(file).ExceptBy(keysInBundle, ca => ca.Key).Select(ca => ca.Subject)];
+    }
 
     private static HashSet<string> FindRetiredKeys(string? before, string? now) =>
         [.. Parse(before).Select(ca => ca.Key).Except(Parse(now).Select(ca => ca.Key))];

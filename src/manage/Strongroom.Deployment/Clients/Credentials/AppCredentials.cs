@@ -60,10 +60,11 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             ends.Add(seconds == 0 ? time.GetUtcNow() : DateTimeOffset.FromUnixTimeSeconds((long)seconds));
         }
 
-        return (ends.Prepend(expectedEnd).Min()!.Value, ends.Max() ?? expectedEnd);
+        var firstEnd = ends.Append(expectedEnd).Min()!.Value; // Min and Max skip nulls.
+        return (firstEnd, ends.Max() ?? expectedEnd);
     }
 
-    /// <summary>Whether a command has stopped after it sent a new password. Only FILE.new has that password.</summary>
+    /// <summary>Whether a command has stopped after sending a new password. Only the draft, FILE.new, has it.</summary>
     public bool IsHalfDone(string name, string file)
     {
         try
@@ -104,18 +105,18 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             throw new RefusalException("The machines' clocks differ, so nothing was changed. Correct the wrong one:", OwnCommand.In(layout, "status"));
         }
 
-        var now = time.GetUtcNow() + clocks.Latest; // Latest is an offset: the upper median of the machines' clocks.
-        var key = UniqueId.NewAccessKey(now);
+        var now = time.GetUtcNow() + clocks.Latest; // Corrects this clock to the upper median of all machines' clocks.
+        var newKey = UniqueId.NewAccessKey(now);
 
         // An IAM user that an admin has deleted stays deleted.
-        var hasKey = _list.HasKms && (isNew || iamUser is not null);
+        var needsAccessKey = _list.HasKms && (isNew || iamUser is not null);
         var bundle = await Bundle.CreateAsync(layout, cluster, cancel) with
         {
             Issued = now,
             Application = admin is null ? name : null,
             Pin = admin is null ? null : draft?.Pin ?? $"{name}:{RandomPassword.Generate()}",
-            AccessKeyId = hasKey ? draft?.AccessKeyId ?? key.Id : null,
-            SecretAccessKey = hasKey ? draft?.SecretAccessKey ?? key.Secret : null,
+            AccessKeyId = needsAccessKey ? draft?.AccessKeyId ?? newKey.Id : null,
+            SecretAccessKey = needsAccessKey ? draft?.SecretAccessKey ?? newKey.Secret : null,
         };
         if (bundle.Pin is not null && !isDraftInEffect)
         {
@@ -132,7 +133,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             {
                 // Read the time again, because the password may have waited for its approvals.
                 now = time.GetUtcNow() + clocks.Latest;
-                AddKey(name, key with { Id = id, Secret = bundle.SecretAccessKey! }, isNew, now + (overlap ?? TimeSpan.Zero));
+                AddKey(name, newKey with { Id = id, Secret = bundle.SecretAccessKey! }, isNew, now + (overlap ?? TimeSpan.Zero));
             }
             catch (IdentityException refusal) when (admin is not null)
             {
@@ -164,7 +165,8 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         }
     }
 
-    // Returns the credentials of an earlier run, and whether its password (or else its access key) is already set.
+    // Returns the draft bundle that an interrupted run has left. IsSet says whether its password is already in effect,
+    // or its access key if it has no password.
     // Withdrawn credentials are never used again, because they may have leaked.
     private async Task<(Bundle? Draft, bool IsSet)> FindDraftAsync(string name, string file, bool hasCryptoUser, User? iamUser, CancellationToken cancel)
     {
@@ -187,13 +189,14 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             return (null, false);
         }
 
-        // The password also works if a later rotation has replaced it. That rotation has changed the overlap's end.
+        // A replaced password still works during the overlap. A later rotation shows as a different end of the overlap.
         var formerPinEnds = draft.FormerPinEnds is null ? null : await FindFormerPinEndAsync(name, cancel);
         var isReplaced = formerPinEnds > 0 && formerPinEnds != draft.FormerPinEnds;
         return isReplaced ? (null, false) : (draft, true);
     }
 
-    // Returns when the former password ends, in Unix seconds. 0 if there is none, and null if the HSM is too old.
+    // Returns when the former password expires, in Unix seconds, or 0 if there is no former password.
+    // Returns null if the HSM's release does not support this call.
     private async Task<ulong?> FindFormerPinEndAsync(string name, CancellationToken cancel)
     {
         try
@@ -209,7 +212,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
     private Task SetPasswordAsync(string name, Bundle bundle, TimeSpan? overlap, string file, CancellationToken cancel)
     {
         var (client, approve) = admin!;
-        var password = Encoding.UTF8.GetBytes(bundle.Pin![(name.Length + 1)..]);
+        var password = Encoding.UTF8.GetBytes(bundle.Pin![(name.Length + 1)..]); // The PIN is name:password.
         if (overlap is not { TotalSeconds: var seconds })
         {
             return approve(new ApprovedChange(ApprovedOperation.CreateUser, name, Role.CryptoUser), () =>
@@ -221,8 +224,9 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             SendAsync(() => client.CallAsync<ReplacePasswordRequest, ReplacePasswordReply>(new(name, password, (ulong)seconds), cancel))
         );
 
-        // Writes the draft only after the wait for admins, because the next run tries a draft's password, and wrong
-        // passwords lock the application. With a token file, nothing else runs after the wait, so this checks again.
+        // Runs after the admins have approved. The draft bundle is written only now, because the next run tries its
+        // password, and wrong passwords lock the application.
+        // The checks are repeated, because with a token file nothing else runs after the wait for approval.
         async Task SendAsync(Func<Task> send)
         {
             RefuseOverlapDuringRevocation(name, overlap);
@@ -258,7 +262,9 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             throw AlreadyExists(name);
         }
 
-        if (iamUser is { Keys.Length: >= User.MaxKeys } && !iamUser.Keys.Any(key => new ReplacedKeys(layout, time).IsReplaced(key.Id)))
+        // A replaced key does not count, because AddKey deletes it.
+        bool IsCurrent(AccessKey key) => !new ReplacedKeys(layout, time).IsReplaced(key.Id);
+        if (iamUser is { Keys.Length: >= User.MaxKeys } && iamUser.Keys.All(IsCurrent))
         {
             throw new RefusalException(
                 $"{name} already has {User.MaxKeys} access keys, which is the maximum.",
@@ -282,7 +288,8 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         }
     }
 
-    // Adds the key, and schedules the end of the others. Keys from an earlier overlap end now, as the password does.
+    // Adds the key, and schedules the deletion of the user's other keys.
+    // Keys that an earlier rotation has already replaced are deleted at once.
     private void AddKey(string name, AccessKey key, bool isNew, DateTimeOffset endOfOthers)
     {
         var replaced = new ReplacedKeys(layout, time);

@@ -59,7 +59,8 @@ public sealed class AppDeletion(Layout layout, DeployedCluster cluster, IProgres
 
     private async Task CheckAsync(Application application, AppAdmin? admin, CancellationToken cancel)
     {
-        if ((await _list.RequireAsync(application.Name, cancel)).IamUser?.Id != application.IamUser?.Id)
+        var current = await _list.RequireAsync(application.Name, cancel);
+        if (current.IamUser?.Id != application.IamUser?.Id)
         {
             throw new RefusalException(
                 $"Nothing was deleted, because the IAM user of {application.Name} was created or deleted meanwhile.",
@@ -108,7 +109,8 @@ public sealed class AppDeletion(Layout layout, DeployedCluster cluster, IProgres
     {
         var report = await _description.AskKmsAsync(new(user.Id) { ListsKeys = true, FindsOtherUsers = true }, cancel);
         var keys = Array.FindAll(report.Keys, key => key.HasOtherUsers != true);
-        var roles = new EndpointFiles(layout).Identities.Read().Record.AllRoles().Where(role => role.TrustedIds?.ContainsValue(user.Id) == true);
+        var allRoles = new EndpointFiles(layout).Identities.Read().Record.AllRoles();
+        var roles = allRoles.Where(role => role.TrustedIds?.ContainsValue(user.Id) == true);
         var scopes = report.Clients.Select(client => $"the KMIP scope {client.Scope}").Distinct();
         string[] scopesAndRoles = [.. scopes, .. roles.Select(role => $"the role {role.Name}")];
         string[] names = [.. keys.Select(key => key.Arn), .. scopesAndRoles];

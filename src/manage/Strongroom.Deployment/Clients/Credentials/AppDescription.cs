@@ -23,7 +23,8 @@ public sealed class AppDescription(Layout layout)
         {
             do
             {
-                page = await admin.CallAsync<DescribeUserRequest, DescribeUserReply>(new(name, keys.LastOrDefault().Key, NewOwner: ""), cancel);
+                var lastKey = keys.LastOrDefault().Key; // 0 for the first page.
+                page = await admin.CallAsync<DescribeUserRequest, DescribeUserReply>(new(name, lastKey, NewOwner: ""), cancel);
                 keys.AddRange(page.Keys);
             } while (page.More);
         }
@@ -39,7 +40,7 @@ public sealed class AppDescription(Layout layout)
     }
 
     /// <summary>Returns a crypto-user's passwords and keys for logins and approvals.</summary>
-    /// <param name="revoked">When <c>app revoke</c> has ended the password, unless the application has got new credentials since.</param>
+    /// <param name="revoked">The time of <c>app revoke</c>. Null if none, or if new credentials followed it.</param>
     public static IEnumerable<Credential> ListHsmCredentials(WireUser user, DescribeUserReply details, DateTimeOffset? revoked)
     {
         var state = user.Locked ? "locked" : "active";
@@ -106,7 +107,7 @@ public sealed class AppDescription(Layout layout)
             ?? throw new RefusalException($"This machine's KMS does not serve: {cause}.", $"Use another machine, or run:\n{OwnCommand.In(layout, "status")}");
     }
 
-    /// <summary>Names the credentials of the IAM user with a crypto-user's name. Returns null if there are none.</summary>
+    /// <summary>Lists the working credentials of the IAM user who has this name. Null if there are none.</summary>
     public async Task<string?> NameIamCredentialsAsync(ApplicationList list, string name, CancellationToken cancel)
     {
         // This machine's copy is enough for a warning, and can be read while the KMS does not serve.

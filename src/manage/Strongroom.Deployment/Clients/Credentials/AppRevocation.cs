@@ -67,7 +67,7 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
         {
             await EndPasswordAsync(cryptoUser, login, cancel);
 
-            // The application may have got new credentials, or another IAM user, while the password waited for admins.
+            // While the password change waited for approval, the application may have got new IAM credentials.
             if (_remainingRisks is [])
             {
                 await RunOrNoteRiskAsync("Its newest credentials", () => EndIamCredentialsAsync(_list.FindIamUser(name), reportsNone: false, cancel));
@@ -147,10 +147,11 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
             isEnded = true;
             progress.Done($"ended the password and the logins of the crypto-user {user.Name}");
 
-            // A thief could register keys until the password ended.
+            // Until the password ended, a thief could register a second factor or an approval key. So look again.
             var users = await admin.Client.ListUsersAsync(cancel);
             var current = users.FirstOrDefault(other => other.Name == user.Name && other.Role == user.Role);
-            if (current.MultiFactor || (current.Approves && !_remainingRisks.Contains(NeededApproverRisk)))
+            var hasNewApprovalKey = current.Approves && !_remainingRisks.Contains(NeededApproverRisk);
+            if (current.MultiFactor || hasNewApprovalKey)
             {
                 progress.Warning($"Somebody has registered a key for {user.Name} meanwhile. It works until this command has removed it.");
                 await EndPasswordAndKeysAsync(admin, current, cancel);
@@ -176,6 +177,7 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
         }
         catch (HsmRefusedException refused) when (user.Approves && refused.Rv == Ckr.ActionProhibited)
         {
+            // A key's quorum needs this approver. So try again, and leave the approval key in place.
             await ChangePasswordAsync(admin, user with { Approves = false }, cancel);
             _remainingRisks.Add(NeededApproverRisk);
         }

@@ -36,7 +36,8 @@ public sealed class ApplicationList(Layout layout, DeployedCluster cluster)
         }
 
         var names = users.Select(user => user.Name).ToHashSet(StringComparer.OrdinalIgnoreCase);
-        all.AddRange(iamUsers.Values.Where(user => !IsPerson(user, names, records!)).Select(user => new Application(user.Name, CryptoUser: null, user)));
+        var kmsOnlyUsers = iamUsers.Values.Where(user => !IsPerson(user, names, records!));
+        all.AddRange(kmsOnlyUsers.Select(user => new Application(user.Name, CryptoUser: null, user)));
         return [.. all.Where(application => !IsReserved(application.Name)).OrderBy(application => application.Name, StringComparer.OrdinalIgnoreCase)];
     }
 
@@ -58,7 +59,8 @@ public sealed class ApplicationList(Layout layout, DeployedCluster cluster)
     public async Task<bool> HasPersonAsync(string name, CancellationToken cancel) =>
         (await ListUsersAsync(cancel)).Any(user => user.Name == name && user.Role != (ulong)Role.CryptoUser);
 
-    /// <summary>Returns null if the application was never revoked or deleted, or if the cluster has no KMS, whose records keep this.</summary>
+    /// <summary>Returns null if the application was never revoked or deleted.</summary>
+    /// <remarks>Also returns null without a KMS, because the mark is stored in the KMS's records.</remarks>
     public RevocationMark? FindRevocation(string name) => ReadRecords() is { } records ? RevocationMark.Read(records, name) : null;
 
     internal void ChangeRecords(Func<RecordSet, RecordSet> change)
@@ -76,12 +78,14 @@ public sealed class ApplicationList(Layout layout, DeployedCluster cluster)
     /// <summary>Returns the error for a name that is not an application. It says what the name is instead.</summary>
     public RefusalException NotFoundError(string name)
     {
-        if (IsReserved(name) || (HasKms && ApplicationPolicy.FindUser(_endpoint.Identities.Read().Record, name) is not null))
+        User[] ReadUsers() => _endpoint.Identities.Read().Record.Users;
+        bool IsInFirstAccount() => ApplicationPolicy.FindUser(_endpoint.Identities.Read().Record, name) is not null;
+        if (IsReserved(name) || (HasKms && IsInFirstAccount()))
         {
             return new($"{name} is not an application, but a person or a user of Strongroom itself.", "Use `strongroom user` or `strongroom iam` for it.");
         }
 
-        if (HasKms && Array.Find(_endpoint.Identities.Read().Record.Users, user => user.Name.Equals(name, StringComparison.OrdinalIgnoreCase)) is { } other)
+        if (HasKms && Array.Find(ReadUsers(), user => user.Name.Equals(name, StringComparison.OrdinalIgnoreCase)) is { } other)
         {
             return new(
                 $"{other.Name} is a user of the account {other.Account}, but applications belong to the first account.",
@@ -92,7 +96,10 @@ public sealed class ApplicationList(Layout layout, DeployedCluster cluster)
         return new($"There is no application {Printable.Text(name)}. To list them, run:", OwnCommand.In(layout, "app list"));
     }
 
-    // A person lacks the applications' policy, and is also an admin or an auditor, or has a password for the console.
-    private static bool IsPerson(User user, HashSet<string> clusterUsers, RecordSet records) =>
-        user.Policies.All(policy => policy.Name != ApplicationPolicy.Name) && (clusterUsers.Contains(user.Name) || ConsoleAccess.HasPassword(records, user.Id));
+    // For an IAM user without a crypto-user. A cluster user of the same name is therefore an admin or an auditor.
+    private static bool IsPerson(User user, HashSet<string> clusterUsers, RecordSet records)
+    {
+        var hasAppPolicy = user.Policies.Any(policy => policy.Name == ApplicationPolicy.Name);
+        return !hasAppPolicy && (clusterUsers.Contains(user.Name) || ConsoleAccess.HasPassword(records, user.Id));
+    }
 }

@@ -26,7 +26,8 @@ internal static class ApplicationPolicy
         return user.Policies.Contains(former) ? record.WithPolicy(user, new UserPolicy(Name, present)) : record;
     }
 
-    // The application can't change aliases, so it can't extend its own access. Its name has no character that JSON or StringLike treats specially.
+    // The application can't change aliases, so it can't extend its own access.
+    // The name needs no escaping, because it has no character that is special in JSON or StringLike.
     private static string BuildPolicy(string name) =>
         $$"""
             {

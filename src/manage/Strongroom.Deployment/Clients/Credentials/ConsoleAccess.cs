@@ -24,11 +24,11 @@ public static class ConsoleAccess
         long.TryParse(Setting.Read(records, Prefix + userId), CultureInfo.InvariantCulture, out var revokedAt)
         && began <= DateTimeOffset.FromUnixTimeSeconds(revokedAt);
 
-    /// <summary>Deletes the user's password, and ends the sessions that began before the next full second.</summary>
+    /// <summary>Deletes the user's password, and stores a cut-off time. Sessions from before it are refused.</summary>
     internal static RecordSet Revoke(RecordSet records, string userId, DateTimeOffset now) =>
         Setting.Write(WithoutUser(records, userId), Prefix + userId, (now.ToUnixTimeSeconds() + 1).ToString(CultureInfo.InvariantCulture));
 
-    /// <summary>Deletes the records of a deleted user.</summary>
+    /// <summary>Deletes a user's console password and the time of its last revocation.</summary>
     internal static RecordSet WithoutUser(RecordSet records, string userId) =>
         Setting.Write(records.Without(Passwords, password => password.UserId == userId), Prefix + userId, null);
 }

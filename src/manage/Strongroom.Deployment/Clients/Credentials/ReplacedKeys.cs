@@ -18,8 +18,10 @@ public sealed class ReplacedKeys(Layout layout, TimeProvider time)
     /// <summary>Schedules the deletion of an access key. An existing schedule stays.</summary>
     public void ScheduleDeletion(string id, DateTimeOffset end) =>
         _files.Records.Change(all =>
-            Setting.Write(all, Prefix + id, Setting.Read(all, Prefix + id) ?? end.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture))
-        );
+        {
+            var endSeconds = Setting.Read(all, Prefix + id) ?? end.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture);
+            return Setting.Write(all, Prefix + id, endSeconds);
+        });
 
     public bool IsReplaced(string id) => Setting.Read(_files.Records.Read(), Prefix + id) is not null;
 
@@ -27,7 +29,7 @@ public sealed class ReplacedKeys(Layout layout, TimeProvider time)
     internal static DateTimeOffset? EndOf(RecordSet records, string id) =>
         long.TryParse(Setting.Read(records, Prefix + id), CultureInfo.InvariantCulture, out var end) ? DateTimeOffset.FromUnixTimeSeconds(end) : null;
 
-    /// <summary>Returns the replaced keys that programs have used on this machine since a time, with their users' names.</summary>
+    /// <summary>Returns the replaced keys that were used on this machine after the given time.</summary>
     internal (string Key, string User, DateTimeOffset Used)[] ListUsedSince(DateTimeOffset since)
     {
         if (!_files.Exist)
@@ -40,7 +42,9 @@ public sealed class ReplacedKeys(Layout layout, TimeProvider time)
             .. from use in AccessKeyUses.Read(_files.Folder)
             where use.Value.Time > since && IsReplaced(use.Key)
             from user in _files.Identities.Read().Record.Users
-            where user.Keys.Any(key => key.Id == use.Key) && use.Value.Time > user.Keys.Max(key => key.Created)
+            where user.Keys.Any(key => key.Id == use.Key)
+            let lastRotation = user.Keys.Max(key => key.Created)
+            where use.Value.Time > lastRotation
             select (use.Key, user.Name, use.Value.Time),
         ];
     }

@@ -10,10 +10,12 @@ internal static class RevocationDelay
 {
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
 
-    /// <summary>Waits for the delay of KMS servers. HSMs have the same, unless the setting revocation-within is higher.</summary>
+    /// <summary>Waits until all KMS servers refuse revoked credentials, which takes up to a second.</summary>
+    /// <remarks>HSMs need the same time, unless the setting revocation-within is higher.</remarks>
     public static Task WaitAsync(TimeProvider time, CancellationToken cancel) => Task.Delay(TimeSpan.FromSeconds(1), time, cancel);
 
-    /// <summary>If the cluster's delay is too long to wait for it, asks each HSM. An HSM answers only when it has this client's changes.</summary>
+    /// <summary>Checks that every HSM has a revocation, if revocation-within is longer than the usual wait.</summary>
+    /// <remarks>An HSM answers a client only when it has all of that client's changes.</remarks>
     /// <exception cref="RefusalException">An HSM does not answer.</exception>
     public static async Task RequireAllHsmsAsync(HsmClient admin, CancellationToken cancel)
     {

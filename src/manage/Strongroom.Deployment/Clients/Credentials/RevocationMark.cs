@@ -33,7 +33,7 @@ public sealed record RevocationMark(DateTimeOffset Time, string Stage)
     internal static RecordSet Write(RecordSet records, string application, DateTimeOffset now, string stage) =>
         Setting.Write(records, SettingNameOf(application), string.Create(CultureInfo.InvariantCulture, $"{now.ToUnixTimeSeconds() + 1} {stage}"));
 
-    // The mark keeps its time: Write adds the second that is subtracted here.
+    // Sets the stage to Renewed, and keeps the mark's time. Write adds one second, so one is subtracted here.
     internal static RecordSet Renew(RecordSet records, string application) =>
         Read(records, application) is { IsInForce: true } mark ? Write(records, application, mark.Time.AddSeconds(-1), Renewed) : records;
 

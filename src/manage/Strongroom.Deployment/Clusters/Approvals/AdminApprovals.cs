@@ -48,8 +48,8 @@ public sealed class AdminApprovals(HsmClient client, QuorumService service)
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.ActionProhibited)
         {
-            // An admin can have only one token for a service. One that an interrupted command has left is useless in
-            // any other login, so delete it.
+            // An admin can have only one token per service, and an interrupted command has left one. That token is
+            // useless in this login, so delete it.
             await client.DeleteQuorumTokensAsync(all: false, cancel);
             approvalData = await GenerateTokenAsync(change, cancel);
         }
@@ -58,7 +58,7 @@ public sealed class AdminApprovals(HsmClient client, QuorumService service)
         await QuorumTokenFile.WriteAsync(file, QuorumTokenFile.New(serviceName, approvalData), cancel);
     }
 
-    /// <summary>Sends the signed file to the HSM. One such operation is then allowed in this login.</summary>
+    /// <summary>Sends a signed token file to the HSM. This login may then run the approved operation once.</summary>
     /// <exception cref="InvalidDataException">The file is not a token file.</exception>
     public Task SubmitAsync(string file, CancellationToken cancel)
     {

@@ -15,7 +15,7 @@ public static class ApprovalText
     {
         if (operationText.Split(' ', 5) is not ["as", var admin, var name, var role, var target])
         {
-            // Add the warning only for display. Earlier releases compare the approved text, so that must not change.
+            // The warning is not part of the approved text, because earlier releases compare that text.
             var isForAll = operationText.Contains("callers []", StringComparison.Ordinal);
             return Printable.Text(operationText) + (isForAll ? ". An empty list of callers means ALL callers" : "");
         }
@@ -33,7 +33,8 @@ public static class ApprovalText
     {
         var target = Printable.Text(given);
         var user = targetRole is { } role ? $"the {RoleName.Of(role)} {target}" : target;
-        var enrolled = target.Contains(' ', StringComparison.Ordinal) ? target : $"{target} with ANY key";
+        var namesKey = target.Contains(' ', StringComparison.Ordinal);
+        var enrolled = namesKey ? target : $"{target} with ANY key";
         return operation switch
         {
             ApprovedOperation.CreateUser => $"create {user}",

@@ -44,7 +44,8 @@ public sealed class EarlierHsms(ClusterControl clusters, DeployedCluster cluster
         }
     }
 
-    /// <param name="versions">Null for an HSM that does not answer. The key then stays, because a stopped HSM must not weaken a request.</param>
+    /// <param name="versions">Null for an HSM that does not answer.</param>
+    /// <remarks>Null does not count as too old, because stopping an HSM must not weaken a request.</remarks>
     internal static ApprovedChange Adapt(ApprovedChange change, IEnumerable<string?> versions) =>
         versions.Any(IsTooOld) ? change with { Key = default } : change;
 

@@ -100,7 +100,7 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
     public static bool IsWaiting(HsmRefusedException refused) =>
         refused.Reason is (RefusalReason.ApprovalPending or RefusalReason.ApprovalNeeded) && HsmCauses.RequestCodeOf(refused.Cause) is not "";
 
-    /// <summary>Returns the code of the request for which a refused operation waits. Returns null if the operation has failed for another reason.</summary>
+    /// <summary>Returns the code of the approval request that a failed operation waits for, or null.</summary>
     public static string? FindAwaitedCode(Exception failure)
     {
         var cause = failure.GetBaseException();
@@ -151,7 +151,7 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
         }
     }
 
-    /// <summary>Adds the signatures of a <see cref="RequestFile"/> to its request, and returns the request as it is then.</summary>
+    /// <summary>Adds the signatures of a <see cref="RequestFile"/>, and returns the updated request.</summary>
     public async Task<WirePendingRequest> AddSignaturesAsync(
         WirePendingRequest request,
         (string Admin, byte[] Signature)[] signatures,

@@ -34,7 +34,7 @@ internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
             }
             catch (AmazonS3Exception refusal) when (IsRefusal(refusal))
             {
-                // The credentials may not list versions, or the server has none.
+                // The credentials lack the permission, or the server has no versioning. List only the current files.
             }
 
             return await ListCurrentAsync(_prefix, cancel);
@@ -84,8 +84,8 @@ internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
             return true; // The result is unused.
         });
 
-    // In a bucket with versions, deleting a name only hides its content behind a delete marker. A deleted backup must be gone, because it contains keys.
-    // A locked file must stay visible, or nothing would read or delete it later. So the versions are deleted instead of the name.
+    // In a bucket with versioning, this deletes each version. A plain delete would only hide the file, with its keys,
+    // behind a delete marker. Nothing would then read or delete a locked file later. The lambda's result is unused.
     public Task DeleteAsync(string name, CancellationToken cancel) =>
         TranslateErrorsAsync(async () =>
         {
@@ -236,8 +236,8 @@ internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
         }
     }
 
-    // Returns the keys that a batch can delete. It omits keys with several versions, because those must be deleted in
-    // order, and a batch has no order. If the server refuses to list versions, it returns all keys.
+    // Returns the keys that have only one version. Only those can be deleted in a batch, because several versions
+    // must be deleted in order. Returns all keys if the server refuses to list versions.
     private async Task<List<KeyVersion>> FindSingleVersionsAsync(string[] keys, CancellationToken cancel)
     {
         var first = keys.Min(StringComparer.Ordinal)!;
