@@ -9,7 +9,8 @@ namespace Strongroom.Xks;
 /// <param name="name">the name (CN) that a certificate must have; null for any name</param>
 internal sealed class ClientCheck(string authority, string? name)
 {
-    /// <summary>Returns why a client is refused, or null. It sends DER certificates, its own first.</summary>
+    /// <summary>Returns why a client is refused, or null.</summary>
+    /// <param name="sent">The client's certificate chain in DER, leaf first.</param>
     public string? FindRefusalReason(IReadOnlyList<byte[]> sent)
     {
         using var chain = new X509Chain();

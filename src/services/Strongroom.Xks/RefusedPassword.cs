@@ -26,7 +26,7 @@ internal sealed class RefusedPassword(XksFile file, XksRecord record)
     {
         try
         {
-            // Commands and the servers can be different users, and each may have written the file last.
+            // Replace the file, because it may belong to another Unix user. Both commands and the servers write it.
             DurableFile.Replace(file.RefusalFile, Encoding.UTF8.GetBytes(_settingsStamp + cause), UnixFileMode.UserRead | UnixFileMode.UserWrite);
         }
         catch (IOException)

@@ -40,7 +40,7 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
         }
         catch (Exception failed)
         {
-            // The caller gets an error of the specification for every failure, and the cause is only logged.
+            // The caller gets only the XKS specification's generic error. The cause goes to the log.
             log.Failed(failed, http.Request.Path);
             call.Error = "InternalException";
             await WriteAsync(http, StatusCodes.Status500InternalServerError, JsonText.Bytes(new JsonObject { ["errorName"] = call.Error }));
@@ -81,7 +81,7 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
             _ => JsonText.Bytes(await GetHealthStatusAsync(request, http.RequestAborted)),
         };
 
-        // Several key stores can share a path, so the credential also selects the store.
+        // The signature check calls this. Several key stores can share a path, so the access key id decides the store.
         string? SelectStoreAndSecret(string id)
         {
             var found = routes.FindCredential(store.Path, id);
@@ -126,7 +126,7 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
             _ => ServedCall.Unknown,
         };
 
-    // The names are the members of requestMetadata that each operation requires.
+    // Each operation lists the members that its requestMetadata must have.
     private static XksRequest Parse(string operation, byte[] body) =>
         operation switch
         {
@@ -151,14 +151,14 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
             throw XksRefusal.NoKey($"This key store has no key {key}.");
         }
 
-        if (store.Principals.Length > 0 && !Array.Exists(store.Principals, Matches))
+        if (store.Principals.Length > 0 && !Array.Exists(store.Principals, MatchesCaller))
         {
             throw new XksRefusal(StatusCodes.Status403Forbidden, "AccessDeniedException", $"{request.Principal} may not use keys of this key store.");
         }
 
         return key;
 
-        bool Matches(string pattern) =>
+        bool MatchesCaller(string pattern) =>
             pattern.EndsWith('*') ? request.Principal.StartsWith(pattern[..^1], StringComparison.Ordinal) : request.Principal == pattern;
     }
 

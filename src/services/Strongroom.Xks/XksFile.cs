@@ -11,10 +11,11 @@ public sealed class XksFile(string folder) : SealedFile<XksRecord>(folder, "xks"
     /// <summary>The file of <see cref="RefusedPassword"/>.</summary>
     internal string RefusalFile { get; } = Path.Combine(folder, "password-refused");
 
-    /// <summary>Returns the settings with which the proxy serves now. Null if there are none, or while a restore holds the proxy back.</summary>
+    /// <summary>Returns the proxy's current settings. Null if there are none, or a restore has paused it.</summary>
     public XksRecord? ReadServed()
     {
-        // Read twice: a restore may move the folder into place, or remove the hold, between these checks.
+        // A restore may move the folder into place, or remove the hold file, at any time. So the settings must exist
+        // before the hold file is checked, and are read again after it.
         var isReady = Read() is not null && !File.Exists(HoldFile);
         return isReady ? Read() : null;
     }

@@ -42,15 +42,17 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
     public async Task<JsonObject> DescribeAsync(string key, CancellationToken cancel)
     {
         var handle = await MapErrorsAsync(hsms.FindOneAsync(key, cancel)) ?? throw KeyNotFound(key);
-        var reading = hsms.AskAsync(session => session.GetAttributesAsync(handle, [Cka.KeyType, Cka.ValueLen, Cka.Encrypt, Cka.Decrypt], cancel), cancel);
+        ulong[] types = [Cka.KeyType, Cka.ValueLen, Cka.Encrypt, Cka.Decrypt];
+        var reading = hsms.AskAsync(session => session.GetAttributesAsync(handle, types, cancel), cancel);
         var attributes = await MapErrorsAsync(reading);
-        var isAes256 = ReadNumber(attributes[0]) == Ckk.Aes && ReadNumber(attributes[1]) == KeySize;
+        ulong? Read(ulong type) => ReadNumber(attributes[Array.IndexOf(types, type)]);
+        var isAes256 = Read(Cka.KeyType) == Ckk.Aes && Read(Cka.ValueLen) == KeySize;
         if (!isAes256)
         {
             throw new XksRefusal(400, "InvalidKeyUsageException", $"{key} is not an AES-256 key.");
         }
 
-        string?[] usages = [ReadNumber(attributes[2]) == 1 ? "ENCRYPT" : null, ReadNumber(attributes[3]) == 1 ? "DECRYPT" : null];
+        string?[] usages = [Read(Cka.Encrypt) == 1 ? "ENCRYPT" : null, Read(Cka.Decrypt) == 1 ? "DECRYPT" : null];
         return new JsonObject
         {
             ["keySpec"] = "AES_256",
@@ -81,7 +83,7 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
             throw XksRefusal.Invalid("ciphertextDataIntegrityValueAlgorithm must be SHA_256.");
         }
 
-        // AWS KMS compares this value with the data that it received. So send it only after the ciphertext was successfully decrypted again.
+        // The integrity value promises AWS KMS that the ciphertext can be decrypted. So test that before answering.
         answer = [.. answer, ("ciphertextDataIntegrityValue", SHA256.HashData([.. associated, .. encrypted.Span]))];
         using var decrypted = new ClearedBytes(await RunGcmAsync(request, Use.Decrypt, key, EncodeAssociatedData(associated, []), encrypted, cancel));
         return decrypted.Bytes.Span.SequenceEqual(plaintext.Bytes.Span)
@@ -114,7 +116,8 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
         try
         {
             var encrypting = hsms.AskAsync(session => TryEncryptAsync(session, cancel), cancel);
-            return await MapErrorsAsync(encrypting) ? null : "The ciphertext has the wrong length.";
+            var hasRightLength = await MapErrorsAsync(encrypting);
+            return hasRightLength ? null : "The ciphertext has the wrong length.";
         }
         catch (XksRefusal refusal)
         {
@@ -156,9 +159,11 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
     {
         WireAttribute[] template = [new(Cka.Token, No), new(Cka.ValueLen, BitConverter.GetBytes((ulong)KeySize)), new(Cka.Encrypt, Yes)];
         var key = await session.GenerateKeyAsync(new WireMechanism(Ckm.AesKeyGen, Shape: 0), template, cancel);
-        var encrypted = await session.PerformAsync(Use.Encrypt, new WireMechanism(Ckm.CloudhsmAesGcm, GcmShape, Bits: TagBits), key, new byte[KeySize], cancel);
+        var gcm = new WireMechanism(Ckm.CloudhsmAesGcm, GcmShape, Bits: TagBits);
+        var plaintext = new byte[KeySize];
+        var encrypted = await session.PerformAsync(Use.Encrypt, gcm, key, plaintext, cancel);
         await session.DestroyObjectAsync(key, cancel);
-        return encrypted.Data.Length == IvSize + KeySize + TagSize;
+        return encrypted.Data.Length == IvSize + plaintext.Length + TagSize;
     }
 
     // The HSM logs the request's id only if it is a UUID, as AWS's ids are. The trail logs any id.

@@ -85,7 +85,7 @@ internal sealed class XksRequest : IDisposable
     {
         try
         {
-            // Only the second decoder accepts unused bits that are not zero.
+            // .NET refuses base64 whose unused last bits are not zero. TypedBase64 accepts it.
             return member.TryGetBytesFromBase64(out var bytes) ? bytes : TypedBase64.Decode(member.GetString()!);
         }
         catch (Exception malformed) when (malformed is FormatException or InvalidOperationException)

@@ -155,7 +155,8 @@ public sealed class XksServer(
     {
         try
         {
-            return (await hsms(cluster, stop)).Hsms.Except(known.Hsms).Any();
+            var current = await hsms(cluster, stop);
+            return current.Hsms.Except(known.Hsms).Any();
         }
         catch (Exception)
         {

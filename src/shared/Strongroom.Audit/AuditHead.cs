@@ -19,8 +19,8 @@ public sealed record AuditHead(string Cluster, string Hsm, uint Reboot, ulong Se
     private const int MaxTextLength = 4096;
 
     /// <summary>
-    /// Returns the signed data: a fixed text, 0, cluster, 0, HSM, 0, reboot (4 bytes), sequence (8), time in microseconds (8), big-endian,
-    /// and the value of the hash chain.
+    /// Returns the signed data. It begins with three zero-terminated texts: a fixed one, the cluster and the HSM. Then
+    /// come reboot (4 bytes), sequence (8) and time in microseconds (8), all big-endian, and the hash chain's value.
     /// </summary>
     public static byte[] SignedBytes(string cluster, string hsm, uint reboot, ulong sequence, in AuditDigest chain, DateTimeOffset time)
     {

@@ -41,10 +41,12 @@ public static class LogFiles
         {
             var name = Path.GetFileName(path);
             var compressed = name.EndsWith(".log.gz", StringComparison.Ordinal);
-            if (NumberOf(name) is { } number && (!compressed || !found.ContainsKey(number)))
+            if (NumberOf(name) is not { } number || (compressed && found.ContainsKey(number)))
             {
-                found[number] = new SegmentFile(number, path, compressed);
+                continue;
             }
+
+            found[number] = new SegmentFile(number, path, compressed);
         }
 
         return [.. found.Values];

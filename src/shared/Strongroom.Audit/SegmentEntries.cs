@@ -54,7 +54,7 @@ public sealed class SegmentEntries
         }
     }
 
-    // A running HSM deletes segments that are too old. When it stops, it deletes the empty file that it has reserved for the next segment.
+    // Returns null if the HSM has just deleted the file. It deletes old segments, and on stopping its unused next one.
     private static SegmentReader? OpenIfPresent(SegmentFile file)
     {
         try

@@ -13,7 +13,7 @@ public static class StoredReceipt
     /// <summary>The reason in the record of a cut that relies on a receipt. A reader must still find the segments in the repository.</summary>
     public const string CutReason = "moved to the backup repository";
 
-    /// <summary>Returns the receipt for the last segment up to which all were read back. Empty if none was.</summary>
+    /// <summary>Returns the receipt for the last of the leading segments that were read back. Empty if none.</summary>
     /// <param name="isReadBack">Whether the compressed segment at a path was read back from the repository.</param>
     public static string Describe(string folder, Func<string, bool> isReadBack)
     {
@@ -21,7 +21,8 @@ public static class StoredReceipt
         return stored.LastOrDefault() is { } last ? TextOf(last) : "";
     }
 
-    /// <returns>The number of the last stored segment. 0 if the receipt matches no segment. Null without a receipt, which means without a repository.</returns>
+    /// <summary>Returns the number of the last segment that is stored in the backup repository.</summary>
+    /// <returns>0 if the receipt matches no segment. Null if there is no receipt, and so no repository.</returns>
     public static uint? Read(string folder)
     {
         try

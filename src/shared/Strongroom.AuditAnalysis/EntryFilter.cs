@@ -48,6 +48,7 @@ public sealed record EntryFilter(
 
     private bool IsInKeys(ulong? key) => key is { } handle && Keys!.Contains(handle);
 
+    // Whether the event deleted or changed a key with this label. Such an event's detail contains the label.
     private static bool LosesLabel(EventRecord e, string namedLabel) =>
         e is { Operation: AuditOperation.DestroyObject or AuditOperation.ModifyObject, Result: 0 } && e.Detail.Contains(namedLabel, StringComparison.Ordinal);
 }

@@ -57,7 +57,7 @@ public sealed class Forwarder(string name, IReceiver receiver, IForwardedLog log
         }
         catch (Exception failed) when (!cancel.IsCancellationRequested)
         {
-            // The log, the network and the file with the CA can all fail. If this loop ended, nobody would notice.
+            // Catch every failure of the log, the network or the CA file. Otherwise forwarding would stop unnoticed.
             return RecordFailure(failed.Message);
         }
 
@@ -100,8 +100,8 @@ public sealed class Forwarder(string name, IReceiver receiver, IForwardedLog log
 
         while (_unsent.Count > 0)
         {
-            // Halve the size before sending, in case that fails or throws; double it after a success.
-            // Smaller batches find the record that the receiver refuses, and arrive in time over a slow link.
+            // A failure halves the next batch, and a success doubles it. Small batches isolate a refused record, and
+            // arrive in time over a slow link. The size is halved in advance, because TrySendAsync can also throw.
             ForwardedMessage[] batch = [.. _unsent.Take(_batchSize)];
             _batchSize = Math.Max(1, batch.Length / 2);
             if (await TrySendAsync(batch, cancel))
@@ -123,7 +123,7 @@ public sealed class Forwarder(string name, IReceiver receiver, IForwardedLog log
             return true;
         }
 
-        // The receiver does not say which records it has rejected, so sending again would repeat the others.
+        // A count means that the receiver accepted the rest. It does not say which, so a retry would duplicate them.
         if (rejection.Count is { } count)
         {
             RecordRejection(count, $"{count} of the {batch.Length} records from {batch[0].Describe()} to {batch[^1].Describe()}", rejection);
@@ -145,7 +145,7 @@ public sealed class Forwarder(string name, IReceiver receiver, IForwardedLog log
         return true;
     }
 
-    // Sends a notice in place of a refused record. If that is refused too, the receiver is broken: skip nothing.
+    // Sends a notice in place of a refused record. If the notice is refused too, throws without skipping the record.
     private async Task SkipAsync(ForwardedMessage refused, Rejection rejection, CancellationToken cancel)
     {
         var json = new JsonObject { ["record"] = refused.Describe() }.ToJsonString();

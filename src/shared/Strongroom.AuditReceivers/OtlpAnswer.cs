@@ -20,7 +20,7 @@ public static class OtlpAnswer
             return new(Count: null, $"{cause} {Printable(body)}".TrimEnd());
         }
 
-        // The standard asks for 200. Sending again after another status of success would repeat the records without end.
+        // OTLP specifies 200, but any 2xx counts as success. Otherwise such records would be sent again forever.
         return (int)status is >= 200 and < 300 ? ReadPartialSuccess(body, sent) : throw new IOException(cause);
     }
 
@@ -28,7 +28,7 @@ public static class OtlpAnswer
     {
         try
         {
-            // A 64-bit number can be a number or a string. With a count of 0, the message is only advice.
+            // OTLP may send the count as a JSON number or as a string. A count of 0 means that nothing was rejected.
             var partial = JsonNode.Parse(body)?["partialSuccess"];
             if (!long.TryParse(partial?["rejectedLogRecords"]?.ToString(), CultureInfo.InvariantCulture, out var count) || count <= 0)
             {

@@ -24,7 +24,7 @@ internal sealed class OtlpReceiver(Uri to, string? caFile, (string Name, string 
         MaxResponseContentBufferSize = 4 << 20,
     };
 
-    // A request without records is valid in OTLP. It serves as the probe.
+    // An empty list tests the connection. OTLP allows a request without records.
     public async Task<Rejection?> SendAsync(IReadOnlyList<ForwardedMessage> items, CancellationToken cancel)
     {
         var request = items.Count == 0 ? """{"resourceLogs":[]}"""u8.ToArray() : EncodeRequest(items).ToArray();

@@ -23,7 +23,7 @@ internal static class ShortJson
 
         var prefix = string.Create(CultureInfo.InvariantCulture, $"{{\"shortenedFrom\":{Utf8Length(json)}");
         using var parsed = JsonDocument.Parse(json);
-        var members = CutMembers(parsed.RootElement, MaxBytes - prefix.Length - 2);
+        var members = CutMembers(parsed.RootElement, MaxBytes - prefix.Length - ",}".Length);
         return members is "" ? prefix + "}" : prefix + "," + members + "}";
     }
 
@@ -40,9 +40,9 @@ internal static class ShortJson
 
         return value.ValueKind switch
         {
-            JsonValueKind.Object => "{" + CutMembers(value, room - 2) + "}",
-            JsonValueKind.Array => "[" + JoinWithin([.. value.EnumerateArray().Select(item => ("", item))], room - 2) + "]",
-            JsonValueKind.String => CutString(text, room - 4) + "...\"",
+            JsonValueKind.Object => "{" + CutMembers(value, room - "{}".Length) + "}",
+            JsonValueKind.Array => "[" + JoinWithin([.. value.EnumerateArray().Select(item => ("", item))], room - "[]".Length) + "]",
+            JsonValueKind.String => CutString(text, room - "...\"".Length) + "...\"",
             _ => text,
         };
     }
@@ -57,14 +57,14 @@ internal static class ShortJson
     // Returns "name": as it is written in the JSON, with the quotation marks and the colon.
     private static string RawName(JsonProperty member) => member.ToString()[..^member.Value.GetRawText().Length];
 
-    // Gives each member an equal share of the remaining bytes, including its comma. Drops one that can't fit.
+    // Gives each member an equal share of the remaining bytes. Drops a member that can't be cut to its share.
     private static string JoinWithin((string Name, JsonElement Value)[] members, int room)
     {
         List<string> parts = [];
         foreach (var (index, (name, value)) in members.Index())
         {
             var share = Math.Min(room, Math.Max(MinShare, room / (members.Length - index)));
-            var text = name + Cut(value, share - Utf8Length(name) - 1);
+            var text = name + Cut(value, share - Utf8Length(name) - 1); // 1 byte is for the comma
             if (Utf8Length(text) < share)
             {
                 parts.Add(text);
@@ -85,7 +85,7 @@ internal static class ShortJson
             var characterLength = quoted.AsSpan(end) switch
             {
                 ['\\', 'u', 'D' or 'd', '8' or '9' or 'A' or 'B' or 'a' or 'b', _, _, '\\', 'u', ..] => 12, // a surrogate pair
-                ['\\', 'u', ..] => 6,
+                ['\\', 'u', ..] => 6, // \uXXXX
                 ['\\' or (>= '\uD800' and <= '\uDBFF'), ..] => 2, // a short escape, or an unescaped surrogate pair
                 _ => 1,
             };

@@ -79,6 +79,7 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
         }
     }
 
+    // The fields are <PRIORITY>VERSION TIMESTAMP HOSTNAME APP-NAME PROCID MSGID STRUCTURED-DATA MSG.
     private static string FormatRfc5424(ForwardedMessage item) =>
         string.Create(
             CultureInfo.InvariantCulture,
@@ -96,7 +97,8 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
     {
         if (_connectionEnd is { IsCompleted: true })
         {
-            DropConfirmed(await _connectionEnd);
+            var closedAt = await _connectionEnd;
+            DropConfirmed(closedAt);
             await DisposeAsync();
             if (MustRepeat)
             {
@@ -104,17 +106,9 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
             }
         }
 
-        if (MustRepeat)
+        if (MustRepeat) // An earlier call lost the connection.
         {
-            await ConnectAsync(cancel);
-            foreach (var (_, unread) in _unconfirmed)
-            {
-                await WriteAsync(unread, cancel);
-            }
-
-            // Send nothing new until this connection has stayed open long enough to confirm the repeated records.
-            await RequireOpenAsync(ConfirmationDelay, cancel);
-            _unconfirmed.Clear();
+            await RepeatUnconfirmedAsync(cancel);
         }
 
         if (bytes.Length == 0)
@@ -133,7 +127,7 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
         DropConfirmed(now);
     }
 
-    // Forgets the batches that count as read, and the oldest ones while the queue is too large.
+    // Forgets batches older than ConfirmationDelay, which count as read. Also forgets the oldest if the queue is full.
     private void DropConfirmed(long now)
     {
         var size = _unconfirmed.Sum(batch => batch.Bytes.Length);
@@ -152,6 +146,19 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
         await _stream.FlushAsync(deadline.Token);
     }
 
+    private async Task RepeatUnconfirmedAsync(CancellationToken cancel)
+    {
+        await ConnectAsync(cancel);
+        foreach (var (_, batch) in _unconfirmed)
+        {
+            await WriteAsync(batch, cancel);
+        }
+
+        // Syslog has no acknowledgements. A batch counts as read if the connection then stays open long enough.
+        await RequireOpenAsync(ConfirmationDelay, cancel);
+        _unconfirmed.Clear();
+    }
+
     private async Task ConnectAsync(CancellationToken cancel)
     {
         _stream = await new Outgoing { ReadTls = () => ReceiverTrust.Options(caFile) }.ConnectTlsAsync(to, cancel);
@@ -159,7 +166,8 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
         await RequireOpenAsync(RefusalWindow, cancel);
     }
 
-    // With TLS 1.3 or a proxy, a refusal arrives after the handshake. Until then, writes succeed and are lost.
+    // Throws if the connection closes within the period. With TLS 1.3 or a proxy, a refusal arrives only after the
+    // handshake. Writes before the refusal seem to succeed, but are lost.
     private async Task RequireOpenAsync(TimeSpan period, CancellationToken cancel)
     {
         Task ended = _connectionEnd!;

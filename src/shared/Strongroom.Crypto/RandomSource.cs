@@ -19,11 +19,11 @@ public static unsafe partial class RandomSource
     /// </summary>
     public static void FillSecret(Span<byte> output) => Generate(LibCrypto.RAND_get0_private(LibCrypto.Context), output);
 
-    /// <summary>Adds new kernel bytes to libcrypto's generator of this thread, before each key generation.</summary>
+    /// <summary>Mixes kernel randomness into this thread's generator. Call it before each key generation.</summary>
     public static void Stir()
     {
         Span<byte> discarded = stackalloc byte[16];
-        FillSecret(discarded);
+        FillSecret(discarded); // Every request passes kernel randomness to the generator.
     }
 
     /// <summary>Implements C_SeedRandom: reseeds with the seed in addition to the operating system's entropy.</summary>
@@ -33,14 +33,16 @@ public static unsafe partial class RandomSource
         Digest.Compute(DigestAlgorithm.Sha256, seed, digest);
         fixed (byte* additional = digest)
         {
-            LibCrypto.Must(LibCrypto.EVP_RAND_reseed(LibCrypto.RAND_get0_primary(LibCrypto.Context), 0, null, 0, additional, 32), "EVP_RAND_reseed");
+            var generator = LibCrypto.RAND_get0_primary(LibCrypto.Context);
+            LibCrypto.Must(LibCrypto.EVP_RAND_reseed(generator, 0, null, 0, additional, 32), "EVP_RAND_reseed");
         }
     }
 
     private static void Generate(nint generator, Span<byte> output)
     {
         LibCrypto.Must(generator, "RAND_get0");
-        var fresh = stackalloc byte[32]; // additional input, so that a resumed snapshot repeats no output
+        // Kernel randomness is mixed into each request, so a VM that resumes from a snapshot repeats no output.
+        var fresh = stackalloc byte[32];
         fixed (byte* start = output)
         {
             for (var offset = 0L; offset < output.Length; offset += MaxRequest)

@@ -13,7 +13,7 @@ internal static class DerFormats
     private const byte Tagged = 0xA0;
     private const int MaxFields = 10;
 
-    /// <summary>Whether a file begins like DER. Its first tag alone could also be a text's "0".</summary>
+    /// <summary>Whether a file begins like DER. The first byte is not enough: the SEQUENCE tag is also ASCII "0".</summary>
     public static bool IsBinary(ReadOnlySpan<byte> file) =>
         file is [Sequence, >= 0x80, ..] or [Sequence, _, Integer or Oid, ..] or [Sequence, _, Sequence, _, Oid, ..];
 
@@ -33,10 +33,13 @@ internal static class DerFormats
             [Oid, Tagged] => DerFormat.Pkcs7,
 
             // Requests and CRLs have the same outer fields, so the signed part decides.
-            [Sequence, Sequence, Bits] when ReadFieldTags(ReadFields(der)[0]) is [Tagged, ..] or [Integer, Sequence, Sequence, Sequence, ..] =>
-                DerFormat.Certificate,
+            [Sequence, Sequence, Bits] when IsCertificateBody(ReadFields(der)[0]) => DerFormat.Certificate,
             _ => DerFormat.Other,
         };
+
+    // A certificate's signed part begins with its tagged version. Version 1 omits that, and begins with the serial.
+    private static bool IsCertificateBody(ReadOnlyMemory<byte> signedPart) =>
+        ReadFieldTags(signedPart) is [Tagged, ..] or [Integer, Sequence, Sequence, Sequence, ..];
 
     /// <summary>Returns the first fields of a sequence.</summary>
     public static List<ReadOnlyMemory<byte>> ReadFields(ReadOnlyMemory<byte> der)

@@ -19,9 +19,9 @@ public static class EncryptedPem
     internal static List<string> FindBlocks(ReadOnlySpan<char> text)
     {
         List<string> blocks = [];
-        for (var start = text.IndexOf(EncryptedHeader); start >= 0; start = text.IndexOf(EncryptedHeader))
+        while (text.IndexOf(EncryptedHeader) is int start and >= 0)
         {
-            var length = text[start..].IndexOf("-----");
+            var length = text[start..].IndexOf("-----"); // up to the END line
             if (length < 0)
             {
                 break;
@@ -47,10 +47,13 @@ public static class EncryptedPem
         var cipher = FileCipher.Find(cipherName);
         var iv = Convert.FromHexString(ivInHex);
         var data = TypedBase64.Decode(body);
-        byte[] KeyOf(byte[] form) => DeriveKey(form, iv[..SaltSize], cipher.KeySize);
-        return passphrase.TryUtf8(form => FilePassphrase.UseAndWipe(KeyOf(form), key => cipher.Decrypt(key, iv, data)));
+        return passphrase.TryUtf8(utf8 =>
+        {
+            var derivedKey = DeriveKey(utf8, salt: iv[..SaltSize], cipher.KeySize);
+            return FilePassphrase.UseAndWipe(derivedKey, key => cipher.Decrypt(key, iv, data));
+        });
     }
 
-    // BouncyCastle has MD5 also on a host whose OpenSSL has only the FIPS provider.
+    // This derivation needs MD5. It uses BouncyCastle, because a host's OpenSSL in FIPS mode has no MD5.
     private static byte[] DeriveKey(byte[] secret, byte[] salt, int size) => KeyDerivation.Run(new OpenSslPbeParametersGenerator(), secret, salt, 1, size);
 }

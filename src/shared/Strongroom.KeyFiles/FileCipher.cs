@@ -24,7 +24,8 @@ internal sealed record FileCipher(string Algorithm, int KeySize)
     public static FileCipher Find(string name) =>
         Array.Find(Named, row => row.Name == name || row.Oid == name).Cipher ?? throw KeyFileException.Unsupported(KeyFileException.NameOf(name));
 
-    /// <summary>Returns null unless the plaintext is one ASN.1 sequence. A check of only the padding would accept one wrong passphrase in 256.</summary>
+    /// <summary>Decrypts the data. Returns null if the key is wrong: the plaintext is not one ASN.1 sequence.</summary>
+    /// <remarks>Checking only the padding would accept one wrong passphrase in 256.</remarks>
     public byte[]? Decrypt(ReadOnlySpan<byte> key, ReadOnlySpan<byte> iv, byte[] data)
     {
         var isStream = Algorithm == "RC4";

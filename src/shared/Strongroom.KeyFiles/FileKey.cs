@@ -121,7 +121,7 @@ public sealed record FileKey(string Label, ulong Type, byte[] PrivateKey, byte[]
     }
 
     /// <summary>Returns a certificate's public key in the form of <see cref="PublicKey"/>.</summary>
-    /// <param name="keys">An EC key can be encoded in several ways, so an unusual form is compared with these keys.</param>
+    /// <param name="keys">If the certificate encodes its EC key unusually, the matching one of these is used.</param>
     public static byte[] PublicKeyOf(X509Certificate2 certificate, IEnumerable<FileKey> keys)
     {
         var stated = certificate.PublicKey;
@@ -130,7 +130,7 @@ public sealed record FileKey(string Label, ulong Type, byte[] PrivateKey, byte[]
         if (stated.Oid.Value == Pkcs8.Ec && point.Length > 1 && !isUncompressedOnNamedCurve)
         {
             var isCompressed = point[0] is 2 or 3;
-            var x = isCompressed ? point[1..] : point[1..((point.Length + 1) / 2)];
+            var x = isCompressed ? point[1..] : point[1..((point.Length + 1) / 2)]; // prefix, X and maybe Y
             var keyWithSameX = keys.FirstOrDefault(key => key.Type == Ckk.Ec && key.PublicKey.AsSpan().IndexOf(x) >= 0);
             return keyWithSameX?.PublicKey ?? stated.ExportSubjectPublicKeyInfo();
         }

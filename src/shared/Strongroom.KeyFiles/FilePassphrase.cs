@@ -46,11 +46,16 @@ internal sealed class FilePassphrase(Func<byte[][]> ask) : IDisposable
     public T? TryPkcs12<T>(Func<byte[], T?> open)
         where T : class
     {
-        return TryUtf8(form => TryDecodedAs(Encoding.UTF8, form) ?? TryDeviation(form));
+        return TryUtf8(form =>
+        {
+            var result = TryDecodedAs(Encoding.UTF8, form);
+            if (form is [])
+            {
+                return result ?? open([]);
+            }
 
-        T? TryDeviation(byte[] form) => form is [] ? open([]) : TryLatin1(form);
-
-        T? TryLatin1(byte[] form) => Ascii.IsValid(form) ? null : TryDecodedAs(Encoding.Latin1, form);
+            return Ascii.IsValid(form) ? result : result ?? TryDecodedAs(Encoding.Latin1, form);
+        });
 
         T? TryDecodedAs(Encoding encoding, byte[] form) => UseAndWipe(encoding.GetChars(form), text =>
             {
@@ -60,7 +65,7 @@ internal sealed class FilePassphrase(Func<byte[][]> ask) : IDisposable
             });
     }
 
-    /// <summary>Counts a derivation's iterations against the limits before it runs, and returns them.</summary>
+    /// <summary>Checks a key derivation's iterations against the limits, and returns them. Call it first.</summary>
     public int CountIterations(BigInteger iterations)
     {
         if (iterations < 1)

@@ -25,7 +25,8 @@ internal sealed class JavaKeystore
         _file = file;
         _rest = file;
         ReadBytes(4); // the magic number
-        var hasCertificateTypes = ReadInt32() > 1;
+        var version = ReadInt32();
+        var hasCertificateTypes = version > 1;
         for (var entriesLeft = ReadInt32(); entriesLeft > 0; entriesLeft--)
         {
             var tag = ReadInt32();
@@ -72,7 +73,7 @@ internal sealed class JavaKeystore
     /// <summary>Returns the key and the IV of Java's PBEWithMD5AndTripleDES. Each half of the salt gives one half of the result.</summary>
     public static byte[] DeriveJceksKey(byte[] passphrase, byte[] salt, int iterations)
     {
-        var hash = new MD5Digest(); // A host whose OpenSSL has only the FIPS provider has no MD5.
+        var hash = new MD5Digest(); // BouncyCastle's, because a host's OpenSSL in FIPS mode has no MD5.
         var derived = new byte[2 * hash.GetDigestSize()];
         for (var half = 0; half < 2; half++)
         {
@@ -92,7 +93,8 @@ internal sealed class JavaKeystore
     /// <exception cref="AsnContentException">The key is damaged.</exception>
     public static byte[]? Decrypt(byte[] content, ReadOnlySpan<char> passphrase)
     {
-        // The content is a salt, the masked key and a checksum. Each block of the mask is the hash of the passphrase and the block before it.
+        // The content is a salt, the key XORed with a mask, and a checksum.
+        // Each mask block is the hash of the passphrase and the previous block. The salt precedes the first block.
         if (content.Length <= 2 * HashSize)
         {
             throw new AsnContentException("a key is too short");
@@ -104,17 +106,18 @@ internal sealed class JavaKeystore
         {
             if (index % HashSize == 0)
             {
-                Hash(passphrase, mask, mask);
+                Hash(passphrase, data: mask, result: mask);
             }
 
             key[index] ^= mask[index % HashSize];
         }
 
-        Hash(passphrase, key, mask); // Reuses the mask's buffer for the checksum.
-        return CryptographicOperations.FixedTimeEquals(mask, content.AsSpan(^HashSize)) ? key : null;
+        var checksum = mask; // reuses the buffer
+        Hash(passphrase, key, checksum);
+        return CryptographicOperations.FixedTimeEquals(checksum, content.AsSpan(^HashSize)) ? key : null;
     }
 
-    /// <summary>Checks the checksum of the whole file. So a changed file also gives false.</summary>
+    /// <summary>Checks the passphrase against the file's checksum. A damaged file also gives false.</summary>
     public bool HasPassphrase(ReadOnlySpan<char> passphrase)
     {
         Span<byte> checksum = stackalloc byte[HashSize];
@@ -134,7 +137,8 @@ internal sealed class JavaKeystore
         hash.GetHashAndReset(result);
     }
 
-    // A serialized Java object has no length. This one ends with the name of its cipher, twice. The second can be a reference of 5 bytes.
+    // A serialized Java object does not state its length. A SealedObject ends with its cipher's name, written twice.
+    // Java may replace the second name with a 5-byte reference to the first.
     private void SkipSealedObject()
     {
         var cipher = "t\0\u0016PBEWithMD5AndTripleDES"u8;
@@ -145,7 +149,11 @@ internal sealed class JavaKeystore
 
     private int ReadInt32() => BinaryPrimitives.ReadInt32BigEndian(ReadBytes(4).Span);
 
-    private string ReadText() => Encoding.UTF8.GetString(ReadBytes(BinaryPrimitives.ReadUInt16BigEndian(ReadBytes(2).Span)).Span);
+    private string ReadText()
+    {
+        var length = BinaryPrimitives.ReadUInt16BigEndian(ReadBytes(2).Span);
+        return Encoding.UTF8.GetString(ReadBytes(length).Span);
+    }
 
     private ReadOnlyMemory<byte> ReadBytes(int length)
     {

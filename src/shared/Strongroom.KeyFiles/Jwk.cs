@@ -22,8 +22,8 @@ public static class Jwk
             JsonComments.Blank(text);
             ReadMembers(path, text, members);
             byte[] Require(string name) =>
-                members.TryGetValue(name, out var text)
-                    ? Decode(path, name, text)
+                members.TryGetValue(name, out var encoded)
+                    ? Decode(path, name, encoded)
                     : throw new KeyFileException($"{path}: the JWK has no \"{name}\"{ExplainMissing(name)}");
             return TextOf(members, "kty") switch
             {
@@ -56,21 +56,22 @@ public static class Jwk
         }
     }
 
-    // Reads the strings in the key's object as UTF-8. They need no unescaping, because base64url has no escapes. In a JWK set (RFC 7517,
-    // section 5), the keys are objects in the array "keys".
+    // Reads the key's string members as UTF-8. They need no unescaping, because base64url has no escapes.
+    // The text is a single key, or a JWK set (RFC 7517, section 5) with one key in its array "keys".
     private static void ReadMembers(string path, byte[] text, Dictionary<string, byte[]> members)
     {
         var json = new Utf8JsonReader(text, new JsonReaderOptions { MaxDepth = 8, AllowTrailingCommas = true });
         string? name = null;
-        var memberDepth = 1; // the depth of the key's members: 1 in a single key, 3 in a set
+        var isSet = false;
         var keyCount = 0;
         while (json.Read())
         {
+            var memberDepth = isSet ? 3 : 1; // A set nests its keys: { "keys": [ { members } ] }
             if (json.TokenType == JsonTokenType.StartArray && json.CurrentDepth == 1 && name == "keys")
             {
-                memberDepth = 3;
+                isSet = true;
             }
-            else if (json.TokenType == JsonTokenType.StartObject && json.CurrentDepth == 2 && memberDepth == 3)
+            else if (json.TokenType == JsonTokenType.StartObject && json.CurrentDepth == 2 && isSet)
             {
                 keyCount++;
             }
@@ -87,7 +88,7 @@ public static class Jwk
             }
         }
 
-        if (memberDepth == 3 && keyCount != 1)
+        if (isSet && keyCount != 1)
         {
             throw new KeyFileException(
                 $"{path} is a JWK set of {keyCount} keys; one is imported at a time. Save it as a file of its own: jq '.keys[0]' {path} > KEY.jwk"
@@ -127,18 +128,18 @@ public static class Jwk
         return exact;
     }
 
-    private static FileKey ReadRsaKey(Func<string, byte[]> need)
+    private static FileKey ReadRsaKey(Func<string, byte[]> readRequired)
     {
         var parameters = new RSAParameters
         {
-            Modulus = need("n"),
-            Exponent = need("e"),
-            D = need("d"),
-            P = need("p"),
-            Q = need("q"),
-            DP = need("dp"),
-            DQ = need("dq"),
-            InverseQ = need("qi"),
+            Modulus = readRequired("n"),
+            Exponent = readRequired("e"),
+            D = readRequired("d"),
+            P = readRequired("p"),
+            Q = readRequired("q"),
+            DP = readRequired("dp"),
+            DQ = readRequired("dq"),
+            InverseQ = readRequired("qi"),
         };
         try
         {
@@ -152,7 +153,7 @@ public static class Jwk
         }
     }
 
-    private static FileKey ReadEcKey(string path, string? curve, Func<string, byte[]> need)
+    private static FileKey ReadEcKey(string path, string? curve, Func<string, byte[]> readRequired)
     {
         var parameters = new ECParameters
         {
@@ -163,8 +164,8 @@ public static class Jwk
                 "P-521" => ECCurve.NamedCurves.nistP521,
                 _ => throw new KeyFileException($"{path}: the curve {curve} can't be imported. Supported: P-256, P-384 and P-521"),
             },
-            Q = new ECPoint { X = need("x"), Y = need("y") },
-            D = need("d"),
+            Q = new ECPoint { X = readRequired("x"), Y = readRequired("y") },
+            D = readRequired("d"),
         };
         using var clearedOnExit = new ClearedBytes(parameters.D);
         using var ec = ECDsa.Create(parameters);

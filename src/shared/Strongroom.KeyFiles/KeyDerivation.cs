@@ -23,7 +23,7 @@ internal sealed record KeyDerivation(Func<byte[], int, byte[]> Derive, int? KeyS
         var cost = limits.CountIterations(fields.ReadInteger());
         if (oid == Scrypt)
         {
-            // The limit on cost * blocks * lanes also limits memory: 128 bytes for each unit.
+            // Limiting the product of the three also limits memory: scrypt needs about 128 bytes times it, at most.
             var blocks = limits.CountIterations(fields.ReadInteger());
             var lanes = limits.CountIterations(fields.ReadInteger());
             limits.CountIterations((System.Numerics.BigInteger)cost * blocks * lanes);

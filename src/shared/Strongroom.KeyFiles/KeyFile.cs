@@ -25,12 +25,13 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
         var publicKeysBefore = found.PublicKeys.Count;
         ReadOrReport(WholeFile, path, () => ReadAny(bytes, text));
         CryptographicOperations.ZeroMemory(text);
-        var certified = found.Certificates[_countsBefore.Certificates..].Select(certificate => certificate.PublicKey.ExportSubjectPublicKeyInfo());
-        CheckKeysWith([.. found.PublicKeys[publicKeysBefore..], .. certified]);
+        var newCertificates = found.Certificates[_countsBefore.Certificates..];
+        var certificateKeys = newCertificates.Select(certificate => certificate.PublicKey.ExportSubjectPublicKeyInfo());
+        CheckKeysWith([.. found.PublicKeys[publicKeysBefore..], .. certificateKeys]);
         NumberEqualLabels();
         var hasFoundNothing = _countsBefore == (found.Keys.Count, found.Certificates.Count);
-        var hasNamedEntries = _otherParts.Exists(other => other.Name != path);
-        if (hasFoundNothing && !hasNamedEntries && !_hasReported)
+        var hasAliases = _otherParts.Exists(other => other.Name != path); // The path names parts without an alias.
+        if (hasFoundNothing && !hasAliases && !_hasReported)
         {
             var otherParts = string.Join(", ", _otherParts.Select(other => other.What).Distinct().Take(10));
             var content = _otherParts is [] ? "in a known format" : $"but only: {otherParts}";
@@ -50,9 +51,10 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
     // show that a secret is damaged.
     private void CheckKeysWith(byte[][] publicKeys)
     {
+        // A public key is identified by one coordinate of its point.
         var statedCoordinates = publicKeys.Select(PublicKeyDer.CoordinateOf).OfType<string>().ToHashSet();
-        var coordinatesWithSecret = found.Keys[_countsBefore.Keys..].Select(key => PublicKeyDer.CoordinateOf(key.PublicKey));
-        var lengthsWithoutSecret = statedCoordinates.Except(coordinatesWithSecret).Select(x => x!.Length).ToHashSet();
+        var derivedCoordinates = found.Keys[_countsBefore.Keys..].Select(key => PublicKeyDer.CoordinateOf(key.PublicKey));
+        var unmatchedLengths = statedCoordinates.Except(derivedCoordinates).Select(x => x!.Length).ToHashSet();
         for (var index = _countsBefore.Keys; index < found.Keys.Count; index++)
         {
             if (found.Keys[index] is not { IsUnchecked: true } key || PublicKeyDer.CoordinateOf(key.PublicKey) is not { } coordinate)
@@ -64,7 +66,7 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
             {
                 found.Keys[index] = key with { IsUnchecked = false };
             }
-            else if (lengthsWithoutSecret.Contains(coordinate.Length)) // A public key of this size has no match.
+            else if (unmatchedLengths.Contains(coordinate.Length)) // A public key of this size has no private key.
             {
                 const string Mismatch =
                     "the private key does not match the file's certificate or public key, so it may be damaged. If they don't belong together, save it in its own file";
@@ -73,7 +75,7 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
         }
     }
 
-    // Appends -2, -3 … to repeated labels, because no option could give different labels to the keys of one file.
+    // Appends -2, -3 … to repeated labels. The user has no option to label each key of a file separately.
     private void NumberEqualLabels()
     {
         Dictionary<string, int> counts = [];
@@ -86,7 +88,7 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
         }
     }
 
-    private void ReadAny(byte[] bytes, byte[] text)
+    private void ReadAny(byte[] bytes, byte[] asUtf8)
     {
         if (JavaKeystore.HasMagicNumber(bytes))
         {
@@ -102,11 +104,11 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
                 ReadEntry(entry, "it has its own passphrase; give it that of the keystore:", remedy);
             }
         }
-        else if (OpenPgpFile.IsSecretKeyFile(bytes) || OpenPgpFile.IsSecretKeyFile(text))
+        else if (OpenPgpFile.IsSecretKeyFile(bytes) || OpenPgpFile.IsSecretKeyFile(asUtf8))
         {
-            ReadOpenPgp(OpenPgpFile.IsSecretKeyFile(bytes) ? bytes : text);
+            ReadOpenPgp(OpenPgpFile.IsSecretKeyFile(bytes) ? bytes : asUtf8);
         }
-        else if (bytes is [0x1E, 0xF1, 0xB5, 0xB0, ..] or [7, 2, 0, 0, ..])
+        else if (bytes is [0x1E, 0xF1, 0xB5, 0xB0, ..] or [7, 2, 0, 0, ..]) // the headers of PVK and PRIVATEKEYBLOB
         {
             var format = bytes[0] == 7 ? "PRIVATEKEYBLOB" : "PVK";
             throw new KeyFileException($"Windows' format {format} is not supported") { IsConvertible = true };
@@ -115,10 +117,10 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
         {
             ReadAllDer(bytes);
         }
-        else if (text is [(byte)'M', ..] && Base64.IsValid(text)) // DER in Base64 begins with M
+        else if (asUtf8 is [(byte)'M', ..] && Base64.IsValid(asUtf8)) // DER in Base64 begins with M
         {
-            Base64.DecodeFromUtf8InPlace(text, out var size);
-            ReadAllDer(text.AsMemory(0, size));
+            Base64.DecodeFromUtf8InPlace(asUtf8, out var size);
+            ReadAllDer(asUtf8.AsMemory(0, size));
         }
         else
         {
@@ -137,7 +139,10 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
         }
 
         var encrypted = EncryptedPem.FindBlocks(pem.Text);
-        encrypted.ForEach(block => ReadOrReport(WholeFile, path, () => AddDecrypted(_label, EncryptedPem.Decrypt(block, passphrase))));
+        foreach (var block in encrypted)
+        {
+            ReadOrReport(WholeFile, path, () => AddDecrypted(_label, EncryptedPem.Decrypt(block, passphrase)));
+        }
 
         // EC PARAMETERS blocks are skipped, because a key names its curve itself.
         foreach (var (label, der) in pem.Blocks.Where(block => block.Label != "EC PARAMETERS"))
@@ -153,6 +158,13 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
             var reason = isPgp ? "it contains no secret key; run: gpg --export-secret-keys" : "one of its PEM blocks is damaged";
             throw new KeyFileException(reason) { IsDamage = !isPgp };
         }
+    }
+
+    private static bool HasCrls(ReadOnlyMemory<byte> pkcs7)
+    {
+        var signedData = new AsnReader(DerFormats.ReadFields(pkcs7)[1], AsnEncodingRules.BER).PeekContentBytes();
+        // The CRLs are in the field with the tag 0xA1. The byte after the tag is 0 if the field is empty.
+        return DerFormats.ReadFields(signedData).Exists(part => part.Span is [0xA1, not 0, ..]);
     }
 
     private void ReadAllDer(ReadOnlyMemory<byte> rest)
@@ -195,10 +207,7 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
                 var bundle = new SignedCms();
                 bundle.Decode(block.Span);
                 found.Certificates.AddRange(bundle.Certificates);
-                var signedData = new AsnReader(DerFormats.ReadFields(block)[1], AsnEncodingRules.BER).PeekContentBytes();
-                var parts = DerFormats.ReadFields(signedData);
-                var hasCrls = parts.Exists(part => part.Span is [0xA1, not 0, ..]); // SignedData's field [1], not empty
-                if (hasCrls)
+                if (HasCrls(block))
                 {
                     _otherParts.Add((path, "CRL", null));
                 }

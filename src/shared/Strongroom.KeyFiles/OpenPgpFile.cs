@@ -34,11 +34,13 @@ internal static class OpenPgpFile
             }
 
             // A file can have several blocks, and BouncyCastle stops after one.
-            var start = 0;
-            for (var distance = bytes.AsSpan().IndexOf(Armor); distance >= 0; distance = bytes.AsSpan(start).IndexOf(Armor))
+            var searchFrom = 0;
+            while (bytes.AsSpan(searchFrom).IndexOf(Armor) is int distance and >= 0)
             {
-                AddSecretKeys(new ArmoredInputStream(new MemoryStream(bytes, start + distance, bytes.Length - start - distance)), keys);
-                start += distance + Armor.Length;
+                var blockStart = searchFrom + distance;
+                var block = new MemoryStream(bytes, blockStart, bytes.Length - blockStart);
+                AddSecretKeys(new ArmoredInputStream(block), keys);
+                searchFrom = blockStart + Armor.Length;
             }
 
             return keys;
@@ -134,15 +136,15 @@ internal static class OpenPgpFile
         }
     }
 
-    // Returns null if the passphrase is wrong: the plaintext then does not end with its SHA-1.
+    // The plaintext is the key followed by its SHA-1. Returns null if they don't match: the passphrase is wrong.
     private static byte[]? Decrypt(SecretKeyPacket key, char[] passphrase)
     {
         const int Block = 16;
         var data = key.GetSecretKeyData();
         using var aes = Aes.Create();
         aes.Key = PgpUtilities.MakeKeyFromPassPhraseUtf8(key.EncAlgorithm, key.S2k, passphrase).GetKey();
-        byte[] wholeBlocks = [.. data, .. new byte[Block - (data.Length % Block)]];
-        var plain = aes.DecryptCfb(wholeBlocks, key.GetIV(), PaddingMode.None, 8 * Block);
+        byte[] wholeBlocks = [.. data, .. new byte[Block - (data.Length % Block)]]; // padded with zeros
+        var plain = aes.DecryptCfb(wholeBlocks, key.GetIV(), PaddingMode.None, feedbackSizeInBits: 8 * Block);
         var keyEnd = data.Length - SHA1.HashSizeInBytes;
         byte[] HashKey() => CryptographicOperations.HashData(HashAlgorithmName.SHA1, plain.AsSpan(0, keyEnd));
         var isIntact = keyEnd > 0 && HashKey().AsSpan().SequenceEqual(plain.AsSpan(keyEnd..data.Length));
@@ -177,11 +179,12 @@ internal static class OpenPgpFile
             // OpenPGP stores an X25519 key with its bytes in reverse order.
             var seed = curve == Ed25519 ? ToPaddedBytes(secret, 32) : [.. Enumerable.Reverse(ToPaddedBytes(secret, 32))];
             var fileKey = FileKey.Of25519(label, curve == Ed25519, seed);
-            var matches = point.Length == 33 && fileKey.PublicKey.AsSpan().EndsWith(point.AsSpan(1)); // skips 0x40
+            // The point is the prefix byte 0x40 and the 32 bytes of the public key.
+            var matches = point.Length == 33 && fileKey.PublicKey.AsSpan().EndsWith(point.AsSpan(1));
             return matches ? fileKey : throw new CryptographicException("its secret does not match its public key");
         }
 
-        var size = point.Length / 2;
+        var size = point.Length / 2; // The point is a prefix byte, X and Y.
         using var key = ECDsa.Create(
             new ECParameters
             {

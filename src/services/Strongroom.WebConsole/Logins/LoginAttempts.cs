@@ -37,7 +37,7 @@ internal sealed class LoginAttempts(TimeProvider time)
         }
     }
 
-    // Only the first 8 bytes of an address count, because one IPv6 client can use a whole /64.
+    // Only the first 8 bytes of an IPv6 address count, because one client can use a whole /64.
     private static string KeyOf(string name, string address)
     {
         var prefix = IPAddress.TryParse(address, out var ip) && !ip.IsIPv4MappedToIPv6 ? ip.GetAddressBytes().Take(8) : null;

@@ -62,7 +62,7 @@ internal static class LoginPages
 
         if (!await CheckPasswordAsync(visit, user?.Id, visit.Exact("password"), visit["code"]))
         {
-            // Log only known names: others could be passwords. Don't wait, or the delay would show which names exist.
+            // An unknown name could be a password, so it is not logged. Waiting for the log would reveal known names.
             if (person is not null)
             {
                 LogRefusalLater(visit, person);
@@ -94,7 +94,7 @@ internal static class LoginPages
             Cookies.LoggedOut.Write(visit, "yes");
         }
 
-        // The session has ended, even if that can't be logged.
+        // The logout stays in effect even if it can't be logged, so a failure is ignored.
         var logging = endedSession is null
             ? Task.CompletedTask
             : visit.CallsOf(endedSession).CallAsync("signin:ConsoleLogout", [], endedSession.Region, visit.Cancel);
@@ -131,7 +131,8 @@ internal static class LoginPages
         var session = NewSession(visit, person, method, life ?? DefaultLifetime);
         await visit.CallsOf(session).CallAsync("signin:ConsoleLogin", new() { ["Method"] = method }, session.Region, visit.Cancel);
         await visit.Site.Sessions.EndAsync(previous => visit.IsLoggedIn && previous == visit.Session);
-        Cookies.Session.Write(visit, await visit.Site.Sessions.BeginAsync(session, cookie));
+        var sessionCookie = await visit.Site.Sessions.BeginAsync(session, cookie);
+        Cookies.Session.Write(visit, sessionCookie);
         return session;
     }
 

@@ -51,20 +51,21 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
     internal void Set(string userId, string password, byte[]? totpKey, string code)
     {
         RequireStrong(password);
-        var step = totpKey is null ? (long?)null : Totp.FindStep(totpKey, code, time.GetUtcNow());
+        long? codeStep = totpKey is null ? null : Totp.FindStep(totpKey, code, time.GetUtcNow()); // 0 for a wrong code
         var salt = RandomNumberGenerator.GetBytes(16);
         var hash = Hash(TypedText.Normalize(System.Text.Encoding.UTF8.GetBytes(password)), salt, Iterations);
         _records.Change(all =>
         {
             var lastUsed = Find(all, userId).MaxBy(login => login.LastStep);
-            var isWrongCode = step == 0;
+            var isWrongCode = codeStep == 0;
             var key = totpKey ?? lastUsed?.TotpKey;
             if (isWrongCode || key is null)
             {
                 throw new RefusedException("The code is wrong. Check the key in your app, and your device's clock.");
             }
 
-            var created = new Login(userId, salt, Iterations, hash, key, step ?? lastUsed!.LastStep, 0, default) { Machine = _records.Machine };
+            var lastStep = codeStep ?? lastUsed!.LastStep;
+            var created = new Login(userId, salt, Iterations, hash, key, lastStep, Failures: 0, Failed: default) { Machine = _records.Machine };
             return all.Without(Logins, login => login.UserId == userId).With(Logins, created);
         });
     }
@@ -77,12 +78,11 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
             throw new RefusedException($"The password must have {MinPasswordLength} to {MaxPassword} characters.");
         }
 
-        // A character is predictable if it ends three characters that occur in Sequences or earlier in the password.
+        // A character is predictable if it and the two before it also occur in Sequences, or earlier in the password.
         const string Sequences = "ABCDEFGHIJKLMNOPQRSTUVWXYZ 01234567890 09876543210 QWERTYUIOP ASDFGHJKL ZXCVBNM PASSWORD STRONGROOM";
         var text = password.ToUpperInvariant();
-        var predictable = Enumerable
-            .Range(2, text.Length - 2)
-            .Count(end => $"{Sequences}\n{text[..end]}".Contains(text[(end - 2)..(end + 1)], StringComparison.Ordinal));
+        bool IsPredictable(int index) => $"{Sequences}\n{text[..index]}".Contains(text.Substring(index - 2, 3), StringComparison.Ordinal);
+        var predictable = Enumerable.Range(2, text.Length - 2).Count(IsPredictable);
         if (text.Length - predictable < MinUnpredictable)
         {
             throw new RefusedException("This password is easy to guess, because it consists of repetitions or sequences. Choose several unrelated words.");
@@ -90,19 +90,21 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
     }
 
     /// <summary>
-    /// Checks a password and a code. Each code works once. After five failures with one right factor, the user has one attempt in five minutes.
-    /// Attempts without a right factor don't count here, because anybody can make them: see <see cref="LoginAttempts"/>. The attempt is
-    /// stored before its result is returned, so the limit also applies to parallel attempts and across restarts.
+    /// Checks a password and a code. Each code works once. A failure counts only if one of the two was right, because
+    /// anybody can get both wrong (<see cref="LoginAttempts"/> limits that). After five counted failures, the user has
+    /// one attempt every five minutes. Attempts are stored first, so parallel attempts and restarts don't evade this.
     /// </summary>
     /// <param name="userId">Null for an unknown name. The password is hashed anyway, so that the time does not show which names exist.</param>
     internal bool Check(string? userId, string password, string code) =>
         Find(_records.ReadNewest(), userId).DefaultIfEmpty(UnknownUserLogin).Any(stored => Check(stored, password, code));
 
-    // Only a partly right attempt causes a write. To hide that, all refusals take equally long and look the same.
+    // A refused attempt is written only if its password or its code was right. To hide that write, every refusal takes
+    // at least MinRefusalDuration.
     private bool Check(Login stored, string password, string code)
     {
-        var hashes = Array.ConvertAll(TypedText.FormsOf(System.Text.Encoding.UTF8.GetBytes(password)), form => Hash(form, stored.Salt, stored.Iterations));
-        var hash = Array.Find(hashes, form => CryptographicOperations.FixedTimeEquals(form, stored.Hash)) ?? hashes[0];
+        var forms = TypedText.FormsOf(System.Text.Encoding.UTF8.GetBytes(password));
+        var hashes = Array.ConvertAll(forms, form => Hash(form, stored.Salt, stored.Iterations));
+        var hash = Array.Find(hashes, candidate => CryptographicOperations.FixedTimeEquals(candidate, stored.Hash)) ?? hashes[0];
         var began = Stopwatch.GetTimestamp();
         try
         {
@@ -113,14 +115,15 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
         }
         catch (Exception unwritten) when (unwritten is IdentityException or IOException)
         {
-            // Right and wrong attempts are both refused.
+            // The attempt could not be recorded, so it is refused even if it was right.
         }
 
-        Thread.Sleep(TimeSpan.FromTicks(Math.Max(0, (MinRefusalDuration - Stopwatch.GetElapsedTime(began)).Ticks)));
+        var remaining = MinRefusalDuration - Stopwatch.GetElapsedTime(began);
+        Thread.Sleep(remaining > TimeSpan.Zero ? remaining : TimeSpan.Zero);
         return false;
     }
 
-    // Returns whether both factors are right. Uses & and |, so that the time does not show which one is wrong.
+    // Returns whether password and code are right. It never short-circuits, so timing does not show which is wrong.
     private bool CheckAndRecordAttempt(Login stored, byte[] hash, string code)
     {
         var now = time.GetUtcNow();
@@ -128,7 +131,7 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
         var isRight = false;
         _records.Change(all =>
         {
-            isRight = false; // This function can run more than once.
+            isRight = false; // Change can call this lambda more than once.
             var login = all.Find(Logins, Logins.NameOf(stored));
             var hasJustFailed = login is not null && (now - login.Failed).Duration() < pause;
             if (login is null || (login.Failures >= MaxFailures && hasJustFailed))
@@ -138,7 +141,7 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
 
             var step = Totp.FindStep(login.TotpKey, code, now); // 0 if the code is wrong
             var isPasswordRight = CryptographicOperations.FixedTimeEquals(hash, login.Hash);
-            isRight = isPasswordRight & (step > login.LastStep);
+            isRight = isPasswordRight & (step > login.LastStep); // Each code works only once.
             if (isRight)
             {
                 return all.With(Logins, login with { LastStep = step, Failures = 0 });

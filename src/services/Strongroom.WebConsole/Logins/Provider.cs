@@ -30,7 +30,8 @@ internal sealed class Provider(ProviderSettings settings) : IDocumentRetriever, 
     {
         try
         {
-            var found = await OpenIdConnectConfigurationRetriever.GetAsync(settings.Issuer.TrimEnd('/') + "/.well-known/openid-configuration", this, cancel);
+            var address = settings.Issuer.TrimEnd('/') + "/.well-known/openid-configuration";
+            var found = await OpenIdConnectConfigurationRetriever.GetAsync(address, retriever: this, cancel);
             return found.Issuer == settings.Issuer
                 ? found
                 : throw new RefusedException($"The identity provider calls itself '{found.Issuer}', but the console expects '{settings.Issuer}'.");

@@ -16,8 +16,10 @@ internal static class SessionCredentials
 
     public static async Task<Reply> CreateAsync(Visit visit)
     {
-        // Without another request, the session ends after the idle time.
-        var notAfter = new[] { visit.Session.Began + visit.Session.Lifetime, visit.Site.Time.GetUtcNow().AddMinutes(visit.Site.Settings.IdleMinutes) }.Min();
+        // The credentials must not outlive the session, even if the browser sends no more requests.
+        var lifetimeEnd = visit.Session.Began + visit.Session.Lifetime;
+        var idleEnd = visit.Site.Time.GetUtcNow().AddMinutes(visit.Site.Settings.IdleMinutes);
+        var notAfter = idleEnd < lifetimeEnd ? idleEnd : lifetimeEnd;
         var issued = (await visit.CallAsync("strongroom", "CreateSessionCredentials", new() { ["NotAfter"] = notAfter.ToString("O") }))["Credentials"];
         visit.Site.Credentials.Add(visit.Session, issued.Text("AccessKeyId"), issued.Text("SessionToken"), notAfter);
         var variables = $"""

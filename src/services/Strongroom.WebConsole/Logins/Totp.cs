@@ -15,7 +15,8 @@ internal static class Totp
     /// <summary>Returns a key from <see cref="NewKey"/> in base32 (RFC 4648).</summary>
     public static string ToBase32(byte[] key)
     {
-        var bits = Enumerable.Range(0, key.Length * 8).Select(bit => (key[bit / 8] >> (7 - (bit % 8))) & 1);
+        int BitAt(int index) => (key[index / 8] >> (7 - (index % 8))) & 1; // most significant first
+        var bits = Enumerable.Range(0, key.Length * 8).Select(BitAt);
         var digits = bits.Chunk(5).Select(fiveBits => fiveBits.Aggregate((value, bit) => (value * 2) + bit));
         return string.Concat(digits.Select(digit => Base32[digit]));
     }
@@ -29,15 +30,17 @@ internal static class Totp
 #pragma warning disable CA5350 // Authenticator apps support only SHA-1, whose collisions do not affect HMAC.
         var mac = HMACSHA1.HashData(key, counter);
 #pragma warning restore CA5350
-        var truncated = BinaryPrimitives.ReadInt32BigEndian(mac.AsSpan(mac[^1] & 15)) & int.MaxValue; // RFC 4226 5.3
+        var offset = mac[^1] & 0x0F; // dynamic truncation, RFC 4226 5.3
+        var truncated = BinaryPrimitives.ReadInt32BigEndian(mac.AsSpan(offset)) & int.MaxValue;
         return (truncated % 1_000_000).ToString("D6", CultureInfo.InvariantCulture);
     }
 
-    /// <summary>Returns a code's time step, or 0 if it is wrong. It may be one step off (RFC 6238 5.2).</summary>
+    /// <summary>Returns a code's time step, or 0 for a wrong code. Allows one step of drift (RFC 6238 5.2).</summary>
     public static long FindStep(byte[] key, string code, DateTimeOffset now)
     {
         var typed = Encoding.UTF8.GetBytes(code.Replace(" ", "", StringComparison.Ordinal));
         var steps = new[] { -1, 0, 1 }.Select(shift => StepOf(now) + shift);
-        return steps.Max(step => CryptographicOperations.FixedTimeEquals(typed, Encoding.UTF8.GetBytes(CodeOf(key, step))) ? step : 0);
+        bool Matches(long step) => CryptographicOperations.FixedTimeEquals(typed, Encoding.UTF8.GetBytes(CodeOf(key, step)));
+        return steps.Max(step => Matches(step) ? step : 0);
     }
 }

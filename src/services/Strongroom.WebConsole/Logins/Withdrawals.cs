@@ -10,12 +10,14 @@ internal static class Withdrawals
 {
     private static readonly TimeSpan SweepWithin = TimeSpan.FromSeconds(5);
 
-    /// <summary>Ends a revoked session, or its revoked cluster logins. False if the session has ended.</summary>
-    /// <param name="calls">The current request's API caller. If null, each cluster login's own is used.</param>
+    /// <summary>Ends the session if it is revoked. Otherwise ends cluster logins that are no longer allowed.</summary>
+    /// <param name="calls">Makes the permission checks. If null, each cluster login's own Calls makes them.</param>
+    /// <returns>False if the session was ended.</returns>
     /// <exception cref="RefusedException">The server of the APIs does not answer, so a permission can't be checked.</exception>
     public static async Task<bool> CheckAsync(Site site, BrowserSession session, PersonCalls? calls, CancellationToken cancel)
     {
-        if (!session.Person.IsIn(site.Identities.Read().Record) || ConsoleAccess.IsRevoked(site.Identities.Records.Read(), session.Person.Id, session.Began))
+        var personExists = session.Person.IsIn(site.Identities.Read().Record);
+        if (!personExists || ConsoleAccess.IsRevoked(site.Identities.Records.Read(), session.Person.Id, session.Began))
         {
             await site.Sessions.EndAsync(other => other == session);
             return false;

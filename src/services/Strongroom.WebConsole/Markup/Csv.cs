@@ -13,7 +13,8 @@ internal static partial class Csv
     public static byte[] Rows(IEnumerable<string[]> rows) =>
         Encoding.UTF8.GetBytes(string.Concat(rows.Select(row => string.Join(',', row.Select(QuoteCell)) + "\r\n")));
 
-    // An apostrophe disables a formula (OWASP, "CSV Injection"). Some spreadsheets skip spaces before its sign.
+    // A leading apostrophe stops a spreadsheet from running a cell as a formula (OWASP, "CSV Injection").
+    // Some spreadsheets ignore spaces before a formula's first character.
     private static string QuoteCell(string text)
     {
         var isFormula = text is ['\t' or '\r' or '\n', ..] || text.TrimStart() is ['=' or '+' or '-' or '@' or '＝' or '＋' or '－' or '＠', ..];

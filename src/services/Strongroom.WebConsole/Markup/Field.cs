@@ -40,12 +40,13 @@ internal static class Field
     /// <summary>A small text file. The script sends its content as the field's value.</summary>
     public static Html File(string label, string name, string hint = "") => Labelled(label, hint, $"""<input type="file" name="{name}" required>""");
 
-    public static Html Choice(string label, string name, IEnumerable<(string Value, string Text)> options, string chosen = "", string hint = "") =>
-        Labelled(
-            label,
-            hint,
-            $"""<select name="{name}">{options.Select(option => H($"<option value=\"{option.Value}\"{When(option.Value == chosen, $" selected")}>{option.Text}</option>"))}</select>"""
-        );
+    public static Html Choice(string label, string name, IEnumerable<(string Value, string Text)> options, string chosen = "", string hint = "")
+    {
+        return Labelled(label, hint, $"""<select name="{name}">{options.Select(Option)}</select>""");
+
+        Html Option((string Value, string Text) option) =>
+            $"""<option value="{option.Value}"{When(option.Value == chosen, $" selected")}>{option.Text}</option>""";
+    }
 
     public static Html Choice(string label, string name, IEnumerable<string> options, string chosen = "") =>
         Choice(label, name, options.Select(option => (option, option)), chosen);
@@ -58,7 +59,7 @@ internal static class Field
 
     public static Html Hidden(string name, string value) => $"""<input type="hidden" name="{name}" value="{value}">""";
 
-    /// <summary>A time in the reader's zone. The script sends it in UTC.</summary>
+    /// <summary>A date and time in the browser's time zone. The page's script submits it in UTC.</summary>
     public static Html Moment(string label, string name, string utc) => Labelled(label, hint: "", $"""<input type="datetime-local">{Hidden(name, utc)}""");
 
     /// <summary>For operations that can't be undone. <see cref="Visit.RequireConfirmation"/> checks the text.</summary>

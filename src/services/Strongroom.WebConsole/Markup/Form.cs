@@ -12,7 +12,7 @@ internal static class Form
         $"""<form method="post" action="{action}">{fields}<div class="actions">{buttons}</div></form><div class="result" aria-live="polite"></div>""";
 
     /// <param name="style">primary, danger or empty.</param>
-    /// <param name="action">Another address than the form's. Null for the form's own.</param>
+    /// <param name="action">The address to which this button submits the form. Null for the form's address.</param>
     public static Html Submit(string text, string style = "primary", string? action = null) =>
         $"""<button data-needs="{action}" class="{style}"{When(action is not null, $" formaction=\"{action}\"")}>{text}</button>""";
 
@@ -30,12 +30,13 @@ internal static class Form
     /// <summary>Like <see cref="Dialog(string, string, string, Html[])"/>, for operations that destroy something or take access away.</summary>
     public static Html Danger(string text, string title, string action, params Html?[] fields) => Dialog(text, "danger", title, action, fields);
 
-    /// <summary>A button that resends the request's form. The mark identifies the preview that was shown.</summary>
+    /// <summary>A button that submits the current request's form again, to confirm a preview.</summary>
+    /// <param name="mark">Identifies the preview. It is sent in the field <see cref="Seen"/>.</param>
     public static Html Confirm(Visit visit, string action, string mark)
     {
-        var fields = visit.Form.Where(field => field.Key != Seen);
-        var values = fields.SelectMany(field => field.Value.Select(value => Field.Hidden(field.Key, value ?? "")));
-        return Of(action, Submit("Confirm"), Join(values), Field.Hidden(Seen, mark));
+        var submitted = visit.Form.Where(field => field.Key != Seen);
+        var hiddenCopies = submitted.SelectMany(field => field.Value.Select(value => Field.Hidden(field.Key, value ?? "")));
+        return Of(action, Submit("Confirm"), Join(hiddenCopies), Field.Hidden(Seen, mark));
     }
 
     /// <summary>The filters of a list. They become part of the address, so that people can share it.</summary>

@@ -16,7 +16,7 @@ internal sealed class Html(int literalLength, int formattedCount)
 
     public static implicit operator Html(string? text)
     {
-        var html = new Html(0, 1);
+        var html = new Html(literalLength: 0, formattedCount: 1);
         html.AppendFormatted(text);
         return html;
     }

@@ -31,8 +31,13 @@ internal static partial class Parts
     public static Html Columns(params Html?[] cards) => $"""<div class="columns">{cards}</div>""";
 
     /// <summary>Names with values. Facts without a value are left out.</summary>
-    public static Html Facts(params IEnumerable<(string Name, Html? Value)> facts) =>
-        $"""<dl class="facts">{facts.Where(fact => fact.Value?.ToString().Length > 0).Select(fact => H($"<div data-label=\"{fact.Name}\"><dt>{fact.Name}</dt><dd>{fact.Value}</dd></div>"))}</dl>""";
+    public static Html Facts(params IEnumerable<(string Name, Html? Value)> facts)
+    {
+        var rows = facts
+            .Where(fact => fact.Value?.ToString().Length > 0)
+            .Select(fact => H($"""<div data-label="{fact.Name}"><dt>{fact.Name}</dt><dd>{fact.Value}</dd></div>"""));
+        return $"""<dl class="facts">{rows}</dl>""";
+    }
 
     public static Html Table(string[] headings, IEnumerable<Html?[]> rows, string empty, Func<string, Html>? header = null)
     {
@@ -73,7 +78,7 @@ internal static partial class Parts
         $"""<div class="id block"><pre><code>{text}</code></pre><button type="button" class="copy" aria-label="Copy this text"></button></div>""";
 
     /// <summary>A time in UTC. The script replaces it by the time in the reader's zone.</summary>
-    /// <param name="style">Empty, seconds, or clock to leave out the date.</param>
+    /// <param name="style">"seconds" adds the seconds. "clock" leaves out the date.</param>
     public static Html? Time(DateTimeOffset? time, string style = "")
     {
         var format = style switch

@@ -10,7 +10,7 @@ internal static partial class RegionLinks
     public static string Add(Html page, string region) =>
         OwnAddress()
             .Replace(page.ToString(), found => $"{found.Groups[1]}=\"{AppendRegion(found.Groups[2].Value, region, "&amp;")}\"")
-            // Browsers replace the query of a filter's address by its fields.
+            // A search form needs a hidden field too, because browsers drop the query from a GET form's address.
             .Replace("role=\"search\">", $"role=\"search\">{Field.Hidden("region", region)}", StringComparison.Ordinal);
 
     /// <summary>Returns an address with a region, unless it already names one.</summary>

@@ -14,7 +14,7 @@ internal static class RegionMenu
         return $"""<details class="regions"><summary>{Quiet("Region")} {visit.Region}</summary><div>{buttons}{otherRegionForm}</div></details>""";
     }
 
-    /// <summary>Returns the regions that are in use, and that of the page.</summary>
+    /// <summary>Returns the regions in use, including the console's own region and the current page's.</summary>
     public static async Task<string[]> ListAsync(Visit visit)
     {
         var used = visit.IsInRegion && visit.Access is not null ? await visit.TryAsync("strongroom", "ListRegions", []) : null;

@@ -25,8 +25,8 @@ internal static class Attention
         // Findings about a cluster that is being set up are skipped: it is normal that its HSM does not serve yet.
         var clusters = data.Clusters ?? [];
         var findings = data.Report.Items("Findings").Where(item => !item.Flag("IsNote"));
-        var newClusters = clusters.Where(cluster => cluster.IsNew).Select(cluster => cluster.Id);
-        foreach (var finding in findings.Where(item => !newClusters.Contains(item.Text("NewCluster"))))
+        var newClusterIds = clusters.Where(cluster => cluster.IsNew).Select(cluster => cluster.Id);
+        foreach (var finding in findings.Where(item => !newClusterIds.Contains(item.Text("NewCluster"))))
         {
             yield return (finding.Flag("IsFault"), finding.Text("Summary"), "See what to do", "health");
         }

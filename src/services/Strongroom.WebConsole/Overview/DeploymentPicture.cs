@@ -52,15 +52,18 @@ internal static class DeploymentPicture
         // The API reports a failed HSM only after a while. So for an active HSM, the deployment's report is preferred.
         Html Hsm(JsonNode hsm)
         {
-            var live = cluster.IsNew ? null : data.PartsOf("hsm").FirstOrDefault(part => part.Text("Name") == hsm.Text("HsmId"));
-            var source = live is not null && hsm.Text("State") == "ACTIVE" ? live : hsm;
+            var reported = cluster.IsNew ? null : data.PartsOf("hsm").FirstOrDefault(part => part.Text("Name") == hsm.Text("HsmId"));
+            var source = reported is not null && hsm.Text("State") == "ACTIVE" ? reported : hsm;
             return Node(cluster.Address(), hsm.Text("HsmId"), Badge(source.Text("State")));
         }
     }
 
-    // The API does not show the person this cluster, for example because it belongs to another account or region.
-    private static Html RenderUnlistedCluster(string id, OverviewData data) =>
-        Box(id, $"""<div class="zones">{data.PartsOf("hsm").Where(hsm => hsm.Text("Cluster") == id).Select(hsm => Node(hsm))}</div>{RenderStores(id, data)}""");
+    // Renders a cluster that the API does not list for this person, such as one in another account or region.
+    private static Html RenderUnlistedCluster(string id, OverviewData data)
+    {
+        var nodes = data.PartsOf("hsm").Where(hsm => hsm.Text("Cluster") == id).Select(hsm => Node(hsm));
+        return Box(id, $"""<div class="zones">{nodes}</div>{RenderStores(id, data)}""");
+    }
 
     private static Html RenderRegion(string region, OverviewData data, int? keys)
     {

@@ -19,11 +19,12 @@ internal static class LoadCharts
     public static Html Of(JsonNode[] minutes, DateTimeOffset now) =>
         $"""<div class="charts">{Charts.Select(chart => Draw(chart.Title, chart.Member, [.. minutes.TakeLast(Bars)], now))}</div>""";
 
-    /// <summary>Rounds up to 2, 4, 6, 8 or 10 times a power of ten, so that half of the axis is whole too.</summary>
+    /// <summary>Rounds up to 2, 4, 6, 8 or 10 times a power of ten. The axis's midpoint is then an integer.</summary>
     private static double RoundUpAxisMaximum(double highest)
     {
         var unit = Math.Pow(10, Math.Floor(Math.Log10(Math.Max(highest, 1))));
-        return ((double[])[2, 4, 6, 8, 10]).Select(factor => factor * unit).First(top => top >= highest);
+        double[] factors = [2, 4, 6, 8, 10];
+        return factors.Select(factor => factor * unit).First(top => top >= highest);
     }
 
     private static Html Draw(string title, string member, JsonNode[] minutes, DateTimeOffset now)
@@ -33,6 +34,7 @@ internal static class LoadCharts
         var end = minutes.LastOrDefault().Moment("Time") ?? now;
         var summary = values is [.., var last] ? $"last {Count(last)}, highest {Count(values.Max())}" : "no whole minute yet";
         int[] minutesAgo = [60, 40, 20, 0];
+        // A minute from before the first measurement has no entry, so its time is computed.
         DateTimeOffset TimeOf(int ago) => minutes.ElementAtOrDefault(^(ago + 1)).Moment("Time") ?? end.AddMinutes(-ago);
         var times = minutesAgo.Select(ago => Time(TimeOf(ago), "clock"));
         return $"""
@@ -45,7 +47,8 @@ internal static class LoadCharts
 
         Html? Bar(double value, int index)
         {
-            var left = ((Bars - values.Length + index) * BarWidth) + 1;
+            var column = Bars - values.Length + index; // The newest bar is at the right edge.
+            var left = (column * BarWidth) + 1;
             var height = Math.Max(1, (int)Math.Round(Height * value / top));
             return When(value > 0, $"""<rect x="{left}" y="{Height - height}" width="{BarWidth - 2}" height="{height}"><title>{Count(value)}</title></rect>""");
         }

@@ -10,7 +10,7 @@ internal sealed record OverviewData(JsonNode? Report, ShownCluster[]? Clusters, 
 {
     public static async Task<OverviewData> ReadAsync(Visit visit)
     {
-        RefusedException? outage = null; // Set by OrNullAsync, so read it only after both of its tasks have ended.
+        RefusedException? outage = null; // OrNullAsync sets this. Read it only after awaiting report and clusters.
         var report = OrNullAsync(visit.CallAsync("strongroom", "DescribeDeployment", []));
         var clusters = OrNullAsync(ShownCluster.ListAsync(visit));
         var stores = (await visit.TryAsync("kms", "DescribeCustomKeyStores", []))?.Items("CustomKeyStores");
@@ -47,8 +47,8 @@ internal sealed record OverviewData(JsonNode? Report, ShownCluster[]? Clusters, 
         var input = new JsonObject
         {
             ["KeyState"] = state,
-            ["SortBy"] = "Name",
-            ["Offset"] = int.MaxValue, // Returns no keys, only their count, which needs SortBy.
+            ["SortBy"] = "Name", // The KMS counts the keys only in a sorted listing.
+            ["Offset"] = int.MaxValue, // Skips all keys, because only their count is needed.
         };
         var found = await visit.TryAsync("kms", "ListKeyDetails", input, region);
         return (int?)found?.Number("Count");

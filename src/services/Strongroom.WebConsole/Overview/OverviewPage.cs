@@ -13,18 +13,19 @@ internal static class OverviewPage
         var data = await OverviewData.ReadAsync(visit);
         var tasks = data.Outage is null ? await Tasks.OfAsync(visit) : null;
         var hasPicture = data.Report is not null || data.Clusters is not null;
+        var isReportDenied = data is { Report: null, Outage: null };
         var body = Join(
             await Attention.OfAsync(visit, data),
             tasks,
             When(hasPicture || tasks is not null, Tiles(data)),
-            data is { Report: null, Outage: null } ? await KeysOrChangesAsync(visit, hasTasks: tasks is not null) : null,
+            isReportDenied ? await KeysOrChangesAsync(visit, hasTasks: tasks is not null) : null,
             hasPicture ? Card("Deployment", await DeploymentPicture.OfAsync(visit, data)) : null,
             data.Report is { } report ? Measurements(report, visit.Site.Time.GetUtcNow()) : null
         );
         return new Page(Section, Section, body) { Commands = data.Report is null ? [] : ["strongroom status", "strongroom doctor", "strongroom usage show"] };
     }
 
-    // Shown instead of the deployment's report: recent changes to a person with tasks, usable keys to all others.
+    // Replaces the deployment's report. A person with tasks sees recent changes. Anyone else sees their usable keys.
     private static async Task<Html?> KeysOrChangesAsync(Visit visit, bool hasTasks)
     {
         if (!hasTasks)

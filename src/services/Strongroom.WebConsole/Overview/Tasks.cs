@@ -21,7 +21,8 @@ internal static class Tasks
         string[] permissions = [.. All.SelectMany(task => task.Permissions).Distinct()];
         var answers = await Task.WhenAll(permissions.Select(name => visit.MayAsync(name)));
         var isPermitted = permissions.Zip(answers).ToDictionary();
-        var allowed = All.Where(task => task.Permissions.All(name => isPermitted[name]));
+        bool HasAll(string[] needed) => needed.All(name => isPermitted[name]);
+        var allowed = All.Where(task => HasAll(task.Permissions));
         Html[] items = [.. allowed.Select(task => H($"<li>{Below(Link(task.Address, task.Name), task.Detail)}</li>"))];
         return When(items.Length > 0, Card("Your tasks", $"""<ul class="tasks">{items}</ul>"""));
     }

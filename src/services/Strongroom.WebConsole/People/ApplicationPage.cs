@@ -17,15 +17,15 @@ internal static class ApplicationPage
     {
         var application = await DescribeAsync(visit, withKeys: false);
         var name = application.Text("Name");
-        (string Name, string Tab, bool IsOffered, Func<Visit, JsonObject, Task<Html>> Show)[] tabs =
+        (string Name, string Id, bool IsOffered, Func<Visit, JsonObject, Task<Html>> Show)[] tabs =
         [
             ("Credentials", "", true, CredentialsAsync),
             ("KMS keys", "kms", application["IamUser"] is not null && await visit.MayAsync("kms:ListKeyAccess"), KmsKeysAsync),
             ("HSM keys", "hsm", application["CryptoUser"] is not null, HsmKeysAsync),
         ];
-        var shown = tabs.FirstOrDefault(tab => tab.Tab == visit["tab"], tabs[0]);
-        var offered = tabs.Where(tab => tab.IsOffered || tab.Tab == shown.Tab);
-        var menu = Tabs(shown.Name, [.. offered.Select(tab => (tab.Name, AddressOf(visit, tab.Tab)))]);
+        var shown = tabs.FirstOrDefault(tab => tab.Id == visit["tab"], defaultValue: tabs[0]);
+        var offered = tabs.Where(tab => tab.IsOffered || tab.Id == shown.Id);
+        var menu = Tabs(shown.Name, [.. offered.Select(tab => (tab.Name, AddressOf(visit, tab.Id)))]);
         return new Page(PeoplePage.Section, name, Join(menu, await CardAsync(shown.Name, () => shown.Show(visit, application))))
         {
             Parent = ("Applications", "applications"),
@@ -122,7 +122,7 @@ internal static class ApplicationPage
             $"<p>{purpose}, {Link(ShownCluster.AddressOf(application.Text("Cluster"), "users"), "log in to the cluster")} as an admin or an auditor.</p>"
         );
 
-    // Returns null if the application has no crypto user, or the person has no login that may ask.
+    // Returns null if the application has no crypto user, or the person lacks an admin's or auditor's cluster login.
     private static async Task<(Credential[] Credentials, WireUserKey[] Keys)?> AskHsmAsync(Visit visit, JsonObject application)
     {
         if (application["CryptoUser"] is null || ClusterLogin.Find(visit, application.Text("Cluster")) is not { IsOfficer: true, Client: var client })
@@ -135,7 +135,8 @@ internal static class ApplicationPage
             var name = application.Text("CryptoUser");
             var details = await AppDescription.AskHsmAsync(client, name, visit.Cancel);
             var users = (await client.ListUsersAsync(visit.Cancel)).Where(user => user.Name == name && (Role)user.Role == Role.CryptoUser);
-            return ([.. users.SelectMany(user => AppDescription.ListHsmCredentials(user, details, application.Moment("Revoked")))], details.Keys);
+            var credentials = users.SelectMany(user => AppDescription.ListHsmCredentials(user, details, application.Moment("Revoked")));
+            return ([.. credentials], details.Keys);
         }
         catch (Exception failed) when (failed is HsmRefusedException or HsmUnreachableException or RefusalException)
         {

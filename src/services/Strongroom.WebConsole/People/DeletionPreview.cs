@@ -7,7 +7,8 @@ internal static class DeletionPreview
 {
     private const int MaxShown = 20;
 
-    /// <summary>Asks to confirm a deletion. Null if it affects no key, is confirmed, or can't be previewed.</summary>
+    /// <summary>Shows the keys that a deletion affects, and asks for confirmation.</summary>
+    /// <returns>Null if the deletion affects no key, is already confirmed, or can't be previewed.</returns>
     /// <param name="kind">User or Role.</param>
     public static async Task<Reply?> AskAsync(Visit visit, string kind)
     {
@@ -41,7 +42,8 @@ internal static class DeletionPreview
 
         // The confirmation sends this hash back. If the effect has changed since, the person is asked again.
         var previewHash = Logins.Secrets.Hash($"{string.Concat(keys)}{warnings.Count}");
-        if ((keys is [] && warnings is []) || visit["seen"] == previewHash)
+        var hasNothingToShow = keys is [] && warnings is [];
+        if (hasNothingToShow || visit["seen"] == previewHash)
         {
             return null;
         }
@@ -94,13 +96,12 @@ internal static class DeletionPreview
     {
         var arn = key.Text("KeyArn");
         var region = arn.Split(':')[3];
-        return
-        [
-            Below((key.Text("Alias").OrNull() ?? arn).ShortName(), region),
-            NamedIn(key),
-            Join(key.Items("Access").Select(item => Join(When(IsSession(item), Quiet(KeyAccessTable.NameOf(visit, item))), KeyAccessTable.Permissions(item)))),
-        ];
+        return [Below((key.Text("Alias").OrNull() ?? arn).ShortName(), region), NamedIn(key), Join(key.Items("Access").Select(RenderAccess))];
 
-        static bool IsSession(JsonNode entry) => entry.Text("Principal").Contains(":assumed-role/", StringComparison.Ordinal);
+        Html RenderAccess(JsonNode entry)
+        {
+            var isRoleSession = entry.Text("Principal").Contains(":assumed-role/", StringComparison.Ordinal);
+            return Join(When(isRoleSession, Quiet(KeyAccessTable.NameOf(visit, entry))), KeyAccessTable.Permissions(entry));
+        }
     }
 }

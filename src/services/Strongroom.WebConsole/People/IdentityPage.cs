@@ -18,7 +18,7 @@ internal static class IdentityPage
     {
         var kind = PeoplePage.KindOf(visit);
         var name = visit.Id;
-        var kindInLowerCase = kind.ToLowerInvariant();
+        var noun = kind.ToLowerInvariant();
         var identity = await visit.IamAsync("Get" + kind, new() { [kind + "Name"] = name });
         Html[] groupLinks = [.. identity.Texts("Groups").Select(group => Link(PeoplePage.AddressOf("Group", group), group))];
         var facts = Facts(
@@ -29,7 +29,7 @@ internal static class IdentityPage
             ("Managed policies", identity.Texts("Attached") is [_, ..] attached ? Actions([.. attached.Select(arn => Id(arn))]) : null),
             ("Groups", When(groupLinks.Length > 0, Actions(groupLinks)))
         );
-        var parts = kind switch
+        var cardsOfKind = kind switch
         {
             "User" => Join(AccessKeys(name, identity), await CardAsync("Console login", () => RenderLoginAsync(visit, name))),
             "Group" => Members(name, identity),
@@ -38,14 +38,14 @@ internal static class IdentityPage
         var sessionsOfRole = $":{visit.Session.Person.Account}:assumed-role/{name}/";
         var userFilter = kind == "Role" ? sessionsOfRole : identity.Text("Arn");
         var hasActivity = kind != "Group" && await visit.MayAsync("cloudtrail:LookupEvents");
-        var fields = Join(Hint("All access that it has or gives ends at once."), Field.Confirmation(name));
+        var deleteWarning = Join(Hint("All access that it has or gives ends at once."), Field.Confirmation(name));
         var deleteAddress = PeoplePage.ChangeAddress(kind, "Delete" + kind, name);
-        var delete = Form.Danger($"Delete {kindInLowerCase}", $"Delete the {kindInLowerCase} {name}?", deleteAddress, fields);
-        return new Page(PeoplePage.Section, name, Join(Card("Details", facts), Policies(kind, name, identity), parts))
+        var delete = Form.Danger($"Delete {noun}", $"Delete the {noun} {name}?", deleteAddress, deleteWarning);
+        return new Page(PeoplePage.Section, name, Join(Card("Details", facts), Policies(kind, name, identity), cardsOfKind))
         {
             Parent = (kind + "s", To("people", ("kind", kind))),
             Actions = [When(hasActivity, LinkButton(To("activity", ("user", userFilter)), "Activity")), delete],
-            Commands = [$"strongroom iam {kindInLowerCase} show {ShellWord.Quote(name)}", "strongroom iam policy list --json"],
+            Commands = [$"strongroom iam {noun} show {ShellWord.Quote(name)}", "strongroom iam policy list --json"],
         };
     }
 

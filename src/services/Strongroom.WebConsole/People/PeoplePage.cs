@@ -28,35 +28,37 @@ internal static class PeoplePage
 
     public static async Task<Html> MenuAsync(Visit visit, string current)
     {
-        var offered = await Task.WhenAll(Lists.Select(async list => list.Name == current || await visit.MayAsync(list.Permission)));
-        return Tabs(current, [.. Lists.Where((_, index) => offered[index]).Select(list => (list.Name, list.Address))]);
+        var isVisible = await Task.WhenAll(Lists.Select(async list => list.Name == current || await visit.MayAsync(list.Permission)));
+        return Tabs(current, [.. Lists.Where((_, index) => isVisible[index]).Select(list => (list.Name, list.Address))]);
     }
 
     public static async Task<Reply> ShowAsync(Visit visit)
     {
         var kind = KindOf(visit);
-        var word = kind.ToLowerInvariant();
+        var noun = kind.ToLowerInvariant();
         var list = await CardAsync($"{kind}s of account {visit.Session.Person.Account}", async () =>
         {
-            var all = (await visit.IamAsync($"List{kind}s", []))
+            var matching = (await visit.IamAsync($"List{kind}s", []))
                 .Items("Items")
                 .Where(item => item.Text("Name").Contains(visit["text"], StringComparison.OrdinalIgnoreCase))
                 .ToArray();
             var skip = visit.IsSet("skip") ? visit.Number("skip") : 0;
-            var rows = all.Skip(skip)
+            var hasNextPage = matching.Length - skip > PageSize;
+            var rows = matching
+                .Skip(skip)
                 .Take(PageSize)
                 .Select(item => new[] { Link(AddressOf(kind, item.Text("Name")), item.Text("Name")), Id(item.Text("Arn")), Time(item.Moment("Created")) });
             return Join(
                 Form.Filter("people", Field.Hidden("kind", kind), Field.Optional("Name", "text", visit["text"])),
-                Table(kind == "Group" ? ["Name", "ARN"] : ["Name", "ARN", "Created"], rows, $"No {word}s were found."),
-                Pager(skip > 0 ? Address(0) : null, all.Length - skip > PageSize ? Address(skip + PageSize) : null)
+                Table(kind == "Group" ? ["Name", "ARN"] : ["Name", "ARN", "Created"], rows, $"No {noun}s were found."),
+                Pager(skip > 0 ? Address(0) : null, hasNextPage ? Address(skip + PageSize) : null)
             );
         });
         var trust = When(kind == "Role", Field.Editor("Trust policy", "document", DefaultTrust(visit), rows: 12, "It names who may assume the role."));
         return new Page(Section, Section, Join(await MenuAsync(visit, kind + "s"), list))
         {
-            Actions = [Form.Dialog($"Create {word}", $"Create a {word}", ChangeAddress(kind, "Create" + kind), Field.Text("Name", "id"), trust)],
-            Commands = [$"strongroom iam {word} list"],
+            Actions = [Form.Dialog($"Create {noun}", $"Create a {noun}", ChangeAddress(kind, "Create" + kind), Field.Text("Name", "id"), trust)],
+            Commands = [$"strongroom iam {noun} list"],
         };
 
         string Address(int skip) => To("people", ("kind", kind), ("text", visit["text"]), ("skip", skip.ToString(CultureInfo.InvariantCulture)));

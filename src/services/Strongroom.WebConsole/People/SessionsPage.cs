@@ -26,12 +26,13 @@ internal static class SessionsPage
     {
         var effect = Hint("Its cluster logins and waiting changes end too. The person can log in again.");
         var end = Form.Danger("End session", $"End this session of {session.Person.Name}?", To("sessions/end", session.Id), effect);
+        var completedLogins = session.Clusters.Where(login => login.Value.Challenge is null);
         return
         [
             Below(session.Person.Name, session == visit.Session ? "this session" : ""),
             Below(Time(session.Began), $"with {session.Method}"),
             Id(session.Client),
-            Join(session.Clusters.Where(login => login.Value.Challenge is null).Select(login => H($"<div>{login.Value.User} in {login.Key}</div>"))),
+            Join(completedLogins.Select(login => H($"<div>{login.Value.User} in {login.Key}</div>"))),
             When(session != visit.Session, end),
         ];
     }

@@ -26,6 +26,7 @@ internal static class Assets
         using var resource = typeof(Assets).Assembly.GetManifestResourceStream(name)!;
         var content = new byte[resource.Length];
         resource.ReadExactly(content);
-        return ($"{name}?v={Convert.ToHexStringLower(SHA256.HashData(content))[..12]}", new Download(name, type, content));
+        var version = Convert.ToHexStringLower(SHA256.HashData(content))[..12];
+        return ($"{name}?v={version}", new Download(name, type, content));
     }
 }

@@ -38,7 +38,8 @@ internal static class Authorizer
             throw new RefusedException($"'{region}' is not the name of a region, such as {visit.Site.Region}.");
         }
 
-        if (visit.NamedRegion is null && visit.Session.HasChangedRegion && access.IsRegional && !HttpMethods.IsGet(visit.Http.Request.Method))
+        var changesRegionalData = access.IsRegional && !HttpMethods.IsGet(visit.Http.Request.Method);
+        if (changesRegionalData && visit.NamedRegion is null && visit.Session.HasChangedRegion)
         {
             throw new RefusedException("Nothing was changed, because this form does not name its region. Load the page again.");
         }
@@ -47,7 +48,7 @@ internal static class Authorizer
     // Runs a route that is logged as an operation. The server of the APIs checks the permission and writes the event.
     private static async Task<Reply> RunOperationAsync(Visit visit, ConsoleRoute route, string loggedAction, string? permission, JsonObject input)
     {
-        // The server of the APIs decides whether RunRouteAsync runs. That function sets one of these two.
+        // RunRouteAsync sets one of these two. Both stay null if the API server does not let it run.
         Reply? reply = null;
         RefusedException? refusal = null;
         visit.EventName = loggedAction.Split(':')[1];
@@ -80,7 +81,7 @@ internal static class Authorizer
             }
             catch (Exception failure)
             {
-                // Every failure is logged as the operation's outcome, and then thrown again.
+                // Return the failure as an outcome, so that it is logged. The outer method throws it afterwards.
                 refusal = Failures.Explain(visit, failure);
                 var isInterrupted = failure is HsmUnreachableException or OperationCanceledException;
                 var code = refusal.Code.OrNull() ?? "InvalidInput";

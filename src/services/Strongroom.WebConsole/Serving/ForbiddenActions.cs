@@ -10,18 +10,23 @@ namespace Strongroom.WebConsole.Serving;
 /// </summary>
 internal static partial class ForbiddenActions
 {
-    /// <summary>Disables forbidden buttons. The pattern can't match user text, because that is escaped.</summary>
+    /// <summary>Disables the buttons that the person may not use. User text is escaped, so it can't match.</summary>
     public static async Task<string> DisableAsync(string page, Visit visit)
     {
         Dictionary<string, string?> reasonCache = [];
         Queue<string> replacements = []; // Computed first, because the callback of Regex.Replace can't await.
-        var formAction = ""; // of the last form that was opened
+        var formAction = ""; // The address of the enclosing form.
         foreach (Match match in FormOrButton().Matches(page))
         {
             var needs = match.Groups["needs"];
             var isButton = needs.Success;
-            formAction = isButton ? formAction : match.Groups["form"].Value;
-            var address = WebUtility.HtmlDecode(needs.Value.OrNull() ?? formAction); // An empty value means the form.
+            if (!isButton)
+            {
+                formAction = match.Groups["form"].Value;
+            }
+
+            // A button's data-needs attribute has its address. If that is empty, the button submits its form.
+            var address = WebUtility.HtmlDecode(needs.Value.OrNull() ?? formAction);
             var reason = isButton && visit.IsInRegion ? await FindDenialReasonAsync(visit, address, reasonCache) : null;
             var enabled = match.Value.Replace($" data-needs=\"{needs.Value}\"", "", StringComparison.Ordinal);
             replacements.Enqueue(reason is null ? enabled : RenderDisabledButton(match.Groups["text"].Value, reason).ToString());
@@ -44,7 +49,7 @@ internal static partial class ForbiddenActions
             return null;
         }
 
-        // The member of the API's request that names the resource, and its value.
+        // Find the resource's name, and the request member in which the API expects it.
         var (member, name) = path.Split('/')[0] switch
         {
             "key" => ("KeyId", QueryValue("id")),

@@ -54,7 +54,7 @@ internal sealed class Gate(Site site)
         }
         catch (Exception failure)
         {
-            // The person sees every failure, and the log gets the cause of those that are not expected.
+            // Explain returns the message for the person. It also logs the cause of an unexpected failure.
             var refusal = Failures.Explain(visit, failure);
             if (http.Response.HasStarted)
             {
@@ -78,9 +78,9 @@ internal sealed class Gate(Site site)
     {
         visit.Http.Response.StatusCode = status;
 
-        // "-" matches no section. Unlike an empty name, it keeps the menu.
+        // The section "-" shows the menu with no entry selected. An empty section would hide the menu.
         return HttpMethods.IsGet(visit.Http.Request.Method)
-            ? new Page("-", title, Join(body, When(!visit.IsLoggedIn, $"<p>{Link("login", "Go to the login")}</p>")))
+            ? new Page(Section: "-", title, Join(body, When(!visit.IsLoggedIn, $"<p>{Link("login", "Go to the login")}</p>")))
             : new Fragment(body);
     }
 
@@ -106,7 +106,7 @@ internal sealed class Gate(Site site)
     }
 
     // Reads through RequestBody, which limits the memory of all unfinished forms. The console has no multipart forms.
-    private static async Task<IFormCollection> ReadFormAsync(HttpRequest request, bool isOpen)
+    private static async Task<IFormCollection> ReadFormAsync(HttpRequest request, bool isAnonymous)
     {
         var isForm = request.ContentType?.StartsWith("application/x-www-form-urlencoded", StringComparison.OrdinalIgnoreCase) == true;
         if (HttpMethods.IsGet(request.Method) || !isForm)
@@ -114,19 +114,19 @@ internal sealed class Gate(Site site)
             return FormCollection.Empty;
         }
 
-        if (isOpen)
+        if (isAnonymous)
         {
             request.HttpContext.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = MaxAnonymousFormBytes;
         }
 
         var body = await RequestBody.ReadAsync(request)
-            ?? throw new RefusedException($"The form has more than {(isOpen ? MaxAnonymousFormBytes : RequestBody.Limit) / 1024} KiB. Shorten its text.");
+            ?? throw new RefusedException($"The form has more than {(isAnonymous ? MaxAnonymousFormBytes : RequestBody.Limit) / 1024} KiB. Shorten its text.");
         using var reader = new FormReader(Encoding.UTF8.GetString(body));
         return new FormCollection(reader.ReadForm());
     }
 
-    // Removes the console's URL prefix, unless a proxy already did. A path that is a route stays as it is,
-    // because the prefix may have the name of a route.
+    // Returns the path without the console's URL prefix. A proxy may have removed the prefix already.
+    // The prefix may equal a route's name, so a path that already matches a route is not shortened.
     private string PathOf(HttpRequest request)
     {
         if (request.Path.Value?.TrimStart('/') is { } whole && Routes.All.Any(route => route.Path == whole))
@@ -152,13 +152,13 @@ internal sealed class Gate(Site site)
 
         if (route is { Access.Kind: RouteAccess.Guard.Open })
         {
-            visit.Form = await ReadFormAsync(request, isOpen: true);
+            visit.Form = await ReadFormAsync(request, isAnonymous: true);
             return await route.Run(visit);
         }
 
         if (!visit.IsLoggedIn && route is not null)
         {
-            await AddressLogin.ContinueScriptAsync(visit);
+            await AddressLogin.ContinueScriptAsync(visit); // This may log the visitor in.
         }
 
         if (!visit.IsLoggedIn || !await Withdrawals.CheckAsync(site, visit.Session, visit.Calls, visit.Cancel))
@@ -178,7 +178,7 @@ internal sealed class Gate(Site site)
             );
         }
 
-        visit.Form = await ReadFormAsync(request, isOpen: false);
+        visit.Form = await ReadFormAsync(request, isAnonymous: false);
         return await Authorizer.RunAsync(visit, route);
     }
 

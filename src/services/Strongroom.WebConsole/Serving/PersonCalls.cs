@@ -38,8 +38,8 @@ internal sealed class PersonCalls(Site site, BrowserSession session, string addr
         return DelegationSocket.AskAsync(site.Files.Socket, call with { Kind = DelegatedKind.RefusedLogin }, operation: null, CancellationToken.None);
     }
 
-    private DelegatedCall CreateCall(string name, JsonObject input, string region) =>
-        new(session.Person.Id, session.Person.SessionName, session.Began, name.Split(':')[0], name.Split(':')[1], Aws.Members.Compact(input))
+    private DelegatedCall CreateCall(string action, JsonObject input, string region) =>
+        new(session.Person.Id, session.Person.SessionName, session.Began, action.Split(':')[0], action.Split(':')[1], Aws.Members.Compact(input))
         {
             Address = address,
             IsSecure = site.Settings.PublicAddress.Scheme == Uri.UriSchemeHttps,

@@ -8,7 +8,7 @@ internal sealed class RouteAccess
 {
     private RouteAccess(Guard kind, string[] permissions, QuorumService? quorum, string reason, string? logged)
     {
-        if (permissions.Length == 0 || quorum is null)
+        if (permissions.Length == 0 || quorum is null) // A route that lacks either protection must say why.
         {
             ArgumentException.ThrowIfNullOrWhiteSpace(reason);
         }
@@ -69,6 +69,9 @@ internal sealed class RouteAccess
 
     public static RouteAccess Cluster(string permission, string logged, QuorumService quorum) => new(Guard.Cluster, [permission], quorum, reason: "", logged);
 
-    public bool AllowsCall(string api, string operation) =>
-        Kind != Guard.Open && (DelegatedCall.IsReadOnly(operation) || (Kind == Guard.Api && Permissions.Contains($"{api}:{operation}")));
+    public bool AllowsCall(string api, string operation)
+    {
+        var isDeclared = Kind == Guard.Api && Permissions.Contains($"{api}:{operation}");
+        return Kind != Guard.Open && (DelegatedCall.IsReadOnly(operation) || isDeclared);
+    }
 }

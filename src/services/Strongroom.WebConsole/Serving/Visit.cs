@@ -73,7 +73,7 @@ internal sealed class Visit(Site site, HttpContext http, string path, RouteAcces
 
     public PersonCalls CallsOf(BrowserSession person) => new(site, person, Client, http.Request.Headers.UserAgent);
 
-    /// <summary>Pages may read from a cluster's HSMs. A form may reach them only after its permission for the cluster was checked.</summary>
+    /// <summary>Allows access to a cluster's HSMs for any GET. Other routes must name a cluster permission.</summary>
     public void RequireClusterAccess()
     {
         if (!HttpMethods.IsGet(http.Request.Method) && access?.Kind != RouteAccess.Guard.Cluster)
@@ -132,12 +132,12 @@ internal sealed class Visit(Site site, HttpContext http, string path, RouteAcces
     /// <summary>Returns false only if the person certainly lacks a permission. This does not authorise anything.</summary>
     public async Task<bool> MayAsync(string permission) => await Calls.ForecastAsync(permission, [], Region, Cancel) is not { IsDenial: true };
 
-    /// <summary>Returns null if the call is refused. For data that only makes a form easier to fill in.</summary>
+    /// <summary>Calls an API for optional data, such as suggestions in a form. Null if the call is refused.</summary>
     public async Task<JsonObject?> TryAsync(string api, string operation, JsonObject input, string? region = null)
     {
         try
         {
-            // Skip a KMS call that would fail: it would log a refusal, or wait for seconds if the KMS is down.
+            // Ask first whether a KMS call would fail. A failing call logs a refusal, or takes seconds if the KMS is down.
             var refusal =
                 api == "kms"
                     ? await Calls.ForecastAsync($"kms:{operation}", new() { ["KeyId"] = input.Text("KeyId").OrNull() }, region ?? Region, Cancel)

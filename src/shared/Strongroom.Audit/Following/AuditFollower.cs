@@ -43,7 +43,7 @@ public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : 
 
     public void Dispose() => _compressed?.Dispose();
 
-    // A segment that was compressed or deleted has no part to read, and is finished too.
+    // The feed returns null for a segment that was compressed or deleted. Such a segment is finished too.
     private async ValueTask<bool> IsSegmentFinishedAsync(CancellationToken cancel) =>
         await feed.ReadAsync(Segment, _offset, cancel) is null or { IsFinished: true };
 
@@ -105,7 +105,7 @@ public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : 
         }
     }
 
-    // Ignores a read failure if there are items to return first. The next call then tries again.
+    // If the caller already has items to return, a read failure only gives false. The next call tries again.
     private async ValueTask<bool> FetchOrDeferFailureAsync(bool hasItems, CancellationToken cancel)
     {
         try

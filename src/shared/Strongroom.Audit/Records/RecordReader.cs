@@ -53,9 +53,23 @@ public static class RecordReader
     private static OpeningRecord ReadOpening(ref Cursor at)
     {
         var version = at.U32();
-        return version == RecordLayout.Version
-            ? new OpeningRecord(version, at.U32(), at.U32(), at.U64(), at.Time(), at.Digest(), at.Digest(), new Guid(at.Bytes(16)), at.Text(), at.Text())
-            : throw new AuditFormatException("a segment has another version of the format");
+        if (version != RecordLayout.Version)
+        {
+            throw new AuditFormatException("a segment has another version of the format");
+        }
+
+        return new OpeningRecord(
+            version,
+            Segment: at.U32(),
+            Reboot: at.U32(),
+            FirstSequence: at.U64(),
+            Time: at.Time(),
+            Before: at.Digest(),
+            SignerSha256: at.Digest(),
+            HostBoot: new Guid(at.Bytes(16)),
+            Cluster: at.Text(),
+            Hsm: at.Text()
+        );
     }
 
     private static EventRecord ReadEvent(ref Cursor at)

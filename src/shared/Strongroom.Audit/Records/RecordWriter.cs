@@ -97,7 +97,11 @@ public static class RecordWriter
     }
 
     /// <summary>Writes the value of the hash chain into a mark, after its sequence and time (8 bytes each).</summary>
-    public static void PatchMark(Span<byte> mark, in AuditDigest chain) => ((ReadOnlySpan<byte>)chain).CopyTo(mark[(RecordLayout.PrefixSize + 16)..]);
+    public static void PatchMark(Span<byte> mark, in AuditDigest chain)
+    {
+        const int ChainOffset = RecordLayout.PrefixSize + 8 + 8;
+        ((ReadOnlySpan<byte>)chain).CopyTo(mark[ChainOffset..]);
+    }
 
     public static int Head(Span<byte> to, HeadRecord record)
     {

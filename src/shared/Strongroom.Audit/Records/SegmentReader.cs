@@ -67,7 +67,8 @@ public sealed class SegmentReader(Stream stream) : IDisposable
         {
             if (!Fill(RecordLayout.Magic.Length))
             {
-                return _end == 0 ? SegmentStep.End : EndIfRestIsZero();
+                var isEmpty = _end == 0;
+                return isEmpty ? SegmentStep.End : EndIfRestIsZero();
             }
 
             if (!_buffer.AsSpan(0, RecordLayout.Magic.Length).SequenceEqual(RecordLayout.Magic))

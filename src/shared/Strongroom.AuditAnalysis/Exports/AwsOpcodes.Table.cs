@@ -78,5 +78,5 @@ public static class AwsOpcodes
         new(name, OwnOpcodeBase | (int)operation, type, certificate);
 
     private static string ToUpperSnakeCase(string name) =>
-        string.Concat(name.Select((c, i) => i > 0 && char.IsUpper(c) ? "_" + c : char.ToUpperInvariant(c).ToString()));
+        string.Concat(name.Select((letter, index) => index > 0 && char.IsUpper(letter) ? "_" + letter : char.ToUpperInvariant(letter).ToString()));
 }

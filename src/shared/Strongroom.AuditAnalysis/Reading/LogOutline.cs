@@ -58,17 +58,18 @@ public sealed class LogOutline
         }
     }
 
-    /// <summary>Returns the periods for which the HSM has reported that it lost events, or did not log them.</summary>
+    /// <summary>Returns the periods whose events the HSM has reported as lost or not logged.</summary>
     /// <param name="left">When the HSM left its cluster. Null if it has not.</param>
     public IEnumerable<LogGap> FindLosses(DateTimeOffset? left)
     {
         AddNotable(_previous);
         AuditEntry? previous = null;
-        AuditEntry? openAlarm = null; // An alarm that logging has stopped, until an entry counts the missed events.
+        AuditEntry? openAlarm = null; // The alarm that logging has stopped. The next AuditRefusals entry closes it.
         DateTimeOffset? earlierRunEnded = null;
         foreach (var entry in _notable.Values)
         {
-            if (entry.Log.Reboot != previous?.Log.Reboot)
+            var hasRestarted = entry.Log.Reboot != previous?.Log.Reboot;
+            if (hasRestarted)
             {
                 // The log was full and the HSM restarted, so it will never report how many events are missing.
                 if (openAlarm is not null)

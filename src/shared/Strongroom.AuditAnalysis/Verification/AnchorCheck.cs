@@ -81,7 +81,7 @@ internal sealed class AnchorCheck(IReadOnlyList<X509Certificate2> certificates, 
         return Invariant($"the anchor (event {anchor.Sequence}, signed at {anchor.Time:yyyy-MM-ddTHH:mm:ss.ffffffZ}) matches this log");
     }
 
-    // The anchor is for an event before the first one of the log. A cut record must explain this, which is checked elsewhere.
+    // Whether the anchor's event is older than the log's first one. LogVerifier.Finish checks why those are missing.
     private static bool WasRemoved(AuditHead anchor, VerifierState state) => state.RequiredCut is not null && anchor.Sequence < state.RequiredCut.Through;
 
     private static bool WasLost(AuditHead anchor, VerifierState state) => state.Lost.Any(range => anchor.Sequence >= range.From && anchor.Sequence <= range.To);

@@ -21,7 +21,7 @@ internal sealed class CutCheck
 
     public void OnValidHead() => _signed = _marked;
 
-    /// <summary>Forgets the cuts that no head has signed. Call this at a hole: later heads do not cover them.</summary>
+    /// <summary>Forgets unsigned cuts. Call this where segments are missing: later heads can't prove those cuts.</summary>
     public void ForgetUnsigned()
     {
         _read = _signed;

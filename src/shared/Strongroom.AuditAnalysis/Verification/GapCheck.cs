@@ -19,15 +19,16 @@ internal sealed class GapCheck(VerifierState state)
     public void CheckRecovery(RecoveryRecord recovery)
     {
         var lastKnown = Math.Max(recovery.Known, recovery.Recovered);
+        // The gap must begin after the last recovered event, and end with the last event that the HSM knew of.
         var explainsGap = recovery.Recovered == state.GapFrom - 1 && lastKnown == state.NextSequence - 1;
         if (state.GapFrom is not null && !explainsGap)
         {
             ReportUnexplained();
         }
-        else if (state.Break is not null && state.Break.SegmentEnd - state.Break.Offset == recovery.TornBytes)
+        else if (state.Break is { } chainBreak && chainBreak.SegmentEnd - chainBreak.Offset == recovery.TornBytes)
         {
-            // The unreadable bytes are the torn write that the HSM has reported, so they are not a fault.
-            state.Findings.RemoveRange(state.Break.Findings, state.Findings.Count - state.Break.Findings);
+            // The unreadable bytes are the torn write that the HSM has reported. Withdraw the findings since the break.
+            state.Findings.RemoveRange(chainBreak.Findings, state.Findings.Count - chainBreak.Findings);
         }
 
         state.GapFrom = null;
@@ -49,9 +50,9 @@ internal sealed class GapCheck(VerifierState state)
     /// <summary>Reports a gap without a recovery record.</summary>
     public void ReportUnexplained()
     {
-        if (state.GapFrom < state.NextSequence)
+        if (state.GapFrom is { } firstMissing && firstMissing < state.NextSequence)
         {
-            state.AddFinding(DescribeRemoval(state.GapFrom.Value, state.NextSequence - 1));
+            state.AddFinding(DescribeRemoval(firstMissing, state.NextSequence - 1));
         }
         else
         {

@@ -22,10 +22,14 @@ public sealed record LogExcerpt(AuditDigest Before, IReadOnlyList<byte[]> Record
             while (reader.Next() == SegmentStep.Record)
             {
                 var record = RecordReader.Read(reader.Record);
+                var hasMatched = records.Count > 0;
                 if (record is OpeningRecord opening)
                 {
                     log = opening;
-                    chain = records.Count == 0 ? opening.Before : chain;
+                    if (!hasMatched)
+                    {
+                        chain = opening.Before;
+                    }
                 }
 
                 if (log is null || !RecordChain.TryExtend(chain, reader.Record, out var after))
@@ -40,14 +44,14 @@ public sealed record LogExcerpt(AuditDigest Before, IReadOnlyList<byte[]> Record
                     return new LogExcerpt(chainBeforeMatch, records[..count], signedHead);
                 }
 
-                if (record is MarkRecord && records.Count > 0)
+                if (record is MarkRecord && hasMatched)
                 {
                     countsByMark[chain] = records.Count;
                 }
 
-                if (records.Count > 0 || matches(record))
+                if (hasMatched || matches(record))
                 {
-                    chainBeforeMatch = records.Count == 0 ? chain : chainBeforeMatch;
+                    chainBeforeMatch = hasMatched ? chainBeforeMatch : chain;
                     records.Add(reader.Record[..^RecordLayout.TagSize].ToArray());
                 }
 

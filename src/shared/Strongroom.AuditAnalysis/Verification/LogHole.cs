@@ -11,7 +11,7 @@ public sealed record LogHole(AuditHead? Before, OpeningRecord After)
 
     public bool Contains(ulong sequence) => sequence >= First && sequence <= Last;
 
-    /// <summary>A copy can't show whether the events still exist elsewhere, so the cause is always <see cref="GapCause.Unreachable"/>.</summary>
+    /// <summary>The cause is always <see cref="GapCause.Unreachable"/>: the events may still exist elsewhere.</summary>
     internal LogGap ToGap() =>
         LogGap.Of(
             After.Hsm,

@@ -41,7 +41,8 @@ public sealed class LogVerifier
             return report;
         }
 
-        // Try again, and accept holes if later signed cuts show that their segments were moved to the repository.
+        // The log has signed records of segments that the HSM deleted (cuts). Verify again, and allow missing segments
+        // (holes). That result counts only if the cuts show that every missing segment is in the backup repository.
         var lenient = new LogVerifier(certificates, anchors);
         lenient._state.AllowsHoles = true;
         var withHoles = lenient.Run(directory);
@@ -64,7 +65,8 @@ public sealed class LogVerifier
         {
             // The HSM creates the file of the next segment in advance, and deletes it when it stops. So the last file can be empty or gone.
             var mayBeReserved = i > 0 && i == files.Count - 1;
-            if (!mayBeReserved || new FileInfo(files[i].Path) is { Exists: true, Length: > 0 })
+            var isUnused = mayBeReserved && new FileInfo(files[i].Path) is not { Exists: true, Length: > 0 };
+            if (!isUnused)
             {
                 CheckSegment(files[i]);
             }
@@ -241,11 +243,12 @@ public sealed class LogVerifier
         }
 
         _anchors.Report(_state);
+        var missingParts = _state.Holes.Prepend(_state.MissingStart).OfType<LogHole>(); // MissingStart may be null.
         return new VerificationReport(_state.LastGoodHead, _state.NextSequence - 1, _state.Findings, _state.Notes)
         {
             HasLostEvents = _state.Lost.Count > 0,
             Holes = _state.Holes,
-            Gaps = [.. _state.Holes.Prepend(_state.MissingStart).OfType<LogHole>().Select(hole => hole.ToGap())],
+            Gaps = [.. missingParts.Select(hole => hole.ToGap())],
         };
     }
 

@@ -43,7 +43,7 @@ internal sealed class SegmentOrder(VerifierState state, IReadOnlyList<X509Certif
 
         if (opening.Segment > 1)
         {
-            // The earlier segments are missing. Finish reports that, unless a cut record explains it.
+            // Earlier segments are missing. LogVerifier.Finish reports that, unless the HSM has logged their deletion.
             state.MissingStart = new(Before: null, After: opening);
             state.RequiredCut = new CutRecord(opening.Segment - 1, opening.FirstSequence - 1, opening.Before, default, Reason: "");
             state.NextSequence = opening.FirstSequence;
@@ -83,7 +83,7 @@ internal sealed class SegmentOrder(VerifierState state, IReadOnlyList<X509Certif
         }
         else if (state.Break is not null && opening.Before == state.Break.Chain)
         {
-            // The HSM also read the log only up to here; its recovery record must confirm this.
+            // The HSM resumed at the point where the previous segment breaks off. Its recovery record must confirm this.
             state.IsChainKnown = true;
             state.NextSequence = state.Break.Expected;
         }
@@ -111,7 +111,7 @@ internal sealed class SegmentOrder(VerifierState state, IReadOnlyList<X509Certif
         gaps.RecordGap(opening);
     }
 
-    // The evidence's verify-logs.py looks for the beginning of this note.
+    // Keep the note's first words: the script verify-logs.py in evidence packages searches for them.
     private void RecordHole(LogHole hole)
     {
         state.Holes.Add(hole);

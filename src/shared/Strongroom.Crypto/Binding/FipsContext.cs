@@ -47,8 +47,11 @@ internal static unsafe partial class FipsContext
         _context = context;
     }
 
-    /// <summary>Configures libcrypto's default context like ours. <see cref="Load"/> has turned the host's openssl.cnf off.</summary>
-    /// <remarks>The provider "default" computes only what a caller asks for with "-fips". .NET does that for MD5, which S3 needs as a checksum.</remarks>
+    /// <summary>Loads the FIPS module into libcrypto's default context too. Call <see cref="Load"/> first.</summary>
+    /// <remarks>
+    /// Load turns off the host's openssl.cnf. The provider "default" is used only if a caller asks with "-fips".
+    /// .NET does that for MD5, which S3 needs as a checksum.
+    /// </remarks>
     public static void LoadAsDefault(string module, string configuration)
     {
         const nint DefaultContext = 0;

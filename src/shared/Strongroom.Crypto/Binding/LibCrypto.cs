@@ -42,10 +42,10 @@ internal static unsafe partial class LibCrypto
 
     private static nint CreateContext()
     {
-        // The first call that initialises libcrypto decides for the whole process whether openssl.cnf is read. Programs use this class
-        // before .NET's own cryptography, so that the host does not configure TLS either.
-        // This call also turns off libcrypto's exit handler. That handler frees everything while other threads may still sign, so a
-        // stopping process could crash.
+        // InitOptions turns off two things for the whole process:
+        // - Reading the host's openssl.cnf. Only the first initialisation decides this, so programs use this class
+        //   before .NET's own cryptography.
+        // - libcrypto's exit handler. It would free everything while other threads still sign, and could crash them.
         if (OPENSSL_init_crypto(InitOptions, 0) != 1)
         {
             throw Failure("OPENSSL_init_crypto");

@@ -41,7 +41,8 @@ public static unsafe class Ccm
         fixed (byte* input = ciphertext)
         fixed (byte* result = output)
         {
-            var context = CreateContext(key, nonce, associated, output.Length, ciphertext.Length - output.Length, input + output.Length);
+            var tagSize = ciphertext.Length - output.Length;
+            var context = CreateContext(key, nonce, associated, output.Length, tagSize, tag: input + output.Length);
             using var contextOwner = new NativeOwner(context, LibCrypto.EVP_CIPHER_CTX_free);
             int written;
             var scratch = stackalloc byte[16]; // replaces the null pointer of an empty message
@@ -58,8 +59,8 @@ public static unsafe class Ccm
         }
     }
 
-    // Without a tag this starts an encryption, with a tag a decryption. The order of the calls is the one that libcrypto needs
-    // (EVP_EncryptInit(3), "CCM Mode").
+    // Starts a decryption if a tag is given, and otherwise an encryption.
+    // libcrypto needs the calls in this order (EVP_EncryptInit(3), "CCM Mode").
     private static nint CreateContext(ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> associated, int length, int tagSize, byte* tag)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(nonce.Length, MinNonceSize);

@@ -57,12 +57,13 @@ public sealed class CipherAlgorithm
 
     internal nint FetchHandle(int keyLength)
     {
-        // AES has three names, one for each key size. Triple DES has one.
-        var slot = (_names.Length, keyLength) switch
+        // _names has one name for each key size: three for AES, and one for triple DES.
+        var isAes = _names.Length == 3;
+        var slot = keyLength switch
         {
-            (3, 16) or (1, 24) => 0,
-            (3, 24) => 1,
-            (3, 32) => 2,
+            16 when isAes => 0,
+            24 => isAes ? 1 : 0,
+            32 when isAes => 2,
             _ => throw new ArgumentOutOfRangeException(nameof(keyLength), keyLength, "AES keys have 16, 24 or 32 bytes, triple DES keys 24."),
         };
         if (_fetched[slot] == 0)

@@ -30,7 +30,7 @@ public static unsafe class Hmac
     {
         var context = LibCrypto.Must(LibCrypto.EVP_MAC_CTX_new(Mac), "EVP_MAC_CTX_new");
 
-        // SP 800-131A, 10 allows short keys for verifying. The HSM decides about that, so a FIPS provider must not refuse them.
+        // SP 800-131A section 10 allows short keys for verifying. The HSM enforces that, so turn the FIPS check off.
         var keyCheckOff = 0;
         var isShortFipsKey = LibCrypto.FipsProvider && key.Length < MinApprovedKeySize;
         var parameters = stackalloc OsslParam[]

@@ -114,7 +114,12 @@ public sealed unsafe class EcCurve
             const int Uncompressed = 4;
             LibCrypto.Must(LibCrypto.EC_POINT_mul(_group, product, privateScalar, 0, 0, bigNumContext), "EC_POINT_mul");
             var written = LibCrypto.EC_POINT_point2oct(_group, product, Uncompressed, to, (nuint)point.Length, bigNumContext);
-            return written == (nuint)point.Length ? true : throw LibCrypto.Failure("EC_POINT_point2oct");
+            if (written != (nuint)point.Length)
+            {
+                throw LibCrypto.Failure("EC_POINT_point2oct");
+            }
+
+            return true;
         }
     }
 

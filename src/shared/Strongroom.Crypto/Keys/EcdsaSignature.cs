@@ -73,7 +73,7 @@ public static class EcdsaSignature
 
     private static ReadOnlySpan<byte> TakeElement(byte tag, ref ReadOnlySpan<byte> rest)
     {
-        // The header has the tag and the length, which is always its last byte.
+        // The header is the tag and then the body's length. The long form has one more byte between them.
         var isLongForm = rest.Length > 2 && rest[1] == LengthInNextByte;
         var headerSize = isLongForm ? 3 : 2;
         var hasValidHeader = rest.Length >= headerSize && rest[0] == tag && (isLongForm || rest[1] <= 127);

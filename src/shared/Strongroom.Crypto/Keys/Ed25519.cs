@@ -64,7 +64,7 @@ public static unsafe class Ed25519
         }
     }
 
-    /// <summary>Verifies a signature. Returns false if the key is 0, because libcrypto has refused it.</summary>
+    /// <summary>Verifies a signature. The key may be 0 if libcrypto could not open it; the result is then false.</summary>
     internal static bool VerifyWith(nint key, string? properties, ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature)
     {
         var context = LibCrypto.EVP_MD_CTX_new();

@@ -38,9 +38,10 @@ public static class Ed25519Variant
         }
 
         var input = HashIfPrehash(form, data);
-        return form != Ed25519Form.Context
-            ? BouncyCastle25519.VerifyPrehash(signature.ToArray(), 0, publicKey.ToArray(), 0, context.ToArray(), input, 0)
-            : BouncyCastle25519.Verify(signature.ToArray(), 0, publicKey.ToArray(), 0, context.ToArray(), input, 0, input.Length);
+        // BouncyCastle takes each array with an offset, which is always 0 here.
+        return form == Ed25519Form.Context
+            ? BouncyCastle25519.Verify(signature.ToArray(), 0, publicKey.ToArray(), 0, context.ToArray(), input, 0, input.Length)
+            : BouncyCastle25519.VerifyPrehash(signature.ToArray(), 0, publicKey.ToArray(), 0, context.ToArray(), input, 0);
     }
 
     private static byte[] HashIfPrehash(Ed25519Form form, ReadOnlySpan<byte> data)

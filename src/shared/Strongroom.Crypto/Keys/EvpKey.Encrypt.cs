@@ -43,11 +43,11 @@ public sealed unsafe partial class EvpKey
         ArgumentOutOfRangeException.ThrowIfNotEqual(substitute.Length, size);
         using var message = SecretBuffer.Allocate(size);
         // False if the ciphertext is not a number below the modulus. This is not secret, because everybody can check it.
-        var isRead = DecryptAndUnpad(input, message, out var length);
+        var isInRange = DecryptAndUnpad(input, message, out var length);
 
-        // All bits are 1 if everything is correct, else 0. There must be no branch that depends on the plaintext.
-        var badPaddingMask = length >> 31;
-        var validMask = ~badPaddingMask & (sbyte)isAllowed[length & ~badPaddingMask] & (isRead ? -1 : 0);
+        // Masks select the result, because no branch may depend on the plaintext. All bits of a mask are 1 for true.
+        var badPaddingMask = length >> 31; // The length is -1 for wrong padding. The index below is then 0.
+        var validMask = ~badPaddingMask & (sbyte)isAllowed[length & ~badPaddingMask] & (isInRange ? -1 : 0);
         for (var index = 0; index < size; index++)
         {
             message.Span[index] = (byte)((message.Span[index] & validMask) | (substitute[index] & ~validMask));
@@ -57,7 +57,7 @@ public sealed unsafe partial class EvpKey
     }
 
     /// <summary>Decrypts RSAES-PKCS1-v1_5. Neither the result nor the time shows whether the padding was right.</summary>
-    /// <param name="output">As long as the modulus. It begins with a substitute, which the message replaces if the padding is right.</param>
+    /// <param name="output">As long as the modulus. Pass the substitute in it. A correctly padded message overwrites it.</param>
     /// <returns>The length of the message or of the substitute.</returns>
     public int DecryptPkcs1OrSubstitute(ReadOnlySpan<byte> input, Span<byte> output, int substituteLength)
     {
@@ -65,11 +65,11 @@ public sealed unsafe partial class EvpKey
         ArgumentOutOfRangeException.ThrowIfNotEqual(output.Length, size);
         using var message = SecretBuffer.Allocate(size);
         // False if the ciphertext is not a number below the modulus. This is not secret, because everybody can check it.
-        var isRead = DecryptAndUnpad(input, message, out var length);
+        var isInRange = DecryptAndUnpad(input, message, out var length);
 
-        // All bits are 1 if everything is correct, else 0. There must be no branch that depends on the plaintext.
-        var badPaddingMask = length >> 31;
-        var validMask = ~badPaddingMask & (isRead ? -1 : 0);
+        // Masks select the result, because no branch may depend on the plaintext. All bits of a mask are 1 for true.
+        var badPaddingMask = length >> 31; // The length is -1 for wrong padding.
+        var validMask = ~badPaddingMask & (isInRange ? -1 : 0);
         for (var index = 0; index < size; index++)
         {
             output[index] = (byte)((message.Span[index] & validMask) | (output[index] & ~validMask));
@@ -87,17 +87,17 @@ public sealed unsafe partial class EvpKey
         return hasValidPadding;
     }
 
-    // Runs RSA without padding, and then checks the padding separately. If libcrypto did both at once, version 3.2 and later (and older
-    // versions that distributions patched) would return a made-up plaintext for wrong padding, and failed decryptions could not be counted.
-    // Returns whether RSA itself has succeeded. A wrong padding shows only in the length, which is then -1.
+    // Returns false if the raw RSA operation fails. Sets length to -1 if the padding is wrong.
+    // The padding is checked in a separate step, so that failed decryptions can be counted. In a single step, libcrypto
+    // returns a made-up plaintext for wrong padding. It does so since version 3.2, and in some patched older versions.
     private bool DecryptAndUnpad(ReadOnlySpan<byte> input, SecretBuffer message, out int length)
     {
         var size = SignatureSize;
         using var encoded = SecretBuffer.Allocate(size);
-        var isRead = TryRunRsa(RsaEncryption.Raw, encrypts: false, input, encoded.Span, out _);
+        var isDecrypted = TryRunRsa(RsaEncryption.Raw, encrypts: false, input, encoded.Span, out _);
         length = LibCrypto.RSA_padding_check_PKCS1_type_2(message.Pointer, size, encoded.Pointer, size, size);
         LibCrypto.ERR_clear_error();
-        return isRead;
+        return isDecrypted;
     }
 
     private bool TryRunRsa(in RsaEncryption scheme, bool encrypts, ReadOnlySpan<byte> input, Span<byte> output, out int written)

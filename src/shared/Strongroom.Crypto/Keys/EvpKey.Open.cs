@@ -182,8 +182,8 @@ public sealed unsafe partial class EvpKey
         }
     }
 
-    // libcrypto writes a point in the form in which it was read. If the point was compressed, the key is opened again from its numbers, so
-    // that its attributes are like those of every other key. Null if the numbers do not fit the curve.
+    // libcrypto exports a point in the form in which it was imported. So a key with a compressed point is opened again
+    // from its numbers, and the original is disposed. Returns null if the numbers do not fit the curve.
     private static EvpKey? WithUncompressedPoint(EvpKey key, EcCurve curve)
     {
         if (!key.HasCompressedPoint())

@@ -63,6 +63,7 @@ public sealed unsafe partial class EvpKey
         var opened = OpenRawPublic(curve, point);
         if (curve == RawCurve.X25519)
         {
+            // The text only serves as a 32-byte key. Every private key detects a point of low order.
             using var anyPrivateKey = OpenRawPrivate(curve, "any private key finds low orders"u8);
             using var secret = anyPrivateKey.Agree(opened);
             if (secret is null)
@@ -97,7 +98,8 @@ public sealed unsafe partial class EvpKey
         using var seed = SecretBuffer.Allocate(RawCurve.KeySize);
         nuint length = 0;
 
-        // EVP_PKEY_get_raw_private_key frees a copy of the key without clearing it, and malloc does not overwrite the last 8 bytes of a freed block.
+        // Don't use EVP_PKEY_get_raw_private_key. It frees a copy of the key without clearing it, and malloc does not
+        // overwrite the last 8 bytes of a freed block.
         var result = LibCrypto.EVP_PKEY_get_octet_string_param(handle, "priv", seed.Pointer, RawCurve.KeySize, &length);
         LibCrypto.Must(result, "EVP_PKEY_get_octet_string_param(priv)");
         return seed.Move();

@@ -19,9 +19,10 @@ public sealed unsafe partial class EvpKey
         ArgumentOutOfRangeException.ThrowIfLessThan(signature.Length, SignatureSize);
         using var lease = new Lease(this);
         var ready = RentContext(scheme, verifies: false);
-        var derSize = scheme.Kind == SignatureKind.Ecdsa ? EcdsaSignature.MaxDerSize(SignatureSize / 2) : 0;
+        var isEcdsa = scheme.Kind == SignatureKind.Ecdsa;
+        var derSize = isEcdsa ? EcdsaSignature.MaxDerSize(SignatureSize / 2) : 0;
         Span<byte> der = stackalloc byte[derSize];
-        var output = der.IsEmpty ? signature : der;
+        var output = isEcdsa ? der : signature;
         var length = (nuint)output.Length;
         fixed (byte* from = input)
         fixed (byte* to = output)
@@ -34,7 +35,7 @@ public sealed unsafe partial class EvpKey
         }
 
         ReturnContext(ready);
-        if (!der.IsEmpty)
+        if (isEcdsa)
         {
             EcdsaSignature.FromDer(der[..(int)length], signature[..SignatureSize]);
         }
@@ -51,8 +52,9 @@ public sealed unsafe partial class EvpKey
         }
 
         using var lease = new Lease(this);
-        Span<byte> der = stackalloc byte[scheme.Kind == SignatureKind.Ecdsa ? EcdsaSignature.MaxDerSize(SignatureSize / 2) : 0];
-        var encoded = der.IsEmpty ? signature : der[..EcdsaSignature.ToDer(signature, der)];
+        var isEcdsa = scheme.Kind == SignatureKind.Ecdsa;
+        Span<byte> der = stackalloc byte[isEcdsa ? EcdsaSignature.MaxDerSize(SignatureSize / 2) : 0];
+        var encoded = isEcdsa ? der[..EcdsaSignature.ToDer(signature, der)] : signature;
         var ready = RentContext(scheme, verifies: true);
         fixed (byte* from = input)
         fixed (byte* given = encoded)
@@ -68,7 +70,7 @@ public sealed unsafe partial class EvpKey
         }
     }
 
-    // Takes a matching idle context, unless another thread is faster. Otherwise prepares a new one.
+    // Takes a matching context from the cache. Creates one if none matches, or if another thread takes it first.
     private ReadyContext RentContext(in SignatureScheme scheme, bool verifies)
     {
         for (var slot = 0; slot < IdleSlots; slot++)
@@ -94,7 +96,7 @@ public sealed unsafe partial class EvpKey
 
     private void ReturnContext(ReadyContext ready)
     {
-        // Uses an empty slot, or replaces another context. Otherwise contexts of a scheme that is no longer used would fill the cache.
+        // If no slot is empty, evict another context. Without eviction, contexts of unused schemes could fill the cache.
         for (var slot = 0; slot < IdleSlots; slot++)
         {
             if (Interlocked.CompareExchange(ref _idle[slot], ready, null) is null)

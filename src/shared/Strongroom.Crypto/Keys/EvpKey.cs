@@ -51,7 +51,7 @@ public sealed unsafe partial class EvpKey : SafeHandle
             return point;
         }
 
-        // The saved point is compressed. Build it from the coordinates, which are read as little-endian.
+        // The point is compressed, so build it from its coordinates. ReadNumber returns them little-endian.
         using var x = ReadNumber("qx", curve.Size);
         using var y = ReadNumber("qy", curve.Size);
         x.Span.Reverse();
@@ -61,7 +61,7 @@ public sealed unsafe partial class EvpKey : SafeHandle
 
     private bool HasCompressedPoint() => ReadSavedPoint(Curve!).Length < Curve!.PointSize;
 
-    // The point has the form in which libcrypto received it.
+    // Returns the public point as it was imported: compressed or uncompressed.
     private byte[] ReadSavedPoint(EcCurve curve)
     {
         using var lease = new Lease(this);

@@ -14,7 +14,7 @@ public static class PairwiseConsistency
     public static void Test(PostQuantumParameterSet set, ReadOnlySpan<byte> seed, byte[] publicKey)
     {
         var consistent = set is MlDsaParameterSet signing
-            ? MlDsa.Verify(signing, publicKey, default, "pairwise"u8, MlDsa.Sign(signing, seed, default, deterministic: false, "pairwise"u8))
+            ? CanSignAndVerifyMlDsa(signing, seed, publicKey)
             : CanDecapsulate((MlKemParameterSet)set, seed, publicKey);
         if (!consistent)
         {
@@ -32,8 +32,9 @@ public static class PairwiseConsistency
         }
         else
         {
-            using var opened = EvpKey.OpenRawPublic(privateHalf.Raw, publicHalf.ReadRawPublic());
-            consistent = privateHalf.Raw == RawCurve.Ed25519 ? CanSignAndVerifyEd25519(privateHalf, opened) : CanAgree(privateHalf, opened, privateHalf.Raw);
+            using var publicOnly = EvpKey.OpenRawPublic(privateHalf.Raw, publicHalf.ReadRawPublic());
+            consistent =
+                privateHalf.Raw == RawCurve.Ed25519 ? CanSignAndVerifyEd25519(privateHalf, publicOnly) : CanAgree(privateHalf, publicOnly, privateHalf.Raw);
         }
 
         if (!consistent)
@@ -53,6 +54,12 @@ public static class PairwiseConsistency
         signature = signature[..signer.SignatureSize];
         signer.Sign(scheme, digest, signature);
         return verifier.Verify(scheme, digest, signature);
+    }
+
+    private static bool CanSignAndVerifyMlDsa(MlDsaParameterSet set, ReadOnlySpan<byte> seed, byte[] publicKey)
+    {
+        var signature = MlDsa.Sign(set, seed, context: default, deterministic: false, "pairwise"u8);
+        return MlDsa.Verify(set, publicKey, context: default, "pairwise"u8, signature);
     }
 
     private static bool CanSignAndVerifyEd25519(EvpKey signer, EvpKey verifier)

@@ -40,12 +40,12 @@ public sealed unsafe class RsaFactors : IDisposable
             return null;
         }
 
-        // The steps of SP 800-56B C.2: k * divisor is a small multiple of (p − 1)(q − 1), and b becomes p + q.
+        // This follows SP 800-56B C.2. k * divisor is a small multiple of (p − 1)(q − 1).
         var k = Subtract(Multiply(d, e), one);
         var divisor = Compute(gcd => BN_gcd(gcd, Subtract(n, one), k, _numbers), "BN_gcd");
         var (m, r) = Divide(Multiply(k, divisor), n);
         var (quotient, rest) = Divide(Subtract(n, r), Add(m, one));
-        var b = Add(quotient, one);
+        var b = Add(quotient, one); // p + q
         var fourN = Compute(shifted => BN_lshift(shifted, n, 2), "BN_lshift");
         var square = Multiply(b, b);
         if (BN_is_zero(rest) != 1 || BN_cmp(square, fourN) <= 0)
@@ -68,7 +68,9 @@ public sealed unsafe class RsaFactors : IDisposable
             return null;
         }
 
-        nint[] numbers = [p, q, Divide(d, Subtract(p, BN_value_one())).Remainder, Divide(d, Subtract(q, BN_value_one())).Remainder, inverse];
+        var dp = Divide(d, Subtract(p, BN_value_one())).Remainder;
+        var dq = Divide(d, Subtract(q, BN_value_one())).Remainder;
+        nint[] numbers = [p, q, dp, dq, inverse];
         var written = new List<SecretBuffer>();
         try
         {

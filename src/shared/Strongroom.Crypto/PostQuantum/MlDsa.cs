@@ -89,7 +89,7 @@ public static class MlDsa
 
         return signature.Length == set.SignatureSize
             && set.OpenPublic(publicKey) is { } key
-            && VerifyInternal(key, message, 0, message.Length, signature.ToArray());
+            && VerifyInternal(key, message, offset: 0, message.Length, signature.ToArray());
     }
 
     /// <summary>

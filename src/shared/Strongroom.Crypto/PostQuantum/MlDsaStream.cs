@@ -73,8 +73,15 @@ public sealed class MlDsaStream : IDisposable
     public byte[] Sign() => _native?.Sign(FinishRepresentative(), _isDeterministic) ?? Signer.GenerateSignature();
 
     /// <summary>Checks a signature of any length. The stream can't be used afterwards.</summary>
-    public bool Verify(ReadOnlySpan<byte> signature) =>
-        signature.Length == _set.SignatureSize && (_native?.Verify(FinishRepresentative(), signature) ?? Signer.VerifySignature(signature.ToArray()));
+    public bool Verify(ReadOnlySpan<byte> signature)
+    {
+        if (signature.Length != _set.SignatureSize)
+        {
+            return false;
+        }
+
+        return _native is null ? Signer.VerifySignature(signature.ToArray()) : _native.Verify(FinishRepresentative(), signature);
+    }
 
     /// <summary>Frees libcrypto's copy of the key, or drops the reference to BouncyCastle's.</summary>
     public void Dispose()

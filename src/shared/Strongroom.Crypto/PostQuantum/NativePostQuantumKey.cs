@@ -132,7 +132,7 @@ internal sealed unsafe class NativePostQuantumKey : SafeHandle
         return true;
     }
 
-    // libcrypto 3.0 can hold the keys of a newer FIPS module, but does not know the functions with which that module signs.
+    // Checking for the key type is not enough. With a newer FIPS module, libcrypto 3.0 opens keys but can't sign.
     private static bool CanSign(string name)
     {
         var signature = EVP_SIGNATURE_fetch(Context, name, Properties);

@@ -52,7 +52,7 @@ public static unsafe partial class SecretArena
     internal static byte* Allocate(int length)
     {
         Initialize();
-        var order = OrderOf(length);
+        var order = OrderOf(length); // A block of order n has MinSize << n bytes.
         lock (Gate)
         {
             var freeOrder = order;
@@ -68,7 +68,7 @@ public static unsafe partial class SecretArena
 
             var block = (byte*)FreeLists[freeOrder];
             RemoveFromFreeList(block, freeOrder);
-            while (freeOrder > order) // halves a larger block, and frees the upper half each time
+            while (freeOrder > order) // Halve the block until it fits. Each upper half stays free.
             {
                 freeOrder--;
                 AddToFreeList(block + (MinSize << freeOrder), freeOrder);
@@ -87,7 +87,8 @@ public static unsafe partial class SecretArena
         {
             var order = (int)BlockStates[IndexOf(block)];
             _used -= MinSize << order;
-            while (order < Orders - 1) // merges the block with its buddy as long as that is free
+            // A block's buddy is the other half of the next larger block. Merge the two as long as the buddy is free.
+            while (order < Orders - 1)
             {
                 var buddy = Base + ((block - Base) ^ (MinSize << order));
                 if (BlockStates[IndexOf(buddy)] != (byte)(order | FreeFlag))
@@ -152,7 +153,7 @@ public static unsafe partial class SecretArena
     {
         var state = new byte[Size / MinSize];
         Array.Fill(state, Interior);
-        state[0] = Orders - 1 | FreeFlag; // The whole arena is one free block of the highest order.
+        state[0] = (Orders - 1) | FreeFlag; // The whole arena is one free block of the highest order.
         return state;
     }
 
@@ -194,13 +195,13 @@ public static unsafe partial class SecretArena
         return arena;
     }
 
-    // Raises the soft limit [0] to the hard one [1], which every process may do.
+    // Raises the soft limit to the hard limit. This needs no privilege.
     private static void RaiseLockLimit()
     {
         var limit = stackalloc ulong[2];
         if (getrlimit(Memlock, limit) == 0)
         {
-            limit[0] = limit[1];
+            limit[0] = limit[1]; // soft = hard
             _ = setrlimit(Memlock, limit);
         }
     }

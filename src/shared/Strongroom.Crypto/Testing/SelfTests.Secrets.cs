@@ -29,7 +29,7 @@ public static partial class SelfTests
     {
         var seed = new byte[32];
         Array.Fill(seed, (byte)0x2A);
-        var signature = MlDsa.Sign(MlDsaParameterSet.MlDsa44, seed, default, deterministic: true, "Hello world"u8);
+        var signature = MlDsa.Sign(MlDsaParameterSet.MlDsa44, seed, context: [], deterministic: true, "Hello world"u8);
         return Hash(DigestAlgorithm.Sha256, signature);
     }
 

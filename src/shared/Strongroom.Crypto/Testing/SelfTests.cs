@@ -105,7 +105,7 @@ public static partial class SelfTests
     {
         var output = new byte[16];
         var ciphertext = Convert.FromHexString("CEA7403D4D606B6E074EC5D3BAF39D18D0D1C8A799996BF0265B98B5D48AB919");
-        return Aead.TryOpen(new byte[32], new byte[12], default, ciphertext, output) ? output : [];
+        return Aead.TryOpen(key: new byte[32], nonce: new byte[12], associated: [], ciphertext, output) ? output : [];
     }
 
     private static byte[] CtrEncrypted()
@@ -117,7 +117,7 @@ public static partial class SelfTests
     private static byte[] CcmSealed()
     {
         var output = new byte[8];
-        Ccm.Seal(CcmKey, CcmNonce, CountingBytes.AsSpan(0, 8), [0x20, 0x21, 0x22, 0x23], output);
+        Ccm.Seal(CcmKey, CcmNonce, associated: CountingBytes.AsSpan(0, 8), plaintext: [0x20, 0x21, 0x22, 0x23], output);
         return output;
     }
 
@@ -159,7 +159,7 @@ public static partial class SelfTests
         var hash = Hash(DigestAlgorithm.Sha256, TwentyZeros);
         var modulus = Convert.FromHexString(PssPublicModulus);
         Array.Reverse(modulus); // EvpKey takes little-endian numbers.
-        using var key = EvpKey.OpenRsaPublic(modulus, [1, 0, 1]);
+        using var key = EvpKey.OpenRsaPublic(modulus, e: [1, 0, 1]); // 65537
         var scheme = SignatureScheme.Pss(DigestAlgorithm.Sha256, DigestAlgorithm.Sha256, 32);
         return EncodeBoolean(key.Verify(scheme, hash, Convert.FromHexString(PssSignature)));
     }
@@ -167,13 +167,13 @@ public static partial class SelfTests
     private static byte[] EcdsaVerified(EcCurve curve, DigestAlgorithm algorithm, string coordinates, string signature)
     {
         var hash = Hash(algorithm, "sample"u8);
-        using var key = EvpKey.OpenEcPublic(curve, [4, .. Convert.FromHexString(coordinates)]);
+        using var key = EvpKey.OpenEcPublic(curve, [4, .. Convert.FromHexString(coordinates)]); // 4: uncompressed
         return EncodeBoolean(key.Verify(SignatureScheme.Ecdsa, hash, Convert.FromHexString(signature)));
     }
 
     private static byte[] EcPairGenerated()
     {
-        using var key = EvpKey.GenerateEc(EcCurve.P256); // this already runs the pairwise consistency test
+        using var key = EvpKey.GenerateEc(EcCurve.P256); // Throws if the pairwise consistency test fails.
         return EncodeBoolean(isVerified: true);
     }
 

@@ -34,8 +34,8 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
     /// <exception cref="KeyFileException">The stored private key lacks a required attribute.</exception>
     public Task<ulong?> FindAsync(ImportTemplate wanted) => key.PublicKey is null ? FindSecretKeyAsync(wanted) : FindAsync(key.Class, wanted);
 
-    /// <summary>Stores the key and its public key, unless they are stored.</summary>
-    /// <param name="ofPublicKey">Null if no public key is wanted. By default, it gets the private key's label and id.</param>
+    /// <summary>Stores the key and its public key. Skips each that the HSM already has.</summary>
+    /// <param name="ofPublicKey">The public key's template, or null for no public key. Label and id default to the private key's.</param>
     /// <exception cref="KeyFileException">A stored key lacks a required attribute.</exception>
     public async Task<(ulong Key, ulong? PublicKey, bool IsNew)> StoreAsync(ImportTemplate wanted, ImportTemplate? ofPublicKey)
     {
@@ -82,7 +82,7 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
         await target.DestroyAsync(probe);
     }
 
-    /// <summary>Names the stored keys that make an imported key ambiguous, or that are copies of it.</summary>
+    /// <summary>Returns notes about other keys in the HSM: copies of the imported key, and keys with its label.</summary>
     public async Task<List<string>> DescribeOthersAsync(ulong stored)
     {
         List<string> notes = [];
@@ -113,9 +113,13 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
 
     private static WireAttribute Flag(ulong type, bool isOn) => new(type, BitConverter.GetBytes(isOn));
 
-    private Task<ulong> ImportAsync(ImportTemplate wanted) => target.ImportAsync(key, wanted.WithDefaults(Number(Cka.Class, key.Class), _typeAndValues[0]).All);
+    private Task<ulong> ImportAsync(ImportTemplate wanted)
+    {
+        var keyType = _typeAndValues[0];
+        return target.ImportAsync(key, wanted.WithDefaults(Number(Cka.Class, key.Class), keyType).All);
+    }
 
-    // Returns the CKA_ID of this key's stored certificate, by which programs pair the two. Empty if there is none.
+    // Returns the CKA_ID of this key's certificate in the HSM, or empty. Programs pair a key and a certificate by it.
     private async Task<byte[]> IdOfCertificateAsync()
     {
         if (key.PublicKey is null)
@@ -128,7 +132,7 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
         return hasCertificate ? id : [];
     }
 
-    // Returns a stored token key with this public key, or null. A key with another wanted label or id does not count.
+    // Returns a stored token key with this public key, or null. It must also have the label and id that are required.
     private async Task<ulong?> FindAsync(ulong keyClass, ImportTemplate wanted)
     {
         if (key.PublicKey is null || !wanted.IsOfTokenKey)
@@ -143,7 +147,7 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
             return null;
         }
 
-        // One extractable copy would be enough to export the key, so all must match.
+        // All copies must have the required attributes. For example, one extractable copy would allow an export.
         var matching = await target.FindAsync(new ImportTemplate(wanted.Required, sameKey).All);
         var different = copies.Except(matching).ToArray();
         if (different is [])
