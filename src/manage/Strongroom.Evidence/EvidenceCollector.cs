@@ -59,7 +59,7 @@ public sealed class EvidenceCollector(Layout? layout, string cluster, TimeProvid
         List<string> gaps = [];
         var state = await PresentState.ReadAsync(admin, cluster, Kms, gaps, time, cancel);
         var period = Period.Parse(Since, Until, state.Time);
-        var (machine, archive, rules) = layout is null
+        var (machine, archive, sentRules) = layout is null
             ? await AskMachineAsync(remote, period, folder.Draft, gaps, cancel)
             : (
                 await new MachineCollector(layout, cluster, Health, time).CollectAsync(period, folder.Draft, cancel),
@@ -84,7 +84,7 @@ public sealed class EvidenceCollector(Layout? layout, string cluster, TimeProvid
             );
         }
 
-        var report = ReportBuilder.Build(state, history, machine, Rules ?? rules ?? KeyRuleFile.None, gaps);
+        var report = ReportBuilder.Build(state, history, machine, Rules ?? sentRules ?? KeyRuleFile.None, gaps);
         Write(folder, report, admin, seal);
         return (report, folder.Path);
     }

@@ -55,7 +55,7 @@ public sealed class EvidenceSender(Layout layout, HealthReader health, TimeProvi
     {
         Directory.CreateDirectory(folder, PrivateFile.OwnerOnlyDirectory);
 
-        // Other clusters can belong to other accounts, which must not learn about the whole deployment.
+        // Clusters can belong to different accounts. Only the KMS's cluster, or a sole one, sees the deployment.
         var clusters = DeploymentFile.Read(layout).Clusters;
         var seesDeployment = clusters.Length == 1 || query.Cluster == new KmsFiles(layout).Read()?.Cluster;
         List<string> gaps = seesDeployment ? [] : [Withheld];

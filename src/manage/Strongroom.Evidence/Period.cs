@@ -13,8 +13,8 @@ public sealed record Period(DateTimeOffset? Since, DateTimeOffset Until)
     /// <exception cref="RefusalException">A text is not a date or time, or the period is empty.</exception>
     public static Period Parse(string? since, string? until, DateTimeOffset now)
     {
-        var end = until is null ? now : TypedTime.ParseEnd(until, now) ?? throw NotATime("--until", until);
-        DateTimeOffset? start = since is null ? null : TypedTime.Parse(since, now) ?? throw NotATime("--since", since);
+        var end = until is null ? now : (TypedTime.ParseEnd(until, now) ?? throw NotATime("--until", until));
+        DateTimeOffset? start = since is null ? null : (TypedTime.Parse(since, now) ?? throw NotATime("--since", since));
         var period = new Period(start, end < now ? end : now);
         return period.Since >= period.Until
             ? throw new RefusalException($"The period is empty: --since {since} is not before {Format(period.Until)}.", "Give an earlier --since.")

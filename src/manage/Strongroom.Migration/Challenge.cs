@@ -3,6 +3,6 @@ namespace Strongroom.Migration;
 /// <summary>The data with which a moved key is verified.</summary>
 internal static class Challenge
 {
-    /// <summary>Returns three AES blocks. The fixed beginning keeps their signature from meaning anything to an application.</summary>
+    /// <summary>Returns 48 bytes. The fixed prefix ensures that no application accepts a signature of them.</summary>
     public static byte[] Create() => [.. "strongroom migrate checks a key:"u8, .. RandomNumberGenerator.GetBytes(16)];
 }

@@ -14,7 +14,9 @@ internal static class MigrationLock
         var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
-            socket.Bind(new UnixDomainSocketEndPoint($"\0strongroom-migrate-{Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(target)))}"));
+            // The lock is an abstract socket name, which the kernel releases when the process ends.
+            var targetHash = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(target)));
+            socket.Bind(new UnixDomainSocketEndPoint($"\0strongroom-migrate-{targetHash}"));
             return socket;
         }
         catch (SocketException taken) when (taken.SocketErrorCode == SocketError.AddressAlreadyInUse)

@@ -21,7 +21,7 @@ public sealed class MigrationReport(bool isDryRun, IProgress<ProgressReport>? pr
 
     internal void Warn(string text) => progress?.Warning(text);
 
-    /// <summary>Returns the items, and reports how many of them the caller has finished.</summary>
+    /// <summary>Yields the items, and reports progress as the caller iterates over them.</summary>
     /// <param name="doing">The step's name. Null for "Copying", or "Checking" in a dry run.</param>
     internal IEnumerable<T> Track<T>(IEnumerable<T> items, string? doing = null)
     {

@@ -13,7 +13,7 @@ public static class Migrations
     internal const int MaxSeedSize = 4 << 20;
 
     /// <summary>Imports the private keys and certificates of files into the HSM.</summary>
-    /// <param name="askPassphrase">Gets the path of an encrypted file, and returns the forms of its passphrase in UTF-8. The result is cleared.</param>
+    /// <param name="askPassphrase">Returns the UTF-8 forms of a file's passphrase. This method clears them.</param>
     public static async Task FromFilesAsync(
         IEnumerable<string> paths,
         FileImportOptions options,
@@ -62,7 +62,7 @@ public static class Migrations
         RequireFile(path, MaxSeedSize, "a seed file");
         using var heldLock = MigrationLock.Take($"{access.Endpoint} {access.Region}");
 
-        // These test keys are stored in the clear, so the fastest wrapping is enough.
+        // The seed file has these test keys in the clear anyway, so the fastest wrapping is enough.
         using var kms = new MigrationKms(access, time, cancel) { WrappingSpec = "RSA_2048" };
         try
         {

@@ -23,10 +23,12 @@ internal static class LoopDevices
         return deviceFolder is null ? null : $"/dev/{Path.GetFileName(deviceFolder)}";
     }
 
-    public static async Task<string> AddAsync(string volume) =>
-        (
-            await HostProgram.RunAsync("losetup", ["--find", "--show", "--offset", VolumeHeader.ContentOffset.ToString(CultureInfo.InvariantCulture), volume])
-        ).Trim();
+    public static async Task<string> AddAsync(string volume)
+    {
+        var offset = VolumeHeader.ContentOffset.ToString(CultureInfo.InvariantCulture);
+        var device = await HostProgram.RunAsync("losetup", ["--find", "--show", "--offset", offset, volume]);
+        return device.Trim();
+    }
 
     /// <summary>Removes a device as soon as it is no longer in use.</summary>
     public static Task RemoveAsync(string device) => HostProgram.RunAsync("losetup", ["--detach", device]);
@@ -64,7 +66,7 @@ internal static class LoopDevices
         return mounts.Contains(resolved);
     }
 
-    // proc(5): the mount point is the fifth field; type and source follow after a hyphen.
+    // In mountinfo (proc(5)), the fifth field is the mount point. A later "-" is followed by the type and the device.
     internal static string[] ParseMounts(IEnumerable<string> lines, string device)
     {
         var mounts =
@@ -90,8 +92,9 @@ internal static class LoopDevices
         }
     }
 
-    private static string Unescape(string path) =>
-        path.Replace(@"\040", " ", StringComparison.Ordinal)
+    private static string Unescape(string octalEscaped) =>
+        octalEscaped
+            .Replace(@"\040", " ", StringComparison.Ordinal)
             .Replace(@"\011", "\t", StringComparison.Ordinal)
             .Replace(@"\012", "\n", StringComparison.Ordinal)
             .Replace(@"\134", @"\", StringComparison.Ordinal);

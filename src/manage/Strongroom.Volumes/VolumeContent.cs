@@ -23,7 +23,7 @@ internal static class VolumeContent
     /// <summary>Returns the block device that the device mapper creates for a volume.</summary>
     public static string MappedDeviceOf(VolumeHeader volume) => $"/dev/mapper/{volume.Id}";
 
-    // The data key is random. So it does not need the many iterations that protect a password and take time.
+    // Uses few PBKDF2 iterations. Many would protect a password, but only cost time with a random data key.
     private static async Task FormatLuksAsync(VolumeHeader volume, string device, ReadOnlyMemory<byte> key)
     {
         string[] cipher = ["--type", "luks2", "--cipher", "aes-xts-plain64", "--key-size", "512"];
@@ -77,7 +77,7 @@ internal static class VolumeContent
             await HostProgram.RunAsync("mount", ["--bind", Path.Combine(root, EncryptedDirectory), mountPoint]);
         });
 
-    // The root of an ext4 file system can't be encrypted, so users get a directory in it. The root is only mounted during this work.
+    // Mounts the root of the file system while work runs. Users get only a subdirectory: ext4 can't encrypt its root.
     private static async Task WithRootMountedAsync(string device, Func<string, Task> work)
     {
         var root = Directory.CreateTempSubdirectory("strongroom-volume-").FullName;

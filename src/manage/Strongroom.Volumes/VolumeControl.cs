@@ -105,7 +105,7 @@ public sealed class VolumeControl(VolumeKeys kms)
         {
             if (!volume.IsFormatted)
             {
-                // Mark it as formatted before anybody can create files, because an unmarked volume is formatted again.
+                // Set IsFormatted before mounting. Otherwise a later attach could format it again, and erase files.
                 await VolumeContent.FormatAsync(volume, device, key);
                 (volume with { IsFormatted = true }).Write(file.SafeFileHandle, path);
             }

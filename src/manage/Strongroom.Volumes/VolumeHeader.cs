@@ -79,8 +79,8 @@ internal sealed record VolumeHeader(string Id, VolumeKind Kind, string Key, byte
     }
 
     /// <summary>
-    /// Writes the header and makes it durable. Only one byte differs between a formatted and an unformatted volume, so a power loss can't
-    /// leave a mixture of both.
+    /// Writes the header and makes it durable. Formatting changes only one byte of the header (is_formatted),
+    /// so a power loss during that write can't damage it.
     /// </summary>
     /// <exception cref="IOException">The header was not written.</exception>
     public void Write(SafeFileHandle file, string path)

@@ -13,7 +13,7 @@ public sealed class UnclaimedCluster(DeployedCluster cluster, NewHsm first, stri
 
     public string CommandToContinue => again;
 
-    /// <summary>Returns the cluster whose <c>cluster create</c> ended before it showed the code, or null.</summary>
+    /// <summary>Finds a cluster whose <c>cluster create</c> ended before it showed the activation code.</summary>
     /// <remarks>A cluster with a trust anchor does not count, because a customer has already claimed it.</remarks>
     public static DeployedCluster? FindUnfinished(Layout layout)
     {

@@ -89,7 +89,7 @@ internal sealed partial class DescribedHsm(DescribeHsmReply reply)
             _ => SealedReason.Opening,
         };
 
-    // Release 0.1 has no metrics for the anchor.
+    // Reads the anchor's epoch and sequence from a message, because release 0.1 has no metrics for them.
     private static AnchorReport? ParseAnchor(string cause)
     {
         var match = AnchorPosition().Match(cause);
@@ -107,9 +107,9 @@ internal sealed partial class DescribedHsm(DescribeHsmReply reply)
 
     // Sums the series of operations_total that have all these label values.
     private ulong CountOperations(params string[] labels) =>
-        ListSeries("operations_total").Where(series => labels.All(label => series.Labels.Contains(label))).Aggregate(0UL, (sum, series) => sum + series.Value);
+        ListSeries("operations_total").Where(series => labels.All(series.Labels.Contains)).Aggregate(0UL, (sum, series) => sum + series.Value);
 
-    // Lists the series of a metric, such as name{a="x",b="y"}. Label values are the odd parts between the quotes.
+    // Lists the series of a metric. For name{a="x",b="y"}, the labels are x and y: every second part between quotes.
     private IEnumerable<(string[] Labels, ulong Value)> ListSeries(string metric) =>
         from counter in _counters
         where counter.Key.StartsWith(Prefix + metric + "{", StringComparison.Ordinal)

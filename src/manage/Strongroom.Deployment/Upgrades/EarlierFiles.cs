@@ -50,7 +50,7 @@ internal sealed class EarlierFiles(Layout layout)
     /// <summary>Converts the files to records. Returns null if there is nothing to import.</summary>
     public LocalRecords? Read()
     {
-        // A newer endpoint that has lost its records must not import the XKS proxy's file, which is outdated by then.
+        // An endpoint without the old files is from a later release. The XKS proxy's old file is then outdated.
         var hasNewerEndpoint = !Exist && HasFile("endpoint/endpoint.json");
         var xks = hasNewerEndpoint ? null : ReadDecryptedJson(Xks, "xks")?["Stores"];
         if (!Exist && xks is null)
@@ -71,8 +71,8 @@ internal sealed class EarlierFiles(Layout layout)
     }
 
     /// <summary>
-    /// Whether a copy has nothing but the content of these files. Backups leave such a copy out: release 0.1 would restore and ignore it, and after the next
-    /// upgrade it would hide what was changed meanwhile.
+    /// Whether a copy of the records has only the content of the old files. Backups leave such a copy out. Release 0.1
+    /// would restore it but keep using the files. After the next upgrade, the stale copy would hide their changes.
     /// </summary>
     public bool HaveAllOf(LocalRecords copy) => Exist && Read()?.Committed.WritesTo(copy.WithQueue()) is [];
 
@@ -111,7 +111,7 @@ internal sealed class EarlierFiles(Layout layout)
 
     private RecordSet WithEndpoint(RecordSet records)
     {
-        // A withdrawn (frozen) server takes the shared identities. It loses changes that the others did not receive.
+        // A withdrawn server uses the common identities instead of its own. Changes that it has not shared are lost.
         var common = ReadDecrypted(Common, "common identities");
         var identities = HasFile(Frozen) && common is not null ? common : ReadDecrypted(Identities, "identities");
         records = records.WithIdentities(EarlierIdentities.Read(identities));
@@ -127,13 +127,9 @@ internal sealed class EarlierFiles(Layout layout)
 
     private RecordSet WithServices(RecordSet records, string machine)
     {
-        foreach (
-            var (service, settings) in new[]
-            {
-                (ServiceSettings.Vault, ReadDecryptedJson(Vault, "vault")),
-                (ServiceSettings.Kmip, ReadDecryptedJson(Kmip, "kmip")),
-            }
-        )
+        var vault = ReadDecryptedJson(Vault, "vault");
+        var kmip = ReadDecryptedJson(Kmip, "kmip");
+        foreach (var (service, settings) in new[] { (ServiceSettings.Vault, vault), (ServiceSettings.Kmip, kmip) })
         {
             if (settings is not null)
             {
@@ -150,7 +146,8 @@ internal sealed class EarlierFiles(Layout layout)
         foreach (var login in ReadDecryptedJson(Logins, ConsoleLogins)?["logins"]?.AsArray() ?? [])
         {
             login!["machine"] = machine;
-            records = records.Apply([new($"{ConsoleLogins}/{login["user_id"]}/{machine}", Encoding.UTF8.GetBytes(login.ToJsonString()))]);
+            var recordName = $"{ConsoleLogins}/{login["user_id"]}/{machine}";
+            records = records.Apply([new(recordName, Encoding.UTF8.GetBytes(login.ToJsonString()))]);
         }
 
         return records;

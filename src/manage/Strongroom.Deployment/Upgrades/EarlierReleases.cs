@@ -27,7 +27,7 @@ public sealed class EarlierReleases(Layout layout) : IEarlierFiles
     /// <inheritdoc cref="EarlierFiles.HaveAllOf"/>
     public bool HaveAllOf(LocalRecords copy) => _files.HaveAllOf(copy);
 
-    /// <summary>Retires the files of release 0.1 if the records have replaced them. With a KMS, they stay for its backup before the import.</summary>
+    /// <summary>Retires the files of release 0.1 after their import. A KMS first needs them for its backup.</summary>
     public void RetireIfImported(LocalRecords local, bool hasKms)
     {
         var isImportedByKms = local.Revision > 0;
@@ -41,17 +41,19 @@ public sealed class EarlierReleases(Layout layout) : IEarlierFiles
     /// <summary>Returns the report of an HSM that does not know GetHsmReport.</summary>
     internal static HsmReport ReportIn(DescribeHsmReply reply) => new DescribedHsm(reply).ToReport();
 
-    /// <summary>Returns why the KMS does not serve, from a report without a code.</summary>
+    /// <summary>Parses why the KMS does not serve. Earlier releases report only a text, without a code.</summary>
     internal static KmsObstacle KmsObstacleIn(string cause) => EarlierReports.ParseKmsObstacle(cause);
 
     /// <summary>Returns where the KMIP server listens, from a report without an address.</summary>
     internal static string KmipAddressIn(string cause) => EarlierReports.ParseKmipAddress(cause);
 
-    /// <summary>Makes a backup that release 0.1 can restore, if its files are still in use. Repeat it with the same object, which remembers the backup.</summary>
+    /// <summary>Makes a backup for a downgrade to release 0.1, if the files of that release are still in use.</summary>
+    /// <remarks>This object remembers the backup, so use the same object for retries.</remarks>
     /// <returns>Null if the import can begin. Otherwise, why there is no backup.</returns>
     internal Task<string?> BackUpBeforeImportAsync(DeployedCluster cluster, CancellationToken cancel) => _backup.RunAsync(cluster, cancel);
 
-    /// <summary>Release 0.10.0 records only the name of a step. This adds the id of the one step that code looks for.</summary>
+    /// <summary>Adds the id to an acceptance step of release 0.10.0, which records only the names of steps.</summary>
+    /// <remarks>No code looks for the ids of other steps.</remarks>
     internal static JournalEntry WithStepId(JournalEntry entry) =>
         entry is { StepId: null, Step: "let the admins accept the cluster, and apply its shared settings" }
             ? entry with

@@ -41,7 +41,8 @@ internal sealed class ImportBackup(Layout layout)
                 backup.ToPosition().Record(layout, file);
             }
 
-            // From now on, a downgrade needs the backup. If release 0.1 ran with these files again, each release would miss the other one's changes.
+            // Retire the files, so that a downgrade needs the backup. Otherwise release 0.1 would use the files,
+            // this release would use the records, and each would miss the other's changes.
             new EndpointFiles(layout).Records.Update(local => local); // Saves the old files' content as records.
             earlierFiles.Retire();
             return null;

@@ -14,17 +14,17 @@ internal static class RestoreMarkers
         foreach (var folder in ListMarkedFolders(layout))
         {
             var cluster = Path.GetFileName(folder);
-            var fingerprint = Path.Combine(folder, Fingerprint);
+            var fingerprintFile = Path.Combine(folder, Fingerprint);
             var options = File.ReadAllText(Path.Combine(folder, Options)).Split('\0');
             var isLoaded = ClusterRestore.HasLoaded(layout, cluster);
             var entry = new JournalEntry(LoadedBackup.Command, cluster, options, "load the backup") { IsPaused = isLoaded };
 
-            // Accepting a restore deleted only the fingerprint. So a loaded backup without one is finished.
-            if (File.Exists(fingerprint))
+            // Earlier releases deleted the fingerprint after acceptance. So a loaded backup without one is finished.
+            if (File.Exists(fingerprintFile))
             {
                 yield return entry with
                 {
-                    Backup = new(File.ReadAllText(fingerprint), options.Contains("--without-kms"), options.Contains("--without-region-store")),
+                    Backup = new(File.ReadAllText(fingerprintFile), options.Contains("--without-kms"), options.Contains("--without-region-store")),
                 };
             }
             else if (!isLoaded)

@@ -43,7 +43,8 @@ internal sealed class DeviceKey(KeyUse use) : IExternalKey
     {
         try
         {
-            return token.Decrypt(Schemes[wrapped[0]].Mechanism, key, wrapped[1..]);
+            var scheme = Schemes[wrapped[0]];
+            return token.Decrypt(scheme.Mechanism, key, wrapped[1..]);
         }
         catch (Pkcs11Exception refused) when (!refused.IsTokenLost)
         {
@@ -51,7 +52,7 @@ internal sealed class DeviceKey(KeyUse use) : IExternalKey
         }
     }
 
-    // Returns the result of the first scheme that the token decrypts correctly in a trial.
+    // Encrypts with the first OAEP scheme that the token can decrypt. The result begins with the scheme's index.
     private static byte[] Wrap(Pkcs11Token token, ulong key, byte[] secret)
     {
         using var rsa = ReadPublicKey(token, key);
@@ -84,7 +85,7 @@ internal sealed class DeviceKey(KeyUse use) : IExternalKey
             throw new RefusalException("The key is not an RSA key of 2048 to 8192 bits.", "Generate such a key in the token.");
         }
 
-        // Before PKCS#11 2.40, a private key did not have to show its exponent. The trial in Wrap fails if the usual one is wrong.
+        // Before PKCS#11 2.40, a private key may hide its exponent. Assume 65537: Wrap's test fails if that is wrong.
         var exponent = values[Ck.Attribute.PublicExponent];
         return RSA.Create(new RSAParameters { Modulus = modulus, Exponent = exponent is [] ? [1, 0, 1] : exponent });
     }

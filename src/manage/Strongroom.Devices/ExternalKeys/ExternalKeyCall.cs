@@ -52,7 +52,8 @@ public static class ExternalKeyCall
             answer = Encoding.ASCII.GetBytes(cause[..Math.Min(cause.Length, MaxCauseLength)]);
         }
 
-        await output.WriteAsync((byte[])[status, (byte)(answer.Length >> 8), (byte)answer.Length, .. answer], cancel);
+        byte[] frame = [status, (byte)(answer.Length >> 8), (byte)answer.Length, .. answer];
+        await output.WriteAsync(frame, cancel);
     }
 
     // An asynchronous read would start the thread pool before KeyProcess.SetVariables is called.
@@ -74,7 +75,8 @@ public static class ExternalKeyCall
             throw new RefusalException("This release of strongroom does not know the call.", "Install the same release of all programs.");
         }
 
-        var key = createKey(new KeyUse(new Layout(directory), name, variablesFile, hsm, IsTrial: verb != "unwrap") { IsUnattended = verb == "check" });
+        var use = new KeyUse(new Layout(directory), name, variablesFile, hsm, IsTrial: verb != "unwrap") { IsUnattended = verb == "check" };
+        var key = createKey(use);
         return verb == "wrap" ? key.WrapAsync(input, cancel) : key.UnwrapAsync(input, cancel);
     }
 }

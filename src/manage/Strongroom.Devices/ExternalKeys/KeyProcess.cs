@@ -16,7 +16,7 @@ internal static partial class KeyProcess
     /// <returns>The former standard output.</returns>
     public static FileStream Isolate()
     {
-        _ = alarm(MaxSeconds);
+        _ = alarm(MaxSeconds); // SIGALRM ends the process if a module hangs.
         ThrowIfFailed(prctl(SetDumpable, 0, 0, 0, 0));
         var output = ThrowIfFailed(fcntl(1, DuplicateCloseOnExec, 3)); // Copies stdout to a descriptor from 3 up.
         using var nowhere = File.OpenHandle("/dev/null", FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
@@ -25,7 +25,8 @@ internal static partial class KeyProcess
         return new FileStream(new SafeFileHandle(output, ownsHandle: true), FileAccess.Write, bufferSize: 0);
     }
 
-    /// <summary>Sets variables for native code, which does not see those that .NET sets. Call this before the process starts a thread.</summary>
+    /// <summary>Sets environment variables with setenv, because native code can't see those that .NET sets.</summary>
+    /// <remarks>Call this before the process starts a thread.</remarks>
     public static void SetVariables(Dictionary<string, string> variables)
     {
         foreach (var (name, value) in variables)

@@ -22,7 +22,7 @@ internal sealed record KeyUse(Layout Layout, string Key, string VariablesFile, s
         {
             var parts = line.Split('=', 2);
             var isValidName = parts[0] is not "" && parts[0].All(c => char.IsAsciiLetterOrDigit(c) || c == '_');
-            var hasUnquotedValue = parts is [_, [not ('"' or '\''), ..]];
+            var hasUnquotedValue = parts is [_, not ""] && parts[1][0] is not ('"' or '\'');
             if (!isValidName || !hasUnquotedValue || !variables.TryAdd(parts[0], parts[1]))
             {
                 throw new RefusalException(

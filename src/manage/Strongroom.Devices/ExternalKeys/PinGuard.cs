@@ -45,8 +45,9 @@ internal sealed class PinGuard : IDisposable
             throw new RefusalException("One more wrong PIN would lock the token, so none is sent.", "Log in once with the vendor's tool.");
         }
 
-        // Two bytes tell a corrected PIN from the refused one, and are too few to identify a PIN.
-        var filePrefix = Path.Combine(_folder, $"{Hash($"{token.Manufacturer}\n{token.Serial}\n{token.Label}", 8)}-{Hash(pin, 2)}");
+        // The file names have 2 bytes of the PIN's hash: enough to notice a changed PIN, but too few to reveal it.
+        var tokenHash = Hash($"{token.Manufacturer}\n{token.Serial}\n{token.Label}", 8);
+        var filePrefix = Path.Combine(_folder, $"{tokenHash}-{Hash(pin, 2)}");
         var acceptedFile = filePrefix + ".accepted";
         var refusedFile = filePrefix + ".refused";
         var whiteSpaceHint = pin == pin.Trim() ? "" : ", whose PIN begins or ends with white space";
@@ -56,7 +57,6 @@ internal sealed class PinGuard : IDisposable
             throw new RefusalException("The token did not accept this PIN earlier, so it is not sent again.", remedy);
         }
 
-        // A new PIN counts as refused if this process dies. A proven PIN does not, or one lost answer would stop unattended starts.
         var isNewPin = !File.Exists(acceptedFile);
         if (IsUnattended && (isNewPin || token.HasCountedWrongPin))
         {
@@ -64,6 +64,8 @@ internal sealed class PinGuard : IDisposable
             throw new RefusalException(cause, $"If the token has the PIN in {pinFile}, let `strongroom doctor` send it.");
         }
 
+        // Mark a new PIN as refused before the login, in case this process dies.
+        // Don't mark a PIN that has worked before, because one lost answer would then stop unattended starts.
         if (isNewPin)
         {
             PrivateFile.Write(refusedFile, "");

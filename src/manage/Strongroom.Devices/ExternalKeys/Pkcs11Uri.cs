@@ -78,7 +78,8 @@ internal sealed class Pkcs11Uri
 
             // Escape +, because WebUtility would decode it as a space.
             var encoded = Encoding.UTF8.GetBytes(pair[^1].Replace("+", "%2B", StringComparison.Ordinal));
-            if (pair is not [_, not ""] || !_values.TryAdd(pair[0], WebUtility.UrlDecodeToBytes(encoded, 0, encoded.Length)))
+            var hasValue = pair is [_, not ""];
+            if (!hasValue || !_values.TryAdd(pair[0], WebUtility.UrlDecodeToBytes(encoded, 0, encoded.Length)))
             {
                 throw Invalid($"needs exactly one value for {pair[0]}");
             }

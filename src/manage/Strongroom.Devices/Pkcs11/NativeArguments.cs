@@ -14,8 +14,9 @@ internal sealed unsafe class NativeArguments : IDisposable
     /// <summary>Allocates zeroed memory, and returns its address.</summary>
     public ulong Allocate(int length)
     {
-        _blocks.Add(((ulong)NativeMemory.AllocZeroed((nuint)Math.Max(length, 1)), length));
-        return _blocks[^1].Address;
+        var address = (ulong)NativeMemory.AllocZeroed((nuint)Math.Max(length, 1));
+        _blocks.Add((address, length));
+        return address;
     }
 
     public ulong AllocateBytes(ReadOnlySpan<byte> bytes)

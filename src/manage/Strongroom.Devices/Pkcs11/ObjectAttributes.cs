@@ -39,7 +39,7 @@ internal sealed class ObjectAttributes
 
     public ObjectAttributes SetTrue(params Ck.Attribute[] names) => names.Aggregate(this, (all, name) => all.Set(name, true));
 
-    /// <summary>Copies those of the attributes that have a value in <paramref name="other"/>.</summary>
+    /// <summary>Copies the named attributes from <paramref name="other"/>, except for empty ones.</summary>
     public ObjectAttributes CopyFrom(ObjectAttributes other, params IEnumerable<Ck.Attribute> names) =>
         names.Where(name => other[name].Length > 0).Aggregate(this, (all, name) => all.Set(name, other[name]));
 }

@@ -15,6 +15,6 @@ internal sealed record Pkcs11Mechanism(Ck.Mechanism Type, params object[] Fields
 
     public static implicit operator Pkcs11Mechanism(Ck.Mechanism type) => new(type);
 
-    /// <summary>CK_ECDH1_DERIVE_PARAMS without a KDF and without shared data.</summary>
+    /// <summary>CK_ECDH1_DERIVE_PARAMS: no KDF, no shared data (length and pointer 0), and the peer's point.</summary>
     public static Pkcs11Mechanism Ecdh(byte[] point) => new(Ck.Mechanism.Ecdh, Ckd.Null, 0UL, 0UL, (ulong)point.Length, point);
 }

@@ -24,7 +24,7 @@ internal sealed partial class Pkcs11Token
         return found;
     }
 
-    /// <summary>Reads the attributes that the object has. Some tokens stop at a missing one, so each has its own call.</summary>
+    /// <summary>Reads the attributes that the object has, one per call: some tokens stop at a missing one.</summary>
     public ObjectAttributes Read(ulong handle, params IEnumerable<Ck.Attribute> names)
     {
         using var memory = new NativeArguments();
@@ -48,7 +48,7 @@ internal sealed partial class Pkcs11Token
     public int? LengthOf(ulong handle, Ck.Attribute name)
     {
         using var memory = new NativeArguments();
-        var attribute = memory.AllocateWords((ulong)name, 0, 0);
+        var attribute = memory.AllocateWords((ulong)name, 0, 0); // a CK_ATTRIBUTE without a buffer asks for the length
         var result = CallUnchecked(Ck.Function.C_GetAttributeValue, _session, handle, attribute, 1);
         if (result is Ck.Result.CKR_ATTRIBUTE_TYPE_INVALID or Ck.Result.CKR_ATTRIBUTE_SENSITIVE)
         {

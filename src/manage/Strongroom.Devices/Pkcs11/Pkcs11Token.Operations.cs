@@ -23,14 +23,15 @@ internal sealed partial class Pkcs11Token
     {
         using var memory = new NativeArguments();
         Call(Ck.Function.C_VerifyInit, _session, memory.AllocateMechanism(mechanism), key);
-        return CallUnchecked(
-                Ck.Function.C_Verify,
-                _session,
-                memory.AllocateBytes(data),
-                (ulong)data.Length,
-                memory.AllocateBytes(signature),
-                (ulong)signature.Length
-            ) == Ck.Result.CKR_OK;
+        var result = CallUnchecked(
+            Ck.Function.C_Verify,
+            _session,
+            memory.AllocateBytes(data),
+            (ulong)data.Length,
+            memory.AllocateBytes(signature),
+            (ulong)signature.Length
+        );
+        return result == Ck.Result.CKR_OK;
     }
 
     private byte[] RunSinglePart(Ck.Function begin, Ck.Function finish, Pkcs11Mechanism mechanism, ulong key, byte[] data)

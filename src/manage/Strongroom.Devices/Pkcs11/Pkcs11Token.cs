@@ -20,19 +20,19 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
     {
         Label = module;
         using var memory = new NativeArguments();
-        var list = memory.AllocateWords(0);
+        var outPointer = memory.AllocateWords(0); // receives a pointer from C_GetFunctionList, and later from C_GetInterface
         nint library;
         try
         {
             library = NativeLibrary.Load(module);
-            Invoke((ulong)NativeLibrary.GetExport(library, "C_GetFunctionList"), list);
+            Invoke((ulong)NativeLibrary.GetExport(library, "C_GetFunctionList"), outPointer);
         }
         catch (Exception error) when (error is DllNotFoundException or BadImageFormatException or EntryPointNotFoundException)
         {
             throw new RefusalException($"Cannot load {module} as a PKCS#11 module: {error.Message.Trim().Split('\n')[^1]}", inner: error);
         }
 
-        _functions = NativeArguments.ReadWord(list);
+        _functions = NativeArguments.ReadWord(outPointer);
         if (_functions == 0)
         {
             throw new RefusalException($"{module} has no PKCS#11 functions.");
@@ -40,11 +40,11 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
 
         // Strongroom's own module has a vendor interface, whose function SR_LastCause explains refusals.
         var hasInterfaces = NativeLibrary.TryGetExport(library, "C_GetInterface", out var getInterface);
-        if (hasInterfaces && Invoke((ulong)getInterface, memory.AllocateBytes("Vendor Strongroom\0"u8), 0, list, 0) == 0)
+        if (hasInterfaces && Invoke((ulong)getInterface, memory.AllocateBytes("Vendor Strongroom\0"u8), 0, outPointer, 0) == 0)
         {
-            var vendorInterface = NativeArguments.ReadWord(list);
-            var vendorFunctions = NativeArguments.ReadWord(vendorInterface, 1);
-            _lastCause = NativeArguments.ReadWord(vendorFunctions, 2);
+            var vendorInterface = NativeArguments.ReadWord(outPointer);
+            var vendorFunctions = NativeArguments.ReadWord(vendorInterface, 1); // CK_INTERFACE.pFunctionList
+            _lastCause = NativeArguments.ReadWord(vendorFunctions, 2); // the address of SR_LastCause
         }
 
         var initializeArguments = memory.AllocateWords(0, 0, 0, 0, Ckf.OsLockingOk, 0); // No mutex callbacks.
@@ -138,8 +138,9 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
         }
 
         var labels = Printable.Text(string.Join(", ", tokens.Select(token => token.Label)));
+        var withLabel = label is null ? "" : $" with the label {label}";
         throw new RefusalException(
-            $"{Label} has {matching.Count} tokens{(label is null ? "" : $" with the label {label}")}.",
+            $"{Label} has {matching.Count} tokens{withLabel}.",
             tokens is [] ? "Check the module's configuration, for example SOFTHSM2_CONF." : $"Its tokens are: {labels}. Name one with --token-label."
         );
     }
@@ -159,7 +160,7 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
         }
     }
 
-    // Returns " (CAUSE)" for the last refusal, or "" if the module gives none. Only Strongroom's module does.
+    // Returns " (CAUSE)" for the last refusal. Only Strongroom's module gives causes, so others return "".
     private string ReadLastCause()
     {
         const int MaxCauseLength = 1024;

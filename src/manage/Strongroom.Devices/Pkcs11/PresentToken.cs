@@ -17,6 +17,7 @@ internal sealed record PresentToken(ulong Slot, string Label, string Manufacture
     public bool IsLocked => (Flags & 0x40000) != 0;
 
     public static PresentToken Parse(ulong slot, ReadOnlySpan<byte> info) =>
+        // CK_TOKEN_INFO begins with the label, manufacturer, model, serial number and flags.
         new(slot, Text(info[..32]), Text(info[32..64]), Text(info[64..80]), Text(info[80..96]), BitConverter.ToUInt64(info[96..]));
 
     private static string Text(ReadOnlySpan<byte> padded) => Encoding.UTF8.GetString(padded).TrimEnd(' ', '\0');

@@ -39,7 +39,8 @@ internal sealed record CollectedTrail(
         ulong[] changeOrExport = [TrailTerms.Change, TrailTerms.Of(Sections.KmipExports.EventName)];
         var since = period.Since ?? DateTimeOffset.MinValue;
         var search = new TrailSearch(_ => true) { Terms = [changeOrExport], Since = since };
-        var lines = logs.Where(log => log.Verdict.Break is null).SelectMany(log => (noteCounted?.Invoke(search) ?? search).Read(log.Source));
+        var intactSources = logs.Where(log => log.Verdict.Break is null).Select(log => log.Source);
+        var lines = intactSources.SelectMany(source => (noteCounted?.Invoke(search) ?? search).Read(source));
         var changes = new List<JsonObject>();
         var exports = new KmipExports();
         var changesLength = 0L;
@@ -53,7 +54,7 @@ internal sealed record CollectedTrail(
 
             if (!lineHashes.Add(HashOf(line)))
             {
-                continue; // The branches of a log begin with the same lines.
+                continue; // A duplicate: if a log has forked, its branches begin with the same lines.
             }
 
             if ((string?)call["eventName"] == Sections.KmipExports.EventName)
@@ -99,7 +100,8 @@ internal sealed record CollectedTrail(
         }
 
         var newest = TrailSearch.All.ReadNewest(log, 1, CancellationToken.None).FirstOrDefault();
-        return new([.. verdict.Servers], TimeOf(ParseCall(TrailSearch.ReadOldest(log) ?? "")), TimeOf(ParseCall(newest ?? "")));
+        var oldest = TrailSearch.ReadOldest(log);
+        return new([.. verdict.Servers], TimeOf(ParseCall(oldest ?? "")), TimeOf(ParseCall(newest ?? "")));
     }
 
     private static EvidenceStatement Describe(TrailVerdict verdict, Log log, string? ownServer)

@@ -13,7 +13,9 @@ internal sealed record CopiedLog(string Hsm, string Folder, bool IsRestoreTest, 
     /// <summary>Whether this command has read the log from the running HSM. Other copies end at some earlier time.</summary>
     public bool IsCurrent { get; init; }
 
-    /// <param name="beginsInArchive">Segments expire in the repository without a record in the log. So such a copy may begin anywhere.</param>
+    /// <param name="beginsInArchive">
+    /// Whether the first segment is from the backup repository. Expiry there is not logged, so any one may be first.
+    /// </param>
     /// <exception cref="RefusalException">The HSM's certificates can't be read.</exception>
     public static CopiedLog Verify(string hsm, string folder, bool isRestoreTest, IReadOnlyList<AuditHead> anchors, bool beginsInArchive = false)
     {
@@ -46,7 +48,7 @@ internal sealed record CopiedLog(string Hsm, string Folder, bool IsRestoreTest, 
             yield return entry;
             if (entry.Event.Sequence == lastSigned)
             {
-                yield break; // The next record may be unreadable.
+                yield break; // TakeWhile would read one more record, which may be damaged.
             }
         }
     }

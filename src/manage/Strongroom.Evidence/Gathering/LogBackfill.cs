@@ -18,7 +18,8 @@ internal sealed class LogBackfill(AuditArchive archive, DateTimeOffset? since)
     /// <summary>Why copies could not be fetched.</summary>
     public HashSet<string> Failures { get; } = archive.Unreachable is { } cause ? [cause] : [];
 
-    /// <param name="listedFrom">The oldest segment that the running HSM has sent. Null for any other log.</param>
+    /// <summary>Downloads the segments that the folder lacks from the archive, newest first.</summary>
+    /// <param name="listedFrom">The oldest segment that the HSM itself has sent. Null if it has sent none.</param>
     /// <returns>Whether the folder now begins with a segment from the archive.</returns>
     public async Task<bool> FillAsync(string hsm, string folder, uint? listedFrom, CancellationToken cancel)
     {
@@ -33,10 +34,10 @@ internal sealed class LogBackfill(AuditArchive archive, DateTimeOffset? since)
         var oldestInFolder = files.Keys.Append(uint.MaxValue).Min();
         var bytes = files.Values.Sum(file => new FileInfo(file.Path).Length);
         OpeningRecord? earliestOpening = null; // The first record of the oldest segment so far. The loop goes backwards.
-        var newest = listedFrom ?? files.Keys.Concat(copies.Select(same => same.Key)).Max();
+        var newest = listedFrom ?? files.Keys.Concat(copies.Select(ofSegment => ofSegment.Key)).Max();
         for (var number = newest; number > 0; number--)
         {
-            // Once the period is covered, the size limit or the first hole ends the loop.
+            // Once the segments reach back to the period's start, stop at the size limit or at a missing segment.
             var coversPeriod = earliestOpening?.Time < since;
             if (number < oldestInFolder && coversPeriod && bytes >= MaxBytes)
             {
@@ -74,7 +75,7 @@ internal sealed class LogBackfill(AuditArchive archive, DateTimeOffset? since)
         var best = file is null ? new SegmentScan() : SegmentScan.Of(LogFiles.Open(file));
         var draft = Path.Combine(folder, "download");
         var added = 0L;
-        foreach (var copy in copies.TakeWhile(_ => !best.IsClosed))
+        foreach (var copy in copies.TakeWhile(_ => !best.IsClosed)) // Stops as soon as the loop has a complete segment.
         {
             await TryFetchAsync(draft, to => copy.CopyAsync(to, long.MaxValue, cancel));
             var scan = SegmentScan.Of(SegmentReader.Open(draft));
@@ -95,7 +96,8 @@ internal sealed class LogBackfill(AuditArchive archive, DateTimeOffset? since)
     {
         using var file = File.OpenRead(draft);
         var isCompressed = file.ReadByte() != RecordLayout.Magic[0];
-        File.Delete(Path.Combine(folder, LogFiles.NameOf(number, !isCompressed))); // the segment's other form
+        var otherForm = Path.Combine(folder, LogFiles.NameOf(number, !isCompressed));
+        File.Delete(otherForm); // A segment is stored either compressed or plain.
         File.Move(draft, Path.Combine(folder, LogFiles.NameOf(number, isCompressed)), overwrite: true);
     }
 
@@ -121,7 +123,8 @@ internal sealed class LogBackfill(AuditArchive archive, DateTimeOffset? since)
         }
     }
 
-    // A segment must lead to the next one, or be undamaged before a hole: verifiers accept no entry after damage.
+    // Whether a segment may precede `next`. It may if its hash chain continues there.
+    // If segments are missing between the two, it only must be undamaged, because verifiers stop at damage.
     private static bool FitsBefore(SegmentScan scan, OpeningRecord? next)
     {
         if (next is null || scan.Chain == next.Before)
@@ -129,7 +132,7 @@ internal sealed class LogBackfill(AuditArchive archive, DateTimeOffset? since)
             return true;
         }
 
-        var isBeforeHole = scan.Opening?.Segment + 1 < next.Segment;
-        return isBeforeHole && !scan.IsBroken;
+        var areSegmentsMissing = scan.Opening is { } opening && opening.Segment + 1 < next.Segment;
+        return areSegmentsMissing && !scan.IsBroken;
     }
 }

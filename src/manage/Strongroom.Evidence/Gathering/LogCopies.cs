@@ -42,7 +42,8 @@ internal static class LogCopies
             }
         }
 
-        var firstLiveSegments = ends.ToDictionary(end => end.Hsm, end => (uint?)LogFiles.Segments(FolderOf(end.Hsm, isRestoreTest: false))[0].Number);
+        // So far, `ends` has only the HSMs that have answered.
+        var firstLiveSegments = ends.ToDictionary(end => end.Hsm, end => FirstSegmentOf(end.Hsm));
 
         // The newest copy of a segment is the most complete one. So the HSMs' own segments come first, and then the newest export.
         foreach (var log in stored.OrderByDescending(log => log.End?.Sequence ?? ulong.MaxValue))
@@ -51,11 +52,12 @@ internal static class LogCopies
             ends.Add((log.Hsm, log.IsRestoreTest, log.End));
         }
 
-        ends.AddRange(backfill.Hsms.Select(hsm => (HsmId.Parse(hsm), false, (AuditHead?)null)));
+        ends.AddRange(backfill.Hsms.Select(hsm => (HsmId.Parse(hsm), IsRestoreTest: false, End: (AuditHead?)null)));
         List<CopiedLog> logs = [];
-        foreach (var log in ends.GroupBy(end => (end.Hsm, end.IsRestoreTest), end => end.End).OrderBy(log => log.Key.Hsm.Value, StringComparer.Ordinal))
+        var endsByLog = ends.GroupBy(end => (end.Hsm, end.IsRestoreTest), end => end.End);
+        foreach (var endsOfLog in endsByLog.OrderBy(group => group.Key.Hsm.Value, StringComparer.Ordinal))
         {
-            var (hsm, isRestoreTest) = log.Key;
+            var (hsm, isRestoreTest) = endsOfLog.Key;
             var folder = FolderOf(hsm, isRestoreTest);
             var beginsInArchive = !isRestoreTest && await backfill.FillAsync(hsm.Value, folder, firstLiveSegments.GetValueOrDefault(hsm), cancel);
             if (LogFiles.Segments(folder).Count == 0)
@@ -64,11 +66,13 @@ internal static class LogCopies
                 continue;
             }
 
-            var copied = CopiedLog.Verify(hsm.Value, folder, isRestoreTest, [.. log.OfType<AuditHead>()], beginsInArchive);
+            var copied = CopiedLog.Verify(hsm.Value, folder, isRestoreTest, [.. endsOfLog.OfType<AuditHead>()], beginsInArchive);
             logs.Add(copied with { IsCurrent = firstLiveSegments.ContainsKey(hsm) });
         }
 
         return logs;
+
+        uint? FirstSegmentOf(HsmId hsm) => LogFiles.Segments(FolderOf(hsm, isRestoreTest: false))[0].Number;
 
         string FolderOf(HsmId hsm, bool isRestoreTest) =>
             Directory.CreateDirectory(Path.Combine(evidence, isRestoreTest ? SentEvidence.RestoreTests : "logs", hsm.Value)).FullName;
@@ -79,7 +83,7 @@ internal static class LogCopies
         var listed = await log.ListAsync(cancel);
         foreach (var segment in listed.Segments)
         {
-            // The HSM can compress the segment during the download, and that changes its name.
+            // Use a temporary name. The final name depends on whether the HSM compresses the segment meanwhile.
             await using var file = File.Create(Path.Combine(folder, "download"));
             var isCompressed = await log.CopyAsync(segment, file, cancel);
             File.Move(file.Name, Path.Combine(folder, LogFiles.NameOf((uint)segment.Number, isCompressed)), overwrite: true);

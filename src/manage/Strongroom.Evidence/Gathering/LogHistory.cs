@@ -76,7 +76,7 @@ internal sealed class LogHistory
     /// <summary>Returns the creation of a key's material, then each copy. Empty if the creation is not logged.</summary>
     public IReadOnlyList<AuditEntry> OriginOf(ulong key)
     {
-        // The limit on the steps ends a cycle of copies.
+        // Follow the copies back to the creation. The limit on the steps prevents an endless loop if they form a cycle.
         var steps = new List<AuditEntry>();
         while (_creations.TryGetValue(key, out var entry) && steps.Count < _creations.Count)
         {
@@ -144,11 +144,13 @@ internal sealed class LogHistory
         }
     }
 
+    private bool IsClockStepInPeriod(DateTimeOffset before, DateTimeOffset after) =>
+        before - after >= MinClockStep && (Period.Contains(after) || Period.Contains(before));
+
     private void AddClusterEntry(AuditEntry entry, AuditEntry? previous)
     {
         var isInPeriod = Period.Contains(entry.Event.Time);
-        var hasClockGoneBack = previous?.Event.Time - entry.Event.Time >= MinClockStep;
-        if (previous is not null && hasClockGoneBack && (isInPeriod || Period.Contains(previous.Event.Time)))
+        if (previous is not null && IsClockStepInPeriod(previous.Event.Time, entry.Event.Time))
         {
             ClockSteps.Add((previous, entry));
         }
@@ -174,14 +176,15 @@ internal sealed class LogHistory
         var e = entry.Event;
         var key = topic == Topic.KeyCreation ? CreatedKey(e) : e.Key;
         var isSessionKey = (key & SessionBit) > 0;
-        if (topic == Topic.KeyCreation && e.Result == 0 && !isSessionKey && key is not null)
+        var createsKey = topic == Topic.KeyCreation && e.Result == 0;
+        if (createsKey && !isSessionKey && key is not null)
         {
             _creations.TryAdd(key.Value, entry);
         }
 
-        // A session key that is a copy is listed, because it can be the first step of an export.
-        var isOnlyCounted = topic == Topic.KeyCreation && isSessionKey && e.Operation != AuditOperation.CopyObject;
-        if (isOnlyCounted && isInPeriod && e.Result == 0)
+        // New session keys are only counted. But copies are listed, because a copy can be the first step of an export.
+        var isOnlyCounted = createsKey && isSessionKey && e.Operation != AuditOperation.CopyObject;
+        if (isOnlyCounted && isInPeriod)
         {
             SessionKeys++;
         }
@@ -190,7 +193,7 @@ internal sealed class LogHistory
         {
             Topic.Hsms or Topic.Users or Topic.Rules or Topic.Backups => true,
             Topic.FailedLogins => isInPeriod && e.Result != 0,
-            Topic.KeyCreation => isInPeriod && e.Result == 0 && !isOnlyCounted,
+            Topic.KeyCreation => isInPeriod && createsKey && !isOnlyCounted,
             Topic.KeyChange => isInPeriod && !isSessionKey,
             _ => isInPeriod,
         };

@@ -39,7 +39,7 @@ internal sealed class MachineCollector(Layout layout, string cluster, HealthRead
 
     private async Task<CollectedTrail> ReadTrailAsync(KmsRecord kms, Period period, string folder, CancellationToken cancel)
     {
-        // Wait until the other machines have signed the period's last calls, so that the anchors reveal incomplete copies.
+        // Wait until the other machines have signed the period's last calls. Their anchors then reveal missing calls.
         var now = time.GetUtcNow();
         var sinceEnd = now > period.Until ? now - period.Until : TimeSpan.Zero;
         if (kms.IsShared && sinceEnd < DeploymentLogs.AnchoredWithin && DeploymentLogs.HasOtherMachinesIn(layout))

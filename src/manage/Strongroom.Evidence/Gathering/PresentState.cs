@@ -88,7 +88,7 @@ internal sealed record PresentState
         };
     }
 
-    // Lists the account's regions. The caller's own is first, because a refusal there ends the command.
+    // Lists the account's regions. The caller's own region comes first, because ReadAsync fails if that one refuses.
     private static async Task<string[]> ListRegionsAsync(KmsAccess kms, List<string> gaps, TimeProvider time, CancellationToken cancel)
     {
         using var connection = new KmsConnection(kms, time);
@@ -123,7 +123,7 @@ internal sealed record PresentState
 
     private static async Task<ObservedHsm> ObserveAsync(HsmClient admin, WireHsmPlace place, List<string> gaps, TimeProvider time, CancellationToken cancel)
     {
-        var unreachable = new ObservedHsm(place, Info: null, 0);
+        var unreachable = new ObservedHsm(place, Info: null, ClockAhead: 0);
         await using var client = unreachable.Connect(admin);
         try
         {
@@ -131,13 +131,13 @@ internal sealed record PresentState
             var asked = time.GetUtcNow().ToUnixTimeSeconds();
             var token = await client.CallAsync<GetTokenInfoRequest, GetTokenInfoReply>(new(), cancel);
             var answered = time.GetUtcNow().ToUnixTimeSeconds();
-            var clock = DateTimeOffset
+            var hsmClock = DateTimeOffset
                 .ParseExact(token.UtcTime, "yyyyMMddHHmmss'00'", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal)
                 .ToUnixTimeSeconds();
 
             // The HSM read its clock during the call. Compare it with the nearest local time in that interval.
-            var localClock = Math.Max(asked, Math.Min(clock, answered));
-            return new ObservedHsm(place, info, clock - localClock);
+            var localClock = Math.Max(asked, Math.Min(hsmClock, answered));
+            return new ObservedHsm(place, info, hsmClock - localClock);
         }
         catch (Exception error) when (error is HsmUnreachableException or HsmRefusedException or HsmNotTrustedException)
         {

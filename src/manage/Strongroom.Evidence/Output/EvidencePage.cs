@@ -95,7 +95,7 @@ internal static class EvidencePage
         }
 
         page.WriteLine("<table><thead><tr><th>No.<th>Statement<th>Basis<th>Log entries</thead>");
-        var attentionFirst = section.Statements.Index().OrderBy(row => !row.Item.NeedsAttention);
+        var attentionFirst = section.Statements.Index().OrderByDescending(row => row.Item.NeedsAttention);
         foreach (var (index, statement) in attentionFirst.Take(MaxRows).OrderBy(row => row.Index))
         {
             var entries = statement.Entries.Take(MaxEntries).Select(entry => $"<code>{Escape(EvidenceStatement.NameOf(entry))}</code>");
@@ -108,8 +108,9 @@ internal static class EvidencePage
     }
 
     // Users choose the labels of keys. Invisible characters in them could hide or reverse the text that follows.
-    private static string Escape(string text) =>
-        WebUtility.HtmlEncode(
-            string.Concat(text.Select(letter => char.GetUnicodeCategory(letter) is UnicodeCategory.Control or UnicodeCategory.Format ? '\uFFFD' : letter))
-        );
+    private static string Escape(string text)
+    {
+        static bool IsInvisible(char c) => char.GetUnicodeCategory(c) is UnicodeCategory.Control or UnicodeCategory.Format;
+        return WebUtility.HtmlEncode(string.Concat(text.Select(c => IsInvisible(c) ? '\uFFFD' : c)));
+    }
 }

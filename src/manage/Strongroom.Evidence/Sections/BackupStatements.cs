@@ -14,7 +14,7 @@ internal static class BackupStatements
         var realRestores = inPeriod.Where(entry => entry.Event.Operation == AuditOperation.RestoreEnd);
         AuditEntry[] restores = [.. realRestores, .. history.RestoreTests];
 
-        var finishedBeginnings = FindFinishedBeginnings(history); // Only the beginnings of unfinished backups are shown.
+        var finishedBeginnings = FindFinishedBeginnings(history); // For a finished backup, its end entry is enough.
         return
         [
             DescribeCount("backups", "Backups that the HSMs wrote and then verified by reading them", backups),
@@ -33,7 +33,7 @@ internal static class BackupStatements
             new JsonObject { ["failed_test"] = Period.FormatIso(test.Began), ["cause"] = test.Cause }
         );
 
-    // An HSM makes one backup at a time, so a finished backup's beginning is directly followed by its end.
+    // Returns the BackupBegin entries of finished backups. An HSM makes one at a time, so BackupEnd follows directly.
     private static HashSet<AuditEntry> FindFinishedBeginnings(LogHistory history) =>
         history
             .AllEntriesOf(Topic.Backups)
@@ -73,7 +73,8 @@ internal static class BackupStatements
         return remark is null ? statement : statement with { Text = statement.Text + remark, NeedsAttention = true };
     }
 
-    // In logs of earlier releases, a failed backup has CKR_OK. So the detail decides: "PATH: failed" or "PATH: N records at POSITION".
+    // Earlier releases log CKR_OK even for a failed backup, so check the detail too.
+    // It is "PATH: N records at POSITION" or "PATH: failed".
     private static bool IsVerifiedBackup(AuditEntry entry) =>
         entry.Event is { Operation: AuditOperation.BackupEnd, Result: 0, Detail: var detail }
         && detail.Contains(" records at ", StringComparison.Ordinal)

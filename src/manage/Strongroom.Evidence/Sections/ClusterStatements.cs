@@ -11,8 +11,9 @@ internal static class ClusterStatements
         var starts = history.AllEntriesOf(Topic.Hsms).Where(entry => entry.Event.Operation == AuditOperation.Start).ToList();
 
         // The last start before the period shows which version ran when the period began.
-        var earlier = starts.Where(entry => entry.Event.Time < history.Period.Since).GroupBy(entry => entry.Log.Hsm).Select(hsm => hsm.Last());
-        AuditEntry[] shown = [.. earlier, .. history.InPeriod(Topic.Hsms)];
+        var earlierStarts = starts.Where(entry => entry.Event.Time < history.Period.Since);
+        var lastEarlierStarts = earlierStarts.GroupBy(entry => entry.Log.Hsm).Select(ofHsm => ofHsm.Last());
+        AuditEntry[] shown = [.. lastEarlierStarts, .. history.InPeriod(Topic.Hsms)];
         return
         [
             .. state.Hsms.Select(hsm => DescribeHsm(hsm, LastStartOf(hsm))),

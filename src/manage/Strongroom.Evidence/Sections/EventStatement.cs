@@ -29,11 +29,11 @@ internal static class EventStatement
         var detail = e.Detail.Length > 0 ? $": {FormatDetail(e)}" : "";
 
         // An admin's first attempt normally lacks approvals, because it opens the request.
-        var lacksApprovals =
-            e.Result == Ckr.FunctionRejected
-            && entry.Subject.Role == (int)Role.Admin
-            && !isDecision
+        var isRejectedAdmin = e.Result == Ckr.FunctionRejected && entry.Subject.Role == (int)Role.Admin;
+        var mayOpenRequest =
+            !isDecision
             && e.Operation is not (AuditOperation.ApproveToken or AuditOperation.RegisterApprovalKey or AuditOperation.ChangeMfa or AuditOperation.Login);
+        var lacksApprovals = isRejectedAdmin && mayOpenRequest;
         var refusal = (ulong)e.Result switch
         {
             0 => "",
@@ -59,10 +59,10 @@ internal static class EventStatement
 
     public static string FormatUser(int role, string name) => $"{StandardNames.OfRole(role)} {name}";
 
-    // The HSM logs no names that do not exist, because people type passwords there by mistake.
+    // The HSM does not log unknown user names, because people sometimes type a password as the name.
     public static string FormatTarget(AuditEntry entry) => entry.Event.Target is { } user ? FormatUser(user.Role, user.Name) : "an unnamed user";
 
-    // Shows a request's operation as its approvers saw it.
+    // The detail of an approval request is "REQUEST: as USER …". This words it as the approvers saw it.
     private static string FormatDetail(EventRecord e)
     {
         var isRequest = e.Operation is AuditOperation.OpenRequest or AuditOperation.ApproveRequest;

@@ -6,7 +6,8 @@ namespace Strongroom.Evidence.Sections;
 /// <summary>Statements about a cluster in FIPS mode.</summary>
 internal static partial class FipsStatements
 {
-    /// <summary>States for each run of an HSM which module it used. A run without one needs attention if another run had one.</summary>
+    /// <summary>Names the FIPS module of each start of an HSM.</summary>
+    /// <remarks>A start without a module needs attention if any other start had one.</remarks>
     /// <param name="shown">The events of the period, and the last starts before it.</param>
     /// <param name="starts">All starts in the logs.</param>
     public static IEnumerable<EvidenceStatement> DescribeRuns(AuditEntry[] shown, IReadOnlyList<AuditEntry> starts) =>

@@ -6,13 +6,11 @@ namespace Strongroom.Evidence.Sections;
 /// <summary>The deployment's findings while the evidence was collected.</summary>
 public static class HealthStatements
 {
-    public static EvidenceStatement[] Describe(FindingList findings) =>
-        [
-            .. findings
-                .AtLeast(Severity.Warning)
-                .Select(Describe)
-                .DefaultIfEmpty(new("The deployment has no fault and no warning.", EvidenceStatement.Observed, [])),
-        ];
+    public static EvidenceStatement[] Describe(FindingList findings)
+    {
+        var allIsWell = new EvidenceStatement("The deployment has no fault and no warning.", EvidenceStatement.Observed, []);
+        return [.. findings.AtLeast(Severity.Warning).Select(Describe).DefaultIfEmpty(allIsWell)];
+    }
 
     private static EvidenceStatement Describe(Finding finding) =>
         EvidenceStatement.Warning(

@@ -9,7 +9,7 @@ internal static class KeyAccessStatements
     public static IEnumerable<EvidenceStatement> DescribeAll(PresentState state) =>
         state.KmsRegion is null
             ? [WarnOfUncheckedKms()]
-            : state.KmsAccess.Select(key => key.Value is { } report ? DescribeKey(key.Key, report) : WarnOfUnreadKey(key.Key));
+            : state.KmsAccess.Select(entry => entry.Value is { } report ? DescribeKey(entry.Key, report) : WarnOfUnreadKey(entry.Key));
 
     // Without this warning, the empty section would suggest that there are no keys.
     private static EvidenceStatement WarnOfUncheckedKms() =>
@@ -22,8 +22,10 @@ internal static class KeyAccessStatements
         var ownAccount = report["Access"]!.AsArray();
         var others = report["OtherAccounts"]!.AsArray();
         var remarks = others.Count == 0 ? "" : $" Other accounts can get at most: {Describe(others)}.";
-        var missing = report.Texts("MissingPermissions");
-        remarks += missing is [] ? "" : $" Grants or KMIP clients can give more access. Listing them needs {string.Join(" and ", missing)}.";
+        var missingPermissions = report.Texts("MissingPermissions");
+        remarks += missingPermissions is []
+            ? ""
+            : $" Grants or KMIP clients can give more access. Listing them needs {string.Join(" and ", missingPermissions)}.";
         var state = report.Text("KeyState");
         remarks += state == "Enabled" ? "" : $" The key's state is {state}, so it can't be used now.";
         remarks += string.Concat(report.Texts("Notes").Select(note => $" {note}"));
@@ -41,7 +43,7 @@ internal static class KeyAccessStatements
             }
         )
         {
-            NeedsAttention = others.Any(access => $"{access!["Principal"]}" == "*") || missing is not [],
+            NeedsAttention = others.Any(access => $"{access!["Principal"]}" == "*") || missingPermissions is not [],
         };
     }
 

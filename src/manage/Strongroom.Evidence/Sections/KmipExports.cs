@@ -15,7 +15,8 @@ internal sealed class KmipExports
 
     public void Add(JsonObject call, DateTimeOffset time)
     {
-        var kindOfGet = ($"{call["requestParameters"]?["clientName"]}", TrueCaller.Of(call), KmsStatements.ResourceOf(call), (string?)call["errorCode"]);
+        var client = $"{call["requestParameters"]?["clientName"]}";
+        var kindOfGet = (client, TrueCaller.Of(call), KmsStatements.ResourceOf(call), (string?)call["errorCode"]);
         var (count, first, last) = _gets.GetValueOrDefault(kindOfGet, (0, time, time));
         _gets[kindOfGet] = (count + 1, time < first ? time : first, time > last ? time : last);
     }

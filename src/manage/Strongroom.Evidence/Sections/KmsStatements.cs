@@ -33,8 +33,12 @@ internal static class KmsStatements
             return [];
         }
 
-        var missingKey = trail.Breaks is [] ? FindUnloggedKeyGap(trail, history) : null;
-        gaps.AddRange(missingKey is null ? trail.Breaks : [missingKey]);
+        gaps.AddRange(trail.Breaks);
+        if (trail.Breaks is [] && FindUnloggedKeyGap(trail, history) is { } unloggedKeyGap)
+        {
+            gaps.Add(unloggedKeyGap);
+        }
+
         gaps.AddRange(trail.Uncovered.Select(uncovered => uncovered.Text));
         history.Uncovered.AddRange(trail.Uncovered);
         Topic[] topics = [Topic.KeyCreation, Topic.KeyExport, Topic.KeyDestruction];
@@ -50,16 +54,17 @@ internal static class KmsStatements
         return Array.Find(arns, arn => arn.Contains(":kmip:", StringComparison.Ordinal)) ?? arns.FirstOrDefault();
     }
 
-    // Describes the first key generation that the HSMs logged at a time that no trail covers, or returns null.
+    // Looks for a key generation that is in the HSMs' logs, but not in any trail. Describes the first, or returns null.
     // This reveals a trail that was emptied or cut before trails were signed.
     private static string? FindUnloggedKeyGap(CollectedTrail trail, LogHistory history)
     {
         var requests = trail.Changes.Select(call => (string?)call["requestID"]).ToHashSet();
-        bool Covers(CollectedTrail.Log log, DateTimeOffset at) => at >= log.Oldest - MaxDelay && at <= log.Newest + MaxDelay;
+        bool IsCovered(DateTimeOffset at) => trail.Logs.Any(log => at >= log.Oldest - MaxDelay && at <= log.Newest + MaxDelay);
+        bool IsByThisServer(AuditEntry entry) => !trail.IsShared || entry.Subject.User == trail.Server;
         return history
             .InPeriod(Topic.KeyCreation)
-            .Where(entry => entry.Event.Operation == AuditOperation.MakeKeyToken && (!trail.IsShared || entry.Subject.User == trail.Server))
-            .Where(entry => !trail.Logs.Any(log => Covers(log, entry.Event.Time)))
+            .Where(entry => entry.Event.Operation == AuditOperation.MakeKeyToken && IsByThisServer(entry))
+            .Where(entry => !IsCovered(entry.Event.Time))
             .Select(entry => (entry.Event.Time, Request: RequestIdOf(entry.Event.Detail)))
             .Where(call => call.Request.Length > 0 && !requests.Contains(call.Request))
             .Select(call => $"The KMS generated a key at {Period.Format(call.Time)}, but its trail does not cover that time. Choose a later --since.")
@@ -76,19 +81,20 @@ internal static class KmsStatements
         var namedInRequest = input["keyId"] ?? input["userName"] ?? input["roleName"] ?? input["groupName"] ?? input["accessKeyId"];
         var resource = ResourceOf(call) ?? $"{namedInRequest}";
         var client = call["requestParameters"]?["clientName"] is { } name ? $" (KMIP client {name})" : "";
+        var eventType = (string?)call["eventType"];
         var detail = input["aliasName"] ?? input["granteePrincipal"] ?? input["grantId"] ?? (call["additionalEventData"] as JsonObject)?["command"];
-        var subject = detail is null ? "" : $" ({detail})";
+        var detailNote = detail is null ? "" : $" ({detail})";
         var error = (string?)call["errorCode"];
-        var actor = (string?)call["eventType"] != "AwsServiceEvent" ? $"{TrueCaller.Of(call).FullName} called" : "The KMS itself performed";
+        var actor = eventType == "AwsServiceEvent" ? "The KMS itself performed" : $"{TrueCaller.Of(call).FullName} called";
         var forResource = resource is "" ? "" : $" for {resource}";
-        var refusal = (error, (string?)call["eventType"]) switch
+        var refusal = (error, eventType) switch
         {
             (null, _) => "",
             (_, "Command") => $" It ended with {error}.",
             _ => $" The KMS refused it with {error}.",
         };
         return new EvidenceStatement(
-            $"{Period.Format(CollectedTrail.TimeOf(call)!.Value)}: {actor} {(string?)call["eventName"]}{forResource}{subject}{client}.{refusal}",
+            $"{Period.Format(CollectedTrail.TimeOf(call)!.Value)}: {actor} {(string?)call["eventName"]}{forResource}{detailNote}{client}.{refusal}",
             EvidenceStatement.KmsLogged,
             call,
             entries

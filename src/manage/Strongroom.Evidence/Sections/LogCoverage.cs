@@ -55,7 +55,8 @@ internal sealed partial class LogCoverage(LogHistory history)
             yield return CreateGap(log.Hsm, GapCause.Deleted, text, hole.Before?.Time, hole.After.Time);
         }
 
-        if (log.Report.IsIntact && !log.IsCurrent && !EndsWithErasure(log) && FindGapAtEnd(log) is { } gap)
+        var mayLackEnd = log.Report.IsIntact && !log.IsCurrent && !EndsWithErasure(log);
+        if (mayLackEnd && FindGapAtEnd(log) is { } gap)
         {
             yield return gap;
         }
@@ -69,8 +70,9 @@ internal sealed partial class LogCoverage(LogHistory history)
     {
         var signedAt = log.Report.CompleteUpTo?.Time;
         var departure = FindDeparture(log.Hsm, FirstTimeOf(log.Hsm));
-        var isSignedToEnd = signedAt >= _period.Until || signedAt >= departure?.Event.Time;
-        var endsBeforePeriod = (departure?.Event.Time ?? signedAt) < _period.Since;
+        var leftAt = departure?.Event.Time;
+        var isSignedToEnd = signedAt >= _period.Until || signedAt >= leftAt; // A comparison with null is false.
+        var endsBeforePeriod = (leftAt ?? signedAt) < _period.Since;
         if (isSignedToEnd || endsBeforePeriod)
         {
             return null;
@@ -83,10 +85,11 @@ internal sealed partial class LogCoverage(LogHistory history)
             { Operation: AuditOperation.RestoreEnd } restore => $"but the cluster was restored only at {Period.Format(restore.Time)}",
             var removal => $"but the HSM was removed only at {Period.Format(removal.Time)}",
         };
-        return CreateGap(log.Hsm, GapCause.UnknownEnd, $"{endText}, {departureText}", signedAt, departure?.Event.Time);
+        return CreateGap(log.Hsm, GapCause.UnknownEnd, $"{endText}, {departureText}", signedAt, leftAt);
     }
 
-    // Finds members without a log. If no log shows a member's end, it is before the period or inside another gap.
+    // Finds HSMs that were members, but have no log. Without a logged departure, only the time of admission counts:
+    // such an HSM has left before the period, or during another gap.
     private IEnumerable<LogGap> FindMissingLogs()
     {
         var admissions = EventsOf(AuditOperation.AdmitHsm).ToLookup(HsmNamedIn);
@@ -95,7 +98,8 @@ internal sealed partial class LogCoverage(LogHistory history)
         {
             var admitted = admissions[hsm].FirstOrDefault()?.Event.Time;
             var end = FindDeparture(hsm, admitted);
-            if (OverlapsPeriod(admitted, end?.Event.Time ?? admitted!.Value))
+            var lastKnownTime = end?.Event.Time ?? admitted!.Value;
+            if (OverlapsPeriod(admitted, lastKnownTime))
             {
                 var fate = end?.Event.Operation == AuditOperation.WithdrawHsm ? "removed from" : "admitted to";
                 yield return CreateGap(hsm, GapCause.Lost, $"{hsm} was {fate} the cluster, and its log is missing", admitted, end?.Event.Time);
@@ -103,8 +107,8 @@ internal sealed partial class LogCoverage(LogHistory history)
         }
     }
 
-    // A restored cluster begins with a new HSM and an empty log, and logs no removal of the earlier HSMs. So the earlier logs must name them
-    // all: the HSM that made the backup, and the HSM that admitted each of the others.
+    // A restore begins a new log, which does not list the earlier HSMs. So check that the earlier logs are complete:
+    // the log of the HSM that made the backup must exist, and some log must show how each earlier HSM has joined.
     private IEnumerable<LogGap> FindGapsBeforeRestores()
     {
         var founders = EventsOf(AuditOperation.CreateCluster).Concat(EventsOf(AuditOperation.RestoreEnd)).Select(entry => entry.Log.Hsm);
@@ -117,7 +121,8 @@ internal sealed partial class LogCoverage(LogHistory history)
                 .Select(log => log.Hsm)
                 .Where(hsm => FirstTimeOf(hsm) < restore.Event.Time)
                 .ToList();
-            if (!earlierHsms.Contains(HsmNamedIn(restore)) || !earlierHsms.TrueForAll(withKnownOrigin.Contains))
+            var hasLogOfBackupMaker = earlierHsms.Contains(HsmNamedIn(restore));
+            if (!hasLogOfBackupMaker || !earlierHsms.TrueForAll(withKnownOrigin.Contains))
             {
                 var text = $"The cluster was restored at {Period.Format(restore.Event.Time)}, and logs from before that are missing";
                 yield return CreateGap(hsm: "", GapCause.Lost, text, since: null, restore.Event.Time);
@@ -125,18 +130,18 @@ internal sealed partial class LogCoverage(LogHistory history)
         }
     }
 
-    // Returns the entry with which an HSM has left the cluster: its removal, or the first restore on another HSM.
+    // Returns the entry that shows that an HSM has left: its removal, or else the next restore on another HSM.
     private AuditEntry? FindDeparture(string hsm, DateTimeOffset? began) =>
         Removals().FirstOrDefault(entry => HsmNamedIn(entry) == hsm)
         ?? EventsOf(AuditOperation.RestoreEnd).FirstOrDefault(entry => entry.Log.Hsm != hsm && (began is null || entry.Event.Time >= began));
 
-    // An entry with "may leave" is not a removal, because that HSM still serves.
+    // WithdrawHsm also logs that an HSM "may leave". That HSM still serves, so the entry is not a removal.
     private IEnumerable<AuditEntry> Removals() =>
         EventsOf(AuditOperation.WithdrawHsm).Where(entry => !entry.Event.Detail.Contains(" may leave", StringComparison.Ordinal));
 
     private IEnumerable<AuditEntry> EventsOf(AuditOperation operation) => _events.Where(entry => entry.Event.Operation == operation);
 
-    // If copies of logs could not be read, the gap names that as its cause, because they may have the entries.
+    // Unreadable copies of logs may contain the missing entries. If there are any, the cause is Unreachable instead.
     private LogGap CreateGap(string hsm, GapCause cause, string text, DateTimeOffset? since, DateTimeOffset? until) =>
         new(hsm, history.UnreadCopies is null ? cause : GapCause.Unreachable, $"{text}. {history.UnreadCopies ?? Remedy}")
         {

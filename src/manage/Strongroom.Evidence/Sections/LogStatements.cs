@@ -71,8 +71,9 @@ internal static class LogStatements
                 ? "No entry is signed."
                 : $"Entries {first.Event.Sequence} to {end.Sequence} were signed at {Period.Format(end.Time)}.";
         string[] remarks = [.. report.Findings.Select(finding => $"Fault: {finding}."), .. report.Notes.Select(note => $"Note: {note}.")];
+        var verdict = $"The log of {log.Hsm} is {(report.IsIntact ? "intact" : "not intact")}. {signed}";
         return new EvidenceStatement(
-            string.Join(' ', remarks.Prepend($"The log of {log.Hsm} is {(report.IsIntact ? "intact" : "not intact")}. {signed}")),
+            string.Join(' ', remarks.Prepend(verdict)),
             EvidenceStatement.Logged,
             new JsonObject
             {

@@ -53,7 +53,7 @@ internal sealed class PresentKeyStatements(PresentState state, LogHistory histor
             gaps.Add("The rules for accounts were not checked. Add --kms, and set the AWS_* variables of an account.");
         }
 
-        var unread = rules.Accounts.Keys.Where(account => account != KeyRuleFile.Others).Except(accounts);
+        var unreadAccounts = rules.Accounts.Keys.Where(account => account != KeyRuleFile.Others).Except(accounts);
         var findings = RuleCheck
             .CheckCluster(rules, state.Cluster, state.Quorum, _clusterKeys, state.Time)
             .Concat(RuleCheck.CheckAccounts(rules, state.KmsKeys, state.Time));
@@ -61,7 +61,7 @@ internal sealed class PresentKeyStatements(PresentState state, LogHistory histor
         [
             DescribeRule(state.Cluster, state.Cluster, rules.FindClusterRule(state.Cluster)),
             .. accounts.Select(account => DescribeRule(account, $"account {account} in {state.KmsRegion}", rules.FindAccountRule(account))),
-            .. unread.Select(account =>
+            .. unreadAccounts.Select(account =>
                 EvidenceStatement.Warning(
                     $"Account {account} has rules, but no key of this account was read.",
                     EvidenceStatement.Observed,
@@ -73,7 +73,7 @@ internal sealed class PresentKeyStatements(PresentState state, LogHistory histor
     }
 
     private static IReadOnlyList<AuditEntry> OriginOf(LogHistory history, KeyFacts? key) =>
-        key?.Owner is null ? [] : history.OriginOf(Convert.ToUInt64(key.Id, 16)); // KMS keys have no owner.
+        key?.Owner is null ? [] : history.OriginOf(Convert.ToUInt64(key.Id, fromBase: 16)); // Only HSM keys have owners.
 
     private static string FormatName(KeyFacts key) => key.Owner is null ? $"The KMS key {key.Name}" : $"The {key.Kind} {key.Id} \"{key.Name}\" of {key.Owner}";
 

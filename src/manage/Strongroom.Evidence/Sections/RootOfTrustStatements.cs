@@ -10,7 +10,7 @@ namespace Strongroom.Evidence.Sections;
 /// <summary>Statements about what has protected each HSM's keys during the period.</summary>
 internal static partial class RootOfTrustStatements
 {
-    /// <summary>Returns why an auditor should look at a root of trust, as a sentence after a space. Returns "" if there is no reason.</summary>
+    /// <summary>Returns a warning to append to a statement, with a leading space. Empty for a strong root.</summary>
     public static string DescribeWeakness(string root)
     {
         if (root == RootsOfTrust.InFile)
@@ -22,7 +22,7 @@ internal static partial class RootOfTrustStatements
         return ignoresBoot ? " Any system that boots on that machine can get the TPM's secret." : "";
     }
 
-    /// <summary>Returns one statement for each time in the period in which an HSM had one root of trust.</summary>
+    /// <summary>Returns one statement for each root of trust that an HSM used in the period, with its times.</summary>
     /// <param name="present">The root of trust of each HSM that answers now.</param>
     public static IEnumerable<EvidenceStatement> DescribePeriod(LogHistory history, IReadOnlyDictionary<string, string> present)
     {
@@ -83,8 +83,8 @@ internal static partial class RootOfTrustStatements
         }
     }
 
-    // Lists an HSM's roots of trust, oldest first. Starts of earlier releases name no root of trust.
-    // The next change or the present state then shows which one it was.
+    // Lists an HSM's roots of trust, oldest first. Earlier releases don't log the root of trust when they start.
+    // For them, the next logged change or the present state shows the root.
     private static List<Use> ReadTimeline(IEnumerable<AuditEntry> entries, DateTimeOffset began, string? presentRoot, DateTimeOffset now)
     {
         var uses = new List<Use>();
@@ -97,7 +97,7 @@ internal static partial class RootOfTrustStatements
             else if (entry.Event.Operation == AuditOperation.ChangeSetting && Change().Match(entry.Event.Detail) is { Success: true } change)
             {
                 Confirm(change.Groups["from"].Value, entry);
-                if (entry.Event.Result == 0)
+                if (entry.Event.Result == 0) // CKR_OK
                 {
                     uses.Add(new Use(change.Groups["to"].Value, entry.Event.Time, entry, IsConfirmed: false));
                 }
@@ -114,7 +114,7 @@ internal static partial class RootOfTrustStatements
         // Records that the HSM had this root at the entry's time, or now if the entry is null.
         void Confirm(string root, AuditEntry? entry)
         {
-            // A change is logged before it is made. Logs of earlier releases also contain changes that were then refused.
+            // Drop a logged change that did not happen. The HSM logs a change first, and could then still refuse it.
             if (uses is [.., { IsConfirmed: false } change] && !IsSameRoot(root, change.Root!))
             {
                 uses.RemoveAt(uses.Count - 1);
@@ -126,13 +126,14 @@ internal static partial class RootOfTrustStatements
             }
             else
             {
-                var from = uses.Count == 0 ? began : entry?.Event.Time ?? now;
+                var seenAt = entry?.Event.Time ?? now;
+                var from = uses.Count == 0 ? began : seenAt;
                 uses.Add(new Use(root, from, entry, IsConfirmed: true));
             }
         }
     }
 
-    // Some sources name only the type, and not the PCRs.
+    // A root may be named by its type alone, without its PCRs. It then matches any root of that type.
     private static bool IsSameRoot(string one, string two) => one == two || one == TypeOf(two) || TypeOf(one) == two;
 
     private static string TypeOf(string root) => root.Split(',')[0];

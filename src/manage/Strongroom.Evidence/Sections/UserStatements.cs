@@ -77,6 +77,7 @@ internal static class UserStatements
     private static EvidenceStatement DescribeTenure(Tenure tenure)
     {
         var (user, creation, deletion, presentUser) = tenure;
+        var isGoneUnlogged = presentUser is null && deletion is null;
         var role = StandardNames.OfRole(user.Role);
         return new EvidenceStatement(
             FormatTenure(tenure, role),
@@ -95,8 +96,7 @@ internal static class UserStatements
             [.. new[] { creation, deletion }.OfType<AuditEntry>()]
         )
         {
-            // A locked user needs attention, and so does one that is gone without a logged deletion.
-            NeedsAttention = presentUser?.Locked ?? (deletion is null),
+            NeedsAttention = presentUser is { Locked: true } || isGoneUnlogged,
         };
     }
 

@@ -29,7 +29,7 @@ internal sealed class KmipConnection(KmipAddress address, CancellationToken canc
         using var buffers = new KmipBatch();
         try
         {
-            Version = 11; // KMIP 1.1 is the first version with Discover Versions.
+            Version = 11; // 11 means KMIP 1.1, the first version with Discover Versions.
             var offered = (await CallAsync(buffers, Operation.DiscoverVersions)).All(ProtocolVersion);
             Version = offered.Select(Versions.Read).Where(version => version < 20).Max() ?? 11;
         }
@@ -39,7 +39,7 @@ internal sealed class KmipConnection(KmipAddress address, CancellationToken canc
         }
     }
 
-    /// <param name="secrets">Becomes the owner of both messages.</param>
+    /// <param name="secrets">Takes the buffers of the request and the response, and clears them later.</param>
     /// <exception cref="AwsException">The server has refused the request. The code is its <see cref="Reason"/>.</exception>
     /// <exception cref="RefusalException">The connection has failed.</exception>
     public async Task<Ttlv> CallAsync(KmipBatch secrets, Operation operation, params Ttlv?[] fields)
@@ -77,7 +77,7 @@ internal sealed class KmipConnection(KmipAddress address, CancellationToken canc
             var head = new byte[TtlvCodec.HeadSize];
             await tls.WriteAsync(request, timeout.Token);
             await tls.ReadExactlyAsync(head, timeout.Token);
-            var length = BinaryPrimitives.ReadInt32BigEndian(head.AsSpan(4));
+            var length = BinaryPrimitives.ReadInt32BigEndian(head.AsSpan(4)); // after the tag and the type
             if (length is < 0 or > TtlvCodec.MaxResponseSize - TtlvCodec.HeadSize)
             {
                 throw new IOException("Its response is too large, or is not KMIP.");
@@ -89,8 +89,8 @@ internal sealed class KmipConnection(KmipAddress address, CancellationToken canc
             return response;
         }
         catch (Exception failed)
-            when (failed is IOException or SocketException or AuthenticationException or CryptographicException or OperationCanceledException
-                && !cancel.IsCancellationRequested
+            when (!cancel.IsCancellationRequested
+                && failed is IOException or SocketException or AuthenticationException or CryptographicException or OperationCanceledException
             )
         {
             var cause = timeout.IsCancellationRequested ? "it does not answer." : failed.GetBaseException().Message;

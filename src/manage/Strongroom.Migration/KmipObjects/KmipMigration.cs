@@ -65,7 +65,7 @@ public sealed class KmipMigration
             }
         }
 
-        // These follow from the certificate, and many servers refuse them in Import.
+        // Drop the attributes that a server derives from a certificate. Many servers refuse them in Import.
         known.Remove(attribute => attribute.IsOfCertificate);
         unknown.RemoveAll(name => Array.Exists(DerivedNamePrefixes, start => name.StartsWith(start, StringComparison.Ordinal)));
         return (known, unknown);
@@ -74,8 +74,11 @@ public sealed class KmipMigration
     // Returns only the byte strings, because servers describe the same key with different optional fields.
     private static IEnumerable<ReadOnlyMemory<byte>> BytesIn(Ttlv item) => item.Bytes.IsEmpty ? item.Items.SelectMany(BytesIn) : [item.Bytes];
 
-    private static bool HasSameBytes(Ttlv original, Ttlv copy) =>
-        BytesIn(original).SequenceEqual(BytesIn(copy), EqualityComparer<ReadOnlyMemory<byte>>.Create((left, right) => left.Span.SequenceEqual(right.Span)));
+    private static bool HasSameBytes(Ttlv original, Ttlv copy)
+    {
+        var byContent = EqualityComparer<ReadOnlyMemory<byte>>.Create((left, right) => left.Span.SequenceEqual(right.Span));
+        return BytesIn(original).SequenceEqual(BytesIn(copy), byContent);
+    }
 
     // Lists the source's ids. Only an empty page ends the list, because a server can return short pages.
     private async Task<List<string>> ListAsync()
@@ -132,7 +135,8 @@ public sealed class KmipMigration
 
         var namesakes = names.GroupBy(entry => entry.Name, entry => entry.Id).Where(ids => ids.Count() > 1);
         var newestOfEachName = namesakes.Select(ids => ids.First());
-        return [.. newestOfEachName.Reverse().Union(Enumerable.Reverse(listed))];
+        var oldestFirst = Enumerable.Reverse(listed);
+        return [.. newestOfEachName.Reverse().Union(oldestFirst)];
     }
 
     private async Task MoveAsync(Ttlv id)
@@ -211,11 +215,12 @@ public sealed class KmipMigration
             return MoveResult.Failed("the copy has other names, so a search by name would find another key. Correct them with `strongroom kmip object rename`");
         }
 
-        // Some attributes are not compared: Get Attributes without names omits them, and Get changes Fresh.
+        // Skip Fresh, which Get changes, and the attributes that Get Attributes returns only when asked by name.
         var compared = attributes.All.Where(attribute =>
             attribute.Value.Tag == State || !(attribute.IsSetByServer || attribute.Value.Tag is Fresh or Sensitive or Extractable or OriginalCreationDate)
         );
-        var notInCopy = compared.Where(attribute => !copyAttributes.All.Any(other => other.Name == attribute.Name && other.Value.Includes(attribute.Value)));
+        var copiesByName = copyAttributes.All.ToLookup(copy => copy.Name, copy => copy.Value);
+        var notInCopy = compared.Where(original => !copiesByName[original.Name].Any(copy => copy.Includes(original.Value)));
         string[] differing = [.. notInCopy.Select(attribute => attribute.Name).Distinct()];
         return differing is []
             ? new(outcome, "same identifier, bytes and attributes")

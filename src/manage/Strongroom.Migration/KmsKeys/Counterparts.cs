@@ -47,7 +47,7 @@ internal sealed class Counterparts
                 else if (tags.Count == MaxTags)
                 {
                     var key = await target.DescribeAsync(arn);
-                    // The description of such a copy ends with " [migrated-from ARN]".
+                    // A copy without room for the origin tag has a description that ends with " [migrated-from ARN]".
                     if (key.Field("Description").Split(Mark) is [_, .., [.. var original, ']']])
                     {
                         counterparts.Add(original, key);
@@ -92,7 +92,7 @@ internal sealed class Counterparts
 
     public bool AwaitsMaterial(string id) => _waiting.Contains(id);
 
-    /// <summary>Returns why an earlier copy seems to be withdrawn on purpose, or null. A new copy would undo that.</summary>
+    /// <summary>Describes any sign that somebody has deleted or blocked an earlier copy on purpose, or null.</summary>
     /// <param name="likelyIds">The original's id, and the ids that its aliases name in the target.</param>
     public string? DescribeWithdrawal(string originalArn, IEnumerable<string> likelyIds)
     {

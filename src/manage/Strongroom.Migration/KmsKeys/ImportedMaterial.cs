@@ -28,8 +28,9 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
     /// <summary>Returns KeySpec, or else its deprecated form CustomerMasterKeySpec, or else the default.</summary>
     public static string SpecOf(JsonObject key) => new[] { key.Field("KeySpec"), key.Field("CustomerMasterKeySpec"), Symmetric }.First(spec => spec.Length > 0);
 
-    /// <summary>Returns why the file must not be imported, or null. A key never accepts other material later, so this runs before the key is created.</summary>
-    public async Task<MoveResult?> CheckAsync(JsonObject? copy, bool loosens)
+    /// <summary>Returns why the file must not be imported, or null.</summary>
+    /// <remarks>Call this before creating the copy, because a key never accepts other material later.</remarks>
+    public async Task<MoveResult?> CheckAsync(JsonObject? copy, bool mayLoosen)
     {
         var willImport = IsImported && LacksMaterial(copy) && !LacksFile;
         if (!willImport)
@@ -37,12 +38,13 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
             return null;
         }
 
-        if (copy is not null && !isAwaited && !loosens)
+        if (copy is not null && !isAwaited && !mayLoosen)
         {
             return Loosening.Refuse($"the material of its copy {copy.Field("Arn")} may have been deleted on purpose", "imports it");
         }
 
-        if (WhyIncomparable(copy: null) is not null)
+        var canCompare = WhyIncomparable(copy: null) is null;
+        if (!canCompare)
         {
             return null;
         }
@@ -75,7 +77,7 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
             return MoveResult.Stays($"{arnNote}its material was imported; give --material a folder with {FileName}");
         }
 
-        if (isAwaited && !isDryRun)
+        if (isAwaited && !isDryRun) // The copy has the tag that says that it waits for material.
         {
             await target.UntagAsync(copy!.Field("KeyId"), [Counterparts.WaitingTag]);
         }
@@ -132,7 +134,7 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
         }
     }
 
-    // A copy that differs is disabled, because it may already have the original's aliases.
+    // Returns whether the material is the same. If not, disables the copy, which may have the original's aliases.
     private async Task<bool> VerifyAsync(JsonObject copy, bool isDryRun)
     {
         var expected = await GetFingerprintAsync(source, key);

@@ -27,7 +27,7 @@ internal sealed class KeyAttachments(
             report.Add("alias", alias, await CopyAliasAsync(alias, copyId, mayLoosen));
         }
 
-        // A failure here must not keep the caller from disabling the copy.
+        // Report a failure instead of throwing, because the caller may still have to disable the copy.
         try
         {
             await CopyGrantsAsync(key, copyId, mayLoosen);
@@ -48,7 +48,7 @@ internal sealed class KeyAttachments(
             report.Add("grant", NameOf(key, grant), isPresent ? new(MoveOutcome.Present, Detail: "") : await CopyGrantAsync(grant, copyId, mayLoosen));
         }
 
-        // Such a grant was revoked in the source, or created in the target. Only the owner knows which.
+        // Each remaining grant was revoked in the source, or created in the target. Only the owner knows which.
         foreach (var grant in unmatchedInTarget)
         {
             var revoke = $"aws kms revoke-grant --key-id {copyId} --grant-id {grant.Field("GrantId")}";

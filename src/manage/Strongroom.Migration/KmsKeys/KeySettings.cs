@@ -17,7 +17,8 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
         tag.Field("TagKey") is not (Counterparts.OriginTag or Counterparts.WaitingTag or MaterialTag)
         && !tag.Field("TagKey").StartsWith("aws:", StringComparison.Ordinal);
 
-    /// <summary>Enables the copy. Call this before copying grants and rotation: disabled keys refuse both.</summary>
+    /// <summary>Enables the copy if the original is enabled.</summary>
+    /// <remarks>Call this before copying grants and rotation, because disabled keys refuse both.</remarks>
     public Task EnableAsync() => key.Field("KeyState") == "Enabled" ? SyncSettingAsync("state", CompareStateAsync) : Task.CompletedTask;
 
     public async Task CopyAsync(bool bypassesLockoutCheck)
@@ -25,6 +26,7 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
         await SyncSettingAsync("description", CompareDescriptionAsync);
         await SyncSettingAsync("tags", CompareTagsAsync);
         await SyncSettingAsync("rotation", CompareRotationAsync);
+        // For an enabled original, EnableAsync has already set the copy's state.
         if (key.Field("KeyState") != "Enabled")
         {
             await SyncSettingAsync("state", CompareStateAsync);
@@ -34,7 +36,7 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
         await SyncSettingAsync("policy", () => ComparePolicyAsync(bypassesLockoutCheck));
     }
 
-    // Applies and reports the change that compare returns. It returns null if the copy needs no change.
+    // Applies and reports the change that `compare` finds, if there is one.
     private async Task SyncSettingAsync(string name, Func<Task<Change?>> compare)
     {
         try
@@ -93,7 +95,8 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
         var wanted = await source.GetPolicyAsync(Arn);
         var actual = await target.GetPolicyAsync(copyId);
         var canLoosen = !PolicyOrder.IsWithin(wanted, actual);
-        if (!canLoosen && PolicyOrder.IsWithin(actual, wanted))
+        var areEquivalent = !canLoosen && PolicyOrder.IsWithin(actual, wanted);
+        if (areEquivalent)
         {
             return null;
         }
@@ -125,7 +128,7 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
                 await target.UntagAsync(copyId, surplus);
             }
 
-            // A key with all 50 tags names its original in the description. With fewer, it needs the origin tag.
+            // The copy had no room for the origin tag, so its description names the original. Now there is room.
             if (actual.Count == Counterparts.MaxTags && wanted.Count < actual.Count)
             {
                 missing.Add(new() { ["TagKey"] = Counterparts.OriginTag, ["TagValue"] = Arn });

@@ -9,7 +9,7 @@ internal static class KmsFields
     /// <summary>Returns the id of an alias's key. LocalStack and local-kms can have the key's ARN in this member.</summary>
     public static string TargetKeyId(this JsonObject alias) => alias.Field("TargetKeyId").Split(":key/", 2)[^1];
 
-    /// <summary>Copies those of the members that are not empty.</summary>
+    /// <summary>Returns a new object with the named members. Leaves out those that are null, "" or {}.</summary>
     public static JsonObject Pick(this JsonObject item, params string[] names) =>
         new(
             from name in names

@@ -53,7 +53,7 @@ internal sealed class KmsMigration(MigrationKms source, MigrationKms target, Mig
 
         if (Counterparts.IsPendingDeletion(key))
         {
-            // The copy is not disabled, because the originals are also deleted after the switch, when programs use the copies.
+            // Don't disable the copy: owners also delete the originals after their programs switch to the copies.
             return copy?.Field("KeyState") == "Enabled"
                 ? MoveResult.Failed($"its deletion is scheduled, but its copy {copy.Field("Arn")} is enabled; disable the copy unless you still need it")
                 : MoveResult.Stays("its deletion is scheduled");
@@ -69,7 +69,7 @@ internal sealed class KmsMigration(MigrationKms source, MigrationKms target, Mig
             return MoveResult.Stays("it is a replica; migrate its primary, and replicate that");
         }
 
-        // Other users can set the tag too. A key with their own imported material must not get the original's aliases and data.
+        // Other users can put the origin tag on their own keys. Those must not get the original's aliases and data.
         if (copy is not null && KindOf(copy) != KindOf(key))
         {
             return MoveResult.Failed($"{copy.Field("Arn")} has its tag {Counterparts.OriginTag}, but is another kind of key; remove the tag");
@@ -82,8 +82,8 @@ internal sealed class KmsMigration(MigrationKms source, MigrationKms target, Mig
     {
         var arn = key.Field("Arn");
         var earlierCopy = counterparts.FindCopy(arn);
-        var isAwaited = earlierCopy is not null && counterparts.AwaitsMaterial(earlierCopy.Field("KeyId"));
-        var material = new ImportedMaterial(source, target, key, options.MaterialFolder, isAwaited);
+        var awaitsMaterial = earlierCopy is not null && counterparts.AwaitsMaterial(earlierCopy.Field("KeyId"));
+        var material = new ImportedMaterial(source, target, key, options.MaterialFolder, awaitsMaterial);
         var likelyIds = attachments.FindKeyIdsInTarget(aliases).Append(key.Field("KeyId"));
         var obstacle = FindObstacle(key, earlierCopy);
         if (earlierCopy is null && !options.Loosens && counterparts.DescribeWithdrawal(arn, likelyIds) is { } withdrawal)
@@ -113,7 +113,7 @@ internal sealed class KmsMigration(MigrationKms source, MigrationKms target, Mig
         }
 
         var mayLoosen = earlierCopy is null || options.Loosens;
-        if (copy is null)
+        if (copy is null) // only in a dry run
         {
             await attachments.CopyAsync(key, copy, aliases, mayLoosen);
             return;
@@ -125,7 +125,8 @@ internal sealed class KmsMigration(MigrationKms source, MigrationKms target, Mig
         await settings.CopyAsync(options.BypassesLockoutCheck);
     }
 
-    // Policy and tag are part of the creation. So the key is never open to more users than its original, and an interrupted run finds it again.
+    // Sets the policy at once, so that the copy is never open to more users than its original.
+    // Sets the origin tag at once, so that the next run finds the copy after an interruption.
     private async Task<JsonObject> CreateAsync(JsonObject key, bool awaitsMaterial)
     {
         var arn = key.Field("Arn");
@@ -136,7 +137,7 @@ internal sealed class KmsMigration(MigrationKms source, MigrationKms target, Mig
         var tags = (await source.ListTagsAsync(arn)).FindAll(KeySettings.ShouldCopyTag);
         string[] marks = awaitsMaterial ? [Counterparts.OriginTag, Counterparts.WaitingTag] : [Counterparts.OriginTag];
 
-        // Strongroom (the only KMS that keeps ids) does not count these tags. Elsewhere, drop those that don't fit.
+        // Only Strongroom keeps ids, and its tag limit ignores the marks. In another KMS, drop those that don't fit.
         // A copy without the waiting tag gets its material only with --loosen.
         string[] fittingMarks = options.KeepsIds ? marks : [.. marks.Take(Counterparts.MaxTags - tags.Count)];
         if (fittingMarks is [])

@@ -23,7 +23,7 @@ internal static class MaterialCheck
         return Convert.FromBase64String(answer.Field(IsHmac(spec) ? "Mac" : "PublicKey"));
     }
 
-    /// <summary>Whether the material gives this result of <see cref="GetMacOrPublicKeyAsync"/>. Null if the result can't be computed here.</summary>
+    /// <summary>Whether an answer of <see cref="GetMacOrPublicKeyAsync"/> fits the material. Null if unknown.</summary>
     public static bool? MatchesAnswer(string spec, byte[] material, byte[] message, byte[] answer)
     {
         try

@@ -21,9 +21,9 @@ internal sealed class MigrationKms(KmsAccess access, TimeProvider time, Cancella
         return CallAsync(operation, input);
     }
 
-    /// <summary>Creates a key, and returns its metadata. A KMS of Strongroom gives it the wanted id if that is free and has the right form.</summary>
+    /// <summary>Creates a key, and returns its metadata. The key gets the given id if it is free and valid.</summary>
     /// <param name="id">Null for a KMS that chooses all ids itself.</param>
-    /// <param name="replacesDeleted">Whether the key is also created if the wanted id belonged to a deleted key, which may have been an earlier copy.</param>
+    /// <param name="replacesDeleted">If the id belonged to a deleted key: true uses another id, false refuses.</param>
     public async Task<JsonObject> CreateKeyAsync(JsonObject request, string? id, bool replacesDeleted)
     {
         try
@@ -61,13 +61,14 @@ internal sealed class MigrationKms(KmsAccess access, TimeProvider time, Cancella
         using var recipient = RSA.Create();
         recipient.ImportSubjectPublicKeyInfo(Convert.FromBase64String(parameters.Field("PublicKey")), out _);
         var wrapped = isSecretKey ? recipient.Encrypt(material, RSAEncryptionPadding.OaepSHA256) : RsaAesWrapping.Wrap(recipient, material);
-        request["ExpirationModel"] = request.Count > 0 ? "KEY_MATERIAL_EXPIRES" : "KEY_MATERIAL_DOES_NOT_EXPIRE";
+        var hasValidTo = request.Count > 0;
+        request["ExpirationModel"] = hasValidTo ? "KEY_MATERIAL_EXPIRES" : "KEY_MATERIAL_DOES_NOT_EXPIRE";
         request["ImportToken"] = parameters.Field("ImportToken");
         request["EncryptedKeyMaterial"] = Convert.ToBase64String(wrapped);
         await CallAsync("ImportKeyMaterial", key, request);
     }
 
-    /// <summary>Returns a key's metadata. moto leaves out the usage if the key was created without one.</summary>
+    /// <summary>Returns a key's metadata. Adds the default usage, which the AWS emulator moto leaves out.</summary>
     public async Task<JsonObject> DescribeAsync(string key)
     {
         var metadata = (await CallAsync("DescribeKey", key))["KeyMetadata"] as JsonObject ?? [];
@@ -75,7 +76,7 @@ internal sealed class MigrationKms(KmsAccess access, TimeProvider time, Cancella
         return metadata;
     }
 
-    /// <summary>Returns the items of all pages. The default operation is "List" and the member's name.</summary>
+    /// <summary>Returns the items of all pages. By default, the member "Keys" is read with ListKeys.</summary>
     public Task<List<JsonObject>> ListAsync(string member, string? key = null, string? operation = null) =>
         _connection.ListAsync(operation ?? $"List{member}", member, key is null ? [] : new() { ["KeyId"] = key }, cancel);
 
@@ -83,7 +84,7 @@ internal sealed class MigrationKms(KmsAccess access, TimeProvider time, Cancella
     public async Task<ILookup<string, string>> ListAliasesAsync() =>
         (await ListAsync("Aliases")).ToLookup(alias => alias.Field("AliasName"), alias => alias.TargetKeyId());
 
-    /// <summary>Lists a key's grants. local-kms has none, and its versions refuse the call in two ways.</summary>
+    /// <summary>Lists a key's grants. Empty for local-kms, which does not implement ListGrants.</summary>
     public async Task<List<JsonObject>> ListGrantsAsync(string key)
     {
         try

@@ -23,7 +23,7 @@ internal static class PolicyOrder
         }
     }
 
-    // The limit must have each Allow of the policy, and the policy must have each Deny of the limit, or wider ones.
+    // The limit must allow all that the policy allows. The policy must deny all that the limit denies.
     // The versions must match, because they decide whether policy variables are replaced.
     private static bool IsWithin(JsonObject policy, JsonObject limit) =>
         policy.Field("Version") == limit.Field("Version")
@@ -35,17 +35,17 @@ internal static class PolicyOrder
 
     /// <summary>Whether <paramref name="wide"/> applies to every request that <paramref name="narrow"/> applies to.</summary>
     private static bool Covers(JsonObject wide, JsonObject narrow) =>
-        wide.Concat(narrow)
-            .All(member =>
-                member.Key switch
-                {
-                    "Sid" => true,
-                    "Action" => AsList(narrow["Action"]).All(action => AsList(wide["Action"]).Any(pattern => Matches($"{pattern}", $"{action}"))),
-                    "Principal" => Flatten(narrow["Principal"]).IsSubsetOf(Flatten(wide["Principal"])),
-                    "Condition" when wide["Condition"] is null => true,
-                    var name => Flatten(narrow[name]).SetEquals(Flatten(wide[name])),
-                }
-            );
+        wide.Concat(narrow).All(member => CoversMember(member.Key, wide[member.Key], narrow[member.Key]));
+
+    private static bool CoversMember(string name, JsonNode? wide, JsonNode? narrow) =>
+        name switch
+        {
+            "Sid" => true,
+            "Action" => AsList(narrow).All(action => AsList(wide).Any(pattern => Matches($"{pattern}", $"{action}"))),
+            "Principal" => Flatten(narrow).IsSubsetOf(Flatten(wide)),
+            "Condition" when wide is null => true,
+            _ => Flatten(narrow).SetEquals(Flatten(wide)),
+        };
 
     private static bool Matches(string pattern, string action) =>
         pattern.EndsWith('*')
@@ -61,7 +61,7 @@ internal static class PolicyOrder
             _ => [node],
         };
 
-    /// <summary>Flattens JSON into one text for each value: the member names and the value, joined by \0.</summary>
+    /// <summary>Returns the path of each JSON value. For example, {"a":{"b":1}} gives "a\0b\01".</summary>
     private static HashSet<string> Flatten(JsonNode? node) =>
         node switch
         {

@@ -53,7 +53,8 @@ internal sealed record LocalKey(string Spec, string Usage, byte[] Material, byte
     // Returns the private key in PEM, or "". Ethereum forks of local-kms have a secp256k1 secret in PrivateKeyHex.
     private static string PemOf(JsonObject material)
     {
-        if (material["PrivateKeyPem"] is not null || material.Field("PrivateKeyHex") is not { Length: > 0 } secret)
+        var secret = material["PrivateKeyPem"] is null ? material.Field("PrivateKeyHex") : "";
+        if (secret is "")
         {
             return material.Field("PrivateKeyPem");
         }
@@ -78,22 +79,27 @@ internal sealed record LocalKey(string Spec, string Usage, byte[] Material, byte
         };
     }
 
-    private static LocalKey ReadPair(string list, string statedSpec, string usage, string pem)
+    private static LocalKey ReadPkcs8Pair(string spec, string usage, string pem)
+    {
+        using var file = new PemFile(pem);
+        var der = file.Blocks is [var first, ..] ? first.Der : throw new CryptographicException();
+        Pkcs8PrivateKeyInfo.Decode(der, out _, skipCopy: true); // throws if it is not PKCS#8
+        using var edwards = spec == Ed25519 ? FileKey.FromPkcs8(label: "", der) : null;
+        var hasWrongType = spec == Ed25519 && edwards?.Type != Ckk.EcEdwards;
+        return hasWrongType ? throw new CryptographicException() : new(spec, usage, [.. der], edwards?.PublicKey);
+    }
+
+    private static LocalKey ReadPair(string listName, string statedSpec, string usage, string pem)
     {
         try
         {
             // .NET has no classes for these keys.
             if (statedSpec is Ed25519 or "ML_DSA_44" or "ML_DSA_65" or "ML_DSA_87")
             {
-                using var file = new PemFile(pem);
-                var der = file.Blocks is [var first, ..] ? first.Der : throw new CryptographicException();
-                Pkcs8PrivateKeyInfo.Decode(der, out _, skipCopy: true); // throws if it is not PKCS#8
-                using var edwards = statedSpec == Ed25519 ? FileKey.FromPkcs8(label: "", der) : null;
-                var hasStatedType = statedSpec != Ed25519 || edwards?.Type is Ckk.EcEdwards;
-                return hasStatedType ? new(statedSpec, usage, [.. der], edwards?.PublicKey) : throw new CryptographicException();
+                return ReadPkcs8Pair(statedSpec, usage, pem);
             }
 
-            var isRsa = list == "Rsa" || statedSpec.StartsWith("RSA", StringComparison.Ordinal);
+            var isRsa = listName == "Rsa" || statedSpec.StartsWith("RSA", StringComparison.Ordinal);
             using var key = FileKey.FromText(pem, isRsa ? Ckk.Rsa : Ckk.Ec);
             using AsymmetricAlgorithm pair = key.Type == Ckk.Rsa ? RSA.Create() : ECDsa.Create();
             pair.ImportSubjectPublicKeyInfo(key.PublicKey, out _);
@@ -107,7 +113,7 @@ internal sealed record LocalKey(string Spec, string Usage, byte[] Material, byte
         }
         catch (Exception wrong) when (wrong is ArgumentException or CryptographicException)
         {
-            throw new FormatException($"PrivateKeyPem is not a private key of the kind {(statedSpec is "" ? list : statedSpec)}", wrong);
+            throw new FormatException($"PrivateKeyPem is not a private key of the kind {(statedSpec is "" ? listName : statedSpec)}", wrong);
         }
     }
 }

@@ -13,7 +13,8 @@ internal static class LocalSeedKeys
     {
         var aliases = (seed["Aliases"] as JsonArray ?? []).OfType<JsonObject>().ToLookup(alias => alias.TargetKeyId(), SeedEntry.AliasNameOf);
         SeedKey[] keys = [.. SeedEntry.ReadAll(seed).Select(entry => Read(entry) with { Aliases = [.. aliases[entry.Id]] })];
-        if (aliases.ExceptBy(keys.Select(key => key.Id), names => names.Key).FirstOrDefault() is { } aliasesWithoutKey)
+        var keyIds = keys.Select(key => key.Id).ToHashSet();
+        if (aliases.FirstOrDefault(group => !keyIds.Contains(group.Key)) is { } aliasesWithoutKey)
         {
             throw new FormatException($"{aliasesWithoutKey.First()} has the TargetKeyId '{aliasesWithoutKey.Key}', but the file has no such key");
         }
@@ -35,6 +36,7 @@ internal static class LocalSeedKeys
             var origin = MetadataText("Origin") ?? "AWS_KMS";
             var isSymmetric = spec == ImportedMaterial.Symmetric;
             var canRotate = isSymmetric && origin != ImportedMaterial.ExternalOrigin;
+            var backingKeys = isSymmetric ? entry.Material["BackingKeys"] as JsonArray : null;
             return new(
                 entry.Id,
                 key is { IsSecretKey: true } ? Convert.ToHexString(key.Material) : null,
@@ -43,7 +45,7 @@ internal static class LocalSeedKeys
                 key?.Usage ?? MetadataText("KeyUsage"),
                 MetadataText("Description"),
                 Origin: origin,
-                OlderMaterials: isSymmetric && entry.Material["BackingKeys"] is JsonArray all ? [.. all.SkipLast(1).Select(older => $"{older}")] : null,
+                OlderMaterials: backingKeys is null ? null : [.. backingKeys.SkipLast(1).Select(older => $"{older}")],
                 RotationDays: canRotate && entry.Entry["NextKeyRotation"] is not null ? 365 : null
             );
         }

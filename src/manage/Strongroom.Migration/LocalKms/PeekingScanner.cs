@@ -15,7 +15,7 @@ internal sealed class PeekingScanner(IScanner scanner) : IScanner
 
     public bool MoveNext() => scanner.MoveNext();
 
-    // At the end of the stream, the parser expects false although it has not consumed the last token.
+    // True while an unconsumed token is waiting. StreamEnd does not count, because the parser expects false there.
     public bool MoveNextWithoutConsuming() => scanner.Current is not (null or StreamEnd) || scanner.MoveNextWithoutConsuming();
 
     public void ConsumeCurrent() => scanner.ConsumeCurrent();

@@ -69,7 +69,7 @@ internal sealed partial class SeedCopies(MigrationKms kms, MigrationReport repor
         return _newIds[entry.Id];
     }
 
-    // examples/from-aws-kms/reencrypt reads this form too.
+    // Keep this format: the script examples/from-aws-kms/reencrypt also reads it.
     private static string OriginTagValueOf(string id) => $"local-kms:key/{id}";
 
     [GeneratedRegex(@"\A([0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|mrk-[0-9a-f]{32})\z")]

@@ -14,14 +14,14 @@ internal sealed record SeedEntry(string List, JsonObject Entry)
     public JsonObject Material => Entry[nameof(Material)] as JsonObject ?? Entry;
 
     /// <summary>
-    /// In the oldest layout, Keys is a list of AES keys. In the next one, it contains lists such as Symmetric.Aes and Asymmetric.Rsa. With
-    /// <c>Version: 2</c>, it is one list again, and each entry has a KeySpec.
+    /// Reads the keys in all three layouts of local-kms. In the oldest, Keys is a list of AES keys. In the second, it
+    /// has groups of lists, such as Symmetric.Aes. With <c>Version: 2</c>, it is one list whose entries have a KeySpec.
     /// </summary>
     public static List<SeedEntry> ReadAll(JsonObject seed)
     {
         var lists = seed["Keys"] is JsonObject groups
-            ? groups.Select(group => group.Value).OfType<JsonObject>().SelectMany(kinds => kinds)
-            : [new("", seed["Keys"])];
+            ? groups.Select(group => group.Value).OfType<JsonObject>().SelectMany(namedLists => namedLists)
+            : [KeyValuePair.Create("", seed["Keys"])];
         return [.. lists.SelectMany(list => EntriesOf(list.Key, list.Value))];
 
         static IEnumerable<SeedEntry> EntriesOf(string name, JsonNode? list) =>

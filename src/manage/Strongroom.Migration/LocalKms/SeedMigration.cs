@@ -106,32 +106,33 @@ internal sealed class SeedMigration(MigrationKms kms, MigrationReport report, bo
         }
 
         var copy = await _copies.FindAsync(entry.Id);
-        if (copy is not null && (copy.Field("KeySpec"), copy.Field("KeyUsage"), copy.Field("Origin")) != (key.Spec, key.Usage, ImportedMaterial.ExternalOrigin))
+        var wantedKind = (key.Spec, key.Usage, ImportedMaterial.ExternalOrigin);
+        if (copy is not null && (copy.Field("KeySpec"), copy.Field("KeyUsage"), copy.Field("Origin")) != wantedKind)
         {
             return MoveResult.Failed("the KMS has another kind of key with this id");
         }
 
-        var isMissing = copy is null || copy.Field("KeyState") == "PendingImport";
-        if (copy is not null && isMissing && !loosens)
+        var lacksMaterial = copy is null || copy.Field("KeyState") == "PendingImport";
+        if (copy is not null && lacksMaterial && !loosens)
         {
             return Loosening.Refuse("the KMS has this key, but its material may have been deleted on purpose", "imports it");
         }
 
-        var outcome = isMissing ? MoveOutcome.Moved : MoveOutcome.Present;
+        var outcome = lacksMaterial ? MoveOutcome.Moved : MoveOutcome.Present;
         MoveResult? symmetricResult =
             key.Spec == ImportedMaterial.Symmetric ? new(outcome, "each KMS has its own ciphertexts; re-encrypt its data", NeedsOriginal: true) : null;
         if (report.IsDryRun)
         {
-            return symmetricResult ?? new(outcome, isMissing ? "" : "not verified in a dry run", NeedsOriginal: !isMissing);
+            return symmetricResult ?? new(outcome, lacksMaterial ? "" : "not verified in a dry run", NeedsOriginal: !lacksMaterial);
         }
 
         var id = copy?.Field("KeyId") ?? await _copies.CreateAsync(entry, key);
 
-        // Keys that can't be compared are imported again instead: a KMS accepts that only for the same material.
+        // If a key can't be compared, import it again as a check. A KMS accepts that only for the same material.
         var isComparable = key.PublicKey is not null || key.Spec is "HMAC_256" or "HMAC_384" or "HMAC_512";
-        if (isMissing || !isComparable)
+        if (lacksMaterial || !isComparable)
         {
-            var expiryToKeep = isMissing ? [] : copy!.Pick("ValidTo");
+            var expiryToKeep = lacksMaterial ? [] : copy!.Pick("ValidTo");
             await kms.ImportAsync(id, key.Material, key.IsSecretKey, expiryToKeep);
         }
 

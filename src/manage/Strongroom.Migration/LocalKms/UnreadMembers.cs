@@ -19,7 +19,7 @@ internal static class UnreadMembers
     private static IEnumerable<string> FindInGroup(JsonNode? group, string place) =>
         group is JsonObject lists ? lists.SelectMany(list => FindInList(list.Value, $"{place}.{list.Key}")) : PlaceIfPresent(group, place);
 
-    // Returns the entries that are not mappings, or the list's own place if it is not a list.
+    // Names each entry that is not a YAML mapping. If the node is not a list at all, names the node itself.
     private static IEnumerable<string> FindInList(JsonNode? list, string place) =>
         list is JsonArray entries
             ? entries.Index().Where(entry => entry.Item is not JsonObject).Select(entry => $"entry {entry.Index + 1} of {Printable.Text(place)}")

@@ -51,8 +51,11 @@ internal sealed class HsmKeySeeding(HsmSession session, HsmSeedKey key, Cancella
 
     private WireAttribute[] PublicTemplate() => [.. IdentityTemplate(Cko.PublicKey), TrueAttribute(Cka.Token), .. UsageAttributes(publicKey: true)];
 
-    private async Task<WireAttribute[]> ReadAsync(ulong handle, params ulong[] types) =>
-        [.. types.Zip(await session.GetAttributesAsync(handle, types, cancel), (type, read) => new WireAttribute(type, read.Value.GetValueOrDefault()))];
+    private async Task<WireAttribute[]> ReadAsync(ulong handle, params ulong[] types)
+    {
+        var results = await session.GetAttributesAsync(handle, types, cancel);
+        return [.. types.Zip(results, (type, result) => new WireAttribute(type, result.Value.GetValueOrDefault()))];
+    }
 
     private async Task<byte[]> ReadValueAsync(ulong handle, ulong type) => (await ReadAsync(handle, type))[0].Value.GetValueOrDefault().ToArray();
 
@@ -78,16 +81,16 @@ internal sealed class HsmKeySeeding(HsmSession session, HsmSeedKey key, Cancella
     // Returns the existing key if it matches the seed. The seed's material is imported as a session key to compare it.
     private async Task<ulong> RequireSameAsync(ulong existing, byte[]? material)
     {
-        var fingerprint = Class == Cko.SecretKey ? Cka.CheckValue : Cka.PublicKeyInfo;
+        var fingerprintType = Class == Cko.SecretKey ? Cka.CheckValue : Cka.PublicKeyInfo;
         var hasSameSize = key.KmsSpec?.RsaBits is { } bits
             ? (await ReadValueAsync(existing, Cka.Modulus)).Length == bits / 8
             : await MatchesAsync(existing, SizeAttribute);
         var hasSameMaterial = true;
         if (material is not null)
         {
-            var existingValue = await ReadValueAsync(existing, fingerprint);
+            var existingValue = await ReadValueAsync(existing, fingerprintType);
             var temporary = await ImportAsync(material, IdentityTemplate(Class));
-            hasSameMaterial = Enumerable.SequenceEqual(existingValue, await ReadValueAsync(temporary, fingerprint));
+            hasSameMaterial = Enumerable.SequenceEqual(existingValue, await ReadValueAsync(temporary, fingerprintType));
         }
 
         return hasSameSize && hasSameMaterial && await MatchesAsync(existing, IdentityTemplate(Class))

@@ -72,7 +72,7 @@ internal sealed record HsmSeed(HsmSeed.User[]? Users = null, HsmSeedKey[]? Keys 
                 }
             }
 
-            // For an existing user, the login also shows that the password and role are those of the file.
+            // Log in as each key owner. Also log in as each existing user, to check its password and role.
             var owners = everyone.Where(user => keysByOwner.Contains(user.Name));
             var notCreated = checkOnly ? missing : [];
             var toLogIn = users.Except(missing).Union(owners).Except(notCreated);

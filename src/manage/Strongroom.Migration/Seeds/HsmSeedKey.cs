@@ -74,7 +74,7 @@ internal sealed record HsmSeedKey(
             return (publicKey ? Kind.PublicUses : Kind.Uses).Select(type => (type, true));
         }
 
-        // All possible uses apply to a secret key. A pair divides them between its two keys.
+        // A secret key has all uses. In a key pair, each use belongs either to the public or to the private key.
         static bool IsPublicUse(string use) => use is "encrypt" or "verify" or "wrap";
         bool Applies(string use) => SecretLength is not null || IsPublicUse(use) == publicKey;
         return PossibleUses.Where(Applies).Select(use => (UseNames[use], Uses.Contains(use)));

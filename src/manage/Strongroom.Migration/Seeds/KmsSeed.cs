@@ -24,7 +24,7 @@ internal sealed class KmsSeed(string path, SeedKey[] keys, SeedRole[] roles, End
         var needsTemporaryUsers = withoutAdmin is not [];
         var accountsToUndo = WithAccounts(original).Accounts.Except(original.Accounts);
 
-        // An interrupted run can leave temporary users behind, so remove those first.
+        // An account without an admin gets a temporary user. First remove those that an interrupted run has left.
         IdentityRecord Prepared(IdentityRecord all) => WithoutTemporaryUsers(WithAccounts(all));
         ChangeIf(needsTemporaryUsers, all => withoutAdmin.Aggregate(Prepared(all), WithTemporaryUser));
         try

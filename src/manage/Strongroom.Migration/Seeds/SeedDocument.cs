@@ -17,7 +17,7 @@ internal sealed record SeedDocument(SeedKey[]? Keys = null, HsmSeed? Hsm = null,
     public static SeedDocument Parse(string text)
     {
         var document = Read(text);
-        var needsKmsKeys = document is { Hsm: null, Roles: null }; // A file without any section is refused.
+        var needsKmsKeys = document is { Hsm: null, Roles: null }; // Check then refuses an empty list of keys.
         if (document.Keys is [_, ..] || needsKmsKeys)
         {
             new SeedFile(document.Keys ?? []).Check();

@@ -22,7 +22,8 @@ internal sealed record SeedRole(string Name, string? Account = null, string? Pat
     {
         var account = all.ResolveAccount(Account);
         var trust = Trust?.ToString() ?? $$"""{"Statement":[{"Effect":"Allow","Principal":{"AWS":"{{account}}"},"Action":"sts:AssumeRole"}]}""";
-        all = Array.Find(all.AllRoles(), role => role.Account == account && role.Name == Name) is { } existing
+        var existing = Array.Find(all.AllRoles(), role => role.Account == account && role.Name == Name);
+        all = existing is not null
             ? all.WithTrust(existing, Trust?.ToString(), maxSession: null)
             : all.WithRole(account, Name, trust, SessionSeconds, TimeProvider.System.GetUtcNow(), Path ?? "/");
         var stored = all.FindRole(account, Name);

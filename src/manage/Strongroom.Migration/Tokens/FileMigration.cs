@@ -36,15 +36,16 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
         foreach (var certificate in contents.Certificates.DistinctBy(certificate => certificate.GetCertHashString(HashAlgorithmName.SHA256)))
         {
             var publicKey = FileKey.PublicKeyOf(certificate, contents.Keys);
-            var key = keysByHex[Convert.ToHexString(publicKey)].FirstOrDefault();
-            var isKeyMoved = _movedKeys.TryGetValue(Convert.ToHexString(publicKey), out var namesOfMovedKey);
+            var publicKeyHex = Convert.ToHexString(publicKey);
+            var key = keysByHex[publicKeyHex].FirstOrDefault();
+            var isKeyMoved = _movedKeys.TryGetValue(publicKeyHex, out var namesOfMovedKey);
             string OwnLabel() => key?.Label ?? certificate.GetNameInfo(X509NameType.SimpleName, false);
             var knownNames = isKeyMoved ? namesOfMovedKey : await FindLabelAndIdAsync(publicKey);
             var (label, id) = knownNames ?? (options.Prefix + OwnLabel(), KeyImporter.IdOf(publicKey));
-            var result =
-                key is null || isKeyMoved
-                    ? await CatchFailureAsync(() => Task.FromResult(MoveCertificate(label, id, certificate)))
-                    : MoveResult.Stays("its private key was not moved");
+            var keyStays = key is not null && !isKeyMoved;
+            var result = keyStays
+                ? MoveResult.Stays("its private key was not moved")
+                : await CatchFailureAsync(() => Task.FromResult(MoveCertificate(label, id, certificate)));
             report.Add("certificate", label, result);
         }
     }
@@ -94,7 +95,7 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
 
         var publicTemplate = TokenTarget.TemplateOf(new(), PublicHalf.Template(UsesOf(key)));
         var inHsm = report.IsDryRun ? existing : (await importer.StoreAsync(wanted, publicTemplate)).Key;
-        if (inHsm is not { } handle)
+        if (inHsm is not { } handle) // a dry run for a key that the HSM does not have
         {
             await importer.ProbeAsync(wanted);
             _movedKeys[publicKeyHex] = (label, id);
@@ -102,7 +103,7 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
         }
 
         // A key that was already stored may not be allowed to sign.
-        var canSign = existing is null && key.Type is Ckk.Rsa or Ckk.Ec;
+        var canSign = existing is null && (key.Type is Ckk.Rsa or Ckk.Ec);
         var isSameKey = canSign ? SignsForPublicKey(handle, key) : await importer.FindAsync(wanted) is not null;
         if (!isSameKey)
         {
@@ -110,6 +111,8 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
         }
 
         var stored = TokenObject.Read(token, handle);
+
+        // A key that was already stored may lack an id. TrySetId then gives it one.
         var hasId = stored.Attributes[Id] is not [] || report.IsDryRun || TrySetId(stored, id);
         var finalId = stored.Attributes[Id] is [_, ..] storedId ? storedId : id;
         _movedKeys[publicKeyHex] = (LabelOf(handle), finalId);
@@ -119,14 +122,15 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
             $"verified by {(canSign ? "a signature" : "its public key")}{DescribeOtherLabel(handle, label)}",
             .. missingUses.Select(use => $"it does not permit {use}"),
             .. clearKey.Notes,
-            $"{(hasId ? "" : "the HSM refuses to give it the ")}id {Convert.ToHexStringLower(finalId)}",
+            $"{(hasId ? "id" : "the HSM refuses to give it the id")} {Convert.ToHexStringLower(finalId)}",
         ];
-        var lacksNeededUse = missingUses.Any(use => (key.Type, use) != (Ckk.Ec, Derive));
+        bool IsOptional(Ck.Attribute use) => key.Type == Ckk.Ec && use == Derive;
+        var lacksNeededUse = !missingUses.All(IsOptional);
         var outcome = existing is null ? MoveOutcome.Moved : MoveOutcome.Present;
         return new(outcome, string.Join("; ", details), NeedsOriginal: !hasId || lacksNeededUse);
     }
 
-    // Returns false if an earlier key of this run, or a private key in the HSM, has the label.
+    // Returns false if the label is taken: by an earlier key of this run, or by a private key in the HSM.
     private bool TryReserveLabel(string label)
     {
         var withLabel = ObjectAttributes.Of(Ck.Class.PrivateKey).SetTrue(Token).Set(Label, label);
@@ -151,7 +155,7 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
         return report.IsDryRun || TrySetId(stored, id) ? (LabelOf(handle), id) : null;
     }
 
-    // Sets the id of a key and its public keys. `key import` sets none, but Java finds a certificate only by it.
+    // Sets the id of a key and its public keys. `key import` sets no id, but Java needs it to find the certificate.
     private bool TrySetId(TokenObject key, byte[] id)
     {
         var withoutId = ObjectAttributes.Of(Ck.Class.PublicKey).SetTrue(Token).Set(Id, []).CopyFrom(key.Attributes, Modulus, EcPoint);
@@ -181,6 +185,8 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
     {
         var template = ObjectAttributes.Of(Ck.Class.Certificate).SetTrue(Token).Set(Id, id).Set(Value, certificate.RawData);
         var copies = token.Find(template);
+
+        // The label is ambiguous if both a private key and a different certificate already have it.
         var isAmbiguous = WithLabel(Ck.Class.PrivateKey) is not [] && WithLabel(Ck.Class.Certificate).Except(copies).Any();
         var detail =
             certificate.Subject

@@ -35,9 +35,9 @@ internal sealed class ImportKeyPair
     /// <summary>Unwraps a key in the format of <see cref="RsaAesWrapping"/>.</summary>
     public ulong Import(ReadOnlySpan<byte> wrapped, ObjectAttributes template)
     {
-        var split = Math.Min(Bits / 8, wrapped.Length);
-        var transport = UnwrapTransportKey(Pkcs11Mechanism.OaepSha256, wrapped[..split]);
-        var key = _token.Unwrap(Ck.Mechanism.AesKeyWrapKwp, transport, wrapped[split..], template);
+        var rsaPartLength = Math.Min(Bits / 8, wrapped.Length);
+        var transport = UnwrapTransportKey(Pkcs11Mechanism.OaepSha256, wrapped[..rsaPartLength]);
+        var key = _token.Unwrap(Ck.Mechanism.AesKeyWrapKwp, transport, wrapped[rsaPartLength..], template);
         _token.Destroy(transport);
         return key;
     }

@@ -24,7 +24,7 @@ internal static class KeyLimits
     public static bool HasUnsupportedCurve(ObjectAttributes key) =>
         key.KeyType == Ck.KeyType.Ec && key[EcParameters] is [ObjectIdentifierTag, ..] curve && EcCurve.FromOid(curve) is null;
 
-    /// <summary>Rounds the size of an RSA key up to 2048 to 4096 in steps of 256. Larger keys get 8192.</summary>
+    /// <summary>Rounds an RSA key's size up to a supported one: 2048 to 4096 in steps of 256, or 8192.</summary>
     public static long SupportedBits(ObjectAttributes key) => BitsOf(key) <= 4096 ? Math.Max(2048, (BitsOf(key) + 255) / 256 * 256) : 8192;
 
     private static long BitsOf(ObjectAttributes key) => new BigInteger(key[Modulus], isUnsigned: true, isBigEndian: true).GetBitLength();

@@ -18,6 +18,8 @@ internal sealed class KeyPairs
     public void Add(ObjectAttributes key, ObjectAttributes? copy, string? obstacle)
     {
         var entry = new PrivateKey(key, PublicValueOf(key) ?? (copy is null ? null : PublicValueOf(copy)), obstacle);
+
+        // Index the key by id and by label: once with its public value, and once with null for any value.
         var names =
             from type in new[] { Id, Label }
             where key[type] is not []
@@ -33,10 +35,10 @@ internal sealed class KeyPairs
     /// <summary>Returns why an object must stay with its private key, or null.</summary>
     public string? FindObstacle(ObjectAttributes item)
     {
-        var name = item[Id] is [] ? Label : Id;
-        var nameHex = Convert.ToHexString(item[name]);
+        var nameType = item[Id] is [] ? Label : Id;
+        var nameHex = Convert.ToHexString(item[nameType]);
         var followsPrivateKey = item.Class is Ck.Class.PublicKey or Ck.Class.Certificate;
-        if (!followsPrivateKey || !_byName.TryGetValue((name, nameHex, null), out var keys))
+        if (!followsPrivateKey || !_byName.TryGetValue((nameType, nameHex, null), out var keys))
         {
             return null;
         }
@@ -44,7 +46,7 @@ internal sealed class KeyPairs
         // Prefer a key with the same public value, then one whose value is unknown, then one with the same label.
         // Among equally likely keys, prefer one with an obstacle, so that the object stays.
         var publicValue = item.Class == Ck.Class.Certificate ? PublicValueOf(item[Value]) : PublicValueOf(item);
-        var candidates = _byName.GetValueOrDefault((name, nameHex, publicValue), keys);
+        var candidates = _byName.GetValueOrDefault((nameType, nameHex, publicValue), keys);
         var likeliest = candidates.MaxBy(key => (key.PublicValue is null, key.Attributes[Label].SequenceEqual(item[Label]), key.Obstacle is not null));
         return likeliest!.Obstacle;
     }

@@ -17,8 +17,10 @@ internal sealed class ObjectComparison(TokenObject original, TokenObject copy, L
             return (AreEqual(KeyType) && AreEqual(Value) && AreEqual(Modulus) && AreEqual(EcPoint), "its value");
         }
 
-        // HMAC pads short keys with zeros, so it would not notice a longer copy. SoftHSM gives unwrapped keys the length 0.
-        if (IsKnownToDiffer(ValueLength) && original.Attributes.Number(ValueLength) != 0 && copy.Attributes.Number(ValueLength) != 0)
+        // Compare the lengths first, because HMAC gives the same result for a copy with appended zeros.
+        // The length 0 means unknown: SoftHSM reports it for unwrapped keys.
+        var hasZeroLength = original.Attributes.Number(ValueLength) == 0 || copy.Attributes.Number(ValueLength) == 0;
+        if (IsKnownToDiffer(ValueLength) && !hasZeroLength)
         {
             return (false, "its length");
         }
@@ -90,8 +92,9 @@ internal sealed class ObjectComparison(TokenObject original, TokenObject copy, L
     {
         var pointKey = ChooseKeyWithPoint();
 
-        // FIPS mode refuses a hash that is shorter than the curve, and some tokens refuse a longer one. The point has two coordinates after its header.
-        var hash = SHA512.HashData(_challenge)[..Math.Clamp((pointKey.Attributes[EcPoint].Length - 3) / 2, 28, 64)];
+        // Cut the hash to the curve's size. FIPS mode refuses a shorter hash, and some tokens refuse a longer one.
+        var curveSize = (pointKey.Attributes[EcPoint].Length - 3) / 2; // a header, and then two coordinates
+        var hash = SHA512.HashData(_challenge)[..Math.Clamp(curveSize, min: 28, max: 64)];
         var signatures = new[] { original, copy }.Select(key => key.Owner.Sign(Ck.Mechanism.Ecdsa, key.Handle, hash)).ToList();
         var publicKey = pointKey.Owner.Create(
             ObjectAttributes.Of(Ck.Class.PublicKey, Ck.KeyType.Ec).Set(Token, false).CopyFrom(pointKey.Attributes, EcParameters, EcPoint).SetTrue(Verify)
@@ -101,14 +104,15 @@ internal sealed class ObjectComparison(TokenObject original, TokenObject copy, L
         return isSame;
     }
 
-    // Runs ECDH with both keys. The peer is the key's own public point, so no application uses the readable result.
+    // Runs ECDH with both keys. The peer is the key's own public point, so no application's secret is revealed.
     private bool DeriveSameSecret()
     {
         var point = AsnDecoder.ReadOctetString(ChooseKeyWithPoint().Attributes[EcPoint], AsnEncodingRules.DER, out _);
         return GiveSameResult(key =>
         {
             var template = ObjectAttributes.Of(Ck.Class.SecretKey, Ck.KeyType.Generic).Set(ValueLength, (ulong)(point.Length / 2));
-            var agreed = key.Owner.Derive(Pkcs11Mechanism.Ecdh(point), key.Handle, template.Set(Token, false).Set(Sensitive, false).SetTrue(Extractable));
+            template.Set(Token, false).Set(Sensitive, false).SetTrue(Extractable);
+            var agreed = key.Owner.Derive(Pkcs11Mechanism.Ecdh(point), key.Handle, template);
             var value = key.Owner.Read(agreed, Value)[Value];
             key.Owner.Destroy(agreed);
             return value is [] ? throw new Pkcs11Exception(Ck.Result.CKR_ATTRIBUTE_SENSITIVE, "The agreed secret is not readable") : value;

@@ -44,7 +44,8 @@ internal sealed record ObjectSample(string Method, string[] Results)
         }
     }
 
-    /// <summary>Most tokens hide the point of a private key. An ECDSA signature leaves two candidates for it (SEC 1, 4.1.6).</summary>
+    /// <summary>Computes the two possible public points from an ECDSA signature (SEC 1, 4.1.6).</summary>
+    /// <remarks>Most tokens don't show the public point of a private key.</remarks>
     public static ObjectSample RecoverPublicPoints(byte[] parameters, byte[] hash, byte[] signature)
     {
         var oid = AsnDecoder.ReadObjectIdentifier(parameters, AsnEncodingRules.DER, out _);
@@ -55,9 +56,11 @@ internal sealed record ObjectSample(string Method, string[] Results)
         }
 
         // The public point is (s * R - hash * G) / r. The signature has only the x of R, so R can have either sign.
-        var rInverse = new BigInteger(1, signature, 0, half).ModInverse(curve.N);
+        var r = new BigInteger(sign: 1, signature, 0, half);
+        var s = new BigInteger(sign: 1, signature, half, half);
+        var rInverse = r.ModInverse(curve.N);
         var noncePoint = curve.Curve.DecodePoint((byte[])[2, .. signature[..half]]); // R. The 2 marks a compressed point.
-        var nonceTerm = noncePoint.Multiply(new BigInteger(1, signature, half, half).Multiply(rInverse).Mod(curve.N));
+        var nonceTerm = noncePoint.Multiply(s.Multiply(rInverse).Mod(curve.N));
         var hashTerm = curve.G.Multiply(new BigInteger(1, hash).Multiply(rInverse).Mod(curve.N));
         var candidates = new[] { nonceTerm, nonceTerm.Negate() }.Select(term => term.Subtract(hashTerm));
         return new(Point, [.. candidates.Select(point => Convert.ToHexString(point.GetEncoded(compressed: false)))]);

@@ -36,28 +36,31 @@ internal sealed class TokenChannel
             (oaep, _pair.UnwrapTransportKey(oaep, source.Wrap(oaep, _recipient, keyInSource)))
         );
 
-        // The wrappings have different check values, so a key unwraps only if both tokens mean the same wrapping.
+        // Tokens number the AES key wrap variants differently. So try each pair of mechanisms with a probe key.
+        // Each variant has its own integrity check, so the probe unwraps only if both tokens use the same variant.
         var probe = source.Generate(Ck.Mechanism.AesKeyGen, ImportKeyPair.TransportTemplate.Set(ValueLength, 32).SetTrue(Extractable));
-        (_source, _target) = FirstAccepted(
+        var pairs =
             from wrapping in Wrappings
             from unwrapping in Wrappings
-            select (Source: new Side(source, keyInSource, wrapping), Target: new Side(target, keyInTarget, unwrapping)),
-            sides =>
-            {
-                target.Destroy(target.Unwrap(sides.Target.Wrapping, keyInTarget, sides.Source.Wrap(probe), ImportKeyPair.TransportTemplate));
-                return sides;
-            }
-        );
+            select (Source: new Side(source, keyInSource, wrapping), Target: new Side(target, keyInTarget, unwrapping));
+        (_source, _target) = FirstAccepted(pairs, sides =>
+        {
+            var wrappedProbe = sides.Source.Wrap(probe);
+            target.Destroy(target.Unwrap(sides.Target.Wrapping, keyInTarget, wrappedProbe, ImportKeyPair.TransportTemplate));
+            return sides;
+        });
     }
 
-    /// <summary>SoftHSM 2.6 appends zeros to a secret key until its length is a multiple of 8, and wraps that. So other lengths travel under RSA.</summary>
+    /// <summary>Whether a secret key must be wrapped with RSA, because its length may not be a multiple of 8.</summary>
+    /// <remarks>With AES key wrap, SoftHSM 2.6 would append zeros to such a key.</remarks>
     public static bool NeedsRsa(ObjectAttributes key) =>
         key is { Class: Ck.Class.SecretKey, KeyType: not (Ck.KeyType.Aes or Ck.KeyType.Des3) }
         && (key.Number(ValueLength) == 0 || key.Number(ValueLength) % 8 != 0);
 
     public byte[] Wrap(TokenObject key) => NeedsRsa(key.Attributes) ? _source.Token.Wrap(_oaep, _recipient, key.Handle) : _source.Wrap(key.Handle);
 
-    /// <summary>Makes the copy sensitive if the target demands that, as a cluster with the setting wrap-with-trusted does.</summary>
+    /// <summary>Unwraps the key. If the target refuses a key that is not sensitive, retries as sensitive.</summary>
+    /// <remarks>A cluster with the setting wrap-with-trusted refuses such keys.</remarks>
     public ulong Unwrap(TokenObject key, byte[] wrapped, ObjectAttributes template)
     {
         try

@@ -15,7 +15,8 @@ internal sealed class TokenCopies(Pkcs11Token target, TargetObjects objects, Laz
     private readonly Dictionary<ulong, (TokenObject Copy, string By)> _verified = [];
     private readonly Dictionary<ulong, List<TokenObject>> _incomparable = [];
 
-    /// <summary>Looks for a verified copy. Must run for all objects first, so that no guess takes the copy of another object.</summary>
+    /// <summary>Claims a candidate that a test proves equal. Also notes likely copies that allow no test.</summary>
+    /// <remarks>Call this for all objects before TakeCopy, which could otherwise claim another object's copy.</remarks>
     public void FindVerifiedCopy(TokenObject item)
     {
         _incomparable[item.Handle] = [];
@@ -29,7 +30,7 @@ internal sealed class TokenCopies(Pkcs11Token target, TargetObjects objects, Laz
                 return;
             }
 
-            // A copy has the uses of its original, and was not generated in its token.
+            // A likely copy has the same uses as the item, and was imported rather than generated.
             var isIncomparable = comparison is null;
             if (isIncomparable && item.UsesMissingIn(candidate) is [] && candidate.UsesMissingIn(item) is [] && !IsGenerated(candidate.Handle))
             {
@@ -38,7 +39,8 @@ internal sealed class TokenCopies(Pkcs11Token target, TargetObjects objects, Laz
         }
     }
 
-    /// <summary>Returns the verified copy and its test, or else claims a likely copy (By is null). Null if none exists.</summary>
+    /// <summary>Returns the item's verified copy, or else claims a likely copy. Null if there is neither.</summary>
+    /// <remarks>By names the test that has verified the copy. It is null for a likely copy.</remarks>
     public (TokenObject Copy, string? By)? TakeCopy(TokenObject item)
     {
         if (_verified.TryGetValue(item.Handle, out var verified))
@@ -50,19 +52,20 @@ internal sealed class TokenCopies(Pkcs11Token target, TargetObjects objects, Laz
         return assumed is null ? null : (assumed, null);
     }
 
-    /// <summary>Claims a generated key with the same names and type, as --replace leaves it. False if none.</summary>
+    /// <summary>Claims the key that --replace has generated for this key. False if there is none.</summary>
     public bool TakeReplacement(TokenObject key) =>
         ListUnclaimedNamesakes(key).Exists(other => other.Attributes.KeyType == key.Attributes.KeyType && IsGenerated(other.Handle) && TryClaim(other.Handle));
 
-    /// <summary>Returns the objects of the target that have these names and belong to no object yet.</summary>
+    /// <summary>Returns the target's objects with the item's label and id that no original has claimed yet.</summary>
     public List<TokenObject> ListUnclaimedNamesakes(TokenObject item) => objects.FindWithSameNames(item).FindAll(other => !_claimed.Contains(other.Handle));
 
-    /// <summary>Returns false if the object already belongs to another one.</summary>
+    /// <summary>Marks an object of the target as the copy of an original. False if it is already marked.</summary>
     public bool TryClaim(ulong handle) => _claimed.Add(handle);
 
     private bool IsGenerated(ulong handle) => target.Read(handle, Local).IsTrue(Local);
 
-    // Thousands of objects can have the same names. One sample of each rules out most pairs without further calls of the tokens.
+    // Returns the target's objects that may be copies of the item. Thousands can have the same label and id.
+    // A sample (a value that is equal for equal keys) rules out most of them without further calls to the tokens.
     private IEnumerable<TokenObject> ListCandidates(TokenObject item)
     {
         var namesakes = objects.FindWithSameNames(item);
@@ -79,8 +82,10 @@ internal sealed class TokenCopies(Pkcs11Token target, TargetObjects objects, Laz
         }
 
         // Samples of different methods can't be compared, so those objects remain candidates.
-        var withSameResult = itemSample.Results.SelectMany(result => index.GetValueOrDefault(itemSample.Method)?[result] ?? []);
-        var withOtherMethod = index.Where(group => group.Key != itemSample.Method).SelectMany(group => group.Value).SelectMany(rows => rows);
+        var byResult = index.GetValueOrDefault(itemSample.Method);
+        var withSameResult = itemSample.Results.SelectMany(result => byResult?[result] ?? []);
+        var otherMethods = index.Where(entry => entry.Key != itemSample.Method);
+        var withOtherMethod = otherMethods.SelectMany(entry => entry.Value).SelectMany(sameResult => sameResult);
         return withSameResult.Concat(withOtherMethod).Distinct().Where(other => !_claimed.Contains(other.Handle));
     }
 

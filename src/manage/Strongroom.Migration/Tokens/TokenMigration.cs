@@ -20,15 +20,17 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
         var handles = labels is [] ? source.Find(new ObjectAttributes().SetTrue(Token)) : labels.Distinct().SelectMany(FindByLabel);
         var objects = report.Track(handles, "Reading").Select(handle => TokenObject.Read(source, handle)).ToList();
         var namesakes = objects.ToLookup(item => (item.Attributes.Class, item.Name));
-        var obstacles = report.Track(objects, "Finding earlier copies").ToDictionary(item => item.Handle, item => CatchFailure(() => FindEarlierCopy(item)));
+        var searchFailures = report
+            .Track(objects, "Finding earlier copies")
+            .ToDictionary(item => item.Handle, item => CatchFailure(() => FindEarlierCopy(item)));
 
-        // Secret and private keys come first, because public keys and certificates follow their private key.
+        // Secret and private keys have the highest class numbers. Public keys and certificates must come after them.
         var byClass = objects.OrderByDescending(item => item.Attributes.Class);
         foreach (var item in report.Track(byClass.ThenBy(item => item.Name, StringComparer.Ordinal)))
         {
             var hasUniqueName = item.Name.Length > 0 && namesakes[(item.Attributes.Class, item.Name)].Count() == 1;
             TokenObject? copy = null; // set by Move
-            var result = obstacles[item.Handle] ?? CatchFailure(() => Move(item, hasUniqueName, out copy))!.Value;
+            var result = searchFailures[item.Handle] ?? CatchFailure(() => Move(item, hasUniqueName, out copy))!.Value;
             report.Add(item.Kind, item.Name, result);
             if (item.Attributes.Class == Ck.Class.PrivateKey)
             {
@@ -78,7 +80,7 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
     {
         copy = null;
 
-        // Next to a new key with the same id, the old public key or certificate would mislead applications.
+        // A public key or certificate stays with its private key. Beside a new key, it would mislead applications.
         var pairObstacle = _pairs.FindObstacle(item.Attributes);
         if (pairObstacle != PrivateKeyNotMoved && Copies.TakeCopy(item) is { } match)
         {
@@ -117,7 +119,7 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
             return Replace(item, obstacle);
         }
 
-        // A dry run tries only keys, because not every token has other session objects.
+        // A dry run tests Copy with session objects. Some tokens allow those only for keys.
         return report.IsDryRun && !item.IsKey ? new(MoveOutcome.Moved, Detail: "") : Copy(item, wrapped, out copy);
     }
 
@@ -178,7 +180,7 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
         catch (Pkcs11Exception refused)
             when (refused.Result is Ck.Result.CKR_WRAPPED_KEY_INVALID or Ck.Result.CKR_KEY_SIZE_RANGE or Ck.Result.CKR_CURVE_NOT_SUPPORTED)
         {
-            // The channel has already carried a test key, so the cause is in this key.
+            // Wrapping has already worked for a test key, so the target refuses this particular key.
             return MoveResult.Stays($"{target.Label} does not accept its size, parameters or encoding ({refused.Result})");
         }
 
@@ -204,10 +206,11 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
     private static MoveResult Describe(MoveOutcome outcome, TokenObject item, TokenObject copy, string? verifiedBy)
     {
         var lostUses = item.UsesMissingIn(copy);
+        var becameSensitive = copy.Attributes.IsTrue(Sensitive) && !item.Attributes.IsTrue(Sensitive);
         var detail =
             (verifiedBy is null ? "not verified, because the key allows no suitable operation" : $"verified by {verifiedBy}")
             + (lostUses is [] ? "" : $"; the copy does not allow: {string.Join(", ", lostUses)}")
-            + (copy.Attributes.IsTrue(Sensitive) && !item.Attributes.IsTrue(Sensitive) ? "; the copy is sensitive, so programs can't read its value" : "")
+            + (becameSensitive ? "; the copy is sensitive, so programs can't read its value" : "")
             + (item.Attributes.IsTrue(Trusted) ? "; an admin must mark the copy as trusted" : "");
         return new(outcome, detail, NeedsOriginal: verifiedBy is null || lostUses is not []);
     }

@@ -85,7 +85,7 @@ internal sealed record TokenObject(Pkcs11Token Owner, ulong Handle, ObjectAttrib
         return new(token, handle, token.Read(handle, [Class, Private, Label, .. TrueByDefault, .. names]));
     }
 
-    /// <summary>The template for the object's copy. Only a security officer can set CKA_TRUSTED, and a wrapped key contains its own numbers.</summary>
+    /// <summary>The template for the object's copy. It lacks CKA_TRUSTED, which needs a security officer.</summary>
     public ObjectAttributes CopyTemplate()
     {
         var names = Attributes.Values.Keys.Where(name => name is not (Trusted or ValueLength) && !IsInWrappedKey(name) && !HasDefault(name));

@@ -15,7 +15,7 @@ internal sealed class TokenTarget(Pkcs11Token token) : IImportTarget
 
     public Task<bool> HasAsync(WireAttribute[] query) => Task.FromResult(token.Find(FromWire(query)) is not []);
 
-    /// <summary>False only if the token reports that the logged-in user does not own the object.</summary>
+    /// <summary>Whether the logged-in user owns the object. Also true if the token does not report owners.</summary>
     public bool IsOwned(ulong handle) => token.Read(handle, Ck.Attribute.Owned)[Ck.Attribute.Owned] is not [0];
 
     public Task<byte[]> ReadAsync(ulong handle, ulong type) => Task.FromResult(token.Read(handle, (Ck.Attribute)type)[(Ck.Attribute)type]);

@@ -11,7 +11,7 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
     private readonly string _recipient = RecipientPrefix + RandomNumberGenerator.GetHexString(8, lowercase: true);
     private ImportKeyPair? _importKeyPair;
 
-    /// <summary>Moves all keys. A refusal with an inner exception (Vault did not answer) ends the run.</summary>
+    /// <summary>Moves all keys, and then deletes the run's temporary key in Vault.</summary>
     public async Task RunAsync()
     {
         var names = (await vault.CallAsync(HttpMethod.Get, "keys?list=true"))["keys"] as JsonArray ?? [];
@@ -25,7 +25,7 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
                 }
                 catch (RefusalException refused) when (refused.InnerException is null)
                 {
-                    // Vault's policies can allow listing a key and deny reading it.
+                    // Vault answered, but refused this key. An inner exception means no answer, and ends the run.
                     report.Add("key", name, MoveResult.Failed(refused.Message));
                 }
             }
@@ -100,7 +100,7 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
             try
             {
                 var isArchived = version < Number("min_decryption_version");
-                var isRetired = version < Number("min_encryption_version");
+                var isRetired = version < Number("min_encryption_version"); // Vault no longer encrypts with it.
                 var result = isArchived ? DescribeArchived(template) : await MoveAsync(escapedName, version, template, isRetired);
                 report.Add($"{type} key", label, result);
             }
@@ -131,20 +131,20 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
     private async Task<MoveResult> MoveAsync(string name, int version, ObjectAttributes template, bool isRetired)
     {
         var existing = FindByLabel(template);
-        var writingUse = WritingUseOf(template);
+        var encryptOrSign = WritingUseOf(template);
         if (existing is [] && report.IsDryRun)
         {
             return new(MoveOutcome.Moved, Detail: "");
         }
 
-        var handle = existing is [] ? await ImportAsync(name, version, template.SetTrue(Token).Set(writingUse, !isRetired)) : existing[0];
-        var canWrite = token.Read(handle, writingUse).IsTrue(writingUse);
-        if (!canWrite && report.IsDryRun)
+        var handle = existing is [] ? await ImportAsync(name, version, template.SetTrue(Token).Set(encryptOrSign, !isRetired)) : existing[0];
+        var isUseAllowed = token.Read(handle, encryptOrSign).IsTrue(encryptOrSign);
+        if (!isUseAllowed && report.IsDryRun)
         {
             return new(MoveOutcome.Present, "not verified in a dry run", NeedsOriginal: true);
         }
 
-        var isSameKey = canWrite
+        var isSameKey = isUseAllowed
             ? await IsAcceptedByVaultAsync(name, version, template.KeyType, handle)
             : await CompareThroughCopyAsync(name, version, template, handle);
         if (!isSameKey)
@@ -152,33 +152,34 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
             return MoveResult.Failed("the HSM has another key with this label; rename or delete it");
         }
 
-        var attribute = writingUse == Encrypt ? "encrypt" : "sign";
-        if (canWrite && isRetired)
+        var useName = encryptOrSign == Encrypt ? "encrypt" : "sign";
+        if (isUseAllowed && isRetired)
         {
-            return MoveResult.Failed($"it is below min_encryption_version, but its copy can {attribute}; set the copy's attribute {attribute} to false");
+            return MoveResult.Failed($"it is below min_encryption_version, but its copy can {useName}; set the copy's attribute {useName} to false");
         }
 
         if (template.Class == Ck.Class.PrivateKey && !report.IsDryRun)
         {
-            PublicHalf.Ensure(token, handle, onlyVerifies: !canWrite);
+            PublicHalf.Ensure(token, handle, onlyVerifies: !isUseAllowed);
         }
 
         var verification = template.KeyType == Ck.KeyType.Aes ? "encryption" : "a signature";
         var asInVault = isRetired ? ", as in Vault" : "";
-        var limit = canWrite ? "" : $"; the copy can't {attribute}{asInVault}";
+        var limit = isUseAllowed ? "" : $"; the copy can't {useName}{asInVault}";
         var outcome = existing is [] ? MoveOutcome.Moved : MoveOutcome.Present;
-        return new(outcome, $"verified by {verification}{limit}", NeedsOriginal: !canWrite && !isRetired);
+        return new(outcome, $"verified by {verification}{limit}", NeedsOriginal: !isUseAllowed && !isRetired);
     }
 
-    // Compares a key that may not encrypt or sign with Vault's key. Vault can check only a key that does,
-    // so this imports a temporary copy that may. Vault checks that copy, and the HSM compares it with the key.
+    // Vault can check only keys that may encrypt or sign. For any other key, this imports a probe: a temporary copy
+    // that has this permission. Vault checks the probe, and the HSM then compares the probe with the key.
     private async Task<bool> CompareThroughCopyAsync(string name, int version, ObjectAttributes template, ulong key)
     {
         var probe = await ImportAsync(name, version, template.Set(Token, false).SetTrue(WritingUseOf(template)));
         try
         {
             var challenge = Challenge.Create();
-            bool HasSame(Ck.Attribute part) => token.Read(probe, part)[part] is [_, ..] value && value.SequenceEqual(token.Read(key, part)[part]);
+            byte[] Read(ulong handle, Ck.Attribute part) => token.Read(handle, part)[part];
+            bool HasSame(Ck.Attribute part) => Read(probe, part) is [_, ..] value && value.SequenceEqual(Read(key, part));
             return await IsAcceptedByVaultAsync(name, version, template.KeyType, probe)
                 && template.KeyType switch
                 {
@@ -201,16 +202,17 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
             using var rsa = ImportKeyPair.ToRsa(pair.PublicKey);
             var recipient = new JsonObject { ["type"] = $"rsa-{ImportKeyPair.Bits}", ["public_key"] = rsa.ExportSubjectPublicKeyInfoPem() };
 
-            // After a cancelled call, it would be unknown whether Vault has a key to delete.
+            // Don't cancel this call, because RunAsync must know whether Vault has a temporary key to delete.
             await vault.CallDespiteCancelAsync(HttpMethod.Post, $"keys/{_recipient}/import", recipient);
             _importKeyPair = pair;
         }
 
         var exported = await vault.CallAsync(HttpMethod.Get, $"byok-export/{_recipient}/{name}/{version}?hash=SHA256");
-        return _importKeyPair.Import(Convert.FromBase64String($"{(exported["keys"] as JsonObject)?[$"{version}"]}"), template);
+        var wrappedKey = (exported["keys"] as JsonObject)?[$"{version}"];
+        return _importKeyPair.Import(Convert.FromBase64String($"{wrappedKey}"), template);
     }
 
-    // The HSM encrypts or signs, and Vault checks the result. The other direction would fail for versions below min_encryption_version.
+    // The HSM encrypts or signs, and Vault checks. Vault can't encrypt or sign below min_encryption_version.
     private async Task<bool> IsAcceptedByVaultAsync(string name, int version, Ck.KeyType type, ulong key)
     {
         var challenge = Challenge.Create();

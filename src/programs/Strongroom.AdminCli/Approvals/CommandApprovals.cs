@@ -91,12 +91,12 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     /// <inheritdoc cref="TypedCredentials.Ask"/>
     public WireAdminWord[] AskAdmins(string purpose) => Credentials.Ask(purpose);
 
-    /// <summary>Returns no credentials unless <see cref="AreChosen"/>. The setting auto-join needs none.</summary>
+    /// <summary>Asks admins only if <see cref="AreChosen"/>. A cluster with auto-join needs no credentials.</summary>
     public WireAdminWord[] AskAdminsIfChosen(string purpose) => AreChosen ? AskAdmins(purpose) : [];
 
     /// <summary>
-    /// Runs a repeatable operation that sends the admins' credentials. If they are too few, the HSM opens a request,
-    /// which a token file can approve.
+    /// Runs an operation that sends the admins' credentials. If more admins must approve, the HSM opens a request.
+    /// This then waits for approvals or uses a token file, if the user chose either, and repeats the operation.
     /// </summary>
     public Task RunAsync(Func<Task> action, CancellationToken cancel)
     {
@@ -108,7 +108,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
         return TokenPath is { } file ? RepeatAsync(action, request => Approver.ApproveByFileAsync(request, file, answer: "", cancel), cancel) : action();
     }
 
-    /// <summary>Runs an operation after <see cref="LoginAsync"/>. The HSM opens any approval request.</summary>
+    /// <summary>Runs an operation in an admin's login. If it still lacks approvals, shows the open request.</summary>
     public async Task RunRequestedAsync(Func<Task> action, CancellationToken cancel)
     {
         try
@@ -117,13 +117,13 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
         }
         catch (HsmRefusedException refused) when (PendingRequests.IsWaiting(refused))
         {
-            throw Approver.ShowAndRefuse(await Approver.ReadAwaitedAsync(refused, cancel)); // shows the open request
+            throw Approver.ShowAndRefuse(await Approver.ReadAwaitedAsync(refused, cancel));
         }
     }
 
     /// <summary>Runs a repeatable procedure that opens its own requests.</summary>
-    /// <param name="procedure">Gets true if it may wait for admins who use <c>strongroom approve</c>.</param>
-    /// <param name="answer">The certificates that its request asks for; or empty.</param>
+    /// <param name="procedure">Its argument says whether it may wait for <c>strongroom approve</c>.</param>
+    /// <param name="answer">The certificates for a request that has a CSR. Otherwise empty.</param>
     public Task RunProcedureAsync(string purpose, Func<bool, Task> procedure, CancellationToken cancel, string answer = "")
     {
         Task RunAndWaitAsync() => procedure(true);
@@ -150,7 +150,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
 
         Task ApproveByPasswordsAsync(WirePendingRequest request)
         {
-            // The requester's own password is the only one here, so other admins must approve the request.
+            // After the requester's login, this command has only that password. It can't give several approvals.
             if (HasRequesterLoggedIn && request.Missing > 1)
             {
                 throw PendingRequests.WaitingError(PendingRequests.DescribeWait(request)!);
@@ -160,7 +160,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
         }
     }
 
-    /// <summary>Runs a job. It waits for the approvals of a quorum. Without a quorum, it asks for one admin's password.</summary>
+    /// <summary>Runs a job, and repeats it after its request is approved by file, passwords or other admins.</summary>
     /// <param name="answer">Returns the certificates that the job's request asks for; or an empty text.</param>
     public Task RunJobAsync(Func<Task> job, bool hasQuorum, Func<Task<string>> answer, CancellationToken cancel)
     {
@@ -201,7 +201,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     }
 
     /// <summary>Runs an operation after <see cref="LoginAsync"/>, with the approvals that the cluster's quorum requires.</summary>
-    /// <param name="login">The operation's quorum service, in the login that runs it.</param>
+    /// <param name="login">The logged-in admin, and the quorum service that applies to the operation.</param>
     public async Task RunInLoginAsync(AdminApprovals login, ApprovedChange change, Func<Task> operation, CancellationToken cancel)
     {
         var waits = WaitsForApprovals;
@@ -224,7 +224,8 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
         }
         catch (HsmRefusedException refused) when (refused.Rv == Ckr.FunctionRejected && TokenPath is null && approvalsNeeded > 1)
         {
-            // The quorum is missing. Other admins approve later, or now while this waits, or by their passwords.
+            // Approvals are missing. A single admin who does not wait leaves a request for the others.
+            // Otherwise this waits for the other admins, or sends their passwords.
             if (AdminNames.Length == 1 && !waits)
             {
                 throw await Approver.LeaveRequestAsync(approvalsNeeded, login.Service, change, cancel);
@@ -245,7 +246,8 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     public Task ChangeClusterAsync(HsmClient admin, ApprovedChange change, Func<Task> operation, CancellationToken cancel) =>
         RunInLoginAsync(new AdminApprovals(admin, QuorumService.Cluster), change, operation, cancel);
 
-    /// <summary>Like <see cref="RunAsync"/>, but several passwords also approve the requests of steps that send no credentials, such as a new right.</summary>
+    /// <summary>Like <see cref="RunAsync"/>, but the passwords of several admins also approve its requests.</summary>
+    /// <remarks>Use this for work whose steps send no credentials themselves, such as adding a right.</remarks>
     public Task RunWithRequestsAsync(Func<Task> work, CancellationToken cancel) =>
         !WaitsForApprovals && AdminNames.Length > 1 && TokenPath is null
             ? RepeatAsync(work, request => Approver.ApproveByPasswordsAsync(request, "to approve this", answer: "", cancel), cancel)
@@ -272,7 +274,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
         }
     }
 
-    // Runs the action. If it is refused because a request waits, has that request approved, and runs it again.
+    // Runs the action. If it is refused for lack of approvals, calls `approve` for its request, and runs it again.
     // An operation can need several requests, one after the other. Each is approved only once, so the loop ends.
     private async Task RepeatAsync(Func<Task> action, Func<WirePendingRequest, Task> approve, CancellationToken cancel)
     {

@@ -47,7 +47,8 @@ internal sealed class RequestApprover(ParseResult parsed, DeployedCluster cluste
         Screen.Note($"{path} is for request {request.Number}, with the code {OperationTexts.Code(request.Acts)}.");
         await AwaitSignaturesAsync((int)request.Missing, path, async () =>
         {
-            var updatedRequest = await _requests.AddSignaturesAsync(request, file.ReadSignatures(QuorumTokenFile.Read(path), path), answer, cancel);
+            var signatures = file.ReadSignatures(QuorumTokenFile.Read(path), path);
+            var updatedRequest = await _requests.AddSignaturesAsync(request, signatures, answer, cancel);
             if (PendingRequests.DescribeWait(updatedRequest) is { } stillWaiting)
             {
                 throw new InvalidDataException($"The {stillWaiting}."); // makes AwaitSignaturesAsync ask again

@@ -41,14 +41,16 @@ internal static class RightsCommands
     {
         foreach (var path in Guarded)
         {
-            var command = path.Split(' ').Aggregate(root, (parent, name) => parent.Subcommands.First(child => child.Name == name));
+            var command = path.Split(' ').Aggregate(root, SubcommandOf);
             var action = (AsynchronousCommandLineAction)command.Action!;
             Array.ForEach([.. CommandApprovals.Options, Clusters.SecondFactorLogin.Token], command.Add);
             command.SetAction((parsed, cancel) => RunAsync(action, parsed, cancel));
         }
+
+        static Command SubcommandOf(Command parent, string name) => parent.Subcommands.First(sub => sub.Name == name);
     }
 
-    // Runs a guarded command, and runs it again when its request in the KMS's cluster is approved.
+    // Runs a command that may need the admins' approval in the KMS's cluster. Repeats it after that approval.
     private static async Task<int> RunAsync(AsynchronousCommandLineAction action, ParseResult parsed, CancellationToken cancel)
     {
         using var approvals = new CommandApprovals(parsed);
@@ -68,5 +70,9 @@ internal static class RightsCommands
         return exitCode;
     }
 
-    private static bool NeedsApprovals(Layout layout) => new EndpointFiles(layout) is { Exist: true } files && RightsGain.NeedsApproval(files.Records.Read());
+    private static bool NeedsApprovals(Layout layout)
+    {
+        var files = new EndpointFiles(layout);
+        return files.Exist && RightsGain.NeedsApproval(files.Records.Read());
+    }
 }

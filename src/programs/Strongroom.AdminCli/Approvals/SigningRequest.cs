@@ -97,7 +97,7 @@ internal sealed class SigningRequest(string path, byte[] value, ApprovalRequest?
             return new SigningRequest(path, unsigned, request: null, isRegistration: false);
         }
 
-        // The approval data of an operation are longer than a challenge, so this signature can't approve an operation.
+        // Accept only data of a challenge's size. An operation's data are longer, so this can't approve an operation.
         var challenge = QuorumTokenFile.Bytes(token, "approval_data", path);
         var isHashOfChallenge = challenge.Length == ChallengeSize && SHA256.HashData(challenge).AsSpan().SequenceEqual(unsigned);
         return isHashOfChallenge
@@ -131,8 +131,8 @@ internal sealed class SigningRequest(string path, byte[] value, ApprovalRequest?
         ]);
     }
 
-    // Returns false if another process has changed the file since it was read. The file is changed in place and not replaced, because it may
-    // belong to another user.
+    // Returns false if another process has changed the file meanwhile.
+    // Overwrites the file in place, because it may belong to another user.
     private bool TryChange(Action<JsonObject> change)
     {
         var bytesWhenRead = File.ReadAllBytes(path);

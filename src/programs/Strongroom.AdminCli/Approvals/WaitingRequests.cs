@@ -46,12 +46,12 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
             var bundle = Bundle.Read(file);
             var connection = BundleOptions.ReadConnection(parsed);
             var updated = BundleOptions.ReadNewer(parsed) is { } newer ? bundle.UpdateFrom(newer) : bundle;
-            var isDone = false;
-            async Task AskInClusterAsync(HsmClient client) => isDone = await ReviewRequestsAsync(client, bundle.Cluster, cancel);
+            var isSuccess = false;
+            async Task AskInClusterAsync(HsmClient client) => isSuccess = await ReviewRequestsAsync(client, bundle.Cluster, cancel);
             var currentBundle = await connection.UseAsync(updated, AskInClusterAsync, cancel);
             var withApprovedMachines = _approved.Aggregate(currentBundle, RequestApproval.WithMachineOf);
             BundleOptions.Update(parsed, file, bundle, withApprovedMachines);
-            return isDone ? 0 : 1;
+            return isSuccess ? 0 : 1;
         }
 
         var layout = new Layout(CommandLineOptions.FindDirectory(mayBeInstalled: true));
@@ -119,13 +119,20 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
         if (toApprove is [])
         {
             Screen.Line($"No request waits for {admin} in {cluster}.");
+            return true;
         }
 
-        foreach (var request in toApprove)
+        return await AskAndApproveAsync(client, cluster, toApprove, roots, cancel);
+    }
+
+    // Returns false if the admin has declined all requests.
+    private async Task<bool> AskAndApproveAsync(HsmClient client, string cluster, WirePendingRequest[] requests, string? roots, CancellationToken cancel)
+    {
+        var isApprovedByCode = parsed.GetValue(Code) is [_, ..];
+        foreach (var request in requests)
         {
             Show(request, cluster);
             const string Prompt = "Does the requester see the same code, and do you approve?";
-            var isApprovedByCode = codes is not [];
             if (isApprovedByCode || (!Console.IsInputRedirected && Question.Confirm(Prompt, noTerminal: "")))
             {
                 await ApproveAsync(client, cluster, request, roots, cancel);
@@ -133,7 +140,7 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
             }
         }
 
-        if (toApprove is [] || _approved.Count > 0)
+        if (_approved.Count > 0)
         {
             return true;
         }
@@ -146,7 +153,7 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
         return false;
     }
 
-    // Question is a CSR, and Answer its certificates. An admin who has approved is needed again only to certify.
+    // A request can have a CSR in Question. It then needs certificates in Answer, even from an admin who has approved.
     internal bool WaitsForThisAdmin(WirePendingRequest request, bool canCertify)
     {
         var lacksCertificates = request is { Question: not "", Answer: "" };
@@ -183,8 +190,8 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
     private async Task ApproveAsync(HsmClient client, string cluster, WirePendingRequest request, string? roots, CancellationToken cancel)
     {
         _key ??= openKey();
-        var certifies = roots is not null && request.Question is not ""; // the request contains a CSR
-        var (answer, note) = certifies ? await CertifyAsync(client, request, cluster, roots!, cancel) : ("", "");
+        var hasCsr = request.Question is not "";
+        var (answer, note) = hasCsr && roots is not null ? await CertifyAsync(client, request, cluster, roots, cancel) : ("", "");
         var updatedRequest = await RequestApproval.ApproveAsync(client, cluster, request, admin, _key, answer, cancel);
         Screen.Done($"{admin} has approved request {request.Number}{note}");
         if (PendingRequests.DescribeWait(updatedRequest) is { } text)
@@ -200,7 +207,7 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
         return $" The admin who has the identity CAs adds --ceremony FOLDER{caOption}.";
     }
 
-    // Issues the certificates that a request asks for. Note is the end of the success message.
+    // Issues the certificates that a request asks for. Also returns a note to append to the success message.
     private async Task<(string Answer, string Note)> CertifyAsync(
         HsmClient client,
         WirePendingRequest request,

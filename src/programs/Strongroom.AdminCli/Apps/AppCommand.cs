@@ -87,13 +87,14 @@ internal static partial class AppCommand
         }
 
         var cluster = parsed.FindCluster();
-        var hasPassword = !parsed.GetValue(KmsOnly) && !name.Contains('-', StringComparison.Ordinal);
+        var isKmsOnly = parsed.GetValue(KmsOnly) || name.Contains('-', StringComparison.Ordinal);
+        var hasCryptoUser = !isKmsOnly; // For an existing application, its record decides below.
         var applications = new ApplicationList(layout, cluster);
         if (!isNew)
         {
             var application = await applications.RequireAsync(name, cancel);
             name = application.Name;
-            hasPassword = application.CryptoUser is not null;
+            hasCryptoUser = application.CryptoUser is not null;
         }
         else if (await applications.HasPersonAsync(name, cancel))
         {
@@ -101,7 +102,7 @@ internal static partial class AppCommand
         }
 
         using var approvals = new CommandApprovals(parsed);
-        await using var admin = await AppOptions.LoginIfNeededAsync(hasPassword, approvals, cancel);
+        await using var admin = await AppOptions.LoginIfNeededAsync(hasCryptoUser, approvals, cancel);
         var credentials = new AppCredentials(layout, cluster, admin, TimeProvider.System);
         var overlapNote = "";
         try
@@ -115,7 +116,7 @@ internal static partial class AppCommand
         }
 
         Screen.Done($"{file} has the credentials of {name}{overlapNote}");
-        if (!hasPassword)
+        if (!hasCryptoUser)
         {
             Screen.Line($"{name} can use only the KMS: it has no crypto-user for PKCS#11.");
         }
@@ -150,7 +151,7 @@ internal static partial class AppCommand
 
     internal static void RequireValidName(string name)
     {
-        // An application gets the keys with its name as their alias, and the KMS has such keys of its own.
+        // An application may use the KMS keys whose alias has its name. The KMS uses "aws" and "kmip" for its own keys.
         if (ApplicationList.IsReserved(name) || name is "aws" or "kmip")
         {
             throw new RefusalException($"Strongroom itself uses the name {name}.", "Choose another name.");

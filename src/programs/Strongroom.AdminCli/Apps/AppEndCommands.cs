@@ -70,7 +70,7 @@ internal static class AppEndCommands
         await deletion.RunAsync(application, admin, cancel);
     }
 
-    /// <summary>Shows what would lose its only user, and asks whether to delete the application.</summary>
+    /// <summary>Lists the keys that only this application may use, and asks whether to delete it.</summary>
     /// <param name="others">The KMIP scopes and roles that may have no other user.</param>
     internal static void Confirm(string name, UsableKey[] keys, string[] others, bool isConfirmed)
     {

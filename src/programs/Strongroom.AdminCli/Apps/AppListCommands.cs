@@ -142,7 +142,7 @@ internal static class AppListCommands
 
     internal static Cell[] RowOf(WireUserKey key) => [$"0x{key.Key:x16}", Encoding.UTF8.GetString(key.Label.Span), key.Owner, Cell.Number(key.OtherUsers)];
 
-    // The table shows only the region and the key id of the ARN, because whole ARNs would not fit on a screen.
+    // Whole ARNs (arn:aws:kms:REGION:ACCOUNT:key/ID) would not fit on a screen, so the table shows REGION and ID.
     internal static Cell[] RowOf(UsableKey key) =>
         [
             new($"{key.Arn.Split(':')[3]} {key.Arn.Split('/')[^1]}", Data: key.Arn),

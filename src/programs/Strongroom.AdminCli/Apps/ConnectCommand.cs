@@ -36,7 +36,7 @@ internal static class ConnectCommand
         var file = parsed.GetValue(File)!;
         var original = Bundle.Read(file);
         var isKmsOnly = original.Application is not null;
-        if (isKmsOnly && BundleOptions.ReadConnection(parsed) is not (null, null, null))
+        if (isKmsOnly && BundleOptions.ReadConnection(parsed) is not (null, null, null)) // address, certificate, key
         {
             throw new RefusalException(
                 $"{original.Application} uses only the KMS, and never connects to an HSM.",

@@ -109,7 +109,7 @@ internal static class BackupCommand
             trialOptions = ["--drill"];
         }
 
-        // A machine that has joined never had the identity CAs, so it does not know their folder.
+        // A machine that has joined the cluster later does not know the CAs' folder, so it shows a placeholder.
         var identityCas = hsm.Ceremony ?? (new CeremonyRoots(layout.Ceremony).Exist ? layout.Ceremony : "FOLDER-OF-IDENTITY-CAS");
         Screen.Command(
             OwnCommand.Of("restore", ["--dir", layout.Root + "-restored", "--backup", file, .. keyOptions, "--ceremony", identityCas, .. trialOptions])

@@ -74,7 +74,7 @@ internal static class BackupRepositoryOptions
     }
 
     /// <summary>Returns the repository that --repository names. Null if that option is not given.</summary>
-    /// <param name="dependent">Further options that are refused without --repository, as those for S3 are.</param>
+    /// <param name="dependent">Options that need --repository, in addition to the S3 options.</param>
     public static RegionRecord? Find(ParseResult parsed, params Option[] dependent)
     {
         if (parsed.GetValue(Repository) is not { } store)

@@ -90,7 +90,7 @@ internal static class RepositoryCommand
         }
         finally
         {
-            // A change that waits for approvals has created the key too.
+            // Also say this after a refusal: a change that still waits for approvals has already created the key.
             if (isKeyNew && File.Exists(keyFile))
             {
                 Screen.Line(
@@ -135,7 +135,7 @@ internal static class RepositoryCommand
             return backups.RequestAsync(cluster, days, withLast, Confirm, Screen.Progress, TimeProvider.System, cancel);
         }
 
-        // The request runs again after its approval, and must not ask again.
+        // RequestAsync runs a second time after the admins' approval. Remember the answer, to ask only once.
         bool Confirm()
         {
             const string NoTerminal = "Nothing was changed: there is no terminal to confirm it on. Add --yes.";

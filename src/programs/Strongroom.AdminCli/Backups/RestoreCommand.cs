@@ -128,8 +128,9 @@ internal static class RestoreCommand
             );
         }
 
-        // If a dry run names the identity CAs, it only checks their passphrase.
-        if (IsDryRun(parsed) && RootsOption.OptionsToRepeat(parsed).Any())
+        // A dry run reads the passphrase of the named identity CAs only to check it, and clears it at once.
+        bool NamesIdentityCas() => RootsOption.OptionsToRepeat(parsed).Any();
+        if (IsDryRun(parsed) && NamesIdentityCas())
         {
             CryptographicOperations.ZeroMemory(RootsOption.ReadPassphrase(parsed, RootsOption.Find(parsed)));
         }
@@ -199,8 +200,8 @@ internal static class RestoreCommand
         }
     }
 
-    // Returns null if the backup is already loaded, so that the passphrase is not needed.
-    // A pipe's line is read even then, because it would otherwise be taken for the next secret.
+    // Returns null if the backup is already loaded, because the passphrase is then not needed.
+    // A piped passphrase is always read. Otherwise the next prompt would take that line as its answer.
     private static byte[]? ReadRootsPassphrase(ParseResult parsed, PodContext? pod, string ceremony, string cluster)
     {
         if (pod is not null && !RootsOption.HasPassphraseFile(parsed))
@@ -244,8 +245,8 @@ internal static class RestoreCommand
         }
     }
 
-    // Asks a person at the terminal whether a new restore is a drill. A repeated command keeps its first answer.
-    // Without this, a test copy could write into production's repository, and be mistaken for the real cluster.
+    // Asks on a terminal whether a new restore is a drill. A restore that has begun keeps its first answer.
+    // An undeclared drill could write into production's repository, and be mistaken for the real cluster.
     internal static bool AskIfDrill(ParseResult parsed)
     {
         var namesBackup = parsed.GetValue(Backup) is not null || parsed.GetValue(BackupRepositoryOptions.Repository) is not null;
@@ -264,6 +265,6 @@ internal static class RestoreCommand
 
     private static void ShowMissing(RefusalException part) => Screen.Error(part.Message, part.Remedy);
 
-    // Only a terminal is asked. Scripts may use other CAs, for example so that a drill does not need the offline ones.
+    // Asks only on a terminal. A script may use other CAs, so that a restore drill does not need the offline CAs.
     internal static bool ConfirmOtherCas() => Console.IsInputRedirected || Question.Confirm("Restore with these other identity CAs?", noTerminal: "");
 }

@@ -87,8 +87,9 @@ internal static class RootsOption
     }
 
     /// <summary>
-    /// Returns the recorded folder of the HSMs' identity CAs, which may no longer be there. Null: use DIR/ceremony.
-    /// The cluster's own CAs come first, because DIR/ceremony may have been created later for another cluster.
+    /// Returns the folder of the identity CAs that an HSM's record names, or null for the default DIR/ceremony.
+    /// The cluster's own folder takes precedence, because DIR/ceremony may belong to a later cluster.
+    /// If neither has CAs, the result may be a folder that no longer exists.
     /// </summary>
     internal static string? FindRecordedFolder(Layout layout, string? cluster)
     {
