@@ -89,7 +89,8 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
         try
         {
             var reply = await Hsms.CallAsync<GetMetadataKeyRequest, GetMetadataKeyReply>(new(), cancel);
-            return SecretBuffer.CopyOf(reply.Key.Span);
+            using var key = new ClearedBytes(reply.Key);
+            return SecretBuffer.CopyOf(key.Bytes.Span);
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.UserNotLoggedIn)
         {
