@@ -28,7 +28,8 @@ public sealed record CreatedCluster(Module Module, string Code)
         var admin = new UserRecord(Accounts.GenerateUserId(), UserNames.FirstAdmin, Role.UnactivatedAdmin, hash, RandomNumber.Draw());
         ClusterSettings fipsSettings = ClusterSettings.Default with { StrictFips = true, RequireFipsProvider = hasFipsProvider };
         Change[] settings = mode == ClusterMode.Fips ? [Change.Put(ClusterSettings.Path, fipsSettings.Write())] : [];
-        return ([Change.Put(CreationRecord.Path, new CreationRecord(mode, now).Write()), Change.Put(admin.Path, admin.Write()), .. settings], code);
+        Change creation = Change.Put(CreationRecord.Path, new CreationRecord(mode, now).Write());
+        return ([creation, Change.Put(admin.Path, admin.Write()), .. settings], code);
     }
 
     private static string GenerateCode()

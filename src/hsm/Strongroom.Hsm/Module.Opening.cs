@@ -61,7 +61,7 @@ public sealed partial class Module
     /// <summary>Opens the module for an existing cluster.</summary>
     /// <param name="openStore">Opens the cluster's store. The caller must dispose the store after the module.</param>
     /// <param name="keys">The cluster's keys. The caller still owns them.</param>
-    /// <param name="begin">Called when the store is open and nothing has been written yet.</param>
+    /// <param name="begin">Called before the first write. If it returns an epoch, that epoch is begun.</param>
     /// <exception cref="StoreException">The store is damaged or was rolled back.</exception>
     public static async Task<Module> OpenAsync(ModuleOptions options, OpenStore openStore, ClusterKeys keys, CancellationToken cancel, BeginEpoch? begin = null)
     {
@@ -71,7 +71,8 @@ public sealed partial class Module
         SealedStore store = await openStore(new RecordFollower(state, live, clock, options.FetchEpochKeys), cancel);
         if (begin?.Invoke([.. state.Membership.Members.Values]) is { } epoch)
         {
-            // Admins have accepted a store that may be an older copy. So discard its reports, requests and jobs.
+            // Admins have accepted a store that may be an older copy. So discard what may be outdated: the KMS
+            // servers' reports, approval requests and jobs.
             string[] deleted = [.. store.Damaged, .. AcceptedKmsRecords.ListReportPaths(state.Kms)];
             await EpochStart.CommitAsync(store.Committer, state.Membership, epoch.Key, epoch.Members, deleted, cancel);
             await AcceptedRequests.EndAsync(store.Committer, state, cancel);
@@ -83,13 +84,13 @@ public sealed partial class Module
     }
 
     /// <summary>
-    /// Checks whether enough admins approve a statement, for a store that no module uses yet. As many different admins are needed as for
-    /// changes of the quorum values. Each needs the password and, if one is registered, the second factor.
+    /// Checks whether enough admins approve a statement, before a module uses the store. This needs as many admins as a
+    /// change of the quorum values. Each admin gives the password and, if one is registered, the second factor.
     /// </summary>
     /// <remarks>Nothing is written, so wrong passwords are not counted. The caller must limit the number of attempts.</remarks>
     /// <param name="openStore">See <see cref="OpenAsync"/>. The store is closed before this method returns.</param>
     /// <param name="statement">The statement in one line. A second factor signs its SHA-256.</param>
-    /// <param name="lacksFipsProvider">Whether to refuse a cluster that requires a FIPS provider.</param>
+    /// <param name="lacksFipsProvider">If true, a cluster that requires a FIPS provider is refused.</param>
     public static async Task<Outcome> ProveAdminsAsync(
         OpenStore openStore,
         IReadOnlyList<AdminCredential> credentials,
@@ -147,9 +148,9 @@ public sealed partial class Module
         AuditLog? log = null;
         if (options.Audit is { } audit)
         {
-            AuditOptions approved = audit.Options.AtLeast(new ApprovedRetention(state));
-            var keeper = new ClusterHeadKeeper(state, store.Committer, options.Hsm);
-            log = await AuditLog.OpenAsync(approved with { ServesKms = () => !state.Kms.Servers.IsEmpty }, audit.Signer, keeper);
+            AuditOptions withRetention = audit.Options.AtLeast(new ApprovedRetention(state));
+            var headKeeper = new ClusterHeadKeeper(state, store.Committer, options.Hsm);
+            log = await AuditLog.OpenAsync(withRetention with { ServesKms = () => !state.Kms.Servers.IsEmpty }, audit.Signer, headKeeper);
         }
 
         return new Module(new ModuleParts(options, store.Committer, keys, state, live, log), store);

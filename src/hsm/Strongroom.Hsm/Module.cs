@@ -268,13 +268,13 @@ public sealed partial class Module : IAsyncDisposable
     /// <summary>How long a client may cache what is read after this call, so that no change stays unseen for longer than revocation-within.</summary>
     public TimeSpan CurrentFor => _view.Remaining;
 
-    /// <summary>Whether another HSM may have just created one of these token objects, unknown to this HSM.</summary>
+    /// <summary>Whether one of these token objects is unknown here, but another HSM may have just created it.</summary>
     public bool MayLackObjects(ReadOnlySpan<ulong> handles) => _view.MayLackObjects(handles);
 
     /// <summary>Whether the cluster has other HSMs. They may have created objects that this one does not know.</summary>
     public bool HasOtherHsms => !_parts.State.Membership.IsAlone;
 
-    /// <summary>Reads the store once, and waits only briefly for it. If no other HSM can write to the store, reading is not necessary.</summary>
+    /// <summary>Reads other HSMs' commits from the store. Does not wait for a store that is unreachable.</summary>
     /// <returns>Whether this HSM may answer now. If not, the client tries another one.</returns>
     public ValueTask<bool> CatchUpAsync(Position seen, CancellationToken cancel) => _view.CatchUpAsync(seen, cancel);
 
@@ -369,12 +369,18 @@ public sealed partial class Module : IAsyncDisposable
 
     private static Counter Gauge(string name, ulong value) => new(name, value, IsGauge: true);
 
-    // Makes untrusted text from the store fit a metric label, because a counter's whole name has at most 128
-    // characters. Long text ends with "..." and its last 6 characters, which tell members apart.
+    // Filters and shortens untrusted text for a metric label. A counter's whole name has at most 128 characters.
+    // Shortened text keeps its end, because the names of store members differ there.
     private static string ToMetricLabel(string text, int maxLength)
     {
         var allowed = string.Concat(text.Where(letter => char.IsAsciiLetterOrDigit(letter) || "-_.:/[]".Contains(letter, StringComparison.Ordinal)));
-        return allowed.Length <= maxLength ? allowed : $"{allowed[..(maxLength - 9)]}...{allowed[^6..]}";
+        if (allowed.Length <= maxLength)
+        {
+            return allowed;
+        }
+
+        string ending = "..." + allowed[^6..];
+        return allowed[..(maxLength - ending.Length)] + ending;
     }
 
     // Waits until the store stops, a background task fails or the audit log breaks, and returns the cause.
@@ -390,6 +396,6 @@ public sealed partial class Module : IAsyncDisposable
         }
 
         // A background task that has ended without a fault is not a cause, so keep waiting for the store.
-        return _parts.Log is not null && first == _parts.Log.Broken ? await _parts.Log.Broken : await _store.Stopped;
+        return _parts.Log is { } log && first == log.Broken ? await log.Broken : await _store.Stopped;
     }
 }

@@ -20,7 +20,8 @@ internal sealed class FipsGuard(ClusterMode mode, bool hasProvider, Func<Cluster
         return isStrict || hasProvider ? FipsRules.Refuse(use, call, key, data, onlyOfProvider: !isStrict) : null;
     }
 
-    /// <summary>Returns why FIPS rules forbid the use, or null. A refusal by the mechanism comes first.</summary>
+    /// <summary>Returns why FIPS rules forbid the use, or null.</summary>
+    /// <remarks>Also null if the mechanism itself refuses the call, so that the caller reports that refusal.</remarks>
     public Cause? RefuseUnapproved(Mechanism mechanism, Use use, in MechanismCall call, KeyLease key, ReadOnlySpan<byte> data) =>
         mode == ClusterMode.Fips && key.HasMaterial && mechanism.Check(use, call, key.Material, mode).IsOk
             ? RefuseUnapproved(use, call, key.Material, data)

@@ -10,7 +10,7 @@ namespace Strongroom.Hsm.Authorization;
 /// </summary>
 internal sealed class KeyHistory(TokenObjects objects, Func<ClusterSettings> settings)
 {
-    /// <summary>Returns why a key can't get its mark as trusted in this cluster, or null.</summary>
+    /// <summary>Returns why a key can't be marked as trusted in this cluster, or null if it can.</summary>
     /// <param name="item">The object as it would be stored.</param>
     public Cause? RefuseMark(HsmObject item) => settings().WrapWithTrusted && item.Has(ObjectFlags.Trusted) ? FindFlaw(item) : null;
 
@@ -23,7 +23,7 @@ internal sealed class KeyHistory(TokenObjects objects, Func<ClusterSettings> set
 
     private Cause? FindFlaw(HsmObject item) => FindOriginFlaw(item) ?? FindRecoveryFlaw(item);
 
-    // Refuses a key if the cluster has keys that unwrap for it, but none can recover everything that it wraps.
+    // If the cluster has matching unwrapping keys, at least one must be able to recover everything this key wraps.
     private Cause? FindRecoveryFlaw(HsmObject item)
     {
         HsmObject[] unwrapping = objects.UnwrappingKeysOf(item);
@@ -37,7 +37,8 @@ internal sealed class KeyHistory(TokenObjects objects, Func<ClusterSettings> set
             return FindSecretKeyFlaw(item);
         }
 
-        // The HSM knows nothing about an imported public key. The admins who approve the mark vouch for its holder.
+        // Only pairs that were generated here can be checked. For an imported public key, the approving admins must
+        // check who has the private key.
         if (item.KeyType == KeyType.Rsa && item.Has(ObjectFlags.Local) && !HasHiddenPrivateHalf(item))
         {
             return Refusals.TrustNeedsHiddenHalf;
@@ -54,7 +55,7 @@ internal sealed class KeyHistory(TokenObjects objects, Func<ClusterSettings> set
             return Refusals.TrustNeedsRandomKey;
         }
 
-        // Check the allowed mechanisms. CKA_ENCRYPT and other uses prove nothing: the owner can turn them on and off.
+        // The key must allow only AES key wrap. Flags such as CKA_ENCRYPT prove nothing: the owner can change them.
         bool onlyWraps = MechanismCatalog.All.Where(mechanism => key.AllowsMechanism(mechanism.Number)).All(mechanism => mechanism is AesKeyWrapMechanism);
         return onlyWraps ? null : Refusals.TrustNeedsWrappingKey;
     }

@@ -19,9 +19,9 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
 
     /// <summary>Returns a key for one use with one mechanism.</summary>
     /// <param name="mechanism">The mechanism's number; null for digesting a key's value.</param>
-    /// <param name="judgeOnly">Whether to check only. The operation does not start yet, so no context-specific login is required.</param>
+    /// <param name="judgeOnly">Only check: no approval is taken, and no context-specific login is required.</param>
     /// <param name="session">The session of the operation; none for a single call.</param>
-    /// <param name="onlyExtracts">Whether the result is HKDF's extracted key.</param>
+    /// <param name="onlyExtracts">Whether the call is HKDF-Extract alone, which can need an export's approvals.</param>
     public Outcome<KeyLease> Use(
         ObjectHandle handle,
         Use use,
@@ -78,10 +78,10 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
         return Lease(item, caller, approval);
     }
 
-    /// <summary>Returns the time since this HSM last used a key. Null if it has not since its start.</summary>
+    /// <summary>Returns the time since this HSM last used a key. Null if it was unused since the HSM started.</summary>
     public TimeSpan? UnusedFor(HsmObject key) => tokenObjects.LastUses.TimeSinceLastUse(key.Handle);
 
-    /// <summary>Returns a key to be wrapped under a key from <see cref="Use"/>. Only its owner may get it.</summary>
+    /// <summary>Returns a key for its owner to wrap. Get the wrapping key from <see cref="Use"/> first.</summary>
     public Outcome<KeyLease> LeaseForExport(ObjectHandle handle, HsmObject wrapping, CallingInstance caller)
     {
         Login? login = logins.Current(caller);
@@ -101,7 +101,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
             return Refusals.KeyUnknown;
         }
 
-        TakenApproval? approval = null; // gate.Pass sets it, after all other checks have passed
+        TakenApproval? approval = null; // gate.TakeApproval sets it, after all other checks have passed
         return (item, standing) switch
         {
             ({ IsKey: false }, _) => Refusals.NotAKey,
@@ -164,7 +164,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     /// <summary>Whether the owner of a key may read its secret values.</summary>
     public bool OwnerMayRead(HsmObject item) => item.IsRevealable && trusted.RefuseCopy(item) is null;
 
-    /// <summary>Returns the public key of a key that the caller can see. It may have to be computed from the private key.</summary>
+    /// <summary>Reads a public attribute from the key material. Check first that the caller can see the key.</summary>
     public Outcome<ReadOnlyMemory<byte>> ReadPublicAttribute(HsmObject item, CallingInstance caller, AttributeType type)
     {
         Outcome<KeyLease> lease = Lease(item, caller, approval: null);
@@ -243,7 +243,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     public Outcome<Mandate> AdmitChange(HsmObject item, CallingInstance caller) =>
         logins.Current(caller) is { } login ? gate.Admit(caller, login, item) : Refusals.NotLoggedIn;
 
-    /// <summary>Returns a key for which the caller may request approvals, because the caller owns it or it is shared with the caller.</summary>
+    /// <summary>Returns a key to request approvals for. The caller must own it or have a share in it.</summary>
     public Outcome<HsmObject> FindForApproval(ObjectHandle handle, CallingInstance caller)
     {
         if (Permissions.Check(logins.Current(caller), Permission.GenerateKeyTokens) is { IsOk: false } refusal)
@@ -265,10 +265,11 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
         return FindVisible(handle, caller).Then<HsmObject>(visible => visible.Object.IsKey ? visible.Object : Refusals.NotAKey);
     }
 
-    /// <summary>Lets a multi-part operation outlive the key's destruction. Call before <see cref="Use"/>.</summary>
+    /// <summary>Lets a multi-part operation continue if its key is destroyed. Call before <see cref="Use"/>.</summary>
     public HeldKey Hold(ObjectHandle handle, CallingInstance caller) => (handle.IsSession ? caller.Objects.InUse : tokenObjects.InUse).Hold(handle);
 
-    /// <summary>Checks that a running operation may still use its key (its last version, if destroyed).</summary>
+    /// <summary>Checks that a running operation may still use its key. If the key was destroyed meanwhile, its last
+    /// version is checked.</summary>
     public Outcome CheckStillUsable(HeldKey key, Use use, CallingInstance caller, ulong mechanism)
     {
         if (UseRules.Of(use) is not { } rule)
@@ -296,7 +297,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
         return Outcome.Ok;
     }
 
-    /// <summary>Returns a key that wraps, unwraps or derives with these parameters. A refusal leaves an approval unused.</summary>
+    /// <summary>Like <c>Use</c>, but also refuses a GCM tag that is too short. A refusal uses up no approval.</summary>
     public Outcome<KeyLease> UseWith(ObjectHandle handle, Use use, CallingInstance caller, in MechanismCall call)
     {
         Outcome<KeyLease> lease = Use(handle, use, caller, call.Number, onlyExtracts: HkdfDerive.OnlyExtracts(call));

@@ -35,13 +35,13 @@ internal sealed class OpenedCache<TName, TValue>(int capacity) : IDisposable
         return entry.Value;
     }
 
-    /// <summary>Adds a key, and replaces one with the same name. The caller's reference becomes that of the cache.</summary>
+    /// <summary>Adds a key, or replaces the one with this name. The cache takes over the caller's reference.</summary>
     public void AddOrReplace(TName name, TValue value)
     {
         var entry = new Entry(name, value);
 
-        // Repeats until this thread has added the entry or replaced the old one. Only the thread that takes an
-        // entry out may release it, and AddOrUpdate can't tell which thread that is.
+        // Retry until this thread has added the entry or replaced the old one. The thread that removes an entry must
+        // release it. AddOrUpdate is not used, because it doesn't report which entry it replaced.
         while (!_entries.TryAdd(name, entry))
         {
             if (_entries.TryGetValue(name, out Entry? old) && _entries.TryUpdate(name, entry, old))
@@ -78,7 +78,7 @@ internal sealed class OpenedCache<TName, TValue>(int capacity) : IDisposable
         }
     }
 
-    // Queues the oldest entry again if it was used and is still cached. Otherwise closes it, unless already removed.
+    // Gives a recently used entry a second chance at the end of the queue. Any other entry is removed and released.
     private void KeepOrClose(Entry oldest)
     {
         if (oldest.Touched && _entries.TryGetValue(oldest.Name, out Entry? current) && ReferenceEquals(current, oldest))

@@ -19,7 +19,8 @@ internal sealed class OracleGuard(TimeProvider clock, Func<ClusterSettings> sett
     // When all failures of a user will have expired, in ticks of the clock. The number of users limits the size of this table.
     private readonly ConcurrentDictionary<string, long> _forgivenAt = new();
 
-    /// <summary>Refuses PKCS#1 v1.5 decryption if it is off, and padding oracles after too many failures.</summary>
+    /// <summary>Refuses PKCS#1 v1.5 decryption if it is off. Refuses possible padding oracles if the user has
+    /// <see cref="Burst"/> recent failures.</summary>
     public Outcome Admit(Mechanism mechanism, Use use, string user)
     {
         if (mechanism.IsPkcs1Decryption(use) && !settings().Pkcs1Decryption)
@@ -40,7 +41,7 @@ internal sealed class OracleGuard(TimeProvider clock, Func<ClusterSettings> sett
         return Outcome.Ok;
     }
 
-    /// <summary>Counts a failed decryption. Each one takes one more <see cref="Refill"/> to be forgiven.</summary>
+    /// <summary>Counts a failed decryption. One of a user's failures is forgiven every <see cref="Refill"/>.</summary>
     public void CountIfFailed(Mechanism mechanism, Use use, string user, Rv result)
     {
         if (result == Rv.EncryptedDataInvalid && mechanism.IsOracle(use))

@@ -15,7 +15,7 @@ namespace Strongroom.Hsm.Authorization;
 internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens tokens, ApprovalRequests requests)
 {
     /// <summary>Checks the caller's role and, if the operation needs approvals, takes an approved token.</summary>
-    /// <param name="operation">The operation with its target, for tokens that name an operation. Null: only tokens that name no operation are accepted.</param>
+    /// <param name="operation">The operation and its target. If null, only tokens that name no operation fit.</param>
     public Outcome<Mandate> Admit(CallingInstance caller, Permission permission, NamedOperation? operation = null)
     {
         Login? login = logins.Current(caller);
@@ -42,7 +42,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
             return passed.Cause;
         }
 
-        // The requests of release 0.9.0 name no key, like its tokens. Approvers see them as "ANY key".
+        // Release 0.9.0 opens requests that name no key; approvers see "ANY key". Accept them until all HSMs are newer.
         bool takesAnyKey = !state.Membership.CanAllRead(FormRecord.OnDemand);
         Mandate? requested = requests.Permit(OperationTextOf(login!, named), service)
             ?? (takesAnyKey ? requests.Permit(OperationTextOf(login!, named with { Key = null }), service) : null);
@@ -50,7 +50,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
     }
 
     /// <summary>Like <see cref="Admit(CallingInstance, Permission, NamedOperation?)"/>, but opens a request if approvals are missing.</summary>
-    /// <param name="operationText">Describes the whole change after "ADMIN may". Used if operation is null.</param>
+    /// <param name="operationText">If operation is null, the request's text is "NAME may " and this text.</param>
     public async ValueTask<Outcome<Mandate>> AdmitAsync(CallingInstance caller, Permission permission, NamedOperation? operation, string? operationText)
     {
         Login? login = logins.Current(caller);
@@ -67,7 +67,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
             return AdminRefusals.NotRequested(fault);
         }
 
-        // Callers choose parts of the text. A line feed would add an operation to the request.
+        // Escape the text, because the caller chooses parts of it. A line feed would add an operation to the request.
         string text = OperationTexts.Escape(operation is { } named ? OperationTextOf(login!, named) : $"{login!.Name} may {operationText}");
         Outcome<Mandate> requested = await requests.PermitOrOpenAsync(
             text,
@@ -197,7 +197,8 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
         return required < 2 ? Outcome.Ok : TakeToken(caller, login, service, key, operation, required, judgeOnly, out approval);
     }
 
-    // Takes a token with enough valid signers. Inside TakeApproval, the closure would be allocated at every use of a key.
+    // Takes a token with enough valid signers. This method is separate from TakeApproval, so that a key without a
+    // quorum does not allocate the closure at every use.
     private Outcome TakeToken(
         CallingInstance caller,
         Login? login,
@@ -298,7 +299,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
         return isEnough ? signers.Values.Select(user => user.Name).Order(StringComparer.Ordinal).ToArray() : Refusals.TooFewApprovals;
     }
 
-    /// <summary>Returns the key of this login's token, or None.</summary>
+    /// <summary>Returns the key that the caller's approval token is for. None if there is no such token.</summary>
     public ObjectHandle FindKeyOfToken(CallingInstance caller, ReadOnlySpan<byte> approvalData) =>
         (logins.Current(caller) is { } login ? tokens.Find(caller, login, approvalData)?.Key : null) ?? ObjectHandle.None;
 
@@ -315,8 +316,8 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
     private static string OperationTextOf(Login login, NamedOperation named) =>
         OperationTexts.Operation(login.Name, named.Operation.ToString(), (int)named.Role, named.SignedTarget);
 
-    // Refuses a request for a user name that is invalid or unknown (or taken, for a new user). Anybody can list
-    // requests, and such a name may be a mistyped password. The target of a change begins with the user's name.
+    // Refuses an invalid user name, an unknown one, and a new user's name that is taken. A wrong name may be a
+    // password that was typed in the wrong place, and anybody can list requests.
     private Cause? RefuseBadUserName(NamedOperation named)
     {
         if (named.Role == Role.None)
@@ -325,6 +326,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
         }
 
         bool isNew = named.Operation == ApprovedOperation.CreateUser;
+        // For an existing user, the target is the name followed by details of the change.
         Outcome<string> name = UserNames.Normalize(isNew ? named.Target : named.Target.Split(' ', ',')[0]);
         if (!name.IsOk)
         {
@@ -339,10 +341,10 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
         };
     }
 
-    // A token for a key is always accepted. An admin's token may have to name its operation.
+    // Settings can require an admin's token to name its operation. This rule does not apply to tokens for keys.
     private bool IsAccepted(QuorumToken token) => token.Key != ObjectHandle.None || !IsRefusedAsUnnamed(token.Operation);
 
-    // Whether a token is refused because the cluster requires tokens to name their operation and its public key.
+    // With named approvals, a token must name its operation. To enrol a public key, it must also name that key.
     private bool IsRefusedAsUnnamed(NamedOperation? operation) => state.Settings.NamedApprovals && operation is null or { LacksKey: true };
 
     private Cause? RefuseOwnChange(Login proven)
@@ -354,11 +356,12 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
         return user is { Locked: true } ? Refusals.UserLocked : replaced;
     }
 
-    // Returns a mandate that is valid only while both the login and the approved request are.
+    // Returns a mandate that becomes invalid when the login ends, or when the approved request becomes invalid.
     private Mandate BindToLogin(Login login, Mandate requested) =>
         new(view => RefuseAtCommit(view, login, QuorumService.None, ObjectHandle.None, token: null) ?? requested.FindRefusal(view), use: requested.UseUp);
 
-    // Checks at commit time that a permission is still valid. view.Version makes the commit depend on a record.
+    // Checks at commit time that the login and the approvals are still valid. Each call of view.Version makes the
+    // commit depend on that record, so a concurrent change of it can't go unnoticed.
     private Cause? RefuseAtCommit(ISealedView view, Login login, QuorumService service, ObjectHandle handle, QuorumToken? token)
     {
         view.Version(UserRecord.PathOf(login.Role, login.Name));

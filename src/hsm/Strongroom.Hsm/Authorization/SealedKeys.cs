@@ -67,7 +67,7 @@ internal sealed class SealedKeys : IDisposable
         if (!_fingerprints.TryGetValue(item, out byte[]? fingerprint))
         {
             using var secret = (SecretKey)Open(item);
-            using SecretBuffer key = _processKey.Derive("fingerprint", 1);
+            using SecretBuffer key = _processKey.Derive("fingerprint", 1); // 1: the process key's only epoch
             fingerprint = new byte[DigestAlgorithm.Sha256.Size];
             HmacSha256.Compute(key.Span, secret.Value, fingerprint);
             _fingerprints.TryAdd(item, fingerprint);

@@ -62,7 +62,7 @@ internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjec
             return RefuseTrustedValue(item, Refusals.TrustedKeyOnlyWraps);
         }
 
-        // The private half of a trusted pair unwraps only with RSA-AES, so it would refuse the result of OAEP.
+        // Don't wrap with OAEP: the private half of a trusted pair unwraps only with RSA-AES.
         if (number == Pkcs11.Ckm.RsaPkcsOaep && item.Has(ObjectFlags.Trusted) && tokenObjects.PrivateHalvesOf(item).Any())
         {
             return Refusals.TrustedPairNeedsRsaAes;
@@ -73,7 +73,8 @@ internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjec
             return null;
         }
 
-        // A user who has ever encrypted a block of zeros with the key knows GCM's hash key, and can shorten a wrapped key to guess its bytes.
+        // GCM's hash key is an encrypted block of zeros. A user who has ever computed that block can forge tags, and
+        // so can shorten a wrapped key to guess its bytes.
         if (use == Use.Unwrap && number == Pkcs11.Ckm.CloudhsmAesGcm)
         {
             return settings().TrustedGcmUnwrap ? null : RefuseTrustedValue(item, Refusals.TrustedGcmUnwrapOff);
@@ -82,10 +83,11 @@ internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjec
         return item.Has(ObjectFlags.Trusted) ? Refusals.TrustedKeyWrapsSafely : RefuseTrustedValue(item, Refusals.TrustedKeyWrapsSafely);
     }
 
-    /// <summary>Returns why an admin can't change an object's mark in this way, or null. A key that is already trusted keeps its mark.</summary>
+    /// <summary>Returns why a key can't be marked as trusted, or null. A trusted key is not checked again.</summary>
     public Cause? RefuseMark(HsmObject item, HsmObject changed) => item.Has(ObjectFlags.Trusted) ? null : History.RefuseMark(changed);
 
-    /// <summary>Returns why a key can't unwrap with this tag, or null if it can. Forging short tags reveals the hash key (SP 800-38D, appendix C).</summary>
+    /// <summary>Refuses a short GCM tag for a trusted key.</summary>
+    /// <remarks>Forging short tags reveals the hash key (SP 800-38D, appendix C).</remarks>
     public Cause? RefuseTag(HsmObject item, in MechanismCall call) =>
         settings() is { WrapWithTrusted: true, ShortWrapTags: false } && call.Number == Pkcs11.Ckm.CloudhsmAesGcm && call.Bits < 128
             ? RefuseTrustedValue(item, Refusals.TrustedKeyNeedsFullTag)
@@ -119,7 +121,7 @@ internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjec
         return null;
     }
 
-    /// <summary>Refuses to destroy a trusted key or its private half, as copies of it could then decrypt.</summary>
+    /// <summary>Refuses to destroy a trusted key or its private half. Otherwise, its copies could decrypt.</summary>
     public Cause? RefuseDestruction(HsmObject item)
     {
         if (settings().WrapWithTrusted && IsRecoveryKey(item))
@@ -130,7 +132,7 @@ internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjec
         return null;
     }
 
-    // Whether every key that can unwrap the item needs as many approvals. A wrapped key has no quorum values itself.
+    // A wrapped key loses its quorum values. So each key that can unwrap it must need at least as many approvals.
     private bool KeepsQuorum(HsmObject item, HsmObject wrapping) =>
         wrapping.Has(ObjectFlags.Trusted) && Array.TrueForAll(tokenObjects.UnwrappingKeysOf(wrapping), key => key.HighestQuorum >= item.HighestQuorum);
 

@@ -13,7 +13,7 @@ internal sealed record UseRule(Use Use, ObjectFlags Flag, Cause Unknown, Standin
     /// <summary>Returns the service that must approve this use of a key.</summary>
     public QuorumService ServiceFor(HsmObject key, bool onlyExtracts)
     {
-        // A key's hash can replace it in HMAC, and so can HKDF's extracted key. So both count as an export.
+        // In HMAC, a key's hash can replace the key. So can HKDF's extracted key. Both count as an export.
         // Other derivations reveal no more than a MAC or an encryption.
         bool canCopy = onlyExtracts || Use is Use.Digest;
         return canCopy && key.UseQuorum < key.HighestQuorum ? QuorumService.KeyManagement : Service;

@@ -81,7 +81,7 @@ internal sealed class ClusterView(Clock clock)
     /// <summary>Null until the record has been read.</summary>
     public CreationRecord? Cluster { get; set; }
 
-    /// <summary>Returns records of completed requests that are old enough to be deleted.</summary>
+    /// <summary>Returns the paths of completed requests' records that are old enough to be deleted.</summary>
     public IReadOnlyList<string> ExpiredRequests(int limit)
     {
         TimeSpan now = clock.Now.SinceBoot;

@@ -17,7 +17,7 @@ internal sealed record CreationRecord(ClusterMode Mode, DateTimeOffset Created)
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>
     public static CreationRecord Read(ReadOnlyMemory<byte> content) =>
-        RecordCbor.Read("The cluster's record", content, 3, Format, reader => new CreationRecord(
+        RecordCbor.Read("The cluster's record", content, length: 3, Format, reader => new CreationRecord(
             (ClusterMode)reader.ReadInt32(),
             DateTimeOffset.FromUnixTimeMilliseconds(reader.ReadInt64())
         ));

@@ -34,13 +34,14 @@ internal sealed record FormerPassword(ReadOnlyMemory<byte> Hash, ulong Generatio
         }
 
         var former = new FormerPassword(
-            reader.ReadByteString(),
-            reader.ReadUInt64(),
-            reader.ReadUInt64(),
-            DateTimeOffset.FromUnixTimeSeconds(reader.ReadInt64())
+            Hash: reader.ReadByteString(),
+            Generation: reader.ReadUInt64(),
+            Successor: reader.ReadUInt64(),
+            Until: DateTimeOffset.FromUnixTimeSeconds(reader.ReadInt64())
         );
         bool isEndPlausible = former.Until - now <= MaxOverlap + TimeSpan.FromHours(1);
-        return former.Successor == user.Generation && now < former.Until && isEndPlausible ? former : null;
+        bool isDirectPredecessor = former.Successor == user.Generation; // false after any later change of credentials
+        return isDirectPredecessor && now < former.Until && isEndPlausible ? former : null;
     }
 
     public Change Put(string user)

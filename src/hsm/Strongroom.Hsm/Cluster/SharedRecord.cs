@@ -20,5 +20,5 @@ public sealed record SharedRecord(string Name, ReadOnlyMemory<byte> Content)
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>
     internal static SharedRecord Read(string path, ReadOnlyMemory<byte> content) =>
-        RecordCbor.Read(path, content, 2, Format, reader => new SharedRecord(path[Prefix.Length..], reader.ReadByteString()));
+        RecordCbor.Read(path, content, length: 2, Format, reader => new SharedRecord(path[Prefix.Length..], reader.ReadByteString()));
 }

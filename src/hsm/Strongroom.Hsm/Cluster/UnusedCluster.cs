@@ -8,7 +8,7 @@ namespace Strongroom.Hsm.Cluster;
 /// <summary>Recognizes the records of a cluster that nobody has initialized or activated.</summary>
 public static class UnusedCluster
 {
-    /// <summary>Whether all records of a store show no activated user and no certificate.</summary>
+    /// <summary>Whether the records show an unused cluster: one without activated users or a certificate.</summary>
     /// <exception cref="StoreDamagedException">The records are incomplete, or are encrypted under other keys.</exception>
     public static async Task<bool> MatchesAsync(IReadOnlyList<StoredRecord> records, ClusterKeys keys, CancellationToken cancel)
     {
@@ -22,7 +22,8 @@ public static class UnusedCluster
                 return UserRecord.Read(record.Path, Open(record)).Role == Role.UnactivatedAdmin;
             }
 
-            return record.Path != CertificateRecord.Path || CertificateRecord.Read(Open(record)).Certificate.Length == 0;
+            bool hasCertificate = record.Path == CertificateRecord.Path && CertificateRecord.Read(Open(record)).Certificate.Length > 0;
+            return !hasCertificate;
         }
 
         ReadOnlyMemory<byte> Open(StoredRecord record) => SealedStore.Open(keys, record.Path, record.Value);

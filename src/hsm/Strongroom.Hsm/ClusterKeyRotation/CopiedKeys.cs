@@ -12,7 +12,7 @@ public sealed class CopiedKeys(ClusterKeys keys) : IDisposable
     private readonly SealedKeys _objects = new(keys);
     private readonly Sealer _kms = new(keys, KeyTokenSecrets.SealingPurpose);
 
-    /// <returns>False if the record has a key of an object or a secret of the KMS that can't be decrypted.</returns>
+    /// <summary>Tries to decrypt the object key or KMS secret in a record. True if the record has neither.</summary>
     public bool CanDecryptSecret(string path, ReadOnlyMemory<byte> content)
     {
         try

@@ -22,7 +22,7 @@ internal sealed class InnerSecrets(ClusterKeys keys, SealedKeys sealedKeys)
             NextKeyRecord next => OlderEpoch(next.SealedKey, sealedUnder),
             KmsSecret secret => OlderEpoch(secret.Sealed, sealedUnder),
             RotationRecord rotation => OlderEpoch(rotation.Lasting, sealedUnder),
-            EpochKey => ulong.MaxValue, // It must stay readable for HSMs that have only the old key. OldKeys deletes it.
+            EpochKey => ulong.MaxValue, // Never re-encrypted: HSMs with only the old key must read it. OldKeys deletes it.
             _ => sealedUnder,
         };
 
@@ -48,7 +48,7 @@ internal sealed class InnerSecrets(ClusterKeys keys, SealedKeys sealedKeys)
         }
         catch (FormatException)
         {
-            return epoch; // No key opens this secret. Only its use fails, not the whole store.
+            return epoch; // The secret is damaged. Using it will fail, but the rest of the store must stay usable.
         }
     }
 

@@ -39,7 +39,7 @@ internal sealed class NewKeys(
 
     /// <summary>Begins the next epoch. Its key is random, and only the members' own wrapping keys decrypt it.</summary>
     /// <param name="isOrdered">Whether a person has ordered it. Then the old key may have leaked.</param>
-    /// <param name="changed">A member whose record the same commit replaces.</param>
+    /// <param name="changed">A member's new record, if the same commit replaces the stored one.</param>
     public Change[] BeginEpoch(ISealedView view, bool isOrdered, Member? changed = null)
     {
         var members = _membership.Members.Values.Select(member => member.Hsm == changed?.Hsm ? changed : member);
@@ -64,13 +64,14 @@ internal sealed class NewKeys(
     {
         RotationRecord rotation = lasting.GetOrCreateRecord(Now);
 
-        // Removing an HSM or accepting a store begins an epoch without updating this record. Restart the schedule.
+        // Removing an HSM or accepting a store begins an epoch without updating this record. If that has happened,
+        // update the record now. The rotation schedule then counts from now.
         rotation = rotation.Epoch < epoch ? rotation with { Epoch = epoch, Begun = Now } : rotation;
         IEnumerable<string> removed = rotation.Holders.Keys.Except(_membership.Members.Keys);
         return [RotationRecord.Put(rotation with { Holders = rotation.Holders.RemoveRange(removed).SetItem(hsm, epoch) })];
     }
 
-    /// <summary>Soon after an ordered rotation, ends older login tickets, which a leaked key could forge.</summary>
+    /// <summary>Ends old login tickets soon after an admin's rotation, because a leaked key could forge them.</summary>
     public Change[] EndOldTickets()
     {
         if (_membership.Rotation is not { } rotation || rotation.TicketEpoch >= rotation.OrderedEpoch)

@@ -26,7 +26,7 @@ internal sealed class OldKeys(ClusterView state, ClusterKeys keys, Resealer reco
     public IEnumerable<string> ListUnconfirmed(ulong epoch) =>
         state.Membership.Members.Keys.Where(hsm => state.Membership.ConfirmedEpochOf(hsm) < epoch).Order(StringComparer.Ordinal);
 
-    /// <summary>Returns the changes of the next step that is due, or none.</summary>
+    /// <summary>Returns the changes of the next due step, or none. Old keys pass through two waiting periods.</summary>
     public Change[] NextStep()
     {
         if (state.Membership.Rotation is not { } rotation)
@@ -54,7 +54,8 @@ internal sealed class OldKeys(ClusterView state, ClusterKeys keys, Resealer reco
             return [];
         }
 
-        // The first period is over, so delete the epoch records. Save in TicketEpoch which tickets they have ended.
+        // The first period is over, so delete the epoch records. They also determine which login tickets are too old,
+        // so save that limit in TicketEpoch.
         var batch = EpochsUpTo(waiting.Before).Take(Committer.ChangesPerProposal - 1);
         Change[] deleted = [.. batch.Select(EpochRecord.PathOf).Select(Change.Delete)];
         if (deleted.Length > 0)
@@ -72,8 +73,8 @@ internal sealed class OldKeys(ClusterView state, ClusterKeys keys, Resealer reco
 
     private bool CanDestroyBefore(ulong oldest) => keys.OldestEpoch < oldest && records.CountBefore(oldest) == 0 && !EpochsUpTo(oldest).Any();
 
-    // Whether all records are re-encrypted and all members have confirmed the epoch's key. A confirmation is a commit
-    // in that epoch, so the store's head and the records of later epochs need no earlier key either.
+    // Whether all records are re-encrypted and all members have confirmed the epoch's key. The store's head needs no
+    // check of its own, because each confirmation is a commit under that key.
     private bool IsFullyAdopted(ulong epoch) => records.CountBefore(epoch) == 0 && !ListUnconfirmed(epoch).Any();
 
     private IEnumerable<ulong> EpochsUpTo(ulong last) => state.Membership.Epochs.Where(epoch => epoch <= last);

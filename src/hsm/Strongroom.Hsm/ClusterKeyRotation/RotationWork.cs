@@ -59,7 +59,7 @@ internal sealed class RotationWork(
             await BeginScheduledAsync(cancel);
             await ConfirmNewestKeyAsync(cancel);
 
-            // Re-encrypts batches until none is left. Old tickets can become due meanwhile.
+            // Re-encrypt all records in batches. Before each batch, end old login tickets if that has become due.
             do
             {
                 await CommitIfDueAsync(newKeys.EndOldTickets, cancel);
@@ -88,7 +88,8 @@ internal sealed class RotationWork(
     private async Task ConfirmNewestKeyAsync(CancellationToken cancel)
     {
         ulong epoch = keys.CurrentEpoch;
-        if (newKeys.MustConfirm && keepClusterKeys(0)) // Stores the keys of all epochs. False if the disk is full.
+        // Store the keys of all epochs (from 0 on) before confirming. This fails if the disk is full.
+        if (newKeys.MustConfirm && keepClusterKeys(0))
         {
             await CommitAsync(_ => newKeys.Confirm(epoch), cancel);
         }
@@ -96,7 +97,8 @@ internal sealed class RotationWork(
 
     private async Task DestroyOldKeysAsync()
     {
-        if (oldKeys.DueBefore is { } oldest && keepClusterKeys(oldest)) // Stores only the keys from this epoch on.
+        // keepClusterKeys stores only the keys from that epoch on. If it succeeds, drop the older ones from memory too.
+        if (oldKeys.DueBefore is { } oldest && keepClusterKeys(oldest))
         {
             keys.DropBefore(oldest);
             await journal.RecordAsync(AuditOperation.DestroyClusterKeys, $"before epoch {oldest}");

@@ -11,6 +11,6 @@ public readonly record struct CreationNumber(ulong Value)
     /// <summary>The number of a change, derived from the id of its request. Changes and creations have separate ranges.</summary>
     internal static CreationNumber OfChange(ulong request) => new(request | ChangeBit);
 
-    /// <summary>The number of the change that replaced a user's generation. No request id has bit 62 set.</summary>
+    /// <summary>Identifies the change that replaced a user's generation. Request ids never set bit 62.</summary>
     internal static CreationNumber OfGeneration(ulong generation) => OfChange(generation | (1UL << 62));
 }

@@ -45,7 +45,8 @@ internal sealed class KeyEvents(ClusterView state, Journal journal)
         }
     }
 
-    /// <summary>Logs a change or a destruction. Call <see cref="FindStoredKey"/> before it, and pass the result.</summary>
+    /// <summary>Logs a key's change or destruction, with the key's label.</summary>
+    /// <param name="before">The result of <see cref="FindStoredKey"/> before the change.</param>
     public void LogChange(CallingInstance caller, in AuditEvent change, HsmObject? before)
     {
         string? detail = change.Detail;

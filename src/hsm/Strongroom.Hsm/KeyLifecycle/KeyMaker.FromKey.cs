@@ -92,7 +92,7 @@ internal sealed partial class KeyMaker
         CancellationToken cancel
     )
     {
-        byte[]? ciphertext = null; // Encapsulate sets it. MakeAsync skips that if it recognises a repeated request.
+        byte[]? ciphertext = null; // set by Encapsulate, which does not run for a repeated request
         Outcome<NewObject> Encapsulate(Mechanism mechanism, KeyLease key)
         {
             Outcome<CheckedTemplate> template = CheckSecretTemplate(raw, AttributeType.EncapsulateTemplate, key.Object);
@@ -100,15 +100,14 @@ internal sealed partial class KeyMaker
             return secret.Then(material => NewObject.Imported(template.Value, material));
         }
 
-        Outcome<NewObject> MakeKey() => MakeWithKey(Use.Encapsulate, publicKey, caller, call, Encapsulate);
-        Outcome<NewObject[]> Make() => MakeKey().Then<NewObject[]>(key => new[] { key });
+        Outcome<NewObject[]> Make() => MakeWithKey(Use.Encapsulate, publicKey, caller, call, Encapsulate).Then<NewObject[]>(key => new[] { key });
         Outcome<RecentCreations.Result> made = await MakeAsync(caller, session, creation, Make, KeyTerms.None, cancel);
         if (!made.IsOk)
         {
             return made.Cause;
         }
 
-        // If another HSM has stored the key first, this ciphertext does not belong to it.
+        // If an earlier attempt has stored the key, only that attempt had the matching ciphertext.
         return made.Value.IsNew ? new Encapsulation(ciphertext!, made.Value.First) : Refusals.CiphertextLost;
     }
 
@@ -166,8 +165,8 @@ internal sealed partial class KeyMaker
                 return unwrapped.Then(material => NewObject.Imported(template, material));
             });
 
-    // The second key (the salt key of HKDF) must allow derivation like the base key, and its derive template also applies. Otherwise a
-    // caller could export an HMAC that is computed with this key.
+    // HKDF's salt can be a second key. That key is checked like the base key: it must allow derivation, and its derive
+    // template applies. Otherwise a caller could export an HMAC that is computed with the salt key.
     private Outcome<NewObject> Derive(CallingInstance caller, Mechanism mechanism, MechanismCall call, KeyLease key, RawAttribute[] raw)
     {
         return mechanism.OtherKeyOf(call) is { } saltHandle
@@ -189,7 +188,7 @@ internal sealed partial class KeyMaker
         return derived.Then(material => NewObject.Derived(template.Value, material, key.Object));
     }
 
-    // Derives a data object whose length the template states. Keys with a derive template can only derive keys.
+    // Derives a data object; the template gives its length. A key with a derive template can't be used for this.
     private Outcome<NewObject> DeriveData(Mechanism mechanism, MechanismCall call, KeyLease key, HsmObject? other, RawAttribute[] raw)
     {
         static bool HasDeriveTemplate(HsmObject? item) => item?.Attributes.TryGet(AttributeType.DeriveTemplate, out _) == true;
@@ -224,8 +223,8 @@ internal sealed partial class KeyMaker
         ]);
     }
 
-    // Creates an object with another key, if the caller may use that key for this. If the creation is refused, the key's approval can be
-    // used again at once. Otherwise it is reserved until the object is stored.
+    // Checks that the caller may use an existing key, and calls `make` with it. If the creation is refused, the key's
+    // approval is free again at once. Otherwise the approval stays reserved until the new object is stored.
     private Outcome<NewObject> MakeWithKey(
         Use use,
         ObjectHandle handle,
@@ -275,7 +274,7 @@ internal sealed partial class KeyMaker
     private static int? ReadValueLength(Template template) =>
         template.GetNumber(AttributeType.ValueLen) is { } length ? (int)Math.Min(length, int.MaxValue) : null;
 
-    // Adds the attributes that the used keys require for every key that is created with them.
+    // Merges the caller's template with the template (such as CKA_UNWRAP_TEMPLATE) of each key that is used.
     private static Outcome<Template> MergeKeyTemplates(RawAttribute[] raw, AttributeType templateType, params ReadOnlySpan<HsmObject?> keys)
     {
         Outcome<Template> template = Template.DecodeNew(raw);

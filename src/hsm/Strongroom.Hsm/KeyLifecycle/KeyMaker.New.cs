@@ -46,7 +46,7 @@ internal sealed partial class KeyMaker
             return made.Cause;
         }
 
-        // If an earlier attempt ran at another HSM, a half that is a session key is lost, and its handle is None.
+        // An earlier attempt may have run at another HSM. Its session keys are lost, and their handles are None.
         (ObjectHandle publicKey, ObjectHandle privateKey) = made.Value;
         if (privateKey == ObjectHandle.None)
         {
@@ -67,9 +67,9 @@ internal sealed partial class KeyMaker
         }
 
         using NewObject half = rebuilt.Value;
-        ObjectKeeper.Build build = half.BuilderFor(stored.Value.Owner, sealedKeys, [], KeyTerms.None);
-        made = await keeper.AddAsync(caller, session, creation, [(Token: false, build)], [], isUnique: false, cancel);
-        return made.IsOk ? new KeyPairHandles(made.Value.First, privateKey) : Refusals.HalfOfPairLost;
+        ObjectKeeper.Build build = half.BuilderFor(stored.Value.Owner, sealedKeys, shares: [], KeyTerms.None);
+        var added = await keeper.AddAsync(caller, session, creation, [(Token: false, build)], shares: [], isUnique: false, cancel);
+        return added.IsOk ? new KeyPairHandles(added.Value.First, privateKey) : Refusals.HalfOfPairLost;
     }
 
     private Outcome<NewObject> RebuildPublicKey(HsmObject privateKey, MechanismCall call, RawAttribute[] raw)
@@ -84,25 +84,33 @@ internal sealed partial class KeyMaker
         Outcome<CheckedTemplate> template = Template
             .DecodeNew(raw)
             .Then(given => CheckedTemplate.From(given, Origin.Generate, (ObjectClass.PublicKey, keyType)));
-        if (template.IsOk && template.Value.Has(ObjectFlags.Token))
+        if (!template.IsOk)
+        {
+            return template.Cause;
+        }
+
+        if (template.Value.Has(ObjectFlags.Token))
         {
             return Refusals.HalfOfPairLost; // only a session key is rebuilt
         }
 
-        return template
-            .Then(_ => KeyImport.FromTemplate(ObjectClass.PublicKey, keyType, components, mode))
-            .Then(material => NewObject.Generated(template.Value, material, mechanism));
+        Outcome<KeyMaterial> publicKey = KeyImport.FromTemplate(ObjectClass.PublicKey, keyType, components, mode);
+        return publicKey.Then(material => NewObject.Generated(template.Value, material, mechanism));
     }
 
-    private Outcome<NewObject> Create(RawAttribute[] raw) =>
-        Template
-            .DecodeNew(raw)
-            .Then(given => CheckedTemplate.From(given, Origin.Create, expected: null))
-            .Then(template =>
-                template.KeyType is { } keyType
-                    ? KeyImport.FromTemplate(template.Class, keyType, raw, mode).Then(material => NewObject.Imported(template, material))
-                    : NewObject.WithoutKey(template)
-            );
+    private Outcome<NewObject> Create(RawAttribute[] raw)
+    {
+        var decoded = Template.DecodeNew(raw).Then(given => CheckedTemplate.From(given, Origin.Create, expected: null));
+        if (!decoded.IsOk)
+        {
+            return decoded.Cause;
+        }
+
+        CheckedTemplate template = decoded.Value;
+        return template.KeyType is { } keyType
+            ? KeyImport.FromTemplate(template.Class, keyType, raw, mode).Then(key => NewObject.Imported(template, key))
+            : NewObject.WithoutKey(template);
+    }
 
     private Outcome<NewObject> Generate(MechanismCall call, RawAttribute[] raw)
     {
@@ -145,13 +153,18 @@ internal sealed partial class KeyMaker
                 CheckedTemplate.From(given.Private, Origin.Generate, (ObjectClass.PrivateKey, keyType))
             )
         );
-        Outcome<KeyPair> generated = templates.Then(_ => mechanism.GenerateKeyPair(call, rawPublic, mode));
+        if (!templates.IsOk)
+        {
+            return templates.Cause;
+        }
+
+        Outcome<KeyPair> generated = mechanism.GenerateKeyPair(call, rawPublic, mode);
         return generated.Then(pair => CreatePairObjects(pair, templates.Value.Public, templates.Value.Private, mechanism));
     }
 
     private static Outcome<NewObject[]> CreatePairObjects(KeyPair pair, CheckedTemplate publicTemplate, CheckedTemplate privateTemplate, Mechanism mechanism)
     {
-        // NewObject.Generated takes over the half that it gets. So after a failure, only the other half is released.
+        // NewObject.Generated owns the half that it gets, even if it fails. toRelease is always the other half.
         IDisposable? toRelease = pair.Private;
         try
         {

@@ -101,7 +101,7 @@ internal sealed partial class KeyMaker(
         return terms.IsUnique ? Refusals.SessionKeyNotUnique : null;
     }
 
-    // 0 means no quorum. Otherwise as in CloudHSM: 2 to 8, and at most the owner plus the users with a share.
+    // 0 means no quorum. As in CloudHSM, a quorum is 2 to 8. It can't exceed the approvers: the owner and the shares.
     private static bool IsValidQuorum(int quorum, int shares) => quorum == 0 || (quorum is >= 2 and <= 8 && quorum <= 1 + shares);
 
     private static Outcome<T> RefuseIfArenaFull<T>(Func<Outcome<T>> make)

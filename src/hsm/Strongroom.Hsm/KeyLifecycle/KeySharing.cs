@@ -62,7 +62,7 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
         CancellationToken cancel
     )
     {
-        // The commit may evaluate the change several times. One approval is enough, as a key's quorum never changes.
+        // Take the approvals once, before the commit, which may retry. They stay enough: a key's quorum never changes.
         Outcome<HsmObject> preview = ApplyChange(caller, handle, name, change, view: null);
         Outcome<Mandate> permitted = preview.IsOk ? ring.AdmitChange(preview.Value, caller) : preview.Cause;
         if (!permitted.IsOk)
@@ -133,7 +133,7 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
         }
 
         UserId[] others = [.. item.SharedWith.Where(other => other != user.Id)];
-        int approversLeft = item.SharedWith.Length; // without this user, but with the owner
+        int approversLeft = item.SharedWith.Length; // the user leaves (-1), and the owner also approves (+1)
         return approversLeft < item.HighestQuorum ? Refusals.QuorumNeedsUser : item with { SharedWith = others };
     }
 }

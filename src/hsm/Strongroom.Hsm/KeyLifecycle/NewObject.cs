@@ -29,8 +29,8 @@ internal sealed class NewObject(HsmObject draft, KeyMaterial? openKey) : IDispos
     {
         template.SetHistory(local: true, alwaysSensitive: template.Has(ObjectFlags.Sensitive), neverExtractable: !template.Has(ObjectFlags.Extractable));
         template.Values[AttributeType.KeyGenMechanism] = OpenAttributes.EncodeNumber(mechanism.Number);
-        bool isOfProvider = material is PostQuantumKey ? FipsModule.ComputesPostQuantum : FipsModule.Loaded is not null;
-        return CreateWithKey(template, material, isOfProvider ? ObjectFlags.OfFipsProvider : ObjectFlags.None);
+        bool isFromProvider = material is PostQuantumKey ? FipsModule.ComputesPostQuantum : FipsModule.Loaded is not null;
+        return CreateWithKey(template, material, isFromProvider ? ObjectFlags.OfFipsProvider : ObjectFlags.None);
     }
 
     /// <summary>
@@ -47,14 +47,14 @@ internal sealed class NewObject(HsmObject draft, KeyMaterial? openKey) : IDispos
         return CreateWithKey(template, material);
     }
 
-    /// <summary>Copies an object. The caller must still dispose the lease.</summary>
+    /// <summary>Creates a copy with its own reference to the source's key. The caller must dispose the lease.</summary>
     public static NewObject CopyOf(HsmObject copy, KeyLease source)
     {
         bool isRetained = source.HasMaterial && source.Material.TryRetain();
         return new(copy, isRetained ? source.Material : null);
     }
 
-    /// <summary>Adds an approval that was needed to create the key. Whether it is used up is decided when the object is stored.</summary>
+    /// <summary>Adds an approval that the creation needed. See <see cref="ReportToApprovals"/> for its use.</summary>
     public void AddApproval(TakenApproval? approval)
     {
         if (approval is not null)
@@ -63,7 +63,7 @@ internal sealed class NewObject(HsmObject draft, KeyMaterial? openKey) : IDispos
         }
     }
 
-    /// <summary>Reports the refusal to the approvals, or null if the object was stored.</summary>
+    /// <summary>Reports the result to the approvals. Pass null for success, which uses them up.</summary>
     public void ReportToApprovals(Cause? cause) => _approvals.ForEach(approval => approval.End(cause));
 
     /// <summary>Returns the function that creates the object when its handle is known. The terms apply only to secret and private keys.</summary>
@@ -99,7 +99,7 @@ internal sealed class NewObject(HsmObject draft, KeyMaterial? openKey) : IDispos
 
     private static Outcome<NewObject> CreateWithKey(CheckedTemplate template, KeyMaterial material, ObjectFlags origin = ObjectFlags.None)
     {
-        // The new object gets a reference of its own, so that an exception releases the key too.
+        // Always release the caller's reference, even after an exception. On success, the new object retains its own.
         using (material)
         {
             if (AddKeyAttributes(template, material) is { } refusal)
@@ -118,14 +118,15 @@ internal sealed class NewObject(HsmObject draft, KeyMaterial? openKey) : IDispos
         foreach ((AttributeType type, ReadOnlyMemory<byte> computed, _) in material.PublicAttributes())
         {
             bool differs = template.Source.TryGet(type, out var given) && !given.Span.SequenceEqual(computed.Span);
-            if (type == AttributeType.PublicKeyInfo && differs && !given.IsEmpty) // an empty one counts as absent
+            if (type == AttributeType.PublicKeyInfo && differs && !given.IsEmpty) // an empty value counts as not given
             {
                 return Refusals.AttributeContradictsKey.On(type);
             }
 
-            if (!rules.ContainsKey(type) || type is AttributeType.PublicKeyInfo or AttributeType.ModulusBits)
+            bool isComputedOnRead = type is AttributeType.PublicKeyInfo or AttributeType.ModulusBits;
+            if (!rules.ContainsKey(type) || isComputedOnRead)
             {
-                continue; // not an attribute of this object, or computed when it is read
+                continue;
             }
 
             // Points have two encodings and curves several names, so the bytes can differ. The import has already compared their meaning.
@@ -140,21 +141,21 @@ internal sealed class NewObject(HsmObject draft, KeyMaterial? openKey) : IDispos
         return AddCheckValue(template, material.CheckValue());
     }
 
-    // PKCS#11 3.2, 4.6: a certificate object has either the certificate, or a URL and the hashes of the public keys. The check value is the
-    // beginning of the certificate's SHA-1.
+    // PKCS#11 3.2, 4.6: without a URL, the object needs the certificate. With a URL, it needs both public key hashes.
+    // The check value is the beginning of the certificate's SHA-1.
     private static Cause? AddCertificateAttributes(CheckedTemplate template)
     {
-        ReadOnlyMemory<byte> value = template.Source.Values[AttributeType.Value];
+        ReadOnlyMemory<byte> certificate = template.Source.Values[AttributeType.Value];
         bool lacksHash = IsEmpty(AttributeType.HashOfSubjectPublicKey) || IsEmpty(AttributeType.HashOfIssuerPublicKey);
-        bool isIncomplete = IsEmpty(AttributeType.Url) ? value.IsEmpty : lacksHash;
+        bool isIncomplete = IsEmpty(AttributeType.Url) ? certificate.IsEmpty : lacksHash;
         if (isIncomplete)
         {
             return Refusals.CertificateNowhere;
         }
 
         Span<byte> hash = stackalloc byte[DigestAlgorithm.Sha1.Size];
-        Digest.Compute(DigestAlgorithm.Sha1, value.Span, hash);
-        return AddCheckValue(template, value.IsEmpty ? null : hash[..CheckValueSize].ToArray());
+        Digest.Compute(DigestAlgorithm.Sha1, certificate.Span, hash);
+        return AddCheckValue(template, certificate.IsEmpty ? null : hash[..CheckValueSize].ToArray());
 
         bool IsEmpty(AttributeType type) => !template.Source.TryGet(type, out ReadOnlyMemory<byte> given) || given.IsEmpty;
     }

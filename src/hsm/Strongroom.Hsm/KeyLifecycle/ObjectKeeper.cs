@@ -81,7 +81,7 @@ internal sealed class ObjectKeeper(
             result = result.With(part, handle);
         }
 
-        // The room is reserved first, so that a refusal never leaves half of a key pair.
+        // Reserve room for the session objects before the commit, so that a refusal never leaves half of a key pair.
         if (!caller.Objects.TryReserve(sessionItems.Count))
         {
             return Refusals.TooManyObjects;
@@ -159,7 +159,8 @@ internal sealed class ObjectKeeper(
             return Refusals.NotLoggedIn;
         }
 
-        Mandate? approved = null; // taken once, because the change below may be evaluated several times
+        // Take the approvals before the commit, because the committer may run its callback several times.
+        Mandate? approved = null;
         if (CheckDestruction(caller, session, handle) is { IsOk: true, Value: var target } && NeedsApprovalsToDestroy(target))
         {
             Outcome<Mandate> permitted = ring.AdmitChange(target, caller);
@@ -206,9 +207,8 @@ internal sealed class ObjectKeeper(
     }
 
     /// <summary>Changes an object. When the change is committed, the rules are checked again for the object's current version.</summary>
-    /// <param name="creation">Identifies a repeated request. Without it, an HSM that was stopped for some time could repeat a change that
-    /// another HSM has already made, and overwrite a later change of another client. Null if the client does not number its
-    /// requests.</param>
+    /// <param name="creation">The request's number; null if the client sends none. It lets HSMs recognise a repeated
+    /// request. Otherwise a stalled HSM could apply the change a second time, and overwrite a later change.</param>
     /// <param name="cancel">Stops waiting. The object may be changed after this.</param>
     public async ValueTask<Outcome> ChangeAsync(
         CallingInstance caller,
@@ -236,7 +236,7 @@ internal sealed class ObjectKeeper(
             return Outcome.Ok;
         }
 
-        // The commit may evaluate the change several times. One approval is enough, as a key's quorum never changes.
+        // Take the approvals once, before the commit, which may retry. They stay enough: a key's quorum never changes.
         Outcome<HsmObject> preview = ApplyChange(caller, session, handle, template);
         if (!preview.IsOk)
         {
@@ -279,8 +279,8 @@ internal sealed class ObjectKeeper(
         return done;
     }
 
-    // One commit must not both mark a public key as trusted and disable or destroy its private half. No index leads from a private key
-    // to its public keys, so the change depends on all objects.
+    // A public key must not become trusted while its private half is disabled or destroyed. No index leads from a
+    // private key to its public keys, so a change of an RSA key depends on all objects.
     private void DependOnOtherHalf(ISealedView view, ObjectHandle handle)
     {
         view.Version(ClusterSettings.Path);
@@ -337,7 +337,7 @@ internal sealed class ObjectKeeper(
             : Alteration.Set(item.Value, template).Then(changed => ring.CheckChange(item.Value, changed));
     }
 
-    // Derives a handle from the request. An object that the same request has created may already have it.
+    // Derives a handle from the request. The handle is free, or belongs to an earlier attempt of the same request.
     private ObjectHandle FindUnusedHandle(CreationId creationId, int part)
     {
         for (int attempt = 0; attempt < MaxHandleAttempts; attempt++)
@@ -379,7 +379,7 @@ internal sealed class ObjectKeeper(
                 return AnswerWithoutWrite(earlier);
             }
 
-            // A repeated request is recognised even after ten minutes, because its handle is derived from the request.
+            // `recent` forgets a request after ten minutes. But each object stores the id of the request that made it.
             if (items.TrueForAll(item => objects.Find(item.Handle)?.Creation == creationId))
             {
                 return AnswerWithoutWrite(result);
@@ -405,7 +405,8 @@ internal sealed class ObjectKeeper(
             }
 
             bool isLoggedIn = IsLoginValid(view, login);
-            if (Array.Exists(shares, user => view.Version(user.Path) is null))
+            bool isShareUserDeleted = Array.Exists(shares, user => view.Version(user.Path) is null);
+            if (isShareUserDeleted)
             {
                 return AnswerWithoutWrite(Refusals.ShareUserUnknown);
             }
@@ -418,7 +419,7 @@ internal sealed class ObjectKeeper(
 
     private static Proposal<Outcome<RecentCreations.Result>> AnswerWithoutWrite(Outcome<RecentCreations.Result> answer) => Proposal.Refuse(answer);
 
-    // Makes a change depend on the user's record, so that the user can't be deleted, or the login ended, at the same time.
+    // Also makes the commit depend on the user's record. So it notices a concurrent deletion or end of the login.
     private bool IsLoginValid(ISealedView view, Login login)
     {
         view.Version(UserRecord.PathOf(login.Role, login.Name));
@@ -427,7 +428,8 @@ internal sealed class ObjectKeeper(
 
     private Outcome DestroySessionObject(CallingInstance caller, ObjectHandle handle)
     {
-        Outcome<HsmObject> item = CheckDestruction(caller, session: default, handle); // only token objects need one
+        // The session matters only for token objects, which need a read/write session.
+        Outcome<HsmObject> item = CheckDestruction(caller, session: default, handle);
         if (item.IsOk)
         {
             caller.Objects.Remove(handle);

@@ -29,10 +29,10 @@ internal sealed record KeyAddress(ReadOnlyMemory<byte> Cluster, ReadOnlyMemory<b
     public static KeyAddress? Read(ReadOnlyMemory<byte> signed) => ClusterSignature.Decode(signed, Fields, Format, reader =>
         {
             var address = new KeyAddress(
-                reader.ReadByteString(),
-                reader.ReadByteString(),
-                DateTimeOffset.FromUnixTimeSeconds(reader.ReadInt64()),
-                reader.ReadByteString()
+                Cluster: reader.ReadByteString(),
+                Point: reader.ReadByteString(),
+                Until: DateTimeOffset.FromUnixTimeSeconds(reader.ReadInt64()),
+                PrivateKey: reader.ReadByteString()
             );
             bool isSigned = address.Cluster.Length == Ed25519.KeySize && ClusterSignature.IsSignedBy(address.Cluster, Kind, signed);
             return isSigned && IsOnCurve(address.Point.Span) ? address : null;

@@ -35,8 +35,13 @@ internal sealed record KeyParcel(ReadOnlyMemory<byte> Sender, KeyAddress To, str
     public static KeyParcel? Read(ReadOnlyMemory<byte> signed) => ClusterSignature.Decode(signed, Fields, Format, reader =>
         {
             byte[] sender = reader.ReadByteString();
-            var to = new KeyAddress(reader.ReadByteString(), Point: default, DateTimeOffset.FromUnixTimeSeconds(reader.ReadInt64()), reader.ReadByteString());
-            var parcel = new KeyParcel(sender, to, reader.ReadTextString(), reader.ReadByteString(), reader.ReadByteString());
+            var to = new KeyAddress(
+                Cluster: reader.ReadByteString(),
+                Point: default,
+                Until: DateTimeOffset.FromUnixTimeSeconds(reader.ReadInt64()),
+                PrivateKey: reader.ReadByteString()
+            );
+            var parcel = new KeyParcel(sender, to, Key: reader.ReadTextString(), Details: reader.ReadByteString(), Envelope: reader.ReadByteString());
             return ClusterSignature.IsSignedBy(sender, Kind, signed) ? parcel : null;
         });
 }

@@ -31,9 +31,9 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
     public (byte[] Address, DateTimeOffset Until) MakeAddress()
     {
         using EvpKey addressKey = EvpKey.GenerateEc(EcCurve.P384);
-        using SecretBuffer key = addressKey.ToPkcs8();
+        using SecretBuffer pkcs8 = addressKey.ToPkcs8();
         var until = DateTimeOffset.FromUnixTimeSeconds((clock.Wall + AddressLifetime).ToUnixTimeSeconds());
-        var address = new KeyAddress(PublicKey, addressKey.ReadPoint(), until, secrets.SealImport(AddressName, key.Span));
+        var address = new KeyAddress(PublicKey, addressKey.ReadPoint(), until, secrets.SealImport(AddressName, pkcs8.Span));
         return (_signature.Sign(KeyAddress.Kind, address.Write()), until);
     }
 
@@ -107,7 +107,7 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
             return ring.IsDeleted(id) ? Refusals.KmsKeyEnded : Refusals.KmsKeyEnding;
         }
 
-        // Null if the address has expired, or can no longer decrypt the parcel.
+        // Null if the recipient's address has expired, or its private key can't decrypt the parcel.
         using SecretBuffer? secret = parcel.To.Until > clock.Wall ? TryDecryptParcel(parcel) : null;
         Outcome<ReceivedKey> received = secret is null ? Refusals.KeyAddressOld : CreateTokens(id, secret);
         return received.Then<(ReceivedKey, KeyPartner)>(key => (key with { Details = parcel.Details }, partner));
@@ -140,7 +140,7 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
                 return opened.Cause;
             }
 
-            using KeyMaterial key = opened.Value.Key; // only to release the reference
+            using KeyMaterial releasedOnExit = opened.Value.Key;
             using SecretBuffer encoded = opened.Value.Encode();
             if (length + LengthSize + encoded.Length > MaxSecretLength)
             {
@@ -155,7 +155,7 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
         return length == 0 ? Refusals.KeyTokenWrong : SecretBuffer.CopyOf(gathered.Span[..length]);
     }
 
-    // Turns the received keys into this cluster's tokens. It checks each, because the partner's rules may differ.
+    // Turns the received keys into this cluster's tokens. Each key is checked, because the partner's rules may differ.
     private Outcome<ReceivedKey> CreateTokens(KmsKeyId id, SecretBuffer secret)
     {
         var tokens = new List<MadeToken>();
@@ -176,8 +176,9 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
                     return refusal.Cause;
                 }
 
-                bool isOfSpec = key.Class == token.Spec.Class && key.Type == token.Spec.Type;
-                if (firstKind != (token.Spec.Name, token.Usage) || !isOfSpec || !token.Spec.Fits(key))
+                bool isSameKind = firstKind == (token.Spec.Name, token.Usage);
+                bool hasSpecType = key.Class == token.Spec.Class && key.Type == token.Spec.Type;
+                if (!isSameKind || !hasSpecType || !token.Spec.Fits(key))
                 {
                     return Refusals.KeyParcelWrong;
                 }

@@ -24,7 +24,7 @@ public abstract class AsymmetricKey(ObjectClass objectClass, EvpKey evp) : KeyMa
     {
         Span<byte> digest = stackalloc byte[DigestAlgorithm.Sha1.Size];
         Digest.Compute(DigestAlgorithm.Sha1, publicKeyInfo, digest);
-        return digest[..3].ToArray();
+        return digest[..3].ToArray(); // CKA_CHECK_VALUE has 3 bytes
     }
 
     protected override void Clear() => evp.Dispose();

@@ -28,13 +28,13 @@ public static class EcPoint
             return value;
         }
 
-        bool isHybrid = value.Length == curve.PointSize && value[0] is 0x06 or 0x07;
-        if (isHybrid && ((value[0] ^ value[^1]) & 1) == 0) // the prefix must have the parity of y
+        bool isHybrid = value.Length == curve.PointSize && value[0] is (0x06 or 0x07);
+        if (isHybrid && (value[0] & 1) == (value[^1] & 1)) // the prefix must have the parity of y
         {
             return (byte[])[Uncompressed, .. value[1..]];
         }
 
-        bool isCompressed = value.Length == curve.CompressedPointSize && value[0] is 0x02 or 0x03;
+        bool isCompressed = value.Length == curve.CompressedPointSize && value[0] is (0x02 or 0x03);
         return isCompressed ? Decompress(curve, value) : default;
     }
 

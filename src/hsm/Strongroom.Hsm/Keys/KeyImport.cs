@@ -46,7 +46,7 @@ public static class KeyImport
         }
 
         bytes = WithoutPadding(bytes);
-        if (objectClass == ObjectClass.PrivateKey && type is KeyType.MlDsa or KeyType.MlKem)
+        if (objectClass == ObjectClass.PrivateKey && type is (KeyType.MlDsa or KeyType.MlKem))
         {
             return PostQuantumPkcs8.Read(type, bytes) is { } postQuantumKey ? postQuantumKey : KeyRefusals.WrappedInvalid;
         }
@@ -80,8 +80,8 @@ public static class KeyImport
 
     public static bool IsSecretType(KeyType type) => ObjectRules.Find(ObjectClass.SecretKey, type) is not null;
 
-    // SoftHSM 2.6 pads PKCS#8 with zeros to a multiple of 8 bytes before it wraps it with CKM_AES_KEY_WRAP_PAD. The DER length shows where
-    // the key ends.
+    // For CKM_AES_KEY_WRAP_PAD, SoftHSM 2.6 pads the PKCS#8 key with zeros to a multiple of 8 bytes.
+    // The DER length shows where the key ends.
     private static ReadOnlySpan<byte> WithoutPadding(ReadOnlySpan<byte> pkcs8)
     {
         bool isDer = AsnDecoder.TryReadEncodedValue(pkcs8, AsnEncodingRules.DER, out _, out _, out _, out int length);
@@ -89,8 +89,8 @@ public static class KeyImport
         return isPadded ? pkcs8[..length] : pkcs8;
     }
 
-    // A caller can wrap an AES-128 key with PKCS#7 padding, and unwrap it without. As a triple DES key, the result would have a known third
-    // part. That is double DES, which a meet-in-the-middle attack breaks in about 2^57 steps.
+    // Detects an attack: wrap an AES-128 key with PKCS#7 padding, then unwrap it without padding as a triple DES key.
+    // The third DES key is then the known padding. A meet-in-the-middle attack finds the other two in about 2^57 steps.
     private static bool IsPaddedToDes3(KeyType type, ReadOnlySpan<byte> bytes) =>
         type == KeyType.Des3 && System.Security.Cryptography.CryptographicOperations.FixedTimeEquals(bytes[^WrapBlock..], [8, 8, 8, 8, 8, 8, 8, 8]);
 

@@ -43,7 +43,7 @@ public abstract class KeyMaterial : IDisposable
     /// <summary>Returns CKA_CHECK_VALUE, 3 bytes; null if CloudHSM does not define one (generic secrets).</summary>
     public abstract byte[]? CheckValue();
 
-    /// <summary>Adds a reference. False if the last one was already released: then open the key again.</summary>
+    /// <summary>Adds a reference. Returns false if the key is already closed; the caller must open it again.</summary>
     public bool TryRetain()
     {
         var count = Volatile.Read(ref _references);

@@ -24,7 +24,7 @@ public sealed class PostQuantumKey(ObjectClass objectClass, PostQuantumParameter
     /// <summary>The seed or the expanded key. Valid while the caller has a reference.</summary>
     internal ReadOnlySpan<byte> Secret => secret is null ? throw new InvalidOperationException("A public key has no secret.") : secret.Span;
 
-    /// <summary>Returns the parameter set with this number in CKA_PARAMETER_SET for a key type, or null.</summary>
+    /// <summary>Returns the parameter set that a value of CKA_PARAMETER_SET means for this key type, or null.</summary>
     public static PostQuantumParameterSet? FindSet(KeyType type, ulong number) => SetsOf(type).FirstOrDefault(set => set.Number == number);
 
     internal static IEnumerable<PostQuantumParameterSet> SetsOf(KeyType type) => type == KeyType.MlDsa ? MlDsaParameterSet.All : MlKemParameterSet.All;
@@ -58,7 +58,8 @@ public sealed class PostQuantumKey(ObjectClass objectClass, PostQuantumParameter
     public override Outcome Read(AttributeType type, IBufferWriter<byte> output)
     {
         // Every private key has CKA_VALUE, its expanded form. It has CKA_SEED only if it is stored as a seed.
-        bool isComponent = type == AttributeType.Value || (type == AttributeType.Seed && secret?.Length == set.SeedSize);
+        bool isStoredAsSeed = secret is not null && secret.Length == set.SeedSize;
+        bool isComponent = type == AttributeType.Value || (type == AttributeType.Seed && isStoredAsSeed);
         if (secret is null || !isComponent)
         {
             return KeyRefusals.NoSuchComponent.On(type);

@@ -13,7 +13,7 @@ internal static class PostQuantumPkcs8
     private static readonly Asn1Tag SeedTag = new(TagClass.ContextSpecific, 0);
     private static readonly byte[] Version = [0x02, 0x01, 0x00];
 
-    // Encodes PrivateKeyInfo. The secret is its last field, so all headers are built outside locked memory.
+    // Encodes PrivateKeyInfo. The secret comes last, so everything before it can be built in ordinary memory.
     public static SecretBuffer Write(PostQuantumParameterSet set, ReadOnlySpan<byte> secret)
     {
         byte[] choiceHeader = EncodeDerHeader(secret.Length == set.SeedSize ? SeedChoice : OctetString, secret.Length);
@@ -41,9 +41,9 @@ internal static class PostQuantumPkcs8
         {
             var info = ReadSequence(encoded, out var trailing);
             AsnDecoder.ReadIntegerBytes(info, AsnEncodingRules.DER, out var versionLength);
-            var algorithm = ReadSequence(info[versionLength..], out var rest).ToArray();
-            var set = PostQuantumKey.SetsOf(type).FirstOrDefault(set => algorithm.SequenceEqual(set.Oid));
-            bool hasKey = TryReadOctets(rest, out var key, out _);
+            var algorithm = ReadSequence(info[versionLength..], out var afterAlgorithm).ToArray();
+            var set = PostQuantumKey.SetsOf(type).FirstOrDefault(candidate => algorithm.SequenceEqual(candidate.Oid));
+            bool hasKey = TryReadOctets(afterAlgorithm, out var key, out _);
             return hasKey && set is not null && trailing.IsEmpty ? ReadChoice(set, key) : null;
         }
         catch (AsnContentException)

@@ -14,8 +14,8 @@ internal static class RsaImport
     /// <summary>Whether CloudHSM supports a modulus of this size: 2048 to 4096 in steps of 256, and 8192.</summary>
     public static bool IsSizeAllowed(int bits) => (bits is >= 2048 and <= 4096 && bits % 256 == 0) || bits == 8192;
 
-    // Public keys of at least 1024 bits are allowed outside FIPS mode, so that old signatures and certificates can be verified. RSA
-    // mechanisms accept such keys only for this.
+    // Outside FIPS mode, short public keys (from 1024 bits) can be imported. RSA mechanisms accept them only for
+    // verification, which old signatures and certificates need.
     private static bool IsOldSizeAllowed(ObjectClass objectClass, int bits, ClusterMode mode) =>
         objectClass == ObjectClass.PublicKey && mode != ClusterMode.Fips && bits >= Mechanisms.KeySizes.OldRsa.Min && bits < Mechanisms.KeySizes.Rsa.Min;
 
@@ -23,8 +23,8 @@ internal static class RsaImport
     public const ulong MinApprovedExponent = 65537;
 
     /// <summary>
-    /// Whether a big-endian exponent is odd, not below the smallest one, and has at most 8 bytes. (FIPS 186-5 allows
-    /// 256 bits. Such exponents are not used in practice and make verification slow.)
+    /// Whether a big-endian exponent is odd, is at least <paramref name="smallest"/>, and has at most 8 bytes.
+    /// FIPS 186-5 allows 32 bytes, but such exponents are not used in practice and make verification slow.
     /// </summary>
     public static bool IsExponentAllowed(ReadOnlySpan<byte> exponent, ulong smallest)
     {
@@ -91,7 +91,8 @@ internal static class RsaImport
             return KeyRefusals.ComponentInvalid.On(AttributeType.PublicExponent);
         }
 
-        if ((numbers[0].Span[0] & 1) == 0) // the modulus is even
+        bool isModulusEven = (numbers[0].Span[0] & 1) == 0; // the numbers are little-endian
+        if (isModulusEven)
         {
             return KeyRefusals.ComponentInvalid.On(AttributeType.Modulus);
         }
@@ -133,7 +134,8 @@ internal static class RsaImport
         ReadOnlySpan<byte> NumberAt(int index) => numbers[index].Span; // in the order of RsaKey.Numbers
     }
 
-    // Computes the missing numbers from the first three: n, e and d. False if that fails, or a given number differs.
+    // Computes the primes and CRT values from n, e and d, the first three numbers, and fills in the missing ones.
+    // Returns false if the computation fails, or if a given number differs from the computed one.
     private static bool TryComplete(SecretBuffer?[] numbers, bool isLargerFirst)
     {
         if (RsaFactors.Recover(numbers[0]!.Span, numbers[1]!.Span, numbers[2]!.Span, isLargerFirst) is not { } computed)

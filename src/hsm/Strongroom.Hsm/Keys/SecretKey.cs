@@ -60,7 +60,8 @@ public sealed class SecretKey(KeyType type, SecretBuffer value) : KeyMaterial
 
         var cipher = type == KeyType.Aes ? CipherAlgorithm.AesEcb : CipherAlgorithm.Des3Ecb;
         Span<byte> output = stackalloc byte[48]; // Encrypt needs two blocks more than its input
-        BlockCipher.Encrypt(cipher, value.Span, iv: default, padding: false, stackalloc byte[cipher.BlockSize], output);
+        Span<byte> zeros = stackalloc byte[cipher.BlockSize];
+        BlockCipher.Encrypt(cipher, value.Span, iv: default, padding: false, zeros, output);
         return output[..3].ToArray();
     }
 

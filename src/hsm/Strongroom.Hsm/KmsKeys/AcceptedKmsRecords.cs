@@ -12,12 +12,13 @@ internal static class AcceptedKmsRecords
     /// <summary>Returns the paths of the servers' reports. The commit that accepts the store must delete them.</summary>
     public static IEnumerable<string> ListReportPaths(KmsView kms) => kms.Renewals.Keys.Select(KmsRecords.PathOfRenewal);
 
-    /// <summary>Restarts the retention of all epochs, and the waiting periods of keys whose deletion could still be cancelled in this store.</summary>
+    /// <summary>Restarts the retention period of every epoch, and postpones key deletions. This store may be an older
+    /// copy, which lacks later uses of epochs and later cancellations of deletions.</summary>
     public static async Task RestartPeriodsAsync(Committer committer, ClusterView state, DateTimeOffset now, CancellationToken cancel)
     {
         KmsView kms = state.Kms;
 
-        // The store is at least as new as its newest epoch.
+        // The store is at least as new as its newest epoch. Deletions before that time were already final.
         DateTimeOffset storeTime = kms.Epochs.Values.Max(epoch => epoch.Begun) ?? DateTimeOffset.MinValue;
         DateTimeOffset postponedTo = now + KeyTokenRing.MaxWait;
         await Task.WhenAll([
@@ -37,9 +38,10 @@ internal static class AcceptedKmsRecords
         byte[] Write(ScheduledDeletion deletion) =>
             state.Membership.WrittenForm >= KmsRecords.FormOfOrderedEnds ? KmsRecords.Write(deletion) : KmsRecords.WriteUnordered(deletion);
 
-        async Task RewriteAsync(string path, Func<byte[]?> content) =>
+        async Task RewriteAsync(string path, Func<byte[]?> newContent) =>
             await committer.CommitAsync(
-                view => view.Version(path) is not null && content() is { } changed ? Proposal.Write(true, Change.Put(path, changed)) : Proposal.Refuse(false),
+                view =>
+                    view.Version(path) is not null && newContent() is { } changed ? Proposal.Write(true, Change.Put(path, changed)) : Proposal.Refuse(false),
                 cancel
             );
     }

@@ -30,18 +30,21 @@ internal sealed class HeldEpochs(KmsView store, KeyTokenKeys keys)
     public bool Has(TokenEpoch epoch) => keys.Has(epoch.Number, epoch.Check);
 
     /// <summary>Whether the cluster has KMS servers, and each has reported only tokens of later epochs.</summary>
-    public bool IsUnused(ulong epoch) =>
-        store.Servers.Values.ToArray() is { Length: > 0 } servers && Array.TrueForAll(servers, server => store.Renewals.GetValueOrDefault(server.Name) > epoch);
+    public bool IsUnused(ulong epoch)
+    {
+        var servers = store.Servers.Values.ToArray();
+        return servers.Length > 0 && servers.All(server => store.Renewals.GetValueOrDefault(server.Name) > epoch);
+    }
 
     /// <summary>Destroys the keys of ended epochs, and returns whether there were any.</summary>
     public bool DestroyEnded()
     {
         ulong oldest = OldestListed;
-        // An HSM that lacks the newest key keeps the old ones, because it has nothing else.
+        // Keep the old keys until this HSM has the newest one. Otherwise it could be left without any key.
         return HasNewest && keys.Destroy(epoch => epoch < oldest && IsUnused(epoch));
     }
 
-    /// <summary>Records this HSM's epochs that the store lacks. They usually begin once all HSMs have them.</summary>
+    /// <summary>Proposes records for the epochs that this HSM has a key for, but that the store lacks.</summary>
     public Proposal<Outcome> ProposeMissingEpochs(ISealedView view, DateTimeOffset now)
     {
         ulong[] unlisted = [.. FindUnlisted().Take(MaxListedTogether)];
@@ -50,8 +53,9 @@ internal sealed class HeldEpochs(KmsView store, KeyTokenKeys keys)
             view.Version(KmsRecords.PathOfEpoch(number)); // makes the change depend on the record
         }
 
-        // If the store lists one of these numbers, another HSM has generated a key for it that nobody has used. Our
-        // epoch then begins at once, so that the other HSM gives up its key, and the reports of that key are deleted.
+        // An epoch normally begins when all HSMs have its key. But the store may list the same number with another
+        // HSM's unused key. Then our epoch begins at once, so that the other HSM gives up its key. The HSMs' reports
+        // may refer to that key, so they are deleted.
         bool replacesOtherKey = Array.Exists(unlisted, store.Epochs.ContainsKey);
         DateTimeOffset? begun = replacesOtherKey || !CanSeal ? now : null;
         var epochs = unlisted.Select(number => new TokenEpoch(number, keys.CheckOf(number), begun, now));
@@ -62,15 +66,14 @@ internal sealed class HeldEpochs(KmsView store, KeyTokenKeys keys)
 
     private bool HasKeyOf(ulong number) => store.Epochs.TryGetValue(number, out TokenEpoch? epoch) ? Has(epoch) : keys.Has(number);
 
-    // This HSM's epochs that the store has lost, or lists with another key that was never used.
+    // Returns the epochs in this HSM's key file that the store has lost, or lists with a different, unused key.
     private IEnumerable<ulong> FindUnlisted()
     {
         ulong oldest = OldestListed;
         return keys.EpochsInFile.Where(IsUnlisted).Order();
 
-        bool IsUnlisted(ulong number) =>
-            store.Epochs.TryGetValue(number, out TokenEpoch? listed)
-                ? listed.Begun is null && !Has(listed)
-                : number > oldest && !store.Secrets.ContainsKey(number);
+        bool IsUnlisted(ulong number) => store.Epochs.TryGetValue(number, out TokenEpoch? listed) ? HasOtherUnusedKey(listed) : IsLost(number);
+        bool HasOtherUnusedKey(TokenEpoch listed) => listed.Begun is null && !Has(listed);
+        bool IsLost(ulong number) => number > oldest && !store.Secrets.ContainsKey(number);
     }
 }

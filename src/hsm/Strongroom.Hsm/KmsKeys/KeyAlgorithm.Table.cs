@@ -33,7 +33,7 @@ internal sealed partial record KeyAlgorithm
     private static KeyAlgorithm MacAlgorithm(string name, DigestAlgorithm hash) =>
         new(name, (use, key, _, data, mac, output) => ComputeOrVerifyMac(hash, use, key, data, mac, output));
 
-    // For Vault's API. With the length -2, libcrypto reads the length of the salt from the signature.
+    // For Vault's API. The salt length -2 tells libcrypto to read the real length from the signature.
     private static KeyAlgorithm PssWithAnySalt(string name, DigestAlgorithm hash) =>
         SignatureAlgorithm(name + "_ANY_SALT", hash, SignatureScheme.Pss(hash, hash, -2)) with
         {

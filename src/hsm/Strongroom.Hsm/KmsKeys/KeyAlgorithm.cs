@@ -23,7 +23,7 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
     /// <summary>Null for AWS's algorithms. Otherwise this one only verifies, with the keys of the named algorithm.</summary>
     private string? VerifiesFor { get; init; }
 
-    /// <summary>Returns the equivalent mechanism for <see cref="FipsRules"/>. Null: it is always approved.</summary>
+    /// <summary>Returns the mechanism for <see cref="FipsRules"/>. Null if this algorithm is always approved.</summary>
     public Mechanisms.MechanismCall? MechanismOf(bool isDigest)
     {
         if (Name == "ED25519_PH_SHA_512")
@@ -39,15 +39,15 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
         return isDigest && Name.StartsWith("ECDSA_", StringComparison.Ordinal) ? new(Pkcs11.Ckm.Ecdsa) : null;
     }
 
-    /// <summary>Returns the table's own copy of a name, for metrics. Null if no algorithm has it.</summary>
+    /// <summary>Returns the name if an algorithm has it, otherwise null. For the labels of metrics.</summary>
     public static string? FindKnownName(string name) => Array.Find(All, algorithm => algorithm.Name == name)?.Name;
 
     /// <summary>Returns the algorithm with this name, or null if the key can't be used for it.</summary>
     public static KeyAlgorithm? Find(string name, KeyToken token, Use use)
     {
         KeyAlgorithm? match = Array.Find(All, algorithm => algorithm.Name == name);
-        // Key specs don't list the *_ANY_SALT algorithms. They can verify wherever their base algorithm is listed.
-        string listedName = use == Use.Verify ? match?.VerifiesFor ?? name : name;
+        // Key specs don't list the *_ANY_SALT algorithms. Such an algorithm can verify if its base algorithm is listed.
+        string listedName = use == Use.Verify && match?.VerifiesFor is { } baseName ? baseName : name;
         return match is not null && token.Spec.Row.AlgorithmsFor(token.Usage).Contains(listedName) ? match : null;
     }
 
@@ -94,14 +94,18 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
         {
             Digest.Compute(hash, data, digest);
         }
-        else if (data.Length != hash.Size || !data.TryCopyTo(digest)) // The caller's digest is used as it is.
+        else if (data.Length == hash.Size)
+        {
+            data.CopyTo(digest);
+        }
+        else
         {
             return MechanismRefusals.DataLength;
         }
 
         // AWS encodes ECDSA signatures in DER.
         bool isEcdsa = scheme.Kind == SignatureKind.Ecdsa;
-        Span<byte> rawSignature = stackalloc byte[evp.SignatureSize]; // without DER; for ECDSA r and s
+        Span<byte> rawSignature = stackalloc byte[evp.SignatureSize]; // for ECDSA, this is r followed by s
         if (use == Use.Sign)
         {
             evp.Sign(scheme, digest, rawSignature);
@@ -138,7 +142,8 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
 
         if (use == Use.Verify)
         {
-            return signature.Length == Ed25519.SignatureSize && evp.VerifyWhole(data, signature) ? Outcome.Ok : MechanismRefusals.SignatureInvalid;
+            bool isValid = signature.Length == Ed25519.SignatureSize && evp.VerifyWhole(data, signature);
+            return isValid ? Outcome.Ok : MechanismRefusals.SignatureInvalid;
         }
 
         evp.SignWhole(data, output.GetSpan(Ed25519.SignatureSize)[..Ed25519.SignatureSize]);
@@ -146,7 +151,7 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
         return Outcome.Ok;
     }
 
-    // With this algorithm AWS's input is a digest, which is hashed again, like any message of Ed25519ph.
+    // As in AWS, the input must be a SHA-512 digest. Ed25519ph treats it as the message, and so hashes it again.
     private static Outcome SignOrVerifyEd25519ph(
         Use use,
         KeyMaterial key,

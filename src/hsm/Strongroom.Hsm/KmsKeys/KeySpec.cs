@@ -26,15 +26,15 @@ internal sealed record KeySpec(KmsKeySpec Row, ObjectClass Class, KeyType Type, 
             { RsaBits: { } bits } => ForPrivateKey(
                 row,
                 KeyType.Rsa,
-                key => key.Bits == bits,
-                () => new RsaKey(ObjectClass.PrivateKey, EvpKey.GenerateRsa(bits, Exponent65537))
+                fits: key => key.Bits == bits,
+                generate: () => new RsaKey(ObjectClass.PrivateKey, EvpKey.GenerateRsa(bits, Exponent65537))
             ),
             { Curve: { } curve } => ForEcKey(row, curve),
             { IsEd25519: true } => ForPrivateKey(
                 row,
                 KeyType.EcEdwards,
-                _ => true,
-                () => new RawKey(ObjectClass.PrivateKey, EvpKey.GenerateRaw(RawCurve.Ed25519))
+                fits: _ => true,
+                generate: () => new RawKey(ObjectClass.PrivateKey, EvpKey.GenerateRaw(RawCurve.Ed25519))
             ),
             { ParameterSet: { } set } => ForPostQuantumKey(row, set is MlDsaParameterSet ? KeyType.MlDsa : KeyType.MlKem, set),
             _ => throw new InvalidOperationException($"The key spec {row.Name} does not describe its material."),
@@ -47,11 +47,16 @@ internal sealed record KeySpec(KmsKeySpec Row, ObjectClass Class, KeyType Type, 
         new(row, ObjectClass.PrivateKey, type, fits, generate);
 
     private static KeySpec ForEcKey(KmsKeySpec row, EcCurve curve) =>
-        ForPrivateKey(row, KeyType.Ec, key => key is EcKey ec && ec.Curve == curve, () => new EcKey(ObjectClass.PrivateKey, EvpKey.GenerateEc(curve))) with
+        ForPrivateKey(
+            row,
+            KeyType.Ec,
+            fits: key => key is EcKey ec && ec.Curve == curve,
+            generate: () => new EcKey(ObjectClass.PrivateKey, EvpKey.GenerateEc(curve))
+        ) with
         {
             IsApproved = curve.Approved,
         };
 
     private static KeySpec ForPostQuantumKey(KmsKeySpec row, KeyType type, PostQuantumParameterSet set) =>
-        ForPrivateKey(row, type, key => key is PostQuantumKey postQuantum && postQuantum.Set == set, () => PostQuantumKey.Generate(set));
+        ForPrivateKey(row, type, fits: key => key is PostQuantumKey postQuantum && postQuantum.Set == set, generate: () => PostQuantumKey.Generate(set));
 }

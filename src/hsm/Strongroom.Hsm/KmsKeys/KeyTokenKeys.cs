@@ -71,7 +71,7 @@ internal sealed class KeyTokenKeys : IDisposable
     /// <summary>Derives the key that encrypts the KMS's records in an epoch after the first. The caller must dispose it.</summary>
     public SecretBuffer DeriveMetadataKey(ulong epoch) => _opened.Keys.Derive("kms metadata", epoch);
 
-    /// <summary>Adds a key that is in the store. Nothing is written to the file.</summary>
+    /// <summary>Adds a domain key that was read from the store, without writing it to this HSM's key file.</summary>
     public void AddInMemory(ulong epoch, ReadOnlySpan<byte> key)
     {
         lock (_changing)
@@ -106,17 +106,18 @@ internal sealed class KeyTokenKeys : IDisposable
     }
 
     /// <summary>Destroys the keys of the epochs that match. Returns whether there were any.</summary>
-    public bool Destroy(Predicate<ulong> isGone)
+    public bool Destroy(Predicate<ulong> shouldDestroy)
     {
         lock (_changing)
         {
             using SecretBuffer? stored = _file.Read();
-            if (stored is null || !ReadEpochNumbers(stored.Span).Any(number => isGone(number)))
+            if (stored is null || !ReadEpochNumbers(stored.Span).Any(number => shouldDestroy(number)))
             {
                 return false;
             }
 
-            RewriteFile(stored.Span, stays: number => !isGone(number), added: [Format]); // only a format byte: adds no key
+            ReadOnlySpan<byte> noKeys = [Format];
+            RewriteFile(stored.Span, stays: number => !shouldDestroy(number), added: noKeys);
             return true;
         }
     }
@@ -132,7 +133,8 @@ internal sealed class KeyTokenKeys : IDisposable
 
     private static List<ulong> ReadEpochNumbers(ReadOnlySpan<byte> keys)
     {
-        if (keys.IsEmpty || keys[0] != Format || keys.Length % EntrySize != 1) // 1: the format byte
+        // The layout is one format byte, then entries that each begin with an epoch's number.
+        if (keys.IsEmpty || keys[0] != Format || keys.Length % EntrySize != 1)
         {
             throw new FormatException("The domain keys of the KMS have a format that this version does not know.");
         }
@@ -146,7 +148,7 @@ internal sealed class KeyTokenKeys : IDisposable
         return numbers;
     }
 
-    // Rewrites the key file, and only then uses its keys. Otherwise a token could get a key that a crash loses.
+    // Writes the key file before it uses the keys. Otherwise a crash could lose a key that already encrypts a token.
     // `stored` (may be empty) and `added` have the file's layout: one format byte, then the entries.
     private void RewriteFile(ReadOnlySpan<byte> stored, Predicate<ulong> stays, ReadOnlySpan<byte> added)
     {

@@ -32,12 +32,12 @@ internal sealed class KeyTokenMaker(KeyTokenSecrets secrets, Clock clock, Cluste
     /// </summary>
     public Outcome<ImportKey> BeginImport(KmsKeyId id, string wrappingSpec)
     {
-        if (KeySpec.Find(wrappingSpec) is not { Type: KeyType.Rsa } kind)
+        if (KeySpec.Find(wrappingSpec) is not { Type: KeyType.Rsa } keySpec)
         {
             return Refusals.KmsKeySpec;
         }
 
-        using KeyMaterial pair = kind.Generate();
+        using KeyMaterial pair = keySpec.Generate();
         using SecretBuffer encoded = pair.Encode();
         using SecretBuffer content = SecretBuffer.Allocate(ExpirySize + encoded.Length);
         DateTimeOffset until = DateTimeOffset.FromUnixTimeSeconds((clock.Wall + ImportTokenLifetime).ToUnixTimeSeconds());
@@ -79,7 +79,7 @@ internal sealed class KeyTokenMaker(KeyTokenSecrets secrets, Clock clock, Cluste
 
     /// <summary>Returns the key spec with this name, if the cluster's mode allows it and it has this usage.</summary>
     public Outcome<KeySpec> FindAllowedSpec(string spec, string usage) =>
-        KeySpec.Find(spec) is { } kind && kind.Row.AlgorithmsFor(usage).Length > 0 && IsAllowed(kind) ? kind : Refusals.KmsKeySpec;
+        KeySpec.Find(spec) is { } keySpec && keySpec.Row.AlgorithmsFor(usage).Length > 0 && IsAllowed(keySpec) ? keySpec : Refusals.KmsKeySpec;
 
     private bool IsAllowed(KeySpec kind) => mode != ClusterMode.Fips || kind.IsApproved;
 

@@ -24,7 +24,8 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
     private readonly ConcurrentDictionary<ulong, bool> _usedEpochs = new();
     private readonly HeldEpochs _heldEpochs = new(state.Kms, secrets.Epochs);
 
-    /// <summary>Checks whether the caller is an enrolled KMS server.</summary>
+    /// <summary>Checks that the caller is an enrolled KMS server and that this HSM has the domain key.</summary>
+    /// <remarks>Also sets <c>caller.Server</c>.</remarks>
     public Outcome Admit(CallingInstance caller)
     {
         EnrolledKmsServer? server = state.Kms.FindServerByKey(caller.Instance);
@@ -53,9 +54,10 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
 
         try
         {
-            // A token of the newest epoch is decrypted too, because the KMS uses this call to find unusable keys.
+            // Always decrypt, even if the token needs no renewal: the KMS uses this call to find unusable keys.
             using Crypto.SecretBuffer encoded = secrets.Epochs.Tokens.OpenSecret(id.ToString(), token);
-            return Sealer.EpochOf(token) == state.Kms.SealingEpoch ? token : (ReadOnlyMemory<byte>)secrets.Seal(id.ToString(), encoded.Span);
+            bool isCurrent = Sealer.EpochOf(token) == state.Kms.SealingEpoch;
+            return isCurrent ? token : (ReadOnlyMemory<byte>)secrets.Seal(id.ToString(), encoded.Span);
         }
         catch (Exception failure) when (failure is FormatException or UnknownEpochException)
         {
@@ -63,7 +65,7 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
         }
     }
 
-    /// <summary>Returns the epochs before the newest one whose tokens were used since the last call.</summary>
+    /// <summary>Returns and clears the list of older epochs whose tokens were used since the last call.</summary>
     public IReadOnlyList<ulong> TakeUsedEpochs() => [.. _usedEpochs.Keys.Where(epoch => _usedEpochs.TryRemove(epoch, out _))];
 
     /// <summary>Returns the key of a token, with a reference that the caller must release.</summary>

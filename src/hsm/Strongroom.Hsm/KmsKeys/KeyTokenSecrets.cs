@@ -23,7 +23,7 @@ internal sealed class KeyTokenSecrets(KmsView view, ClusterKeys cluster, ITokenK
     public KeyTokenKeys Epochs { get; } = new(cluster.Cluster, file);
 
     /// <summary>Generates the first secrets of a cluster that has none yet.</summary>
-    /// <param name="withEpoch">Whether the cluster has an HSM with an older program, which needs the domain keys in the store.</param>
+    /// <param name="withEpoch">Whether to store the first domain key too. HSMs of older releases need it.</param>
     public IEnumerable<Change> Generate(bool withEpoch)
     {
         if (view.Secrets.ContainsKey(0)) // number 0 is the secret that never changes
@@ -51,9 +51,9 @@ internal sealed class KeyTokenSecrets(KmsView view, ClusterKeys cluster, ITokenK
     public byte[] Seal(string id, ReadOnlySpan<byte> token) => Epochs.Tokens.Seal(view.SealingEpoch, id, version: 0, token);
 
     /// <summary>Encrypts the data of an import that is not complete.</summary>
-    public byte[] SealImport(string id, ReadOnlySpan<byte> data) => Epochs.Imports.Seal(view.SealingEpoch, id, 0, data);
+    public byte[] SealImport(string id, ReadOnlySpan<byte> data) => Epochs.Imports.Seal(view.SealingEpoch, id, version: 0, data);
 
-    /// <summary>Derives a key for one purpose. It never changes. The caller must dispose it.</summary>
+    /// <summary>Derives a key, which is always the same for one purpose. The caller must dispose it.</summary>
     public SecretBuffer Derive(string purpose)
     {
         SecretBuffer lasting = _lasting ?? throw new InvalidOperationException("Call Follow first.");

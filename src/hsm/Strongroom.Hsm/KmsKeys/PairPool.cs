@@ -34,7 +34,7 @@ internal sealed class PairPool(Func<KeySpec, KeyMaterial> generate) : IDisposabl
 
         ConcurrentQueue<KeyMaterial> ready = _ready.GetOrAdd(spec.Name, _ => new ConcurrentQueue<KeyMaterial>());
         KeyMaterial pair = ready.TryDequeue(out KeyMaterial? stocked) ? stocked : GenerateForCaller(spec);
-        if (Interlocked.Exchange(ref _filling, 1) == 0)
+        if (Interlocked.Exchange(ref _filling, 1) == 0) // only one thread refills the stock
         {
             new Thread(Fill) { IsBackground = true, Name = "RSA pairs" }.Start();
         }
@@ -71,8 +71,8 @@ internal sealed class PairPool(Func<KeySpec, KeyMaterial> generate) : IDisposabl
 
     private void Fill()
     {
-        // Take starts no thread while _filling is 1. So after resetting it, the outer loop checks the stock again,
-        // and continues if a pair is missing and no other thread has set _filling.
+        // While _filling is 1, Take starts no thread. A pair that is taken just before the reset would not be replaced,
+        // so the outer loop checks the stock once more after the reset.
         do
         {
             try
@@ -103,5 +103,6 @@ internal sealed class PairPool(Func<KeySpec, KeyMaterial> generate) : IDisposabl
         } while (FindSpecInShortSupply() is not null && Interlocked.Exchange(ref _filling, 1) == 0);
     }
 
-    private string? FindSpecInShortSupply() => _isClosed ? null : _ready.FirstOrDefault(kind => kind.Value.Count < PairsInStock).Key;
+    // Returns the name of a spec with too few pairs in stock. Null if there is none, or the pool is closed.
+    private string? FindSpecInShortSupply() => _isClosed ? null : _ready.FirstOrDefault(stock => stock.Value.Count < PairsInStock).Key;
 }

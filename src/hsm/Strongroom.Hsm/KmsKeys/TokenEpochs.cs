@@ -93,7 +93,7 @@ internal sealed class TokenEpochs(
     public DateTimeOffset? DestructionTimeOf(TokenEpoch epoch) =>
         FindSuccessor(epoch) is { Begun: { } replaced } ? Max(replaced, epoch.Used) + state.Settings.KmsRetention : null;
 
-    /// <summary>Returns the KMS servers or HSMs that prevent a due epoch from ending, or a new epoch from starting.</summary>
+    /// <summary>Returns the HSMs that lack a new epoch's key, or the KMS servers that still use an old epoch.</summary>
     public IReadOnlyList<string> ListBlockers(TokenEpoch epoch)
     {
         if (epoch.Begun is null)
@@ -111,13 +111,18 @@ internal sealed class TokenEpochs(
         return [.. behind.Order(StringComparer.Ordinal)];
     }
 
-    /// <summary>Returns how long ago a server's oldest epoch was replaced by a newer one; zero if it was not.</summary>
+    /// <summary>Returns how long a server's oldest epoch has been outdated. Zero if it is the current one.</summary>
     public TimeSpan LagOf(string server)
     {
         ulong oldest = _view.Renewals.GetValueOrDefault(server);
         TokenEpoch? needed = _view.Epochs.Values.Where(epoch => epoch.Number >= oldest).MinBy(epoch => epoch.Number);
-        TimeSpan? lag = needed is null ? null : clock.Wall - FindSuccessor(needed)?.Begun;
-        return lag > TimeSpan.Zero ? lag.Value : TimeSpan.Zero;
+        if (needed is null || FindSuccessor(needed) is not { Begun: { } replaced })
+        {
+            return TimeSpan.Zero;
+        }
+
+        TimeSpan lag = clock.Wall - replaced;
+        return lag > TimeSpan.Zero ? lag : TimeSpan.Zero;
     }
 
     public void Dispose()
@@ -143,23 +148,28 @@ internal sealed class TokenEpochs(
     private TokenEpoch? FindSuccessor(TokenEpoch epoch) =>
         _view.Epochs.Values.Where(other => other.Number > epoch.Number && other.Begun is not null).MinBy(other => other.Number);
 
-    // Does the first step that is due, and returns false if there is none or it failed. Keys that the store does not
-    // list get their records first, because the other steps could give their epoch numbers to new keys.
-    private async ValueTask<bool> StepAsync(CancellationToken cancel) =>
-        _held.HasUnlisted
-            ? (await committer.TryAsync(view => _held.ProposeMissingEpochs(view, clock.Wall), cancel)).IsOk
-            : await TakeKeysOutOfStoreAsync(cancel)
-                || _held.DestroyEnded()
-                || await exchange.RequestOrReportAsync(cancel)
-                || await exchange.AnswerAsync(cancel)
-                || await BeginWaitingEpochAsync(cancel)
-                || await CreateEpochAsync(cancel)
-                || await StoreUseTimesAsync(cancel)
-                || await EndEpochAsync(cancel)
-                || await PruneDeletionsAsync(cancel);
+    // Does the first step that is due. Returns false if no step was done.
+    private async ValueTask<bool> StepAsync(CancellationToken cancel)
+    {
+        // First record the keys that the store lacks. Otherwise a later step could reuse their epoch numbers.
+        if (_held.HasUnlisted)
+        {
+            return (await committer.TryAsync(view => _held.ProposeMissingEpochs(view, clock.Wall), cancel)).IsOk;
+        }
 
-    // Earlier releases kept domain keys in the store. This copies them to the HSM's key file. When every HSM has
-    // them, it overwrites each stored key with a record that has only its check value.
+        return await TakeKeysOutOfStoreAsync(cancel)
+            || _held.DestroyEnded()
+            || await exchange.RequestOrReportAsync(cancel)
+            || await exchange.AnswerAsync(cancel)
+            || await BeginWaitingEpochAsync(cancel)
+            || await CreateEpochAsync(cancel)
+            || await StoreUseTimesAsync(cancel)
+            || await EndEpochAsync(cancel)
+            || await PruneDeletionsAsync(cancel);
+    }
+
+    // Earlier releases kept domain keys in the store. This method copies the keys to this HSM's key file. Once every
+    // HSM has them, it replaces each key in the store with the key's check value.
     private async ValueTask<bool> TakeKeysOutOfStoreAsync(CancellationToken cancel)
     {
         KmsSecret[] stored = [.. _view.Secrets.Values.Where(secret => secret.Epoch > 0)];
@@ -231,12 +241,16 @@ internal sealed class TokenEpochs(
             cancel
         );
 
+        if (isWritten)
+        {
+            return true;
+        }
+
         // If another HSM has stored its key under this number first, ours was never used and is destroyed.
-        bool isReplaced = !isWritten && _view.Epochs.GetValueOrDefault(number) is { } other && !_held.Has(other);
-        return isWritten || (isReplaced && secrets.Epochs.Destroy(epoch => epoch == number));
+        bool isReplaced = _view.Epochs.GetValueOrDefault(number) is { } other && !_held.Has(other);
+        return isReplaced && secrets.Epochs.Destroy(epoch => epoch == number);
     }
 
-    // Whether a new epoch is needed: the first, one that a key rotation has ordered, or one because of age.
     private bool NeedsNewEpoch(TokenEpoch? newest)
     {
         if (newest is null)
@@ -244,12 +258,17 @@ internal sealed class TokenEpochs(
             return true;
         }
 
-        // No epoch is created while the newest one still waits to begin.
-        return newest.Begun is { } begun
-            && (newest.Number < _view.Rotation.Wanted || IsDueByAge(begun) || newest.Number < state.Membership.Rotation?.MinTokenEpoch);
+        if (newest.Begun is not { } begun)
+        {
+            return false; // the newest epoch must begin first
+        }
+
+        bool isOrderedByKms = newest.Number < _view.Rotation.Wanted;
+        ulong requiredByCluster = state.Membership.Rotation?.MinTokenEpoch ?? 0;
+        return isOrderedByKms || IsDueByAge(begun) || newest.Number < requiredByCluster;
     }
 
-    // An epoch is replaced before MaxEpochAge if a KMS key was deleted, or an HSM was removed, since it began.
+    // An epoch is replaced at MaxEpochAge. A deleted KMS key or a removed HSM shortens that to MinEpochAge.
     private bool IsDueByAge(DateTimeOffset begun)
     {
         TimeSpan age = passed.Look().Since(begun);
@@ -263,27 +282,28 @@ internal sealed class TokenEpochs(
             || state.Membership.Removed.Any(removed => removed.At > begun);
     }
 
-    // Stores when older epochs were last used, at most once a day for each. A use postpones the epoch's end.
+    // Stores the last use of each older epoch, at most once a day. A use postpones the destruction of the epoch's key.
     private async ValueTask<bool> StoreUseTimesAsync(CancellationToken cancel)
     {
-        IEnumerable<TokenEpoch> allUsed = ring.TakeUsedEpochs().Select(_view.Epochs.GetValueOrDefault).OfType<TokenEpoch>();
-        TokenEpoch[] used = [.. allUsed.Where(epoch => clock.Wall - epoch.Used >= UseStoredEvery)];
-        return used.Length > 0
+        IEnumerable<TokenEpoch> recentlyUsed = ring.TakeUsedEpochs().Select(_view.Epochs.GetValueOrDefault).OfType<TokenEpoch>();
+        TokenEpoch[] toUpdate = [.. recentlyUsed.Where(epoch => clock.Wall - epoch.Used >= UseStoredEvery)];
+        return toUpdate.Length > 0
             && await CommitIfDueAsync(
-                isDue: () => used.All(epoch => _view.Epochs.ContainsKey(epoch.Number)),
-                reliesOn: [.. used.Select(epoch => KmsRecords.PathOfEpoch(epoch.Number))],
-                changes: [.. used.Select(epoch => Put(epoch with { Used = clock.Wall }))],
+                isDue: () => toUpdate.All(epoch => _view.Epochs.ContainsKey(epoch.Number)),
+                reliesOn: [.. toUpdate.Select(epoch => KmsRecords.PathOfEpoch(epoch.Number))],
+                changes: [.. toUpdate.Select(epoch => Put(epoch with { Used = clock.Wall }))],
                 cancel
             );
     }
 
-    // Deletes the record of the newest epoch if its key is lost, else that of the oldest one if it is over.
+    // Deletes at most one epoch's record: the newest epoch if its key is lost, or the oldest if it has expired.
     private async ValueTask<bool> EndEpochAsync(CancellationToken cancel)
     {
         TokenEpoch? oldest = _view.Epochs.Values.MinBy(epoch => epoch.Number);
         if (_view.Epochs.Values.MaxBy(epoch => epoch.Number) is { Begun: null } lost && IsKeyLost(lost))
         {
-            // The HSM that generated its key was removed before another HSM received the key, or a backup of that moment was restored.
+            // The HSM that generated the key was removed before it could pass the key on.
+            // Or the cluster was restored from a backup of that moment.
             return await CommitIfDueAsync(
                 isDue: () => _view.Epochs.ContainsKey(lost.Number),
                 reliesOn: [KmsRecords.PathOfEpoch(lost.Number)],
@@ -312,29 +332,31 @@ internal sealed class TokenEpochs(
         return isWritten;
     }
 
-    // Whether no member has reported the epoch's key, and it can no longer be expected to arrive.
+    // A key is lost if no member has reported it, and waiting longer will not help.
     private bool IsKeyLost(TokenEpoch epoch)
     {
-        bool isLate = passed.Look().Since(epoch.Used) > KeysArriveWithin || (state.Membership.IsAlone && !_held.Has(epoch));
-        return isLate && !state.Membership.Members.Keys.Any(member => _view.HasKey(member, epoch.Number));
+        bool isOverdue = passed.Look().Since(epoch.Used) > KeysArriveWithin;
+        bool willNotArrive = isOverdue || (state.Membership.IsAlone && !_held.Has(epoch));
+        return willNotArrive && !state.Membership.Members.Keys.Any(member => _view.HasKey(member, epoch.Number));
     }
 
     private bool CanEnd(TokenEpoch epoch) =>
         DestructionTimeOf(epoch) is { } due && passed.IsOver(due, state.Settings.KmsRetention) && _held.IsUnused(epoch.Number);
 
-    // Deletes deletion records that are no longer needed: of keys deleted well before the oldest epoch, whose tokens
-    // can't be decrypted any more, and of cancellations that no late message can still overtake.
+    // Removes two kinds of deletion records that are no longer needed:
+    // - The key was deleted well before the oldest epoch began, so its tokens can't be decrypted any more.
+    // - The deletion was cancelled so long ago that no older message can still arrive.
     private async ValueTask<bool> PruneDeletionsAsync(CancellationToken cancel)
     {
         TimeRecord now = passed.Look();
-        DateTimeOffset? oldest = _view.Epochs.Values.MinBy(epoch => epoch.Number)?.Begun;
-        var ended = _view.Ends.Where(end => oldest is { } begun && IsLongBefore(end.Value, begun));
+        DateTimeOffset? oldestEpochStart = _view.Epochs.Values.MinBy(epoch => epoch.Number)?.Begun;
+        var ended = _view.Ends.Where(end => oldestEpochStart is { } begun && IsLongBefore(end.Value, begun));
         var cancelled = _view.Deletions.Values.Where(end => end.IsCancelled && now.Since(end.At) > MaxMessageDelay);
-        var keys = ended.Select(end => end.Key).Concat(cancelled.Select(end => end.Key));
-        Change[] changes = [.. keys.Take(Committer.ChangesPerProposal).Select(KmsRecords.PathOfEnd).Select(Change.Delete)];
+        var keyIds = ended.Select(end => end.Key).Concat(cancelled.Select(end => end.Key));
+        Change[] changes = [.. keyIds.Take(Committer.ChangesPerProposal).Select(KmsRecords.PathOfEnd).Select(Change.Delete)];
         return changes.Length > 0 && await CommitIfDueAsync(isDue: () => true, reliesOn: [], changes, cancel);
 
-        // Both the wall clock and the record of passed time must show the distance.
+        // The gap must exceed MinEpochAge both by the wall clock and by the HSM's own count of elapsed time.
         bool IsLongBefore(DateTimeOffset end, DateTimeOffset begun) => end + MinEpochAge < begun && now.Since(end) > now.Since(begun) + MinEpochAge;
     }
 
@@ -344,7 +366,7 @@ internal sealed class TokenEpochs(
 
     private async ValueTask<bool> CommitIfDueAsync(Func<bool> isDue, string[] reliesOn, IReadOnlyList<Change> changes, CancellationToken cancel)
     {
-        bool written = false;
+        bool wasDue = false;
         Outcome done = await committer.TryAsync(
             view =>
             {
@@ -353,11 +375,11 @@ internal sealed class TokenEpochs(
                     view.Version(path); // makes the commit depend on the record
                 }
 
-                written = isDue();
-                return written ? Proposal.Write(Outcome.Ok, [.. changes]) : Proposal.Refuse(Outcome.Ok);
+                wasDue = isDue();
+                return wasDue ? Proposal.Write(Outcome.Ok, [.. changes]) : Proposal.Refuse(Outcome.Ok);
             },
             cancel
         );
-        return done.IsOk && written;
+        return done.IsOk && wasDue;
     }
 }

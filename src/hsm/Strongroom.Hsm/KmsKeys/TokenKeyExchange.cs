@@ -25,7 +25,7 @@ internal sealed class TokenKeyExchange(string cluster, string hsm, ClusterView s
     public async ValueTask<bool> RequestOrReportAsync(CancellationToken cancel)
     {
         KeyHolder stored = state.Kms.Holders.GetValueOrDefault(hsm) ?? new(hsm, Newest: 0, Asks: default, Answer: default);
-        // If the store has this HSM's request, look for the answer.
+        // If keys are missing and the store already has this HSM's current request, look for the answer.
         if (!_held.HasNewest && _requestKey is { } requestKey && stored.Asks.Span.SequenceEqual(requestKey.ReadPoint()))
         {
             return TakeAnswer(requestKey, stored.Answer);
@@ -49,7 +49,7 @@ internal sealed class TokenKeyExchange(string cluster, string hsm, ClusterView s
     /// <summary>Sends the domain keys to one HSM that has asked for them. Returns whether it did.</summary>
     public async ValueTask<bool> AnswerAsync(CancellationToken cancel)
     {
-        if (!_held.HasNewest || state.Kms.Holders.Values.FirstOrDefault(WaitsForAnswer) is not { } asking)
+        if (!_held.HasNewest || state.Kms.Holders.Values.FirstOrDefault(WaitsForAnswer) is not { } requester)
         {
             return false;
         }
@@ -60,10 +60,10 @@ internal sealed class TokenKeyExchange(string cluster, string hsm, ClusterView s
             return false;
         }
 
-        KeyHolder answered = asking with { Answer = KeyEnvelope.Seal(asking.Asks.Span, Purpose(asking.Hsm), domainKeys.Span) };
+        KeyHolder answered = requester with { Answer = KeyEnvelope.Seal(requester.Asks.Span, Purpose(requester.Hsm), domainKeys.Span) };
         return await CommitIfDueAsync(answered, IsStillAsking, cancel);
 
-        bool IsStillAsking(KeyHolder? current) => current is { Answer.IsEmpty: true } && current.Asks.Span.SequenceEqual(asking.Asks.Span);
+        bool IsStillAsking(KeyHolder? current) => current is { Answer.IsEmpty: true } && current.Asks.Span.SequenceEqual(requester.Asks.Span);
 
         bool WaitsForAnswer(KeyHolder other) =>
             other is { Asks.IsEmpty: false, Answer.IsEmpty: true } && other.Hsm != hsm && state.Membership.Members.ContainsKey(other.Hsm);
@@ -106,16 +106,17 @@ internal sealed class TokenKeyExchange(string cluster, string hsm, ClusterView s
     private async ValueTask<bool> CommitIfDueAsync(KeyHolder holder, Func<KeyHolder?, bool> isDue, CancellationToken cancel)
     {
         string path = KmsRecords.PathOfHolder(holder.Hsm);
-        bool written = false;
+        bool wasDue = false;
         Outcome done = await committer.TryAsync(
             view =>
             {
-                KeyHolder? current = view.Version(path) is null ? null : state.Kms.Holders.GetValueOrDefault(holder.Hsm);
-                written = isDue(current);
-                return written ? Proposal.Write(Outcome.Ok, Change.Put(path, KmsRecords.Write(holder))) : Proposal.Refuse(Outcome.Ok);
+                bool exists = view.Version(path) is not null; // also makes the commit depend on the record
+                KeyHolder? current = exists ? state.Kms.Holders.GetValueOrDefault(holder.Hsm) : null;
+                wasDue = isDue(current);
+                return wasDue ? Proposal.Write(Outcome.Ok, Change.Put(path, KmsRecords.Write(holder))) : Proposal.Refuse(Outcome.Ok);
             },
             cancel
         );
-        return done.IsOk && written;
+        return done.IsOk && wasDue;
     }
 }

@@ -99,7 +99,7 @@ internal static class KmsRecords
 
     public static byte[] Write(KmsSecret secret) => Write(Format, writer => writer.WriteByteString(secret.Sealed.Span));
 
-    /// <summary>The format before <see cref="FormOfOrderedEnds"/>.</summary>
+    /// <summary>Writes a deletion without its version, for clusters before <see cref="FormOfOrderedEnds"/>.</summary>
     public static byte[] WriteUnordered(ScheduledDeletion end) => Write(Format, writer => writer.WriteInt64(end.At.ToUnixTimeSeconds()));
 
     public static byte[] Write(ScheduledDeletion end) =>
@@ -131,20 +131,25 @@ internal static class KmsRecords
     /// <exception cref="FormatException">The record has an unknown format.</exception>
     public static object Read(string path, ReadOnlyMemory<byte> content) => RecordCbor.Read<object>(path, content, reader =>
         {
-            int? length = reader.ReadStartArray();
+            int? length = reader.ReadStartArray(); // the number of fields, including the format
             int format = reader.ReadInt32();
             bool isEpoch = path.StartsWith(Epochs, StringComparison.Ordinal);
             return (length, format) switch
             {
                 (4, FormatOfKeptEpochs) when isEpoch => new TokenEpoch(
                     ParseEpochNumber(path),
-                    reader.ReadByteString(),
-                    TimeIfSet(reader.ReadInt64()),
-                    Time(reader.ReadInt64())
+                    Check: reader.ReadByteString(),
+                    Begun: TimeIfSet(reader.ReadInt64()),
+                    Used: Time(reader.ReadInt64())
                 ),
-                (4, Format) when IsHolder(path) => new KeyHolder(NameIn(path), reader.ReadUInt64(), reader.ReadByteString(), reader.ReadByteString()),
+                (4, Format) when IsHolder(path) => new KeyHolder(
+                    NameIn(path),
+                    Newest: reader.ReadUInt64(),
+                    Asks: reader.ReadByteString(),
+                    Answer: reader.ReadByteString()
+                ),
                 (2, Format) when isEpoch => new KmsSecret(ParseEpochNumber(path), reader.ReadByteString()),
-                (2, Format) when path == Secret => new KmsSecret(0, reader.ReadByteString()),
+                (2, Format) when path == Secret => new KmsSecret(Epoch: 0, reader.ReadByteString()),
                 (2, Format) when IsServer(path) => new EnrolledKmsServer(NameIn(path), new InstanceKey(reader.ReadByteString())),
                 (4, FormatOfRotatedServers) when IsServer(path) => new EnrolledKmsServer(NameIn(path), new InstanceKey(reader.ReadByteString()))
                 {
@@ -152,17 +157,17 @@ internal static class KmsRecords
                     Rotated = Time(reader.ReadInt64()),
                 },
                 (5, Format) when path == PathOfRotation => new MetadataRotation(
-                    reader.ReadUInt64(),
-                    reader.ReadUInt64(),
-                    reader.ReadInt32(),
-                    Time(reader.ReadInt64())
+                    Wanted: reader.ReadUInt64(),
+                    Reached: reader.ReadUInt64(),
+                    Days: reader.ReadInt32(),
+                    Scheduled: Time(reader.ReadInt64())
                 ),
                 (2, Format) when IsPartner(path) => new KeyPartner(NameIn(path), reader.ReadByteString()),
                 (4, FormatOfOrderedEnds) when IsEnd(path) => new ScheduledDeletion(
                     NameIn(path),
-                    Time(reader.ReadInt64()),
-                    reader.ReadUInt64(),
-                    reader.ReadBoolean()
+                    At: Time(reader.ReadInt64()),
+                    Version: reader.ReadUInt64(),
+                    IsCancelled: reader.ReadBoolean()
                 ),
                 (2, Format) when IsEnd(path) => new ScheduledDeletion(NameIn(path), Time(reader.ReadInt64())),
                 (2, Format) when IsRenewal(path) => new Renewal(NameIn(path), reader.ReadUInt64()),

@@ -87,6 +87,7 @@ internal sealed class AttributeReader(KeyRing ring, Journal journal)
             return new(type, Rv.Ok, new[] { Convert.ToByte(standing == Standing.Owner) }, Nested: null);
         }
 
+        // Of an object that is not a key, admins can read only the attributes that identify it.
         bool isHidden = standing == Standing.Admin && !item.IsKey && !IdentifyingAttributes.Contains(type);
         return isHidden ? Refuse(type, Rv.AttributeSensitive) : ReadOne(caller, item, type);
     }
@@ -115,7 +116,7 @@ internal sealed class AttributeReader(KeyRing ring, Journal journal)
         }
 
         return AttributeKinds.Find(type)!.Kind == ValueKind.Template
-            ? new AttributeReading(type, Rv.Ok, null, OpenAttributes.UnpackTemplate(value.Span))
+            ? new AttributeReading(type, Rv.Ok, Value: null, Nested: OpenAttributes.UnpackTemplate(value.Span))
             : new AttributeReading(type, Rv.Ok, value, Nested: null);
     }
 

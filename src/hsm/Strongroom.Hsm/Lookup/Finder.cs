@@ -11,7 +11,7 @@ namespace Strongroom.Hsm.Lookup;
 /// </summary>
 internal sealed class Finder(TokenObjects objects, Logins logins)
 {
-    /// <summary>Returns one page of C_FindObjects. Own objects and the others are each ordered by handle.</summary>
+    /// <summary>Returns a page of C_FindObjects, by handle. A search by label or id lists own objects first.</summary>
     /// <param name="query">Attributes with the values that the objects must have. Empty: all objects.</param>
     /// <param name="after">None, or the last handle of the previous page.</param>
     /// <param name="limit">1 to 4096.</param>
@@ -30,7 +30,7 @@ internal sealed class Finder(TokenObjects objects, Logins logins)
     /// <summary>Returns the first matching objects, ordered by handle.</summary>
     /// <param name="narrow">Label, id and class that all matches must have. An index uses them to find candidates.</param>
     /// <param name="after">Only objects with higher handles are returned.</param>
-    /// <param name="limit">Number of objects to return, if there are enough. The result can have more.</param>
+    /// <param name="limit">Applies to each index that is searched, so the result can be longer.</param>
     public List<ObjectHandle> Find(CallingInstance caller, Template narrow, Predicate<HsmObject> matches, ObjectHandle after, int limit)
     {
         var search = new Search(caller, logins.Current(caller), narrow, matches);
@@ -40,14 +40,14 @@ internal sealed class Finder(TokenObjects objects, Logins logins)
 
     private static bool HasValue(Template query, AttributeType type) => query.TryGet(type, out ReadOnlyMemory<byte> value) && !value.IsEmpty;
 
-    // Whether a crypto-user searches by label or id and owns a match. Other users' public objects are then hidden.
+    // Whether a crypto-user searches by label or id and owns a match. The search then omits others' public objects.
     private bool OwnsMatchByName(Search search) =>
         search.Login is { Role: Role.CryptoUser }
         && (HasValue(search.Narrow, AttributeType.Label) || HasValue(search.Narrow, AttributeType.Id))
         && Find(search.Where(search.IsOwn), ObjectHandle.None, limit: 1).Count > 0;
 
-    // Lists the caller's own matches, and then the shared ones. If the last object of the previous page is gone, it
-    // counts as an own one. So a shared object may be repeated, but none is skipped.
+    // Lists the caller's own matches, then the shared ones. The object `after` shows in which group the previous page
+    // ended. If that object is gone, assume the own group: this may repeat a shared object, but skips none.
     private List<ObjectHandle> FindOwnFirst(Search search, ObjectHandle after, int limit)
     {
         bool IsOnlyShared(HsmObject item) => !search.IsOwn(item) && search.IsShared(item);
@@ -75,6 +75,7 @@ internal sealed class Finder(TokenObjects objects, Logins logins)
         return found;
     }
 
+    // Objects without a key type always pass.
     private static bool PassesKeyTypeFilter(HsmObject item, KeyType[]? keyTypes) => keyTypes is null || item.KeyType is not { } type || keyTypes.Contains(type);
 
     // Adds up to `limit` matches to `found`. Reads the index in batches, until a batch is not full.
@@ -110,8 +111,8 @@ internal sealed class Finder(TokenObjects objects, Logins logins)
         }
     }
 
-    // Admins may list all objects, so that they can mark keys as trusted. Crypto-users may list their own, shared and public objects, all
-    // others only public ones.
+    // Admins and auditors can list all objects. Admins need this to mark keys as trusted. Crypto-users can list their
+    // own, shared and public objects. Everyone else can list only public objects.
     private IEnumerable<ObjectIndex> IndexesFor(Login? login) =>
         login?.Role switch
         {

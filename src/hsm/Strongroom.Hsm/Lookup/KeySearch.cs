@@ -9,14 +9,16 @@ internal sealed class KeySearch(Finder finder, AttributeReader reader)
     // Keeps the attributes of a page much smaller than the largest frame.
     private const int MaxBytes = 512 * 1024;
 
-    /// <summary>Returns one page of keys with their attributes. It starts `skip` matches behind `after`.</summary>
+    /// <summary>Returns one page of keys with their attributes.</summary>
     /// <param name="after">None, or the last handle of the previous page.</param>
+    /// <param name="skip">How many further matches to leave out before the page begins.</param>
     /// <param name="limit">0 to 4096.</param>
     /// <param name="count">Whether to count all matches. This examines every candidate.</param>
     public KeySearchPage Search(CallingInstance caller, KeyQuery query, ObjectHandle after, int skip, int limit, bool count, ReadOnlySpan<AttributeType> types)
     {
         limit = Math.Clamp(limit, 0, ClusterLimits.MaxSearchPage);
-        int needed = count ? int.MaxValue : (int)Math.Min((long)skip + limit + 1, int.MaxValue); // 1 to look ahead
+        // One more match than the page needs shows whether another page follows.
+        int needed = count ? int.MaxValue : (int)Math.Min((long)skip + limit + 1, int.MaxValue);
         ObjectHandle start = count ? ObjectHandle.None : after;
         List<ObjectHandle> matches = finder.Find(caller, query.Necessary, query.Matches, start, needed);
         int first = 0;

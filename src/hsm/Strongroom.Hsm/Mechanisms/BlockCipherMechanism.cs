@@ -24,21 +24,21 @@ public abstract class BlockCipherMechanism(ulong number, string name) : CipherMe
 
     protected sealed override bool IsPlaintextLengthValid(in MechanismCall call, int length) => Pads || length % Cipher.BlockSize == 0;
 
-    protected sealed override bool IsCiphertextLengthValid(in MechanismCall call, int length) => length % Cipher.BlockSize == 0 && !(Pads && length == 0);
+    // With padding, a ciphertext has at least one block.
+    protected sealed override bool IsCiphertextLengthValid(in MechanismCall call, int length) => length % Cipher.BlockSize == 0 && (length != 0 || !Pads);
 
     protected sealed override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode) =>
         call.Iv.GetValueOrDefault().Length == Cipher.IvSize ? Outcome.Ok : MechanismRefusals.IvLength;
 
     protected sealed override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) =>
         Pads && use is (Use.Encrypt or Use.Wrap)
-            ? new OutputLength(Fixed: 0, Add: 1, Block: Cipher.BlockSize, MaxInput: 0)
+            ? new OutputLength(Fixed: 0, Add: 1, Block: Cipher.BlockSize, MaxInput: 0) // padding adds at least 1 byte
             : new OutputLength(Fixed: 0, Add: 0, Block: 1, MaxInput: 0);
 
     protected sealed override DrawnIv Encrypt(in MechanismCall call, SecretKey key, ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {
-        output.Advance(
-            BlockCipher.Encrypt(Cipher, key.Value, call.Iv.GetValueOrDefault().Span, Pads, data, output.GetExactSpan(data.Length + 2 * Cipher.BlockSize))
-        );
+        var target = output.GetExactSpan(data.Length + 2 * Cipher.BlockSize);
+        output.Advance(BlockCipher.Encrypt(Cipher, key.Value, call.Iv.GetValueOrDefault().Span, Pads, data, target));
         return DrawnIv.None;
     }
 

@@ -20,7 +20,7 @@ public abstract class CipherMechanism(ulong number, string name) : Mechanism(num
     /// <summary>Whether plaintext can have this length with this parameter, in bytes.</summary>
     protected virtual bool IsPlaintextLengthValid(in MechanismCall call, int length) => true;
 
-    /// <summary>Checks a ciphertext's length in bytes. It is not secret, so a wrong one has its own refusal.</summary>
+    /// <summary>Checks a ciphertext's length in bytes. The length is public, so it gets a specific refusal.</summary>
     protected virtual bool IsCiphertextLengthValid(in MechanismCall call, int length) => true;
 
     /// <summary>Encrypts a whole input, whose length was checked.</summary>

@@ -37,7 +37,7 @@ internal static class FipsRules
     {
         foreach (Rule rule in All)
         {
-            bool isEnforced = rule.IsOfProvider || !onlyOfProvider;
+            bool isEnforced = !onlyOfProvider || rule.IsOfProvider;
             if (rule.Mechanism == call.Number && isEnforced && rule.IsBroken(use, call, key, data))
             {
                 return rule.Refusal;

@@ -9,8 +9,8 @@ public readonly record struct KeyTarget(ObjectClass Class, KeyType Type, int? Le
     private const int Des3Length = 24;
 
     /// <summary>Returns the length of the secret key in bytes. Refuses if a key of this type can't have that length.</summary>
-    /// <param name="natural">The default length if the template does not contain one; null if there is no default.</param>
-    internal Outcome<int> ResolveLength(int? natural, ClusterMode mode)
+    /// <param name="mechanismDefault">Used if the template has no length. Null if there is no default.</param>
+    internal Outcome<int> ResolveLength(int? mechanismDefault, ClusterMode mode)
     {
         if (Class != ObjectClass.SecretKey || !KeyImport.IsSecretType(Type))
         {
@@ -23,7 +23,7 @@ public readonly record struct KeyTarget(ObjectClass Class, KeyType Type, int? Le
             return MechanismRefusals.NoNewDes3Key;
         }
 
-        int? defaultLength = Type == KeyType.Des3 ? Des3Length : natural;
+        int? defaultLength = Type == KeyType.Des3 ? Des3Length : mechanismDefault;
         if ((Length ?? defaultLength) is not { } length)
         {
             return KeyRefusals.ComponentMissing.On(AttributeType.ValueLen);

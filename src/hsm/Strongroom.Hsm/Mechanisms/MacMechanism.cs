@@ -31,7 +31,8 @@ public abstract class MacMechanism(ulong number, string name) : Mechanism(number
     protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
     {
         ulong minLength = mode == ClusterMode.Fips ? MinApprovedLength : 1;
-        bool isValid = !IsGeneral || (call.Bits >= minLength && call.Bits <= (ulong)FullSize); // Bits is in bytes here
+        var macLength = call.Bits; // in bytes; only the *_GENERAL mechanisms have this parameter
+        bool isValid = !IsGeneral || (macLength >= minLength && macLength <= (ulong)FullSize);
         return isValid ? Outcome.Ok : MechanismRefusals.MacLength;
     }
 

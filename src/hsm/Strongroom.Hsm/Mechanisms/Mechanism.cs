@@ -130,7 +130,7 @@ public abstract class Mechanism(ulong number, string name) : MechanismDescriptio
         }
 
         using var bytes = encoded.Value;
-        var output = new ArrayBufferWriter<byte>(bytes.Length + 64);
+        var output = new ArrayBufferWriter<byte>(initialCapacity: bytes.Length + 64);
         var wrapped = WrapChecked(call, wrappingKey, bytes.Span, output);
         return wrapped.IsOk ? new WrappedKey(output.WrittenMemory, wrapped.Value) : wrapped.Cause;
     }
@@ -205,7 +205,7 @@ public abstract class Mechanism(ulong number, string name) : MechanismDescriptio
     /// <summary>Further checks of parameter and key. Shape, type and size are already checked.</summary>
     protected virtual Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode) => Outcome.Ok;
 
-    /// <summary>Returns the output's length, by default that of the input. Called after all checks.</summary>
+    /// <summary>Returns the output's length. By default, it equals the input's. Called after all checks.</summary>
     protected virtual OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) => new(Fixed: 0, Add: 0, Block: 1, MaxInput: 0);
 
     protected virtual Outcome<DrawnIv> PerformChecked(
@@ -245,7 +245,8 @@ public abstract class Mechanism(ulong number, string name) : MechanismDescriptio
 
     protected virtual Outcome<SecretBuffer> DecapsulateChecked(KeyMaterial privateKey, ReadOnlySpan<byte> ciphertext) => MechanismRefusals.NotForThisUse;
 
-    /// <summary>Returns a function that processes the collected input. The call must not use request memory.</summary>
+    /// <summary>Returns a function that processes the collected input at the end of an operation in parts.</summary>
+    /// <param name="call">Outlives the request, so its buffers must be copies.</param>
     private protected HeldBackOperation.Work CreateFinalStep(Use use, MechanismCall call, ClusterMode mode) =>
         (key, data, signature, output) => PerformChecked(use, call, key, mode, data, signature, output).WithoutValue();
 
@@ -263,8 +264,8 @@ public abstract class Mechanism(ulong number, string name) : MechanismDescriptio
         }
     }
 
-    // A shared secret is used as the key without changes. If the template requires a shorter key, it is the beginning of the secret, as in
-    // other vendors' HSMs.
+    // Returns the key's length, which can't exceed that of the shared secret. The secret itself becomes the key.
+    // As in other vendors' HSMs, a shorter key is the beginning of the secret.
     private Outcome<int> CheckSharedSecretLength(Use use, in MechanismCall call, KeyMaterial key, KeyTarget target, ClusterMode mode)
     {
         var accepted = Check(use, call, key, mode);

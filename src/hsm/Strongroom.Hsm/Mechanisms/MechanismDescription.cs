@@ -73,7 +73,7 @@ public abstract class MechanismDescription(ulong number, string name)
     /// <summary>Whether the caller must keep long input, to send it twice (<see cref="Operation.NeedsSecondPass"/>).</summary>
     public virtual bool MayNeedInputTwice(Use use) => false;
 
-    /// <summary>Whether failures with chosen ciphertexts reveal plaintext. Then their number is limited.</summary>
+    /// <summary>Whether failed decryptions can reveal plaintext. If so, the HSM limits their number.</summary>
     public virtual bool IsOracle(Use use) => false;
 
     /// <summary>Whether the cluster's setting pkcs1-decryption applies to this use.</summary>
@@ -92,8 +92,8 @@ public abstract class MechanismDescription(ulong number, string name)
     public virtual bool HidesWrappedKeys => false;
 
     /// <summary>
-    /// Whether a use processes data. The other uses process keys, whose bytes must never be returned. So <see cref="Mechanism.Perform"/>
-    /// and <see cref="Mechanism.Begin"/> refuse them.
+    /// Whether a use processes data, not keys. <see cref="Mechanism.Perform"/> and <see cref="Mechanism.Begin"/>
+    /// accept only such uses, because they must never return the bytes of a key.
     /// </summary>
     public static bool WorksOnData(Use use) =>
         use is Use.Encrypt or Use.Decrypt or Use.Sign or Use.Verify or Use.Digest or Use.SignRecover or Use.VerifyRecover;

@@ -25,7 +25,7 @@ public abstract class SignatureMechanism(ulong number, string name) : Mechanism(
     protected override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) =>
         type == KeyType && objectClass == (use == Use.Sign ? ObjectClass.PrivateKey : ObjectClass.PublicKey);
 
-    protected sealed override KeySizes SizesFor(Use use) => KeyType == KeyType.Rsa && use is Use.Verify or Use.VerifyRecover ? KeySizes.OldRsa : KeySizes;
+    protected sealed override KeySizes SizesFor(Use use) => KeyType == KeyType.Rsa && use is (Use.Verify or Use.VerifyRecover) ? KeySizes.OldRsa : KeySizes;
 
     /// <summary>Returns the signature scheme. Called after the parameter was checked.</summary>
     protected abstract SignatureScheme SchemeOf(in MechanismCall call);
@@ -89,7 +89,8 @@ public abstract class SignatureMechanism(ulong number, string name) : Mechanism(
     private static Outcome Verify(AsymmetricKey key, in SignatureScheme scheme, ReadOnlySpan<byte> input, ReadOnlySpan<byte> signature)
     {
         var size = key.Evp.SignatureSize;
-        if (key is EcKey && signature.Length < size && signature.Length >= 2 && signature.Length % 2 == 0)
+        bool hasTwoEqualHalves = signature.Length >= 2 && signature.Length % 2 == 0;
+        if (key is EcKey && signature.Length < size && hasTwoEqualHalves)
         {
             // Leading zeros of r and s may be missing (PKCS#11 3.2, 6.3.1). Java sends such signatures.
             var padded = new byte[size];

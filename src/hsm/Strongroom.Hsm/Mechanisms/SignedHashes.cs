@@ -46,6 +46,7 @@ internal static class SignedHashes
     public static bool IsApprovedBlock(ReadOnlySpan<byte> data, int keyBits)
     {
         ReadOnlySpan<byte> number = data.TrimStart((byte)0);
+        // PKCS#1 v1.5 is 00 01 FF...FF 00 DigestInfo. The leading 00 is already trimmed.
         bool startsLikePkcs1 = number is [1, ..] && number.Length == ((keyBits + 7) / 8) - 1;
         if (startsLikePkcs1 && number[1..].TrimStart((byte)0xFF) is [0, .. var info] && IsApprovedDigestInfo(info))
         {
@@ -75,8 +76,8 @@ internal static class SignedHashes
     }
 
     /// <summary>
-    /// Whether the input of ECDSA is as long as the curve needs. Callers put zeros in front of a shorter hash, and a real hash begins with eight
-    /// zero bytes only once in 2^64 times.
+    /// Whether the hash that ECDSA signs is long enough for the curve. Some callers put zeros before a short hash.
+    /// Eight zero bytes count as such padding, because only one in 2^64 real hashes begins with them.
     /// </summary>
     public static bool IsAsStrongAsCurve(ReadOnlySpan<byte> data, int keyBits)
     {
@@ -88,16 +89,20 @@ internal static class SignedHashes
 
     private static (byte[] Prefix, int Size) DigestInfoOf(DigestAlgorithm hash, byte[] parameter)
     {
-        byte[] algorithm = [0x30, (byte)(hash.Oid.Length + parameter.Length), .. hash.Oid, .. parameter];
-        byte[] prefix = [0x30, (byte)(algorithm.Length + 2 + hash.Size), .. algorithm, 0x04, (byte)hash.Size];
+        const byte Sequence = 0x30;
+        const byte OctetString = 0x04;
+        byte[] algorithm = [Sequence, (byte)(hash.Oid.Length + parameter.Length), .. hash.Oid, .. parameter];
+        byte[] hashHeader = [OctetString, (byte)hash.Size];
+        byte[] prefix = [Sequence, (byte)(algorithm.Length + hashHeader.Length + hash.Size), .. algorithm, .. hashHeader];
         return (prefix, hash.Size);
     }
 
-    // Whether a message looks like EMSA-PSS (RFC 8017 9.1.1). Its data block begins with zeros, so the message must
-    // begin with the MGF1 mask of its hash. A salt is at most as long as the hash (FIPS 186-5, 5.4).
+    // Whether a message looks like EMSA-PSS (RFC 8017 9.1.1): masked data block, hash, trailer byte. The data block
+    // is zeros, 01 and the salt. XOR with the zeros leaves the mask, so the message must begin with MGF1 of the hash.
     private static bool HasPssPadding(ReadOnlySpan<byte> message, int hashSize, DigestAlgorithm mgfHash)
     {
-        int leadingZeros = message.Length - (2 * hashSize) - 2;
+        int maxSaltSize = hashSize; // FIPS 186-5, 5.4
+        int leadingZeros = message.Length - maxSaltSize - hashSize - 2; // 2: the 01 and the trailer byte
         if (leadingZeros < mgfHash.Size)
         {
             return false;

@@ -30,7 +30,8 @@ internal sealed class StreamingOperation(CipherStream cipher, bool encrypts, int
                 return MechanismRefusals.DataLength;
             }
 
-            bool isWholeBlocks = _bytesTaken != 0 && _bytesTaken % (ulong)blockSize == 0; // then the padding was wrong
+            // If the input consists of whole blocks, only the padding can be wrong.
+            bool isWholeBlocks = _bytesTaken != 0 && _bytesTaken % (ulong)blockSize == 0;
             return isWholeBlocks ? MechanismRefusals.DecryptionFailed : MechanismRefusals.EncryptedDataLength;
         }
 

@@ -9,7 +9,7 @@ internal static class CertificateRecord
 
     private const int Format = 1;
 
-    public static byte[] Write(ClusterCertificate certificate) => RecordCbor.Write(4, Format, writer =>
+    public static byte[] Write(ClusterCertificate certificate) => RecordCbor.Write(length: 4, Format, writer =>
         {
             writer.WriteByteString(certificate.SealedKey.Span);
             writer.WriteTextString(certificate.Certificate);
@@ -18,9 +18,9 @@ internal static class CertificateRecord
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>
     public static ClusterCertificate Read(ReadOnlyMemory<byte> content) =>
-        RecordCbor.Read("The cluster's certificate", content, 4, Format, reader => new ClusterCertificate(
-            reader.ReadByteString(),
-            reader.ReadTextString(),
-            reader.ReadTextString()
+        RecordCbor.Read("The cluster's certificate", content, length: 4, Format, reader => new ClusterCertificate(
+            SealedKey: reader.ReadByteString(),
+            Certificate: reader.ReadTextString(),
+            CustomerCa: reader.ReadTextString()
         ));
 }

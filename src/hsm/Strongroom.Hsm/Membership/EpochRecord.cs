@@ -21,14 +21,14 @@ internal static class EpochRecord
     /// <param name="sealedUnder">The epoch whose key encrypts the record.</param>
     public static Change Put(EpochKey key, ulong sealedUnder) => Change.Put(PathOf(key.Epoch), Write(key)) with { Epoch = sealedUnder };
 
-    public static byte[] Write(EpochKey key) => RecordCbor.Write(3, Format, writer =>
+    public static byte[] Write(EpochKey key) => RecordCbor.Write(length: 3, Format, writer =>
         {
             key.WriteFields(writer);
             writer.WriteByteString(key.Signature.Span);
         });
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>
-    public static EpochKey Read(string path, ReadOnlyMemory<byte> content) => RecordCbor.Read(path, content, 3, Format, reader =>
+    public static EpochKey Read(string path, ReadOnlyMemory<byte> content) => RecordCbor.Read(path, content, length: 3, Format, reader =>
         {
             if (reader.ReadStartArray() != EpochKey.Fields - 1) // all fields except the signature
             {

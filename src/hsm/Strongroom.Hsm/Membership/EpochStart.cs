@@ -32,24 +32,25 @@ internal static class EpochStart
 
         Proposal<bool> Propose(ulong previousEpoch)
         {
+            var memberPaths = members.Select(member => MemberRecord.PathOf(member.Hsm));
             Change[] changes =
             [
                 EpochRecord.Put(key, previousEpoch),
                 .. ReplaceMembers(membership, members, previousEpoch),
-                .. deleted.Except(members.Select(member => MemberRecord.PathOf(member.Hsm))).Select(Change.Delete),
+                .. deleted.Except(memberPaths).Select(Change.Delete),
             ];
             return Proposal.Write(true, changes);
         }
     }
 
-    // Members are written under the previous epoch, because other HSMs need them to verify the new key.
-    private static IEnumerable<Change> ReplaceMembers(MembershipView stored, IReadOnlyList<Member> members, ulong epoch)
+    // Encrypts the member records under the previous epoch, because other HSMs need them to verify the new key.
+    private static IEnumerable<Change> ReplaceMembers(MembershipView stored, IReadOnlyList<Member> members, ulong previousEpoch)
     {
         var changed = members.Where(member => !IsStored(stored, member));
         var puts = changed.Select(member => Change.Put(MemberRecord.PathOf(member.Hsm), MemberRecord.Write(member)));
         var removed = stored.Members.Keys.Except(members.Select(member => member.Hsm));
         var deletes = removed.Select(hsm => Change.Delete(MemberRecord.PathOf(hsm)));
-        var putsUnderEpoch = puts.Select(put => put with { Epoch = epoch });
+        var putsUnderEpoch = puts.Select(put => put with { Epoch = previousEpoch });
         return [.. putsUnderEpoch, .. FormRecord.RaiseIfAllCanRead(members, stored.WrittenForm), .. deletes];
     }
 

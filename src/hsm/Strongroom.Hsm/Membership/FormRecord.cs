@@ -16,15 +16,17 @@ internal sealed record FormRecord(int Form)
     /// <summary>A cluster writes this format only when it first needs it. Until then, all its HSMs can go back to the release before.</summary>
     public const int OnDemand = 11;
 
-    /// <summary>Returns the change that raises the written format to what all members can read, if that is higher.</summary>
+    /// <summary>Raises the cluster's record format to the newest one that all members can read.</summary>
     public static Change[] RaiseIfAllCanRead(IEnumerable<Member> members, int written)
     {
         int readableByAll = members.Min(member => member.RecordForm);
-        int form = readableByAll == OnDemand ? OnDemand - 1 : readableByAll; // OnDemand is set only when needed
+        // Stop one short of the format OnDemand. A cluster moves to that format only when it needs it.
+        int form = readableByAll == OnDemand ? OnDemand - 1 : readableByAll;
         return form > written ? [Change.Put(Path, new FormRecord(form).Write())] : [];
     }
 
-    /// <summary>Returns the changes that must accompany a record of the format <see cref="OnDemand"/>. Null if a member can't read it.</summary>
+    /// <summary>Returns the changes, if any, that move the cluster to the format <see cref="OnDemand"/>.</summary>
+    /// <returns>Null if a member can't read that format.</returns>
     public static Change[]? RequireOnDemandForm(MembershipView membership, ISealedView view)
     {
         view.Version(Path); // makes the change depend on this record
@@ -41,7 +43,7 @@ internal sealed record FormRecord(int Form)
 
     /// <exception cref="StoreException">This program is too old for the cluster's records.</exception>
     /// <exception cref="FormatException">The record has an unknown format.</exception>
-    public static FormRecord Read(ReadOnlyMemory<byte> content) => RecordCbor.Read(Path, content, 2, Format, reader =>
+    public static FormRecord Read(ReadOnlyMemory<byte> content) => RecordCbor.Read(Path, content, length: 2, Format, reader =>
         {
             int form = reader.ReadInt32();
             if (form <= Member.NewestForm)

@@ -52,7 +52,8 @@ public static class KeyEnvelope
 
         using (ephemeralKey)
         {
-            using SecretBuffer key = DeriveEnvelopeKey(wrappingKey, ephemeralKey, envelope.Slice(1, EcCurve.P384.PointSize), wrappingKey.ReadPoint(), purpose);
+            ReadOnlySpan<byte> ephemeralPoint = envelope.Slice(1, EcCurve.P384.PointSize);
+            using SecretBuffer key = DeriveEnvelopeKey(wrappingKey, ephemeralKey, ephemeralPoint, wrappingKey.ReadPoint(), purpose);
             using SecretBuffer secret = SecretBuffer.Allocate(envelope.Length - HeaderSize - Aead.TagSize);
             ReadOnlySpan<byte> nonce = envelope.Slice(HeaderSize - Aead.NonceSize, Aead.NonceSize);
             byte[] associated = Encoding.UTF8.GetBytes(purpose);

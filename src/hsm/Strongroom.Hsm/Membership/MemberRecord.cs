@@ -37,25 +37,26 @@ public static class MemberRecord
     public static Member Read(string path, ReadOnlyMemory<byte> content) => RecordCbor.Read(path, content, reader =>
         {
             int? fields = reader.ReadStartArray();
-            if (fields is not (Fields or Fields + 1) || reader.ReadInt32() != Format)
+            bool hasFirstWrappingKey = fields == Fields + 1;
+            if ((fields != Fields && !hasFirstWrappingKey) || reader.ReadInt32() != Format)
             {
                 throw RecordCbor.UnknownFormat(path);
             }
 
             var member = new Member(
-                reader.ReadTextString(),
-                reader.ReadByteString(),
-                reader.ReadByteString(),
-                reader.ReadTextString(),
-                reader.ReadInt32(),
-                reader.ReadTextString(),
-                DateTimeOffset.FromUnixTimeMilliseconds(reader.ReadInt64())
+                Hsm: reader.ReadTextString(),
+                IdentityKey: reader.ReadByteString(),
+                WrappingKey: reader.ReadByteString(),
+                Address: reader.ReadTextString(),
+                Port: reader.ReadInt32(),
+                Zone: reader.ReadTextString(),
+                Admitted: DateTimeOffset.FromUnixTimeMilliseconds(reader.ReadInt64())
             )
             {
                 AdmittedBy = reader.ReadTextString(),
                 Endorsement = reader.ReadByteString(),
                 RecordForm = reader.ReadInt32(),
-                FirstWrappingKey = fields > Fields ? reader.ReadByteString() : default,
+                FirstWrappingKey = hasFirstWrappingKey ? reader.ReadByteString() : default,
             };
             return PathOf(member.Hsm) == path ? member : throw new FormatException($"{path} contains another HSM.");
         });

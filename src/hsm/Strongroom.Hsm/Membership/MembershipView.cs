@@ -57,7 +57,7 @@ internal sealed class MembershipView
     public IEnumerable<WithdrawnRecord> Removed =>
         _withdrawn.Values.Where(withdrawn => !Members.Values.Any(member => WithdrawnRecord.PathOf(member.IdentityKey) == withdrawn.Path));
 
-    /// <summary>Whether a member's removal is recorded. It may destroy its keys any time: don't rely on it.</summary>
+    /// <summary>Whether a member's removal is recorded. Such a member may destroy its keys at any time.</summary>
     public bool IsLeaving(Member member) => IsWithdrawn(member.IdentityKey);
 
     /// <summary>The newest epoch whose key an HSM has stored. Every HSM has the first one.</summary>

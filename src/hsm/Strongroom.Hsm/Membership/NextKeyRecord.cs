@@ -13,5 +13,5 @@ internal sealed record NextKeyRecord(ReadOnlyMemory<byte> SealedKey)
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>
     public static NextKeyRecord Read(ReadOnlyMemory<byte> content) =>
-        RecordCbor.Read(Path, content, 2, Format, reader => new NextKeyRecord(reader.ReadByteString()));
+        RecordCbor.Read(Path, content, length: 2, Format, reader => new NextKeyRecord(reader.ReadByteString()));
 }

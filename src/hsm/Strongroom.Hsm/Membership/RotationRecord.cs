@@ -77,9 +77,9 @@ internal sealed record RotationRecord(ReadOnlyMemory<byte> Lasting, ulong Epoch,
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>
     public static RotationRecord Read(ReadOnlyMemory<byte> content) => RecordCbor.Read(Path, content, Fields, Format, reader => new RotationRecord(
-            reader.ReadByteString(),
-            reader.ReadUInt64(),
-            ReadTime(reader)
+            Lasting: reader.ReadByteString(),
+            Epoch: reader.ReadUInt64(),
+            Begun: ReadTime(reader)
         )
         {
             Days = reader.ReadInt32(),

@@ -16,7 +16,7 @@ public sealed record StoredMembership(IReadOnlyList<Member> Members, IReadOnlyLi
     /// <exception cref="StoreException">The store can't be read, or its records have a newer format than this program knows.</exception>
     public static async Task<StoredMembership> ReadAsync(IStore store, ClusterKeys keys, CancellationToken cancel)
     {
-        // Read this first, because it throws if this program can't read the other records.
+        // Read the format record first: FormRecord.Read throws if this program is too old for the other records.
         foreach (RecordChange form in await SealedStore.PeekAsync(store, keys, FormRecord.Path, cancel))
         {
             _ = FormRecord.Read(form.Content!.Value);

@@ -47,7 +47,7 @@ public sealed class AesCcm() : CipherMechanism(Ckm.AesCcm, "CKM_AES_CCM")
 
     protected override bool IsPlaintextLengthValid(in MechanismCall call, int length) => (ulong)length == call.Length!.Value;
 
-    // Callers give the length in the parameter with or without the tag, so both are accepted.
+    // Some callers include the tag in call.Length and others don't, so both are accepted.
     protected override bool IsCiphertextLengthValid(in MechanismCall call, int length) =>
         length >= TagSize(call) && ((ulong)(length - TagSize(call)) == call.Length!.Value || (ulong)length == call.Length!.Value);
 
@@ -68,8 +68,10 @@ public sealed class AesCcm() : CipherMechanism(Ckm.AesCcm, "CKM_AES_CCM")
 
     protected override Outcome<Operation> BeginChecked(Use use, in MechanismCall call, KeyMaterial? key, ClusterMode mode)
     {
-        // Copies the parameter, because the request's memory is freed. Hash = null: no second nonce is generated.
         var drawn = use == Use.Encrypt ? MessageIv.GenerateIfAsked(call) : DrawnIv.None;
+
+        // Copy the parameter, because the request's memory is freed before the operation ends. Hash names the nonce
+        // generator. Clear it, so that the final step does not generate a second nonce.
         var copy = call with { Iv = (drawn.Bytes ?? call.Iv!.Value).ToArray(), Aad = call.Aad.GetValueOrDefault().ToArray(), Hash = null };
         return new HeldBackOperation(use, key!, CreateFinalStep(use, copy, mode), drawn);
     }

@@ -37,9 +37,9 @@ public sealed class AesCtr() : CipherMechanism(Ckm.AesCtr, "CKM_AES_CTR")
 
     protected override DrawnIv Encrypt(in MechanismCall call, SecretKey key, ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {
-        output.Advance(
-            BlockCipher.Encrypt(CipherAlgorithm.AesCtr, key.Value, call.Iv!.Value.Span, padding: false, data, output.GetExactSpan(data.Length + 2 * BlockSize))
-        );
+        var iv = call.Iv!.Value.Span;
+        var target = output.GetExactSpan(data.Length + 2 * BlockSize);
+        output.Advance(BlockCipher.Encrypt(CipherAlgorithm.AesCtr, key.Value, iv, padding: false, data, target));
         return DrawnIv.None;
     }
 

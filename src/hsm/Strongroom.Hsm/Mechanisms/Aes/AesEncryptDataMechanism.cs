@@ -52,8 +52,8 @@ public sealed class AesEncryptDataMechanism(ulong number, string name, CipherAlg
             return MechanismRefusals.DataLength;
         }
 
-        // Encrypts only the blocks that the new key needs.
-        data = data[..((length + BlockSize - 1) / BlockSize * BlockSize)];
+        int neededBlocks = (length + BlockSize - 1) / BlockSize;
+        data = data[..(neededBlocks * BlockSize)];
         using var output = SecretBuffer.Allocate(data.Length + 2 * BlockSize);
         BlockCipher.Encrypt(cipher, ((SecretKey)baseKey).Value, call.Iv.GetValueOrDefault().Span, padding: false, data, output.Span);
         return SecretBuffer.CopyOf(output.Span[..length]);

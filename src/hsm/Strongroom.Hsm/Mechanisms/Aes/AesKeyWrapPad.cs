@@ -10,19 +10,20 @@ public sealed class AesKeyWrapPad(ulong number, string name) : AesKeyWrapMechani
 {
     protected override CipherAlgorithm Cipher => CipherAlgorithm.AesWrap;
 
-    // Padding and integrity value add at most 16 bytes, and KW needs at least 16 bytes of input.
+    // Key wrap (KW) needs at least 16 bytes of input. A plaintext of 8 bytes is the shortest that is padded to 16.
     protected override bool IsPlaintextLengthValid(in MechanismCall call, int length) => length is >= HalfBlock and <= MaxPlaintext;
 
     protected override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) =>
         use is Use.Encrypt or Use.Wrap
-            ? new OutputLength(Fixed: 0, Add: HalfBlock + 1, Block: HalfBlock, MaxInput: MaxPlaintext)
+            ? new OutputLength(Fixed: 0, Add: HalfBlock + 1, Block: HalfBlock, MaxInput: MaxPlaintext) // 1: min. padding
             : base.LengthOf(use, call, key);
 
     protected override DrawnIv Encrypt(in MechanismCall call, SecretKey key, ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {
-        using var padded = SecretBuffer.Allocate((data.Length / HalfBlock + 1) * HalfBlock);
+        int padding = HalfBlock - data.Length % HalfBlock; // PKCS#7: 1 to 8 bytes, each with this value
+        using var padded = SecretBuffer.Allocate(data.Length + padding);
         data.CopyTo(padded.Span);
-        padded.Span[data.Length..].Fill((byte)(padded.Length - data.Length));
+        padded.Span[data.Length..].Fill((byte)padding);
         return base.Encrypt(call, key, padded.Span, output);
     }
 

@@ -35,7 +35,8 @@ internal sealed class GcmDecryption(SecretKey key, ReadOnlyMemory<byte>? iv, Rea
 
         if (_pass is null)
         {
-            _pass = new GcmPass(_key!.Value, _iv, _associated, tagSize, first: null); // too long to buffer
+            // The input is too long to buffer, so it needs two passes. The first pass only checks the tag.
+            _pass = new GcmPass(_key!.Value, _iv, _associated, tagSize, first: null);
             _pass.TryAddInput(_held.WrittenSpan, output); // can't fail in the first pass
             _held.Clear();
         }
@@ -47,7 +48,7 @@ internal sealed class GcmDecryption(SecretKey key, ReadOnlyMemory<byte>? iv, Rea
     {
         if (_pass is null)
         {
-            return whole(_key!, _held.WrittenSpan, signature, output);
+            return whole(_key!, _held.WrittenSpan, signature, output); // all input is buffered, so one pass is enough
         }
 
         if (!_pass.TryFinish(output))

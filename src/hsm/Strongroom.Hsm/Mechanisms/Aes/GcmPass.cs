@@ -78,7 +78,8 @@ internal sealed class GcmPass(ReadOnlySpan<byte> key, byte[]? iv, byte[] associa
         _key.Dispose();
     }
 
-    // The first pass only stores the piece's digest. The second outputs the plaintext if the piece is unchanged.
+    // The first pass (`first` is null) stores the piece's digest, and decrypts only to compute the tag.
+    // The second pass outputs the plaintext, if the piece is the same as in the first pass.
     private bool ProcessPiece(int length, IBufferWriter<byte> output)
     {
         _cipher ??= new AeadOpenStream(_key.Span, _iv, associated);

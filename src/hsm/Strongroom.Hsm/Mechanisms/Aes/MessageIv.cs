@@ -16,7 +16,7 @@ internal static class MessageIv
     /// <summary>Whether the HSM generates the IV. The field Hash carries the CK_GENERATOR_FUNCTION.</summary>
     public static bool IsGenerated(in MechanismCall call) => call.Hash is not null and not Ckg.NoGenerate;
 
-    /// <summary>Checks the generator (in Hash) and the random bits. The mechanism checks a caller's own IV.</summary>
+    /// <summary>Checks the IV generator in call.Hash, and that a generated IV has enough random bits.</summary>
     public static Outcome Check(in MechanismCall call, int fewestBits = MinBits)
     {
         if (call.Hash is not (Ckg.NoGenerate or Ckg.Generate or Ckg.GenerateRandom)) // Generate: the HSM chooses how
@@ -37,16 +37,17 @@ internal static class MessageIv
         }
 
         ulong bits = (ulong)size * 8;
-        return fixedBits <= bits && bits - fixedBits >= (ulong)fewestBits ? Outcome.Ok : MechanismRefusals.IvTooFixed;
+        bool hasEnoughRandomBits = fixedBits <= bits && bits - fixedBits >= (ulong)fewestBits;
+        return hasEnoughRandomBits ? Outcome.Ok : MechanismRefusals.IvTooFixed;
     }
 
     public static DrawnIv GenerateIfAsked(in MechanismCall call) => IsGenerated(call) ? new DrawnIv(Generate(call)) : DrawnIv.None;
 
-    // Returns the caller's IV, with new random bits after the fixed ones.
+    // Returns an IV that begins with the first bits of the caller's IV, and is otherwise random.
     private static byte[] Generate(in MechanismCall call)
     {
         ReadOnlySpan<byte> given = call.Iv!.Value.Span;
-        int fixedBits = (int)(call.Mgf ?? 0);
+        int fixedBits = (int)(call.Mgf ?? 0); // Mgf carries the number of bits to keep
         var iv = new byte[given.Length];
         RandomSource.Fill(iv);
         given[..(fixedBits / 8)].CopyTo(iv);

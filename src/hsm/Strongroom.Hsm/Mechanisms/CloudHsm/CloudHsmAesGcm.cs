@@ -56,7 +56,8 @@ public sealed class CloudHsmAesGcm() : CipherMechanism(Ckm.CloudhsmAesGcm, "CKM_
     {
         if (use == Use.Decrypt)
         {
-            var copy = call with { Aad = call.Aad.GetValueOrDefault().ToArray() }; // outlives the request's memory
+            // Copy the AAD, because the request's memory is freed before the operation ends.
+            var copy = call with { Aad = call.Aad.GetValueOrDefault().ToArray() };
             var decryptWhole = CreateFinalStep(use, copy, mode);
             return new GcmDecryption((SecretKey)key!, iv: null, copy.Aad!.Value, TagSize(call), decryptWhole);
         }

@@ -24,8 +24,8 @@ public sealed class CloudHsmSp800108CounterKdf() : Sp800108Mechanism(Ckm.Cloudhs
 
     protected override bool FeedsBack => false;
 
-    // AWS's sample derives a key from an AES key with HMAC.
-    protected override bool PrfAcceptsKeyType(bool isCmac, KeyType type) => type == KeyType.Aes || !isCmac;
+    // Unlike in the standard, HMAC also accepts an AES key, because AWS's sample code uses one.
+    protected override bool PrfAcceptsKeyType(bool isCmac, KeyType type) => !isCmac || type == KeyType.Aes;
 
     protected override DerivationPart[] PartsOf(in MechanismCall call)
     {
@@ -35,13 +35,15 @@ public sealed class CloudHsmSp800108CounterKdf() : Sp800108Mechanism(Ckm.Cloudhs
     }
 
     // An empty byte array adds nothing, so it is left out.
-    private static DerivationPart[] InGivenOrder(DerivationPart[] given) =>
-        [.. given.Where(part => part is not { Kind: VendorByteArray, Value: null or { IsEmpty: true } }).Select(ToStandardPart)];
+    private static DerivationPart[] InGivenOrder(DerivationPart[] given) => [.. given.Where(part => !IsEmptyByteArray(part)).Select(ToStandardPart)];
+
+    private static bool IsEmptyByteArray(DerivationPart part) => part is { Kind: VendorByteArray, Value: null or { IsEmpty: true } };
 
     private static DerivationPart[] InFixedOrder(DerivationPart[] given)
     {
         bool hasRepeats = given.Count(part => part.Kind == Label) > 1 || given.Count(part => part.Kind == Context) > 1;
-        if (hasRepeats || given.Any(part => !FixedOrder.Contains(part.Kind)))
+        bool hasUnknownKind = given.Any(part => !FixedOrder.Contains(part.Kind));
+        if (hasRepeats || hasUnknownKind)
         {
             return []; // CheckCall refuses an empty list
         }

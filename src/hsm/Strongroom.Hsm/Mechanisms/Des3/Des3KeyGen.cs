@@ -22,7 +22,7 @@ public sealed class Des3KeyGen() : Mechanism(Ckm.Des3KeyGen, "CKM_DES3_KEY_GEN")
         using var value = SecretBuffer.Random(Size);
         foreach (ref var octet in value.Span)
         {
-            octet ^= (byte)(~BitOperations.PopCount(octet) & 1); // gives each byte odd parity
+            octet ^= (byte)(~BitOperations.PopCount(octet) & 1); // DES needs odd parity: if it is even, flip the last bit
         }
 
         return new SecretKey(KeyType.Des3, value.Move());

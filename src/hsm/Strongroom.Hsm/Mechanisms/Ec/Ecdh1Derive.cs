@@ -15,16 +15,17 @@ public sealed class Ecdh1Derive(ulong number, string name) : Mechanism(number, n
     public override ParameterShape Shape => ParameterShape.Ecdh;
 
     protected override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) =>
-        objectClass == ObjectClass.PrivateKey && type is KeyType.Ec or KeyType.EcMontgomery;
+        objectClass == ObjectClass.PrivateKey && type is (KeyType.Ec or KeyType.EcMontgomery);
 
     protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
     {
-        if (call.Hash != Ckd.Null && HashOfKdf(call.Hash) is null) // Hash carries the KDF
+        bool hasKdf = call.Hash != Ckd.Null; // Hash carries the KDF, and Aad the shared data
+        if (hasKdf && HashOfKdf(call.Hash) is null)
         {
             return MechanismRefusals.KdfUnknown;
         }
 
-        if (call.Hash == Ckd.Null && !call.Aad.GetValueOrDefault().IsEmpty)
+        if (!hasKdf && !call.Aad.GetValueOrDefault().IsEmpty)
         {
             return MechanismRefusals.SharedDataUnused;
         }
@@ -61,7 +62,7 @@ public sealed class Ecdh1Derive(ulong number, string name) : Mechanism(number, n
             return output.Move();
         }
 
-        // 6.3.17: to truncate the secret, remove its first bytes.
+        // Without a KDF, the key is the last bytes of the secret (PKCS#11 3.2, 6.3.17).
         return length <= secret.Length ? SecretBuffer.CopyOf(secret.Span[^length..]) : KeyRefusals.LengthInvalid.On(AttributeType.ValueLen);
     }
 

@@ -24,7 +24,8 @@ public sealed class EcdsaMechanism(ulong number, string name, DigestAlgorithm? d
 
     protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
     {
-        bool isWeakerThanCurve = Hash is { } hash && 8 * hash.Size < Math.Min(key.Bits, 512);
+        int minHashBits = Math.Min(key.Bits, 512); // SHA-512 is enough for P-521
+        bool isWeakerThanCurve = Hash is { } hash && 8 * hash.Size < minHashBits;
         return mode == ClusterMode.Fips && use == Use.Sign && isWeakerThanCurve ? MechanismRefusals.HashShort : Outcome.Ok;
     }
 

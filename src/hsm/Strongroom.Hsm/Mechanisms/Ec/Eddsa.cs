@@ -11,6 +11,7 @@ namespace Strongroom.Hsm.Mechanisms.Ec;
 // one part can be as long as a request. For Ed25519ph, a message in parts can have any length.
 public sealed class Eddsa() : Mechanism(Ckm.Eddsa, "CKM_EDDSA")
 {
+    private const ulong PrehashForm = 1;
     private const ulong DigestForm = 2;
 
     public override MechanismFlags Flags => MechanismFlags.Sign | MechanismFlags.Verify | MechanismFlags.EcPrimeField | MechanismFlags.EcNamedCurve;
@@ -99,11 +100,11 @@ public sealed class Eddsa() : Mechanism(Ckm.Eddsa, "CKM_EDDSA")
     private static Ed25519Form FormOf(in MechanismCall call) =>
         call.Bits switch
         {
-            1 => Ed25519Form.Prehash,
+            PrehashForm => Ed25519Form.Prehash,
             DigestForm => Ed25519Form.Digest,
             _ => Ed25519Form.Context,
         };
 
-    // Whether the call is Ed25519ph or Ed25519ctx (Iv carries the context), and not plain Ed25519.
+    // Whether the call is Ed25519ph or Ed25519ctx. Plain Ed25519 is the Context form with an empty context (in Iv).
     internal static bool IsVariant(in MechanismCall call) => FormOf(call) != Ed25519Form.Context || !call.Iv.GetValueOrDefault().IsEmpty;
 }

@@ -15,7 +15,8 @@ public sealed class HashMlDsa() : MlDsaMechanism(Ckm.HashMlDsa, "CKM_HASH_ML_DSA
             return MechanismRefusals.HashUnknown;
         }
 
-        Outcome baseCheck = base.CheckCall(use, call with { Hash = null }, key, mode); // the base refuses any Hash
+        // Clear Hash, because the base class refuses every parameter that names a hash.
+        Outcome baseCheck = base.CheckCall(use, call with { Hash = null }, key, mode);
         return baseCheck.IsOk ? CheckHash(use, hash, key, mode) : baseCheck;
     }
 

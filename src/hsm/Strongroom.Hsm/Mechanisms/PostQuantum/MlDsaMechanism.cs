@@ -21,7 +21,7 @@ public abstract class MlDsaMechanism(ulong number, string name) : Mechanism(numb
     protected sealed override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) =>
         type == KeyType.MlDsa && objectClass == (use == Use.Sign ? ObjectClass.PrivateKey : ObjectClass.PublicKey);
 
-    // Bits carries the hedge variant (0 to Deterministic), and Iv the context.
+    // Bits carries the CK_HEDGE_TYPE, whose highest value is Deterministic. Iv carries the context.
     protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode) =>
         call.Bits is > Deterministic || call.Iv.GetValueOrDefault().Length > MlDsaParameterSet.LongestContext || call.Hash is not null
             ? MechanismRefusals.ParameterShape
@@ -40,8 +40,12 @@ public abstract class MlDsaMechanism(ulong number, string name) : Mechanism(numb
     protected static bool IsDeterministic(in MechanismCall call) => call.Bits == Deterministic;
 
     /// <summary>In FIPS mode, refuses to sign a hash that is weaker than the key's parameter set.</summary>
-    protected static Outcome CheckHash(Use use, DigestAlgorithm hash, KeyMaterial key, ClusterMode mode) =>
-        mode == ClusterMode.Fips && use == Use.Sign && hash.Size < ParameterSetOf((PostQuantumKey)key).ShortestHash ? MechanismRefusals.HashShort : Outcome.Ok;
+    protected static Outcome CheckHash(Use use, DigestAlgorithm hash, KeyMaterial key, ClusterMode mode)
+    {
+        bool signsInFipsMode = mode == ClusterMode.Fips && use == Use.Sign;
+        bool isTooShort = signsInFipsMode && hash.Size < ParameterSetOf((PostQuantumKey)key).ShortestHash;
+        return isTooShort ? MechanismRefusals.HashShort : Outcome.Ok;
+    }
 
     protected static Outcome<DrawnIv> SignOrVerifyHash(
         Use use,

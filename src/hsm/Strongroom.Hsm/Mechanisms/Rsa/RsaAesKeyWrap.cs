@@ -29,7 +29,7 @@ public sealed class RsaAesKeyWrap() : Mechanism(Ckm.RsaAesKeyWrap, "CKM_RSA_AES_
         }
 
         // Bits carries the size of the temporary AES key, which must fit into one OAEP block.
-        bool fits = call.Bits is 128 or 192 or 256 && scheme.LongestInput(((RsaKey)key).Size) >= (int)call.Bits.Value / 8;
+        bool fits = call.Bits is (128 or 192 or 256) && scheme.LongestInput(((RsaKey)key).Size) >= (int)call.Bits.Value / 8;
         return fits ? Outcome.Ok : MechanismRefusals.AesKeyBits;
     }
 
@@ -67,7 +67,7 @@ public sealed class RsaAesKeyWrap() : Mechanism(Ckm.RsaAesKeyWrap, "CKM_RSA_AES_
             return MechanismRefusals.UnwrappingFailed;
         }
 
-        return BlockCipher.TryDecrypt(CipherAlgorithm.AesWrapPad, aesKey.Span, default, padding: false, wrapped[key.Size..], output.Span, out var written)
+        return BlockCipher.TryDecrypt(CipherAlgorithm.AesWrapPad, aesKey.Span, iv: default, padding: false, wrapped[key.Size..], output.Span, out var written)
             ? SecretBuffer.CopyOf(output.Span[..written])
             : MechanismRefusals.UnwrappingFailed;
     }

@@ -28,7 +28,7 @@ internal static class RsaCipher
         // Encryption without padding processes a number. So shorter input gets zeros in front.
         Span<byte> zeroPadded = stackalloc byte[scheme.Kind == RsaEncryptionKind.Raw ? key.Size : 0];
         scoped var input = data;
-        if (!zeroPadded.IsEmpty)
+        if (scheme.Kind == RsaEncryptionKind.Raw)
         {
             data.CopyTo(zeroPadded[(zeroPadded.Length - data.Length)..]);
             input = zeroPadded;

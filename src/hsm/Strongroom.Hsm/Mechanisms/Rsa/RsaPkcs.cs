@@ -56,15 +56,15 @@ public sealed class RsaPkcs() : RsaPkcsMechanism(Ckm.RsaPkcs, "CKM_RSA_PKCS")
 
     protected override Outcome<SecretBuffer> UnwrapChecked(in MechanismCall call, KeyMaterial unwrappingKey, ReadOnlySpan<byte> wrapped, KeyTarget target)
     {
-        // The length of the ciphertext is not secret, and the caller knows its own template.
+        // The early refusals reveal nothing: they depend only on the ciphertext's length and the caller's template.
         var key = (RsaKey)unwrappingKey;
         if (wrapped.Length != key.Size)
         {
             return MechanismRefusals.WrappedKeyLength;
         }
 
-        // Against Bleichenbacher's attack, a message whose length does not fit the template is replaced by a
-        // pseudo-random substitute. For a private key any length fits: a substitute later fails as a wrong structure.
+        // To prevent Bleichenbacher's attack, a pseudo-random substitute replaces a message whose length does not fit
+        // the template. For a private key, every length fits. Its substitute is refused later, when it is parsed.
         var maskByLength = new byte[key.Size + 1];
         List<int> lengths = [.. Enumerable.Range(1, RsaEncryption.Pkcs1.LongestInput(key.Size)).Where(FitsTemplate)];
         if (lengths.Count == 0)
@@ -85,14 +85,15 @@ public sealed class RsaPkcs() : RsaPkcsMechanism(Ckm.RsaPkcs, "CKM_RSA_PKCS")
             message.Span[index] = (byte)((message.Span[index] & fitsMask) | (substitute.Span[index] & ~fitsMask));
         }
 
-        return SecretBuffer.CopyOf(message.Span[..((messageLength & fitsMask) | (substituteLength & ~fitsMask))]);
+        int resultLength = (messageLength & fitsMask) | (substituteLength & ~fitsMask);
+        return SecretBuffer.CopyOf(message.Span[..resultLength]);
 
         bool FitsTemplate(int length) =>
-            target.Class != ObjectClass.SecretKey || (SecretKey.IsLengthValid(target.Type, length) && (target.Length ?? length) == length);
+            target.Class != ObjectClass.SecretKey || (SecretKey.IsLengthValid(target.Type, length) && (target.Length is null || target.Length == length));
     }
 
-    // Derives the stand-in for a wrong key, and returns its length. As with a real key, its bytes depend on that length
-    // but on nothing else in the template, and are unrelated for different lengths.
+    // Derives the pseudo-random key that replaces a badly padded one, and returns its length. To look like a real key,
+    // the substitute depends on nothing in the template except the length. Different lengths give unrelated bytes.
     private static int DeriveSubstitute(RsaKey key, ReadOnlySpan<byte> wrapped, List<int> lengths, Span<byte> output)
     {
         using var exponent = key.Evp.ReadNumber("d");

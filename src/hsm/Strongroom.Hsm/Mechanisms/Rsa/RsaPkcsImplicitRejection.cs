@@ -50,11 +50,13 @@ public sealed class RsaPkcsImplicitRejection() : Mechanism(Ckm.SrRsaPkcsImplicit
         }
 
         using var message = SecretBuffer.Allocate(rsa.Size);
-        output.Write(message.Span[..Decrypt(rsa, data, message.Span)]);
+        int length = Decrypt(rsa, data, message.Span);
+        output.Write(message.Span[..length]);
         return DrawnIv.None;
     }
 
-    /// <summary>Writes the message or its substitute, in constant time, and returns its length.</summary>
+    /// <summary>Decrypts in constant time. If the padding is wrong, writes a pseudo-random substitute.</summary>
+    /// <returns>The length of the message or substitute.</returns>
     /// <param name="message">As long as the modulus.</param>
     internal static int Decrypt(RsaKey key, ReadOnlySpan<byte> ciphertext, Span<byte> message)
     {
@@ -96,7 +98,7 @@ public sealed class RsaPkcsImplicitRejection() : Mechanism(Ckm.SrRsaPkcsImplicit
     {
         using var candidates = SecretBuffer.Allocate(LengthCandidates * sizeof(ushort));
         Expand(key, "length"u8, candidates.Span);
-        var mask = (2 << BitOperations.Log2((uint)longest + 1)) - 1;
+        var mask = (2 << BitOperations.Log2((uint)longest + 1)) - 1; // as many one bits as longest + 1 has bits
         var length = 0;
         for (var offset = 0; offset < candidates.Length; offset += sizeof(ushort))
         {
@@ -108,7 +110,7 @@ public sealed class RsaPkcsImplicitRejection() : Mechanism(Ckm.SrRsaPkcsImplicit
         return length;
     }
 
-    // Makes one pass for each bit of the distance, so that neither time nor addresses depend on its value.
+    // Shifts by 1, 2, 4, ... bytes where the distance has that bit. Timing and memory accesses don't reveal it.
     private static void ShiftLeft(Span<byte> bytes, int distance)
     {
         for (var step = 1; step < bytes.Length; step *= 2)

@@ -38,14 +38,15 @@ public sealed class RsaPssMechanism(ulong number, string name, DigestAlgorithm? 
             return MechanismRefusals.HashWeak;
         }
 
-        // RFC 8017 9.1.1 step 3: the encoded message is one bit shorter than the modulus, and has two bytes in addition to hash and salt.
-        var maxSalt = (ulong)((key.Bits - 1 + 7) / 8 - hash.Size - 2);
+        // RFC 8017 9.1.1 step 3: the encoded message contains the hash, the salt and two more bytes.
+        int encodedLength = (key.Bits - 1 + 7) / 8; // one bit shorter than the modulus, rounded up to bytes
+        var maxSalt = (ulong)(encodedLength - hash.Size - 2);
         var isTooLongForFips = mode == ClusterMode.Fips && saltLength > (ulong)hash.Size;
         return saltLength > maxSalt || isTooLongForFips ? MechanismRefusals.SaltLength : Outcome.Ok;
     }
 
     protected override SignatureScheme SchemeOf(in MechanismCall call) =>
-        SignatureScheme.Pss(HashMechanisms.FromMechanism(call.Hash)!, HashMechanisms.FromMgf(call.Mgf)!, (int)call.Bits!.Value);
+        SignatureScheme.Pss(HashMechanisms.FromMechanism(call.Hash)!, HashMechanisms.FromMgf(call.Mgf)!, saltLength: (int)call.Bits!.Value);
 
     protected override (int Min, int Max) InputLengths(in MechanismCall call, AsymmetricKey key)
     {

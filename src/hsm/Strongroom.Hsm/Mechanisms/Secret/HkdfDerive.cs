@@ -21,7 +21,7 @@ public sealed class HkdfDerive(ulong number, string name, bool derivesData = fal
     internal static bool OnlyExtracts(in MechanismCall call) => MechanismCatalog.Find(call.Number) is HkdfDerive && StepsOf(call) == HkdfSteps.Extract;
 
     protected override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) =>
-        objectClass == ObjectClass.SecretKey && type is KeyType.GenericSecret or KeyType.Hkdf;
+        objectClass == ObjectClass.SecretKey && type is (KeyType.GenericSecret or KeyType.Hkdf);
 
     protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
     {
@@ -30,14 +30,15 @@ public sealed class HkdfDerive(ulong number, string name, bool derivesData = fal
             return MechanismRefusals.HashUnknown;
         }
 
-        if (call.Bits is not (1 or 2 or 3)) // extract, expand, or both
+        if (call.Bits is not (1 or 2 or 3)) // Bits carries the steps: 1 is extract, 2 is expand, 3 is both
         {
             return MechanismRefusals.HkdfSteps;
         }
 
-        // Mgf carries the salt type.
-        bool hasSaltKey = call.Mgf is Ckf.HkdfSaltKey && call.OtherKey is SecretKey { Type: KeyType.GenericSecret or KeyType.Hkdf };
-        return hasSaltKey || call.Mgf is Ckf.HkdfSaltNull or Ckf.HkdfSaltData ? Outcome.Ok : MechanismRefusals.HkdfSalt;
+        var saltType = call.Mgf;
+        bool hasValidSaltKey = saltType is Ckf.HkdfSaltKey && call.OtherKey is SecretKey { Type: KeyType.GenericSecret or KeyType.Hkdf };
+        bool needsNoSaltKey = saltType is Ckf.HkdfSaltNull or Ckf.HkdfSaltData;
+        return hasValidSaltKey || needsNoSaltKey ? Outcome.Ok : MechanismRefusals.HkdfSalt;
     }
 
     // Mgf carries the salt type, and Length the handle of the salt key.

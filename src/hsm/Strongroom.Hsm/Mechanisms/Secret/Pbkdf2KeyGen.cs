@@ -33,8 +33,9 @@ public sealed class Pbkdf2KeyGen() : Mechanism(Ckm.Pkcs5Pbkd2, "CKM_PKCS5_PBKD2"
             return MechanismRefusals.Pbkdf2Function;
         }
 
-        bool isWeak = call.Bits < MinApprovedIterations || salt.Length < MinApprovedSalt; // Bits: the iterations
-        if (call.Bits is not (>= 1 and <= MaxIterations) || (isFips && isWeak))
+        var iterations = call.Bits;
+        bool isWeak = iterations < MinApprovedIterations || salt.Length < MinApprovedSalt;
+        if (iterations is not (>= 1 and <= MaxIterations) || (isFips && isWeak))
         {
             return MechanismRefusals.Pbkdf2Weak;
         }
@@ -60,7 +61,7 @@ public sealed class Pbkdf2KeyGen() : Mechanism(Ckm.Pkcs5Pbkd2, "CKM_PKCS5_PBKD2"
         var password = call.Aad.GetValueOrDefault().Span;
         return isFips && length.Value < MinApprovedLength
             ? KeyRefusals.LengthInvalid.On(AttributeType.ValueLen)
-            : new SecretKey(type, Pbkdf2.DeriveKey(hash, password, salt, call.Bits.Value, length.Value));
+            : new SecretKey(type, Pbkdf2.DeriveKey(hash, password, salt, iterations.Value, length.Value));
     }
 
     // Maps the numbers of CKP_PKCS5_PBKD2_HMAC_SHA1 and so on. Null if the function is not supported.

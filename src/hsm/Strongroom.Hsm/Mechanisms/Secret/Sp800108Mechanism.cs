@@ -28,14 +28,14 @@ public abstract class Sp800108Mechanism(ulong number, string name) : Mechanism(n
     /// <summary>Whether the iteration variable is the previous block instead of the counter.</summary>
     protected abstract bool FeedsBack { get; }
 
-    /// <summary>Whether the function can be used with the key's type: HMAC needs generic secrets, AES-CMAC needs AES keys.</summary>
+    /// <summary>Whether the PRF accepts the key type. AES-CMAC needs an AES key, and HMAC a generic secret.</summary>
     protected virtual bool PrfAcceptsKeyType(bool isCmac, KeyType type) => isCmac == (type == KeyType.Aes);
 
-    /// <summary>Returns the PRF's inputs in order, with the standard's types. They are checked afterwards.</summary>
+    /// <summary>Returns the PRF's inputs in order, as standard PKCS#11 types. The caller validates them.</summary>
     protected virtual DerivationPart[] PartsOf(in MechanismCall call) => call.Parts ?? [];
 
     protected sealed override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) =>
-        objectClass == ObjectClass.SecretKey && type is KeyType.GenericSecret or KeyType.Aes;
+        objectClass == ObjectClass.SecretKey && type is (KeyType.GenericSecret or KeyType.Aes);
 
     protected sealed override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
     {
@@ -65,8 +65,8 @@ public abstract class Sp800108Mechanism(ulong number, string name) : Mechanism(n
         var blocks = (length + blockSize - 1) / blockSize;
         var parts = PartsOf(call);
 
-        // If a number were too large for its field, two derivations would have the same input, and one derived key would be the beginning
-        // of the other.
+        // Every number must fit its field. Otherwise two derivations could have the same input, and one derived key
+        // would be the beginning of the other.
         ulong LengthBits(DerivationPart part) => DerivedLengthInBits(part, length, blocks * blockSize);
         ulong LargestValue(DerivationPart part) => part.Kind == DerivedLength ? LengthBits(part) : (ulong)blocks;
         if (!Array.TrueForAll(parts, part => FitsWidth(part, LargestValue(part))))
@@ -106,7 +106,8 @@ public abstract class Sp800108Mechanism(ulong number, string name) : Mechanism(n
     private static ulong DerivedLengthInBits(DerivationPart part, int keyBytes, int allBlocksBytes) =>
         8UL * (ulong)(part.Method == SumOfKeys ? keyBytes : allBlocksBytes);
 
-    // Whether a number fits the part's width. Width 0 is the previous block in feedback mode, which holds no number.
+    // Whether a number fits the part's width. Parts that hold no number always pass: byte arrays, and the iteration
+    // variable of feedback mode, whose width is 0.
     private static bool FitsWidth(DerivationPart part, ulong value) =>
         part.Kind == ByteArray || part.WidthInBits is 0 or >= 64 || value >> (int)part.WidthInBits == 0;
 
@@ -129,7 +130,7 @@ public abstract class Sp800108Mechanism(ulong number, string name) : Mechanism(n
             ByteArray => part.Value is { Length: > 0 },
             IterationVariable when FeedsBack => part.WidthInBits == 0,
             IterationVariable or Counter => part.WidthInBits is 8 or 16 or 24 or 32,
-            DerivedLength => part.WidthInBits is 8 or 16 or 24 or 32 or 40 or 48 or 56 or 64 && part.Method is SumOfKeys or SumOfSegments,
+            DerivedLength => part.WidthInBits is (8 or 16 or 24 or 32 or 40 or 48 or 56 or 64) && part.Method is (SumOfKeys or SumOfSegments),
             _ => false,
         };
 }
