@@ -110,7 +110,7 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
     public static CloudHsmService OpenUnserved(Layout layout, TimeProvider time, ILogger log) =>
         Open(ApiFile.Open(layout), layout, Ownership.Nobody, EndpointRecord.DefaultRegion, time, log);
 
-    /// <summary>Runs the operations' pending work, also that of an earlier process, and makes backups.</summary>
+    /// <summary>Makes backups, and runs queued work, including the work that an earlier process has left.</summary>
     /// <param name="stop">Stops the work. The next process repeats interrupted steps.</param>
     public Task RunAsync(CancellationToken stop) => _work.RunAsync(ListDueSteps, stop);
 
@@ -188,7 +188,7 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
     /// <summary>Does everything that is due now.</summary>
     internal Task SettleAsync(CancellationToken cancel) => _work.SettleAsync(ListDueSteps, cancel);
 
-    // An empty change commits the settings that only this machine has, so that the other machines get them.
+    // Shares this machine's settings with the other machines. ChangeSettings does that even if nothing changes.
     private Func<CancellationToken, Task>? CreateShareStep(string cluster) => _ => Task.FromResult(_records.ChangeSettings(cluster, unchanged => unchanged));
 
     private IEnumerable<BackgroundWork.Step> ListDueSteps()
@@ -196,13 +196,13 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
         _passed.Look();
         _watch.FollowDeployment();
         _backupSteps.ImportFoundBackups();
-        var unshared = _records.FollowSettings();
+        var unsharedClusters = _records.FollowSettings();
         var record = _records.Current;
         return record
             .Clusters.Select(cluster => (Subject: cluster.Cluster, Run: _clusterSteps.FindNextStep(cluster)))
             .Concat(record.Backups.Select(backup => (Subject: backup.Backup, Run: _backupSteps.FindNextStep(backup))))
             .Concat(_files.StoredRegions.Select(region => (Subject: region, Run: _regionSteps.FindNextStep(region))))
-            .Concat(unshared.Select(cluster => (Subject: $"the settings of {cluster}", Run: CreateShareStep(cluster))))
+            .Concat(unsharedClusters.Select(cluster => (Subject: $"the settings of {cluster}", Run: CreateShareStep(cluster))))
             .Where(step => step.Run is not null)
             .Select(step => new BackgroundWork.Step(step.Subject, step.Run!));
     }

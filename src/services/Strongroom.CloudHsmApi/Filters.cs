@@ -7,7 +7,7 @@ internal sealed class Filters(Dictionary<string, HashSet<string>> values)
     public static Filters Read(JsonObject input, params string[] supportedNames)
     {
         var given = input["Filters"]?.AsObject() ?? [];
-        if (given.FirstOrDefault(filter => !supportedNames.Contains(filter.Key)).Key is { } unknown)
+        if (given.Select(filter => filter.Key).Except(supportedNames).FirstOrDefault() is { } unknown)
         {
             throw Refusal.Invalid($"Invalid filter: {unknown}. The filters are {string.Join(", ", supportedNames)}.");
         }
@@ -15,5 +15,6 @@ internal sealed class Filters(Dictionary<string, HashSet<string>> values)
         return new Filters(given.ToDictionary(filter => filter.Key, filter => given.Texts(filter.Key).ToHashSet(StringComparer.OrdinalIgnoreCase)));
     }
 
+    /// <summary>A filter that the request does not have matches every value.</summary>
     public bool Matches(string filter, string? value) => !values.TryGetValue(filter, out var wanted) || (value is not null && wanted.Contains(value));
 }

@@ -13,7 +13,8 @@ public sealed class KmipBatch : IDisposable
     private string? _placeholder;
     private int _searched;
 
-    /// <summary>Counts an object that Locate examines, and throws above the limit. Always true, for LINQ.</summary>
+    /// <summary>Counts an object that Locate examines. Throws above the limit.</summary>
+    /// <returns>Always true, so that it can be a filter in a LINQ query.</returns>
     public bool CountSearched(CancellationToken cancel)
     {
         cancel.ThrowIfCancellationRequested();
@@ -42,7 +43,8 @@ public sealed class KmipBatch : IDisposable
             ? _placeholder ?? throw Refusals.Of(Reason.ItemNotFound, "The request names no object, and no earlier item of its batch returned exactly one.")
             : id.Expect(ItemType.TextString).Text;
 
-    /// <summary>Updates the ID Placeholder. A failure (null) clears it, so later items use no older object.</summary>
+    /// <summary>Updates KMIP's ID Placeholder: the object that later items use if they name none.</summary>
+    /// <param name="response">Null if the operation failed. Later items must not use an older object then.</param>
     internal void UpdateIdPlaceholder(Operation operation, Ttlv? response)
     {
         var createsKey = operation is Operation.Create or Operation.CreateKeyPair or Operation.ReKey;

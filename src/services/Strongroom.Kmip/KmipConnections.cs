@@ -59,7 +59,7 @@ internal sealed class KmipConnections(
         using var handshake = _load.Handshakes!.Admit(OpenConnections.EndReading(socket), address)!;
         try
         {
-            // Databases keep idle connections for days, so only TCP ends those of dead clients.
+            // There is no idle timeout, because databases stay idle for days. TCP keep-alive detects dead clients.
             socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
             socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 60);
             socket.NoDelay = true;
@@ -134,8 +134,8 @@ internal sealed class KmipConnections(
         await connection.CloseAsync(deadline.Token);
     }
 
-    // Waits for one message, without a time limit for its first byte, and answers it. Returns false if no further
-    // message can be read: the connection was replaced, or an invalid head hides where the message ends.
+    // Reads and answers one message. The wait for its first byte has no time limit.
+    // Returns false if the connection must end: a newer one has displaced it, or the message's size is invalid.
     private async Task<bool> AnswerAsync(TlsConnection connection, OpenConnections.Connection admitted, KmipPeer peer, CancellationTokenSource deadline)
     {
         var head = new byte[TtlvCodec.HeadSize];
@@ -173,7 +173,7 @@ internal sealed class KmipConnections(
         }
     }
 
-    // Strangers must not fill the disk, so the metrics have every refusal, but the log has only one a second.
+    // The metrics count every refusal. The log gets only one a second, so that strangers can't fill the disk.
     private void ReportRefusal(string address, string cause)
     {
         var call = new ServedCall("kmip")
@@ -183,7 +183,7 @@ internal sealed class KmipConnections(
             Origin = new(address, IsSecure: true, Region: ""),
         };
         calls.Count(call, isOwnFault: false);
-        _ = Calls?.WriteAsync(call); // It throws nothing for a refused call.
+        _ = Calls?.WriteAsync(call); // Not awaited. For a refused call, it never throws.
         if (_refusals.TryPass())
         {
             log.Refused(address, cause);

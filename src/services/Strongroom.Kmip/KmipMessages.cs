@@ -22,6 +22,7 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
         var room = header.MaxSize - TtlvCodec.SizeOf(CreateResponse(header, []));
         foreach (var item in header.Items)
         {
+            // The operation and payload are placeholders until AnswerAsync reads them from the item.
             var request = new KmipRequest(Operation.Unknown, header.Version, Ttlv.Of(RequestPayload), peer, batch, room) { Fault = header.Fault };
             var (answer, hasSucceeded) = await AnswerAsync(item, request, cancel);
             answers.Add(answer);
@@ -35,7 +36,7 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
         return TtlvCodec.WriteSecret(CreateResponse(header, answers));
     }
 
-    // Never throws a refusal. It returns it as Fault, with as much of the header as was read, for the response.
+    // If the message is invalid, returns the refusal in Fault, with the fields that were read until then.
     private static Header ReadHeader(ReadOnlyMemory<byte> bytes)
     {
         // A response needs a version and an item. Until they are read, assume the oldest version and one empty item.
@@ -52,7 +53,8 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
             header = header with { Version = version };
             message.Only(RequestHeader, BatchItem);
 
-            // The certificate is the identity, so Authentication grants nothing. The other fields only permit something, or describe the client.
+            // The field Authentication is ignored, because the certificate identifies the client. The other unread
+            // fields only permit something, or describe the client.
             fields.Only(
                 ProtocolVersion,
                 MaximumResponseSize,
@@ -87,7 +89,8 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
         }
     }
 
-    // Reads the option Continue, Stop or Undo. Undo counts as Stop if the batch only reads. Otherwise Choice throws.
+    // The option is Continue, Stop or Undo. Undo is not supported, so Choice throws for it.
+    // But if the batch only reads, there is nothing to undo, and Undo means Stop.
     private static bool ContinuesAfterError(Ttlv fields, Ttlv[] items)
     {
         var asksForUndo = fields.Find(BatchErrorContinuationOption, ItemType.Enumeration)?.Number == Undo;
@@ -131,7 +134,8 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
         Ttlv[] echoed = [.. item.All(KmipTag.Operation).Take(1), .. item.All(UniqueBatchItemId).Take(1)];
         Ttlv Answer(int status, params Ttlv[] rest) => Ttlv.Of(BatchItem, [.. echoed, Ttlv.Of(ResultStatus, ItemType.Enumeration, status), .. rest]);
 
-        request = ReadItem(item, request with { Room = request.Room - TtlvCodec.SizeOf(Answer(Success)) });
+        var roomForPayload = request.Room - TtlvCodec.SizeOf(Answer(Success));
+        request = ReadItem(item, request with { Room = roomForPayload });
         var call = new ServedCall("kmip") { Operation = request.Operation == Operation.Unknown ? ServedCall.Unknown : request.Operation.ToString() };
         try
         {

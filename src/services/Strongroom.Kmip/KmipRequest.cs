@@ -15,7 +15,7 @@ public sealed record KmipRequest(Operation Operation, int Version, Ttlv Payload,
     /// <summary>The object that the request names, or else that of the batch's previous item.</summary>
     public string Id => Batch.ResolveId(Payload.Find(KmipTag.UniqueIdentifier, Version < 20 ? ItemType.TextString : null));
 
-    /// <summary>Refuses what can't succeed. A change does not begin if its response might not fit.</summary>
+    /// <summary>Refuses an invalid request, and a change whose response might exceed the size limit.</summary>
     public void Check()
     {
         if (Fault is not null)

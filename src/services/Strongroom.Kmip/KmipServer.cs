@@ -37,8 +37,11 @@ public sealed class KmipServer(DeploymentRecords records, Func<IPEndPoint?> addr
         };
 
     /// <summary>Serves until it is told to stop. Its own failures don't end it.</summary>
-    public Task RunAsync(CancellationToken stop) =>
-        LastingServer.RunAsync("KMIP clients", cancel => address() is { } listens ? ServeAsync(listens, cancel) : Task.FromResult(false), log, stop, State);
+    public Task RunAsync(CancellationToken stop)
+    {
+        Task<bool> ServeIfEnabledAsync(CancellationToken cancel) => address() is { } endPoint ? ServeAsync(endPoint, cancel) : Task.FromResult(false);
+        return LastingServer.RunAsync("KMIP clients", ServeIfEnabledAsync, log, stop, State);
+    }
 
     private async Task<bool> ServeAsync(IPEndPoint listens, CancellationToken stop)
     {
@@ -46,9 +49,10 @@ public sealed class KmipServer(DeploymentRecords records, Func<IPEndPoint?> addr
         var folder = records.Folder;
         var certificate = new ServedCertificate(Path.Combine(folder, "server.crt"), Path.Combine(folder, "server.key"), log);
         _ = certificate.Current; // Fails now if the files can't be used.
-        var rsa = Path.Combine(folder, RsaFile);
+        var rsaFile = Path.Combine(folder, RsaFile);
         Users = new UserCalls(identities, kms, time);
-        var connections = new KmipConnections(certificate, new(rsa, rsa, log), kms, new KmipMessages(kms, Users, calls, time), calls, log)
+        var rsaCertificate = new ServedCertificate(certificate: rsaFile, key: rsaFile, log);
+        var connections = new KmipConnections(certificate, rsaCertificate, kms, new KmipMessages(kms, Users, calls, time), calls, log)
         {
             Calls = Calls,
             Proxies = new(identities.Records, log),

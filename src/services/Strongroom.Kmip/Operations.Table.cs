@@ -84,7 +84,8 @@ public static class Operations
         {
             var isMaskList = field.Tag == ProtectionStorageMasks || MasksOfPair.Contains(field.Tag);
             var masks = isMaskList ? field.Only(ProtectionStorageMask).Items : [];
-            if (masks is not [] && masks.All(mask => (mask.Expect(ItemType.Integer).Number & InSoftware) == 0))
+            var allowsSoftware = masks.Any(mask => (mask.Expect(ItemType.Integer).Number & InSoftware) != 0);
+            if (masks is not [] && !allowsSoftware)
             {
                 throw Refusals.Of(Reason.FeatureNotSupported, "The only Protection Storage Mask is Software, because objects are decrypted outside the HSMs.");
             }

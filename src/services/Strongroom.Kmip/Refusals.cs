@@ -12,7 +12,8 @@ public static class Refusals
 
     public static string Shorten(string text) => text.Length <= MaxLength ? text : string.Concat(text.EnumerateRunes().Take(MaxLength / 2)) + "...";
 
-    /// <summary>Turns an unexpected failure into an error. So it is logged, and the client still gets the responses to the earlier items of its batch.</summary>
+    /// <summary>Turns an unexpected exception into a KMIP error, which is logged.</summary>
+    /// <remarks>The client then still gets the responses to the earlier items of its batch.</remarks>
     public static async Task<Ttlv> GuardAsync(Func<Task<Ttlv>> operation)
     {
         try
@@ -42,7 +43,7 @@ public static class Refusals
         };
     }
 
-    // Maps an error of the KMS. Never to Item Not Found, because a database would then create a new master key.
+    // Never returns Item Not Found, because a database would react by creating a new master key.
     private static Reason ReasonOfKmsError(string code) =>
         code is "AccessDeniedException" or "DisabledException" or "KMSInvalidStateException" ? Reason.PermissionDenied : Reason.GeneralFailure;
 }

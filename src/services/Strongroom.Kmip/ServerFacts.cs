@@ -11,7 +11,7 @@ public static class ServerFacts
     private const int AskCapabilities = 0xB;
     private const int LastQueryFunction = 0xE;
 
-    /// <summary>Answers Query. Query functions that are not handled here ask for lists, which are empty.</summary>
+    /// <summary>Answers Query. All other query functions ask for lists that are empty on this server.</summary>
     public static IEnumerable<Ttlv?> Query(Ttlv request, int version)
     {
         if (request.Items.FirstOrDefault(item => item.Expect(ItemType.Enumeration).Number is < 1 or > LastQueryFunction) is { } unknown)
@@ -37,7 +37,7 @@ public static class ServerFacts
             .. IfAsked(AskCapabilities, Ttlv.Of(CapabilityInformation, IfAsked(AskCapabilities, capabilities))),
         ];
 
-        // Also drops the answers that the client's version lacks.
+        // Returns the answers if the client asked the question, but only those that its KMIP version defines.
         IEnumerable<Ttlv> IfAsked(int question, params IEnumerable<Ttlv> answers) =>
             answers.Where(answer => asked.Contains(question) && Versions.HasTag(version, answer.Tag));
     }

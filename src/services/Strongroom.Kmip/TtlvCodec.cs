@@ -28,7 +28,7 @@ public static class TtlvCodec
     /// <exception cref="AwsException">The bytes are not exactly one item, or exceed a limit.</exception>
     public static Ttlv Read(ReadOnlyMemory<byte> bytes) => ReadWhole(bytes, MaxSize, MaxItems);
 
-    /// <summary>Has higher limits than a request, because Locate returns all objects at once before KMIP 1.3.</summary>
+    /// <summary>Allows more than for a request: before KMIP 1.3, Locate returns all objects at once.</summary>
     /// <exception cref="AwsException">The bytes are not exactly one item, or exceed a limit.</exception>
     public static Ttlv ReadResponse(ReadOnlyMemory<byte> bytes) => ReadWhole(bytes, MaxResponseSize, maxItems: MaxResponseSize / HeadSize);
 
@@ -111,7 +111,7 @@ public static class TtlvCodec
         return zeroedBuffer;
     }
 
-    // Writes into a zeroed buffer and returns the padded size. A 4-byte value goes into the first half of 8 bytes.
+    // Writes into a zeroed buffer and returns the padded size. An item has either bytes, a number or fields.
     private static int WriteInto(Ttlv item, Span<byte> destination)
     {
         var value = destination[HeadSize..];
@@ -119,6 +119,7 @@ public static class TtlvCodec
         item.Bytes.Span.CopyTo(value);
         if (FixedLength(item.Type) is not null)
         {
+            // A 4-byte value goes into the first half of 8 bytes. The second half is padding.
             WriteInt64BigEndian(value, length == 4 ? item.Number << 32 : item.Number);
         }
 

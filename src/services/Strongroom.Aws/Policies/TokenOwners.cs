@@ -110,13 +110,14 @@ internal static class TokenOwners
         }
 
         var claim = condition.Key[(issuer.Length + 1)..];
-        var isPublic = PublicIssuers.Contains(issuer.TrimEnd('/'), StringComparer.OrdinalIgnoreCase);
+        var isMainPublicIssuer = PublicIssuers.Contains(issuer.TrimEnd('/'), StringComparer.OrdinalIgnoreCase);
 
         // A pattern without wildcards and variables admits only one value, so it needs no check.
-        var beginnings = condition.RequiredPatterns.Select(pattern => pattern.Split('*', '?', '$')).Where(parts => parts.Length > 1).Select(parts => parts[0]);
+        var splitAtWildcards = condition.RequiredPatterns.Select(pattern => pattern.Split('*', '?', '$'));
+        var beginnings = splitAtWildcards.Where(parts => parts.Length > 1).Select(parts => parts[0]);
         if (claim.Equals("sub", StringComparison.OrdinalIgnoreCase))
         {
-            return beginnings.All(beginning => HasOwner(beginning, isPublic));
+            return beginnings.All(beginning => HasOwner(beginning, isMainPublicIssuer));
         }
 
         // Every token has a subject, but the other claims can be missing.
@@ -125,7 +126,7 @@ internal static class TokenOwners
             return false;
         }
 
-        var isPrivate = !isPublic && !OtherPublicIssuers.Contains(issuer.TrimEnd('/'), StringComparer.OrdinalIgnoreCase);
+        var isPrivate = !isMainPublicIssuer && !OtherPublicIssuers.Contains(issuer.TrimEnd('/'), StringComparer.OrdinalIgnoreCase);
         return OwnerClaims.Contains(claim, StringComparer.OrdinalIgnoreCase)
             ? beginnings.All(HasWholeName)
             : isPrivate && beginnings.All(beginning => beginning is not "");
@@ -144,6 +145,6 @@ internal static class TokenOwners
         return !isPublicIssuer && !Labels.Any(label => label.StartsWith(beginning, StringComparison.Ordinal));
     }
 
-    // Whether a separator ends the name. Anybody can register acme-2, which the pattern acme* would admit.
+    // Whether a separator follows the owner's name. Without one, acme* admits acme-2, which anybody can register.
     private static bool HasWholeName(string beginning) => beginning.AsSpan().IndexOfAny("/@:") > 0;
 }

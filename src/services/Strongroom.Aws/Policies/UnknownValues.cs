@@ -46,11 +46,12 @@ internal static class UnknownValues
         let resourceTexts = isResourceKnown ? [] : new[] { $"the key {verb} {string.Join(" or ", statement.Resources)}" }
         select $"{(statement.IsDenial ? "not if" : "if")} {string.Join(" and ", conditionTexts.Concat(resourceTexts))}";
 
-    // Whether to keep a statement that depends on unknown values: a Deny in the worst case, an Allow in the best.
+    // Whether to keep a statement that depends on unknown values. The worst case keeps a Deny, unless the outlook
+    // ignores such denials. The best case keeps an Allow.
     private static bool KeepsUndecided(Statement statement, Outlook outlook) =>
         statement.IsDenial ? outlook is { IsWorst: true, IgnoresOpenDenials: false } : !outlook.IsWorst;
 
-    // Describes the known values that a condition compares with unknown ones, such as a tag of the key.
+    // A condition can compare an unknown value with a known one, such as a tag of the key. Describes the known ones.
     private static string DescribeKnownValues(Condition condition, Outlook outlook, PolicyRequest request) =>
         string.Concat(
             from key in condition.Keys.Distinct()
@@ -61,9 +62,10 @@ internal static class UnknownValues
     // Drops the conditions and resources that depend on unknown values. Returns the same object if there are none.
     private static Statement WithoutUnknown(Statement statement, Outlook outlook)
     {
-        var conditions = Array.FindAll(statement.Conditions, condition => condition.Keys.All(key => IsKnown(key, outlook)));
+        bool AreKnown(IEnumerable<string> keys) => keys.All(key => IsKnown(key, outlook));
+        var conditions = Array.FindAll(statement.Conditions, condition => AreKnown(condition.Keys));
         var isResourceDecidable =
-            (outlook.Known.HasFlag(Known.Arn) && statement.Resources.SelectMany(Wildcards.VariablesOf).All(key => IsKnown(key, outlook)))
+            (outlook.Known.HasFlag(Known.Arn) && AreKnown(statement.Resources.SelectMany(Wildcards.VariablesOf)))
             || (!statement.ExceptResources && statement.Resources.Contains("*"));
         if (!isResourceDecidable)
         {
@@ -76,7 +78,7 @@ internal static class UnknownValues
 
     private static bool IsKnown(string key, Outlook outlook)
     {
-        // Such a forecast covers all calls of a user. MFA is then unknown: only temporary credentials have this key.
+        // Across all calls of a user, the MFA key is unknown, because only calls with temporary credentials have it.
         var coversAllCalls = outlook.Action is not null || outlook.IsForAllActions;
         if (coversAllCalls && key.Equals("aws:MultiFactorAuthPresent", StringComparison.OrdinalIgnoreCase))
         {
@@ -89,7 +91,8 @@ internal static class UnknownValues
         }
 
         // A key that the action never has is known to be missing.
-        return IsKnown(key, outlook.Known) || (outlook.Action is { } action && PolicyAction.All.GetValueOrDefault(action)?.CanHave(key) == false);
+        bool IsNeverSet() => outlook.Action is { } action && PolicyAction.All.GetValueOrDefault(action)?.CanHave(key) == false;
+        return IsKnown(key, outlook.Known) || IsNeverSet();
     }
 
     // Whether the value of a condition key follows from the parts of the request that are known.

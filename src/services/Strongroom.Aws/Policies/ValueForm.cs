@@ -23,7 +23,7 @@ internal static class ValueForm
                 for (var at = 0; at < form.Length; at++)
                 {
                     var accepts = (hasWildcards && letter == '?') || Accepts(form[at], letter, ignoreCase);
-                    var after = MatchesManyLetters(form[at]) ? at : at + 1; // A run can take more letters.
+                    var after = MatchesManyLetters(form[at]) ? at : at + 1; // A wildcard stays, to match more letters.
                     next[after] |= reached[at] && accepts;
                 }
 
@@ -38,7 +38,7 @@ internal static class ValueForm
     }
 
     // Marks the form's positions that are reachable without reading a letter, because *, !, ^ and ~ can match nothing.
-    // With skipsAll, the text has a * or a variable here, so all later positions are reachable.
+    // Set skipsAll if the compared text has a * or a variable at this point. All later positions are then reachable.
     private static void MarkSkippablePositions(string form, bool[] reached, bool skipsAll)
     {
         for (var at = 0; at < form.Length; at++)
@@ -49,7 +49,7 @@ internal static class ValueForm
 
     private static bool MatchesManyLetters(char sign) => sign is '*' or '!' or '^' or '~';
 
-    // Whether a sign of a form accepts a letter. A sign without a special meaning accepts only itself.
+    // Whether a character of a form (`sign`) matches a character of a value. Some signs are character classes.
     private static bool Accepts(char sign, char letter, bool ignoreCase) =>
         sign switch
         {

@@ -8,7 +8,7 @@ internal static class WebTrust
     private const string ProviderPrefix = "oidc-provider/";
 
     /// <summary>Checks a new trust policy. Public issuers sign tokens for all their customers, so each Allow must name a token's owner.</summary>
-    /// <exception cref="PolicyException">A statement does not do so, denies nothing, or names something other than a provider.</exception>
+    /// <exception cref="PolicyException">An Allow names no owner, a Deny has no effect, or a provider is invalid.</exception>
     public static ResourcePolicy ValidateNewPolicy(ResourcePolicy trust)
     {
         foreach (var (at, statement) in trust.Statements.Index())
@@ -28,11 +28,8 @@ internal static class WebTrust
 
             foreach (var issuer in statement.Principals!.Federated.Select(IssuerOf))
             {
-                if (
-                    !statement.IsDenial
-                    && statement.CoversAction(Action)
-                    && !statement.Conditions.Any(condition => TokenOwners.AdmitsOnlyOneOwner(condition, issuer))
-                )
+                bool NamesOwner(Condition condition) => TokenOwners.AdmitsOnlyOneOwner(condition, issuer);
+                if (!statement.IsDenial && statement.CoversAction(Action) && !statement.Conditions.Any(NamesOwner))
                 {
                     throw new PolicyException(
                         $"It would admit too many tokens of {issuer}. Add a condition StringEquals or StringLike on {issuer}:sub, "
@@ -74,7 +71,7 @@ internal static class WebTrust
     private static bool CoversProvider(Statement statement, string providerArn) =>
         statement.Principals!.Federated.Contains(providerArn) || (statement.IsDenial && statement.Principals.Names.Contains("*"));
 
-    // Whether the principals of a Deny ever call its actions. A Deny that matters only in AWS is accepted too.
+    // Whether the principals of a Deny ever call its actions. Also true if the Deny would have an effect only in AWS.
     private static bool CanApply(Statement denial)
     {
         var names = denial.Principals!.Names;
@@ -86,18 +83,18 @@ internal static class WebTrust
             || ((providers is not [] || names.Contains("*")) && denial.CoversAction(Action));
     }
 
-    // Finds a condition key that begins with an unknown issuer, probably mistyped. No token has a value for it.
-    // That is dangerous if a Deny then never applies, or if an Allow applies anyway.
+    // Finds a condition key that begins with an unknown issuer, probably a typo. No token has a value for that key.
     private static string? FindForeignClaim(Statement statement, ResourcePolicy trust)
     {
         var namesOnlyProviders = statement.Principals is { Names: [], Federated: not [] };
         bool TrustsOnlyProviders() => !trust.Principals.Any() && trust.Providers.Any();
         var isForTokens = namesOnlyProviders || (statement.Principals!.Names is ["*"] && TrustsOnlyProviders());
         string[] prefixes = ["aws", "sts", "iam", .. trust.Providers.Select(IssuerOf)];
-        return statement
-            .Conditions.Where(condition => isForTokens && condition.NeedsValue == statement.IsDenial)
-            .Select(condition => condition.Key)
-            .FirstOrDefault(key => !prefixes.Any(prefix => key.StartsWith($"{prefix}:", StringComparison.OrdinalIgnoreCase)));
+        bool HasKnownPrefix(string key) => prefixes.Any(prefix => key.StartsWith($"{prefix}:", StringComparison.OrdinalIgnoreCase));
+
+        // A missing value is dangerous if a Deny needs it and so never applies, or if an Allow applies without it.
+        var dangerous = statement.Conditions.Where(condition => condition.NeedsValue == statement.IsDenial);
+        return isForTokens ? dangerous.Select(condition => condition.Key).FirstOrDefault(key => !HasKnownPrefix(key)) : null;
     }
 
     private static string IssuerOf(string arn) =>

@@ -103,8 +103,8 @@ internal static partial class Wildcards
         return afterComma is ['\'', .. var unquoted, '\''] ? (variable[..comma].Trim(), unquoted) : (variable, null);
     }
 
-    // After a mismatch, only the last * is extended by one character. So the time is at most proportional to the length of the pattern
-    // times that of the text. If isLiteral is empty, every * and ? is a wildcard.
+    // After a mismatch, only the last * takes one more character. So the time is O(pattern length × text length).
+    // If isLiteral is empty, every * and ? is a wildcard.
     private static bool Match(ReadOnlySpan<char> pattern, ReadOnlySpan<bool> isLiteral, string text, bool ignoreCase)
     {
         var inPattern = 0;

@@ -155,7 +155,7 @@ public sealed class DeploymentRecords(string folder)
         using var held = _file.Lock();
         lock (_lock)
         {
-            _ = Machine; // Throws if the key can't be read. A new file would not help then.
+            _ = Machine; // Throws if this machine's key can't be read. A new file would not help then.
             try
             {
                 _file.Read();
@@ -178,8 +178,8 @@ public sealed class DeploymentRecords(string folder)
         }
     }
 
-    // Lets the KMS update this machine's copy, by a commit without writes. Returns false if it does not serve.
-    // If it reports a cause and other machines share the records, throws instead: the local copy may be stale.
+    // Sends an empty commit, so that the KMS updates this machine's copy. Returns false if the KMS does not serve.
+    // Throws if the KMS reports a fault and other machines share the records, because the copy may then be stale.
     private bool TryRefreshFromKms()
     {
         var answer = Reread().Local.Home == RecordHome.File ? new CommitAnswer(CommitOutcome.Away) : CommitThroughKms(version: 0, writes: []);
@@ -228,8 +228,8 @@ public sealed class DeploymentRecords(string folder)
         };
     }
 
-    // While no KMS serves, changes the file or queues the change. If other machines now share the KMS, changes nothing
-    // and returns null.
+    // Used while no KMS serves. Changes the file directly, or queues the change for the KMS.
+    // Returns null, and changes nothing, if other machines now share the KMS.
     private RecordSet? TryChangeLocally(Func<RecordSet, RecordSet> change)
     {
         var changed = Update(local =>

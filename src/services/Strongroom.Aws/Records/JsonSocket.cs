@@ -29,7 +29,7 @@ public sealed class JsonSocket<TRequest, TAnswer>(JsonTypeInfo<TRequest> request
         }
     }
 
-    /// <returns>The answer, or null. If there is none although the request was sent, the servers may have carried it out.</returns>
+    /// <returns>The answer, or null. If IsSent is true, the request may have been carried out even without an answer.</returns>
     public async Task<(TAnswer? Answer, bool IsSent)> AskAsync(string path, TRequest request, CancellationToken cancel)
     {
         using var socket = Connect(path);
@@ -47,7 +47,7 @@ public sealed class JsonSocket<TRequest, TAnswer>(JsonTypeInfo<TRequest> request
             socket.Shutdown(SocketShutdown.Send);
             return (await JsonSerializer.DeserializeAsync(stream, answers, deadline.Token), true);
         }
-        catch (Exception lost) when (lost is SocketException or IOException or JsonException or OperationCanceledException && !cancel.IsCancellationRequested)
+        catch (Exception lost) when (lost is (SocketException or IOException or JsonException or OperationCanceledException) && !cancel.IsCancellationRequested)
         {
             return (null, true);
         }

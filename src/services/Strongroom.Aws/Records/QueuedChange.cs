@@ -10,9 +10,12 @@ public sealed record QueuedChange(string Id, string Basis, RecordWrite[] Writes)
     public static QueuedChange Of(RecordSet records, RecordWrite[] writes) =>
         new(RandomNumberGenerator.GetHexString(32, lowercase: true), HashReplacedRecords(records, writes), writes);
 
-    /// <summary>Whether these records are still those that the command has seen.</summary>
+    /// <summary>Whether the records that this change replaces are unchanged since it was queued.</summary>
     public bool HasSameBasis(RecordSet records) => HashReplacedRecords(records, Writes) == Basis;
 
-    private static string HashReplacedRecords(RecordSet records, RecordWrite[] writes) =>
-        Convert.ToHexStringLower(SHA256.HashData([.. writes.SelectMany(write => SHA256.HashData(records.ContentOf(write.Path) ?? []))]));
+    private static string HashReplacedRecords(RecordSet records, RecordWrite[] writes)
+    {
+        byte[] hashes = [.. writes.SelectMany(write => SHA256.HashData(records.ContentOf(write.Path) ?? []))];
+        return Convert.ToHexStringLower(SHA256.HashData(hashes));
+    }
 }

@@ -39,7 +39,7 @@ internal sealed class RecordFile(string folder)
     /// <exception cref="IdentityException">The file can't be read, or was changed.</exception>
     public LocalRecords? Read()
     {
-        // An idle server asks several times a second, and an exception costs more than the check.
+        // Avoid the costly exception for a missing file. Even an idle server calls this several times a second.
         if (_last is null && !Path.Exists(FullName) && !Path.Exists(_root))
         {
             return null;
@@ -52,7 +52,8 @@ internal sealed class RecordFile(string folder)
             var length = RandomAccess.GetLength(file);
 
             // Continue after the last known frame, unless the file was replaced or shortened.
-            var unchanged = _last is { } last && mark.AsSpan().SequenceEqual(last.Mark) && last.End <= length ? _last : null;
+            var isSameFile = _last is { } last && mark.AsSpan().SequenceEqual(last.Mark) && last.End <= length;
+            var unchanged = isSameFile ? _last : null;
             var end = unchanged?.End ?? 0;
             var records = unchanged?.Records ?? LocalRecords.Empty;
 
@@ -83,6 +84,7 @@ internal sealed class RecordFile(string folder)
         using var root = OpenRoot();
 
         // Append to a large file until it is twice as long as its first frame. Otherwise replace the file.
+        // `mark` is the file's first bytes. They begin with the length of the first frame.
         static long FirstFrameLength(byte[] firstBytes) => BinaryPrimitives.ReadInt32BigEndian(firstBytes);
         if (_last is (var mark, var end, var before) && end > SmallFile && end < 2 * FirstFrameLength(mark))
         {
@@ -121,7 +123,7 @@ internal sealed class RecordFile(string folder)
         return read == length ? bytes : bytes[..read];
     }
 
-    // Returns null for a last frame that is incomplete: another process is writing it, or its write was interrupted and never acknowledged.
+    // Returns null if the last frame is incomplete. Another process is writing it, or that write was interrupted.
     private (byte[] Content, long End)? ReadFrame(SafeFileHandle file, byte[] mark, long offset, long fileLength)
     {
         var length = ReadAt(file, offset, sizeof(int)) is { Length: sizeof(int) } head ? BinaryPrimitives.ReadInt32BigEndian(head) : 0;

@@ -28,7 +28,7 @@ public sealed class RecordSet
     public IEnumerable<T> All<T>(RecordKind<T> kind)
         where T : class => RecordsIn(kind.Folder).Values.Select(value => value.Parse(kind));
 
-    /// <summary>Whether another set certainly has the same records of a kind. This takes constant time.</summary>
+    /// <summary>A quick comparison by reference. True: the records of a kind are the same. False: they may differ.</summary>
     public bool HasSameRecords<T>(RecordKind<T> kind, RecordSet other)
         where T : class => RecordsIn(kind.Folder) == other.RecordsIn(kind.Folder);
 
@@ -36,14 +36,15 @@ public sealed class RecordSet
     public RecordSet With<T>(RecordKind<T> kind, T record)
         where T : class => WithFolder(kind.Folder, Put(RecordsIn(kind.Folder), kind, record));
 
-    public RecordSet Without<T>(RecordKind<T> kind, Func<T, bool> isMeant)
-        where T : class => WithFolder(kind.Folder, RecordsIn(kind.Folder).RemoveRange(All(kind).Where(isMeant).Select(kind.NameOf)));
+    public RecordSet Without<T>(RecordKind<T> kind, Func<T, bool> shouldRemove)
+        where T : class => WithFolder(kind.Folder, RecordsIn(kind.Folder).RemoveRange(All(kind).Where(shouldRemove).Select(kind.NameOf)));
 
     /// <summary>Replaces all records of a kind with the given ones.</summary>
     public RecordSet WithOnly<T>(RecordKind<T> kind, IReadOnlyCollection<T> records)
         where T : class
     {
-        var folder = RecordsIn(kind.Folder).RemoveRange(RecordsIn(kind.Folder).Keys.Except(records.Select(kind.NameOf)));
+        var obsoleteNames = RecordsIn(kind.Folder).Keys.Except(records.Select(kind.NameOf));
+        var folder = RecordsIn(kind.Folder).RemoveRange(obsoleteNames);
         foreach (var record in records)
         {
             folder = Put(folder, kind, record);
@@ -60,14 +61,17 @@ public sealed class RecordSet
         foreach (var write in writes)
         {
             var parts = write.Path.Split('/', 2);
-            var folder = changed.RecordsIn(parts[0]);
-            changed = changed.WithFolder(parts[0], write.Content is null ? folder.Remove(parts[1]) : Put(folder, parts[1], new Value(write.Content)));
+            var folder = parts[0];
+            var name = parts[1];
+            var records = changed.RecordsIn(folder);
+            changed = changed.WithFolder(folder, write.Content is null ? records.Remove(name) : Put(records, name, new Value(write.Content)));
         }
 
         return changed;
     }
 
-    /// <summary>Returns the writes that turn this set into another one. Deletions are last, so that no record is missing while others still name it.</summary>
+    /// <summary>Returns the writes that turn this set into another one.</summary>
+    /// <remarks>Deletions come last, so that no record is deleted while another one still refers to it.</remarks>
     public RecordWrite[] WritesTo(RecordSet other)
     {
         var folders = _folders

@@ -40,9 +40,9 @@ public sealed class RecordSocket(Func<string> findPath) : IRecordKeeper
     }
 
     public Task<CommitAnswer> CommitAsync(long version, RecordWrite[] writes, CancellationToken cancel) =>
-        AskAsync(new(version, writes, Operation: null), cancel);
+        AskAsync(new CommitRequest(version, writes, Operation: null), cancel);
 
-    /// <summary>Lets the servers run an operation. They have all records in memory, so its time does not depend on the number of users.</summary>
+    /// <summary>Asks the servers to run an operation. They keep all records in memory, so many users don't slow it.</summary>
     /// <returns>The output. Null if the servers do not run.</returns>
     /// <exception cref="IdentityException">The operation is refused, or was not committed.</exception>
     public async Task<Dictionary<string, string>?> RunAsync(IdentityOperation operation, CancellationToken cancel)
@@ -67,7 +67,7 @@ public sealed class RecordSocket(Func<string> findPath) : IRecordKeeper
         await Calls.AskAsync(findPath(), request with { Requester = Requester.Current }, cancel) switch
         {
             ({ } answer, _) => answer,
-            (_, false) => new(CommitOutcome.Away, "the servers of this machine do not run, or still run an earlier release"),
+            (_, IsSent: false) => new(CommitOutcome.Away, "the servers of this machine do not run, or still run an earlier release"),
             // The request was sent but not answered. That is harmless only if it changes nothing.
             _ when request is { Writes: [], Operation: null } => new(CommitOutcome.Away, "the servers of this machine did not answer"),
             _ => new(CommitOutcome.Failed, "The servers of this machine did not answer. The change may have been made: check that when they run."),

@@ -51,7 +51,7 @@ public sealed record VaultSecret(string Mount, string Id, string Key, string? Ci
         return generated.Length > 0 ? generated : [.. all.Take(1)];
     }
 
-    /// <summary>Marks all secrets as read. Use this when a client's read may be missing from the records.</summary>
+    /// <summary>Marks all secrets as read. Use this if a client may have read one without that being recorded.</summary>
     public static RecordSet AssumeRead(RecordSet records)
     {
         var unread = records.All(Kind).Where(secret => secret.IsUnread);

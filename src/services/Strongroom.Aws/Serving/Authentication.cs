@@ -66,8 +66,9 @@ internal sealed class Authentication(IdentityStore identities, AccessKeyUses use
             return CredentialOf(user with { AccessKeyId = session.KeyId, SessionBegan = session.Began });
         }
 
-        // A role session ends with its parent: the access key or OIDC provider that began it. Parents with a session
-        // prefix (ConsoleCredentials, chained sessions of earlier releases) are not checked. These end within an hour.
+        // A role session ends with its parent: the access key or OIDC provider that began it.
+        // Console credentials and chained sessions of earlier releases have a parent id with the session prefix.
+        // Their parent is not checked, because they expire within an hour.
         var hasParent =
             parentKey is not null
             || session.ParentKeyId.StartsWith(SessionTokens.KeyPrefix, StringComparison.Ordinal)

@@ -14,7 +14,7 @@ internal sealed class BodyQuota(long limit)
     private readonly LinkedList<Place> _places = [];
     private long _taken;
 
-    /// <param name="aborted">Also cancels <see cref="Place.Refused"/>.</param>
+    /// <param name="aborted">When this token is cancelled, <see cref="Place.Refused"/> is cancelled too.</param>
     public Place Register(CancellationToken aborted)
     {
         var place = new Place(this, aborted);

@@ -16,7 +16,7 @@ public sealed class CachedCheck<T>(Func<CancellationToken, Task<T>> check, TimeS
     private Task<T> _newest = Task.FromResult(late);
     private long? _lastCheckStart;
 
-    /// <summary>Returns a recent result, or checks again. Returns the fallback if the check fails or hangs.</summary>
+    /// <summary>Returns a recent result, or checks again. If the check fails or hangs, returns <c>late</c>.</summary>
     public async ValueTask<T> GetResultAsync()
     {
         Task<T> newest;

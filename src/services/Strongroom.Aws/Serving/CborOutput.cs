@@ -9,7 +9,8 @@ namespace Strongroom.Aws.Serving;
 /// <summary>Writes an operation's output in CBOR. The model says which strings are blobs, and which numbers are times.</summary>
 internal static class CborOutput
 {
-    /// <param name="shape">Null if the output, which is in the form of awsJson 1.1, has no blobs or times.</param>
+    /// <param name="output">In the form of awsJson 1.1.</param>
+    /// <param name="shape">May be null if the output has no blobs or times.</param>
     public static byte[] Encode(JsonObject output, Shape? shape)
     {
         var writer = new CborWriter(CborConformanceMode.Lax);

@@ -19,7 +19,7 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
     private const string Name = "rpc-v2-cbor";
     private const string MediaType = "application/cbor";
 
-    /// <summary>Either header is enough, so that a request that lacks the other gets its error in CBOR.</summary>
+    /// <summary>The protocol header or the media type is enough. If one is missing, the error is in CBOR.</summary>
     public static bool IsCborRequest(HttpRequest request) => request.Headers.ContainsKey(ProtocolHeader) || HasMediaType(request);
 
     public async Task AnswerAsync(HttpContext http, ServedCall call, string requestId)
@@ -85,7 +85,7 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
             throw Malformed($"The header {ProtocolHeader} must be {Name}.");
         }
 
-        // Smithy forbids these headers: a proxy could authorize the header's operation, while the path's one runs.
+        // Smithy forbids these headers. A proxy could authorize the operation in the header, but the one in the path runs.
         if (request.Headers.ContainsKey(JsonProtocol.TargetHeader) || request.Headers.ContainsKey("X-Amzn-Target"))
         {
             throw Malformed($"A request in {Name} must not have the header X-Amz-Target or X-Amzn-Target.");
@@ -106,7 +106,8 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
         return http.Response.WriteBodyAsync(content.Length == 0 ? null : MediaType, content, CancellationToken.None).AsTask();
     }
 
-    // Smithy: only the last four segments of the path count, and the service may have its namespace. STS has a model, but no IAwsApi.
+    // Smithy: only the last four segments of the path count, and the service's name may include its namespace.
+    // For STS, Api is null but Model is set.
     private (IAwsApi? Api, ServiceModel? Model, ServiceOperation? Operation) ResolveTarget(HttpRequest request)
     {
         if (request.Path.Value?.Split('/') is not [.., "service", var service, "operation", var operation])
@@ -121,7 +122,7 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
         bool IsNamed(ServiceModel candidate) => service == candidate.TargetPrefix || service == $"{candidate.Namespace}.{candidate.TargetPrefix}";
     }
 
-    // Writes an error. "__type" is its absolute shape id. The model says whether its text is "Message" or "message".
+    // "__type" is the error's absolute shape id. The service model spells the text's member "Message" or "message".
     private Task WriteErrorAsync(HttpContext http, int status, string code, string message)
     {
         var (api, model, _) = ResolveTarget(http.Request);

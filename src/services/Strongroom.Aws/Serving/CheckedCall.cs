@@ -36,7 +36,7 @@ internal static class CheckedCall
                 throw;
             }
 
-            var callToLog = api.LogsItself ? null : served; // Null skips the steps for the log below.
+            var callToLog = api.LogsItself ? null : served; // Null if the API writes its own trail events.
             callToLog?.Parameters = TrailMembers.ToLoggable(input, operation.Input);
             if (!DelegatedCall.IsReadOnly(operation.Name))
             {

@@ -51,7 +51,7 @@ public static class LastingServer
         }
     }
 
-    /// <summary>Serves until the file's settings change.</summary>
+    /// <summary>Serves until the settings change, that is, until <paramref name="isSame"/> returns false.</summary>
     /// <param name="application">Must not be started yet.</param>
     /// <param name="what">Name and address of the server, for the log.</param>
     public static async Task ServeAsync(

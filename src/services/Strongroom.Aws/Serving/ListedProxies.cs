@@ -25,7 +25,11 @@ public sealed class ListedProxies(DeploymentRecords records, ILogger log)
         return IPAddress.TryParse(text, out var address) && address.ToString() == text ? new IPNetwork(address, 8 * address.GetAddressBytes().Length) : null;
     }
 
-    public static IPNetwork[] ReadNetworks(RecordSet all) => [.. (Setting.Read(all, Setting.Proxies)?.Split(',') ?? []).Select(Parse).OfType<IPNetwork>()];
+    public static IPNetwork[] ReadNetworks(RecordSet all)
+    {
+        var entries = Setting.Read(all, Setting.Proxies)?.Split(',') ?? [];
+        return [.. entries.Select(Parse).OfType<IPNetwork>()];
+    }
 
     /// <summary>Returns the address of a connection's client. Reads the header if the peer is listed.</summary>
     /// <returns>Null if the connection must be closed.</returns>

@@ -30,8 +30,11 @@ public sealed class ListenerLoad
     /// <summary>The limit on unfinished handshakes. Null if they count as connections.</summary>
     public OpenConnections? Handshakes { get; init; }
 
-    public IEnumerable<LimitUse> ReadLimits() =>
-        [LimitUse.Of($"{Name}-connections", Connections.Read()), .. Handshakes is null ? [] : new[] { LimitUse.Of($"{Name}-handshakes", Handshakes.Read()) }];
+    public IEnumerable<LimitUse> ReadLimits()
+    {
+        var connections = LimitUse.Of($"{Name}-connections", Connections.Read());
+        return Handshakes is null ? [connections] : [connections, LimitUse.Of($"{Name}-handshakes", Handshakes.Read())];
+    }
 
     public IEnumerable<Counter> Read() =>
         [

@@ -23,7 +23,7 @@ public static class ProxyHeader
         await connection.ReadExactlyAsync(bytes.AsMemory(0, 15), cancel);
         if (bytes.AsSpan().StartsWith(Signature))
         {
-            // Version 2 is binary. Its fixed part has 16 bytes, and ends with the length of the rest.
+            // Version 2 is binary. Its fixed part has 16 bytes. Bytes 14 and 15 are the length of the rest.
             await connection.ReadExactlyAsync(bytes.AsMemory(15, 1), cancel);
             var length = BinaryPrimitives.ReadUInt16BigEndian(bytes.AsSpan(14));
             var content = length <= MaxContentLength ? new byte[length] : throw Invalid();
@@ -41,7 +41,13 @@ public static class ProxyHeader
             };
         }
 
-        // Version 1 is one line: PROXY TCP4 SOURCE DESTINATION SOURCE_PORT DESTINATION_PORT.
+        return await ReadVersion1Async(connection, bytes, cancel);
+    }
+
+    // Version 1 is one line: PROXY TCP4 SOURCE DESTINATION SOURCE_PORT DESTINATION_PORT.
+    // The caller has already read its first 15 bytes.
+    private static async Task<IPEndPoint?> ReadVersion1Async(Stream connection, byte[] bytes, CancellationToken cancel)
+    {
         if (!bytes.AsSpan().StartsWith("PROXY "u8))
         {
             throw Invalid();

@@ -13,7 +13,7 @@ internal sealed class QueryAnswer(string service, string version)
     private const string Json = "application/json";
     private readonly XNamespace _xmlNamespace = $"https://{service}.amazonaws.com/doc/{version}/";
 
-    /// <param name="result">Each long is a time, in seconds since 1970. XML omits members that are null.</param>
+    /// <param name="result">Values of type long must be Unix times in seconds. XML omits members that are null.</param>
     public Task WriteAsync(HttpContext http, string action, JsonObject result, string requestId)
     {
         var name = $"{action}Response";
@@ -72,6 +72,9 @@ internal sealed class QueryAnswer(string service, string version)
     }
 
     // XML 1.0 does not allow control characters, not even escaped, and messages quote the client's input.
-    private static string ReplaceNonXmlChars(string text) =>
-        string.Concat(text.EnumerateRunes().Select(letter => !letter.IsBmp || XmlConvert.IsXmlChar((char)letter.Value) ? letter : new Rune('?')));
+    private static string ReplaceNonXmlChars(string text)
+    {
+        static bool IsAllowed(Rune letter) => !letter.IsBmp || XmlConvert.IsXmlChar((char)letter.Value);
+        return string.Concat(text.EnumerateRunes().Select(letter => IsAllowed(letter) ? letter : new Rune('?')));
+    }
 }

@@ -61,7 +61,7 @@ public static class RequestBody
                 var newLength = isTooLarge ? 0 : length + (int)read.Buffer.Length;
                 if (isTooLarge || newLength > body.Length)
                 {
-                    using var clearedAfterResize = new ClearedBytes(body);
+                    using var oldBuffer = new ClearedBytes(body); // Wiped after the resize. Length 0 frees the memory.
                     Array.Resize(ref body, (int)BitOperations.RoundUpToPowerOf2((uint)newLength));
                 }
 

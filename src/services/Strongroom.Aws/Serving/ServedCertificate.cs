@@ -97,7 +97,7 @@ public sealed class ServedCertificate(string certificate, string key, ILogger lo
         chain.ImportFromPemFile(certificate);
         var context = Files.CertificateContext.Create(leaf, chain);
 
-        // Creating this context is a check: libssl refuses more than .NET does, for example short keys.
+        // Only tests whether libssl accepts the certificate. It is stricter than .NET, for example about short keys.
         using var trial = new TlsContext(leaf, context.IntermediateCertificates, new());
         return context;
     }

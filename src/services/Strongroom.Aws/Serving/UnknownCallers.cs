@@ -16,7 +16,7 @@ public sealed class UnknownCallers(string user, string region)
     // Scripts easily leave quotes or blanks around an access key.
     private static string KeepLettersAndDigits(string id) => string.Concat(id.Where(char.IsAsciiLetterOrDigit));
 
-    /// <summary>Returns the default user for a caller whose key or token this server never issued. Else null.</summary>
+    /// <summary>Admits a caller as the default user. Returns null if this server issued its key or token.</summary>
     internal (Credential Credential, string Region)? Admit(HttpRequest http, bool mayBePresigned, KnownIdentities identities, SessionTokens sessions)
     {
         // Unsigned requests need X-Amz-Target. Any web page can post a form to STS, but can't set this header.
@@ -25,7 +25,8 @@ public sealed class UnknownCallers(string user, string region)
         var authorization = isUnsigned ? null : Authorization.Read(SignedRequest.Of(http), mayBePresigned);
         foreach (var existingKey in identities.Record.Users.SelectMany(owner => owner.Keys))
         {
-            _seenKeyIds.TryAdd(KeepLettersAndDigits(existingKey.Id), true); // If it is deleted later, it must not count as unknown.
+            // Remember each key, so that it is not admitted as unknown after its deletion.
+            _seenKeyIds.TryAdd(KeepLettersAndDigits(existingKey.Id), true);
         }
 
         var id = authorization is null ? null : KeepLettersAndDigits(authorization.AccessKeyId);

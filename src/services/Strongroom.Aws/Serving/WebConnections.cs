@@ -48,7 +48,8 @@ internal sealed class WebConnections(ListenerLoad load, ILogger log)
     {
         var served = http.Features.GetRequiredFeature<Served>();
 
-        // BeginRequest is false if the connection is being closed. If it has not answered yet, Close aborts it.
+        // BeginRequest returns false while the server closes the connection. Closing aborts a connection that has
+        // never sent a response, so don't begin a request on it.
         if (!served.Admitted.BeginRequest() && !served.HasAnswered)
         {
             http.Abort();

@@ -36,8 +36,8 @@ public static class WebServer
         builder.Services.AddSingleton(loggers);
         builder.Services.Configure<SocketTransportOptions>(options =>
         {
-            // The thread that read a request also handles it, and the thread that created the response also sends it. Both belong to the
-            // thread pool, with and without this option.
+            // Saves thread switches: one thread reads and handles a request, and one creates and sends the response.
+            // Both are thread-pool threads, as they are without this option.
             options.UnsafePreferInlineScheduling = true;
 
             // Saves an empty read before each request. An idle connection then keeps a buffer of 4 KiB.

@@ -51,7 +51,7 @@ internal sealed record Authorization(
             : throw new SignatureException(SignatureProblem.Missing, "Missing Authentication Token");
     }
 
-    // A client's headers differ only in the signature at their end, so the part before it is parsed once and cached.
+    // A client's Authorization headers differ only in the signature at the end. So the part before it is cached.
     private static Authorization ReadHeader(string header, IHeaderDictionary headers)
     {
         var prefixLength = header.Length - SignatureLength - SignatureLabel.Length;
@@ -157,7 +157,7 @@ internal sealed record Authorization(
             ? new(key, date, region, service, terminator, signedHeaders.Split(';'), signature, time, token, validFor)
             : throw Incomplete($"Credential must have exactly 5 slash-delimited elements, e.g. keyid/date/region/service/term, got '{credential}'.");
 
-    // X-Amz-Date is preferred to Date. Date has the format of RFC 9110 if the client's HTTP library wrote it.
+    // Prefers the header X-Amz-Date to Date. HTTP libraries write Date in RFC 9110's format, so it is converted.
     private static string? ReadSigningTime(IHeaderDictionary headers)
     {
         if (headers["X-Amz-Date"] is [{ Length: > 0 } time, ..])

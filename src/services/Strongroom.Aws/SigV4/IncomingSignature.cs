@@ -5,7 +5,7 @@ namespace Strongroom.Aws.SigV4;
 /// <summary>Checks Signature Version 4 for services that have their own credentials.</summary>
 public static class IncomingSignature
 {
-    /// <returns>The reason why the signature is not valid, or null if it is valid. It may be logged.</returns>
+    /// <returns>Null if the signature is valid. Otherwise the reason, which is safe to log.</returns>
     /// <param name="secretOf">Returns the secret of an access key, or null if the key is unknown.</param>
     public static string? FindRefusalReason(HttpRequest http, ReadOnlySpan<byte> body, string service, Func<string, string?> secretOf, DateTimeOffset now)
     {

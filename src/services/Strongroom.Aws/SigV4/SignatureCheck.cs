@@ -119,7 +119,7 @@ internal static partial class SignatureCheck
         var names = authorization.SignedHeaders;
         foreach (var name in names)
         {
-            // Use the header Host as sent, with or without the port, because clients sign it in different forms.
+            // Even the header Host is not normalised, because clients sign it with or without the port.
             Write(text, name, ':');
             var values = request.Headers[name];
             for (var i = 0; i < values.Count - 1; i++)

@@ -39,8 +39,9 @@ public sealed class ConsoleCredentials(IdentityStore identities, TimeProvider ti
             throw new AwsException("ValidationException", "Your session is older than its role allows. Log in again.");
         }
 
-        // The credentials begin with the login. So a denial by aws:TokenIssueTime applies to them whenever it applies to the console's session.
-        var (session, token) = _sessions.Issue(ParentKeyId, began, expires - began, role.Id, caller.UserId.Split(':', 2)[1]);
+        // The issue time is the time of the login, so a denial by aws:TokenIssueTime covers both or neither.
+        var sessionName = caller.UserId.Split(':', 2)[1];
+        var (session, token) = _sessions.Issue(ParentKeyId, began, expires - began, role.Id, sessionName);
         return new JsonObject { ["Credentials"] = StsProtocol.DescribeCredentials(session, token) };
     }
 
@@ -54,8 +55,7 @@ public sealed class ConsoleCredentials(IdentityStore identities, TimeProvider ti
         }
 
         var ended = new EndedConsoleSession(EndedConsoleSession.IdOf(session), time.GetUtcNow());
-        identities.Records.Change(all =>
-            all.Without(EndedConsoleSession.Kind, old => ended.Ended - old.Ended > KeepEnded).With(EndedConsoleSession.Kind, ended)
-        );
+        bool IsObsolete(EndedConsoleSession old) => ended.Ended - old.Ended > KeepEnded;
+        identities.Records.Change(all => all.Without(EndedConsoleSession.Kind, IsObsolete).With(EndedConsoleSession.Kind, ended));
     }
 }

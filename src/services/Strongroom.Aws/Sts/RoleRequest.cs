@@ -60,8 +60,11 @@ internal sealed partial class RoleRequest
     public static StsException Invalid(string message, string code = "ValidationError") => new(code, StatusCodes.Status400BadRequest, message);
 
     /// <summary>Returns the size of a session's policies and tags, in percent of the allowed size.</summary>
-    public static int PackedSize(SessionScope scope) =>
-        (int)Math.Ceiling(100.0 * JsonSerializer.SerializeToUtf8Bytes(scope, IdentityJson.Default.SessionScope).Length / MaxScopeBytes);
+    public static int PackedSize(SessionScope scope)
+    {
+        var size = JsonSerializer.SerializeToUtf8Bytes(scope, IdentityJson.Default.SessionScope).Length;
+        return (int)Math.Ceiling(100.0 * size / MaxScopeBytes);
+    }
 
     public Role? FindRole(IdentityRecord record) => Array.Find(record.AllRoles(), role => role.Arn == Partitions.ToStored(Arn));
 

@@ -36,8 +36,8 @@ internal sealed class RoleSessions(SessionTokens sessions, TimeProvider time)
             throw StsException.Denied("Credentials from the console can't assume a role.");
         }
 
-        // Sessions from an earlier release do not contain the access key that began them. So new sessions would continue after that key is
-        // deleted.
+        // A session from an earlier release does not record the access key that began it. A role session made from it
+        // would stay valid after that key is deleted.
         if (caller.AccessKeyId.StartsWith(SessionTokens.KeyPrefix, StringComparison.Ordinal))
         {
             const string Message = "This session was created by an earlier release of this server. Create a new one with the access key.";
@@ -58,10 +58,11 @@ internal sealed class RoleSessions(SessionTokens sessions, TimeProvider time)
     public static JsonObject ToResponse((SessionTokens.Session Session, string Token) issued, Role role, string partition)
     {
         var caller = CallerOf(role, issued.Session.Name!);
+        var arnAfterPartition = caller.Arn.Split(':', 3)[2];
         var answer = new JsonObject
         {
             ["Credentials"] = StsProtocol.DescribeCredentials(issued.Session, issued.Token),
-            ["AssumedRoleUser"] = new JsonObject { ["AssumedRoleId"] = caller.UserId, ["Arn"] = $"arn:{partition}:{caller.Arn.Split(':', 3)[2]}" },
+            ["AssumedRoleUser"] = new JsonObject { ["AssumedRoleId"] = caller.UserId, ["Arn"] = $"arn:{partition}:{arnAfterPartition}" },
             ["PackedPolicySize"] = issued.Session.Scope is { } scope ? JsonValue.Create(RoleRequest.PackedSize(scope)) : null,
         };
         return Members.Compact(answer);

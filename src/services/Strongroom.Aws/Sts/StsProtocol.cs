@@ -35,8 +35,8 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
         call.Api = "sts";
         try
         {
-            // Clients of other AWS services also arrive here. Their signature names that service.
-            if (!IsQuery(http.Request) || FindSignedService(http.Request) is not (null or "sts"))
+            // Requests for other AWS services also arrive here. The signature shows which service a request is for.
+            if (!IsQuery(http.Request) || (FindSignedService(http.Request) ?? "sts") != "sts")
             {
                 throw RoleRequest.Invalid(services.Refusal, "InvalidAction");
             }
@@ -89,7 +89,7 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
             _ => [(name, value.ToString())],
         };
 
-    // Runs the operation and fills in its trail event. A new session is logged as a change, and is kept as long.
+    // Runs the operation and fills in its trail event. The trail treats a new session as a change.
     private async Task<JsonObject> RunLoggedAsync(
         HttpContext http,
         ServedCall call,
@@ -100,7 +100,9 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
         call.Parameters = [];
         foreach (var name in LoggedParameters.Where(parameters.ContainsKey))
         {
-            call.Parameters[$"{char.ToLowerInvariant(name[0])}{name[1..]}"] = string.Concat(parameters[name].EnumerateRunes().Take(600));
+            const int MaxLoggedLength = 600;
+            var camelCaseName = $"{char.ToLowerInvariant(name[0])}{name[1..]}";
+            call.Parameters[camelCaseName] = string.Concat(parameters[name].EnumerateRunes().Take(MaxLoggedLength));
         }
 
         if (call.Operation is "GetSessionToken" or "AssumeRole")

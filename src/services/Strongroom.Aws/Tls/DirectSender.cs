@@ -51,7 +51,7 @@ internal sealed class DirectSender(Socket socket, PipeWriter pipe) : PipeWriter
 
     public override ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default)
     {
-        Send();
+        Send(); // Sets _socket to null if the pipe must send the rest.
         return _socket is null ? pipe.FlushAsync(cancellationToken) : default;
     }
 

@@ -140,7 +140,7 @@ internal sealed class TlsReader(TlsSession session, PipeReader network, Func<boo
         }
         else if (_end == _plain.Length)
         {
-            // Moves the data to the front if it fits without overlap, because its old place is cleared. Else grows.
+            // Reuse the buffer only if the old and new positions don't overlap, because the old one is wiped below.
             var next = length <= _start ? _plain : GC.AllocateArray<byte>(2 * _plain.Length, pinned: true);
             _plain.AsSpan(_start).CopyTo(next);
             CryptographicOperations.ZeroMemory(_plain.AsSpan(_start));

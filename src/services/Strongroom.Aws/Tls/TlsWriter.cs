@@ -58,7 +58,8 @@ internal sealed class TlsWriter(TlsSession session, PipeWriter network, Func<boo
             return network.FlushAsync(cancellationToken);
         }
 
-        _deferredFlush = FlushLaterAsync(); // A busy server sends short output as a later stage: see Stages.
+        // The server is busy and the output is short, so let other queued work run first. See the class Stages.
+        _deferredFlush = FlushLaterAsync();
         return default;
     }
 
@@ -109,7 +110,7 @@ internal sealed class TlsWriter(TlsSession session, PipeWriter network, Func<boo
             {
                 session.Write(written[at..Math.Min(written.Length, at + MaxRecord)]);
 
-                // The session's buffer never shrinks, so long output should not gather there.
+                // Pass long output on record by record, because the session's buffer never shrinks again.
                 if (_hasOverflowed && _deferredFlush.IsCompleted)
                 {
                     session.Send(network);

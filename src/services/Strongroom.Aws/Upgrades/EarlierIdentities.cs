@@ -16,7 +16,8 @@ public static class EarlierIdentities
             ? record
             : throw new IdentityException("The other servers store identities in a newer format. Upgrade this server.");
 
-    /// <summary>Returns the last identities that a machine of release 0.1 had in common with the others. Null for all other machines.</summary>
+    /// <summary>Returns the identities that this machine last synchronized with the others under release 0.1.</summary>
+    /// <returns>Null if it never did.</returns>
     public static IdentityRecord? FindLastSynchronized(RecordSet records) =>
         Setting.Read(records, Setting.CommonIdentities) is { } common ? Read(Encoding.UTF8.GetBytes(common)) : null;
 }

@@ -43,9 +43,9 @@ internal static class IssuerClient
                 throw new IdentityException("Its jwks_uri is missing, or is not an https URL.");
             }
 
-            address = keys; // An error names the address that failed.
+            address = keys; // The catch block below reports this address.
             var published = Encoding.UTF8.GetString(await http.GetByteArrayAsync(address));
-            var isKeySet = JsonNode.Parse(published) is JsonObject json && json.TryGetPropertyValue("keys", out var list) && list is null or JsonArray;
+            var isKeySet = JsonNode.Parse(published) is JsonObject json && json.TryGetPropertyValue("keys", out var list) && list is (null or JsonArray);
             return isKeySet ? published : throw new IdentityException("The answer is not a JSON Web Key Set.");
         }
         catch (Exception failed) when (IsFetchFailure(failed))

@@ -48,7 +48,7 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
         }
     }
 
-    /// <summary>Refreshes the keys until it is stopped. No fetch is awaited, so a slow issuer delays none.</summary>
+    /// <summary>Refreshes the keys until it is stopped. A slow issuer does not delay the others.</summary>
     /// <param name="canShare">Whether the KMS can store keys now. If not, writes would pile up in a queue.</param>
     /// <param name="onlyUsed">Whether an issuer is asked only after its first token has arrived.</param>
     public Task RunAsync(Func<bool> canShare, bool onlyUsed, CancellationToken stop) =>
@@ -67,8 +67,11 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
         );
 
     /// <summary>Begins the fetches that are due, and forgets deleted providers. The task ends with the last fetch.</summary>
-    internal Task StartDueFetches(bool onlyUsed = false) =>
-        Task.WhenAll(PruneProviders().Where(provider => !onlyUsed || HasFetchedFrom(provider)).Select(provider => FetchIfDue(provider, RefreshAfter).Next));
+    internal Task StartDueFetches(bool onlyUsed = false)
+    {
+        var providers = PruneProviders().Where(provider => !onlyUsed || HasFetchedFrom(provider));
+        return Task.WhenAll(providers.Select(provider => FetchIfDue(provider, RefreshAfter).Next));
+    }
 
     /// <summary>Writes fetched keys to the shared records if they are new, or if the stored copy is aging.</summary>
     internal void Share()
@@ -93,7 +96,7 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
         }
     }
 
-    /// <param name="keyId">The token's key id; empty matches any key. Only an unknown one waits for the issuer.</param>
+    /// <param name="keyId">The token's key id. Empty matches any key. If no cached key matches, this waits for a fetch.</param>
     /// <exception cref="StsException">The issuer does not answer, and the key is not known.</exception>
     internal async Task<JsonWebKey[]> FindAsync(OidcProvider provider, string keyId, CancellationToken cancel)
     {
@@ -130,14 +133,14 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
         }
         catch (Exception failed)
         {
-            // The loop does not wait for this task, so each failure is returned. An outage keeps the earlier keys.
-            // An answer without a usable key removes them, because the issuer has withdrawn its keys.
+            // Never throw, because this task is not always awaited. If the issuer is down, keep the earlier keys.
+            // If it answers without a usable key, it has withdrawn its keys, so drop them.
             var isAnswered = answer is not null;
             return new(isAnswered ? empty : earlier, isAnswered, time.GetTimestamp(), failed.Message);
         }
     }
 
-    // Returns the providers whose keys are fetched, and forgets all others.
+    // Returns the providers that have no configured keys, and so need fetches. Drops the cache of all others.
     private OidcProvider[] PruneProviders()
     {
         var providers = Array.FindAll(identities.Read().Record.AllProviders(), provider => provider.Keys is null);
@@ -178,7 +181,7 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
         }
     }
 
-    // The newest current keys. Those that other servers have shared count only while the issuer does not answer here.
+    // Returns the newest unexpired keys. Keys from other servers are used only if this server got no answer.
     private JsonWebKey[] CachedKeysOf(OidcProvider provider, Attempt? last)
     {
         var shared = last is { IsAnswered: true } ? null : identities.Records.Read().Find(PublishedKeys.Kind, PublishedKeys.SourceOf(provider));

@@ -19,7 +19,7 @@ internal sealed record PublishedKeys(string Source, string? Keys, DateTimeOffset
 
     public static RecordKind<PublishedKeys> Kind { get; } = new("issuer-keys", IdentityJson.Default.PublishedKeys, keys => keys.Source);
 
-    /// <summary>Identifies a provider with its present CA and thumbprints. Keys that were fetched with earlier ones don't count.</summary>
+    /// <summary>Returns an id for a provider's keys. It changes with the CA or thumbprints, so older keys are ignored.</summary>
     public static string SourceOf(OidcProvider provider) =>
         $"{provider.Id}-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(provider.KeySource)))}";
 

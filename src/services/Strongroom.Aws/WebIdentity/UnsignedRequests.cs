@@ -36,7 +36,8 @@ public sealed class UnsignedRequests(TimeProvider time)
         return Authentication.ReadBodyAsync(http.Request, MaxBody);
     }
 
-    /// <summary>A token bucket, stored as the time at which it is full again. False if it is empty.</summary>
+    /// <summary>Limits each address's rate with a token bucket. Returns false if the bucket is empty.</summary>
+    /// <remarks>A bucket is stored as the time at which it will be full again.</remarks>
     public bool TryAdmit(IPAddress? address)
     {
         var now = time.GetTimestamp();

@@ -81,7 +81,7 @@ internal sealed class WebToken(JsonWebToken token, JsonObject claims)
             ValidAlgorithms = Algorithms,
             TryAllIssuerSigningKeys = KeyId.Length == 0,
             AudienceValidator = (_, _, _) => RegisteredAudiences(provider) is not [],
-            // A null time compares as false. So a token needs the claim exp, but not nbf.
+            // The claim exp (`ends`) is required, and nbf (`begins`) is optional: a comparison with null is false.
             LifetimeValidator = (begins, ends, _, _) => ends > now.UtcDateTime - Skew && !(begins > now.UtcDateTime + Skew),
         };
         if (await new JsonWebTokenHandler().ValidateTokenAsync(token, rules) is { IsValid: false } result)
@@ -122,7 +122,7 @@ internal sealed class WebToken(JsonWebToken token, JsonObject claims)
             [$"{provider.Name}:aud"] = ValuesAsTexts(_claims["azp"]).ToArrayOrNull() ?? RegisteredAudiences(provider),
         };
 
-    /// <summary>Adds the trust policy's condition keys. They ignore case, so SUB must not replace sub.</summary>
+    /// <summary>Adds the claims as condition keys. Keys ignore case, so a claim SUB must not replace sub.</summary>
     public void AddConditionKeys(Dictionary<string, string[]> context, OidcProvider provider)
     {
         context[$"{provider.Name}:oaud"] = ValuesAsTexts(_claims["aud"]);
@@ -147,7 +147,7 @@ internal sealed class WebToken(JsonWebToken token, JsonObject claims)
     }
 
     private static JsonObject ObjectOrEmpty(JsonNode? claim) =>
-        claim is null ? [] : claim as JsonObject ?? throw Invalid($"The claim {TagsClaim} and its principal_tags must be objects.");
+        (claim ?? new JsonObject()) as JsonObject ?? throw Invalid($"The claim {TagsClaim} and its principal_tags must be objects.");
 
     private static string TagValue(JsonNode? value) =>
         ValuesAsTexts(value) is [var only] ? only : throw Invalid("Each session tag in the token must have exactly one value.");

@@ -43,21 +43,23 @@ internal sealed class BackupOperations(ApiFile records, IBackupFiles files, Back
                 DeletionCause = DeletionCause.Asked,
             }
         );
-        await UpdateNoticeAsync(call, cancel); // If this fails, the 7 days begin when the servers have written the notice.
+        // If the notice can't be written now, the servers write it later. The waiting period begins only then.
+        await UpdateNoticeAsync(call, cancel);
         return answer;
     }
 
     public async Task<JsonObject> RestoreAsync(AwsCall call, CancellationToken cancel)
     {
-        // Another machine may just have scheduled or done the deletion, so read the repository's notice first.
-        // Skip that if this machine has a change of its own that the notice does not show yet.
         var before = records.Current.OwnBackup(call, call.Input.Text("BackupId"));
-        if (before is { State: BackupState.Ready, IsAnnounced: false } or { State: BackupState.PendingDeletion, IsAnnounced: true })
+        // A notice in the repository announces a deletion. Read it first, because another machine may have changed it.
+        // Skip that if this machine has a change of its own that the notice does not show yet.
+        var agreesWithNotice = before is { State: BackupState.Ready, IsAnnounced: false } or { State: BackupState.PendingDeletion, IsAnnounced: true };
+        if (agreesWithNotice)
         {
             await UpdateNoticeAsync(call, cancel);
         }
 
-        // Ready but still announced: an earlier restore could not withdraw the notice, so it may be repeated.
+        // A backup is ready but still announced if an earlier restore could not withdraw the notice. Allow a retry.
         var answer = Change(call, backup =>
         {
             var isRetry = backup is { State: BackupState.Ready, IsAnnounced: true };

@@ -28,7 +28,7 @@ internal sealed class ResourcePolicyOperations(ApiFile records)
 
     private static string? ShowPolicy(AwsCall call, BackupEntry backup) => backup.Policy is null ? null : call.Rights.Show(backup.Policy, backup.PolicyIds);
 
-    // Checks a new policy, and returns its principals' unique ids. A later user with the same name then gets no access.
+    // Checks a new policy and returns its principals' unique ids. The ids keep out later users with the same name.
     private Dictionary<string, string> PrincipalIdsOf(AwsCall call, string document)
     {
         try
@@ -42,7 +42,7 @@ internal sealed class ResourcePolicyOperations(ApiFile records)
 
             var deletedPrincipals = backup.Policy is null ? [] : call.Rights.FindDeleted(SharedBackups.ReadPolicy(backup.Policy), backup.PolicyIds);
 
-            // A backup can be shared with an account before that is created.
+            // Accounts that only an Allow names get no id, so a backup can be shared with an account that is created later.
             var allowedAccounts = policy.Principals.Where(PrincipalBinding.IsAccount).Except(policy.PrincipalsInDenials);
             return call.Rights.Bind(policy.Principals.Except(allowedAccounts).Except(deletedPrincipals.Select(entry => entry.Id)));
         }

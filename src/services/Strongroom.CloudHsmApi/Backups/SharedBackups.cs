@@ -20,7 +20,8 @@ internal static class SharedBackups
             return false;
         }
 
-        // Earlier releases stored names without ids. Only a caller that is older than the backup certainly had its name when the policy was set.
+        // Earlier releases stored names without ids. A caller newer than the backup may have taken over such a name,
+        // so those names allow it nothing.
         if (!call.Rights.CallerExistedAt(backup.Created))
         {
             policy = policy.WithoutAllowing([.. PrincipalBinding.FindUnbound(policy, backup.PolicyIds)]);

@@ -85,7 +85,7 @@ internal static class ClusterDocument
         return Members.Compact(document);
     }
 
-    // An HSM is listed until its task has ended, because other operations count it until then.
+    // Tasks whose HSM does not exist yet, or no longer. Such an HSM is still listed, because other operations count it.
     private static IEnumerable<HsmTask> TasksWithoutHsm(ClusterEntry cluster, ClusterSnapshot snapshot) =>
         cluster.Tasks.Where(task => snapshot.Hsms.All(hsm => hsm.Hsm != task.Hsm));
 

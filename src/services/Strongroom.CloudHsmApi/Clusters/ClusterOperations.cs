@@ -20,8 +20,8 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
         }
 
         var subnets = call.Input.Texts("SubnetIds");
-        var countsBySubnet = subnets.CountBy(subnet => subnet);
-        if (countsBySubnet.FirstOrDefault(count => count.Value > 1).Key is { } repeated)
+        var duplicates = subnets.CountBy(subnet => subnet).Where(count => count.Value > 1).Select(count => count.Key);
+        if (duplicates.FirstOrDefault() is { } repeated)
         {
             throw Refusal.Invalid($"SubnetIds contains {repeated} more than once. Name one subnet for each Availability Zone.");
         }
@@ -99,7 +99,7 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
     public static ClusterEntry RequireNotDeleting(ClusterEntry cluster) =>
         cluster.IsDeleting ? throw Refusal.Invalid($"Cluster {cluster.Cluster} is in state DELETE_IN_PROGRESS.") : cluster;
 
-    // The answer shows a cluster without HSMs, in a state that the cluster leaves immediately.
+    // Answers CreateCluster and DeleteCluster. The cluster has no HSMs, and `state` is only shown, not stored.
     private static JsonObject Answer(ClusterEntry cluster, string state)
     {
         var document = ClusterDocument.Write(cluster, new ClusterSnapshot([]), certificates: null, trouble: null);

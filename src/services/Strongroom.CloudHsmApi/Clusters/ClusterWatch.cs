@@ -18,7 +18,8 @@ internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string acco
     {
         while (true)
         {
-            // Read the record first, then strongroom.json. If the API changes a cluster between the two, the record has changed too, and both are read again.
+            // Read the record before strongroom.json. If the API changes a cluster in between, TryReplace fails, and
+            // both are read again.
             var before = records.Current;
             var synced = SyncWithDeployment(before, fleet.Read());
             if (ReferenceEquals(synced, before) || TryReplace(before, synced))
@@ -42,8 +43,8 @@ internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string acco
             var after = RecordStage(cluster, snapshot);
 
             // Ask again if a task has ended meanwhile, because the snapshot can lack a new HSM or show a deleted one.
-            var areTasksStillOpen = before.Tasks.All(task => after.Tasks.Any(openTask => openTask.Hsm == task.Hsm));
-            if (areTasksStillOpen)
+            var endedTasks = before.Tasks.ExceptBy(after.Tasks.Select(task => task.Hsm), task => task.Hsm);
+            if (!endedTasks.Any())
             {
                 return (after, snapshot);
             }
@@ -51,8 +52,11 @@ internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string acco
     }
 
     // Compare-and-swap: returns false if the API's record is no longer `expected`.
-    private bool TryReplace(ApiRecord expected, ApiRecord next) =>
-        ReferenceEquals(next, records.Change(record => ReferenceEquals(record, expected) ? next : record));
+    private bool TryReplace(ApiRecord expected, ApiRecord next)
+    {
+        var stored = records.Change(record => ReferenceEquals(record, expected) ? next : record);
+        return ReferenceEquals(stored, next);
+    }
 
     // Stores the stage that the HSMs report, if it is later than the recorded one. Returns the cluster's current entry.
     private ClusterEntry RecordStage(ClusterEntry cluster, ClusterSnapshot snapshot)
@@ -60,6 +64,7 @@ internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string acco
         var record = records.Current;
         if (record.Find(cluster.Cluster) is { } recorded && snapshot.Stage > recorded.Stage)
         {
+            // Check again, because the record may have changed since it was read.
             record = records.Change(current =>
                 current.Find(cluster.Cluster) is { } entry && snapshot.Stage > entry.Stage && AnyHsmStillExists(snapshot)
                     ? current.With(entry with { Stage = snapshot.Stage, ActivationCode = CodeToKeep(entry) })
@@ -72,8 +77,8 @@ internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string acco
         string? CodeToKeep(ClusterEntry entry) => snapshot.Stage == ClusterStage.Active ? null : entry.ActivationCode;
     }
 
-    // The HSMs may have been deleted since they were asked. The users of a new cluster are then deleted too.
-    private bool AnyHsmStillExists(ClusterSnapshot snapshot) => fleet.Read().Hsms.Any(hsm => snapshot.Hsms.Any(asked => asked.Hsm == hsm.Hsm));
+    // The snapshot's HSMs may have been deleted meanwhile. A new cluster loses its users with its last HSM.
+    private bool AnyHsmStillExists(ClusterSnapshot snapshot) => fleet.Read().Hsms.Select(hsm => hsm.Hsm).Intersect(snapshot.Hsms.Select(hsm => hsm.Hsm)).Any();
 
     private ApiRecord SyncWithDeployment(ApiRecord record, DeploymentRecord deployment)
     {

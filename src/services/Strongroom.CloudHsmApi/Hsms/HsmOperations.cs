@@ -71,14 +71,16 @@ internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWat
             var current = record.OwnCluster(call, id);
             isCheckStillValid = IsLast(current) == isLast;
 
-            // An HSM that is still being created is deleted instead. If the HSM is already being deleted, nothing changes.
             if (!isCheckStillValid || IsBeingDeleted(current, hsm.Hsm))
             {
                 return record;
             }
 
             // If no HSM will remain, any of the pending deletions may be the one that runs last.
-            var otherTasks = current.Tasks.Where(task => task.Hsm != hsm.Hsm).Select(task => task with { IsLast = task.IsLast || (task.IsDeletion && isLast) });
+            HsmTask MarkIfLast(HsmTask task) => task with { IsLast = task.IsLast || (task.IsDeletion && isLast) };
+
+            // The deletion replaces the HSM's creation task, if it still has one.
+            var otherTasks = current.Tasks.Where(task => task.Hsm != hsm.Hsm).Select(MarkIfLast);
             var deletion = new HsmTask(hsm.Hsm, hsm.Zone, IsDeletion: true, time.GetUtcNow())
             {
                 IsLast = isLast,
@@ -127,10 +129,8 @@ internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWat
         var ip = input.OptionalText("EniIp");
         var named = id ?? eni ?? ip ?? throw Refusal.Invalid("One of HsmId, EniId and EniIp is required.");
         var pendingHsms = cluster.Tasks.Select(task => new HsmSnapshot(task.Hsm, task.Zone, task.Address ?? "", State: null, Cause: ""));
-        return snapshot
-            .Hsms.Concat(pendingHsms)
-            .FirstOrDefault(hsm => (id is null || hsm.Hsm == id) && (eni is null || hsm.EniId == eni) && (ip is null || hsm.Address == ip))
-            ?? throw Refusal.NotFound("HSM", named);
+        bool Matches(HsmSnapshot hsm) => (id is null || hsm.Hsm == id) && (eni is null || hsm.EniId == eni) && (ip is null || hsm.Address == ip);
+        return snapshot.Hsms.Concat(pendingHsms).FirstOrDefault(Matches) ?? throw Refusal.NotFound("HSM", named);
     }
 
     private static async Task RunCheckAsync(Func<Task> check)

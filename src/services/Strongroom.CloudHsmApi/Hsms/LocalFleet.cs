@@ -41,12 +41,15 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
 
     public DeploymentRecord Read() => DeploymentFile.Read(layout);
 
-    public async Task<ClusterSnapshot> DescribeAsync(string cluster, CancellationToken cancel) =>
-        new([.. await Task.WhenAll(LocalHsmsOf(cluster).Select(hsm => DescribeAsync(hsm, cancel))), .. await _remote.DescribeAsync(cluster, cancel)]);
+    public async Task<ClusterSnapshot> DescribeAsync(string cluster, CancellationToken cancel)
+    {
+        var local = await Task.WhenAll(LocalHsmsOf(cluster).Select(hsm => DescribeAsync(hsm, cancel)));
+        return new ClusterSnapshot([.. local, .. await _remote.DescribeAsync(cluster, cancel)]);
+    }
 
     public async Task<GetCertificatesReply?> ReadCertificatesAsync(string cluster, ClusterSnapshot snapshot, CancellationToken cancel)
     {
-        var source = snapshot.Hsms.FirstOrDefault(hsm => !hsm.IsForeign && hsm.State is HsmState.Uninitialized or HsmState.Initialized or HsmState.Active);
+        var source = snapshot.Hsms.FirstOrDefault(hsm => hsm is { IsForeign: false, State: HsmState.Uninitialized or HsmState.Initialized or HsmState.Active });
         if (source is not null)
         {
             using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
@@ -56,7 +59,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
                 await using var control = OpenControlClient(source.Hsm);
                 return _certificates[cluster] = await control.GetCertificatesAsync(deadline.Token);
             }
-            // An HSM does not answer this while it writes a backup. The last certificates are returned then.
+            // An HSM does not answer while it writes a backup. In that case, return the cached certificates.
             catch (Exception busy)
                 when (busy is HsmUnreachableException or HsmRefusedException || (busy is OperationCanceledException && !cancel.IsCancellationRequested)) { }
         }
@@ -74,7 +77,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
             );
         }
 
-        // The other machine that would get the new HSM, which has no id yet. Null if this machine gets it.
+        // Returns the machine that would run the new HSM, or null for this machine. The HSM has no id yet.
         PoolHost? OtherHost() => IsInEtcd(cluster) ? _pool.Choose(hsm: "", cluster.Cluster, zone) : null;
         if (hsms.Any(hsm => RootsOfTrust.IsExternal(hsm.RootOfTrust)) && OtherHost() is { } pooled)
         {
@@ -116,7 +119,8 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
 
     public Task CheckRemovalAsync(ClusterEntry cluster, string hsm, bool isLast, CancellationToken cancel)
     {
-        if (IsInEtcd(cluster) && LocalHsmsOf(cluster.Cluster).All(other => other.Hsm != hsm) && _pool.HostOf(hsm) is null)
+        bool IsLocal() => LocalHsmsOf(cluster.Cluster).Any(local => local.Hsm == hsm);
+        if (IsInEtcd(cluster) && !IsLocal() && _pool.HostOf(hsm) is null)
         {
             throw new RefusalException($"{hsm} was created on another machine, not by this API. Remove it with the command strongroom hsm delete {hsm}.");
         }
@@ -166,7 +170,9 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
             await new LocalBackupFiles(layout).UseFileAsync(backup, file => RestoreAsync(cluster, wanted, file, cancel), cancel);
         }
 
-        _clusters.SaveTrustAnchor(cluster.DeployedIn(layout), (await _clusters.GetCertificatesAsync(cluster.DeployedIn(layout), cancel)).TrustAnchor);
+        var deployed = cluster.DeployedIn(layout);
+        var certificates = await _clusters.GetCertificatesAsync(deployed, cancel);
+        _clusters.SaveTrustAnchor(deployed, certificates.TrustAnchor);
     }
 
     public async Task JoinAsync(ClusterEntry cluster, HsmTask wanted, CancellationToken cancel)
@@ -231,7 +237,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
         await new ClusterDeletion(layout, time).RunAsync(cluster.DeployedIn(layout), cancel);
     }
 
-    // Removes an HSM, or what is left of it. If the cluster has no other HSM on this machine, it is deleted too.
+    // Removes an HSM, or what is left of it. Also deletes the cluster if it has no other HSM on this machine.
     private async Task RemoveUnderLockAsync(ClusterEntry cluster, string hsm, CancellationToken cancel)
     {
         if (_pool.HostOf(hsm) is { } host)
@@ -303,7 +309,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
         }
         catch (Exception gone) when (gone is HsmUnreachableException or HsmRefusedException)
         {
-            // The HSM's files, which contain its keys, are deleted next.
+            // Not an error. The caller next deletes the HSM's files, which contain its keys.
         }
     }
 
@@ -324,7 +330,8 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
         // A caller of the API must not choose where this deployment's backups and logs go.
         new SharedSettings(layout).PrepareRestore(cluster.Cluster, isTrial: true);
 
-        // The backup's KMS has its own accounts, which would replace those of the API's callers. So it waits until an administrator decides that.
+        // The backup's KMS is not started until an administrator decides so. Its accounts would replace those of
+        // the API's callers.
         var loading = new BackupLoading(layout, cluster.DeployedIn(layout), new UnattendedHsmCommands());
         try
         {
@@ -341,7 +348,8 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
         }
     }
 
-    // Returns the HSM whose external key and recovery shares a new HSM gets. A cluster's first HSM gets those of another cluster.
+    // Finds an HSM with an external key. A new HSM gets the same key and recovery shares.
+    // If the cluster has no HSM here yet, the HSMs of the other clusters are searched.
     private HsmRecord? FindWithExternalKey(ClusterEntry cluster)
     {
         var ofCluster = LocalHsmsOf(cluster.Cluster);

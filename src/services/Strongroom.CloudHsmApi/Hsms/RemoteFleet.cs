@@ -36,11 +36,12 @@ internal sealed class RemoteFleet(Layout layout, TimeProvider time)
         var local = _clusters.Hsms(deployed).Select(hsm => hsm.Hsm).ToHashSet();
         if (members.All(member => local.Contains(member.Hsm)))
         {
-            // The HSMs of this machine may be sealed or stopped. Their files list the others.
+            // No remote HSM was listed, perhaps because the local ones are sealed or stopped. Use their files instead.
             members = await _clusters.DescribeRemoteHsmsAsync(deployed, cancel);
         }
 
-        var foreign = members.Where(member => !local.Contains(member.Hsm) && pooled.All(hsm => hsm.Hsm != member.Hsm));
+        var managed = local.Union(pooled.Select(hsm => hsm.Hsm)).ToHashSet();
+        var foreign = members.Where(member => !managed.Contains(member.Hsm));
         return [.. pooled.Select(hsm => DescribePooled(hsm.Hsm, members)).OfType<HsmSnapshot>(), .. foreign.Select(DescribeForeign)];
     }
 

@@ -21,8 +21,8 @@ internal sealed class ResourceTagOperations(ApiFile records)
     {
         var id = call.Input.Text("ResourceId");
         var tags = IsBackup(id) ? records.Current.OwnBackup(call, id).Tags : records.Current.OwnCluster(call, id).Tags;
-        var page = ListPage.Of(tags.Index(), item => $"{item.Index:D3}", call, MaxListed);
-        var list = TagList.Write(page.Items.Select(item => item.Item));
+        var page = ListPage.Of(tags.Index(), keyOf: numbered => $"{numbered.Index:D3}", call, MaxListed);
+        var list = TagList.Write(page.Items.Select(numbered => numbered.Item));
         return Members.Compact(new JsonObject { ["TagList"] = list, ["NextToken"] = page.NextToken });
     }
 

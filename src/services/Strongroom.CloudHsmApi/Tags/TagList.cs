@@ -32,7 +32,8 @@ internal static class TagList
     /// <exception cref="AwsException">The resource would have too many tags.</exception>
     public static ResourceTag[] Merge(ResourceTag[] old, ResourceTag[] added)
     {
-        ResourceTag[] merged = [.. old.Where(tag => added.All(other => other.Key != tag.Key)), .. added];
+        var addedKeys = added.Select(tag => tag.Key).ToHashSet();
+        ResourceTag[] merged = [.. old.Where(tag => !addedKeys.Contains(tag.Key)), .. added];
         return merged.Length <= MaxTags ? merged : throw Refusal.Limit($"A resource has at most {MaxTags} tags.");
     }
 

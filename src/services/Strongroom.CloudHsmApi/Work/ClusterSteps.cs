@@ -41,7 +41,7 @@ internal sealed class ClusterSteps(ApiFile records, IHsmFleet fleet, ClusterWatc
         {
             // Try the other tasks before this one is tried again.
             Change(cluster, entry =>
-                entry.Tasks.Length > 1 && entry.Tasks[0].Hsm == task.Hsm ? entry with { Tasks = [.. entry.Tasks[1..], entry.Tasks[0]] } : entry
+                entry.Tasks is [var first, .. var others] && others.Length > 0 && first.Hsm == task.Hsm ? entry with { Tasks = [.. others, first] } : entry
             );
             throw;
         }
@@ -130,9 +130,9 @@ internal sealed class ClusterSteps(ApiFile records, IHsmFleet fleet, ClusterWatc
 
     private bool HasReadyBackup(HsmTask task) => records.Current.Backups.Any(backup => backup.Backup == task.Backup && backup.State == BackupState.Ready);
 
-    // A blank HSM never had the cluster's keys. An unaccepted HSM has only what its backup contains. An HSM whose creation failed was never used.
+    // No backup is needed of an HSM that is blank, that still has only a restored backup, or whose creation failed.
     private static bool HasNothingToKeep(HsmSnapshot hsm, HsmTask task) =>
-        hsm.State is HsmState.Blank or HsmState.Unaccepted || (task.IsUnfinished && hsm.State is null or HsmState.Failed);
+        hsm.State is (HsmState.Blank or HsmState.Unaccepted) || (task.IsUnfinished && hsm.State is (null or HsmState.Failed));
 
     // Compares whole tasks, not HSM ids. An HSM that was deleted during its creation has a new task, which must stay.
     private static ClusterEntry WithoutTask(HsmTask done, ClusterEntry cluster) => cluster with { Tasks = [.. cluster.Tasks.Where(task => task != done)] };

@@ -61,7 +61,8 @@ internal sealed class DeadHsms(ApiFile records, IHsmFleet fleet, TimeProvider ti
                 return record;
             }
 
-            var stillListed = entry.Replaced.Where(old => snapshot.Hsms.Any(hsm => hsm.Hsm == old));
+            var existingIds = snapshot.Hsms.Select(hsm => hsm.Hsm).ToHashSet();
+            var stillListed = entry.Replaced.Where(existingIds.Contains);
             return record.With(entry with { Tasks = [task], Replaced = [.. stillListed, dead.Hsm] });
         });
         if (changed.Find(cluster.Cluster) is not { } current || !current.Tasks.Contains(task))

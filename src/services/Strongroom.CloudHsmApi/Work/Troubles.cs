@@ -19,7 +19,11 @@ internal sealed class Troubles(TimeProvider time)
     public bool MayTry(string subject) => !_failures.TryGetValue(subject, out var trouble) || time.GetElapsedTime(trouble.Since) >= trouble.Pause.Length;
 
     public void Add(string subject, string cause) =>
-        _failures.AddOrUpdate(subject, _ => (cause, FirstPause, time.GetTimestamp()), (_, last) => (cause, last.Pause.Next, time.GetTimestamp()));
+        _failures.AddOrUpdate(
+            subject,
+            addValueFactory: _ => (cause, FirstPause, time.GetTimestamp()),
+            updateValueFactory: (_, last) => (cause, last.Pause.Next, time.GetTimestamp())
+        );
 
     /// <summary>Forgets the failures, after a success or when the owner requests something new.</summary>
     public void Forget(string subject) => _failures.TryRemove(subject, out _);

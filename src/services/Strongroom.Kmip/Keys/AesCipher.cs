@@ -19,7 +19,7 @@ internal static class AesCipher
 
         var mode = parameters.Require(BlockCipherMode).Choice<BlockMode>();
         var padding = parameters.Choice<Padding>(PaddingMethod) ?? Padding.None;
-        var takesPadding = padding == Padding.Pkcs5 && mode is BlockMode.Cbc or BlockMode.Ecb;
+        var takesPadding = padding == Padding.Pkcs5 && mode is (BlockMode.Cbc or BlockMode.Ecb);
         if (padding != Padding.None && !takesPadding)
         {
             throw Refusals.Invalid($"The mode {mode} does not take the padding {padding}.");
@@ -33,7 +33,8 @@ internal static class AesCipher
             _ => CipherAlgorithm.AesGcm,
         };
         var iv = ReadIv(payload, parameters, algorithm, encrypts);
-        var generatedIv = payload.All(IvCounterNonce) is [] && !iv.IsEmpty ? Ttlv.Of(IvCounterNonce, iv) : null;
+        var isIvGenerated = payload.All(IvCounterNonce) is [] && !iv.IsEmpty;
+        var generatedIv = isIvGenerated ? Ttlv.Of(IvCounterNonce, iv) : null;
         if (mode != BlockMode.Gcm)
         {
             payload.Only(UniqueIdentifier, CryptographicParameters, Data, IvCounterNonce, InitIndicator, FinalIndicator);
@@ -82,7 +83,8 @@ internal static class AesCipher
         return Aead.TryOpen(key, iv.Span, associated.Span, withTag, output) ? [Ttlv.Of(Data, output)] : throw KmipCipher.Failure;
     }
 
-    // Returns the given IV. Without one, encryption generates it unless RandomIv is false, as EDB's client expects.
+    // Returns the request's IV. If there is none, encryption generates one unless RandomIv is false.
+    // EDB's client relies on that.
     private static ReadOnlyMemory<byte> ReadIv(Ttlv payload, Ttlv parameters, CipherAlgorithm algorithm, bool encrypts)
     {
         var given = payload.Find(IvCounterNonce, ItemType.ByteString)?.Bytes;

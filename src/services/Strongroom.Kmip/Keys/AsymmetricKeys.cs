@@ -8,7 +8,7 @@ public static class AsymmetricKeys
     // Another format adds at most a header and a public point.
     private const int MaxGrowth = 512;
 
-    /// <summary>Returns the KMS's name for the pair that one half's attributes describe. Adds the length of an EC key.</summary>
+    /// <summary>Returns the KMS key spec for a public or private key's attributes. Sets an EC key's length.</summary>
     public static string DeriveKeySpec(AttributeSet attributes)
     {
         var domain = attributes[KmipTag.CryptographicDomainParameters];

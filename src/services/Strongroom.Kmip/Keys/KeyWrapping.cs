@@ -16,7 +16,7 @@ public sealed class KeyWrapping
     public KeyWrapping(Ttlv description)
     {
         _description = description.Only(WrappingMethod, EncryptionKeyInformation, EncodingOption);
-        description.Require(WrappingMethod).Choice<Method>();
+        description.Require(WrappingMethod).Choice<Method>(); // Refuses an unsupported method.
         _key = description.Require(EncryptionKeyInformation).Only(UniqueIdentifier, CryptographicParameters);
         _isEncoded = description.Choice<ValueEncoding>(EncodingOption) != ValueEncoding.NoEncoding;
     }
@@ -41,10 +41,10 @@ public sealed class KeyWrapping
     /// <summary>The identifier of the wrapping key.</summary>
     public string KeyId => Refusals.Shorten(_key.Require(UniqueIdentifier, ItemType.TextString).Text);
 
-    public Ttlv Wrap(Ttlv content, AttributeSet ofKey, Ttlv key, KmipBatch secrets)
+    public Ttlv Wrap(Ttlv content, AttributeSet keyAttributes, Ttlv key, KmipBatch secrets)
     {
         var value = ObjectContent.IsWrapped(content) ? throw ObjectContent.StoredWrappedError : content.Require(KeyBlock).Require(KeyValue);
-        var cipher = CipherOf(ofKey);
+        var cipher = CipherOf(keyAttributes);
         var plain = _isEncoded ? secrets.ClearAfterResponse(TtlvCodec.WriteSecret(value)) : value.Require(KeyMaterial, ItemType.ByteString).Bytes;
         if (plain.IsEmpty || (cipher == CipherAlgorithm.AesWrap && !HasWholeBlocks(plain, minCount: 2)))
         {
@@ -52,21 +52,21 @@ public sealed class KeyWrapping
         }
 
         var output = new byte[plain.Length + (4 * HalfBlock)]; // Room for the padding and the integrity check value.
-        var length = BlockCipher.Encrypt(cipher, RequireAesKeyBytes(ofKey, key), default, padding: false, plain.Span, output);
+        var length = BlockCipher.Encrypt(cipher, RequireAesKeyBytes(keyAttributes, key), default, padding: false, plain.Span, output);
         return WithKeyValue(content, Ttlv.Of(KeyValue, output.AsMemory(0, length)), _description.WithTag(KeyWrappingData));
     }
 
-    public Ttlv Unwrap(Ttlv content, AttributeSet ofKey, Ttlv key, KmipBatch secrets)
+    public Ttlv Unwrap(Ttlv content, AttributeSet keyAttributes, Ttlv key, KmipBatch secrets)
     {
         // PyKMIP puts the wrapped bytes into a KeyMaterial.
         var value = content.Require(KeyBlock).Require(KeyValue);
-        var cipher = CipherOf(ofKey);
+        var cipher = CipherOf(keyAttributes);
         var wrapped = (value.Find(KeyMaterial) ?? value).Expect(ItemType.ByteString).Bytes;
         var output = secrets.NewSecret(wrapped.Length + (2 * HalfBlock));
         var minBlocks = cipher == CipherAlgorithm.AesWrap ? 3 : 2;
         if (
             !HasWholeBlocks(wrapped, minBlocks)
-            || !BlockCipher.TryDecrypt(cipher, RequireAesKeyBytes(ofKey, key), default, padding: false, wrapped.Span, output, out var length)
+            || !BlockCipher.TryDecrypt(cipher, RequireAesKeyBytes(keyAttributes, key), default, padding: false, wrapped.Span, output, out var length)
         )
         {
             throw KmipCipher.Failure;
@@ -76,7 +76,7 @@ public sealed class KeyWrapping
         var keyValue = _isEncoded ? TtlvCodec.Read(plain) : Ttlv.Of(KeyValue, Ttlv.Of(KeyMaterial, plain));
         var unwrapped = WithKeyValue(content, keyValue, wrapping: null);
 
-        // The codec checks that the whole object stays within the limits with which it is read later.
+        // Encode and decode the object once, to check now that it is within the codec's limits.
         return TtlvCodec.Read(secrets.ClearAfterResponse(TtlvCodec.WriteSecret(unwrapped)));
     }
 

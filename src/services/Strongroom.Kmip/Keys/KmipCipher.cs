@@ -37,7 +37,7 @@ public static class KmipCipher
     /// <summary>Whether the object is an RSA key whose exponent is below 65537.</summary>
     public static bool HasSmallExponent(KmipRequest request, AttributeSet attributes, Ttlv content)
     {
-        var isRsaKey = AsymmetricKeys.IsRsa(attributes) && attributes.Type is ObjectType.PublicKey or ObjectType.PrivateKey;
+        var isRsaKey = AsymmetricKeys.IsRsa(attributes) && attributes.Type is (ObjectType.PublicKey or ObjectType.PrivateKey);
         using var key = isRsaKey ? OpenRsaKey(attributes, content, request.Batch) : null;
         using var exponent = key is { Curve: null, Raw: null } ? key.ReadNumber("e") : null;
         return exponent is not null && new System.Numerics.BigInteger(exponent.Span, isUnsigned: true) < 65537;
@@ -48,7 +48,8 @@ public static class KmipCipher
     private static ReadOnlyMemory<byte> RunRsa(KmipRequest request, Ttlv parameters, AttributeSet attributes, Ttlv content)
     {
         parameters.Only(CryptographicAlgorithm, PaddingMethod, HashingAlgorithm, MaskGenerator, MaskGeneratorHashingAlgorithm, PSource);
-        if (parameters.Choice<Padding>(PaddingMethod) != Padding.Oaep || parameters.Find(MaskGenerator, ItemType.Enumeration) is { Number: not 1 })
+        const int Mgf1 = 1;
+        if (parameters.Choice<Padding>(PaddingMethod) != Padding.Oaep || parameters.Find(MaskGenerator, ItemType.Enumeration) is { Number: not Mgf1 })
         {
             throw Refusals.Of(Reason.FeatureNotSupported, "RSA needs the padding OAEP with MGF1.");
         }
@@ -81,7 +82,9 @@ public static class KmipCipher
         // PKCS#1's RSAPublicKey is a sequence of the modulus and the exponent.
         var pkcs1 = AsymmetricKeys.Convert(attributes, format, material.Span, KeyFormat.Pkcs1, secrets);
         var numbers = new AsnReader(pkcs1, AsnEncodingRules.DER).ReadSequence();
-        return EvpKey.OpenRsaPublic(numbers.ReadInteger().ToByteArray(isUnsigned: true), numbers.ReadInteger().ToByteArray(isUnsigned: true));
+        var modulus = numbers.ReadInteger().ToByteArray(isUnsigned: true);
+        var exponent = numbers.ReadInteger().ToByteArray(isUnsigned: true);
+        return EvpKey.OpenRsaPublic(modulus, exponent);
     }
 
     // SHA-1 is the default of PKCS#1 and KMIP.

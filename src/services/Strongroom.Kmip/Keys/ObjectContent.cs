@@ -43,8 +43,8 @@ public static class ObjectContent
                 var kind = given.Only(SecretDataType, KeyBlock).Require(SecretDataType, ItemType.Enumeration);
                 var block = ReadBlock(given, attributes).Items[0];
 
-                // The digest would let people guess a password without Get and without the KMS key.
-                attributes.Remove(entry => entry.Value.Tag == Digest && kind.Number == Password);
+                // Keep no digest of a password. It would allow guessing without Get and without the KMS key.
+                attributes.Remove(entry => kind.Number == Password && entry.Value.Tag == Digest);
                 return Ttlv.Of(given.Tag, kind, block);
             default:
                 return ReadBlock(given.Only(KeyBlock), attributes);
@@ -120,14 +120,14 @@ public static class ObjectContent
     // Checks a client's KeyBlock, adds the attributes that follow from it, and returns the object to store.
     private static Ttlv ReadBlock(Ttlv given, AttributeSet attributes)
     {
-        // pg_tde sends a KeyCompressionType with AES keys. It only describes the points of EC keys, which are stored as they come.
+        // KeyCompressionType is accepted but not used. It applies only to EC keys, but pg_tde sends it with AES keys.
         var block = given.Require(KeyBlock).Only(KeyFormatType, KeyCompressionType, KeyValue, CryptographicAlgorithm, CryptographicLength, KeyWrappingData);
         foreach (var field in block.Items.Where(field => field.Tag is CryptographicAlgorithm or CryptographicLength))
         {
             attributes.SetOrRequireSame(field);
         }
 
-        // Wrapped keys and the other transparent formats are stored unparsed. The server only has to return them.
+        // Wrapped keys and formats after TransparentSymmetricKey are stored unparsed. The server only returns them.
         var value = block.Require(KeyValue);
         if (block.Require(KeyFormatType, ItemType.Enumeration).Number > (int)KeyFormat.TransparentSymmetricKey || IsWrapped(given))
         {
@@ -140,13 +140,13 @@ public static class ObjectContent
             throw Unsupported(format);
         }
 
-        // The length says nothing about opaque bytes: Rook stores 128 of them with the length 256.
+        // Check the length only for raw keys. Rook stores 128 opaque bytes with the Cryptographic Length 256.
         if (attributes.Type == ObjectType.SymmetricKey && format == KeyFormat.Raw && SymmetricKeys.SizeOf(attributes) != material.Length)
         {
             throw Refusals.Invalid($"The key has {material.Length} bytes, which does not fit its Cryptographic Length.");
         }
 
-        var plain = OfKey(format, material, attributes);
+        var plain = OfKey(format, material, attributes); // Also adds the digest to the attributes.
         var valueHasAttributes = value.Items.Length > 1; // The plain form would lose them.
         return valueHasAttributes ? Ttlv.Of(given.Tag, block) : plain;
     }

@@ -51,7 +51,8 @@ internal static class CertificateAttributes
             .. RulesOfParts(CertificateIssuerCN, "Certificate Issuer"),
         ];
 
-    /// <summary>Sets the type, the length and the parts of both names. Refuses another type or length.</summary>
+    /// <summary>Sets a certificate's type, its length, and the parts of its subject and issuer names.</summary>
+    /// <remarks>Throws if a different type or length is already set.</remarks>
     public static void Derive(AttributeSet attributes, Ttlv certificate)
     {
         var value = certificate.Require(CertificateValue, ItemType.ByteString).Bytes;
@@ -84,7 +85,7 @@ internal static class CertificateAttributes
         }
     }
 
-    // Returns the known parts of a name (CN, O, …). Their tags follow `first` in the order of Parts.
+    // Returns the known parts of a name (CN, O, …). A part's tag is `first` plus the part's index in Parts.
     private static IEnumerable<Ttlv> PartsOf(X500DistinguishedName name, KmipTag first) =>
         from part in name.EnumerateRelativeDistinguishedNames(reversed: false).Take(MaxParts)
         where !part.HasMultipleElements

@@ -93,14 +93,16 @@ public static class ClientAttributes
             throw NotFound(name);
         }
 
-        return deleted[0].Rule is null or { Settable: Settable.Always } ? deleted[0] : throw ReadOnlyError(deleted[0]);
+        var isDeletable = deleted[0].Rule is null or { Settable: Settable.Always };
+        return isDeletable ? deleted[0] : throw ReadOnlyError(deleted[0]);
     }
 
     // A null index or current value matches every value of the attribute.
     private static KmipAttribute[] Find(AttributeSet set, string name, int? index, KmipAttribute? current)
     {
-        var named = set.All.Where(old => old.Name == name && (index is null || old.Index == index));
-        return [.. named.Where(old => current is null || (current.Name == name && current.Value.IsSameAs(old.Value)))];
+        bool HasIndex(KmipAttribute old) => index is null || old.Index == index;
+        bool IsCurrent(KmipAttribute old) => current is null || (current.Name == name && current.Value.IsSameAs(old.Value));
+        return [.. set.All.Where(old => old.Name == name && HasIndex(old) && IsCurrent(old))];
     }
 
     private static KmipAttribute? ReadSingleAttribute(Ttlv? wrapper) =>
@@ -125,7 +127,7 @@ public static class ClientAttributes
         };
     }
 
-    // The attributes that don't count are few and small, and mostly set by the server.
+    // All other attributes are few and small, and the server sets most of them.
     private static bool CountsTowardsLimits(KmipAttribute attribute) => attribute.Rule is null or { Settable: Settable.Always } or { IsOfCertificate: true };
 
     private static void CheckCountLimit(AttributeSet set)

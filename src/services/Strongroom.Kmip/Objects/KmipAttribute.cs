@@ -25,7 +25,8 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
     {
         if (item.Tag != KmipTag.Attribute)
         {
-            return Of(AttributeRule.ByTag.GetValueOrDefault(item.Tag)?.Name ?? Ttlv.NameOf(item.Tag), item, 0);
+            var name = AttributeRule.ByTag.GetValueOrDefault(item.Tag)?.Name ?? Ttlv.NameOf(item.Tag);
+            return Of(name, item, index: 0);
         }
 
         item.Only(VendorIdentification, AttributeName, AttributeIndex, AttributeValue);
@@ -41,15 +42,19 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
             _ => ReadNamePart(item),
         };
 
-    /// <summary>KMIP 1.x lacks Key Format Type, and names with a vendor, which contain a line feed.</summary>
-    public bool ExistsInVersion(int version) =>
-        Versions.HasTag(version, Value.Tag) && (version >= Versions.V2_0 || (!Name.Contains('\n') && Value.Tag != KeyFormatType));
+    public bool ExistsInVersion(int version)
+    {
+        var hasVendor = Name.Contains('\n'); // "vendor\nname"
+        var needsVersion2 = hasVendor || Value.Tag == KeyFormatType;
+        return Versions.HasTag(version, Value.Tag) && (version >= Versions.V2_0 || !needsVersion2);
+    }
 
     public Ttlv Write(int version)
     {
         var omitsFormat = Value.Tag == Digest && version == 10; // KMIP 1.0 has no format in a Digest.
-        var fields = Value.Items.Where(field => Versions.HasTag(version, field.Tag) && !(omitsFormat && field.Tag == KeyFormatType));
-        var value = Rule is null || Value.Items is [] ? Value : Ttlv.Of(Value.Tag, fields);
+        bool IsInVersion(Ttlv field) => Versions.HasTag(version, field.Tag) && !(omitsFormat && field.Tag == KeyFormatType);
+        var isStandardStructure = Rule is not null && Value.Items is not [];
+        var value = isStandardStructure ? Ttlv.Of(Value.Tag, Value.Items.Where(IsInVersion)) : Value;
         if (version < Versions.V2_0)
         {
             return Wrap([Ttlv.Of(AttributeName, Name)], Index, value);
@@ -68,11 +73,11 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
         return Rule is null ? Ttlv.Of(AttributeReference, VendorAndName()) : Ttlv.Of(AttributeReference, Value.Tag);
     }
 
-    /// <summary>The form in records, which <see cref="Read"/> reads back. A custom attribute has no rule.</summary>
+    /// <summary>Encodes the attribute for storage. <see cref="Read"/> decodes it.</summary>
     internal Ttlv ToStoredForm() =>
         Rule switch
         {
-            null => Wrap(VendorAndName(), Index, Value),
+            null => Wrap(VendorAndName(), Index, Value), // A custom attribute.
             { IsOfCertificate: true } => Wrap([Ttlv.Of(VendorIdentification, OwnVendor), Ttlv.Of(AttributeName, Name)], Index, Value),
             _ => Index == 0 ? Value : Wrap([Ttlv.Of(AttributeName, Name)], Index, Value),
         };
@@ -93,7 +98,7 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
             return new(name, rule.Type == ItemType.Structure ? rule.CheckFields(value) : value, index);
         }
 
-        // Records have a certificate's attributes as custom ones of OwnVendor. A line feed separates vendor and name.
+        // A certificate's attributes are stored as custom attributes of OwnVendor, with the name "vendor\nname".
         var bareName = name.Split('\n') is [OwnVendor, var ownName] ? ownName : "";
         if (AttributeRule.ByName.TryGetValue(bareName, out rule) && rule.IsOfCertificate && rule.Type == value.Type)
         {

@@ -21,10 +21,10 @@ public static class Lifecycle
     public static void AddInitialAttributes(this AttributeSet set, string id, bool isGenerated, DateTimeOffset now)
     {
         // The Digest attribute already contains the format. So KeyFormatType is only checked, and then removed.
-        var wanted = set[KeyFormatType]?.Number;
-        var stored = wanted is null ? null : set[Digest]?.Find(KeyFormatType)?.Number;
-        var isTransparentAsRaw = wanted == (int)KeyFormat.TransparentSymmetricKey && stored == (int)KeyFormat.Raw;
-        if (stored is not null && wanted != stored && !isTransparentAsRaw)
+        var wantedFormat = set[KeyFormatType]?.Number;
+        var storedFormat = wantedFormat is null ? null : set[Digest]?.Find(KeyFormatType)?.Number;
+        var isTransparentAsRaw = wantedFormat == (int)KeyFormat.TransparentSymmetricKey && storedFormat == (int)KeyFormat.Raw;
+        if (storedFormat is not null && wantedFormat != storedFormat && !isTransparentAsRaw)
         {
             throw Refusals.Of(Reason.KeyFormatTypeNotSupported, "The object is stored in another format. Ask for this format in Get.");
         }
@@ -87,7 +87,7 @@ public static class Lifecycle
         {
             set.Set(Ttlv.Of(State, ObjectState.Compromised));
             set.SetIfMissing(Ttlv.Of(CompromiseDate, now));
-            set.SetIfMissing(set[InitialDate]!.WithTag(CompromiseOccurrenceDate)); // A given date replaces it below.
+            set.SetIfMissing(set[InitialDate]!.WithTag(CompromiseOccurrenceDate)); // A default: see `occurred` below.
         }
         else
         {
@@ -116,7 +116,8 @@ public static class Lifecycle
         {
             set.Remove(attribute => attribute.Value.Tag is DeactivationDate or RevocationReason);
             set.Set(Ttlv.Of(State, ObjectState.Active));
-            set.Set(set.IsDateReached(ActivationDate, now) ? set[ActivationDate]! : Ttlv.Of(ActivationDate, now));
+            var activation = set.IsDateReached(ActivationDate, now) ? set[ActivationDate]! : Ttlv.Of(ActivationDate, now);
+            set.Set(activation);
         }
     }
 
@@ -127,12 +128,13 @@ public static class Lifecycle
         var copy = AttributeSet.Read(old.Write());
         var isRevoked = old[RevocationReason] is not null;
         copy.Remove(attribute => attribute.IsSetByServer || attribute.Value.Tag is Link or Fresh);
-        copy.Remove(attribute => attribute.Value.Tag == DeactivationDate && isRevoked);
+        copy.Remove(attribute => isRevoked && attribute.Value.Tag == DeactivationDate);
         if (offset is { } seconds)
         {
             var activation = now.ToUnixTimeSeconds() + seconds;
-            var shift = unchecked(activation - (old[ActivationDate]?.Number ?? activation));
-            foreach (var date in copy.All.Where(attribute => attribute.Rule?.Settable == Settable.BeforeDate).ToArray())
+            var shift = old[ActivationDate] is { } oldActivation ? unchecked(activation - oldActivation.Number) : 0;
+            var lifecycleDates = copy.All.Where(attribute => attribute.Rule?.Settable == Settable.BeforeDate).ToArray();
+            foreach (var date in lifecycleDates)
             {
                 copy.Set(Ttlv.Of(date.Value.Tag, ItemType.DateTime, unchecked(date.Value.Number + shift)));
             }

@@ -63,8 +63,11 @@ public sealed class LocateFilter
         return item.Type == ItemType.TextString ? [item.Text] : item.Items.SelectMany(TextsIn);
     }
 
-    public bool Matches(byte[] attributes, bool isDestroyed, DateTimeOffset now) =>
-        (_storageMask & (isDestroyed ? Destroyed : Online)) != 0 && (_conditions.Count == 0 || MeetsAllConditions(new ShownAttributes(attributes, now)));
+    public bool Matches(byte[] attributes, bool isDestroyed, DateTimeOffset now)
+    {
+        var isInWantedStorage = (_storageMask & (isDestroyed ? Destroyed : Online)) != 0;
+        return isInWantedStorage && (_conditions.Count == 0 || MeetsAllConditions(new ShownAttributes(attributes, now)));
+    }
 
     private string Describe(IGrouping<string, Ttlv> condition) =>
         condition.Key switch
@@ -75,7 +78,7 @@ public sealed class LocateFilter
         };
 
     private bool MeetsAllConditions(ShownAttributes shown) =>
-        _conditions.All(condition => Matches([.. shown.Named(condition.Key).Select(entry => entry.Value)], [.. condition]));
+        _conditions.All(condition => Matches(values: [.. shown.Named(condition.Key).Select(entry => entry.Value)], wanted: [.. condition]));
 
     private static bool Matches(Ttlv[] values, Ttlv[] wanted)
     {

@@ -11,13 +11,14 @@ public sealed class ShownAttributes
     public ShownAttributes(byte[] stored, DateTimeOffset now)
     {
         _set = AttributeSet.Read(stored);
-        _usesNewerAttributes = _set.All.Any(entry => entry.Rule?.Settable == Settable.Always && !entry.ExistsInVersion(11));
+        _usesNewerAttributes = _set.All.Any(entry => entry.Rule?.Settable == Settable.Always && !entry.ExistsInVersion(11)); // KMIP 1.1
         _set.Set(Ttlv.Of(State, _set.StateAt(now)));
         _set.Set(Ttlv.Of(LeaseTime, ItemType.Interval, Usage.LeaseSeconds));
         _set.SetIfMissing(Ttlv.Of(Sensitive, flag: false));
         _set.SetIfMissing(Ttlv.Of(Extractable, flag: true));
         _set.Set(Ttlv.Of(ProtectionStorageMask, Operations.InSoftware));
-        _set.Set(Ttlv.Of(ShortUniqueIdentifier, System.Security.Cryptography.SHA256.HashData(_set[UniqueIdentifier]!.Bytes.Span).AsMemory(0, 16)));
+        var idHash = System.Security.Cryptography.SHA256.HashData(_set[UniqueIdentifier]!.Bytes.Span);
+        _set.Set(Ttlv.Of(ShortUniqueIdentifier, idHash.AsMemory(0, 16)));
         if (_set[Digest]?.Find(KeyFormatType) is { } format)
         {
             _set.Set(format);
@@ -43,9 +44,9 @@ public sealed class ShownAttributes
             .ThenBy(attribute => attribute.Name, StringComparer.Ordinal)
             .Select(attribute => attribute.WriteName(version));
 
-    // Whether Get Attributes returns an attribute if the request names none. PyKMIP fails on the ones below, and on
-    // nearly all that are newer than KMIP 1.1. So most are sent only in 2.1, which PyKMIP does not speak, or if a
-    // client has used a newer attribute on this object.
+    // Whether Get Attributes returns an attribute if the request names none.
+    // The client PyKMIP fails on the attributes below, and on nearly all that are newer than KMIP 1.1. So most are
+    // sent only if the client is not PyKMIP: it speaks KMIP 2.1, or this object has a client's newer attribute.
     private bool IsSentUnasked(KmipAttribute attribute, int version) =>
         attribute.Value.Tag switch
         {

@@ -20,7 +20,7 @@ public static class Usage
         Object = 2,
     }
 
-    /// <summary>Get needs neither a state nor a usage, because some databases never activate their keys.</summary>
+    /// <summary>Checks a Get. Ignores state and usage mask, because some databases never activate their keys.</summary>
     public static void RequireExportable(this AttributeSet set, bool isWrapped)
     {
         if (set.IsFalse(Extractable) || (set.IsTrue(Sensitive) && !isWrapped))
@@ -34,12 +34,18 @@ public static class Usage
 
     public static bool ForbidsGet(this AttributeSet set) => set.IsFalse(Extractable) || set.IsTrue(Sensitive);
 
-    /// <summary>Allows Get again, unless the key was generated without it: no client needs to get such a key.</summary>
+    /// <summary>Removes the flags that forbid Get. A flag that the key has had since its generation stays.</summary>
     public static void AllowGet(this AttributeSet set)
     {
-        var staysSensitive = set.IsTrue(AlwaysSensitive);
-        var staysInside = set.IsTrue(NeverExtractable);
-        set.Remove(attribute => (attribute.Value.Tag == Sensitive && !staysSensitive) || (attribute.Value.Tag == Extractable && !staysInside));
+        if (!set.IsTrue(AlwaysSensitive))
+        {
+            set.Remove(Sensitive);
+        }
+
+        if (!set.IsTrue(NeverExtractable))
+        {
+            set.Remove(Extractable);
+        }
     }
 
     /// <summary>Checks the uses in a mask. Only an active key protects data; a revoked one still decrypts.</summary>
@@ -53,7 +59,8 @@ public static class Usage
 
         var protects = (mask & ProtectingUses) != 0;
         set.RequireState(now, "be used for this", protects ? [ObjectState.Active] : [ObjectState.Active, ObjectState.Deactivated, ObjectState.Compromised]);
-        var isTooEarly = (mask & ~ProtectingUses) != 0 && set[ProcessStartDate]?.Number > now.ToUnixTimeSeconds();
+        var processes = (mask & ~ProtectingUses) != 0;
+        var isTooEarly = processes && set[ProcessStartDate]?.Number > now.ToUnixTimeSeconds();
         if (isTooEarly || (protects && set.IsDateReached(ProtectStopDate, now)))
         {
             throw Refusals.Of(Reason.WrongKeyLifecycleState, "The object's Protect Stop Date has passed, or its Process Start Date has not come.");

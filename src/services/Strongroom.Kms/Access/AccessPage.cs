@@ -9,7 +9,7 @@ namespace Strongroom.Kms.Access;
 /// <param name="Count">How many users and roles with access match the search, on all pages.</param>
 internal sealed record AccessPage((Caller Caller, bool IsAnySession)[] Callers, KeyPermission[] OfClients, int Count)
 {
-    /// <param name="call">Has Limit, and can have Offset and Text.</param>
+    /// <param name="call">Its input must have the member Limit. Offset and the search Text are optional.</param>
     public static AccessPage Of(AwsCall call, KeyPermissions permissions, (Caller Caller, bool IsAnySession)[] callers, KeyPermission[] ofClients)
     {
         var searchText = call.Input.OptionalText("Text") ?? "";
@@ -21,6 +21,10 @@ internal sealed record AccessPage((Caller Caller, bool IsAnySession)[] Callers, 
             .OrderBy(principal => principal.Key, StringComparer.Ordinal)
             .ToArray();
         var page = matches.Skip(call.Input.Number("Offset") ?? 0).Take(call.Input.Number("Limit")!.Value).ToArray();
-        return new([.. page.SelectMany(principal => principal)], [.. page.SelectMany(principal => clients[principal.Key])], matches.Length);
+        return new(
+            Callers: [.. page.SelectMany(principal => principal)],
+            OfClients: [.. page.SelectMany(principal => clients[principal.Key])],
+            Count: matches.Length
+        );
     }
 }

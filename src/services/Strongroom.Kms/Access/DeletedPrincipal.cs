@@ -12,5 +12,9 @@ internal sealed record DeletedPrincipal(string Written, string Id)
             .Rights.FindDeleted(ResourcePolicy.Parse(key.Policy, ResourcePolicy.MaxKeyPolicyLength), key.PrincipalIds)
             .Select(deleted => new DeletedPrincipal(deleted.Written, deleted.Id));
 
-    public JsonObject Show(string region) => Members.Compact(new() { ["UniqueId"] = Id, ["Arn"] = Written == Id ? null : Partitions.ToShown(Written, region) });
+    public JsonObject Show(string region)
+    {
+        var arn = Written == Id ? null : Partitions.ToShown(Written, region); // The policy may have only the id.
+        return Members.Compact(new() { ["UniqueId"] = Id, ["Arn"] = arn });
+    }
 }

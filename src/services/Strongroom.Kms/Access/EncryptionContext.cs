@@ -31,7 +31,8 @@ internal sealed class EncryptionContext(Dictionary<string, string> entries, byte
 
         var entries = given.ToDictionary(entry => entry.Key, entry => entry.Value!.GetValue<string>(), StringComparer.Ordinal);
         var encoded = entries.Select(entry => (Name: Encoding.UTF8.GetBytes(entry.Key), Value: Encoding.UTF8.GetBytes(entry.Value))).ToArray();
-        var size = encoded.Sum(entry => 4L + entry.Name.Length + entry.Value.Length) + 2;
+        // The number of entries takes 2 bytes, and so does the length of each name and each value.
+        var size = 2 + encoded.Sum(entry => 4L + entry.Name.Length + entry.Value.Length);
         if (size > MaxCanonicalLength)
         {
             throw KmsErrors.Invalid($"The encryption context has more than {MaxCanonicalLength} bytes.");

@@ -21,7 +21,7 @@ internal sealed class GrantSummary
         foreach (var (index, sameUse) in groups.Index())
         {
             string?[] constraints = [.. sameUse.Select(DescribeConstraint).Distinct().Order(StringComparer.Ordinal)];
-            var isConstrained = constraints[0] is not null; // Null is sorted first.
+            var isConstrained = !constraints.Contains(null); // Null stands for a grant without a constraint.
             var summary = sameUse.First() with
             {
                 Id = $"{index}",
@@ -44,7 +44,8 @@ internal sealed class GrantSummary
 
     public static GrantSummary Of(KeyGrants grants) => Summaries.GetValue(grants, static all => new(all));
 
-    /// <summary>Returns the real constraints of one of <see cref="Grants"/> in words, and a hash of all of them. Both are empty if it has none.</summary>
+    /// <summary>Describes the constraints of the real grants that an entry of <see cref="Grants"/> stands for.</summary>
+    /// <returns>Their description and their hash. Both are empty if there are no constraints.</returns>
     public (string Words, string Hash) ConstraintsOf(GrantRecord grant) => _constraints.GetValueOrDefault(grant.Id, ("", ""));
 
     // Completes the sentence "if the encryption context…". Null if the grant accepts every context.

@@ -46,11 +46,11 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
         return key;
     }
 
-    /// <summary>Returns the key in KeyId, of the caller's account, without consulting the key's policy.</summary>
+    /// <summary>Returns the key that KeyId names in the caller's account. Does not check the key's policy.</summary>
     /// <exception cref="AwsException">The key does not exist.</exception>
     public KnownKey RequireWithoutPolicy(AwsCall call) => Resolve(call, OperationRule.Of(call.Operation), call.Input.Text("KeyId")).Key;
 
-    /// <summary>Returns the key for an access report. It reveals policies, so it needs two permissions.</summary>
+    /// <summary>Returns the key for an access report. A report reveals policies, so it also needs GetKeyPolicy.</summary>
     public KnownKey RequireForReport(AwsCall call)
     {
         call.Rights.ForOtherResource().Require(KeyAccessReport.Permission, "*");
@@ -75,7 +75,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
         return key;
     }
 
-    /// <summary>Returns the key for a scope's new objects. The caller also needs the permission for each key that the scope has now.</summary>
+    /// <summary>Returns the key for a KMIP scope's new objects. Also checks access to the scope's current keys.</summary>
     public KnownKey RequireForKmipScope(AwsCall call, Kmip.KmipScope scope, string name)
     {
         var key = RequireKmipGrant(call, name);
@@ -98,7 +98,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
         return key;
     }
 
-    /// <summary>Returns the key of a KMIP object. As with a grant, no policy needs to allow its use, but a denial takes precedence.</summary>
+    /// <summary>Returns the key of a KMIP object. Its use needs no Allow in any policy, but a Deny refuses it.</summary>
     public KnownKey RequireForKmip(AwsCall call, string id, EncryptionContext context)
     {
         var key = state.Key(new KeyName(call.Region, id)) ?? throw KmsErrors.NoKey(id);
@@ -137,7 +137,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
         call.Proof?.Invoke();
     }
 
-    /// <summary>Whether <see cref="Authorise"/> would succeed. For lists, which are not logged as a call about each of their keys.</summary>
+    /// <summary>Whether <see cref="Authorise"/> would succeed. Does not log the key, so lists can use it.</summary>
     public bool Allows(AwsCall call, string operation, KnownKey key)
     {
         if (NeedsConditionValues(call, key))
@@ -152,11 +152,11 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     /// <summary>Whether a list of a principal's keys may show this key to the caller.</summary>
     public bool AllowsReport(AwsCall call, KnownKey key) => Allows(call, "GetKeyPolicy", key) && Allows(call, "ListGrants", key);
 
-    /// <summary>Returns why every such call would be refused, whatever its unknown values are, or else null. This does not authorise a call.</summary>
+    /// <summary>Predicts a refusal that no unknown value can avoid, or returns null. Authorises nothing.</summary>
     public string? Forecast(AwsCall call, string operation, KnownKey key, Known known) =>
-        Forecast(call, operation, KeyView.Of(state, key), alias: null, new(known));
+        Forecast(call, operation, KeyView.Of(state, key), alias: null, new Outlook(known));
 
-    /// <summary>Predicts why a call would be refused with this outlook, or null. Authorises nothing.</summary>
+    /// <summary>Returns why a call would be refused under the outlook's assumptions, or null. Authorises nothing.</summary>
     /// <param name="context">The call's encryption context, if the outlook knows it.</param>
     public string? Forecast(AwsCall call, string operation, KeyView view, string? alias, Outlook outlook, EncryptionContext? context = null) =>
         PrepareForecasts(call, operation, view, alias, context)(view.Grants, outlook);
@@ -183,7 +183,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
         };
     }
 
-    /// <summary>Drops the operations that are certainly refused. All together cost about one forecast.</summary>
+    /// <summary>Drops the operations that are certainly refused. This costs about as much as one forecast.</summary>
     public OperationRule[] FindPossibleOperations(AwsCall call, OperationRule[] rules, KeyView view, Known known)
     {
         var key = view.Key;
@@ -193,7 +193,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
         {
             SetConditions(call, "DescribeKey", key.Record, context: null, alias: null, view.Aliases);
             anyAction = new PolicyRequest(Action: "", key.Arn, call.Rights.Context);
-            _ = anyAction.Context; // The copies below then share the normalised values.
+            _ = anyAction.Context; // Normalises the values once, so that the copies below share them.
         }
 
         var decideOwn = call.Rights.PrepareForecasts(outlook);
@@ -201,11 +201,12 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
         return Array.FindAll(rules, rule =>
         {
             var request = anyAction with { Action = rule.Action };
-            return FindRefusal(call, rule.Operation, key, context: null, (decideOwn(request), policy.Decide(call.Caller, request)), view.Grants) is null;
+            var decisions = (decideOwn(request), policy.Decide(call.Caller, request));
+            return FindRefusal(call, rule.Operation, key, context: null, decisions, view.Grants) is null;
         });
     }
 
-    /// <summary>Returns a quick test that is false if the user certainly can't use a key for cryptography.</summary>
+    /// <summary>Returns a quick filter for keys. False: the user can't use the key for cryptography. True: maybe.</summary>
     public Predicate<KeyView> PrepareUseTest(AwsCall user, Known known)
     {
         var call = user with { Rights = user.Rights.ForCaller(user.Caller) };
@@ -221,21 +222,24 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
             }
 
             var policy = view.Key.Policy.RewriteForForecast(outlook);
-            return Array.Exists(OperationRule.For(view.Key.Record), rule =>
-                rule.Usage is not null && IsAllowed(call, view.Key, Decision.NotAllowed, policy.Decide(call.Caller, anyAction with { Action = rule.Action }))
-            );
+            return OperationRule
+                .For(view.Key.Record)
+                .Where(rule => rule.Usage is not null)
+                .Select(rule => policy.Decide(call.Caller, anyAction with { Action = rule.Action }))
+                .Any(byKey => IsAllowed(call, view.Key, byCaller: Decision.NotAllowed, byKey));
         };
     }
 
-    /// <summary>Whether a denial certainly keeps a KMIP client from an operation. See <see cref="RequireForKmip"/>.</summary>
-    /// <param name="context">That of one object. Null stands for any object of any scope.</param>
+    /// <summary>Whether a policy denies every call of an operation by a KMIP client.</summary>
+    /// <param name="context">The encryption context of one object. Null stands for any object of any scope.</param>
     public bool IsDeniedToKmip(AwsCall call, string operation, KeyView view, EncryptionContext? context) =>
         FindOpenKmipDenials(call, operation, view, context) is null;
 
     /// <summary>Returns the denials that depend on the call, such as on its address. Returns null if a denial is certain.</summary>
     public IEnumerable<string>? FindOpenKmipDenials(AwsCall call, string operation, KeyView view, EncryptionContext? context)
     {
-        var outlook = new Outlook(KeyPermissions.KnownKeyFacts | Known.Session | (context is null ? Known.None : Known.EncryptionContext), $"kms:{operation}");
+        var knownContext = context is null ? Known.None : Known.EncryptionContext;
+        var outlook = new Outlook(KeyPermissions.KnownKeyFacts | Known.Session | knownContext, $"kms:{operation}");
         SetConditions(call, operation, view.Key.Record, context, alias: null, view.Aliases);
         var request = new PolicyRequest(OperationRule.Of(operation).Action, view.Key.Arn, call.Rights.Context);
         var byCaller = call.Rights.Forecast(request.Action, request.Resource, outlook);
@@ -252,7 +256,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     // Sets the condition values and evaluates policies and grants. Returns why access is denied, or null.
     private string? EvaluateAccess(AwsCall call, string operation, KnownKey key, EncryptionContext? context, string? alias)
     {
-        // Operations without a key usage always get the values, because they may check further policies.
+        // Management operations (no key usage) always need the condition values, because they may check more policies.
         var rule = OperationRule.Of(operation);
         if (rule.Usage is null || NeedsConditionValues(call, key))
         {
@@ -307,7 +311,14 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
         return (byCaller, key.Policy.Decide(call.Caller, request));
     }
 
-    private void SetConditions(AwsCall call, string operation, KeyRecord key, EncryptionContext? context, string? alias, ImmutableSortedSet<string>? all = null)
+    private void SetConditions(
+        AwsCall call,
+        string operation,
+        KeyRecord key,
+        EncryptionContext? context,
+        string? alias,
+        ImmutableSortedSet<string>? assumedAliases = null
+    )
     {
         RequestConditions.ForgetKey(call);
         RequestConditions.AddRequest(call, operation);
@@ -318,7 +329,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
             call.Rights.Context["kms:RequestAlias"] = [alias];
         }
 
-        var aliases = all ?? state.AliasesOf(key.Name);
+        var aliases = assumedAliases ?? state.AliasesOf(key.Name);
         if (aliases.Count > 0)
         {
             call.Rights.Context["kms:ResourceAliases"] = [.. aliases];

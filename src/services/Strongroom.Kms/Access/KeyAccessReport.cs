@@ -29,8 +29,8 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
 
         var seesGrants = access.Allows(call with { Rights = call.Rights.ForOtherResource() }, "ListGrants", current.Key);
         var seesClients = call.Rights.ForOtherResource().Decide("kms:ListKmipClients", "*") == Decision.Allowed;
-        string[] missingPermissions = seesGrants ? [] : ["kms:ListGrants"];
-        missingPermissions = seesClients ? missingPermissions : [.. missingPermissions, "kms:ListKmipClients"];
+        string?[] missingOrNull = [seesGrants ? null : "kms:ListGrants", seesClients ? null : "kms:ListKmipClients"];
+        var missingPermissions = missingOrNull.OfType<string>().ToArray();
         current = seesGrants ? current : current with { Grants = KeyGrants.None };
         var proposed = call.Input["Change"] is JsonObject change ? WithChange(call, current, change) : current;
         return await RunUnderLockAsync(() => Describe(call, current, proposed, missingPermissions, cancel), cancel);
@@ -68,11 +68,11 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
     private static GrantRecord CreateProposedGrant(AwsCall call, KeyRecord key, JsonObject input)
     {
         var grantee = Partitions.ToStored(input.Text("GranteePrincipal"));
-        var (equal, subset) = GrantConstraint.Read(input);
+        var (contextEquals, contextSubset) = GrantConstraint.Read(input);
         return new(key.Region, key.Id, "proposed", grantee, input.Texts("Operations"), key.Account, default)
         {
-            ContextEquals = equal,
-            ContextSubset = subset,
+            ContextEquals = contextEquals,
+            ContextSubset = contextSubset,
             GranteeId = call.Rights.IdOf(grantee),
         };
     }
@@ -96,7 +96,8 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
     private static string Shorten(string conditions) =>
         conditions.Length > MaxConditionsLength ? $"{conditions[..MaxConditionsLength]}… and more conditions" : conditions;
 
-    // Returns the permissions of `first` that `second` has neither unconditionally (basis "") nor on the same terms.
+    // Returns the permissions in `first` that `second` does not cover. A permission is covered by an unconditional
+    // one (basis ""), or by one with the same basis.
     private static KeyPermission[] OnlyInFirst(KeyPermission[] first, KeyPermission[] second)
     {
         var inSecond = second.Select(entry => (entry.Principal, entry.Operation, entry.Basis)).ToHashSet();
@@ -107,7 +108,7 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
             && !inSecond.Contains((permission.Principal, permission.Operation, permission.Basis));
     }
 
-    /// <summary>Drops each permission of a named session that its role has on the same terms.</summary>
+    /// <summary>Omits a named session's permission if its role has the same one, with the same conditions.</summary>
     public static KeyPermission[] WithoutSessionsLikeRoles(KeyPermission[] permissions)
     {
         var granted = permissions.Select(entry => (entry.Principal, entry.Operation, entry.Basis)).ToHashSet();
@@ -128,24 +129,26 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
         }
     }
 
-    // Lists the operations that a role is permitted, but one of its named sessions is not.
+    // Lists the operations that a role may use, but that are denied to one of its named sessions.
     private static IEnumerable<KeyPermission> FindDeniedToSessions(KeyPermission[] permissions, IEnumerable<Caller> sessions, string region)
     {
         var operationsOf = permissions.ToLookup(entry => entry.Principal, entry => entry.Operation);
         return from session in sessions
             let name = Partitions.ToShown(session.Arn, region)
-            from operation in operationsOf[Partitions.ToShown(session.RoleArn!, region)].Except(operationsOf[name])
+            let role = Partitions.ToShown(session.RoleArn!, region)
+            from operation in operationsOf[role].Except(operationsOf[name])
             select new KeyPermission(name, Excepted, operation, Conditions: "", Basis: "");
     }
 
-    private JsonObject Describe(AwsCall call, KeyView current, KeyView next, string[] lacking, CancellationToken cancel)
+    private JsonObject Describe(AwsCall call, KeyView current, KeyView next, string[] missingPermissions, CancellationToken cancel)
     {
         var proposed = new KeyPermissions(call, access, next);
         var hasChange = !ReferenceEquals(current, next);
         var existing = hasChange ? new(call, access, current) : proposed;
         var callers = call.Rights.CallersOf(current.Key.Record.Account, proposed.NamedPrincipals.Concat(existing.NamedPrincipals)).ToArray();
         var page = call.Input.ContainsKey("Limit") ? AccessPage.Of(call, proposed, callers, OfClients(proposed)) : null;
-        var sessions = (page?.Callers ?? callers).Where(entry => entry is { IsAnySession: false, Caller.RoleArn: not null }).Select(entry => entry.Caller);
+        var shownCallers = page?.Callers ?? callers;
+        var sessions = shownCallers.Where(entry => entry is { IsAnySession: false, Caller.RoleArn: not null }).Select(entry => entry.Caller);
         var ownAccount = page is null ? OfOwnAccount(proposed) : [.. proposed.ListForCallers(page.Callers, cancel), .. page.OfClients];
         var otherAccounts = proposed.ListForOtherAccounts().ToArray();
         var report = new JsonObject
@@ -157,7 +160,7 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
             ["DeletedPrincipals"] = Members.Array(DeletedPrincipal.AllIn(call, next.Key.Record).Select(entry => entry.Show(call.Region))),
             ["IsPublic"] = next.Key.Policy.IsPublic,
             ["Notes"] = Members.TextArray(ListWarnings(current.Key.Record, ownAccount)),
-            ["MissingPermissions"] = Members.TextArray(lacking),
+            ["MissingPermissions"] = Members.TextArray(missingPermissions),
         };
         if (page is not null)
         {
@@ -180,6 +183,7 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
 
         KeyPermission[] OfOwnAccount(KeyPermissions permissions) => [.. permissions.ListForCallers(callers, cancel), .. OfClients(permissions)];
 
-        KeyPermission[] OfClients(KeyPermissions permissions) => lacking.Contains("kms:ListKmipClients") ? [] : [.. permissions.ListForKmipClients(state.Kmip)];
+        KeyPermission[] OfClients(KeyPermissions permissions) =>
+            missingPermissions.Contains("kms:ListKmipClients") ? [] : [.. permissions.ListForKmipClients(state.Kmip)];
     }
 }

@@ -30,8 +30,8 @@ internal sealed class KeyPermissions(AwsCall asking, KeyAccess access, KeyView v
             cancel.ThrowIfCancellationRequested();
             var name = ArnInPartition(isAnySession ? caller.RoleArn! : caller.Arn);
             var role = isAnySession || caller.RoleArn is null ? null : ArnInPartition(caller.RoleArn);
-            var unnamed = FindAll(caller, _rules, KnownRequestParts(isAnySession));
-            permissions.AddRange(unnamed.Select(permission => permission with { Principal = name, Role = role }));
+            var found = FindAll(caller, _rules, KnownRequestParts(isAnySession));
+            permissions.AddRange(found.Select(permission => permission with { Principal = name, Role = role }));
         }
 
         return permissions;
@@ -41,7 +41,8 @@ internal sealed class KeyPermissions(AwsCall asking, KeyAccess access, KeyView v
     public bool HasAny(Caller caller, bool isAnySession)
     {
         var known = KnownRequestParts(isAnySession);
-        return Array.Exists(access.FindPossibleOperations(SimulateCall(caller), _rules, _view, known), rule =>
+        var candidates = access.FindPossibleOperations(SimulateCall(caller), _rules, _view, known);
+        return Array.Exists(candidates, rule =>
         {
             var call = SimulateCall(caller);
             var outlook = new Outlook(known, rule.Action);
@@ -59,10 +60,10 @@ internal sealed class KeyPermissions(AwsCall asking, KeyAccess access, KeyView v
     public IEnumerable<KeyPermission> ListForOtherAccounts()
     {
         var deleted = DeletedPrincipal.AllIn(asking, Key).Select(entry => entry.Written).ToHashSet();
-        var written = StoredPolicy;
+        var policy = StoredPolicy;
         var actions = OperationRule.For(Key).Where(rule => rule.OtherAccounts).Select(rule => rule.Action);
         var byPolicy =
-            from access in written.FindOutsiders(Key.Account, actions, _view.Key.Arn)
+            from access in policy.FindOutsiders(Key.Account, actions, _view.Key.Arn)
             where !deleted.Contains(access.Principal)
             select Permission(access.Principal, ByPolicies, access.Action.Split(':')[1], access.Conditions, access.Conditions, access.Denials);
         var byGrants =
@@ -71,12 +72,12 @@ internal sealed class KeyPermissions(AwsCall asking, KeyAccess access, KeyView v
             where granteeAccount != Key.Account
             where grant.GranteeId is null || grant.GranteeId == asking.Rights.IdOf(grant.Grantee)
             let constraints = _grants.ConstraintsOf(grant)
-            let denials = written.DenialsForOutsiders(Key.Account, $"kms:{grant.Operations[0]}", _view.Key.Arn)
+            let denials = policy.DenialsForOutsiders(Key.Account, $"kms:{grant.Operations[0]}", _view.Key.Arn)
             select Permission(ArnInPartition(grant.Grantee), ByGrant, grant.Operations[0], constraints.Words, constraints.Hash, denials);
         return byPolicy.Concat(byGrants).Distinct();
 
-        // The basis includes the deleted principals that a denial names. If a new principal gets such a name, saving
-        // the policy makes the denial apply to it.
+        // Reports compare permissions by their basis. It includes the deleted principals that a denial names, because
+        // saving the policy applies the denial to any new principal with the same name.
         KeyPermission Permission(string principal, string through, string operation, string words, string basis, string denials)
         {
             var facts = string.Join(", ", DescribeAliasesAndTags(basis + denials));
@@ -86,7 +87,7 @@ internal sealed class KeyPermissions(AwsCall asking, KeyAccess access, KeyView v
         }
     }
 
-    // The key's aliases and tags that the conditions can read.
+    // Describes the key's aliases and tags, but only if the conditions mention them.
     private IEnumerable<string> DescribeAliasesAndTags(string conditions)
     {
         if (conditions.Contains("Alias", StringComparison.OrdinalIgnoreCase))
@@ -113,7 +114,7 @@ internal sealed class KeyPermissions(AwsCall asking, KeyAccess access, KeyView v
             let call = SimulateCall(new(client.Account, client.UserArn, client.UserId))
             let outlook = new Outlook(KnownKeyFacts | Known.Session, $"kms:{operation}")
             where !access.IsDeniedToKmip(call, operation, _view, context: null)
-            let denials = DescribeUndecided(call, outlook).SelectMany(source => source).Where(IsDenial)
+            let denials = DescribeUndecided(call, outlook).SelectMany(texts => texts).Where(IsDenial)
             let words = string.Join("; ", denials.Prepend($"only for the KMIP objects of the scope {client.Scope}, as the user's policies allow"))
             select new KeyPermission(ArnInPartition(client.UserArn), $"The KMIP client {client.Name}", operation, words, client.Name + words);
 
@@ -138,10 +139,10 @@ internal sealed class KeyPermissions(AwsCall asking, KeyAccess access, KeyView v
         return possible.Select(rule => Find(caller, rule, known)).OfType<KeyPermission>();
     }
 
-    // Tries the key's id and each alias, and describes in words which of them work. Null if none does.
+    // A call can name the key by its id or by an alias. Describes which names are allowed. Null if none is.
     private KeyPermission? Find(Caller caller, OperationRule rule, Known known)
     {
-        // Each operation needs a call of its own, because it leaves values of condition keys there.
+        // Each operation needs a new call, because evaluating it stores the values of condition keys in the call.
         var call = SimulateCall(caller);
         var names = KeyNamesToTry(call, rule);
         var allowed = names
@@ -162,11 +163,15 @@ internal sealed class KeyPermissions(AwsCall asking, KeyAccess access, KeyView v
         var basis = conditions + string.Concat(allowed.Select(naming => naming.Permission!.Basis).Distinct());
         return new(Principal: "", through, rule.Operation, conditions, basis);
 
-        string Describe(IGrouping<string, string> naming) =>
-            $"{only}if the call names the key by {string.Join(" or ", naming)}{(naming.Key is "" ? "" : $", {naming.Key}")}";
+        string Describe(IGrouping<string, string> group)
+        {
+            var groupConditions = group.Key is "" ? "" : $", {group.Key}";
+            return $"{only}if the call names the key by {string.Join(" or ", group)}{groupConditions}";
+        }
     }
 
-    // The permission if the call names the key by this alias (null: by id). Null if even the best case is refused.
+    // Returns the permission of a call that names the key by this alias, or by its id if the alias is null.
+    // Returns null if the call is refused even in the best case for the unknown condition values.
     private KeyPermission? FindForName(AwsCall call, OperationRule rule, string? alias, Known known)
     {
         var best = new Outlook(known, rule.Action);
@@ -213,11 +218,12 @@ internal sealed class KeyPermissions(AwsCall asking, KeyAccess access, KeyView v
         bool Allows(KeyGrants assumedGrants, Outlook outlook) => forecast(assumedGrants, outlook) is null;
     }
 
-    // The names to try: null for the key's id, and its aliases if conditions could tell them apart.
+    // Null stands for the key's id. Aliases are tried only if a policy has conditions, which could depend on them.
     private string?[] KeyNamesToTry(AwsCall call, OperationRule rule) =>
         rule.TakesAlias && (call.Rights.NeedsValues || _view.Key.Policy.NeedsValues) ? [null, .. _view.Aliases] : [null];
 
-    // Describes an operation's extra check besides the key's policy. Empty: none applies. Null: it always fails.
+    // CreateGrant and the alias operations have an extra check. Returns its description, "" if there is no such
+    // limit, or null if the check always fails.
     private string? DescribeExtraLimit(AwsCall call, OperationRule rule, string through)
     {
         if (rule.Operation == "CreateGrant" && through == ByGrant)
@@ -239,7 +245,8 @@ internal sealed class KeyPermissions(AwsCall asking, KeyAccess access, KeyView v
             == Decision.Allowed;
     }
 
-    // Returns two lists: for the caller's policies, and for the key's. A forecast must have set the condition values.
+    // Describes the conditions with unknown values: one list for the caller's policies, and one for the key's policy.
+    // Run a forecast on the call first, because that sets the values of the condition keys.
     private string[][] DescribeUndecided(AwsCall call, Outlook outlook)
     {
         var request = new PolicyRequest(outlook.Action!, _view.Key.Arn, call.Rights.Context);

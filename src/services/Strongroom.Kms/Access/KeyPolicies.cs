@@ -37,11 +37,11 @@ internal static class KeyPolicies
         };
     }
 
-    /// <summary>Describes the first statements that can never apply. A policy of many keys is named once.</summary>
+    /// <summary>Describes the first few statements that can never apply. A shared policy is listed once.</summary>
     public static string[] FindIdleStatements(KmsState state) =>
         [.. DescribeFindings(state, key => key.Policy.FindIneffective()), .. FindMisdirectedDenials(state).Take(100)];
 
-    /// <summary>Describes the first policies that would be refused as new ones, or that an earlier release read differently.</summary>
+    /// <summary>Lists the first few stored policies that are no longer accepted, or whose meaning has changed.</summary>
     public static string[] FindOutdated(KmsState state) =>
         DescribeFindings(state, key =>
             PrincipalBinding
@@ -58,10 +58,11 @@ internal static class KeyPolicies
     {
         const string Action = "kms:PutKeyPolicy";
         var decision = policy.Decide(call.Caller, new PolicyRequest(Action, key.Arn, call.Rights.Context));
-        return !decision.IsDenied && (decision.AllowsCaller || (decision.AllowsAccount && call.Rights.Decide(Action, key.Arn) == Decision.Allowed));
+        bool IsAllowedByOwnPolicies() => call.Rights.Decide(Action, key.Arn) == Decision.Allowed;
+        return !decision.IsDenied && (decision.AllowsCaller || (decision.AllowsAccount && IsAllowedByOwnPolicies()));
     }
 
-    // Finds Deny statements that miss their own key. The same policy can cover one key and miss its replica.
+    // Finds Deny statements whose Resource does not match their key. Checks each key, because replicas have other ARNs.
     private static IEnumerable<string> FindMisdirectedDenials(KmsState state) =>
         from key in state.Keys
         where key.Record.Policy.Contains("Deny", StringComparison.Ordinal)
@@ -92,7 +93,7 @@ internal static class KeyPolicies
         }
     }
 
-    // Returns the unique ids of the policy's principals. A changed policy may keep the ids of deleted ones.
+    // Returns the unique ids of the policy's principals. An existing key's policy may still list deleted principals.
     private static Dictionary<string, string> FindPrincipalIds(AwsCall call, KeyRecord key, ResourcePolicy policy)
     {
         var deleted = call.Operation is "PutKeyPolicy" or "ReplaceKeyPolicy" or "DescribeKeyAccess" ? DeletedPrincipal.AllIn(call, key) : [];
@@ -102,7 +103,7 @@ internal static class KeyPolicies
         }
         catch (PolicyException unknown)
         {
-            // Programs search for AWS's sentence.
+            // The first sentence is AWS's wording. Programs search for it.
             throw KmsErrors.MalformedPolicy($"Policy contains a statement with one or more invalid principals. {unknown.Message}");
         }
     }

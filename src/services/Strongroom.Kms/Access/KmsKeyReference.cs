@@ -86,6 +86,6 @@ internal sealed record KmsKeyReference(string Account, string? Id, string? Alias
 
     private static bool IsId(string text) =>
         text.StartsWith(MultiRegionPrefix, StringComparison.Ordinal)
-            ? text.Length == 36 && !text.AsSpan(MultiRegionPrefix.Length).ContainsAnyExcept(Digits)
+            ? text.Length == MultiRegionPrefix.Length + 32 && !text.AsSpan(MultiRegionPrefix.Length).ContainsAnyExcept(Digits)
             : !text.AsSpan().ContainsAnyExcept(DigitsAndDash) && Guid.TryParseExact(text, "D", out _);
 }

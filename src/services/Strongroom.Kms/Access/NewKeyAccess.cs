@@ -8,7 +8,8 @@ internal static class NewKeyAccess
     /// <exception cref="AwsException">AccessDeniedException: the caller can't create the key, or set its tags.</exception>
     public static void Require(AwsCall call, KeyRecord key, params string[] moreActions)
     {
-        // The caller chooses the tags, so they must not count as aws:ResourceTag. Nor must those of a replica's primary.
+        // The caller chooses the new key's tags, so they must not count as aws:ResourceTag. For a replica, ForgetKey
+        // also removes the tags of the primary key.
         RequestConditions.ForgetKey(call);
         RequestConditions.AddRequest(call, call.Operation);
         RequestConditions.AddKey(call, key with { Tags = [] });
@@ -24,7 +25,7 @@ internal static class NewKeyAccess
             call.Rights.Require("kms:TagResource", KeyRecord.ArnOf(key.Region, key.Account, "*"));
         }
 
-        // Now with the tags, for the later lockout check of the key's policy.
+        // Add the key again with its tags. The check that the policy does not lock the caller out needs them later.
         RequestConditions.AddKey(call, key);
     }
 }

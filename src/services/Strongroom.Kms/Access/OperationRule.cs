@@ -68,12 +68,13 @@ internal sealed record OperationRule(string Operation, KeyNeed Need, bool TakesA
 
     public string Action { get; } = $"kms:{Operation}";
 
-    /// <summary>The operations that suit a key's usage and spec and that its policy decides, sorted by name.</summary>
+    /// <summary>Returns the operations that the key's policy controls and its usage and spec support, by name.</summary>
     public static OperationRule[] For(KeyRecord key) =>
         ByKind.GetOrAdd((key.Usage, key.Spec == KeyKinds.Symmetric), static kind =>
             [
                 .. All
-                    .Values.Where(rule => rule.Operation is not ("ListAliases" or "ReplaceKeyPolicy") && (rule.Usage ?? kind.Usage) == kind.Usage)
+                    .Values.Where(rule => rule.Operation is not ("ListAliases" or "ReplaceKeyPolicy"))
+                    .Where(rule => rule.Usage is null || rule.Usage == kind.Usage)
                     .Where(rule => kind.IsSymmetric || !rule.Operation.StartsWith("GenerateDataKey", StringComparison.Ordinal))
                     .OrderBy(rule => rule.Operation, StringComparer.Ordinal),
             ]

@@ -83,7 +83,8 @@ internal sealed class PolicyOperations(RecordStore records, KeyAccess access, Ke
     public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
     {
         access.Require(call);
-        return Task.FromResult(Paging.CreatePage(call, "PolicyNames", 100, [KeyPolicies.Name], name => name, name => name));
+        var page = Paging.CreatePage(call, "PolicyNames", defaultLimit: 100, [KeyPolicies.Name], name => name, name => name);
+        return Task.FromResult(page);
     }
 
     private static void CheckName(AwsCall call)

@@ -17,9 +17,9 @@ internal sealed class PrincipalAccessReport(KmsState state, KeyAccess access)
         call.Rights.Require("kms:ListKeys", "*");
         var type = call.Input.Text("PrincipalType");
         var name = call.Input.Text("PrincipalName");
-        var principal = call
-            .Rights.CallersOf(call.Caller.AccountId, [])
-            .FirstOrDefault(entry => entry.IsAnySession == (type == "Role") && entry.Caller.PrincipalArn.Split('/')[^1] == name);
+        var wantsRole = type == "Role";
+        var ofType = call.Rights.CallersOf(call.Caller.AccountId, []).Where(entry => entry.IsAnySession == wantsRole);
+        var principal = ofType.FirstOrDefault(entry => entry.Caller.PrincipalArn.Split('/')[^1] == name);
         if (principal.Caller is null)
         {
             throw KmsErrors.NotFound($"{type} '{name}' does not exist");

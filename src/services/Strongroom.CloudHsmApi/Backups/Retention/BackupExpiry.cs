@@ -33,7 +33,7 @@ internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSt
         }
         catch (IOException failed) when (RepositoryFailures.IsRefusedDeletion(failed))
         {
-            // Not an error: a repository should refuse deletions. `strongroom doctor` names the backup.
+            // Not an error, because a well-protected repository refuses deletions. `strongroom doctor` lists the backup.
             records.ChangeBackup(backup.Backup, entry =>
                 entry with
                 {
@@ -152,11 +152,16 @@ internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSt
         return files.IsWaiting(newer) ? files.IsWaiting(backup) : WasReadBackRecently(newer);
     }
 
-    // Earlier releases did not record HasKms. Then assume yes if the cluster has a KMS, or `newer` failed to copy one.
+    // HasKms is null in backups of earlier releases. Assume true if `newer` failed to copy a KMS, or one exists now.
     private bool MayHaveKms(BackupEntry backup, BackupEntry newer) => backup.HasKms ?? (newer.KmsFault is not null || files.HasKms(backup.Content));
 
-    // Whether it was read back from the repository in the last two days. The servers read the newest backup daily.
-    private bool WasReadBackRecently(BackupEntry backup) => backup.Sha256 is not null && (time.GetUtcNow() - backup.Checked)?.Duration() < TimeSpan.FromDays(2);
+    // The servers download and verify the newest backup daily, so a check older than two days is overdue.
+    private bool WasReadBackRecently(BackupEntry backup) =>
+        backup is { Sha256: not null, Checked: { } checkedAt } && (time.GetUtcNow() - checkedAt).Duration() < TimeSpan.FromDays(2);
 
-    private bool IsOlderThan(BackupEntry backup, TimeSpan age) => passed.IsOver((backup.Restored ?? backup.Created) + age, age);
+    private bool IsOlderThan(BackupEntry backup, TimeSpan age)
+    {
+        var keptSince = backup.Restored ?? backup.Created;
+        return passed.IsOver(keptSince + age, age);
+    }
 }

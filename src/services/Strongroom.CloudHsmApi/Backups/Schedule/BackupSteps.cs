@@ -46,8 +46,8 @@ internal sealed class BackupSteps(
 
     public DateTimeOffset Now => time.GetUtcNow();
 
-    // Whether an active cluster needs a regular backup. A new automatic backup counts as the newest, whatever its date
-    // is. So a clock that was set forward and back causes only one backup.
+    // Whether an active cluster needs a regular backup. A new automatic backup becomes the last one, whatever its date.
+    // So a clock that was set forward and back causes only one more backup.
     public bool IsDue(ClusterEntry cluster)
     {
         if (cluster is not { IsDeployed: true, Stage: ClusterStage.Active })
@@ -57,8 +57,8 @@ internal sealed class BackupSteps(
 
         if (records.Current.LastBackupOf(cluster) is not { } last)
         {
-            // A cluster that a command created gets time to be set up, unless it was restored and has a repository.
-            // Only a backup there tells the original site, if it returns, that its cluster was restored elsewhere.
+            // An adopted cluster, which a command has created, gets time to be set up before its first backup.
+            // A restored one with a repository does not wait: a backup there tells the original site about the restore.
             bool HasRepository() => files.TargetOf(cluster.Region) != "";
             var needsNoDelay = !cluster.IsAdopted || HasElapsedSince(cluster.Created, FirstAfter);
             return needsNoDelay || (HasRepository() && files.IsRestored(cluster.Cluster));
@@ -75,7 +75,8 @@ internal sealed class BackupSteps(
             || MayHaveLostKms(cluster, last);
     }
 
-    /// <summary>Returns the step that makes an extra backup if the cluster has changed. Returns null if it is too early, or if backups stay in DIR.</summary>
+    /// <summary>Returns the step that makes an extra backup if the cluster has changed.</summary>
+    /// <returns>Null if it is too early, or if the last backup has not been uploaded to a repository.</returns>
     public Func<CancellationToken, Task>? FindExtraBackupStep(ClusterEntry cluster)
     {
         bool WasJustChecked() => _lastChangeChecks.TryGetValue(cluster.Cluster, out var lastCheck) && time.GetElapsedTime(lastCheck) < CheckEvery;
@@ -154,11 +155,12 @@ internal sealed class BackupSteps(
 
         records.Change(record =>
             foundFiles
-                .Where(backup => record.Backups.All(known => known.Backup != backup.Backup))
+                .Where(backup => !record.Backups.Select(known => known.Backup).Contains(backup.Backup))
                 .OrderBy(backup => backup.Written)
                 .Aggregate(record, (updated, backup) => updated.With(ToEntry(updated, backup)))
         );
-        foreach (var backup in records.Current.Backups.Where(backup => foundFiles.Any(file => file.Backup == backup.Backup)))
+        var foundIds = foundFiles.Select(file => file.Backup).ToHashSet();
+        foreach (var backup in records.Current.Backups.Where(backup => foundIds.Contains(backup.Backup)))
         {
             regions.ScheduleRepositorySync(backup);
         }
@@ -192,7 +194,7 @@ internal sealed class BackupSteps(
     public Func<CancellationToken, Task>? FindNextStep(BackupEntry backup) =>
         backup is { State: BackupState.Creating, IsDeleted: false, Origin: { } origin }
             ? cancel => CopyAsync(backup, origin, cancel)
-            : _expiry.FindNextStep(backup, _writing.ContainsKey);
+            : _expiry.FindNextStep(backup, isWriting: _writing.ContainsKey);
 
     private async Task CopyAsync(BackupEntry copy, BackupOrigin origin, CancellationToken cancel)
     {
@@ -222,7 +224,8 @@ internal sealed class BackupSteps(
         regions.ScheduleRepositorySync(backup);
     }
 
-    // Whether a root of trust changed since the last automatic backup. People then discard the secret that opens it.
+    // Whether a root of trust changed since the last automatic backup. Admins then discard the old secret, which
+    // is needed to open that backup.
     private bool HasNewRoot(ClusterEntry cluster)
     {
         var currentRoots = files.ReadRootVersions(HsmsOf(cluster));
@@ -230,8 +233,8 @@ internal sealed class BackupSteps(
         return currentRoots.Except(lastAutomatic?.RootVersions ?? []).Any();
     }
 
-    // Whether the repository or its key differs from the one in the last backup, which a restored cluster would use.
-    // Automatic backups are preferred, because a found file can be older than the settings that were noted for it.
+    // Whether the repository or its key has changed since the last backup. A restored cluster would use the old one.
+    // Prefer automatic backups to imported (found) files. Such a file can be older than its recorded settings.
     private bool HasNewRepository(ClusterEntry cluster)
     {
         var withRepository = records.Current.BackupsOf(cluster).Where(backup => backup.NamedStore is not null).ToArray();
@@ -245,7 +248,8 @@ internal sealed class BackupSteps(
             || (last.NamedKey is { } key && files.KeyIdOf(cluster.Region) is { } currentKey && key != currentKey);
     }
 
-    // The last backup lacks the KMS. A failure is retried only once, or a damaged KMS would fill the repository.
+    // Whether to repeat a backup that lacks the KMS. After a fault, retry only if the backup before it had no fault.
+    // Otherwise a damaged KMS would fill the repository.
     private bool NeedsBackupWithKms(ClusterEntry cluster, BackupEntry last) =>
         last switch
         {
@@ -254,14 +258,14 @@ internal sealed class BackupSteps(
             _ => HasElapsedSince(last.Created, RetryKmsAfter) && records.Current.BackupsOf(cluster).SkipLast(1).LastOrDefault()?.KmsFault is null,
         };
 
-    // Whether the last backup is a found file without the KMS, and the last automatic one failed to include the KMS.
-    // The KMS's servers may have been withdrawn since then. Only another automatic backup can find that out.
+    // True if the last backup is an imported file without the KMS, and the last automatic one failed to copy the KMS.
+    // The KMS's servers may have been withdrawn since then. Only a new automatic backup can show that.
     private bool MayHaveLostKms(ClusterEntry cluster, BackupEntry last) =>
         last is { IsFound: true, HasKms: false }
         && !files.HasKms(cluster.Cluster)
         && records.Current.BackupsOf(cluster).LastOrDefault(backup => !backup.IsFound) is { KmsFault: not null };
 
-    // Also true if the time is that far in the future, which happens after the clock was set back.
+    // Also true if `then` is at least `wait` in the future. That happens after the clock was set back.
     private bool HasElapsedSince(DateTimeOffset then, TimeSpan wait) => (Now - then).Duration() >= wait;
 
     private string[] HsmsOf(ClusterEntry cluster)

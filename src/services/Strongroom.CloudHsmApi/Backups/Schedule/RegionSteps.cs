@@ -26,7 +26,8 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
 
     private bool IsDue(string region)
     {
-        if (!_lastUsed.TryGetValue(region, out var last) || _versions.GetValueOrDefault(region) != files.ReadRepositoryVersion(region))
+        bool HasRepositoryChanged() => _versions.GetValueOrDefault(region) != files.ReadRepositoryVersion(region);
+        if (!_lastUsed.TryGetValue(region, out var last) || HasRepositoryChanged())
         {
             return true;
         }
@@ -68,7 +69,8 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
             records.Change(record =>
             {
                 var remaining = record.Backups.Where(backup => !snapshot.Gone.Contains(backup.Backup));
-                var added = found.Where(backup => record.Backups.All(other => other.Backup != backup.Backup));
+                var knownIds = record.Backups.Select(backup => backup.Backup).ToHashSet();
+                var added = found.Where(backup => !knownIds.Contains(backup.Backup));
                 return record with { Backups = [.. remaining, .. added] };
             });
         }
@@ -85,7 +87,7 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
         }
     }
 
-    // Clears the dates of the last checks, so that the next round reads the newest backups back again.
+    // Marks the region's backups as unchecked, so that the next sync verifies the newest ones again.
     private void ForgetChecks(string region) =>
         records.Change(record =>
             record
@@ -97,13 +99,14 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
     private void RecordFault(string region, RepositoryFault? fault) =>
         records.Change(record =>
         {
-            var others = (record.StoreFaults ?? []).Where(known => known.Region != region).ToArray();
+            var faults = record.StoreFaults ?? [];
+            var others = faults.Where(known => known.Region != region).ToArray();
             if (fault is not null)
             {
                 return record with { StoreFaults = [.. others, fault] };
             }
 
-            var hadFault = others.Length < record.StoreFaults?.Length;
+            var hadFault = others.Length < faults.Length;
             return hadFault ? record with { StoreFaults = others } : record;
         });
 }
