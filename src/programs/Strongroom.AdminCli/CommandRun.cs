@@ -43,7 +43,7 @@ internal static class CommandRun
             var code = 1;
             try
             {
-                // Null switches off the library's handling of signals. Our own handlers must process them, because the supervisor has to stop its HSMs before it ends.
+                // A null timeout turns off the library's signal handling: the supervisor must stop its HSMs first.
                 var configuration = new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null };
                 code = await parsed.InvokeAsync(configuration, cancel);
                 return code;
@@ -75,7 +75,7 @@ internal static class CommandRun
         }
         catch (ArgumentException error) when (error.GetType() == typeof(ArgumentException) && TypedCommand.ListNamesOfEmptyValues(parsed) is not [])
         {
-            // .NET throws this for an empty path. The parser can't refuse empty values, because some options accept them.
+            // .NET throws this for an empty path. It is caught here because some options allow an empty value.
             return RefuseEmptyValues(parsed);
         }
         catch (Exception error) when (IsFailureOfEnvironment(error))

@@ -188,7 +188,7 @@ internal static class ClusterCommand
         ExplainStates(layout, [.. descriptions.SelectMany(cluster => cluster.Hsms)]);
     }
 
-    /// <summary>Prints the causes of the HSMs' states, and the next step. AWS's names of states tell neither.</summary>
+    /// <summary>Prints why each HSM is in its state, and the next step for HSMs that have not joined yet.</summary>
     public static void ExplainStates(Layout layout, HsmDescription[] hsms)
     {
         foreach (var hsm in hsms.Where(hsm => hsm.Cause.Length > 0))

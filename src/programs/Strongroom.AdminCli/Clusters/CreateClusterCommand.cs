@@ -58,7 +58,7 @@ internal static class CreateClusterCommand
         var created = setup.Created!;
         Print(parsed, created);
 
-        // The command counts as finished only after it has shown the activation code.
+        // Remove the "unfinished" mark last, because the user must first have seen the activation code.
         new HsmStateFolders(layout).Unmark(HsmId.Parse(created.Hsm), UnfinishedCommand.ClusterCreate);
     }
 

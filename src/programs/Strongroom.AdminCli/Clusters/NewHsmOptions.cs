@@ -26,7 +26,7 @@ internal static class NewHsmOptions
 
     public static Option[] All => [.. RootOfTrustOptions.Details, Module, Config, Certificate];
 
-    /// <summary>Adds strongroom-hsm's arguments, and the typed options, which a retry must not contradict.</summary>
+    /// <summary>Adds the arguments for strongroom-hsm. Also stores the typed options, to compare on a retry.</summary>
     public static NewHsm WithTypedOptions(this NewHsm hsm, ParseResult parsed) =>
         hsm with
         {

@@ -52,7 +52,7 @@ internal static class RootOfTrustOptions
         }.AcceptOnlyFromAmong(accepted);
     }
 
-    /// <summary>Returns the details that were given, as arguments of strongroom-hsm.</summary>
+    /// <summary>Converts the user's options for the root of trust to arguments of strongroom-hsm.</summary>
     /// <remarks>An empty --share-set is dropped. An empty --external-key-env is passed on as it is.</remarks>
     public static string[] ToHsmArguments(ParseResult parsed) =>
         [

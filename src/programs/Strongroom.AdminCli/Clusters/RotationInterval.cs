@@ -12,7 +12,8 @@ internal static class RotationInterval
             HelpName = "DAYS|never",
         };
 
-    /// <summary>Returns whether --every is given. For "never", it returns true, and days is null.</summary>
+    /// <summary>Returns whether --every is given.</summary>
+    /// <param name="days">The interval. Null for "never", or without the option.</param>
     public static bool TryRead(ParseResult parsed, out int? days)
     {
         var every = parsed.GetValue(Every);

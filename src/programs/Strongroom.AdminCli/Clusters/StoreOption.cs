@@ -54,7 +54,7 @@ internal static class StoreOption
     public static bool IsEtcd(ParseResult parsed) => parsed.GetValue(Store) == InEtcd;
 
     /// <summary>Returns this machine's name if Strongroom is to run etcd itself. Null for any other store.</summary>
-    /// <param name="earlierName">The default, from an earlier run. With it, --machine needs no --store.</param>
+    /// <param name="earlierName">The name from an earlier run. If set, --machine works without --store etcd.</param>
     public static string? FindMachineName(ParseResult parsed, string? earlierName)
     {
         var typedName = parsed.GetValue(Machines.MachineOptions.Name);

@@ -32,8 +32,8 @@ internal static class ZeroizeCommand
         var hsms = DeploymentFile.Read(layout).Hsms;
         var hsm = hsms.FirstOrDefault(candidate => candidate.Hsm == id.Value)
             ?? throw new RefusalException($"{layout.Root} has no HSM {id}. Nothing was zeroized.", OwnCommand.In(layout, "status"));
-        var isLastHere = hsms.Count(other => other.Cluster == hsm.Cluster) == 1;
-        var loss = isLastHere ? $" Unless {hsm.Cluster} has HSMs on other machines, only a backup brings its keys back." : "";
+        var isLastLocalHsm = hsms.Count(other => other.Cluster == hsm.Cluster) == 1;
+        var loss = isLastLocalHsm ? $" Unless {hsm.Cluster} has HSMs on other machines, only a backup brings its keys back." : "";
         var warning = $"This destroys the keys of {id} for good.{loss}{await DescribeKmsLossAsync(layout, hsm, cancel)}";
         if (parsed.GetValue(Yes))
         {
@@ -55,12 +55,13 @@ internal static class ZeroizeCommand
             Screen.Warning($"{copy} still opens the backups of the CloudHSM API. Move it to another medium, or delete it.");
         }
 
-        var place = isLastHere ? ". Run this on one of their machines, with that machine's --dir" : "";
-        Screen.Line($"Backups were not touched. If the cluster has other HSMs, remove this one from it{place}:");
+        var whereToRun = isLastLocalHsm ? ". Run this on one of their machines, with that machine's --dir" : "";
+        Screen.Line($"Backups were not touched. If the cluster has other HSMs, remove this one from it{whereToRun}:");
         Screen.Command(OwnCommand.In(layout, "hsm delete", "--cluster", hsm.Cluster, id.Value));
     }
 
-    // Returns a warning if the KMS's keys may be lost, or "". No failure here may prevent or delay the zeroization.
+    // Returns a warning if the KMS's keys may be lost, otherwise "".
+    // The query has a timeout and its errors are ignored, because nothing may block the zeroization.
     private static async Task<string> DescribeKmsLossAsync(Layout layout, HsmRecord hsm, CancellationToken cancel)
     {
         var query = Task.Run(() => new KmsKeyArrival(layout, TimeProvider.System).FindOthersLackingAsync(hsm, cancel), cancel);

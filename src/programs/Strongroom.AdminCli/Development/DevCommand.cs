@@ -81,7 +81,8 @@ internal static class DevCommand
 
     private static Option<string?> TextOption(string name, string helpName, string description) => new(name) { Description = description, HelpName = helpName };
 
-    // The first that is set wins: the option, STRONGROOM_DEV_<OPTION>, the fallbacks (of local-kms, or earlier names).
+    // Returns the first value that is set: the option, the variable STRONGROOM_DEV_<OPTION>, or a fallback variable.
+    // The fallbacks are local-kms's variables, or our own earlier names.
     private static string? GetOptionOrVariable(this ParseResult parsed, Option<string?> option, params string[] fallbacks)
     {
         var given = parsed.GetValue(option);
@@ -97,25 +98,24 @@ internal static class DevCommand
     private static string? ReadVariable(string name) => Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : null;
 
     // KMS_DATA_PATH may contain the database of local-kms, so Strongroom uses a subfolder of it.
+    private static string? FindFolderInKmsDataPath() => ReadVariable("KMS_DATA_PATH") is { } data ? Path.Combine(data, "strongroom") : null;
+
     internal static DevelopmentFolder OpenFolder(ParseResult parsed) =>
-        DevelopmentFolder.Open(
-            parsed.GetOptionOrVariable(Directory) ?? (ReadVariable("KMS_DATA_PATH") is { } data ? Path.Combine(data, "strongroom") : null),
-            parsed.GetValue(Reset),
-            defaults =>
-                defaults with
+        DevelopmentFolder.Open(parsed.GetOptionOrVariable(Directory) ?? FindFolderInKmsDataPath(), parsed.GetValue(Reset), defaults =>
+            defaults with
+            {
+                Account = parsed.GetOptionOrVariable(Account) ?? ReadVariable("KMS_ACCOUNT_ID")?.PadLeft(defaults.Account.Length, '0') ?? defaults.Account,
+                Region = parsed.GetOptionOrVariable(Region, "KMS_REGION") ?? defaults.Region,
+                Pin = ChoosePin(parsed, defaults),
+                Label = parsed.GetOptionOrVariable(Label, "STRONGROOM_DEV_LABEL") ?? defaults.Label,
+                SetsOnlyKmsEndpoint = parsed.GetOptionOrVariable(Endpoints) == "kms",
+                SetsOnlyOwnEndpoints = parsed.GetOptionOrVariable(Endpoints) switch
                 {
-                    Account = parsed.GetOptionOrVariable(Account) ?? ReadVariable("KMS_ACCOUNT_ID")?.PadLeft(defaults.Account.Length, '0') ?? defaults.Account,
-                    Region = parsed.GetOptionOrVariable(Region, "KMS_REGION") ?? defaults.Region,
-                    Pin = ChoosePin(parsed, defaults),
-                    Label = parsed.GetOptionOrVariable(Label, "STRONGROOM_DEV_LABEL") ?? defaults.Label,
-                    SetsOnlyKmsEndpoint = parsed.GetOptionOrVariable(Endpoints) == "kms",
-                    SetsOnlyOwnEndpoints = parsed.GetOptionOrVariable(Endpoints) switch
-                    {
-                        null or "all" => false,
-                        "own" or "kms" => true,
-                        var other => throw new RefusalException($"--endpoints must be kms, all or own, not '{other}'."),
-                    },
-                }
+                    null or "all" => false,
+                    "own" or "kms" => true,
+                    var other => throw new RefusalException($"--endpoints must be kms, all or own, not '{other}'."),
+                },
+            }
         );
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
@@ -134,10 +134,9 @@ internal static class DevCommand
 
         var address = Clusters.AddressOption.Parse(parsed.GetOptionOrVariable(Address) ?? "127.0.0.1");
 
-        // Many programs read PORT, so it is used only if another variable of local-kms is set.
-        var replacesLocalKms =
-            commandWords is []
-            && (ReadVariable("KMS_ACCOUNT_ID") ?? ReadVariable("KMS_REGION") ?? ReadVariable("KMS_SEED_PATH") ?? ReadVariable("KMS_DATA_PATH")) is not null;
+        // local-kms reads PORT, but so do many other programs. Use it only with another variable of local-kms.
+        string[] localKmsVariables = ["KMS_ACCOUNT_ID", "KMS_REGION", "KMS_SEED_PATH", "KMS_DATA_PATH"];
+        var replacesLocalKms = commandWords is [] && localKmsVariables.Any(name => ReadVariable(name) is not null);
         var ports = ChoosePorts(parsed.GetOptionOrVariable(Port, replacesLocalKms ? ["PORT"] : []), runsCommand: commandWords.Length > 0);
         DevelopmentServer.AllowUnlockedMemory();
         var seed = parsed.GetOptionOrVariable(SeedFile, "KMS_SEED_PATH") is { } file ? await Seed.ReadAsync(file, cancel) : null;
@@ -195,7 +194,8 @@ internal static class DevCommand
         {
             var settings = DevelopmentRecord.Read(folder.Layout);
             var exposure = IPAddress.IsLoopback(address) ? "" : ", open to the network";
-            (commandWords.Length > 0 ? Console.Error : Console.Out).WriteLine(
+            var output = commandWords.Length > 0 ? Console.Error : Console.Out;
+            output.WriteLine(
                 $"Ready. Strongroom serves http://{endpoint} in DEVELOPMENT MODE{exposure} (account {settings.Account}, {settings.Region}). Variables: {folder.Layout.EnvironmentFile}"
             );
             if (commandWords.Length > 0)
@@ -205,7 +205,8 @@ internal static class DevCommand
             }
         }
 
-        // A terminal sends Ctrl-C to the command too. The servers continue until the command has cleaned up.
+        // If a command runs, stop only the command: the servers stop when it ends, so it can still clean up.
+        // In the foreground, the terminal has already sent Ctrl-C to the command.
         void OnSignal(PosixSignalContext context)
         {
             context.Cancel = true;
@@ -229,7 +230,7 @@ internal static class DevCommand
             var password => $"{Files.DevelopmentCluster.User}:{password}",
         };
 
-    // Returns the ports to try, in order. With a command, any free port (0) will do if the default port is taken.
+    // Returns the ports to try, in order. `dev -- COMMAND` falls back to any free port (0) if the default is taken.
     internal static int[] ChoosePorts(string? portText, bool runsCommand)
     {
         if (portText is null)

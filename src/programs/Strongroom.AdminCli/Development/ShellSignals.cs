@@ -9,10 +9,13 @@ internal static partial class ShellSignals
     private const int BrokenPipe = 13;
 
     /// <summary>Gives child processes the default action for SIGPIPE, which .NET ignores.</summary>
-    /// <remarks>Children inherit an ignored signal, but not a handler. getpid is a handler without effect.</remarks>
+    /// <remarks>
+    /// A child inherits "ignore", but gets the default action if its parent has a handler.
+    /// So this installs a handler that does nothing: the C function getpid.
+    /// </remarks>
     public static void RestoreBrokenPipeForChildren() => _ = Signal(BrokenPipe, NativeLibrary.GetExport(NativeLibrary.GetMainProgramHandle(), "getpid"));
 
-    /// <summary>Ends this process by SIGINT. The exit code 130 would not make a shell leave its loop.</summary>
+    /// <summary>Ends this process by SIGINT. A shell loop stops only then, not after the exit code 130.</summary>
     public static void EndByInterrupt()
     {
         _ = Signal(Interrupt, handler: 0); // SIG_DFL

@@ -159,11 +159,11 @@ internal static class EnrollCommands
     private static async Task<string> AdmitWithServersAsync(ParseResult parsed, SentApplication application, string file, CancellationToken cancel)
     {
         using var approvals = new CommandApprovals(parsed) { ClusterId = application.Cluster };
-        var option = RootsOption.All.Concat(CommandApprovals.Options).FirstOrDefault(parsed.IsGiven);
-        if (option is not null && !approvals.AreChosen)
+        var adminOption = RootsOption.All.Concat(CommandApprovals.Options).FirstOrDefault(parsed.IsGiven);
+        if (adminOption is not null && !approvals.AreChosen)
         {
             throw new RefusalException(
-                $"{option.Name} is not for a machine that joins with its servers.",
+                $"{adminOption.Name} is not for a machine that joins with its servers.",
                 "Leave it out. The admins use `strongroom approve`."
             );
         }
@@ -183,7 +183,7 @@ internal static class EnrollCommands
         }
     }
 
-    // Certifies the new HSM here, because approvals by passwords or a token file carry no certificates.
+    // Returns the new HSM's certificates. `strongroom approve` would issue them, but passwords or a token file don't.
     private static string Certify(ParseResult parsed, SentApplication application)
     {
         var cluster = new ClusterControl(parsed.Layout()).Find(application.Cluster);

@@ -87,7 +87,7 @@ internal static class HsmMembersCommand
         var hasReceipt = parsed.GetValue(Receipt) is not null;
         if (await removal.FindLossWarningAsync(cluster, id, hasReceipt, cancel) is { } warning)
         {
-            // Scripts for earlier releases expect no question, even if they inherit a terminal.
+            // Ask only if a person types the passwords. Older scripts expect no question, even with a terminal.
             if (!approvals.AreTyped)
             {
                 Screen.Warning($"Warning: {warning}");

@@ -48,7 +48,7 @@ internal static class IamCommand
     public static IdentityStore OpenIdentities(ParseResult parsed)
     {
         var identities = RequireEndpoint(parsed.Layout()).Identities;
-        identities.Records.ReadNewest();
+        identities.Records.ReadNewest(); // updates this machine's copy
         return identities;
     }
 

@@ -60,7 +60,8 @@ internal static class ProviderCommands
 
     private static async Task PutAsync(ParseResult parsed, CancellationToken cancel)
     {
-        if (parsed.GetValue(SystemCas) && (parsed.GetValue(Keys) ?? parsed.GetValue(Authorities)) is not null)
+        var hasKeysOrCa = parsed.GetValue(Keys) is not null || parsed.GetValue(Authorities) is not null;
+        if (parsed.GetValue(SystemCas) && hasKeysOrCa)
         {
             throw new RefusalException("--system-cas can't be combined with --keys or --ca.", "Choose one source of the issuer's keys.");
         }
@@ -87,7 +88,7 @@ internal static class ProviderCommands
         }
     }
 
-    // Returns null if no file is named. The check runs here, so that a private key is refused before it is logged.
+    // Returns null if no file is named. Checks the text now, so that a private key in it never reaches the trail.
     private static async Task<string?> ReadCheckedFileAsync(string? file, Func<string, string> check, CancellationToken cancel)
     {
         if (file is null)

@@ -71,7 +71,8 @@ internal static class InitCommand
                 return 1;
             }
 
-            answers = Interview.Run(InitAnswers.Read(storedAnswersFile), store: _ => { }); // checks the user's edits
+            // Read and check the file again, because the user may have edited it.
+            answers = Interview.Run(InitAnswers.Read(storedAnswersFile), store: _ => { });
         }
 
         var commands = new TerminalHsmCommands(answers.HsmPassphraseFile);
@@ -101,14 +102,14 @@ internal static class InitCommand
         return 0;
     }
 
-    // Adds the store to the answers. The options win over the answers, and those win over an interrupted run.
-    // Without this, a run that continues without the options would create the cluster in SQLite.
+    // Adds the store to the answers. The first source wins: the options, the answers, an interrupted run's answers.
+    // The last source keeps a resumed run without options from creating the cluster in SQLite.
     internal static InitAnswers ChooseStore(ParseResult parsed, InitAnswers answers, Layout layout)
     {
-        var stored = InitAnswers.ReadStored(layout);
-        var machine = StoreOption.FindMachineName(parsed, answers.Machine ?? stored.Machine);
+        var interrupted = InitAnswers.ReadStored(layout);
+        var machine = StoreOption.FindMachineName(parsed, answers.Machine ?? interrupted.Machine);
         var namedEtcd = machine is null ? StoreOption.Find(parsed) : null;
-        answers = answers with { Name = parsed.GetValue(Balancer) ?? answers.Name ?? stored.Name };
+        answers = answers with { Name = parsed.GetValue(Balancer) ?? answers.Name ?? interrupted.Name };
         if (StoreOption.IsChosen(parsed) || machine is not null)
         {
             return answers with { Etcd = namedEtcd, Machine = machine };
@@ -120,7 +121,7 @@ internal static class InitCommand
         }
 
         var choosesNoStore = answers is { Etcd: null, Machine: null };
-        return choosesNoStore ? answers with { Etcd = stored.Etcd, Machine = stored.Machine } : answers;
+        return choosesNoStore ? answers with { Etcd = interrupted.Etcd, Machine = interrupted.Machine } : answers;
     }
 
     private static void RefuseOtherStore(ParseResult parsed, Layout layout)
@@ -139,7 +140,7 @@ internal static class InitCommand
         }
     }
 
-    // Such a cluster may be for development. Its CAs and passwords are on this machine, and init would not move them.
+    // A cluster from another command may keep its CAs and passwords on this machine, and init would not move them.
     private static void RefuseClusterNotFromInit(Layout layout)
     {
         if (!InitAnswers.AreStored(layout) && DeploymentFile.Read(layout).Clusters.Length > 0)

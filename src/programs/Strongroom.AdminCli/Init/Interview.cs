@@ -26,7 +26,7 @@ internal static class Interview
                 continue;
             }
 
-            if (question.IsOptional && !hasAsked) // an optional question alone does not start an interview
+            if (question.IsOptional && !hasAsked) // optional questions are asked only after a required one
             {
                 continue;
             }
@@ -67,14 +67,15 @@ internal static class Interview
 
         // Spectre.Console adds the colon itself if it shows a default or a list of choices.
         var colon = defaultAnswer is null && question.Choices.Length == 0 ? ":" : "";
-        var prompt = new TextPrompt<string>(Markup.Escape(question.Prompt + colon)).Validate(text =>
-            question.FindFaultOfNewAnswer(text.Trim()) is { } fault ? ValidationResult.Error(Markup.Escape(fault)) : ValidationResult.Success()
-        );
+        var prompt = new TextPrompt<string>(Markup.Escape(question.Prompt + colon)).Validate(Validate);
         if (defaultAnswer is not null)
         {
             prompt.DefaultValue(defaultAnswer);
         }
 
         return AnsiConsole.Prompt(question.Choices.Length > 0 ? prompt.AddChoices(question.Choices) : prompt).Trim();
+
+        ValidationResult Validate(string text) =>
+            question.FindFaultOfNewAnswer(text.Trim()) is { } fault ? ValidationResult.Error(Markup.Escape(fault)) : ValidationResult.Success();
     }
 }

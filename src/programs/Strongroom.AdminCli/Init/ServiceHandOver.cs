@@ -29,7 +29,8 @@ internal sealed class ServiceHandOver(Layout layout, string service)
     public static bool AppliesTo(Command command) =>
         (command.Name is InitCommand.Name or "join" or "restore") && command.Parents.All(parent => parent is RootCommand);
 
-    /// <summary>Returns the hand-over after init, join or restore. Null for others, and without a service.</summary>
+    /// <summary>Returns the step that hands the deployment to the systemd service after init, join or restore.</summary>
+    /// <returns>Null for other commands, or if no service is installed.</returns>
     public static ServiceHandOver? For(ParseResult parsed)
     {
         var command = parsed.CommandResult.Command;
@@ -39,7 +40,7 @@ internal sealed class ServiceHandOver(Layout layout, string service)
             : null;
     }
 
-    /// <summary>Creates the folder for the service's user, or takes it over from root, as on a new disk.</summary>
+    /// <summary>Creates DIR if needed. If root owns it, as on a new disk, gives it to the service's user.</summary>
     public async Task PrepareFolderAsync()
     {
         if (DeploymentFile.Exists(layout) || ServiceUnit.FindUser(service) is not { } user)
@@ -54,13 +55,13 @@ internal sealed class ServiceHandOver(Layout layout, string service)
         }
     }
 
-    /// <summary>Sets <see cref="IsPending"/> for the process that runs the other steps.</summary>
+    /// <summary>Tells a child process that a hand-over follows, so that <see cref="IsPending"/> is true there.</summary>
     public void MarkAsPending(ProcessStartInfo start) => start.Environment[Variable] = service;
 
     /// <summary>The same step as a command for root, without the backup.</summary>
     public string ManualCommand => $"systemctl enable --now {service}";
 
-    /// <summary>Shows <see cref="ManualCommand"/> if a service is installed but does not run, and no hand-over follows.</summary>
+    /// <summary>Shows how to start an installed but stopped service, unless this command will start it.</summary>
     /// <param name="purpose">Completes "To let the service …".</param>
     public static void ShowIfNeeded(Layout layout, string purpose)
     {
@@ -76,7 +77,7 @@ internal sealed class ServiceHandOver(Layout layout, string service)
     {
         var isMachine = MachineList.Find(layout) is not null;
 
-        // A copy that was restored for a drill starts at boot only with its own etcd, or if the service is enabled.
+        // A restore may be only a drill. Don't enable the service for such a copy, unless it runs its own etcd.
         var mustStartAtBoot = IsAfterInit || isMachine || ClusterRestore.HasReplacedLostSite(layout);
         if (IsAfterDryRun || (!mustStartAtBoot && ServiceUnit.FindEnabled(layout) is null))
         {
@@ -86,7 +87,7 @@ internal sealed class ServiceHandOver(Layout layout, string service)
         Screen.Line();
         var wasRunning = ServiceUnit.FindRunning(layout) is not null;
 
-        // Scripts that follow the manual of 0.10.0 write a drop-in into this folder, without creating it.
+        // Create the drop-in folder, because scripts written for release 0.10.0 expect it to exist.
         await RunProgramAsync("install", ["--directory", $"/etc/systemd/system/{service}.service.d"], cancel);
         await SystemctlAsync(["enable", "--quiet", "--now", service], cancel);
         await AwaitServersAsync(cancel);
@@ -120,7 +121,7 @@ internal sealed class ServiceHandOver(Layout layout, string service)
         var serverNames = ListWantedServers();
         for (var poll = new PollTimer(ServerStartTimeout); !poll.IsOver; await poll.PauseAsync(cancel))
         {
-            var isProcessRunning = await AreRunningAsync(layout.SupervisorSocket, ["servers"]);
+            var isProcessRunning = await AreRunningAsync(layout.SupervisorSocket, names: ["servers"]);
             var areServersRunning = isProcessRunning && await AreRunningAsync(layout.ServersSocket, serverNames);
             if (areServersRunning && await CanReachStoreAsync(cancel))
             {
@@ -128,12 +129,16 @@ internal sealed class ServiceHandOver(Layout layout, string service)
             }
         }
 
-        async Task<bool> AreRunningAsync(string socket, string[] names) =>
-            await SupervisorSocket.AskAsync(socket, SupervisorVerb.Report, cancel) is { } reports
-            && names.All(name => reports.Any(report => report.Name == name && report.State == ChildState.Running));
+        async Task<bool> AreRunningAsync(string socket, string[] names)
+        {
+            var reports = await SupervisorSocket.AskAsync(socket, SupervisorVerb.Report, cancel);
+            var runningNames = reports?.Where(child => child.State == ChildState.Running).Select(child => child.Name);
+            return runningNames is not null && names.All(runningNames.Contains);
+        }
     }
 
-    // Whether this machine's HSM reaches etcd, which the service restarts. True if no list of machines has this one.
+    // Whether this machine's HSM reaches etcd again after the service has restarted etcd.
+    // Always true if this machine is not in a list of machines.
     private async Task<bool> CanReachStoreAsync(CancellationToken cancel)
     {
         var machines = MachineList.Find(layout);

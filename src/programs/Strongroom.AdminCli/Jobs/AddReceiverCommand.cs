@@ -73,11 +73,9 @@ internal static class AddReceiverCommand
     private static Task CreateAsync(ParseResult parsed, CancellationToken cancel)
     {
         var run = JobCommands.CreateRun(parsed);
-        return JobCommands.RunApprovedAsync(
-            parsed,
-            run,
-            () => ReceiverJob.RunAsync(run, parsed.GetValue(Name)!, parsed.GetValue(To)!, parsed.GetValue(Authority), parsed.GetValue(Calls), cancel),
-            cancel
-        );
+        return JobCommands.RunApprovedAsync(parsed, run, AddReceiverAsync, cancel);
+
+        Task AddReceiverAsync() =>
+            ReceiverJob.RunAsync(run, parsed.GetValue(Name)!, parsed.GetValue(To)!, parsed.GetValue(Authority), parsed.GetValue(Calls), cancel);
     }
 }

@@ -42,11 +42,12 @@ internal static class JobCommands
     public static JobRun CreateRun(ParseResult parsed, DeployedCluster? cluster = null) =>
         new(parsed.Layout(), cluster ?? parsed.FindCluster(), new TerminalHsmCommands(), Screen.Progress);
 
-    /// <summary>Runs a job with the admins' approval. Only for jobs that need no certificates from them.</summary>
+    /// <summary>Runs a job with the admins' approval. Use it only if the admins need not issue certificates.</summary>
     public static async Task RunApprovedAsync(ParseResult parsed, JobRun run, Func<Task> job, CancellationToken cancel)
     {
         using var approvals = new CommandApprovals(parsed);
-        await approvals.RunJobAsync(job, run.HasQuorum, answer: () => Task.FromResult(""), cancel);
+        static Task<string> NoCertificates() => Task.FromResult("");
+        await approvals.RunJobAsync(job, run.HasQuorum, NoCertificates, cancel);
     }
 
     private static void List(ParseResult parsed)

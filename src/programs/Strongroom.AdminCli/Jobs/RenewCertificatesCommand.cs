@@ -38,7 +38,7 @@ internal static class RenewCertificatesCommand
             );
         }
 
-        // AnswerAsync can run several times in a large cluster, but a pipe delivers the passphrase only once.
+        // Keep the passphrase: AnswerAsync can run several times, but a pipe delivers the passphrase only once.
         byte[]? passphrase = null;
         try
         {

@@ -98,8 +98,8 @@ internal static class KmipClientCommands
         // OpenSSL prints fingerprints in upper case, with colons.
         var fingerprint = parsed.GetValue(Fingerprint)?.Replace(":", "", StringComparison.Ordinal).ToLowerInvariant();
         await kms.CallJsonAsync("RevokeKmipClient", Members.Compact(new() { ["ClientName"] = name, ["Fingerprint"] = fingerprint }), cancel);
-        var remaining = fingerprint is null ? [] : await kms.ListAsync("ListKmipClients", "Clients", [], cancel);
-        var hasOtherCertificates = remaining.Exists(client => client.Text("ClientName") == name);
+        var remainingClients = fingerprint is null ? [] : await kms.ListAsync("ListKmipClients", "Clients", [], cancel);
+        var hasOtherCertificates = remainingClients.Exists(client => client.Text("ClientName") == name);
         Screen.Done($"{(hasOtherCertificates ? "this certificate of " : "")}the client {name} is revoked; its objects are kept");
     }
 

@@ -44,7 +44,7 @@ internal static class KmipScopeCommands
 
     private static async Task MoveAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel)
     {
-        JsonObject page = [];
+        JsonObject page = []; // Each call moves some objects. Its "After" says where the next call continues.
         do
         {
             var request = new JsonObject

@@ -37,13 +37,15 @@ internal static class KmsAccessCommand
             from entry in report[section]!.AsArray().OfType<JsonObject>()
             let isDenial = entry.Text("Through") == Denied
             let conditions = entry.OptionalText("Conditions") ?? ""
+            let permittedActions = Cell.List(isDenial ? [] : entry.Texts("Actions"))
+            let deniedActions = Cell.List(isDenial ? entry.Texts("Actions") : [])
             select new Cell[]
             {
                 entry.Text("Principal"),
                 entry.Text("Through"),
                 section == "Access" ? conditions : $"at most, as denials and the other account's policies allow {conditions}".TrimEnd(),
-                Cell.List(isDenial ? [] : entry.Texts("Actions")),
-                Cell.List(isDenial ? entry.Texts("Actions") : []),
+                permittedActions,
+                deniedActions,
             };
         string[] headings = ["principal", "through", "conditions", "permissions", "denied"];
         if (parsed.WantsJson())

@@ -102,12 +102,11 @@ internal static class KmsCommand
             Screen.Line("A deleted key is unrecoverable when all domain keys that began before its deletion have ended.");
         }
 
-        // 0: the epoch has not begun, or has no end yet. 1: its beginning was not recorded.
         static string Day(ulong seconds) =>
             seconds switch
             {
-                0 => "",
-                1 => "before",
+                0 => "", // the domain key has not begun, or has no end yet
+                1 => "before", // its beginning was not recorded
                 _ => DateTimeOffset.FromUnixTimeSeconds((long)seconds).ToString("yyyy-MM-dd", CultureInfo.InvariantCulture),
             };
     }

@@ -169,7 +169,7 @@ internal static class KmsPartnerCommands
         return JsonNode.Parse(await kms.CallAsync(operation, input, cancel))!.AsObject();
     }
 
-    // Returns the value of --out. Call this first, so that no HSM encrypts a key that then can't be written.
+    // Returns the value of --out. Call this before the HSM encrypts a key, because the result needs a new file.
     private static string RequireNewFile(ParseResult parsed) =>
         parsed.GetValue(NewFile) is { } file && !Path.Exists(file) ? file : throw new RefusalException($"{parsed.GetValue(NewFile)} is there already.");
 
@@ -190,8 +190,9 @@ internal static class KmsPartnerCommands
             }
         }
 
+        var blockName = label.ToLowerInvariant()["strongroom ".Length..];
         throw new RefusalException(
-            $"{file} has no {label.ToLowerInvariant()["strongroom ".Length..]}, or only a part of it.",
+            $"{file} has no {blockName}, or only a part of it.",
             $"It is everything from -----BEGIN {label}----- to -----END {label}-----."
         );
     }

@@ -72,8 +72,8 @@ internal static class KmsRepairCommands
 
     private static Task SetAsideAsync(ParseResult parsed, CancellationToken cancel) =>
         parsed.GetValue(GiveUp) is { } path
-            ? CreateRepair(parsed, "to give it up", cancel).GiveUpAsync(path, cancel)
-            : CreateRepair(parsed, "to go on without them", cancel).SetAsideAsync(CalledCommand.FormatToRepeat(parsed), cancel);
+            ? CreateRepair(parsed, purpose: "to give it up", cancel).GiveUpAsync(path, cancel)
+            : CreateRepair(parsed, purpose: "to go on without them", cancel).SetAsideAsync(CalledCommand.FormatToRepeat(parsed), cancel);
 
     private static async Task RestoreAsync(ParseResult parsed, CancellationToken cancel)
     {

@@ -136,7 +136,7 @@ internal static class MachineCommand
     private static async Task RemoveAsync(ParseResult parsed, CancellationToken cancel)
     {
         using var approvals = new CommandApprovals(parsed) { ClusterId = MachineList.Find(parsed.Layout())?.Cluster.Cluster };
-        MachineRemoval? removal = null;
+        MachineRemoval? removal = null; // RunAsync may run several times, and reuses this object.
         await approvals.RunProcedureAsync("to approve the removal", RunAsync, cancel);
         Screen.Line((await MachinesReader.ReadAsync(MachineList.Require(parsed.Layout()), cancel)).Summary);
 

@@ -21,7 +21,8 @@ internal sealed class CustomerSide(Layout layout, DeployedCluster cluster)
         Screen.Line();
         Screen.Heading("The customer checks that the cluster's key was made in this HSM, under both identity CAs");
         var name = cluster.Cluster;
-        foreach (var (root, hardware) in ((string, string)[])[("owner", "Owner"), ("manufacturer", "Manufacturer")])
+        (string Root, string Hardware)[] identityCas = [("owner", "Owner"), ("manufacturer", "Manufacturer")];
+        foreach (var (root, hardware) in identityCas)
         {
             new CustomerFolder(layout).CopyRootCertificate(root);
             var verifyCommand = $"openssl verify -CAfile {root}-root.crt -untrusted {name}_{hardware}HardwareCertificate.crt {name}_HsmCertificate.crt";
@@ -32,7 +33,7 @@ internal sealed class CustomerSide(Layout layout, DeployedCluster cluster)
         var certifiedKey = await RunAsync($"openssl x509 -in {name}_HsmCertificate.crt -pubkey -noout");
         var requestedKey = await RunAsync($"openssl req -in {name}_ClusterCsr.csr -verify -pubkey -noout");
 
-        // OpenSSL 3.5 writes "self-signature verify OK" to standard output before the key. Older versions write it to standard error.
+        // Compare only the end, because OpenSSL 3.5 prints "self-signature verify OK" before the key.
         if (!requestedKey.Trim().EndsWith(certifiedKey.Trim(), StringComparison.Ordinal))
         {
             throw new RefusalException(

@@ -65,10 +65,13 @@ internal sealed class FirstEncryption(Layout layout)
         }
     }
 
-    // Searches PATH, but skips the wrapper script of a deployment, which has strongroom.json in its parent folder.
-    private static bool IsAwsCliInstalled() =>
-        (Environment.GetEnvironmentVariable("PATH") ?? "")
-            .Split(':')
-            .Select(folder => new FileInfo(Path.Combine(folder.Length > 0 ? folder : ".", "aws")))
-            .Any(file => file.Exists && !File.Exists(Path.Combine(file.DirectoryName!, "..", "strongroom.json")));
+    // Searches PATH. A deployment has its own script called aws, which does not count.
+    private static bool IsAwsCliInstalled()
+    {
+        var folders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':');
+        var candidates = folders.Select(folder => new FileInfo(Path.Combine(folder.Length > 0 ? folder : ".", "aws")));
+        return candidates.Any(file => file.Exists && !IsInDeployment(file.DirectoryName!));
+
+        static bool IsInDeployment(string folder) => File.Exists(Path.Combine(folder, "..", "strongroom.json"));
+    }
 }

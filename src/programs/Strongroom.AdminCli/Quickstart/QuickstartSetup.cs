@@ -78,8 +78,9 @@ internal sealed class QuickstartSetup(Layout layout, string mode, int hsms, bool
         return cluster;
     }
 
-    // The first HSM's root of trust is a file. For later HSMs, null means the same as for the first one.
-    public override NewHsm ChooseHsm(DeployedCluster cluster, int index) => new(index == 0 ? RootsOfTrust.InFile : null, "a", Layout.Ceremony);
+    // The first HSM's root of trust is a file. Later HSMs get null, which selects the same kind as the first.
+    public override NewHsm ChooseHsm(DeployedCluster cluster, int index) =>
+        new(RootOfTrust: index == 0 ? RootsOfTrust.InFile : null, Zone: "a", Layout.Ceremony);
 
     // Waits only for the first HSM. The others start with it, and the first signature does not need them.
     public override Task<HsmRunState> StartAsync(HsmProvisioner provisioner, HsmRecord hsm, CancellationToken cancel) =>
@@ -102,7 +103,7 @@ internal sealed class QuickstartSetup(Layout layout, string mode, int hsms, bool
         return _customer.ReadPassword(user);
     }
 
-    // Also enables the web console, but only with a new endpoint: an existing deployment gets none unasked.
+    // A new endpoint also gets the web console. An existing deployment gets it only if the user asks.
     public override void CreateEndpoint()
     {
         var console = new ConsoleFiles(Layout);
@@ -128,7 +129,7 @@ internal sealed class QuickstartSetup(Layout layout, string mode, int hsms, bool
         return base.DisposeAsync();
     }
 
-    // A cluster that an earlier run has left unfinished is replaced by one with the same mode and kind of store.
+    // If the new cluster replaces an unfinished one from an earlier run, it keeps that one's mode and kind of store.
     private DeployedCluster CreateCluster(DeployedCluster? replaced)
     {
         var cluster = ClusterControl.New(replaced?.Mode ?? mode, TimeProvider.System);

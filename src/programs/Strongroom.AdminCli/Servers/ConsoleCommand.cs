@@ -120,7 +120,7 @@ internal static class ConsoleCommand
         using var ignoreHangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, context => context.Cancel = true);
         using var loggers = ProcessLog.Create();
         var layout = parsed.Layout();
-        ServiceHost.ServersFips.Follow(layout, stop.Cancel, stop.Token);
+        ServiceHost.ServersFips.Follow(layout, restart: stop.Cancel, stop.Token);
         if (ServeCommand.FindServersUser(layout) is null)
         {
             await new ConsoleServer(layout, loggers, TimeProvider.System).RunAsync(stop.Token);

@@ -37,7 +37,8 @@ internal static class CorsCommand
         _ = ReadEndpoint(layout); // Refuses a deployment without an endpoint.
         string[] origins = [.. (parsed.GetValue(Origins) ?? []).Select(ParseOrigin)];
         var hasOrigins = origins is not [];
-        if (hasOrigins == parsed.GetValue(None)) // both or neither
+        var hasBothOrNeither = hasOrigins == parsed.GetValue(None);
+        if (hasBothOrNeither)
         {
             throw new RefusalException("Give either origins or --none.");
         }

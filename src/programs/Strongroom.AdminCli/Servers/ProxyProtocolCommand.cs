@@ -42,7 +42,8 @@ internal static class ProxyProtocolCommand
             .Select(text => ListedProxies.Parse(text) ?? throw new RefusalException($"'{text}' is neither an IP address nor a network."))
             .ToArray();
         var hasNetworks = networks is not [];
-        if (hasNetworks == parsed.GetValue(None)) // both or neither
+        var hasBothOrNeither = hasNetworks == parsed.GetValue(None);
+        if (hasBothOrNeither)
         {
             throw new RefusalException("Give either addresses or --none.");
         }

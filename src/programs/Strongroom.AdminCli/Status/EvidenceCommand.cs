@@ -79,14 +79,14 @@ internal static class EvidenceCommand
     private static async Task<int> WriteAsync(ParseResult parsed, Layout? layout, string cluster, Func<Task<HsmClient>> logIn, CancellationToken cancel)
     {
         var rulesFile = parsed.GetValue(Rules);
-        var deploymentRules = layout is not null && rulesFile is null ? KeyRuleFile.Read(layout) : null;
+        var defaultRules = layout is not null && rulesFile is null ? KeyRuleFile.Read(layout) : null;
         var bundle = parsed.GetValue(BundleFile) is { } bundleFile && !BundleOptions.HasOtherAddress(parsed) ? Bundle.Read(bundleFile) : null;
         var collector = new EvidenceCollector(layout, cluster, TimeProvider.System)
         {
             Health = layout is null ? null : DeploymentHealth.ReaderOf(layout),
             Since = parsed.GetValue(Since),
             Until = parsed.GetValue(Until),
-            Rules = rulesFile is null ? deploymentRules : KeyRuleFile.Read(rulesFile),
+            Rules = rulesFile is null ? defaultRules : KeyRuleFile.Read(rulesFile),
             Endpoint = bundle?.Endpoint is { } url ? (new Uri(url), bundle.EndpointCa) : null,
             Kms = parsed.GetValue(Kms) ? KmsAccess.Read(Environment.GetEnvironmentVariable) : null,
             Exports = parsed.GetValue(Logs) ?? [],

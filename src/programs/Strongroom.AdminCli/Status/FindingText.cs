@@ -8,7 +8,7 @@ internal static class FindingText
     // These warnings say that a part does not serve. Scripts for release 0.9.0 read that from the same stream as faults.
     private static readonly FindingKind[] Outages = [FindingKind.OtherHsmSealed, FindingKind.EtcdMemberDown];
 
-    /// <param name="printFault">Prints a fault or an outage. Other warnings and notes go to standard error.</param>
+    /// <param name="printFault">Prints faults and outages. All other findings go to standard error.</param>
     public static void Show(IEnumerable<Finding> findings, Action<string> printFault)
     {
         foreach (var (kind, text) in Format(findings))
@@ -18,7 +18,7 @@ internal static class FindingText
         }
     }
 
-    /// <summary>Returns a paragraph for each kind and remedy: a line for each finding, and then the remedy.</summary>
+    /// <summary>Groups the findings by kind and remedy. A group's text has one line each, then the remedy.</summary>
     public static IEnumerable<(FindingKind Kind, string Text)> Format(IEnumerable<Finding> findings) =>
         from finding in findings
         let line = $"{finding.Kind.SeverityName} [{finding.Kind.Code}] {WithFullStop(finding.Text.TrimEnd('.'))}"
@@ -26,8 +26,12 @@ internal static class FindingText
         let remedyLines = causes.Key.Remedy!.Split('\n').Select(IndentRemedyLine)
         select (causes.Key.Kind, string.Join('\n', causes.Concat(remedyLines)));
 
-    // Adds no full stop if the text ends with a command, because people copy a command up to the end of its line.
-    private static string WithFullStop(string cause) => cause.Split(". ")[^1].Contains(": strongroom ", StringComparison.Ordinal) ? cause : $"{cause}.";
+    // A command gets no full stop, because people would copy it with the command.
+    private static string WithFullStop(string cause)
+    {
+        var endsWithCommand = cause.Split(". ")[^1].Contains(": strongroom ", StringComparison.Ordinal);
+        return endsWithCommand ? cause : $"{cause}.";
+    }
 
     private static string IndentRemedyLine(string line)
     {

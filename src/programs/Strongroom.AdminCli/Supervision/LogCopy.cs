@@ -27,10 +27,10 @@ internal sealed class LogCopy(TextWriter output, string path, bool isJournal) : 
 
     public override void Write(char value) => Write(value.ToString());
 
-    // The logger writes each line with one call, so a value longer than one character gets the journal's prefix.
     public override void Write(string? value)
     {
-        output.Write(isJournal && value is { Length: > 1 } ? JournalPriority.PrefixOf(value) + value : value);
+        var isWholeLine = value is { Length: > 1 }; // the logger writes each line with one call
+        output.Write(isJournal && isWholeLine ? JournalPriority.PrefixOf(value!) + value : value);
         try
         {
             File.AppendAllText(path, value);

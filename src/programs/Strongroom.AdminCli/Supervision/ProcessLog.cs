@@ -10,7 +10,8 @@ internal static class ProcessLog
     public static ILoggerFactory Create(bool isJournal = false) =>
         LoggerFactory.Create(logging =>
         {
-            // ASP.NET's request log is slow even if nothing is shown. Our own code logs why a web server can't start.
+            // Hosting.Diagnostics (the request log) is off because it is slow, even if nothing is shown.
+            // Extensions.Hosting is off because our own code logs why a web server can't start.
             logging
                 .AddFilter("Microsoft", LogLevel.Warning)
                 .AddFilter("Microsoft.AspNetCore.Hosting.Diagnostics", LogLevel.None)

@@ -59,9 +59,10 @@ internal static class ServeCommand
             throw new RefusalException($"Unknown argument '{unknown}'.", "strongroom serve --help");
         }
 
-        if (part is null) // without --part, this process is DIR's owner, which passes its FIPS choice to the parts
+        // Only the main process (without --part) reads the FIPS choice from DIR. It passes the choice to the parts.
+        if (part is null)
         {
-            ServersFips.Follow(layout, stop.Cancel, stop.Token);
+            ServersFips.Follow(layout, restart: stop.Cancel, stop.Token);
         }
         else
         {

@@ -47,10 +47,11 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
     {
         await WatchAsync(stop);
 
-        // systemd ends only the supervisor itself (KillMode=process), so the processes of all attempts must end first.
-        await Task.WhenAll(_attempts.Values.Select(Task (attempt) => attempt.Unsealed)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        // Wait for the unseal processes, because systemd would leave them running (KillMode=process).
+        IEnumerable<Task> unsealing = _attempts.Values.Select(attempt => attempt.Unsealed);
+        await Task.WhenAll(unsealing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-        // systemd restarts a service that ends before it was ready, even after `strongroom stop`. So report it now.
+        // Report "ready" now. systemd restarts a service that never did so, even after `strongroom stop`.
         try
         {
             systemd.NotifyReady("stopping");
@@ -69,7 +70,7 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
         string? reportedText = null;
         if (systemd.Listens || systemd.HasCredentialFolder)
         {
-            // The supervisor must keep the HSMs running, whatever fails here.
+            // Every exception is only logged, because the supervisor must keep the HSMs running.
             await Background.RepeatAsync(Interval, TimeProvider.System, CheckAsync, _ => true, cause => LookFailed(log, cause), stop);
         }
 
@@ -90,10 +91,10 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
 
             _faults = status.Hsms.DistinctBy(hsm => hsm.Hsm).ToDictionary(hsm => hsm.Hsm, FaultOf);
 
-            // Read only once: an attempt can end at any time, and the text must agree with the readiness.
+            // Call WasRefused once per HSM. Its result can change, but the text and the readiness must agree.
             var hsms = status.Hsms.Select(hsm => (Status: hsm, IsRefused: WasRefused(hsm))).ToArray();
 
-            // The service is ready after it has tried to start each HSM. If one HSM can't start, systemd must not end the others.
+            // Report "ready" even if an HSM has failed. Otherwise systemd would end the other HSMs.
             var statusText = string.Join(", ", hsms.Select(hsm => Describe(hsm.Status, hsm.IsRefused)));
             var isOverdue = Environment.TickCount64 - began > ReadyTimeout.TotalMilliseconds;
             var areAllTried = hsms.All(hsm => IsDoneWaiting(hsm.Status, passphraseFile is not null, hsm.IsRefused));
@@ -126,26 +127,27 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
         {
             var rootVersion = RootOfTrustFiles.VersionOf(layout.Hsm(hsm.Id));
             var previous = _attempts.GetValueOrDefault(hsm.Hsm);
-            if (!NeedsAttempt(hsm, hasNewRoot: rootVersion != previous?.RootVersion, _results.GetValueOrDefault(hsm.Hsm).ExitCode))
+            var lastExitCode = _results.GetValueOrDefault(hsm.Hsm).ExitCode;
+            if (!NeedsAttempt(hsm, hasNewRoot: rootVersion != previous?.RootVersion, lastExitCode))
             {
                 continue;
             }
 
-            // The pause grows fourfold with each further attempt at the same HSM process.
+            // Each further attempt at the same HSM process doubles the pause twice.
             var pause = previous is not null && previous.Pid == hsm.Pid ? previous.Pause.Next.Next : FirstPause;
             var unsealed = UnsealAsync(hsm, passphraseFile, cancel);
             _attempts[hsm.Hsm] = new Attempt(unsealed, hsm.Pid, pause, Environment.TickCount64, WasRefused(hsm)) { RootVersion = rootVersion };
         }
     }
 
-    // Whether to try the stored passphrase. An active HSM is tried too, to find an outdated one before the next start.
+    // Whether to try the stored passphrase. Trying it on an active HSM reveals an outdated passphrase early.
     internal static bool NeedsAttempt(HsmStatus hsm, bool hasNewRoot, int lastExitCode)
     {
         var mayBeOutdated = RootsOfTrust.HasPassphrase(hsm.RootOfTrust) && (hasNewRoot || lastExitCode == WrongPassphraseCode);
         return hsm.State == HsmRunState.Sealed || (hsm.State == HsmRunState.Active && mayBeOutdated);
     }
 
-    // Whether a failed attempt to unseal still counts: always for a wrong passphrase, otherwise only while sealed.
+    // A wrong passphrase is always a fault. Another failure to unseal is a fault only while the HSM is sealed.
     internal static bool IsFault(int exitCode, HsmRunState state) => exitCode == WrongPassphraseCode || (exitCode != 0 && state == HsmRunState.Sealed);
 
     // Whether the service has done all that it can for this HSM, so that waiting longer would not help.
@@ -162,12 +164,13 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
 
     private bool WasRefused(HsmStatus hsm) => _attempts.TryGetValue(hsm.Hsm, out var last) && last.WasRefusedBy(hsm.Pid);
 
+    private static string Shorten(string text) => text.Length > MaxCauseLength ? text[..MaxCauseLength] + "…" : text;
+
     internal static string Describe(HsmStatus hsm, bool wasRefused) =>
         hsm switch
         {
             { State: HsmRunState.Sealed } when wasRefused => $"{hsm.Hsm} is sealed and refused the service's passphrase",
-            { State: HsmRunState.Down or HsmRunState.Failed, Cause.Length: > 0 } =>
-                $"{hsm.Hsm} is {hsm.State.ToText()}: {(hsm.Cause.Length > MaxCauseLength ? hsm.Cause[..MaxCauseLength] + "…" : hsm.Cause)}",
+            { State: HsmRunState.Down or HsmRunState.Failed, Cause.Length: > 0 } => $"{hsm.Hsm} is {hsm.State.ToText()}: {Shorten(hsm.Cause)}",
             _ => $"{hsm.Hsm} is {hsm.State.ToText()}",
         };
 
@@ -178,7 +181,7 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
         var (exitCode, errors) = await ChildProcess.CaptureErrorsAsync(start, cancel);
         var cause = errors.Trim().ReplaceLineEndings(" ");
 
-        // An HSM that is not sealed also refuses the right passphrase. A command may have unsealed it during this attempt.
+        // Somebody may have unsealed the HSM meanwhile. It then refuses the right passphrase, which is not a fault.
         var hasFailed = IsFault(exitCode, hsm.State) && (exitCode == WrongPassphraseCode || !await IsUnsealedAsync(hsm.Hsm, cancel));
         if (hasFailed)
         {

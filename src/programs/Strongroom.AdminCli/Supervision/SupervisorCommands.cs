@@ -84,13 +84,13 @@ internal static class SupervisorCommands
 
         CreateMissingEndpoint(layout);
         await new OutdatedProcesses(layout, TimeProvider.System).RestartAsync(cancel);
-        var otherVersion = await new SupervisorControl(layout).TakeOverAsync(cancel);
+        var versionConflict = await new SupervisorControl(layout).TakeOverAsync(cancel);
         await OwnService.RequireAsync(layout, TimeProvider.System, cancel);
         var status = await Screen.StepAsync("starting", () => new Readiness(layout).StartAsync(cancel), state => state.IsServing ? "every HSM serves" : null);
         var findings = StatusCommand.Show(await ChooseStatusAsync(layout, status, cancel));
-        if (otherVersion is not null)
+        if (versionConflict is not null)
         {
-            Screen.Warning($"{otherVersion.Message} {otherVersion.Remedy}");
+            Screen.Warning($"{versionConflict.Message} {versionConflict.Remedy}");
         }
 
         // HSMs that wait for a person (sealed, not activated) were started as requested. Only processes that fail are an error.
@@ -98,8 +98,9 @@ internal static class SupervisorCommands
         return areServersDown || status.Hsms.Any(hsm => hsm.State is HsmRunState.Down or HsmRunState.Failed) ? 1 : 0;
     }
 
-    // Chooses the status that `up` prints. While an HSM is sealed, the full status has findings that are normal then.
-    // So it is used only if all HSMs serve, or if it shows that the majority for unsealing is missing.
+    // Chooses the status that `up` prints. If all HSMs serve, it is the full status.
+    // A sealed HSM causes findings that are normal after a start, so the full status would confuse then.
+    // The exception is a missing majority, which prevents unsealing.
     private static async Task<DeploymentStatus> ChooseStatusAsync(Layout layout, DeploymentStatus statusAfterStart, CancellationToken cancel)
     {
         if (!statusAfterStart.IsServing && statusAfterStart.Hsms.All(hsm => hsm.State != HsmRunState.Sealed))
@@ -109,10 +110,11 @@ internal static class SupervisorCommands
 
         var reader = DeploymentHealth.ReaderOf(layout);
         var fullStatus = await reader.ReadStatusAsync(cancel);
-        return statusAfterStart.IsServing || reader.AddFiles(fullStatus).Diagnose().OfKinds(FindingKind.NoMajority).Any() ? fullStatus : statusAfterStart;
+        bool LacksMajority() => reader.AddFiles(fullStatus).Diagnose().OfKinds(FindingKind.NoMajority).Any();
+        return statusAfterStart.IsServing || LacksMajority() ? fullStatus : statusAfterStart;
     }
 
-    // Quickstart deployments of older releases have no endpoint. A failure only warns, so that the HSMs still start.
+    // Adds the endpoint that older quickstarts lack. A failure is only a warning, so that the HSMs still start.
     internal static void CreateMissingEndpoint(Layout layout)
     {
         try
@@ -219,8 +221,8 @@ internal static class SupervisorCommands
             IsRenewed = RenewedProcess.IsCurrentProcess,
         };
 
-        // If a command has started a supervisor, the service or the container's first process ends it and takes over the HSMs.
-        // The loop below repeats that if a command has started yet another supervisor meanwhile.
+        // A supervisor that a command has started must give its HSMs to the service (or a container's process 1).
+        // The loop below asks again if a command has started yet another supervisor meanwhile.
         var control = new SupervisorControl(layout);
         var isService = Environment.ProcessId == 1 || ServiceUnit.FindByMainProcess(Environment.ProcessId) is not null;
         if (isService)
@@ -232,7 +234,8 @@ internal static class SupervisorCommands
         {
             do
             {
-                if (await supervisor.RunAsync()) // false: another supervisor runs
+                var hasRun = await supervisor.RunAsync(); // false if another supervisor runs
+                if (hasRun)
                 {
                     return supervisor.MustRenew ? await RenewAsync(layout, unitsAtStart) : 0;
                 }
@@ -247,8 +250,8 @@ internal static class SupervisorCommands
         return AlreadyRunningExitCode;
     }
 
-    // Replaces this process by the installed program. If the units have changed, it exits with 1 instead: they take
-    // effect only when systemd starts the process, which it does after a failure, leaving the HSMs running.
+    // Replaces this process by the installed program. Changed systemd units need a new start by systemd instead.
+    // In that case, this returns 1: systemd then restarts the supervisor, and the HSMs keep running.
     private static async Task<int> RenewAsync(Layout layout, string unitsAtStart)
     {
         if (ServiceUnit.ReadOwnUnits() == unitsAtStart)

@@ -38,7 +38,7 @@ internal sealed class TerminalHsmCommands(string? passphraseFile = null) : IHsmC
     public async Task<bool> RunAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel) =>
         await RunForExitCodeAsync(arguments, takesPassphrase, cancel) == 0;
 
-    // A pipe can be read only once, so all steps share one process, which keeps the secrets that it has read.
+    // Secrets in a pipe can be read only once. So with a pipe, all steps run in one process, which remembers them.
     public Task<int> ProvisionAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel)
     {
         if (takesPassphrase && Source == SecretSource.Pipe && Simulated is null)
@@ -70,14 +70,15 @@ internal sealed class TerminalHsmCommands(string? passphraseFile = null) : IHsmC
 
     /// <summary>
     /// Prepares to run strongroom-hsm with the file as its standard input. Bash opens the file, so this process never
-    /// has the passphrase. A stored passphrase is not a person's guess, so it never counts towards zeroizing.
+    /// has the passphrase. `unseal` gets --unattended, so that a wrong passphrase does not count towards zeroizing.
     /// </summary>
     public static ProcessStartInfo StartInfoWithPassphrase(IEnumerable<string> arguments, string passphraseFile)
     {
         var start = HsmProgram.StartInfo([]);
         var program = start.FileName;
         start.FileName = "bash";
-        // The script removes bash's own variables with env. env reads a path with "=" as a variable, so nice runs that.
+        // The script starts the program through env, which removes the variables that bash has added.
+        // env would take a program path with "=" for a variable, so such a path is started through `nice -n 0`.
         const string Script =
             """file=$1; shift; set -- "$0" "$@"; case $1 in *=*) set -- nice -n 0 "$@" ;; esac; exec env -u PWD -u OLDPWD -u SHLVL -u _ "$@" --passphrase-stdin <"$file" """;
         string[] unattended = arguments.First() == "unseal" ? ["--unattended"] : [];

@@ -42,7 +42,7 @@ internal static class UnsealCommand
             Screen.Warning($"{hsm.Hsm} was zeroized and can't be unsealed. Remove it from its cluster, or restore a backup.");
         }
 
-        // An HSM that is down or refuses must not keep the others sealed.
+        // Try every sealed HSM first. HSMs that are down or refuse are reported only afterwards.
         var intact = before.Hsms.Except(zeroized).ToArray();
         var sealedHsms = Array.FindAll(intact, hsm => hsm.State == HsmRunState.Sealed);
         if (sealedHsms is not [])
@@ -72,7 +72,8 @@ internal static class UnsealCommand
 
         // An HSM also refuses if the service or another person has unsealed it meanwhile.
         var after = await reader.ReadAsync(cancel);
-        refused.RemoveAll(name => after.Hsms.Any(hsm => hsm.Hsm == name && hsm.State.IsUnsealed()));
+        var unsealedNames = after.Hsms.Where(hsm => hsm.State.IsUnsealed()).Select(hsm => hsm.Hsm);
+        refused.RemoveAll(unsealedNames.Contains);
         if (refused.Count > 0)
         {
             throw new RefusalException($"{string.Join(", ", refused)} {(refused.Count == 1 ? "is" : "are")} still sealed; the lines above say why.");
@@ -95,7 +96,7 @@ internal static class UnsealCommand
 
         StatusCommand.Show(after);
 
-        // Share holders may run the command one by one, and scripts expect 0 then. So only --require-unsealed fails.
+        // Share holders may run the command one by one. So a sealed HSM is a failure only with --require-unsealed.
         var intactAfter = after.Hsms.ExceptBy(zeroized.Select(hsm => hsm.Hsm), hsm => hsm.Hsm);
         var stillSealed = intactAfter.Where(hsm => hsm.State == HsmRunState.Sealed).ToArray();
         foreach (var hsm in stillSealed)

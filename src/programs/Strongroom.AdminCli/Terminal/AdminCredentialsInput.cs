@@ -30,7 +30,7 @@ internal static class AdminCredentialsInput
 
     public static string[] NamesOf(ParseResult parsed) => parsed.GetValue(As)!;
 
-    /// <summary>Returns each --as. Password files are left out, because one may be a mistyped password.</summary>
+    /// <summary>Returns each --as NAME. Password files are left out: a path may be a password by mistake.</summary>
     public static string[] ArgumentsToRepeat(ParseResult parsed) => AreGiven(parsed) ? [.. NamesOf(parsed).SelectMany(name => new[] { As.Name, name })] : [];
 
     public static bool HasPasswordFiles(ParseResult parsed) => parsed.GetValue(AsPasswordFile) is [_, ..];
@@ -41,7 +41,7 @@ internal static class AdminCredentialsInput
     public static bool AreGiven(ParseResult parsed) => parsed.IsGiven(As) || HasPasswordFiles(parsed);
 
     /// <summary>Reads the names, passwords and signatures of admins.</summary>
-    /// <param name="credentials">Receives them. The caller owns the list, so it can clear the passwords that were read even if a later one can't be read.</param>
+    /// <param name="credentials">Receives the result. The caller wipes it, also after an exception.</param>
     /// <param name="read">Returns a user's password. Its arguments are the name, and the password file or null.</param>
     public static void Read(ParseResult parsed, List<WireAdminWord> credentials, Func<string, string?, byte[]> read)
     {
@@ -116,7 +116,8 @@ internal static class AdminCredentialsInput
         }
     }
 
-    // An unsealed HSM leaves the shares unread in the pipe. Sent as passwords, they could lock the admin out.
+    // A pipe may still contain key shares, because an HSM that is already unsealed does not read them.
+    // Such lines must not be sent as passwords, because wrong passwords lock the admin out.
     private static bool IsLineOfKeyShare(ReadOnlySpan<byte> line) =>
         line.StartsWith("# Strongroom key share"u8) || (line.StartsWith("share1"u8) && PublicText.Describe(line) is not null);
 }

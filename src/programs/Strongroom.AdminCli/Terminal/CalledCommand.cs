@@ -29,7 +29,7 @@ internal static class CalledCommand
         return OwnCommand.In(parsed.Layout(), NameOf(parsed.CommandResult), [.. given.SelectMany(WordsOf), .. more]);
     }
 
-    /// <summary>Lists arguments before options, because an option with several values would swallow them.</summary>
+    /// <summary>Lists the arguments first, because an option with several values would take them as values.</summary>
     public static IEnumerable<SymbolResult> ListGiven(CommandResult command) => command.Children.OrderBy(child => child is OptionResult);
 
     /// <summary>Returns an option or an argument as the user typed it.</summary>

@@ -30,12 +30,13 @@ internal static class CommandGroups
 
     /// <summary>Replaces the list of commands in the usual help.</summary>
     /// <param name="commands">The names of all visible commands. Those without a group are listed last.</param>
-    /// <param name="isForTerminal">Whether a group's names share a line. Scripts get one name in each line, as from <c>ls</c>.</param>
+    /// <param name="isForTerminal">True prints one line per group. False prints one name per line, for scripts.</param>
     public static string Arrange(string help, IEnumerable<string> commands, bool isForTerminal)
     {
-        var others = commands.Except(Common.Select(command => command.Name)).Except(Groups.SelectMany(group => group.Names.Split(' ')));
+        var grouped = Groups.SelectMany(group => group.Names.Split(' '));
+        var ungrouped = commands.Except(Common.Select(command => command.Name)).Except(grouped);
         var lines = Common.Select(command => $"{command.Name, -12}{command.Summary}").Append("").ToList();
-        foreach (var (title, names) in Groups.Append(("Other", string.Join(' ', others))))
+        foreach (var (title, names) in Groups.Append(("Other", string.Join(' ', ungrouped))))
         {
             if (isForTerminal)
             {

@@ -72,8 +72,9 @@ internal static class CommandLineOptions
         }
     }
 
-    /// <summary>Returns the directory for a command line that names none.</summary>
-    /// <param name="createsInstalled">Whether the command creates the installed service's directory if needed.</param>
+    /// <summary>Returns the deployment's directory if --dir is not given.</summary>
+    /// <param name="mayBeInstalled">Whether the installed service's directory may be chosen.</param>
+    /// <param name="createsInstalled">Whether to choose it even if it is missing: the command creates it.</param>
     public static string FindDirectory(bool mayBeInstalled, bool createsInstalled = false)
     {
         if (Environment.GetEnvironmentVariable(OwnCommand.DirectoryVariable) is { Length: > 0 } named)

@@ -18,10 +18,11 @@ internal static partial class DeploymentOwner
     /// <summary>Whether root has started this command, which now runs as the owner.</summary>
     public static bool WasStartedByRoot => Environment.GetEnvironmentVariable(RunsAsOwnerVariable) is not null;
 
-    /// <summary>Reruns root's command as DIR's owner, and returns the exit code. Null: the caller runs it.</summary>
+    /// <summary>If root has started the command, runs it again as DIR's owner.</summary>
+    /// <returns>The exit code of that run. Null if this process must run the command itself.</returns>
     public static async Task<int?> RunAsOwnerIfRootAsync(ParseResult parsed, string[] arguments)
     {
-        // The variable names the pipes to root's process. Remove it, so that child processes don't use them.
+        // In the second run, a variable names the pipes to root's process. Child processes must not inherit it.
         RootCaller.OpenPipes(Environment.GetEnvironmentVariable(RootCaller.Variable));
         Environment.SetEnvironmentVariable(RootCaller.Variable, null);
         RootCaller.StartsService = RootCaller.IsWaiting && ServiceHandOver.IsPending;
@@ -87,7 +88,7 @@ internal static partial class DeploymentOwner
             return $"The command runs as the user {Environment.UserName}, who owns the deployment. Give this user access to the path, for example with chown, or choose another path.";
         }
 
-        // The host of a container knows its user only by the number.
+        // Show the numeric id, because the name of a container's user is unknown on the host.
         return $"Check that the user id {UnixUser.Own} has access to this path. In a container, mount a volume that belongs to this id.";
     }
 

@@ -20,10 +20,11 @@ internal sealed partial record EarlierSpelling(string Earlier, string Present, D
         var changes = ChangesOf(rows, knownOptions);
         Option[] withDir = [.. knownOptions, CommandLineOptions.Directory]; // A group has no options, but allows --dir.
         var typedItems = TypedOption.Split(words, name => TakesValue(changes.GetValueOrDefault(name, name), withDir));
-        var chosenRow = rows.First(row => row.Choosers is [] || typedItems.Exists(item => row.Choosers.Contains(item.Name) && !item.IsFalse));
+        bool IsTyped(string option) => typedItems.Exists(item => item.Name == option && !item.IsFalse);
+        var chosenRow = rows.First(row => row.Choosers is [] || row.Choosers.Any(IsTyped));
         var command = FindCommand(root, chosenRow.Present)!;
 
-        // `backup` was a command, and is now a group. `iam key` was a group, and now has another name.
+        // The typed name may now be a group (`backup`), or be an earlier group (`iam key`). Look for a subcommand.
         var commandNowAtPath = FindCommand(root, path);
         if (commandNowAtPath != command)
         {
@@ -44,7 +45,16 @@ internal sealed partial record EarlierSpelling(string Earlier, string Present, D
             }
         }
 
-        // The option that has replaced an earlier argument, as in REGION>--region. Null if there is none.
+        var commandWords = chosenRow.Present.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        return [.. commandWords, .. RewriteWords(typedItems, command, rows, knownOptions)];
+    }
+
+    // Returns the typed options and arguments in the spelling and order that the present command expects.
+    private static string[] RewriteWords(List<TypedOption> typedItems, Command command, EarlierSpelling[] rows, Option[] knownOptions)
+    {
+        var changes = ChangesOf(rows, knownOptions);
+
+        // The option that has replaced an earlier argument, as --region has replaced REGION. Null if there is none.
         var optionOfArgument = changes.FirstOrDefault(change => !change.Key.StartsWith('-')).Value;
         List<string> options = [];
         List<(int Place, string Value)> arguments = [];
@@ -52,6 +62,7 @@ internal sealed partial record EarlierSpelling(string Earlier, string Present, D
         {
             var name = changes.GetValueOrDefault(item.Name, item.Name);
             var isKnown = knownOptions.Any(known => known.Name == name) || rows.Any(row => row.Choosers.Contains(name));
+            var isForOtherCommand = isKnown && !command.Options.Any(option => option.Name == name);
             var becameArgument = !name.StartsWith('-') && name != item.Name;
             if (item.Name == TypedOption.EndOfOptions)
             {
@@ -63,11 +74,11 @@ internal sealed partial record EarlierSpelling(string Earlier, string Present, D
             }
             else if (becameArgument && item.Value is { } value)
             {
-                // If the argument belongs to another row's command, there is no place for it, and it is dropped.
+                // The value is dropped if this command has no argument with that name.
                 var places = command.Arguments.Index().Where(argument => argument.Item.Name == name);
                 arguments.AddRange(places.Select(place => (place.Index, value)));
             }
-            else if (!isKnown || command.Options.Any(option => option.Name == name)) // drops the options of other rows
+            else if (!isForOtherCommand)
             {
                 options.AddRange(name.StartsWith('-') ? item.Rename(name) : item.Words);
             }
@@ -76,13 +87,13 @@ internal sealed partial record EarlierSpelling(string Earlier, string Present, D
         // Options could come in any order, but arguments can't. After --, a value can't be taken for an option.
         var values = arguments.OrderBy(argument => argument.Place).Select(argument => argument.Value);
         string[] trailingWords = arguments is [] ? [] : [TypedOption.EndOfOptions, .. values];
-        return [.. chosenRow.Present.Split(' ', StringSplitOptions.RemoveEmptyEntries), .. options, .. trailingWords];
+        return [.. options, .. trailingWords];
     }
 
     /// <summary>Returns the section for the end of a command's help, in which scripts find the earlier options. It is empty if there are none.</summary>
     public static string Describe(Command root, string path)
     {
-        // `endpoint origins` became two commands, and its name is gone. Its --help shows the one without choosers.
+        // If an earlier name such as `endpoint origins` no longer exists, its default successor lists its options.
         var renamed = All.FirstOrDefault(row => row.Present == path && row.Choosers is [] && FindCommand(root, row.Earlier) is null);
         var rows = RowsOf(renamed?.Earlier ?? path);
         var knownOptions = rows.SelectMany(row => FindCommand(root, row.Present)!.Options);
@@ -100,21 +111,27 @@ internal sealed partial record EarlierSpelling(string Earlier, string Present, D
     // earlier options too, so that a script can be changed step by step.
     private static EarlierSpelling[] RowsOf(string path)
     {
-        var rowForPresentName = new EarlierSpelling(path, path, All.FirstOrDefault(row => row.Present == path)?.Changes ?? [], []);
+        var changes = All.FirstOrDefault(row => row.Present == path)?.Changes ?? [];
+        var rowForPresentName = new EarlierSpelling(Earlier: path, Present: path, changes, Choosers: []);
         return [.. All.Where(row => row.Earlier == path).DefaultIfEmpty(rowForPresentName)];
     }
 
-    // Maps earlier option names to present ones. A general renaming applies if the command has only the new name.
+    // Maps earlier option names to present ones. The rows' own renamings win over those for all commands.
     private static Dictionary<string, string> ChangesOf(EarlierSpelling[] rows, Option[] knownOptions)
     {
         var presentNames = knownOptions.Select(option => option.Name).ToArray();
-        var general = ParseChanges(OfAllCommands).Where(change => presentNames.Contains(change.Value) && !presentNames.Contains(change.Key));
+        bool HasOnlyNewName(string old, string now) => presentNames.Contains(now) && !presentNames.Contains(old);
+        var general = ParseChanges(OfAllCommands).Where(change => HasOnlyNewName(change.Key, change.Value));
         return rows.SelectMany(row => row.Changes).Concat(general).DistinctBy(change => change.Key).ToDictionary();
     }
 
-    // Whether a value follows the option. A name without a hyphen is an option that became an argument, so one does.
-    private static bool TakesValue(string name, Option[] knownOptions) =>
-        !name.StartsWith('-') || knownOptions.Any(option => (option.Name == name || option.Aliases.Contains(name)) && option.ValueType != typeof(bool));
+    // Whether a value follows an option on the command line, given the option's present name.
+    private static bool TakesValue(string name, Option[] knownOptions)
+    {
+        var becameArgument = !name.StartsWith('-');
+        var namedOptions = knownOptions.Where(option => option.Name == name || option.Aliases.Contains(name));
+        return becameArgument || namedOptions.Any(option => option.ValueType != typeof(bool));
+    }
 
     private static Command? FindCommand(Command root, string path) =>
         path.Split(' ', StringSplitOptions.RemoveEmptyEntries)

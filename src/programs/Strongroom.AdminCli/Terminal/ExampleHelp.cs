@@ -40,7 +40,7 @@ internal sealed class ExampleHelp(HelpAction usual) : SynchronousCommandLineActi
         var isRoot = command is RootCommand;
         using var rootHelp = new StringWriter(); // The root's help is captured, to replace its list of commands.
         parseResult.InvocationConfiguration.Output = isRoot ? rootHelp : output;
-        command.Hidden = false; // Otherwise the library prints nothing.
+        command.Hidden = false; // The library prints no help for a hidden command.
         var exitCode = usual.Invoke(parseResult);
         parseResult.InvocationConfiguration.Output = output;
         if (isRoot)

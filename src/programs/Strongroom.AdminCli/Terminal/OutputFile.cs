@@ -63,8 +63,7 @@ internal sealed partial class OutputFile : IDisposable
         // If root started the command, root's process has opened the file, and renames it afterwards.
         var inheritedDescriptor = Environment.GetEnvironmentVariable(DescriptorVariable);
         using var ownFile = inheritedDescriptor is null ? new OutputFile(path) : null;
-        await using var target = ownFile?._draft
-            ?? new FileStream(new SafeFileHandle(nint.Parse(inheritedDescriptor!, CultureInfo.InvariantCulture), ownsHandle: true), FileAccess.Write);
+        await using var target = ownFile?._draft ?? OpenInheritedFile(inheritedDescriptor!);
         await using (var input = File.OpenRead(source))
         {
             await input.CopyToAsync(target, cancel);
@@ -73,6 +72,9 @@ internal sealed partial class OutputFile : IDisposable
         await target.FlushAsync(cancel);
         DiskSync.File(target.SafeFileHandle, path);
         ownFile?.RenameDraft();
+
+        static FileStream OpenInheritedFile(string descriptor) =>
+            new(new SafeFileHandle(nint.Parse(descriptor, CultureInfo.InvariantCulture), ownsHandle: true), FileAccess.Write);
     }
 
     /// <summary>Lets a process write to the open file. Call this before the process starts.</summary>

@@ -16,7 +16,7 @@ internal static class Question
         return Parse(Console.ReadLine()) == true;
     }
 
-    /// <summary>Asks until the user types yes or no. Use it if a mistaken no would do harm too.</summary>
+    /// <summary>Asks until the user types yes or no. Use this if it is unsafe to take a typo as "no".</summary>
     /// <param name="noAnswer">The error message if the input ends first.</param>
     public static bool AskUntilAnswered(string question, string noAnswer, TextReader input, TextWriter output)
     {

@@ -16,7 +16,7 @@ internal static class Results
     /// <summary>Runs a command as with <c>--json</c>, and passes its document to the receiver instead of printing it.</summary>
     public static async Task RedirectAsync(Action<JsonNode> receiver, Func<Task> command)
     {
-        Receiver.Value = receiver; // An async method's caller does not see this change.
+        Receiver.Value = receiver; // an AsyncLocal, so it is reset when this method returns
         await command();
     }
 
@@ -103,13 +103,13 @@ internal static class Results
     }
 
     /// <summary>
-    /// Warns that a list may be outdated, because no HSM of this machine serves. <c>list</c> still succeeds, because
-    /// scripts read a stopped machine's state from it. <c>show</c> fails, so that it never calls an entry missing.
+    /// Warns that a list may be outdated, because no HSM of this machine serves. A <c>list</c> command still succeeds,
+    /// because scripts use it on stopped machines. A <c>show</c> command fails, because it could miss an entry.
     /// </summary>
     public static void WarnOfCutOffMachine(string cluster)
     {
         Screen.Warning($"This list may be incomplete or outdated, because no HSM of {cluster} serves on this machine.");
-        if (IsRedirected)
+        if (IsRedirected) // only `show` redirects the result of `list`
         {
             throw new RefusalException("This machine can't tell whether the entry exists.", "Run the command on another machine, or run `strongroom status`.");
         }

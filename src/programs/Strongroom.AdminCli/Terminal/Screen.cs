@@ -56,8 +56,11 @@ internal static class Screen
     public static Task<T> StepAsync<T>(string doing, Func<Task<T>> work, Func<T, string?> done) => Progress.StepAsync(TimeProvider.System, doing, work, done);
 
     /// <summary>Returns how many columns of a terminal a table needs.</summary>
-    public static int WidthOf(IReadOnlyList<string> headings, IReadOnlyList<IReadOnlyList<Cell>> rows) =>
-        headings.Select((heading, column) => Gap + rows.Select(row => row[column].Text.Length).Append(heading.Length).Max()).Sum();
+    public static int WidthOf(IReadOnlyList<string> headings, IReadOnlyList<IReadOnlyList<Cell>> rows)
+    {
+        int LongestText(int column) => rows.Select(row => row[column].Text.Length).DefaultIfEmpty().Max();
+        return headings.Select((heading, column) => Gap + Math.Max(heading.Length, LongestText(column))).Sum();
+    }
 
     /// <summary>Prints rows under headings. No text is cut off. If the table is wider than the terminal, each row becomes a block of lines.</summary>
     public static void Table(IReadOnlyList<string> headings, IReadOnlyList<IReadOnlyList<Cell>> rows)
@@ -74,7 +77,7 @@ internal static class Screen
             return;
         }
 
-        // A frame would need 3 columns of the terminal for each column of the table.
+        // No border, because it would take 3 more characters for each column.
         var table = new Table().NoBorder();
         foreach (var heading in headings)
         {
@@ -93,7 +96,8 @@ internal static class Screen
 
     private static void PrintUnlessHidden(string plain, FormattableString? coloured)
     {
-        if (Transcript.Current?.AppendAndCheckHidden(plain) != true)
+        var isOnlyForTranscript = Transcript.Current?.AppendAndCheckHidden(plain) ?? false;
+        if (!isOnlyForTranscript)
         {
             Print(plain, coloured);
         }
@@ -111,7 +115,7 @@ internal static class Screen
         }
     }
 
-    // Prints one line for each cell. Narrower columns would split ids, which then could not be copied.
+    // Prints a table that is too wide, with one line for each cell. Wrapped columns would split the ids.
     private static void PrintRowsAsBlocks(IReadOnlyList<string> headings, IReadOnlyList<IReadOnlyList<Cell>> rows)
     {
         var indent = headings.Max(heading => heading.Length) + Gap;

@@ -20,8 +20,8 @@ internal static class SecretInput
     public static byte[] Read(string? file, string prompt, bool confirm = false) => TypedText.KeepFirstForm(ReadAllForms(file, prompt, confirm));
 
     /// <summary>
-    /// Reads a secret that was set earlier. Returns the forms in which different releases stored it: converted to one Unicode form, as it was typed, and, if
-    /// the file is not plain UTF-8, as the bytes of the file.
+    /// Reads a secret that was set earlier. Releases have stored secrets in different forms, so this returns up to
+    /// three: the Unicode-normalized text, the text as typed, and the raw bytes of a file that is not plain UTF-8.
     /// </summary>
     /// <returns>The forms in UTF-8. Try them in this order.</returns>
     public static byte[][] ReadExisting(string? file, string prompt) => ReadAllForms(file, prompt, confirm: false);
@@ -44,7 +44,7 @@ internal static class SecretInput
         return next >= 0;
     }
 
-    /// <summary>Like <see cref="Read"/>, but returns all forms of the secret (<see cref="ReadExisting"/>).</summary>
+    /// <summary>Like <see cref="Read"/>, but returns each encoding in which a release may have stored it.</summary>
     public static byte[][] ReadAllForms(string? file, string prompt, bool confirm)
     {
         if (file is not null)
@@ -83,14 +83,15 @@ internal static class SecretInput
         }
     }
 
-    // Returns the secret's Unicode forms. Earlier releases stored the raw bytes, so those come last if they differ.
+    // Reads a secret from the first line, and returns its Unicode normalization forms.
+    // If the line's raw bytes differ, they are added last, because earlier releases stored those.
     private static byte[][] ReadFirstLineForms(Stream stream, string origin, string prompt, bool isNew)
     {
         using var line = SecretLine.Read(stream, MaxSecretLength)
             ?? throw new RefusalException($"The first line of {origin} is longer than {MaxSecretLength} bytes.");
         if (line.Text.IsEmpty)
         {
-            // The prompt has the user's name. If NAME:PASSWORD was given as the name, keep the password out of logs.
+            // The prompt contains the user's name, which may be NAME:PASSWORD by mistake. Cut off such a password.
             var secretName = prompt.Split(':')[0];
             var found = line.IsEndOfInput ? "no line" : "an empty line";
             throw new RefusalException(
@@ -134,7 +135,7 @@ internal static class SecretInput
             }
             else if (key.KeyChar != '\0')
             {
-                // Not refused, because an existing secret may have been cut when it was set.
+                // Too long. This is only a warning, because the secret may also have been cut when it was set.
                 isTruncated = true;
             }
         }

@@ -68,11 +68,11 @@ internal static class ShowCommands
         JsonObject[] entries = [];
         try
         {
-            await Results.RedirectAsync(KeepMatches, () => ((AsynchronousCommandLineAction)list.Action!).InvokeAsync(parsed, cancel));
+            await Results.RedirectAsync(KeepMatches, RunListAsync);
         }
         catch (RefusalException) when (entries is not [])
         {
-            // The entry was found. `list` failed only for others, for example for another backup that is unreadable.
+            // KeepMatches has found the entry, so `list` failed for another one, such as an unreadable backup.
         }
 
         if (entries is [])
@@ -84,6 +84,7 @@ internal static class ShowCommands
 
         return entries;
 
+        Task RunListAsync() => ((AsynchronousCommandLineAction)list.Action!).InvokeAsync(parsed, cancel);
         void KeepMatches(JsonNode document) => entries = [.. noun.EntriesOf(document).Where(HasName)];
         bool HasName(JsonObject entry) => noun.Matches($"{entry[noun.Member]}", name) || (string?)entry["arn"] == name;
     }
@@ -135,7 +136,8 @@ internal static class ShowCommands
     private static bool MatchesProvider(string arn, string issuer) =>
         arn == issuer || arn.EndsWith($":oidc-provider/{issuer.Replace("https://", "", StringComparison.Ordinal)}", StringComparison.Ordinal);
 
-    private static bool MatchesKeyStore(string path, string prefix) => path == prefix || path == $"/{prefix}{XksStores.PathOf(prefix: "")}";
+    // The user may name an XKS key store by its whole URI path, or only by the path's prefix.
+    private static bool MatchesKeyStore(string path, string typed) => path == typed || path == $"/{typed}{XksStores.PathOf(prefix: "")}";
 
     /// <param name="Member">The member of a listed entry that has its name.</param>
     private sealed record Noun(string Path, string Title, string Argument, string Member, string Example)

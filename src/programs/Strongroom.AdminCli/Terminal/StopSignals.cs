@@ -28,7 +28,8 @@ internal sealed class StopSignals : IDisposable
 
     private void Stop(PosixSignalContext signal)
     {
-        signal.Cancel = !_stop.IsCancellationRequested; // a second signal ends the process
+        var isFirstSignal = !_stop.IsCancellationRequested;
+        signal.Cancel = isFirstSignal; // a second signal ends the process
         _ = _stop.CancelAsync();
     }
 }

@@ -12,9 +12,17 @@ internal static class TypedCommand
         string[] wordsBeforeEnd = [.. words.TakeWhile(word => word != TypedOption.EndOfOptions)];
         return [.. wordsBeforeEnd.SelectMany(Expand), .. words[wordsBeforeEnd.Length..]];
 
-        // A dummy command lets the parser read the file. An unreadable @FILE stays, so that it is reported later.
-        static IEnumerable<string> Expand(string word) =>
-            word.StartsWith('@') ? new Command("file").Parse([word]).Tokens.Select(token => token.Value).DefaultIfEmpty(word) : [word];
+        static IEnumerable<string> Expand(string word)
+        {
+            if (!word.StartsWith('@'))
+            {
+                return [word];
+            }
+
+            // A dummy command lets the parser read the file. An unreadable @FILE stays, and is reported later.
+            var tokensInFile = new Command("file").Parse([word]).Tokens;
+            return tokensInFile.Select(token => token.Value).DefaultIfEmpty(word);
+        }
     }
 
     /// <summary>Replaces earlier spellings, and moves <c>--dir</c> behind the command, because the parser expects it there.</summary>
@@ -67,7 +75,8 @@ internal static class TypedCommand
         string[] unmatched = [.. OptionsTakenAsArguments(parsed), .. parsed.UnmatchedTokens];
         var command = parsed.CommandResult.Command;
         var hasErrors = parsed.Action is ParseErrorAction;
-        var isAccepted = unmatched is [] && (!hasErrors || command.Action is null);
+        var lacksSubcommand = command.Action is null;
+        var isAccepted = unmatched is [] && (!hasErrors || lacksSubcommand);
         var asksForHelpOrVersion = !hasErrors && parsed.Action != command.Action;
         if (isAccepted || asksForHelpOrVersion)
         {
@@ -110,25 +119,28 @@ internal static class TypedCommand
     {
         var emptyNames = ListNamesOfEmptyValues(parsed);
         var isCreation = parsed.CommandResult.Command.Name == "create";
-        return parsed.Action == parsed.CommandResult.Command.Action && (emptyNames.Contains("--out") || (isCreation && emptyNames.Contains("NAME")));
+        var runsCommand = parsed.Action == parsed.CommandResult.Command.Action; // false for --help
+        return runsCommand && (emptyNames.Contains("--out") || (isCreation && emptyNames.Contains("NAME")));
     }
 
     // Returns the unknown options that the parser has taken as the value of an argument.
     // The argument "command" of `dev` and `help` is exempt, because it is a whole command line.
     private static IEnumerable<string> OptionsTakenAsArguments(ParseResult parsed)
     {
-        var beforeEnd = parsed.Tokens.TakeWhile(word => word.Type != TokenType.DoubleDash).Select(word => word.Value);
+        var beforeDashes = parsed.Tokens.TakeWhile(word => word.Type != TokenType.DoubleDash).Select(word => word.Value);
         var arguments = parsed.CommandResult.Children.OfType<ArgumentResult>().Where(given => given.Argument.Name != "command");
-        return arguments.SelectMany(CalledCommand.WordsOf).Where(word => word.StartsWith("--", StringComparison.Ordinal) && beforeEnd.Contains(word));
+        var optionLikeValues = arguments.SelectMany(CalledCommand.WordsOf).Where(word => word.StartsWith("--", StringComparison.Ordinal));
+        return optionLikeValues.Where(beforeDashes.Contains);
     }
 
-    // Whether --dir was typed for a command without it. All words count, because it may be parsed as an argument.
+    // Whether the user gave --dir to a command that has no such option.
+    // The parser then sees an ordinary word, so the search covers the tokens that are not options.
     private static bool HasUselessDirectory(ParseResult parsed) =>
         parsed.CommandResult.Command is { Subcommands.Count: 0 } command
         && !command.Options.Contains(CommandLineOptions.Directory)
         && parsed.Tokens.Any(word => word.Type != TokenType.Option && IsDirOption(word.Value));
 
-    // Drops a leading --dir and its value from a group's unmatched words: the user's mistake is in the next word.
+    // Drops a leading --dir and its value, so that the error message names the word that is really unknown.
     private static string[] SkipDirectory(string[] words)
     {
         if (words is not [var first, ..] || !IsDirOption(first))

@@ -29,12 +29,12 @@ internal sealed record TypedOption(string Name, string? Value, string[] Words)
     {
         if (words[0] == EndOfOptions)
         {
-            return new(EndOfOptions, null, words);
+            return new(EndOfOptions, Value: null, words);
         }
 
         if (!words[0].StartsWith('-'))
         {
-            return new(words[0], null, words[..1]);
+            return new(words[0], Value: null, words[..1]);
         }
 
         var parts = words[0].Split(['=', ':'], 2);
@@ -43,8 +43,9 @@ internal sealed record TypedOption(string Name, string? Value, string[] Words)
             return new(parts[0], parts[1], words[..1]);
         }
 
-        var nextMayBeValue = words is [_, not EndOfOptions, ..];
-        var hasValue = nextMayBeValue && (takesValue(parts[0]) || bool.TryParse(words[1], out _)); // or "--flag true"
-        return hasValue ? new(parts[0], words[1], words[..2]) : new(parts[0], null, words[..1]);
+        // The next word is the value if the option needs one, or if it is a boolean, as in "--flag true".
+        var hasNextWord = words is [_, not EndOfOptions, ..];
+        var hasValue = hasNextWord && (takesValue(parts[0]) || bool.TryParse(words[1], out _));
+        return hasValue ? new(parts[0], words[1], words[..2]) : new(parts[0], Value: null, words[..1]);
     }
 }

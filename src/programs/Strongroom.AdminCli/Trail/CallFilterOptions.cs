@@ -44,7 +44,8 @@ internal static class CallFilterOptions
             throw new RefusalException($"The period is empty: --since {parsed.GetValue(Since)} is after --until {parsed.GetValue(Until)}.");
         }
 
-        if (parsed.GetValue(Key) is { Length: < CallFilter.ShortId } idPrefix && idPrefix.All(letter => char.IsAsciiHexDigit(letter) || letter == '-'))
+        static bool LooksLikeId(string text) => text.All(letter => char.IsAsciiHexDigit(letter) || letter == '-');
+        if (parsed.GetValue(Key) is { Length: < CallFilter.ShortId } shortText && LooksLikeId(shortText))
         {
             Screen.Note($"A key is found only by at least {CallFilter.ShortId} characters of its id.");
         }
@@ -59,7 +60,7 @@ internal static class CallFilterOptions
         return filter with { Key = key with { KeysOfAlias = [.. matchingAliases.Select(alias => alias.KeyArn)] } };
     }
 
-    /// <summary>If the filter has an alias, adds all keys that it has named. Warns of none or several.</summary>
+    /// <summary>If the filter's key is an alias, adds every key to which the alias has ever pointed.</summary>
     public static CallFilter WithAliasHistory(CallFilter filter, Func<TrailSearch, IEnumerable<string>> searchTrail)
     {
         if (filter.Key is null || !KeySelection.IsAlias(filter.Key.Name))
@@ -86,7 +87,8 @@ internal static class CallFilterOptions
     /// <summary>After an empty search by a key id, warns if no call in the whole trail names that key.</summary>
     public static void WarnOfUnknownKey(CallFilter filter, Func<TrailSearch, IEnumerable<string>> searchTrail)
     {
-        if (filter.Key is { } key && !KeySelection.IsAlias(key.Name) && !searchTrail(new CallFilter { Key = key }.ToSearch()).Any())
+        bool IsInTrail(KeySelection wanted) => searchTrail(new CallFilter { Key = wanted }.ToSearch()).Any();
+        if (filter.Key is { } key && !KeySelection.IsAlias(key.Name) && !IsInTrail(key))
         {
             Screen.Warning(
                 $"No call in the trail names the key {Printable.Text(key.Name)}. Check the id. For an alias with this name, write {LoggedCall.AliasPrefix}NAME."
@@ -94,7 +96,7 @@ internal static class CallFilterOptions
         }
     }
 
-    /// <summary>Suggests an operation of the APIs, if a search for a similar name has found nothing.</summary>
+    /// <summary>After a search without results, warns if --operation is unknown, and suggests a similar name.</summary>
     public static void WarnOfMisspelling(CallFilter filter)
     {
         string[] operations =

@@ -17,7 +17,7 @@ internal static class CallTable
         }
 
         string[] headings = ["time (UTC)", "caller", "operation", "key", "result", "request"];
-        var rows = Rows(call => [.. FirstCells(call, "yyyy-MM-dd HH:mm:ss", int.MaxValue), ResultCell(call), call.Request]);
+        var rows = Rows(WideRow);
         if (Screen.WidthOf(headings, rows) > width)
         {
             headings = headings[..^1];
@@ -26,12 +26,16 @@ internal static class CallTable
 
         if (Screen.WidthOf(headings, rows) > width)
         {
-            rows = Rows(call => [.. FirstCells(call, "MM-dd HH:mm:ss", CallFilter.ShortId), ResultCell(call) with { Text = ShortResult(call) }]);
+            rows = Rows(NarrowRow);
         }
 
         return (headings, rows);
 
         Cell[][] Rows(Func<LoggedCall, Cell[]> row) => [.. calls.Select(row)];
+
+        Cell[] WideRow(LoggedCall call) => [.. FirstCells(call, "yyyy-MM-dd HH:mm:ss", idLength: int.MaxValue), ResultCell(call), call.Request];
+
+        Cell[] NarrowRow(LoggedCall call) => [.. FirstCells(call, "MM-dd HH:mm:ss", CallFilter.ShortId), ResultCell(call) with { Text = ShortResult(call) }];
 
         Cell[] RowForPipe(LoggedCall call) =>
             [
@@ -58,15 +62,15 @@ internal static class CallTable
             ];
     }
 
-    // Returns the caller's name, with its account only if that differs from the key's account (field 4 of the ARN).
+    // Returns the caller's name. It includes the caller's account only if the key belongs to another account.
     private static string FormatCaller(LoggedCall call)
     {
         var arn = call.Keys is [var key, ..] ? key : call.Caller;
-        var account = arn.Split(':').ElementAtOrDefault(4) ?? "";
+        var account = arn.Split(':').ElementAtOrDefault(4) ?? ""; // arn:PARTITION:SERVICE:REGION:ACCOUNT:…
         return new TrueCaller(call.Caller, call.AssumedBy).NameFor(account);
     }
 
-    // Returns the call's first key. A refused call may have only the text that the caller sent, which can be anything.
+    // Returns the call's first key. If it has none, returns the key name that the caller sent, made safe to print.
     private static string KeyOf(LoggedCall call) => call.Keys is [var first, ..] ? first : Printable.Text(call.NamedKey);
 
     private static string FormatTime(LoggedCall call, string format) => call.Time.UtcDateTime.ToString(format, CultureInfo.InvariantCulture);

@@ -62,7 +62,8 @@ internal sealed partial class CommandLog(Layout layout, JsonObject logged, strin
         return !isExempt && !ReadOnlyVerbs.Contains(command.Split(' ')[^1]);
     }
 
-    /// <summary>Logs the command as interrupted, until <see cref="End"/> corrects that. Null: not logged.</summary>
+    /// <summary>Logs the command with the outcome "interrupted". <see cref="End"/> writes the real outcome.</summary>
+    /// <returns>Null for a command that is not logged.</returns>
     public static CommandLog? Begin(ParseResult parsed)
     {
         var name = CalledCommand.NameOf(parsed.CommandResult);
@@ -105,14 +106,14 @@ internal sealed partial class CommandLog(Layout layout, JsonObject logged, strin
         logged["requestParameters"] = ToCamelCaseJson(input.Where(member => member.Key != "AccessKeyId" || LoggedCaller.IsKeyId(member.Value)));
     }
 
-    /// <summary>Records in the event which existing user the command changes, even if it then fails halfway.</summary>
+    /// <summary>Adds the name of the affected user to the event. It stays there even if the command fails.</summary>
     public void RecordAffectedUser(string user) => logged["requestParameters"] = new JsonObject { ["userName"] = Truncate(user) };
 
     /// <summary>Records the ids that an IAM operation returns. Other members, such as secrets, are left out.</summary>
     public void RecordIamOutput(Dictionary<string, string> output) =>
         logged["responseElements"] = ToCamelCaseJson(output.Where(member => member.Key is "AccessKeyId" or "AccountId" or "Arn"));
 
-    /// <summary>Logs the outcome. After a failure, omits options and error: they may contain a secret.</summary>
+    /// <summary>Logs the outcome. The options of a failed command are removed: they may contain a secret.</summary>
     public void End(int exitCode)
     {
         logged.Remove("errorMessage");
@@ -139,8 +140,11 @@ internal sealed partial class CommandLog(Layout layout, JsonObject logged, strin
 
     private static string Truncate(string text) => string.Concat(text.EnumerateRunes().Take(MaxText));
 
-    private static JsonObject ToCamelCaseJson(IEnumerable<KeyValuePair<string, string>> members) =>
-        new(members.Select(member => KeyValuePair.Create(char.ToLowerInvariant(member.Key[0]) + member.Key[1..], (JsonNode?)Truncate(member.Value))));
+    private static JsonObject ToCamelCaseJson(IEnumerable<KeyValuePair<string, string>> members)
+    {
+        static string CamelCase(string name) => char.ToLowerInvariant(name[0]) + name[1..];
+        return new(members.Select(pair => KeyValuePair.Create(CamelCase(pair.Key), (JsonNode?)Truncate(pair.Value))));
+    }
 
     // Returns the typed arguments and options for the log, with the secret value of --token hidden.
     private static IEnumerable<string> WordsOf(CommandResult command) =>
@@ -150,8 +154,8 @@ internal sealed partial class CommandLog(Layout layout, JsonObject logged, strin
                 child is OptionResult { Implicit: false, Option.Name: Token } ? [Token, "…"] : CalledCommand.WordsOf(child).Select(ShellWord.Quote)
             );
 
-    // A failure only warns, because a full disk must not keep anybody from stopping or repairing a deployment.
-    // Commands such as `init` create DIR, so they are logged only when they end.
+    // Writes the event, before and after the command. For `init`, the deployment exists only at the second call.
+    // A write error is only a warning, because a full disk must not block stopping or repairing a deployment.
     private void Write()
     {
         try
@@ -167,7 +171,8 @@ internal sealed partial class CommandLog(Layout layout, JsonObject logged, strin
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
-            if (logged["errorCode"] is null) // warn only at the end of a command that has succeeded
+            var hasCommandSucceeded = logged["errorCode"] is null;
+            if (hasCommandSucceeded)
             {
                 Screen.Warning($"This command is not in the trail: {failed.Message}");
             }

@@ -46,12 +46,13 @@ internal static class TrailCommand
         var requestTime = TimeProvider.System.GetUtcNow();
         var logs = await DeploymentLogs.FetchAsync(parsed.Layout(), patience: TimeSpan.FromSeconds(3), cancel);
         filter = CallFilterOptions.WithAliasHistory(filter, logs.Read);
-        var newest = logs.ReadNewest(filter.ToSearch(), filter.Matches, parsed.GetValue(Lines), cancel);
+        var newestCalls = logs.ReadNewest(filter.ToSearch(), filter.Matches, parsed.GetValue(Lines), cancel);
 
         // If --lines has cut the list, gaps before its oldest call don't matter.
-        var hasReachedLimit = newest.Count == parsed.GetValue(Lines);
-        var since = hasReachedLimit && newest.Count > 0 ? DeploymentLogs.TimeOf(newest[0]) : filter.Since;
-        var gaps = logs.GapsIn(since, filter.Until).Union(filter.Key?.GapsInHistory(logs) ?? []).ToArray();
+        var hasReachedLimit = newestCalls.Count == parsed.GetValue(Lines);
+        var since = hasReachedLimit && newestCalls.Count > 0 ? DeploymentLogs.TimeOf(newestCalls[0]) : filter.Since;
+        var gapsInPeriod = logs.GapsIn(since, filter.Until);
+        var gaps = gapsInPeriod.Union(filter.Key?.GapsInHistory(logs) ?? []).ToArray();
         var exitCode = gaps.Any(gap => gap.Cause == GapCause.Damaged) ? 1 : 0;
         foreach (var gap in gaps.Concat(logs.PendingIn(since, filter.Until, requestTime)))
         {
@@ -60,10 +61,10 @@ internal static class TrailCommand
 
         if (hasReachedLimit && !parsed.IsGiven(Lines))
         {
-            Screen.Warning($"Only the newest {newest.Count} matching calls are shown. For more, add --lines N.");
+            Screen.Warning($"Only the newest {newestCalls.Count} matching calls are shown. For more, add --lines N.");
         }
 
-        if (newest is [])
+        if (newestCalls is [])
         {
             CallFilterOptions.WarnOfMisspelling(filter);
             CallFilterOptions.WarnOfUnknownKey(filter, logs.Read);
@@ -71,7 +72,7 @@ internal static class TrailCommand
 
         if (parsed.GetValue(CommandLineOptions.JsonLines))
         {
-            foreach (var line in newest)
+            foreach (var line in newestCalls)
             {
                 Screen.Line(line);
             }
@@ -79,7 +80,7 @@ internal static class TrailCommand
             return exitCode;
         }
 
-        LoggedCall[] calls = [.. newest.Select(LoggedCall.Parse)];
+        LoggedCall[] calls = [.. newestCalls.Select(LoggedCall.Parse)];
         var needsAliases = calls.Any(call => call.Keys.Count > 0 && call.NamedAlias is null);
         var (headings, rows) = CallTable.Build(calls, needsAliases ? await aliases.ReadAsync(cancel) : [], Screen.Width);
         Screen.Table(headings, rows);
@@ -113,11 +114,12 @@ internal static class TrailCommand
             }
         }
 
-        await LogTail.FollowAsync(() => TrailPart.ListIn(folders.LocalLog)[^1].File, Show, TimeProvider.System, cancel);
+        string NewestFile() => TrailPart.ListIn(folders.LocalLog)[^1].File;
+        await LogTail.FollowAsync(NewestFile, Show, TimeProvider.System, cancel);
 
         void Show(string line)
         {
-            // Track the alias if it gets another key. A change on another machine shows in the next call that uses it.
+            // The alias may be moved to another key, even on another machine. Learn that key from the logged calls.
             if (filter.Key is not null && LoggedCall.TryParse(line) is { } call)
             {
                 filter = filter with { Key = filter.Key.WithKeysOf(call) };

@@ -71,7 +71,8 @@ internal static class VerifyTrailCommand
             var copy = new TrailSource(folder);
             var verdict = TrailVerifier.Run(copy, trust);
             LogGap[] gaps = [.. copy.FindGaps(since, DateTimeOffset.MaxValue, trust.ExpiredBefore)];
-            return Report(parsed, [(folder, verdict)], gaps, trust.Anchor is null ? "no --head was given" : null);
+            var whyUnanchored = trust.Anchor is null ? "no --head was given" : null;
+            return Report(parsed, [(folder, verdict)], gaps, whyUnanchored);
         }
 
         TrailCommand.RequireDeployment(parsed.Layout());
@@ -97,8 +98,8 @@ internal static class VerifyTrailCommand
         }
         catch (Exception wrong) when (wrong is CryptographicException or AuditFormatException)
         {
-            var unreadable = parsed.GetValue(wrong is AuditFormatException ? Head : Root);
-            throw new RefusalException($"Cannot read {unreadable}: {wrong.Message}", inner: wrong);
+            var unreadableFile = parsed.GetValue(wrong is AuditFormatException ? Head : Root);
+            throw new RefusalException($"Cannot read {unreadableFile}: {wrong.Message}", inner: wrong);
         }
     }
 
@@ -107,9 +108,9 @@ internal static class VerifyTrailCommand
     {
         var broken = logs.Select(log => log.Verdict).FirstOrDefault(verdict => verdict.Break is not null);
 
-        // A gap is a fault only if it hides calls from the verification. The signatures already cover deletions.
-        var unseenCalls = Array.Find(gaps, gap => gap.Cause is GapCause.Unreachable or GapCause.Lost)?.Text;
-        var fault = broken?.Break ?? unseenCalls;
+        // Unreachable or lost calls can't be verified, so they are a fault. The signatures cover deleted calls.
+        var faultOfGap = Array.Find(gaps, gap => gap.Cause is GapCause.Unreachable or GapCause.Lost)?.Text;
+        var fault = broken?.Break ?? faultOfGap;
         if (parsed.WantsJson())
         {
             var document = new JsonObject
@@ -129,8 +130,9 @@ internal static class VerifyTrailCommand
             return fault is null ? 0 : 1;
         }
 
-        // The error below reports the fault, so don't warn of the same gap.
-        foreach (var gap in gaps.Where(gap => broken is not null || gap.Text != unseenCalls))
+        // If a gap is the fault, the error below reports it, so it gets no warning.
+        bool IsReportedAsError(LogGap gap) => broken is null && gap.Text == faultOfGap;
+        foreach (var gap in gaps.Where(gap => !IsReportedAsError(gap)))
         {
             Screen.Warning(gap.Text);
         }

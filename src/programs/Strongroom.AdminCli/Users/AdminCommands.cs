@@ -57,7 +57,7 @@ internal static class AdminCommands
         return ExampleHelp.Group("admin", "Manage the admins of a cluster.", "strongroom admin create carol", create, list, delete);
     }
 
-    // The newcomer's step: writes their approval key, and the file with which an existing admin creates them.
+    // Run by the new admin. Writes the new admin's approval key, and a file for an existing admin's --from-file.
     private static async Task PrepareAsync(ParseResult parsed, CancellationToken cancel)
     {
         RefuseIfAnyGiven(parsed, [.. CommandApprovals.Options, Clusters.SecondFactorLogin.Token], $"needs {From.Name}");

@@ -113,7 +113,7 @@ internal static class UserCommands
             movedObjectCount = await users.DeleteAsync(name, newOwner, cancel);
         }
 
-        // Called again before the hand-over, because both users can create keys while the command waits for admins.
+        // Runs before and after the wait for admins, because both users can create keys meanwhile.
         async Task WarnOfConflictAsync()
         {
             if (await users.FindConflictAsync(name, newOwner, cancel) is { } conflict && conflict != shownConflict)

@@ -20,7 +20,7 @@ internal static class AttestationChecks
             "the identity's certificates are for different keys"
         );
 
-    // One valid certificate is enough: those of the owner and of the manufacturer are for the same key.
+    // One valid certificate is enough, because the owner's and the manufacturer's certificates have the same key.
     public static void RequireTrustedChain(X509Certificate2[] certificates, X509Certificate2[] roots, string what, string rootFile)
     {
         foreach (var certificate in certificates)

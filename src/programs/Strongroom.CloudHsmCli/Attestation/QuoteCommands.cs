@@ -43,7 +43,7 @@ internal static class QuoteCommands
             ),
         ];
 
-    // A quote needs no login. Only the check of the TPM's maker (--tpm-ca) needs an admin's.
+    // Logs in only for --tpm-ca, because only the check of the TPM's maker needs an admin.
     private static async Task<JsonNode> GetAsync(Call call)
     {
         var nonce = NonceOf(call) ?? RandomNumberGenerator.GetBytes(MaxNonceLength);

@@ -12,8 +12,8 @@ internal sealed record QuoteStatement(byte[] Nonce, int[] Pcrs, byte[] PcrDigest
     /// <summary>Returns null if the bytes are not a quote of one bank with SHA-256.</summary>
     public static QuoteStatement? Parse(ReadOnlySpan<byte> bytes)
     {
-        // TPM_GENERATED_VALUE and TPM_ST_ATTEST_QUOTE, then the signer's name and the nonce.
-        // A restricted key signs data with this beginning only if the TPM has produced the data.
+        // A quote begins with TPM_GENERATED_VALUE (4 bytes), TPM_ST_ATTEST_QUOTE (2), the signer's name and the nonce.
+        // The first value proves that the TPM wrote the data: a restricted key signs no outside data that begins so.
         if (
             bytes is not [0xFF, 0x54, 0x43, 0x47, 0x80, 0x18, .. var rest]
             || !TryTakeSized(ref rest, out _)
@@ -30,8 +30,9 @@ internal sealed record QuoteStatement(byte[] Nonce, int[] Pcrs, byte[] PcrDigest
             return null;
         }
 
-        var selected = low | (middle << 8) | (high << 16);
-        return new QuoteStatement(nonce, [.. Enumerable.Range(0, 24).Where(pcr => (selected & (1 << pcr)) != 0)], digest.ToArray());
+        var pcrMask = low | (middle << 8) | (high << 16);
+        var selectedPcrs = Enumerable.Range(0, 24).Where(pcr => (pcrMask & (1 << pcr)) != 0);
+        return new QuoteStatement(nonce, [.. selectedPcrs], digest.ToArray());
     }
 
     // Reads a TPM2B (a 16-bit length and that many bytes), and advances past it.

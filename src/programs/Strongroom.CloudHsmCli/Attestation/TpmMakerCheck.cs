@@ -50,14 +50,16 @@ internal sealed class TpmMakerCheck(string caFile)
         }
     }
 
-    // Returns the key's TPM name in hex (TPM 2.0 Library, part 1, 16): 000b for SHA-256, then the hash of the
-    // TPMT_PUBLIC, in which each coordinate follows its length (32).
+    // Returns the key's TPM name in hex: 000b (SHA-256), then the hash of its public area (TPM 2.0, part 1, 16).
     private static string ComputeTpmName(ReadOnlySpan<byte> publicKey)
     {
         using var key = ECDsa.Create();
         key.ImportSubjectPublicKeyInfo(publicKey, out _);
         var point = key.ExportParameters(includePrivateParameters: false).Q;
-        return "000b" + Convert.ToHexStringLower(SHA256.HashData([.. Convert.FromHexString(KeyProperties), 0, 32, .. point.X!, 0, 32, .. point.Y!]));
+
+        // In a TPMT_PUBLIC, each coordinate has its length (32) as a prefix of 2 bytes.
+        byte[] publicArea = [.. Convert.FromHexString(KeyProperties), 0, 32, .. point.X!, 0, 32, .. point.Y!];
+        return "000b" + Convert.ToHexStringLower(SHA256.HashData(publicArea));
     }
 
     // tpm2_makecredential computes TPM2_MakeCredential without a TPM.
@@ -92,10 +94,10 @@ internal sealed class TpmMakerCheck(string caFile)
                 throw new CommandRefusedException($"tpm2_makecredential has failed: {errors.Trim()}");
             }
 
-            // After its header, the file has two fields that each begin with their length.
+            // After its header, the file has two fields. Each begins with its length in 2 bytes.
             var fields = (await File.ReadAllBytesAsync(Path.Combine(folder, "out"), cancel)).AsMemory(HeaderSize);
-            var firstEnd = 2 + BinaryPrimitives.ReadUInt16BigEndian(fields.Span);
-            return new OpenTpmChallengeRequest(fields[2..firstEnd], fields[(firstEnd + 2)..]);
+            var firstFieldEnd = 2 + BinaryPrimitives.ReadUInt16BigEndian(fields.Span);
+            return new OpenTpmChallengeRequest(fields[2..firstFieldEnd], fields[(firstFieldEnd + 2)..]);
         }
         catch (Win32Exception missing)
         {

@@ -47,9 +47,9 @@ internal static class VerifyAttestationCommand
             $"the identity's certificate is for {identity[0].Subject}, but the statement is from {Text(statement, "hsm")}"
         );
 
-        var cluster = LogCertificates.Read(files.ClusterCertificate);
-        RequireTrustedChain(cluster, LogCertificates.Read(call.Need(Ca)), "the cluster's certificate", call.Need(Ca));
-        RequireSigned(cluster[0], HashAlgorithmName.SHA256, statementBytes, files.ClusterSignature, "the cluster");
+        var clusterCertificates = LogCertificates.Read(files.ClusterCertificate);
+        RequireTrustedChain(clusterCertificates, LogCertificates.Read(call.Need(Ca)), "the cluster's certificate", call.Need(Ca));
+        RequireSigned(clusterCertificates[0], HashAlgorithmName.SHA256, statementBytes, files.ClusterSignature, "the cluster");
 
         if (call.Get(Nonce) is { } nonce)
         {

@@ -102,27 +102,30 @@ internal sealed class ClusterLogs(Call call, ClusterLink link) : IAsyncDisposabl
         _histories = call.Get(Hsm) is null ? formerHsms : [];
         foreach (var log in _logs)
         {
-            _histories.Add(
-                FindOutageCause(log) is { } cause ? new(log.Hsm) { UnreachableReason = cause } : await HsmHistory.AskAsync(log.Hsm, log.Source, call.Cancel)
-            );
+            var history = FindOutageCause(log) is { } cause
+                ? new HsmHistory(log.Hsm) { UnreachableReason = cause }
+                : await HsmHistory.AskAsync(log.Hsm, log.Source, call.Cancel);
+            _histories.Add(history);
         }
 
         return new(_histories, AuditArchive.OfClient());
     }
 
-    /// <summary>Adds and returns the logs of HSMs that have joined the cluster. Empty if the request fails.</summary>
+    /// <summary>Adds and returns the logs of newly joined HSMs. Empty with --hsm, or if the request fails.</summary>
     public async Task<IReadOnlyList<HsmLog>> AddNewHsmsAsync(CancellationToken cancel)
     {
         try
         {
             var members = call.Get(Hsm) is null ? (await link.Client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel)).Hsms : [];
-            var newMembers = members.Where(member => _logs.All(log => log.Hsm != member.Hsm)).ToArray();
+            var newMembers = members.Where(member => !HasLog(member.Hsm)).ToArray();
             return [.. newMembers.Select(member => Add(member.Hsm, new HostAndPort(member.Address, (int)member.Port)))];
         }
         catch (Exception e) when (e is HsmRefusedException or HsmUnreachableException)
         {
             return [];
         }
+
+        bool HasLog(string hsm) => _logs.Any(log => log.Hsm == hsm);
     }
 
     public async ValueTask DisposeAsync()

@@ -53,14 +53,15 @@ internal static class EventTable
         string Text(params string[] names) => names.Select(name => (string?)row[name]).FirstOrDefault(text => text is not null) ?? "";
     }
 
-    // The log has no labels, so these are the current ones. Keys that were deleted have none.
+    // Reads the keys' current labels from the HSM, because the log has only handles. Deleted keys get no label.
     private static async Task<Dictionary<ulong, string>> ReadKeyLabelsAsync(Call call, IEnumerable<ulong> handles)
     {
         var labels = new Dictionary<ulong, string>();
         foreach (var handle in handles)
         {
             var filter = KeyFilter.Parse([$"key-reference={KeyReference.Format(handle)}"]);
-            var (_, keys) = await filter.FindAsync(await call.SessionAsync(), 0, 1, KeyView.BriefTypes, call.Cancel);
+            var session = await call.SessionAsync();
+            var (_, keys) = await filter.FindAsync(session, skip: 0, count: 1, KeyView.BriefTypes, call.Cancel);
             if (keys is [{ Attributes: [{ Value: { IsEmpty: false } label }] }])
             {
                 labels[handle] = Encoding.UTF8.GetString(label.Span);

@@ -23,7 +23,8 @@ internal static class ExportFolders
     /// <summary>Returns the folders that contain a log. If there are none, returns the export's own folder.</summary>
     public static IReadOnlyList<string> ListLogFolders(string directory)
     {
-        string[] found = [.. Directory.GetDirectories(directory, HsmIds).Order(StringComparer.Ordinal).Prepend(directory).Where(HasLog)];
+        var hsmFolders = Directory.GetDirectories(directory, HsmIds).Order(StringComparer.Ordinal);
+        string[] found = [.. hsmFolders.Prepend(directory).Where(HasLog)];
         return found.Length > 0 ? found : [directory];
     }
 

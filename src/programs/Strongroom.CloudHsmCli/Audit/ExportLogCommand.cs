@@ -86,7 +86,7 @@ internal static class ExportLogCommand
         return logs.AddGapsAndMissingHsms(answer, await FindGapsAsync(call, logs, directory));
     }
 
-    // Finds gaps in the exported folder, because earlier exports can contain events that the HSMs no longer have.
+    // Searches the folder for gaps, not the HSMs: earlier exports can have events that the HSMs no longer have.
     private static async Task<IReadOnlyList<LogGap>> FindGapsAsync(Call call, ClusterLogs logs, string directory)
     {
         var archive = new AuditArchive
@@ -122,7 +122,7 @@ internal static class ExportLogCommand
             await CopyAsync(source, segment, directory, cancel);
         }
 
-        // Keep the certificates of an earlier export, so that verification fails if there is now another HSM at this address.
+        // Keep the certificates of an earlier export. Verification then fails if another HSM has taken this address.
         var certificates = Path.Combine(directory, LogFiles.Certificates);
         if (!File.Exists(certificates))
         {
@@ -150,7 +150,7 @@ internal static class ExportLogCommand
             : throw new CommandRefusedException($"{directory} already contains an export of {earlierEnd.Hsm} of {earlierEnd.Cluster}");
     }
 
-    // Whether an earlier export has this segment. Only a finished one counts: it changes only by being compressed.
+    // Whether an earlier export has this segment in its final state. An unfinished segment is always copied again.
     private static bool IsCopied(string directory, WireAuditSegment segment)
     {
         var plain = new FileInfo(PathOf(directory, segment, compressed: false));

@@ -13,7 +13,7 @@ internal sealed record ExportedLog(string Directory, string? Hsm, AuditHead? End
     /// <exception cref="CommandRefusedException">The folder does not contain a log of this HSM.</exception>
     public static IReadOnlyList<ExportedLog> Find(string directory, string? hsm, string? certificateFile)
     {
-        ExportedLog[] all = [.. ExportFolders.ListLogFolders(directory).Select(folder => Of(folder, folder == directory))];
+        ExportedLog[] all = [.. ExportFolders.ListLogFolders(directory).Select(ReadLog)];
         ExportedLog[] wanted = [.. all.Where(log => hsm is null || log.Hsm == hsm)];
         return wanted.Length > 0
             ? wanted
@@ -21,8 +21,9 @@ internal sealed record ExportedLog(string Directory, string? Hsm, AuditHead? End
                 $"--hsm: there is no log of {hsm} in {directory}. It has the logs of {string.Join(", ", all.Select(log => log.Hsm ?? "an HSM that is not named"))}"
             );
 
-        ExportedLog Of(string folder, bool isTopFolder)
+        ExportedLog ReadLog(string folder)
         {
+            var isTopFolder = folder == directory;
             var end = ExportFolders.ReadSignedEnd(folder);
             return new ExportedLog(folder, isTopFolder ? end?.Hsm : Path.GetFileName(folder), end, certificateFile);
         }

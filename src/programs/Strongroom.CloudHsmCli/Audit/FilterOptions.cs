@@ -37,10 +37,10 @@ internal static class FilterOptions
 
     public static Option[] All => [User, Key, Operation, Result, Failures, Since, Until];
 
-    /// <param name="call">The call. With --key, an admin must be logged in, because the HSM is asked which keys have the label.</param>
-    /// <param name="takeNote">Receives the note about keys that a search by label misses. Null prints it to standard error.</param>
+    /// <summary>Reads the filter. A label in --key is looked up in the HSM, which needs an admin's login.</summary>
+    /// <param name="takeNote">Receives a note on what a search by label misses. Default: standard error.</param>
+    /// <param name="onlyNewEvents">Whether the search for deleted keys begins now if --since is not given.</param>
     /// <exception cref="CommandRefusedException">The value of an option is not valid.</exception>
-    /// <param name="onlyNewEvents">Without --since, a label does not match keys that were deleted earlier.</param>
     public static async Task<EntryFilter> ReadAsync(Call call, Action<string>? takeNote = null, bool onlyNewEvents = false)
     {
         var filter = Read(call);
@@ -69,7 +69,7 @@ internal static class FilterOptions
         }
     }
 
-    // Resolves --key. A number is a handle, as in the first release. A label matches present and deleted keys.
+    // Returns the handles for --key: a number is a handle, and other text is a label of present or deleted keys.
     private static async Task<IReadOnlySet<ulong>> FindKeyHandlesAsync(Call call, string key, DateTimeOffset? since, Action<string> takeNote)
     {
         if (FilterText.TryParseNumber(key, out var handle))
@@ -77,7 +77,9 @@ internal static class FilterOptions
             return new HashSet<ulong> { handle };
         }
 
-        var (total, keys) = await KeyFilter.Parse(["attr.label=" + key]).FindAsync(await call.SessionAsync(), 0, MaxKeys, [], call.Cancel);
+        var byLabel = KeyFilter.Parse(["attr.label=" + key]);
+        var session = await call.SessionAsync();
+        var (total, presentKeys) = await byLabel.FindAsync(session, skip: 0, MaxKeys, types: [], call.Cancel);
         if (total > MaxKeys)
         {
             throw new CommandRefusedException($"--key: {total} keys have the label {key}. Give a key reference instead; `key list` shows them");
@@ -86,7 +88,7 @@ internal static class FilterOptions
         await using var logs = await ClusterLogs.OpenAsync(call);
         await using var reader = await logs.OpenReaderAsync();
         var handles = await reader.FindFormerKeysAsync(key, since, call.Cancel);
-        handles.UnionWith(keys.Select(found => found.Handle));
+        handles.UnionWith(presentKeys.Select(found => found.Handle));
         if (handles.Count == 0)
         {
             throw new CommandRefusedException($"--key: no key has the label {key}, or had it in this period. {FilterText.UnknownLabelStep}");

@@ -31,7 +31,8 @@ internal static class FollowEventsCommand
         await using var logs = await ClusterLogs.OpenAsync(call);
         await WarnOfGapsAsync(logs, filter, call.Cancel);
 
-        // An HSM that does not answer yet gets a start time, so that its events until it answers are not lost.
+        // Without --since, a log normally starts at its end. If an HSM is down now, start at this command's start,
+        // so that the events until it answers are printed too.
         DateTimeOffset? SinceOf(HsmLog log) => logs.FindOutageCause(log) is null ? filter.From : filter.From ?? started;
         List<FollowedLog> followed = [.. logs.All.Select(log => new FollowedLog(log, SinceOf(log), logs.FindOutageCause(log)))];
         followed.ForEach(log => ReportOutageChange(log, earlierTrouble: null));
@@ -53,18 +54,18 @@ internal static class FollowEventsCommand
     private static async Task FollowAsync(Call call, ClusterLogs logs, List<FollowedLog> followed, EntryFilter filter, Action<TextWriter, AuditEntry> write)
     {
         var eventsLeft = call.Get(MaxItems) ?? int.MaxValue;
-        var lastSearch = Stopwatch.GetTimestamp();
+        var lastSearchForHsms = Stopwatch.GetTimestamp();
         for (var round = 0; eventsLeft > 0; round++)
         {
             followed.ForEach(log => log.BeginReading(call.Cancel));
-            var reads = Task.WhenAll(followed.Where(log => log.OutageCause is null).Select(log => log.Reading));
-            await Task.WhenAny(reads, Task.Delay(MaxWait, call.Cancel));
+            var readsOfLiveHsms = Task.WhenAll(followed.Where(log => log.OutageCause is null).Select(log => log.Reading));
+            await Task.WhenAny(readsOfLiveHsms, Task.Delay(MaxWait, call.Cancel));
             call.Cancel.ThrowIfCancellationRequested();
             foreach (var log in followed)
             {
-                var earlierTrouble = log.OutageCause;
+                var earlierOutageCause = log.OutageCause;
                 log.Collect(round, filter, isOnly: followed.Count == 1);
-                ReportOutageChange(log, earlierTrouble);
+                ReportOutageChange(log, earlierOutageCause);
             }
 
             foreach (var entry in TakePrintableEvents(followed, round).Take(eventsLeft))
@@ -74,9 +75,9 @@ internal static class FollowEventsCommand
             }
 
             await call.Shell.Output.FlushAsync(call.Cancel);
-            if (Stopwatch.GetElapsedTime(lastSearch) > SearchInterval)
+            if (Stopwatch.GetElapsedTime(lastSearchForHsms) > SearchInterval)
             {
-                lastSearch = Stopwatch.GetTimestamp();
+                lastSearchForHsms = Stopwatch.GetTimestamp();
                 var newLogs = await logs.AddNewHsmsAsync(call.Cancel);
                 followed.AddRange(newLogs.Select(log => new FollowedLog(log, since: DateTimeOffset.MinValue)));
             }
@@ -86,8 +87,8 @@ internal static class FollowEventsCommand
         }
     }
 
-    // Returns the events that can be printed now, because no HSM that answers can still send an earlier one. If the clocks of the HSMs
-    // differ, an event waits for at most one more round.
+    // Takes waiting events in the order of their times. An event is printable when all answering HSMs have been read
+    // up to its time. Because their clocks may differ, it is also printable after a round with all logs at their end.
     private static IEnumerable<AuditEntry> TakePrintableEvents(List<FollowedLog> followed, int round)
     {
         var answering = followed.Where(log => log.OutageCause is null).ToList();
@@ -119,7 +120,8 @@ internal static class FollowEventsCommand
         }
     }
 
-    // Warns of gaps since --since. A gap without an end is skipped: its HSM is silent, and the events follow later.
+    // Warns of events that are missing after --since.
+    // A gap without an end is not reported: that HSM does not answer now, and its events will come later.
     private static async Task WarnOfGapsAsync(ClusterLogs logs, EntryFilter filter, CancellationToken cancel)
     {
         if (filter.From is null)

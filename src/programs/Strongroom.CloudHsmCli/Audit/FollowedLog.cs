@@ -54,7 +54,8 @@ internal sealed class FollowedLog(HsmLog log, DateTimeOffset? since, string? tro
 
         if (!_reading.IsCompleted)
         {
-            OutageCause ??= isOnly ? null : "it is silent"; // a slow HSM matters only if it delays other logs
+            // A slow HSM counts as an outage only if it delays other logs.
+            OutageCause ??= isOnly ? null : "it is silent";
             return;
         }
 
@@ -64,8 +65,8 @@ internal sealed class FollowedLog(HsmLog log, DateTimeOffset? since, string? tro
             OutageCause = null;
             IsAtEnd = items.Count < BatchSize;
             var events = items.Select(item => item.Entry).OfType<AuditEntry>().ToList();
-            var newest = events.Count > 0 ? events[^1].Event.Time : ReadUpTo;
-            ReadUpTo = IsAtEnd ? _readingSince : newest;
+            var newestEventTime = events.Count > 0 ? events[^1].Event.Time : ReadUpTo;
+            ReadUpTo = IsAtEnd ? _readingSince : newestEventTime;
             var wanted = events.Where(entry => filter.Matches(entry) && (since is null || entry.Event.Time >= since));
             foreach (var entry in wanted)
             {
@@ -94,8 +95,13 @@ internal sealed class FollowedLog(HsmLog log, DateTimeOffset? since, string? tro
     private async Task<AuditFollower> CreateFollowerAsync(CancellationToken cancel)
     {
         var listed = await log.Source.ListAsync(cancel);
-        return since is null
-            ? new AuditFollower(log.Source, (uint)listed.Segments[^1].Number, AuditHead.FromJson(listed.Head).Sequence)
-            : new AuditFollower(log.Source, (uint)AuditSource.SelectSegmentsFrom(listed.Segments, 0, since).First().Number, 0);
+        if (since is null)
+        {
+            var newest = listed.Segments[^1];
+            return new AuditFollower(log.Source, (uint)newest.Number, after: AuditHead.FromJson(listed.Head).Sequence);
+        }
+
+        var oldestNeeded = AuditSource.SelectSegmentsFrom(listed.Segments, first: 0, since).First();
+        return new AuditFollower(log.Source, (uint)oldestNeeded.Number, after: 0);
     }
 }

@@ -39,7 +39,8 @@ internal static class ListEventsCommand
             throw new CommandRefusedException("Give either --json or --output table");
         }
 
-        string? note = null; // JSON has the note as a member. With a table, it goes to standard error.
+        // A search by label produces a note. JSON includes it. With a table, ReadAsync prints it to standard error.
+        string? note = null;
         Action<string> keepNote = text => note = text;
         var filter = await FilterOptions.ReadAsync(call, takeNote: isTable ? null : keepNote);
         await using var logs = await ClusterLogs.OpenAsync(call);

@@ -12,7 +12,7 @@ internal sealed class ListPosition
     // The number of the next event of each HSM. The key is the HSM's id.
     private readonly SortedDictionary<string, ulong> _next = new(StringComparer.Ordinal);
 
-    /// <param name="token">The token from the previous page. Null for the first page.</param>
+    /// <param name="token">From the previous page: HSM=NUMBER,… or, for one HSM, NUMBER. Null at first.</param>
     /// <exception cref="CommandRefusedException">The text is not such a token.</exception>
     public ListPosition(string? token, IReadOnlyList<string> hsms)
     {

@@ -64,7 +64,8 @@ internal static class VerifyLogCommand
         var anchorNames = call.Get(Anchor) ?? [];
         var anchors = anchorNames.Where(anchor => anchor != LiveAnchor).Select(ReadAnchor).ToList();
         var copies = ExportedLog.Find(directory, call.Get(ClusterLogs.Hsm), call.Get(Certificate));
-        if (copies.Count > 1 && anchors.Find(anchor => copies.All(log => log.Hsm != anchor.Hsm)) is { } strayAnchor)
+        bool HasCopy(AuditHead anchor) => copies.Any(log => log.Hsm == anchor.Hsm);
+        if (copies.Count > 1 && anchors.Find(anchor => !HasCopy(anchor)) is { } strayAnchor)
         {
             throw new CommandRefusedException($"--anchor: the head belongs to {strayAnchor.Hsm}, whose log is not in {directory}");
         }
@@ -102,16 +103,17 @@ internal static class VerifyLogCommand
 
     private static JsonObject Verify(ExportedLog log, IReadOnlyList<AuditHead> anchors)
     {
-        var (answer, gaps) = Verify(log.Directory, log.ReadCertificates(), log.End is { } end ? [.. anchors, end] : anchors);
+        var anchorsWithEnd = log.End is { } end ? [.. anchors, end] : anchors;
+        var (answer, gaps) = Verify(log.Directory, log.ReadCertificates(), anchorsWithEnd);
         if (gaps.Count > 0)
         {
             answer.Insert(1, Uncovered, new JsonArray([.. gaps.Select(gap => gap.ToJson())])); // After "intact".
         }
 
         answer["path"] = log.Directory;
-        if (log.Hsm is not null && (string?)answer["hsm"] is { } hsm && hsm != log.Hsm)
+        if (log.Hsm is { } hsmOfFolder && (string?)answer["hsm"] is { } hsmOfLog && hsmOfLog != hsmOfFolder)
         {
-            throw new CommandRefusedException($"NOT INTACT: the log of {hsm} is in the folder of {log.Hsm}");
+            throw new CommandRefusedException($"NOT INTACT: the log of {hsmOfLog} is in the folder of {hsmOfFolder}");
         }
 
         return answer;
@@ -135,8 +137,7 @@ internal static class VerifyLogCommand
         return joined;
     }
 
-    // Adds to each answer how far its copy is behind the live log. The live log must be longer, because it records
-    // this command's login. Otherwise the copy is verified against the live head, to detect a different log.
+    // Adds to each answer how many events its copy is behind the live log.
     private static async Task<JsonObject> CompareWithLiveAsync(
         Call call,
         IReadOnlyList<ExportedLog> copies,
@@ -160,11 +161,14 @@ internal static class VerifyLogCommand
             {
                 var liveHead = AuditHead.FromJson((await log.Source.ListAsync(call.Cancel)).Head);
                 var lastCopied = answers[index]["last_event"]!.GetValue<ulong>();
+
+                // The live log must be longer than the copy, because it has this command's login.
+                // If not, verify the copy against the live head, to detect a different log.
                 var isBehindSameLog = liveHead.Sequence > lastCopied && (string?)answers[index]["hsm"] == liveHead.Hsm;
                 if (!isBehindSameLog)
                 {
-                    var ofThisHsm = anchors.Where(anchor => copies.Count == 1 || anchor.Hsm == liveHead.Hsm);
-                    answers[index] = Verify(copies[index], [.. ofThisHsm, liveHead]);
+                    var anchorsOfHsm = anchors.Where(anchor => copies.Count == 1 || anchor.Hsm == liveHead.Hsm);
+                    answers[index] = Verify(copies[index], [.. anchorsOfHsm, liveHead]);
                 }
 
                 answers[index]["behind_live"] = liveHead.Sequence - Math.Min(lastCopied, liveHead.Sequence);

@@ -58,7 +58,8 @@ internal static class AdminZeroizeCommand
         }
     }
 
-    // A token is valid only on the HSM that has generated it, and `quorum token-sign generate` can't choose the HSM.
+    // Generates a quorum token on this HSM, waits until admins have signed its file, and sends their signatures.
+    // `quorum token-sign generate` can't be used: it may choose another HSM, and the token is valid only there.
     private static async Task CollectApprovalsAsync(Call call, HsmClient hsm, string path)
     {
         var service = Service.Named("cluster");
@@ -77,12 +78,14 @@ internal static class AdminZeroizeCommand
         catch (HsmRefusedException refused) when (refused.Rv == Ckr.ActionProhibited)
         {
             // The setting named-approvals refuses with the same code. Retry only if an earlier token is the cause.
-            if (!Array.Exists(await hsm.ListQuorumTokensAsync(cancel), token => (QuorumService)token.Service == service.Number))
+            var tokens = await hsm.ListQuorumTokensAsync(cancel);
+            if (!Array.Exists(tokens, token => (QuorumService)token.Service == service.Number))
             {
                 throw;
             }
 
-            // An admin can have only one token for a service, and a refused attempt may have left one. The HSM can't delete a single token.
+            // An admin can have only one token for a service, and a refused attempt may have left one.
+            // The HSM can't delete a single token, so delete all tokens of this admin.
             await hsm.DeleteQuorumTokensAsync(all: false, cancel);
             return await hsm.GenerateQuorumTokenAsync(service.Number, key: null, cancel);
         }

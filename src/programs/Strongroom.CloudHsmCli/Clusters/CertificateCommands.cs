@@ -85,7 +85,8 @@ internal static class CertificateCommands
         return new JsonObject { ["path"] = call.Need(RequestPath), ["message"] = "Certificate request written successfully" };
     }
 
-    // Gives clients time to learn the next key. Call this before writing the request, so no certificate exists earlier.
+    // Gives clients time to learn the next key. Call this before writing the certificate request:
+    // without the request, nobody can install a certificate too early.
     private static async Task WaitForClientsAsync(CancellationToken cancel)
     {
         if (!Console.IsErrorRedirected)
