@@ -30,31 +30,31 @@ internal static class PasswordEncryption
             "1.2.840.113549.1.12.1.5" => Pkcs12(new("RC2", 16)),
             "1.2.840.113549.1.12.1.6" => Pkcs12(new("RC2", 5)),
             "1.3.6.1.4.1.42.2.17.1.1" => passphrase.TryText(text => JavaKeystore.Decrypt(data, text)),
-            "1.3.6.1.4.1.42.2.19.1" => Salted(new("DESEDE", 24), passphrase.TryUtf8, JavaKeystore.DeriveJceksKey),
+            "1.3.6.1.4.1.42.2.19.1" => DecryptSalted(new("DESEDE", 24), passphrase.TryUtf8, JavaKeystore.DeriveJceksKey),
             var other => throw KeyFileException.Unsupported(KeyFileException.NameOf(other)),
         };
 
         byte[]? Pbes1(string hash, FileCipher cipher) =>
-            Salted(cipher, passphrase.TryUtf8, (form, salt, iterations) =>
-                KeyDerivation.Run(new Pkcs5S1ParametersGenerator(DigestUtilities.GetDigest(hash)), form, salt, iterations, cipher.KeySize + IvSize)
+            DecryptSalted(cipher, passphrase.TryUtf8, (encoded, salt, iterations) =>
+                KeyDerivation.Run(new Pkcs5S1ParametersGenerator(DigestUtilities.GetDigest(hash)), encoded, salt, iterations, cipher.KeySize + IvSize)
             );
 
-        byte[]? Pkcs12(FileCipher cipher) => Salted(cipher, passphrase.TryPkcs12, (form, salt, iterations) =>
+        byte[]? Pkcs12(FileCipher cipher) => DecryptSalted(cipher, passphrase.TryPkcs12, (encoded, salt, iterations) =>
             {
                 var generator = new Pkcs12ParametersGenerator(new Sha1Digest());
-                generator.Init(form, salt, iterations);
+                generator.Init(encoded, salt, iterations);
                 var derived = (ParametersWithIV)generator.GenerateDerivedParameters(cipher.Algorithm, 8 * cipher.KeySize, 8 * IvSize);
                 return [.. ((KeyParameter)derived.Parameters).GetKey(), .. derived.GetIV()];
             });
 
-        // The older schemes derive key and IV from a salt, an iteration count and a form (encoding) of the passphrase.
-        byte[]? Salted(FileCipher cipher, Func<Func<byte[], byte[]?>, byte[]?> tryForms, Func<byte[], byte[], int, byte[]> derive)
+        // The older schemes derive the key and the IV from the encoded passphrase, a salt and an iteration count.
+        byte[]? DecryptSalted(FileCipher cipher, Func<Func<byte[], byte[]?>, byte[]?> tryEncodings, Func<byte[], byte[], int, byte[]> derive)
         {
             var fields = algorithm.ReadSequence();
             var salt = fields.ReadOctetString();
             var iterations = passphrase.CountIterations(fields.ReadInteger());
             byte[]? DecryptWith(byte[] keyAndIv) => cipher.Decrypt(keyAndIv.AsSpan(..^IvSize), keyAndIv.AsSpan(^IvSize), data);
-            return tryForms(form => UseAndWipe(derive(form, salt, iterations), DecryptWith));
+            return tryEncodings(encoded => UseAndWipe(derive(encoded, salt, iterations), DecryptWith));
         }
     }
 
@@ -73,6 +73,6 @@ internal static class PasswordEncryption
 
         var iv = scheme.ReadOctetString();
         byte[]? DecryptWith(byte[] key) => cipher.Decrypt(key, iv, data);
-        return passphrase.TryUtf8(encodedPassphrase => UseAndWipe(derivation.Derive(encodedPassphrase, cipher.KeySize), DecryptWith));
+        return passphrase.TryUtf8(utf8 => UseAndWipe(derivation.Derive(utf8, cipher.KeySize), DecryptWith));
     }
 }

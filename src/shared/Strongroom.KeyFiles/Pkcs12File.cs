@@ -19,7 +19,7 @@ internal sealed class Pkcs12File(FilePassphrase passphrase)
     /// <summary>Whether the file's MAC has confirmed the passphrase.</summary>
     public bool IsVerified { get; private set; }
 
-    /// <summary>Returns the entries. The bytes of each are cleared when the enumeration continues.</summary>
+    /// <summary>Returns the entries. An entry's bytes may be cleared as soon as the next entry is requested.</summary>
     public IEnumerable<StoredEntry> Read(ReadOnlyMemory<byte> file)
     {
         var fields = OpenSequence(file);
@@ -121,7 +121,7 @@ internal sealed class Pkcs12File(FilePassphrase passphrase)
         var algorithmCopy = algorithm.Clone();
         if (algorithmCopy.ReadObjectIdentifier() == Pbmac1)
         {
-            // RFC 9579. OpenSSL takes the passphrase in UTF-8, and other tools in UTF-16.
+            // PBMAC1 (RFC 9579). OpenSSL encodes the passphrase in UTF-8, and other tools in UTF-16, so try both.
             var parameters = algorithmCopy.ReadSequence();
             var derivation = KeyDerivation.Read(parameters.ReadSequence(), passphrase);
             hash = KeyDerivation.ReadHashName(parameters.ReadSequence());

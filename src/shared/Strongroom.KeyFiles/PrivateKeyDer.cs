@@ -37,14 +37,15 @@ internal static class PrivateKeyDer
         };
     }
 
-    // Reads the secret, and compares it with the public key if the last PKCS#8 field has one. That field's tag is:
-    // - with a public key: 0x81 (RFC 8410 7), or 0xA1 around a BIT STRING (3) in files of the library ring;
-    // - without: 4 (the secret) or 0xA0 (attributes). But 0xA0 around a BIT STRING is a damaged 0xA1.
+    // Reads the private key. If the last PKCS#8 field is a public key, checks that the two match.
+    // A public key has the tag 0x81 (RFC 8410 7). The Rust library ring writes 0xA1 around a BIT STRING instead.
     private static FileKey ReadCurve25519(string label, bool isEdwards, ReadOnlyMemory<byte> der, ReadOnlySpan<byte> lastField)
     {
         var isOctetString = der.Span is [4, ..];
         var key = FileKey.Of25519(label, isEdwards, isOctetString ? CreateReader(der).PeekContentBytes().Span : default);
-        var lacksPublicKey = lastField is [4 or 0xA0, ..] and not [0xA0, _, 3, ..];
+        var endsWithSecretOrAttributes = lastField is [4 or 0xA0, ..];
+        var hasDamagedTag = lastField is [0xA0, _, 3, ..]; // 0xA0 around a BIT STRING should be 0xA1.
+        var lacksPublicKey = endsWithSecretOrAttributes && !hasDamagedTag;
         if (lacksPublicKey || lastField.EndsWith(key.PublicKey.AsSpan(^32)))
         {
             return key with { IsUnchecked = lacksPublicKey };
@@ -76,15 +77,16 @@ internal static class PrivateKeyDer
         var fields = DerFormats.ReadFields(der); // version, secret, optional curve (0xA0), optional public key (0xA1)
         var (curve, size) = ReadCurve(parameters.IsEmpty ? FieldWithTag(0xA0) : parameters);
 
-        // The version is an INTEGER of one byte, and the secret is an OCTET STRING. With a damaged length, other bytes could pass as the secret.
+        // Expect an INTEGER of one byte, then an OCTET STRING. Otherwise damage could make other bytes pass as the secret.
         var hasValidStart = fields is [{ Span: [2, 1, _] }, { Span: [4, ..] }, ..];
         var secret = hasValidStart ? CreateReader(fields[1]).PeekContentBytes().TrimStart((byte)0) : default;
 
-        // A damaged tag must not hide the public key, because only the public key shows whether the secret is intact.
+        // Refuse unknown fields. One could be the public key with a damaged tag, and only that key verifies the secret.
+        bool NamesSameCurve() => ReadCurve(FieldWithTag(0xA0)).Curve.Oid.Value == curve.Oid.Value;
         var hasValidEnd = fields.Skip(2).ToArray() switch
         {
             [] or [{ Span: [0xA1, > 0, ..] }] => true,
-            [{ Span: [0xA0, ..] }] or [{ Span: [0xA0, ..] }, { Span: [0xA1, > 0, ..] }] => ReadCurve(FieldWithTag(0xA0)).Curve.Oid.Value == curve.Oid.Value,
+            [{ Span: [0xA0, ..] }] or [{ Span: [0xA0, ..] }, { Span: [0xA1, > 0, ..] }] => NamesSameCurve(),
             _ => false,
         };
         if (secret.IsEmpty || secret.Length > size || !hasValidEnd)
@@ -114,12 +116,12 @@ internal static class PrivateKeyDer
     public static (ECCurve Curve, int Size) ReadCurve(ReadOnlyMemory<byte> parameters)
     {
         var isOid = parameters.Span is [6, ..]; // Otherwise the parameters list the curve's numbers.
-        var oid = isOid ? CreateReader(parameters).ReadObjectIdentifier() : FileKey.Curves.Keys.FirstOrDefault(HasNumbersOf);
+        var oid = isOid ? CreateReader(parameters).ReadObjectIdentifier() : FileKey.Curves.Keys.FirstOrDefault(MatchesParameters);
         return oid is not null && FileKey.Curves.TryGetValue(oid, out var size)
             ? (ECCurve.CreateFromValue(oid), size)
             : throw new KeyFileException(FileKey.DescribeUnsupportedCurve(oid));
 
-        bool HasNumbersOf(string candidate)
+        bool MatchesParameters(string candidate)
         {
             using var sampleKey = ECDsa.Create(ECCurve.CreateFromValue(candidate));
             var curve = sampleKey.ExportExplicitParameters(includePrivateParameters: false).Curve;

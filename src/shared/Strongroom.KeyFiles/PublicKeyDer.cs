@@ -26,7 +26,7 @@ public static class PublicKeyDer
                 [] => throw new KeyFileException(skipped.Find(entry => entry.IsDamaged)?.Reason ?? "it has none in PEM or DER"),
                 var several => throw new KeyFileException($"it has {several.Count} public keys. Save each in its own file"),
             };
-            var type = BitConverter.ToUInt64(attributes[0].Value!.Value.Span);
+            var type = BitConverter.ToUInt64(attributes[0].Value!.Value.Span); // CKA_KEY_TYPE comes first.
             return types.Contains(type) ? attributes : throw new KeyFileException("it is another kind of key");
         }
         catch (Exception failed) when (failed is KeyFileException || KeyFileReader.IsDamage(failed))
@@ -35,7 +35,7 @@ public static class PublicKeyDer
         }
     }
 
-    /// <summary>Converts the key to attributes, encoded as the HSM stores them, except for compressed points.</summary>
+    /// <summary>Converts the key to attributes in the HSM's encoding. A compressed point stays compressed.</summary>
     internal static WireAttribute[] AttributesOf(byte[] info)
     {
         var (algorithm, parameters, key) = Split(info);
@@ -61,7 +61,7 @@ public static class PublicKeyDer
         return [KeyImporter.Number(Cka.KeyType, type), new(Cka.EcParams, curve.Encode()), new(Cka.EcPoint, point.Encode())];
     }
 
-    /// <summary>Returns the coordinate that all encodings of a point have. Null for other keys, and for damaged ones.</summary>
+    /// <summary>Returns an EC key's x, or a Curve25519 key's point, in hex. Null for other or damaged keys.</summary>
     internal static string? CoordinateOf(byte[] info)
     {
         try

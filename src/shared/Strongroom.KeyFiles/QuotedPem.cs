@@ -73,7 +73,8 @@ internal static class QuotedPem
             // Java properties continue a line after a backslash, and ignore the next line's indentation.
             if (block[read..] is ['\\', '\r' or '\n', ..])
             {
-                read = block.Length - block[(read + 1)..].TrimStart().Length;
+                var continuation = block[(read + 1)..].TrimStart();
+                read = block.Length - continuation.Length;
                 continue;
             }
 
@@ -88,7 +89,7 @@ internal static class QuotedPem
     // Returns the first character after unescaping, and the length of its spelling in the text.
     private static (char Character, int Length) ReadCharacter(ReadOnlySpan<char> text)
     {
-        // A string within another string has two backslashes.
+        // In a string that was quoted twice, each escape begins with two backslashes.
         var extraBackslash = text is ['\\', '\\', ..] ? 1 : 0;
         foreach (var (escape, meaning) in Escapes)
         {

@@ -39,7 +39,8 @@ internal static class SshKeyFile
         var isEncrypted = !cipher.Span.SequenceEqual("none"u8);
         var key = ReadWithSshNet(label, text, algorithm, isEncrypted ? passphrase : null);
 
-        // The file has no checksum. Both encodings of the public key contain the end of its point or modulus.
+        // The file has no checksum, so compare its public key with the parsed key's. Their encodings differ, but
+        // both contain the last 32 bytes of the point or modulus.
         if (key.PublicKey.AsSpan().IndexOf(publicKey.Span[^32..]) < 0)
         {
             key.Dispose();
@@ -61,20 +62,24 @@ internal static class SshKeyFile
         var lines = file.Trim().ToString().ReplaceLineEndings("\n").Split('\n');
         var isPadded = char.IsWhiteSpace(lines[0][^1]);
         var text = string.Join('\n', isPadded ? lines.Select(line => line.TrimEnd()) : lines);
-        var memory = Number("Argon2-Memory");
+        var memory = NumberOrOne("Argon2-Memory");
         if (memory > MaxArgon2KiB)
         {
             throw new KeyFileException("its passphrase needs more than 1 GiB of memory");
         }
 
-        passphrase.CountIterations((long)memory * Number("Argon2-Passes"));
+        passphrase.CountIterations((long)memory * NumberOrOne("Argon2-Passes"));
         var algorithm = Header("PuTTY-User-Key-File-") ?? "";
         var isEncrypted = Header("Encryption") != "none";
         return ReadWithSshNet(label, text, algorithm, isEncrypted ? passphrase : null);
 
-        string? Header(string name) => text.Split('\n').SingleOrDefault(line => line.StartsWith(name, StringComparison.Ordinal))?.Split(' ')[^1];
+        string? Header(string name)
+        {
+            var header = text.Split('\n').SingleOrDefault(line => line.StartsWith(name, StringComparison.Ordinal));
+            return header?.Split(' ')[^1];
+        }
 
-        int Number(string name) => int.Parse(Header(name) ?? "1", CultureInfo.InvariantCulture);
+        int NumberOrOne(string name) => int.Parse(Header(name) ?? "1", CultureInfo.InvariantCulture);
     }
 
     // Reads a field that begins with its length in 4 bytes, and advances `rest` past it.
@@ -116,7 +121,7 @@ internal static class SshKeyFile
             using var stream = new MemoryStream(Encoding.UTF8.GetBytes(text + "\n"));
             return new(stream, passphrase);
         }
-        catch (Exception wrong) when (passphrase is not null && Array.Exists(["random check bytes", "MAC"], wrong.Message.Contains))
+        catch (Exception wrong) when (passphrase is not null && NamesFailedCheck(wrong.Message))
         {
             return null;
         }
@@ -124,6 +129,9 @@ internal static class SshKeyFile
         {
             throw new CryptographicException(damaged.Message, damaged);
         }
+
+        static bool NamesFailedCheck(string message) =>
+            message.Contains("random check bytes", StringComparison.Ordinal) || message.Contains("MAC", StringComparison.Ordinal);
     }
 
     private static FileKey CreateRsaKey(string label, BigInteger[] pkcs1Fields)

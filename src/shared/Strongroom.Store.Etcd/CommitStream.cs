@@ -33,7 +33,7 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
     {
         try
         {
-            while (!await FollowUntilCompactedAsync(stop))
+            while (!await FollowUntilCompactedAsync(stop)) // false: the stream broke
             {
                 await _endPause.WaitAsync(_pause.Length, stop);
                 _pause = _pause.Next;
@@ -99,8 +99,8 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
         var last = received.ReceivedUpTo;
         if (newest.Commit > last)
         {
-            // Repeat the last received commit, so that etcd reports whether it has compacted up to there.
-            // From the next commit, etcd might leave out deletions (etcd-io/etcd#19179).
+            // Start at the last received commit, so that etcd reports a compaction that has reached it.
+            // A stream that starts one revision later could silently miss deletions (etcd-io/etcd#19179).
             return new(Math.Max(last.Value, 1)); // For etcd, 0 would mean "from now on".
         }
         // This store has missed nothing. Skip the revisions of etcd's other users, which may have been compacted.
@@ -137,9 +137,10 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
             {
                 DeliverCommit(commit);
             }
+            // Reads wait for this stream. If they now go to another member, the stream must move too, or it could lag.
             if (!answer.Fragment && answer.Events.Count > 0 && !store.Etcd.IsCurrent(member))
             {
-                return false; // Reads wait for this stream, so it must not be slower than the member that answers them.
+                return false;
             }
             await received.WaitForRoomAsync(cancel);
         }
@@ -151,7 +152,8 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
         var revision = new Revision(events[0].Kv.ModRevision);
         store.History.CountCommit(revision, events.Sum(change => (long)change.Kv.Key.Length + change.Kv.Value.Length));
         var recordChanges = events.Where(change => change.Kv.Key != store.Keys.CommitMarker).Select(change => ToStoreChange(change, revision));
-        received.Add(new(revision, [.. recordChanges.Where(change => change.Path.StartsWith(prefix, StringComparison.Ordinal))]));
+        var watchedChanges = recordChanges.Where(change => change.Path.StartsWith(prefix, StringComparison.Ordinal));
+        received.Add(new(revision, [.. watchedChanges]));
         events.Clear();
     }
 

@@ -11,11 +11,13 @@ internal sealed class CompactedRevision(EtcdStore store)
     /// <summary>Returns the oldest revision that etcd can still read, by binary search.</summary>
     public async Task<Revision> FindAsync(CancellationToken cancel)
     {
-        var compacted = Volatile.Read(ref _oldestReadable);
-        if (await IsReadableAsync(compacted, cancel))
+        var lastResult = Volatile.Read(ref _oldestReadable);
+        if (await IsReadableAsync(lastResult, cancel))
         {
-            return new(compacted);
+            return new(lastResult);
         }
+
+        var compacted = lastResult;
         var readable = (await store.ReadNewestCommitAsync(cancel)).ReadAt.Value;
         while (readable - compacted > 1)
         {

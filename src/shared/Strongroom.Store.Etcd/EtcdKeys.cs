@@ -27,7 +27,7 @@ internal sealed class EtcdKeys(string name)
 
     public ByteString Record(string path) => ByteString.CopyFromUtf8(_records + path);
 
-    /// <summary>Returns the end of the range of all records with a prefix. Paths are printable ASCII, and this character sorts after all of them.</summary>
+    /// <summary>Returns a key just after all records with this prefix. U+007F sorts after any path character.</summary>
     public ByteString PrefixEnd(string prefix) => Record(prefix + '\u007f');
 
     /// <summary>Returns the first possible key after a record.</summary>

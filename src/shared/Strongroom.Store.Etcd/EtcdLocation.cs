@@ -40,15 +40,15 @@ internal sealed record EtcdLocation(IReadOnlyList<string> Members, string Name, 
             throw Invalid($"'{wrong}' is not HOST:PORT");
         }
         var parameters = queryStart < 0 ? [] : location[(queryStart + 1)..].Split('&');
-        var files = parameters.Select(parameter => parameter.Split('=', 2)).ToList(); // each is a name and a path
-        if (files.FirstOrDefault(file => file[0] is not ("ca" or "cert" or "key")) is { } unknown)
+        var pairs = parameters.Select(parameter => parameter.Split('=', 2)).ToList(); // each is [name, path]
+        if (pairs.FirstOrDefault(pair => pair[0] is not ("ca" or "cert" or "key")) is { } unknown)
         {
             throw Invalid($"'{unknown[0]}' is not known; there are ca, cert and key");
         }
         return new(members, name, FindPath("ca"), FindPath("cert"), FindPath("key"));
 
         string FindPath(string field) =>
-            files.Where(file => file[0] == field && file.Length == 2).Select(file => Uri.UnescapeDataString(file[1])).ToList() switch
+            pairs.Where(pair => pair[0] == field && pair.Length == 2).Select(pair => Uri.UnescapeDataString(pair[1])).ToList() switch
             {
                 [var path] when Path.IsPathFullyQualified(path) => path,
                 [var path] => throw Invalid($"{field} must be the whole path of a file, not '{path}'"),

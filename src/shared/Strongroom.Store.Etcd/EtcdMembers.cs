@@ -41,7 +41,7 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
     public async Task<T> ReadAsync<T>(Call<T> call, CancellationToken cancel)
         where T : class, IAnswer => (await SendWithFailoverAsync(call, mayRepeat: true, AnswerDeadline, cancel))!;
 
-    /// <summary>Sends the first request of a program, which takes seconds on a busy machine.</summary>
+    /// <summary>Sends a program's first request. Waits longer, because that can take seconds on a busy machine.</summary>
     /// <exception cref="StoreAwayException">No member answers.</exception>
     public async Task<T> ReadFirstAsync<T>(Call<T> call, CancellationToken cancel)
         where T : class, IAnswer
@@ -55,7 +55,7 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
         return (await SendWithFailoverAsync(call, mayRepeat: true, FirstAnswerDeadline, cancel))!;
     }
 
-    /// <summary>Sends a request with a tiny answer. A short deadline soon moves it on to another member.</summary>
+    /// <summary>Sends a read whose answer is tiny. If a member is slow, this soon tries the next one.</summary>
     /// <exception cref="StoreAwayException">No member answers.</exception>
     public async Task<T> ReadShortAsync<T>(Call<T> call, CancellationToken cancel)
         where T : class, IAnswer => (await SendWithFailoverAsync(call, mayRepeat: true, ShortAnswerDeadline, cancel))!;
@@ -166,7 +166,7 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
             }
             if (attempt % memberCount == 0) // the end of a round
             {
-                // Faults of certificates count only after two rounds, because the files may just have been replaced.
+                // Lasting failures are certificate faults. Try a second round first, because the files may be new.
                 var isPermanent = attempt > memberCount && failures.Values.All(failure => failure.Lasts);
                 if (isPermanent || totalDeadline.IsOver || clock.GetElapsedTime(began) > MaxWaitWhenBusy)
                 {

@@ -20,8 +20,8 @@ internal sealed class EtcdWatch : IStoreWatch
     }
 
     /// <summary>
-    /// Waits for a change to report. This process's commits often arrive while their writer has the write lock, and
-    /// the writer then skips them (<see cref="Advance"/>). So a change counts only if it remains after the lock.
+    /// Waits for a change to report. If this process has the write lock, also waits until the lock is released.
+    /// The change may be the writer's own commit, which the writer removes with <see cref="Advance"/>.
     /// </summary>
     public async ValueTask WaitAsync(CancellationToken cancel)
     {

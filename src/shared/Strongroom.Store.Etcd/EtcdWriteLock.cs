@@ -26,7 +26,8 @@ internal sealed class EtcdWriteLock(EtcdStore store) : IWriteLock
         OthersWrote = true;
         if (await store.Etcd.WriteAsync(Transactions.Queue(store.Keys, _queueKey), cancel) is { } queued)
         {
-            await store.Queue.WaitAsync(_queueKey, queue: queued.Responses[1].ResponseRange, cancel);
+            var queuedWriters = queued.Responses[1].ResponseRange; // Response 0 is that of entering the queue.
+            await store.Queue.WaitAsync(_queueKey, queuedWriters, cancel);
         }
     }
 
@@ -47,7 +48,8 @@ internal sealed class EtcdWriteLock(EtcdStore store) : IWriteLock
             {
                 return CommitOutcome.Unknown;
             }
-            await store.Queue.WaitAsync(_queueKey, queue: firstTry.Responses[1].ResponseRange, cancel);
+            var queuedWriters = firstTry.Responses[1].ResponseRange; // Response 0 is that of entering the queue.
+            await store.Queue.WaitAsync(_queueKey, queuedWriters, cancel);
 
             // The transaction may have failed only because there were other writers. That is not a conflict.
             var compared = await store.Etcd.ReadAsync(

@@ -46,7 +46,7 @@ internal sealed class LastSeen(EtcdLocation location)
         }
     }
 
-    /// <summary>Finds a rollback even if other writers have raised etcd's revision to its former value.</summary>
+    /// <summary>Detects a rollback by the store's newest commit. Other writers can hide one in etcd's revision.</summary>
     /// <param name="knownAtRequest">The value of <see cref="Commit"/> when the request was sent.</param>
     /// <exception cref="StoreDamagedException">The store's newest commit is older than that.</exception>
     public void CheckCommit(long knownAtRequest, long newest)
@@ -63,7 +63,7 @@ internal sealed class LastSeen(EtcdLocation location)
     }
 
     /// <summary>Checks that etcd was not replaced or rolled back, and records the answer's revision.</summary>
-    /// <param name="knownRevision">The value when the request was sent, because answers can be reordered.</param>
+    /// <param name="knownRevision">The newest revision seen before the request. Answers can arrive out of order.</param>
     /// <exception cref="StoreDamagedException">The answer comes from another etcd, or from an older state of this one.</exception>
     public void CheckAnswer(long knownRevision, ResponseHeader header)
     {

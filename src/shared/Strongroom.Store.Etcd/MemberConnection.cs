@@ -57,7 +57,7 @@ internal sealed class MemberConnection(string address, EtcdLocation location) : 
                 $"https://{address}",
                 new()
                 {
-                    // The channel gets a client and not only a handler. With a handler, it would poll idle connections, and
+                    // Set HttpClient, not HttpHandler. With a handler, the channel would poll idle connections, and
                     // refuse calls for up to two minutes after failures.
                     HttpClient = new(CreateHandler()) { Timeout = Timeout.InfiniteTimeSpan },
                     DisposeHttpClient = true,

@@ -48,8 +48,7 @@ internal sealed class MemberList(MemberRing ring, LastSeen lastSeen, EtcdLocatio
         }
 
         var otherTime = await MeasureReadAsync(inUse);
-        var isOwnSlower = ownTime > (2 * otherTime) + TimingTolerance; // False if the other member does not answer.
-        if (!isOwnSlower)
+        if (otherTime is null || ownTime <= (2 * otherTime) + TimingTolerance)
         {
             ring.SwitchTo(own);
         }
@@ -92,19 +91,19 @@ internal sealed class MemberList(MemberRing ring, LastSeen lastSeen, EtcdLocatio
     // Uses the listed addresses from now on, and saves them for the next start.
     private void UpdateRing(string[] listed)
     {
-        var changed = ring.Addresses.Follow(listed);
-        var isUpToDate = _isSaved && changed.Listed.SequenceEqual(ring.Addresses.Listed);
+        var newAddresses = ring.Addresses.Follow(listed);
+        var isUpToDate = _isSaved && newAddresses.Listed.SequenceEqual(ring.Addresses.Listed);
         if (listed.Length == 0 || isUpToDate)
         {
             return;
         }
 
-        ring.ReplaceAddresses(changed);
+        ring.ReplaceAddresses(newAddresses);
         try
         {
             if (file is not null)
             {
-                changed.Write(file);
+                newAddresses.Write(file);
             }
 
             _isSaved = true;
@@ -132,12 +131,9 @@ internal sealed class MemberList(MemberRing ring, LastSeen lastSeen, EtcdLocatio
             return new(name + StoreMember.LearnerEnding, address, trouble);
         }
 
-        var member = ring.All.First(connection => connection.Address == address);
-        return new(
-            name,
-            address,
-            await FindFailureAsync(member, options => member.Records.RangeAsync(new() { Key = _keys.CommitMarker }, options).ResponseAsync, stop)
-        );
+        var voter = ring.All.First(connection => connection.Address == address);
+        Task ReadAsync(CallOptions options) => voter.Records.RangeAsync(new() { Key = _keys.CommitMarker }, options).ResponseAsync;
+        return new(name, address, await FindFailureAsync(voter, ReadAsync, stop));
     }
 
     // Makes the call with a time limit. Returns why it failed, or null if the member answered.
@@ -160,13 +156,15 @@ internal sealed class MemberList(MemberRing ring, LastSeen lastSeen, EtcdLocatio
         }
     }
 
-    // Returns HOST:PORT, or null if the member has no address that can be used from here. A member that advertises "localhost" means its own machine.
+    // Returns the member's HOST:PORT, preferably one that is already in use. Returns null if none is usable from here.
     private string? FindClientAddress(Member member)
     {
+        // A member's loopback address is usable only if etcd is configured to be on this machine.
+        var allowsLoopback = location.Members.Any(IsLoopback);
         var usable = member
             .ClientUrls.Where(url => url.StartsWith(Https, StringComparison.Ordinal))
             .Select(url => url[Https.Length..].TrimEnd('/'))
-            .Where(address => EtcdLocation.IsAddress(address) && (!IsLoopback(address) || location.Members.Any(IsLoopback)))
+            .Where(address => EtcdLocation.IsAddress(address) && (allowsLoopback || !IsLoopback(address)))
             .ToArray();
         return Array.Find(usable, address => ring.Addresses.Current.Contains(address)) ?? usable.FirstOrDefault();
     }

@@ -41,15 +41,16 @@ internal sealed class MemberRing(EtcdLocation location, FollowedAddresses addres
         }
     }
 
-    /// <summary>Switches to the new addresses. Keeps the connections, and the current member, that remain.</summary>
+    /// <summary>Switches to the new addresses. A member that stays keeps its connection, and stays current if it was.</summary>
     public void ReplaceAddresses(FollowedAddresses changed)
     {
         lock (_lock)
         {
-            var (members, first) = _order;
-            MemberConnection? FindOld(string address) => Array.Find(members, member => member.Address == address);
+            var (oldMembers, currentIndex) = _order;
+            MemberConnection? FindOld(string address) => Array.Find(oldMembers, member => member.Address == address);
             var newMembers = changed.Current.Select(address => FindOld(address) ?? new(address, location)).ToArray();
-            _order = new(newMembers, Math.Max(0, Array.IndexOf(newMembers, members[first])));
+            var newIndex = Array.IndexOf(newMembers, oldMembers[currentIndex]);
+            _order = new Order(newMembers, First: Math.Max(0, newIndex));
             Addresses = changed;
         }
     }

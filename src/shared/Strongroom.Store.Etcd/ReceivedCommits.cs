@@ -72,15 +72,15 @@ internal sealed class ReceivedCommits(Revision after)
             }
         });
 
-    public Task WaitForRoomAsync(CancellationToken cancel) => WaitUntilAsync<bool>(() => _bytes < MaxBytes ? true : null, cancel);
+    public Task WaitForRoomAsync(CancellationToken cancel) => WaitUntilAsync(() => _bytes < MaxBytes, cancel);
 
     /// <summary>Waits until there is something to report.</summary>
     /// <returns>The revision of the first commit to report. None if the next commits were compacted.</returns>
     public Task<Revision> WaitForUnreportedAsync(CancellationToken cancel) => WaitUntilAsync<Revision>(FindFirstUnreported, cancel);
 
-    /// <summary>Waits until all commits up to a revision have arrived, or so many that a part must be reported first.</summary>
+    /// <summary>Waits until all commits up to a revision have arrived. Ends early at a compaction or a full queue.</summary>
     public Task WaitForRevisionAsync(Revision upTo, CancellationToken cancel) =>
-        WaitUntilAsync<bool>(() => _received >= upTo || _compacted || _bytes >= MaxBytes ? true : null, cancel);
+        WaitUntilAsync(() => _received >= upTo || _compacted || _bytes >= MaxBytes, cancel);
 
     /// <summary>Takes the next changes, in whole commits. Changes is null if etcd has compacted them.</summary>
     /// <param name="newest">The cluster's newest commit, and etcd's revision when it was read.</param>
@@ -102,7 +102,11 @@ internal sealed class ReceivedCommits(Revision after)
                 _reported = commit.Revision;
             }
             var isCaughtUp = _commits.Count == 0 && _received >= newest.Commit;
-            _reported = isCaughtUp ? Max(_reported, newest.ReadAt) : _reported;
+            if (isCaughtUp)
+            {
+                _reported = Max(_reported, newest.ReadAt);
+            }
+
             result = new(changes, _reported, isCaughtUp);
         });
         return result!;
@@ -154,6 +158,9 @@ internal sealed class ReceivedCommits(Revision after)
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    private Task<bool> WaitUntilAsync(Func<bool> isDone, CancellationToken cancel) => WaitUntilAsync<bool>(findResult: () => isDone() ? true : null, cancel);
+
+    // Returns Revision.None if the next commits were compacted, and null if there is nothing to report yet.
     private Revision? FindFirstUnreported()
     {
         if (_commits.TryPeek(out var first))
@@ -161,6 +168,6 @@ internal sealed class ReceivedCommits(Revision after)
             return first.Revision;
         }
 
-        return _compacted ? Revision.None : null; // None reports the compaction. Null keeps waiting.
+        return _compacted ? Revision.None : null;
     }
 }

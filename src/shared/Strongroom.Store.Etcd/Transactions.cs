@@ -11,7 +11,7 @@ internal static class Transactions
 
     public static RangeRequest Queue(EtcdKeys keys) => new() { Key = keys.Writers, RangeEnd = keys.WritersEnd };
 
-    /// <summary>Enters the queue, and reads it.</summary>
+    /// <summary>Adds a writer's key to the queue of writers, and then reads the whole queue.</summary>
     public static TxnRequest Queue(EtcdKeys keys, ByteString place) =>
         new()
         {
@@ -28,7 +28,8 @@ internal static class Transactions
         var request = CompareOnly(keys, transaction);
         request.Compare.Add(IsAbsent(keys.Writers, keys.WritersEnd));
         AddOperations(request, keys, transaction);
-        request.Failure.Add(Queue(keys, place).Success);
+        var enterQueue = Queue(keys, place).Success;
+        request.Failure.Add(enterQueue);
         return request;
     }
 

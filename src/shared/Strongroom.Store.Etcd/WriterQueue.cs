@@ -26,14 +26,15 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan quickLockTime) : IDi
     // A write needs about four answers of etcd. A writer that is skipped too early must write again, which makes all writes slower.
     private TimeSpan MaxLockTime => quickLockTime + (6 * store.Etcd.AverageWriteTime);
 
-    /// <summary>Waits until all places before this writer's own place are gone.</summary>
+    /// <summary>Waits until all earlier writers have left the queue.</summary>
     /// <param name="queue">The queue, as it was read when this writer entered it.</param>
     public async Task WaitAsync(ByteString ownPlace, RangeResponse queue, CancellationToken cancel)
     {
         var ahead = ListWritersAhead(ownPlace, queue);
         if (ahead.Count == 0)
         {
-            if (store.Clock.GetElapsedTime(_lastWaitedAt) > MaxLockTime)
+            var isWatchUnused = store.Clock.GetElapsedTime(_lastWaitedAt) > MaxLockTime;
+            if (isWatchUnused)
             {
                 CloseWatch();
             }
@@ -83,7 +84,8 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan quickLockTime) : IDi
     private static List<ByteString> ListWritersAhead(ByteString ownPlace, RangeResponse queue)
     {
         var ownRevision = queue.Kvs.FirstOrDefault(place => place.Key == ownPlace)?.CreateRevision ?? 0;
-        return [.. queue.Kvs.Where(place => place.CreateRevision < ownRevision).OrderBy(place => place.CreateRevision).Select(place => place.Key)];
+        var earlier = queue.Kvs.Where(place => place.CreateRevision < ownRevision);
+        return [.. earlier.OrderBy(place => place.CreateRevision).Select(place => place.Key)];
     }
 
     private async Task OpenWatchAsync(CancellationToken cancel)

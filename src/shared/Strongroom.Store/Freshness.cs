@@ -28,7 +28,7 @@ public sealed class Freshness
     private long _waitingSince; // 0 unless a caller has begun to wait since the last read
     private int _isReading;
 
-    /// <param name="store">It must have been opened just now. It can have only one such object.</param>
+    /// <param name="store">A store that was opened just now. Create at most one Freshness for each store.</param>
     public Freshness(SealedStore store, BootClock clock)
     {
         _follower = store.Committer.Follower;
@@ -42,7 +42,7 @@ public sealed class Freshness
 
     private TimeSpan AverageReadTime => new(Volatile.Read(ref _averageReadTicks));
 
-    /// <summary>Whether the last read is newer than the limit. Starts a background read before it expires.</summary>
+    /// <summary>Whether the last read's age is below the limit. If it nears the limit, starts another read.</summary>
     public bool IsWithin(TimeSpan limit)
     {
         var age = Age;
@@ -60,16 +60,20 @@ public sealed class Freshness
     }
 
     /// <summary>Applies all commits that any server made before this call, unless that takes too long.</summary>
-    /// <param name="patience">How long the store may be away before callers get only a brief attempt. It is longer on an overloaded machine.</param>
+    /// <param name="patience">
+    /// How long callers wait for a silent store, counted from the first caller's wait. Overload extends this time.
+    /// When it is over, each caller waits only briefly.
+    /// </param>
     /// <returns>False if the store has not answered in time.</returns>
     /// <exception cref="StoreException">The store can't be read now, or has stopped.</exception>
     public async ValueTask<bool> TryReadAsync(TimeSpan limit, TimeSpan patience, CancellationToken cancel)
     {
         var now = _clock.Now.Ticks;
         var firstWaitAt = Interlocked.CompareExchange(ref _waitingSince, now, 0); // 0: this caller is the first to wait
-        var patienceLeft = patience - new TimeSpan(firstWaitAt == 0 ? 0 : now - firstWaitAt);
+        var alreadyWaited = new TimeSpan(firstWaitAt == 0 ? 0 : now - firstWaitAt);
+        var patienceLeft = patience - alreadyWaited;
 
-        // The brief attempt must cover two reads: the one that has already begun, and the caller's own.
+        // Even a brief wait must cover two reads: the one that has already begun, and the caller's own.
         var briefWait = new TimeSpan(Math.Clamp(4 * AverageReadTime.Ticks, MinWait.Ticks, MaxWait.Ticks));
         using var deadline = patienceLeft > briefWait ? new AnswerDeadline(patienceLeft, cancel) : null;
         try
@@ -92,8 +96,8 @@ public sealed class Freshness
     /// <inheritdoc cref="Follower.ReadAsync"/>
     public Task ReadAsync() => _follower.ReadAsync();
 
-    // Returns the action that records a successful read. The age counts from the start of the read itself,
-    // because with a distant store, a caller's wait for that start would use up the limit.
+    // Returns the action that records a successful read. Age counts from now, not from the request for this read.
+    // With a distant store, the time between the two could use up the whole age limit.
     private Action BeginRead()
     {
         var began = _clock.Now.Ticks;
@@ -108,7 +112,7 @@ public sealed class Freshness
         };
     }
 
-    // The age at which the next read starts: in time to end at half the limit, but not before a quarter of it.
+    // The age at which the next read starts. That read should end at half the limit, but not start before a quarter.
     private TimeSpan RenewalAge(TimeSpan limit) => new(Math.Max(limit.Ticks / 4, (limit.Ticks / 2) - AverageReadTime.Ticks));
 
     private void ReadInBackground(TimeSpan limit)
@@ -134,7 +138,7 @@ public sealed class Freshness
         }
         catch (StoreException)
         {
-            // When the time is over, each call reads the store itself and gets the error.
+            // Once the last read is too old, each caller reads the store itself and gets this error.
         }
         finally
         {

@@ -23,6 +23,7 @@ internal sealed class RevisionWatch(Revision after, Func<Revision, WatchResult> 
         var current = Volatile.Read(ref _position);
         while (current < revision.Value)
         {
+            // After a successful exchange, one more round reads the new position and ends the loop.
             current = Interlocked.CompareExchange(ref _position, revision.Value, current);
         }
     }

@@ -97,8 +97,8 @@ public sealed class SealedStore : IAsyncDisposable
     /// Reads and verifies all records, and then follows the changes. From then on it owns <paramref name="store"/> and
     /// <paramref name="anchor"/>, even if it fails. It does not own <paramref name="keys"/>.
     /// </summary>
-    /// <param name="accepted">The admins' decision to accept a store that does not match the anchor. The next commit updates the anchor. It
-    /// must be in a new epoch, or follow <see cref="SkipPast"/>.</param>
+    /// <param name="accepted">The admins' decision to accept a store that does not match the anchor. The next commit
+    /// updates the anchor. Before that commit, begin a new epoch or call <see cref="SkipPast"/>.</param>
     /// <param name="others">Heads that other processes or backups had before this call.</param>
     /// <exception cref="StoreDamagedException">The head, the sum or a record was changed.</exception>
     /// <exception cref="RollbackException">The store lacks the anchor's head, or one of the others.</exception>
@@ -131,9 +131,9 @@ public sealed class SealedStore : IAsyncDisposable
     }
 
     /// <summary>
-    /// Completes an acceptance in a store that has only one epoch. The next change writes a head, even if it changes no record, and the
-    /// sequence of this head is far after the anchor. So all readers whose anchors are in the lost part of the history accept it, and
-    /// refuse that part from then on. Call this before any change is made.
+    /// Completes an acceptance in a store that has only one epoch. Call this before any change is made.
+    /// The next commit then writes a head whose sequence is far after the anchor, even if no record changes.
+    /// Readers with an anchor in the lost history accept that head, and refuse the lost history from then on.
     /// </summary>
     public void SkipPast(HeadPosition anchor)
     {
@@ -141,7 +141,7 @@ public sealed class SealedStore : IAsyncDisposable
         _state.IsAccepting = true;
     }
 
-    /// <summary>Whether the store is at this head, or has only had ordinary commits since: no new epoch, and no <see cref="SkipPast"/>.</summary>
+    /// <summary>Whether the store is at this head or after it, with no new epoch or <see cref="SkipPast"/> in between.</summary>
     public bool Continues(HeadId head) =>
         !Excludes(head) && Position.Epoch == head.Position.Epoch && Position.Sequence - head.Position.Sequence < SkippedSequences;
 
@@ -150,8 +150,8 @@ public sealed class SealedStore : IAsyncDisposable
     public Task CatchUpAsync() => Committer.CatchUpAsync();
 
     /// <summary>
-    /// Reads records below a prefix before the store is opened, if this HSM has their keys. Each record is authentic, but only opening the
-    /// store shows whether it is the newest version.
+    /// Reads the records below a prefix without opening the store. Skips records whose keys this HSM lacks.
+    /// Each record is authentic, but may be an old version.
     /// </summary>
     public static async Task<IReadOnlyList<RecordChange>> PeekAsync(IStore store, ClusterKeys keys, string prefix, CancellationToken cancel)
     {

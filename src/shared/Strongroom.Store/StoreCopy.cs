@@ -46,7 +46,7 @@ public static class StoreCopy
                 foreach (var record in page.Where(record => record.Path != ignored))
                 {
                     var isExpected = await expected.MoveNextAsync() && IsSame(expected.Current, record);
-                    count = isExpected ? count + 1 : null; // once null, it stays null
+                    count = isExpected && count is not null ? count + 1 : null;
                 }
             },
             cancel

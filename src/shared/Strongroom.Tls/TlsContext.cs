@@ -59,8 +59,8 @@ public sealed unsafe class TlsContext : SafeHandle
         }
 
         _ = SSL_CTX_ctrl(this, SetSessionCacheMode, 0, 0);
-        var tickets = options.AllowsResumption ? 0 : NoTicket;
-        _ = SSL_CTX_set_options(this, CleansePlaintext | IgnoreUnexpectedEnd | PreferServersCiphers | NoRenegotiation | tickets);
+        var ticketOption = options.AllowsResumption ? 0 : NoTicket;
+        _ = SSL_CTX_set_options(this, CleansePlaintext | IgnoreUnexpectedEnd | PreferServersCiphers | NoRenegotiation | ticketOption);
         _ = SSL_CTX_set_num_tickets(this, options.AllowsResumption ? 1u : 0);
         _ = SSL_CTX_ctrl(this, SetReadAhead, 1, 0);
         if (options.Protocol is not null)
@@ -105,8 +105,8 @@ public sealed unsafe class TlsContext : SafeHandle
         X509_STORE_CTX_set_error(store, Refused); // stays unless the client is accepted below
         try
         {
-            var refuse = GCHandle<TlsOptions>.FromIntPtr(options).Target.RefuseClient;
-            _refusal = refuse?.Invoke(Encode(X509_STORE_CTX_get0_cert(store), X509_STORE_CTX_get0_untrusted(store)));
+            var findRefusal = GCHandle<TlsOptions>.FromIntPtr(options).Target.RefuseClient;
+            _refusal = findRefusal?.Invoke(Encode(X509_STORE_CTX_get0_cert(store), X509_STORE_CTX_get0_untrusted(store)));
             if (_refusal is not null)
             {
                 return 0;
@@ -140,23 +140,26 @@ public sealed unsafe class TlsContext : SafeHandle
         return FatalAlert;
     }
 
-    /// <summary>Returns a client's certificate in DER, followed by the first certificates of its chain.</summary>
-    internal static byte[][] Encode(nint leaf, nint chain) =>
-        [Encode(leaf), .. Enumerable.Range(0, Math.Clamp(OPENSSL_sk_num(chain), 0, MaxCertificates)).Select(index => Encode(OPENSSL_sk_value(chain, index)))];
+    /// <summary>Returns a client's certificate in DER, followed by at most MaxCertificates of its chain.</summary>
+    internal static byte[][] Encode(nint leaf, nint chain)
+    {
+        var indexes = Enumerable.Range(0, Math.Clamp(OPENSSL_sk_num(chain), 0, MaxCertificates));
+        return [Encode(leaf), .. indexes.Select(index => Encode(OPENSSL_sk_value(chain, index)))];
+    }
 
     private static byte[] Encode(nint certificate)
     {
         var encoded = new byte[i2d_X509(certificate, null)];
         fixed (byte* start = encoded)
         {
-            var next = start;
+            var next = start; // i2d_X509 advances this pointer
             ThrowUnlessDone(i2d_X509(certificate, &next) == encoded.Length, "a client's certificate");
         }
 
         return encoded;
     }
 
-    // .NET's default ciphers, without those that the host's openssl.cnf excludes.
+    // Returns those ciphers of the host's openssl.cnf that .NET also enables by default.
     private string SelectTls12Ciphers()
     {
         var configured = SSL_CTX_get_ciphers(this);
@@ -178,7 +181,7 @@ public sealed unsafe class TlsContext : SafeHandle
         {
             fixed (byte* start = intermediate.RawDataMemory.Span)
             {
-                var next = start;
+                var next = start; // d2i_X509 advances this pointer
                 var parsed = d2i_X509(0, &next, intermediate.RawDataMemory.Length);
                 var isAdded = parsed != 0 && SSL_CTX_ctrl(this, AddChainCertificate, 1, parsed) == 1;
                 X509_free(parsed);
@@ -188,7 +191,7 @@ public sealed unsafe class TlsContext : SafeHandle
 
         using var key = (AsymmetricAlgorithm?)certificate.GetRSAPrivateKey() ?? certificate.GetECDsaPrivateKey();
 
-        // The key stays in libcrypto.
+        // Pass libssl a handle, so that the key is never exported from libcrypto.
         using var native = key switch
         {
             RSAOpenSsl rsa => rsa.DuplicateKeyHandle(),

@@ -89,7 +89,7 @@ public sealed unsafe class TlsSession : IDisposable
         lock (_lock)
         {
             var result = InterpretResult(SSL_accept(BeginCall()));
-            return result == 0 ? throw new IOException("The client has closed the connection.") : result > 0;
+            return result == 0 ? throw new IOException("The client has closed the connection.") : result is not null;
         }
     }
 
@@ -204,7 +204,7 @@ public sealed unsafe class TlsSession : IDisposable
         }
     }
 
-    // Requests new keys after RecordsPerKey records; the next SSL_write sends the request. TLS 1.2 refuses it.
+    // Schedules a key update after RecordsPerKey records. The next SSL_write sends it. TLS 1.2 has no key updates.
     private void CountWriteAndRekey(int length)
     {
         if (_recordsSinceRekey >= _context.Options.RecordsPerKey)

@@ -30,14 +30,14 @@ public sealed class FrameReader
         }
     }
 
-    /// <summary>Starts to read a reply. If rv is 0, call <see cref="Fields{T}"/> next, otherwise <see cref="Cause"/>.</summary>
+    /// <summary>Starts to read a reply. Next call <see cref="Fields{T}"/> after CKR_OK, otherwise <see cref="Cause"/>.</summary>
     /// <exception cref="WireFormatException">the frame is not a reply</exception>
     public ReplyHead Reply(ReadOnlyMemory<byte> frame)
     {
         try
         {
             StartFrame(frame);
-            return new ReplyHead(_cbor.ReadUInt64(), _cbor.ReadUInt64(), _cbor.ReadUInt64(), _cbor.ReadUInt64());
+            return new ReplyHead(Id: _cbor.ReadUInt64(), Rv: _cbor.ReadUInt64(), Epoch: _cbor.ReadUInt64(), Sequence: _cbor.ReadUInt64());
         }
         catch (Exception e) when (IsMalformed(e))
         {

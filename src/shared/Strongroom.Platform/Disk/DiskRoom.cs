@@ -39,7 +39,7 @@ public static unsafe partial class DiskRoom
     }
 
     /// <summary>Whether a disk has no space for another MiB.</summary>
-    /// <remarks>Reserves the space for an unnamed file, because the count of free blocks ignores quotas.</remarks>
+    /// <remarks>Tries to reserve that much for a temporary file, because the free block count ignores quotas.</remarks>
     /// <exception cref="IOException">The disk can't be checked.</exception>
     public static bool IsFull(string directory)
     {

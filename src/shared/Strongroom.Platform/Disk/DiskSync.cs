@@ -21,7 +21,7 @@ public static unsafe partial class DiskSync
     /// <exception cref="SyncFailedException">The file is not durable.</exception>
     public static void File(SafeFileHandle file, string path) => ThrowIfFailed(CallSync(FSync, file), path);
 
-    /// <summary>Makes the content of a file durable, but not its times. For these, fsync would have to write the inode at every commit.</summary>
+    /// <summary>Makes a file's content durable. Skips its timestamps, which saves an inode write per commit.</summary>
     /// <exception cref="SyncFailedException">The content is not durable.</exception>
     public static void Data(SafeFileHandle file, string path) => ThrowIfFailed(CallSync(FdataSync, file), path);
 

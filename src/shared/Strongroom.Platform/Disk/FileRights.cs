@@ -42,11 +42,13 @@ internal static partial class FileRights
         var user = BitConverter.ToUInt32(status[UserOffset..]);
         var group = BitConverter.ToUInt32(status[GroupOffset..]);
 
-        // Only members can give a file to a group. Nobody loses access if the group of a private file changes.
+        // Only a group's members can give a file to that group. For a private file, the group does not matter.
         var isPrivate = (mode & ~OwnerBits) == UnixFileMode.None;
-        var hasOwner = fchown(descriptor, user, group) == 0 || (isPrivate && fchown(descriptor, user, Unchanged) == 0);
-        ThrowUnlessDone(hasOwner || mode.HasFlag(UnixFileMode.OtherRead), path); // A file that all can read may change owner.
-        if (!hasOwner && fchown(descriptor, Unchanged, group) != 0)
+        var keptOwner = fchown(descriptor, user, group) == 0 || (isPrivate && fchown(descriptor, user, Unchanged) == 0);
+
+        // A file that all users can read may get another owner. Its group is kept if possible.
+        ThrowUnlessDone(keptOwner || mode.HasFlag(UnixFileMode.OtherRead), path);
+        if (!keptOwner && fchown(descriptor, Unchanged, group) != 0)
         {
             mode &= ~UnixFileMode.GroupWrite; // The draft has another group.
         }

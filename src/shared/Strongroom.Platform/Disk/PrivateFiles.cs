@@ -27,7 +27,7 @@ public static class PrivateFiles
 
         var rights = options.Access == FileAccess.Write ? FileSystemRights.Write : FileSystemRights.Read | FileSystemRights.Write;
 
-        // For this method, the size 1 means no buffer.
+        // FileInfo.Create needs a buffer size of 1, not 0, to turn buffering off.
         var file = new FileInfo(path).Create(options.Mode, rights, options.Share, Math.Max(options.BufferSize, 1), options.Options, acl);
         if (options.Mode == FileMode.Append && file.CanSeek)
         {

@@ -15,7 +15,9 @@ public static partial class SharedFolder
     private const int Missing = 2;
     private const int Denied = 13;
     private const int NotSupported = 95; // errno(3)
-    private const int AclLength = 4 + (7 * 8);
+    private const int HeaderLength = 4;
+    private const int EntryLength = 8;
+    private const int AclLength = HeaderLength + (7 * EntryLength);
     private const ushort Read = 4;
     private const ushort Write = 2;
     private const ushort Enter = 1;
@@ -33,7 +35,7 @@ public static partial class SharedFolder
     /// <summary>Whether the folder's file system has ACLs.</summary>
     public static bool CanShare(string folder) => getxattr(folder, AccessAcl, [], 0) >= 0 || Marshal.GetLastPInvokeError() != NotSupported;
 
-    /// <summary>Shares a folder and all in it that belongs to this process's user. Links in the folder are not followed.</summary>
+    /// <summary>Shares a folder and its contents. Skips links, and entries that belong to other users.</summary>
     /// <param name="owner">The id of the user who can read and write.</param>
     /// <param name="guest">The id of the other user.</param>
     /// <exception cref="IOException">The file system has refused an ACL.</exception>
@@ -99,31 +101,31 @@ public static partial class SharedFolder
     private static bool HasSharingAcl(string path, string name)
     {
         Span<byte> acl = stackalloc byte[AclLength];
-        const int GroupsOffset = 4 + (3 * 8);
-        var expected = EncodeAcl(owner: 0, guest: 0, rights: 0, enter: 0).AsSpan();
-        return getxattr(path, name, acl, AclLength) == AclLength && acl.Slice(GroupsOffset, 16).SequenceEqual(expected.Slice(GroupsOffset, 16));
+        var groupEntries = (HeaderLength + (3 * EntryLength))..(HeaderLength + (5 * EntryLength));
+        var expected = EncodeAcl(owner: 0, guest: 0, rights: 0, enter: 0).AsSpan(groupEntries);
+        return getxattr(path, name, acl, AclLength) == AclLength && acl[groupEntries].SequenceEqual(expected);
     }
 
     // Encodes an ACL as in linux/posix_acl_xattr.h. Each entry has a tag, rights and an id.
     private static byte[] EncodeAcl(uint owner, uint guest, ushort rights, ushort enter)
     {
-        const uint Nobody = uint.MaxValue;
+        const uint NoId = uint.MaxValue;
         var ownerRights = Read | Write | enter;
         (ushort Tag, int Rights, uint Id)[] users = [(0x02, ownerRights, owner), (0x02, rights | enter, guest)];
         (ushort Tag, int Rights, uint Id)[] entries =
         [
-            (0x01, ownerRights, Nobody), // ACL_USER_OBJ
+            (0x01, ownerRights, NoId), // ACL_USER_OBJ
             .. users.OrderBy(user => user.Id), // ACL_USER
-            (0x04, 0, Nobody), // ACL_GROUP_OBJ
+            (0x04, 0, NoId), // ACL_GROUP_OBJ
             (0x08, 0, 0), // ACL_GROUP: nothing for root's group. This tells our ACL from one that a person has set.
-            (0x10, ownerRights, Nobody), // ACL_MASK
-            (0x20, 0, Nobody), // ACL_OTHER
+            (0x10, ownerRights, NoId), // ACL_MASK
+            (0x20, 0, NoId), // ACL_OTHER
         ];
         var acl = new byte[AclLength];
         acl[0] = 2; // the version
         foreach (var (index, entry) in entries.Index())
         {
-            var entryBytes = acl.AsSpan(4 + (8 * index));
+            var entryBytes = acl.AsSpan(HeaderLength + (EntryLength * index));
             BinaryPrimitives.WriteUInt16LittleEndian(entryBytes, entry.Tag);
             BinaryPrimitives.WriteUInt16LittleEndian(entryBytes[2..], (ushort)entry.Rights);
             BinaryPrimitives.WriteUInt32LittleEndian(entryBytes[4..], entry.Id);

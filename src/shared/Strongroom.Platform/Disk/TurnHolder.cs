@@ -63,8 +63,8 @@ public readonly record struct TurnHolder(long Pid, long Started, long Turn)
         {
             // The second field is the program's name in parentheses, which can contain any characters.
             var text = File.ReadAllText(string.Create(CultureInfo.InvariantCulture, $"/proc/{pid}/stat"));
-            var fields = text[(text.LastIndexOf(')') + 2)..].Split(' '); // begins with field 3, the state
-            return (fields[0][0], long.Parse(fields[19], CultureInfo.InvariantCulture)); // 19: field 22, starttime
+            var afterName = text[(text.LastIndexOf(')') + 2)..].Split(' '); // begins with field 3 of proc_pid_stat(5)
+            return (State: afterName[0][0], Started: long.Parse(afterName[22 - 3], CultureInfo.InvariantCulture));
         }
         catch (IOException)
         {

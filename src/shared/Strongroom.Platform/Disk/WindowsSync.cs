@@ -16,9 +16,13 @@ internal static partial class WindowsSync
     private const int BackupSemantics = 0x02000000; // needed to open a directory
 
     /// <summary>Flushes a file, but not a pipe or console. Returns 0 or the error number.</summary>
-    public static int File(SafeFileHandle file) => GetFileType(file) > DiskFile || FlushFileBuffers(file) != 0 ? 0 : Marshal.GetLastPInvokeError();
+    public static int File(SafeFileHandle file)
+    {
+        var isPipeOrConsole = GetFileType(file) > DiskFile;
+        return isPipeOrConsole || FlushFileBuffers(file) != 0 ? 0 : Marshal.GetLastPInvokeError();
+    }
 
-    /// <summary>Flushes a directory. Also returns 0 if that is unsupported, or this user can't add files.</summary>
+    /// <summary>Flushes a directory. Returns 0 or the error number. Missing support or permission is not an error.</summary>
     public static int Directory(string path)
     {
         using var directory = CreateFileW(path, AddFile, FileShare.ReadWrite | FileShare.Delete, 0, FileMode.Open, BackupSemantics, 0);

@@ -15,10 +15,10 @@ public static class CertificateContext
     internal static SslStreamCertificateContext Create(
         X509Certificate2 own,
         X509Certificate2Collection chain,
-        Func<X500DistinguishedName, X509ChainPolicy?> machine
+        Func<X500DistinguishedName, X509ChainPolicy?> findMachineCas
     )
     {
-        var machineCas = chain.Count == 1 ? machine(own.IssuerName) : null; // 1: the file has no intermediate CAs
+        var machineCas = chain.Count == 1 ? findMachineCas(own.IssuerName) : null; // 1: the file has no intermediate CAs
         return SslStreamCertificateContext.Create(own, machineCas?.CustomTrustStore ?? chain, offline: true);
     }
 }

@@ -15,7 +15,7 @@ public sealed record FollowedAddresses(string[] Configured, string[] Current, st
     /// <summary>Name of the file, beside the configuration file that names the members of etcd.</summary>
     public const string EtcdFileName = "etcd-members.json";
 
-    /// <summary>Returns the stored addresses, or the configured ones if those have changed.</summary>
+    /// <summary>Returns the stored addresses. If the configuration has changed since, returns its addresses.</summary>
     /// <param name="file">The file that stores the addresses. Null if there is none.</param>
     public static FollowedAddresses Read(string? file, IReadOnlyList<string> configured)
     {
@@ -32,15 +32,17 @@ public sealed record FollowedAddresses(string[] Configured, string[] Current, st
             // The configured addresses are sufficient to start with.
         }
 
-        return new([.. configured], [.. configured], []);
+        return new(Configured: [.. configured], Current: [.. configured], Listed: []);
     }
 
     /// <summary>
-    /// Adds new members and drops those that have left the service's list. Addresses that were never in that list stay: they may be other names of a member.
+    /// Adds the newly listed addresses, and drops those that the service no longer lists.
+    /// An address that was never listed stays, because it may be another name of a member.
     /// </summary>
     public FollowedAddresses Follow(IReadOnlyCollection<string> listed)
     {
-        string[] remaining = [.. Current.Where(address => listed.Contains(address) || !Listed.Contains(address))];
+        var removed = Listed.Except(listed).ToHashSet();
+        string[] remaining = [.. Current.Where(address => !removed.Contains(address))];
         return this with { Current = [.. remaining, .. listed.Except(remaining)], Listed = [.. listed] };
     }
 

@@ -48,7 +48,7 @@ internal sealed class HostNames(Func<string, Task<IPAddress[]>> resolve)
     {
         lock (_gate)
         {
-            if (_lookUps.GetValueOrDefault(host) is not { IsCompleted: false })
+            if (!_lookUps.TryGetValue(host, out var previous) || previous.IsCompleted)
             {
                 _lookUps[host] = Task.Run(() => LookUpAsync(host));
             }

@@ -40,7 +40,7 @@ public static partial class MachineCas
     /// <summary>Returns the policy for a server with a public certificate. Null stands for .NET's default.</summary>
     public static X509ChainPolicy? Policy() => _isDeferred ? Read(Bundle, Folders) : null;
 
-    /// <summary>Like <see cref="Read"/>, but returns null without parsing if no CA has the issuer's name.</summary>
+    /// <summary>Like <see cref="Read"/>, but first searches the raw bytes for the issuer. Null if it is absent.</summary>
     internal static X509ChainPolicy? ReadIfIssuerListed(X500DistinguishedName issuer, string bundle, string folders)
     {
         var encoded = ReadCertificateBlocks(ListCaFiles(bundle, folders)).Select(Convert.FromBase64String);
@@ -52,10 +52,13 @@ public static partial class MachineCas
     internal static X509ChainPolicy Read(string bundle, string folders)
     {
         var files = ListCaFiles(bundle, folders);
-        (string Path, DateTime)[] versions = [.. files.SelectMany(file => ReadOrEmpty(() => new[] { ReadWriteTime(file) })).Distinct()];
-        if (_lastParsed is not { } parsed || !parsed.Versions.SequenceEqual(versions))
+        var writeTimes = files.SelectMany(file => ReadOrEmpty(() => new[] { ReadWriteTime(file) }));
+        (string Path, DateTime WrittenAt)[] versions = [.. writeTimes.Distinct()];
+        var parsed = _lastParsed;
+        if (parsed is null || !parsed.Versions.SequenceEqual(versions))
         {
-            parsed = new(versions, [.. ReadCertificateBlocks(versions.Select(file => file.Path)).SelectMany(ParseOrEmpty)]);
+            var blocks = ReadCertificateBlocks(versions.Select(file => file.Path));
+            parsed = new(versions, [.. blocks.SelectMany(ParseOrEmpty)]);
             _lastParsed = parsed;
         }
 

@@ -8,7 +8,7 @@ public static partial class NativeEnvironment
     /// <summary>Sets a variable only for the native libraries of this process. Call this before the program starts a thread.</summary>
     public static void Set(string name, string value)
     {
-        // Makes .NET copy the environment now, with the old value. It does that at its first change of a variable.
+        // .NET makes its own copy of the environment at its first change. Trigger that now, so it keeps the old value.
         Environment.SetEnvironmentVariable(name, Environment.GetEnvironmentVariable(name));
         _ = setenv(name, value, overwrite: 1);
     }

@@ -47,8 +47,8 @@ public sealed class OpenConnections(int max, int maxFromOneAddress = int.MaxValu
             }
         };
 
-    /// <summary>Adds an idle connection. At a limit, closes the oldest idle one that counts towards it.</summary>
-    /// <returns>Null if a limit is reached and no such connection is idle.</returns>
+    /// <summary>Adds a connection as idle. If a limit is reached, closes the oldest idle connection to make room.</summary>
+    /// <returns>Null if a limit is reached, and closing an idle connection can't make room.</returns>
     /// <param name="close">Closes this connection. Called at most once, possibly after the connection has ended. Must not throw.</param>
     public Connection? Admit(Action close, string address = "")
     {
@@ -58,10 +58,10 @@ public sealed class OpenConnections(int max, int maxFromOneAddress = int.MaxValu
         {
             var isAddressFull = _countByAddress.GetValueOrDefault(address) >= maxFromOneAddress;
             var hasLargeShare = _count > OpenFiles.Max / 64;
-            var lacksDescriptors = hasLargeShare && Volatile.Read(ref _countInProcess) >= OpenFiles.Max / 3 * 2;
-            if (isAddressFull || _count >= max || lacksDescriptors)
+            var isProcessFull = Volatile.Read(ref _countInProcess) >= OpenFiles.Max / 3 * 2;
+            if (isAddressFull || _count >= max || (isProcessFull && hasLargeShare))
             {
-                oldestIdle = _idle.FirstOrDefault(idle => !isAddressFull || idle.Address == address);
+                oldestIdle = isAddressFull ? _idle.FirstOrDefault(idle => idle.Address == address) : _idle.FirstOrDefault();
                 if (oldestIdle is null)
                 {
                     _refused++;

@@ -54,7 +54,7 @@ public sealed class Outgoing
             UseProxy = false,
             AllowAutoRedirect = false,
 
-            // The handler does no handshake of its own on an SslStream.
+            // If this returns an SslStream, the handler skips its own TLS handshake.
             ConnectCallback = async (context, cancel) =>
                 ReadTls is not null && context.InitialRequestMessage.RequestUri?.Scheme == Uri.UriSchemeHttps
                     ? await ConnectTlsAsync(context.DnsEndPoint, cancel).ConfigureAwait(false)

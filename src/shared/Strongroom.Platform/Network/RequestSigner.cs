@@ -13,7 +13,7 @@ public sealed class RequestSigner(string accessKeyId, string secret, string regi
     /// <summary>Creates a POST request. The signature covers the body, the header Host and all X-Amz headers.</summary>
     /// <param name="url">A URL without a query string.</param>
     /// <param name="body">JSON in UTF-8.</param>
-    /// <param name="target">The X-Amz-Target of the protocol AWS JSON 1.1, whose Content-Type is also signed. Null for a REST API.</param>
+    /// <param name="target">X-Amz-Target for AWS JSON 1.1, or null for REST. If set, Content-Type is signed too.</param>
     public HttpRequestMessage Post(Uri url, byte[] body, DateTimeOffset now, string? target = null)
     {
         var time = now.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);
@@ -32,9 +32,11 @@ public sealed class RequestSigner(string accessKeyId, string secret, string regi
         var names = string.Join(';', headers.Select(header => header.Name.ToLowerInvariant()));
         var headerLines = string.Concat(headers.Select(header => $"{header.Name.ToLowerInvariant()}:{header.Value}\n"));
         var canonical = Encoding.UTF8.GetBytes($"POST\n{url.AbsolutePath}\n\n{headerLines}\n{names}\n{HashToHex(body)}");
-        var scope = $"{time[..8]}/{region}/{service}/aws4_request";
+        var date = time[..8];
+        var scope = $"{date}/{region}/{service}/aws4_request";
         var stringToSign = Encoding.UTF8.GetBytes($"{Algorithm}\n{time}\n{scope}\n{HashToHex(canonical)}");
-        var signature = Convert.ToHexStringLower(HMACSHA256.HashData(RequestSigningKey.Derive(secret, time[..8], region, service), stringToSign));
+        var signingKey = RequestSigningKey.Derive(secret, date, region, service);
+        var signature = Convert.ToHexStringLower(HMACSHA256.HashData(signingKey, stringToSign));
 
         var request = new HttpRequestMessage(HttpMethod.Post, url) { Content = new ByteArrayContent(body) };
         request.Content.Headers.ContentType = new(type ?? "application/json");

@@ -41,7 +41,7 @@ internal sealed partial class UnixSocketAddress : EndPoint, IDisposable
             throw new SocketException((int)(Marshal.GetLastPInvokeError() == Denied ? SocketError.AccessDenied : SocketError.AddressNotAvailable));
         }
 
-        // A process can follow its own links even if it is closed to debuggers, as the HSM is.
+        // Reach the folder by a short path in /proc. /proc/self also works in a process that forbids debuggers.
         _inner = new(string.Create(CultureInfo.InvariantCulture, $"/proc/self/fd/{_folder.DangerousGetHandle()}/{Path.GetFileName(path)}"));
     }
 

@@ -21,7 +21,7 @@ public static class KeypadMode
         Environment.SetEnvironmentVariable(Variable, "ansi");
         using (var output = Console.OpenStandardOutput())
         {
-            output.Write([]); // makes .NET read the entry, which it does only once
+            output.Write([]); // makes .NET read the terminfo entry of "ansi", which it then keeps
         }
 
         // Colours and child processes depend on the real value.

@@ -5,7 +5,8 @@ public static class Spelling
 {
     private const int MaxWordLength = 64;
 
-    /// <returns>The most similar word. Null if no known word begins with the typed text or differs from it in at most a third of its letters.</returns>
+    /// <returns>The most similar known word, or null. A word must begin with the typed text, or differ from it in at
+    /// most a third of its letters.</returns>
     public static string? Nearest(string typed, IEnumerable<string> known) =>
         typed.Length > MaxWordLength ? null : known.Where(word => IsNear(typed, word)).MinBy(word => EditDistance(typed, word));
 
@@ -26,9 +27,11 @@ public static class Spelling
                     continue;
                 }
 
-                var replaced = costs[i - 1, j - 1] + (first[i - 1] == second[j - 1] ? 0 : 1);
-                costs[i, j] = Math.Min(replaced, 1 + Math.Min(costs[i - 1, j], costs[i, j - 1]));
-                if (i > 1 && j > 1 && first[i - 1] == second[j - 2] && first[i - 2] == second[j - 1])
+                var byReplacing = costs[i - 1, j - 1] + (first[i - 1] == second[j - 1] ? 0 : 1);
+                var byDeletingOrInserting = 1 + Math.Min(costs[i - 1, j], costs[i, j - 1]);
+                costs[i, j] = Math.Min(byReplacing, byDeletingOrInserting);
+                var areSwapped = i > 1 && j > 1 && first[i - 1] == second[j - 2] && first[i - 2] == second[j - 1];
+                if (areSwapped)
                 {
                     costs[i, j] = Math.Min(costs[i, j], costs[i - 2, j - 2] + 1);
                 }

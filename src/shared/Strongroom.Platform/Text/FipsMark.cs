@@ -12,6 +12,9 @@ public static class FipsMark
 
     /// <summary>Hashes the arguments and the configuration file, which contains the module's checksum.</summary>
     /// <exception cref="IOException">The configuration can't be read.</exception>
-    public static ulong Of(string module, string configuration, int? certificate) =>
-        BinaryPrimitives.ReadUInt32LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes($"{module}\n{certificate}\n{File.ReadAllText(configuration)}")));
+    public static ulong Of(string module, string configuration, int? certificate)
+    {
+        var text = $"{module}\n{certificate}\n{File.ReadAllText(configuration)}";
+        return BinaryPrimitives.ReadUInt32LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
+    }
 }

@@ -53,7 +53,7 @@ public static class OperationTexts
     }
 
     /// <summary>Whether two texts are results of <see cref="Split"/> for the same long operation.</summary>
-    public static bool ArePartsOfOneOperation(string one, string other) => FindOperationId(one) is { } whole && whole == FindOperationId(other);
+    public static bool ArePartsOfOneOperation(string one, string other) => FindOperationId(one) is { } id && id == FindOperationId(other);
 
     /// <summary>Returns the text if it has at most this many characters. Otherwise returns its beginning, and the hash of the whole text.</summary>
     public static string Shorten(string text, int maxLength)
@@ -73,14 +73,14 @@ public static class OperationTexts
     /// <summary>Escapes all characters but printable ASCII as JSON does. So the text stays one line, and similar letters look different.</summary>
     public static string Escape(string text) => string.Concat(text.Select(letter => letter is >= ' ' and <= '~' ? $"{letter}" : $"\\u{(int)letter:x4}"));
 
-    /// <summary>Returns the reference of the first key that a text names, or null.</summary>
+    /// <summary>Returns the 16-digit hex reference after the first " key 0x" in the text, or null.</summary>
     public static ulong? FindKey(string operations) =>
         operations.Split(" key 0x", 2) is [_, { Length: >= 16 } rest]
         && ulong.TryParse(rest.AsSpan(0, 16), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var key)
             ? key
             : null;
 
-    /// <summary>Returns the user whom a result of <see cref="Operation"/> changes, with the number of the role. Returns null for other operations.</summary>
+    /// <summary>Parses a text from <see cref="Operation"/>. Returns the user that it changes, or null if none.</summary>
     public static (int Role, string Name)? FindUser(string operations)
     {
         if (operations.Split(' ', ',') is not ["as", _, _, var role, var name, ..])
@@ -95,10 +95,13 @@ public static class OperationTexts
     public static byte[] DigestOfNewAdmin(string cluster, string name) => HashText($"strongroom new admin 1\n{cluster}\n{name}\n");
 
     /// <summary>Returns the digits by which approvers recognise a new admin's encrypted password and key.</summary>
-    public static string FingerprintOfNewAdmin(ReadOnlySpan<byte> encrypted) =>
-        string.Join('-', Convert.ToHexStringLower(SHA256.HashData(encrypted), 0, 12).Chunk(4).Select(digits => new string(digits)));
+    public static string FingerprintOfNewAdmin(ReadOnlySpan<byte> encrypted)
+    {
+        var hex = Convert.ToHexStringLower(SHA256.HashData(encrypted), offset: 0, length: 12);
+        return string.Join('-', hex.Chunk(4).Select(digits => new string(digits)));
+    }
 
-    /// <summary>The renewal job's text. It lists no certificates: the CAs' admin creates them on approval.</summary>
+    /// <summary>The renewal job's text. It lists no certificates, because they are issued only after approval.</summary>
     public static string RenewCertificates(IEnumerable<string> hsms, bool withCluster) =>
         $"{JobBeginning}renew the certificates of {string.Join(", ", hsms)}{(withCluster ? " and of the cluster" : "")}, with the same keys and CAs";
 
@@ -132,9 +135,13 @@ public static class OperationTexts
     private static byte[] HashText(string text) => SHA256.HashData(Encoding.UTF8.GetBytes(text));
 
     // Returns "of N of the change with the SHA-256 …", which all parts of an operation share. Null for other texts.
-    private static string? FindOperationId(string text) => text.Split(':', 2)[0].Split(' ', 3) is ["part", _, var whole] ? whole : null;
+    private static string? FindOperationId(string text)
+    {
+        var heading = text.Split(':', count: 2)[0];
+        return heading.Split(' ', count: 3) is ["part", _, var operationId] ? operationId : null;
+    }
 
-    /// <summary>Returns the target of a change of a password, which can also remove the user's public key.</summary>
+    /// <summary>Describes the target of a password change. The flags say which of the user's keys it removes.</summary>
     public static string PasswordTarget(string user, bool approvalKey, bool secondFactor) =>
         RemovedKeys(approvalKey, secondFactor) is { } removal ? $"{user}, and {removal}" : user;
 

@@ -49,7 +49,8 @@ public static class PublicText
 
     // A share is "share1" and hex digits. People may type l or I for 1, and O for 0.
     private static bool IsShare(ReadOnlySpan<byte> line) =>
-        line is [_, _, _, _, _, (byte)'1' or (byte)'l' or (byte)'I', .. { Length: >= MinShareDigits } digits]
+        line.Length >= "share1".Length + MinShareDigits
         && Ascii.EqualsIgnoreCase(line[..5], "share"u8)
-        && !digits.ContainsAnyExcept(ShareLetters);
+        && "1lI"u8.Contains(line[5])
+        && !line[6..].ContainsAnyExcept(ShareLetters);
 }

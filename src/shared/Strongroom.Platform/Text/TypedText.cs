@@ -29,9 +29,13 @@ public static class TypedText
             // The conversion stops at an unpaired surrogate. Keep it, because replacing it would make different texts equal.
             Utf8.FromUtf16(rest, bytes, out var read, out var written, replaceInvalidSequences: false);
             var composedLength = Compose(bytes.AsSpan(0, written), composed);
-            var afterSurrogate = Math.Min(read + 1, rest.Length);
-            result.Append(Encoding.UTF8.GetString(composed, 0, composedLength)).Append(rest[read..afterSurrogate]);
-            rest = rest[afterSurrogate..];
+            result.Append(Encoding.UTF8.GetString(composed, 0, composedLength));
+            rest = rest[read..];
+            if (!rest.IsEmpty)
+            {
+                result.Append(rest[0]); // the unpaired surrogate
+                rest = rest[1..];
+            }
         }
 
         return result.ToString();
@@ -42,7 +46,8 @@ public static class TypedText
     /// <returns>a new pinned array, which the caller clears; the bytes as they were if they are not UTF-8</returns>
     public static byte[] Normalize(ReadOnlySpan<byte> secret) => Normalize(secret, Compose);
 
-    /// <summary>Returns each form in which a release may have stored a secret. The first is that of new secrets. The caller clears all of them.</summary>
+    /// <summary>Returns each Unicode form in which this or an earlier release may have stored the secret.</summary>
+    /// <returns>The first form is the one for new secrets. The caller must clear all forms.</returns>
     /// <exception cref="DllNotFoundException">The text is not ASCII, and libunistring is not installed.</exception>
     /// <param name="secret">UTF-8, as it was typed</param>
     public static byte[][] FormsOf(ReadOnlySpan<byte> secret)

@@ -27,7 +27,8 @@ public static class TypedTime
     {
         var time = Parse(text, now);
         var isBareDate = ParseSeconds(text) is null && !text.Contains(':', StringComparison.Ordinal) && time?.TimeOfDay == TimeSpan.Zero;
-        return isBareDate && DateTimeOffset.MaxValue - time > TimeSpan.FromDays(1) ? time + TimeSpan.FromDays(1) : time;
+        var hasNextDay = DateTimeOffset.MaxValue - time > TimeSpan.FromDays(1);
+        return isBareDate && hasNextDay ? time + TimeSpan.FromDays(1) : time;
     }
 
     /// <summary>Returns the seconds of a duration such as 90s, 15m, 24h or 7d, or null for any other text. They may exceed a <see cref="TimeSpan"/>.</summary>

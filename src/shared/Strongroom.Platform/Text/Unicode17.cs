@@ -38,7 +38,8 @@ internal static class Unicode17
     public static int Compose(ReadOnlySpan<byte> text, Span<byte> composed)
     {
         var letters = new List<int>(composed.Length);
-        var rest = composed[..Unistring.Decompose(text, composed)];
+        var decomposedLength = Unistring.Decompose(text, composed); // uses the output as scratch space
+        var rest = composed[..decomposedLength];
         while (!rest.IsEmpty)
         {
             Rune.DecodeFromUtf8(rest, out var letter, out var size);
@@ -68,7 +69,8 @@ internal static class Unicode17
         }
 
         var letterClass = CombiningClassOf(letter);
-        var index = letterClass == 0 ? letters.Count : letters.FindLastIndex(old => CombiningClassOf(old) <= letterClass) + 1;
+        bool SortsBefore(int earlier) => CombiningClassOf(earlier) <= letterClass;
+        var index = letterClass == 0 ? letters.Count : letters.FindLastIndex(SortsBefore) + 1;
         letters.Insert(index, letter);
     }
 
@@ -79,7 +81,8 @@ internal static class Unicode17
         var starter = -1; // the index of the last starter; none yet
         foreach (var letter in letters)
         {
-            var isBlocked = starter < 0 || (count > starter + 1 && CombiningClassOf(letters[count - 1]) >= CombiningClassOf(letter));
+            var followsMark = count > starter + 1;
+            var isBlocked = starter < 0 || (followsMark && CombiningClassOf(letters[count - 1]) >= CombiningClassOf(letter));
             var composite = isBlocked ? 0 : CompositeOf(letters[starter], letter);
             if (composite != 0)
             {

@@ -30,9 +30,8 @@ internal static unsafe class Unistring
         fixed (byte* input = text)
         fixed (byte* output = result)
         {
-            return normalize(FindSymbol(form), input, (nuint)text.Length, output, &length) == output
-                ? (int)length
-                : throw new InsufficientMemoryException("libunistring could not normalize the text");
+            var destination = normalize(FindSymbol(form), input, (nuint)text.Length, output, &length);
+            return destination == output ? (int)length : throw new InsufficientMemoryException("libunistring could not normalize the text");
         }
     }
 

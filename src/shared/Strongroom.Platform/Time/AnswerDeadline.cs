@@ -24,7 +24,7 @@ public sealed class AnswerDeadline : IDisposable
     private bool _isDisposed;
 
     /// <param name="limit">The limit on a machine that is not overloaded.</param>
-    /// <param name="time">The clock. Null for the system's. The machine's load does not slow down another clock.</param>
+    /// <param name="time">The clock, or null for the system's. Load extends the limit only on the system's clock.</param>
     public AnswerDeadline(TimeSpan limit, TimeProvider? time, CancellationToken cancel)
         : this(limit, time ?? TimeProvider.System, time is null || time == TimeProvider.System ? ProcessorShare.Read : null, cancel) { }
 
@@ -60,8 +60,8 @@ public sealed class AnswerDeadline : IDisposable
     }
 
     /// <summary>
-    /// Runs a query that has a fixed limit of its own. Repeats it if it gives up while the machine is overloaded,
-    /// but not after an error of the network, such as a refused connection.
+    /// Runs a query that has its own fixed timeout. Repeats the query if it times out while the machine is overloaded.
+    /// A network error, such as a refused connection, is not retried.
     /// </summary>
     /// <typeparam name="TSilence">The exception with which the query gives up.</typeparam>
     public async Task<T> AskAsync<T, TSilence>(Func<CancellationToken, Task<T>> query)
@@ -107,7 +107,8 @@ public sealed class AnswerDeadline : IDisposable
         }
     }
 
-    // Counts one tick of the timer, less under load. A late tick counts only once, so a paused process loses no time.
+    // Counts a timer tick as one step, or as a fraction of a step under load.
+    // A late tick counts only once, so a paused process loses no time.
     private void CountTick()
     {
         var share = Math.Clamp(_readShare(), MinShare, 1);

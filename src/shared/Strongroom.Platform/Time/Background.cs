@@ -6,8 +6,8 @@ public static class Background
     private static readonly long Started = Environment.TickCount64;
 
     /// <summary>
-    /// Waits between two steps of a loop. Waking up costs an idle process more than its steps do. So with the system's clock, all loops wake at the same
-    /// moments. That moves the end by at most half the interval, and by at most half a second.
+    /// Waits between two steps of a loop. With the system's clock, all loops wake together, because waking up costs an
+    /// idle process more than the steps do. The pause changes by at most half the interval, and at most half a second.
     /// </summary>
     public static Task PauseAsync(TimeSpan interval, TimeProvider time, CancellationToken stop) =>
         Task.Delay(time == TimeProvider.System ? Align(interval, Environment.TickCount64 - Started) : interval, time, stop);
@@ -87,7 +87,7 @@ public static class Background
         }
     }
 
-    // Changes a pause so that it ends at the nearest multiple of its length, or of a second if it is longer.
+    // Adjusts a pause so that it ends on a grid. The grid's spacing is the pause's length, but at most one second.
     internal static TimeSpan Align(TimeSpan interval, long nowMs)
     {
         var pause = (long)interval.TotalMilliseconds;

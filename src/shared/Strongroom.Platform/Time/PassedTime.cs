@@ -95,7 +95,7 @@ public sealed class PassedTime
         }
     }
 
-    // If writing fails, it is tried again later. If the machine restarts before that, less time is counted than has passed, and never more.
+    // A failed write is ignored, and the next one replaces it. A restart in between can only make us count too little time.
     private void Write(string path)
     {
         try
@@ -109,8 +109,9 @@ public sealed class PassedTime
     }
 
     // Returns the last write time in the file's folder. Earlier releases wrote no time record, only other files.
-    private static DateTimeOffset? FindLastWriteInFolder(string path) =>
-        new DirectoryInfo(Path.GetDirectoryName(Path.GetFullPath(path))!) is { Exists: true } folder
-            ? folder.EnumerateFileSystemInfos().Select(entry => (DateTimeOffset?)entry.LastWriteTimeUtc).Max()
-            : null;
+    private static DateTimeOffset? FindLastWriteInFolder(string path)
+    {
+        var folder = new DirectoryInfo(Path.GetDirectoryName(Path.GetFullPath(path))!);
+        return folder.Exists ? folder.EnumerateFileSystemInfos().Max(entry => (DateTimeOffset?)entry.LastWriteTimeUtc) : null;
+    }
 }

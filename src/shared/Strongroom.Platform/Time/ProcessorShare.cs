@@ -20,7 +20,7 @@ internal static class ProcessorShare
         }
     }
 
-    // Returns processors per runnable thread, at most 1. proc_stat(5) counts the whole machine, also in a container.
+    // Returns processors per runnable thread, at most 1. Even in a container, proc_stat(5) counts the whole machine.
     internal static double Parse(IEnumerable<string> lines)
     {
         var processors = 0;

@@ -55,7 +55,7 @@ public sealed record TimeRecord(
         return new(CurrentFormat, boot, uptime, wall, Booted: start, Reached: wall, Owed: wall - start, jumps);
     }
 
-    /// <summary>Advances the record to the clocks' values. Downtime is first owed, then counted gradually.</summary>
+    /// <summary>Advances the record to the clocks' values. Downtime is added to Owed, and counts only gradually.</summary>
     public TimeRecord Look(Guid boot, TimeSpan uptime, DateTimeOffset wall)
     {
         var isSameBoot = boot == Boot;
@@ -70,8 +70,9 @@ public sealed record TimeRecord(
         var lastJumpBeforeBoot = Array.FindLast(Jumps, jump => jump.At < booted) ?? Jumps[0];
         var uncounted = wall - reached - lastJumpBeforeBoot.Ahead;
         var mayBeDowntime = !isSameBoot || uptime < ClockIsSetWithin;
-        var changesOwed = uncounted > TimeSpan.Zero ? mayBeDowntime : owed > TimeSpan.Zero;
-        if (changesOwed)
+        var foundDowntime = uncounted > TimeSpan.Zero && mayBeDowntime;
+        var owesTooMuch = uncounted <= TimeSpan.Zero && owed > TimeSpan.Zero;
+        if (foundDowntime || owesTooMuch)
         {
             uncounted = Max(uncounted, -owed); // A clock that went back can take back only what is still owed.
             reached += uncounted;
@@ -92,17 +93,18 @@ public sealed record TimeRecord(
     /// <summary>Returns the time that has certainly passed since the wall clock last showed a date.</summary>
     public TimeSpan Since(DateTimeOffset date)
     {
-        var end = Reached + Tolerance;
+        // Each jump begins a period with a constant clock offset. Find the last period in which the clock showed the date.
+        var periodEnd = Reached + Tolerance;
         for (var i = Jumps.Length - 1; i >= 0; i--)
         {
             // Records round their dates down, so a date from just after a jump can seem to be before it.
             var moment = date - Jumps[i].Ahead;
-            if (moment >= Jumps[i].At - Tolerance && moment <= end)
+            if (moment >= Jumps[i].At - Tolerance && moment <= periodEnd)
             {
                 return Counted - moment;
             }
 
-            end = Jumps[i].At;
+            periodEnd = Jumps[i].At;
         }
 
         // If the clock has jumped over the date, the time counts from that jump.
@@ -130,7 +132,8 @@ public sealed record TimeRecord(
     // the earliest possible time, so that it covers every date that the clock has shown since.
     private ClockJump[] RecordJump(DateTimeOffset reached, TimeSpan ahead)
     {
-        var pastJumps = Jumps.Length > 1 && Jumps[^1].At > reached ? [Jumps[0], .. Jumps.Skip(1).Where(jump => jump.At <= reached)] : Jumps;
+        var hasFutureJumps = Jumps.Length > 1 && Jumps[^1].At > reached;
+        var pastJumps = hasFutureJumps ? [Jumps[0], .. Jumps.Skip(1).Where(jump => jump.At <= reached)] : Jumps;
         var isUnchanged = (ahead - pastJumps[^1].Ahead).Duration() < Tolerance;
 
         // The first jump is always kept. At the limit, the oldest of the others make room for the new one.

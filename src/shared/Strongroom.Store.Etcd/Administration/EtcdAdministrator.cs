@@ -64,7 +64,7 @@ public sealed class EtcdAdministrator(string ca, string certificate, string key)
     public Task AddLearnerAsync(string voter, string peerUrl, CancellationToken cancel) =>
         CallAsync(voter, (etcd, options) => etcd.Cluster.MemberAddAsync(new() { PeerUrls = { peerUrl }, IsLearner = true }, options), ChangeTimeout, cancel);
 
-    /// <summary>Makes a learner a voter. etcd does this even if the learner has died since, and then may lose its majority.</summary>
+    /// <summary>Makes a learner a voter. etcd also promotes a dead learner, which can cost it the majority.</summary>
     public Task PromoteAsync(string voter, ulong learner, CancellationToken cancel) =>
         CallAsync(voter, (etcd, options) => etcd.Cluster.MemberPromoteAsync(new() { Id = learner }, options), ChangeTimeout, cancel);
 

@@ -25,7 +25,8 @@ internal sealed class GateExchange<TRequest, TResponse>(string socket, string me
 
     public async Task WriteAsync(TRequest message, CancellationToken cancellationToken)
     {
-        (var call, _parser) = Wrap(message);
+        var (call, responseParser) = Wrap(message);
+        _parser = responseParser;
         call.Member = member;
         try
         {

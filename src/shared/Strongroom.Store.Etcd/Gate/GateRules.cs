@@ -18,7 +18,7 @@ internal sealed class GateRules(string name)
             { Range: { } range } => IsInStore(range.Key, range.RangeEnd),
             { Txn: { } txn } => txn.Compare.All(compare => IsInStore(compare.Key, compare.RangeEnd)) && txn.Success.Concat(txn.Failure).All(Allows),
             { Watch.CreateRequest: { } watch } => IsInStore(watch.Key, watch.RangeEnd),
-            // A compaction removes only history. Without it, a busy KMS beside idle HSMs would use up etcd's quota.
+            // A compaction removes only history. The KMS needs it, or etcd would fill up while the HSMs are idle.
             { Compaction: not null } or { MemberList: not null } or { Status: not null } => true,
             _ => false,
         };
@@ -32,7 +32,7 @@ internal sealed class GateRules(string name)
             _ => false,
         };
 
-    // All keys between two keys with the prefix have the prefix too.
+    // Checking both ends is enough: if they have the store's prefix, so does every key between them.
     private bool IsInStore(ByteString key, ByteString end) => IsInStore(key) && (end.IsEmpty || IsInStore(end));
 
     private bool IsInStore(ByteString key) => key.Span.StartsWith(_prefix);

@@ -29,7 +29,11 @@ public sealed record Acceptance(HeadPosition Anchor, HeadHash AnchorHash, HeadPo
     public bool AppliesTo(HeadPosition head) => head == Head || (IsDiskRollback && head.Epoch == Head.Epoch && head > Head);
 
     /// <summary>Whether this decision covers the rollback in <paramref name="asked"/>, apart from damage.</summary>
-    internal bool CoversRollback(Acceptance asked) => asked == WithoutDamage || (asked.Anchor == Anchor && asked.Head != Head && AppliesTo(asked.Head));
+    internal bool CoversRollback(Acceptance asked)
+    {
+        var isLaterHead = asked.Head != Head && AppliesTo(asked.Head);
+        return asked == WithoutDamage || (asked.Anchor == Anchor && isLaterHead);
+    }
 
     /// <summary>The damaged records that admins gave up: a line "PATH SHA-256" for each. Empty if none.</summary>
     public string Damaged { get; init; } = "";
@@ -44,7 +48,7 @@ public sealed record Acceptance(HeadPosition Anchor, HeadHash AnchorHash, HeadPo
     internal static Acceptance Of(HeadId missing, HeadId store) => new(missing.Position, missing.Hash, store.Position, store.Hash);
 
     /// <summary>The decision to continue without the damaged records of a store that was not rolled back.</summary>
-    public static Acceptance OfDamage(string damaged) => new(default, default, default, default) { Damaged = damaged };
+    public static Acceptance OfDamage(string damaged) => Of(missing: default, store: default) with { Damaged = damaged };
 
     /// <exception cref="FormatException">It has another form.</exception>
     public static Acceptance Parse(ReadOnlyMemory<byte> content)
@@ -73,7 +77,8 @@ public sealed record Acceptance(HeadPosition Anchor, HeadHash AnchorHash, HeadPo
     public string Statement(StoreClusterId cluster)
     {
         var previous = IsOfBackup ? "a restored backup" : $"{Anchor}, head {Hex(AnchorHash)}";
-        var damage = Damaged.Length == 0 ? "" : $", without {DamagedPaths.Count} damaged records, SHA-256 {Hex(HeadHash.Of(Encoding.UTF8.GetBytes(Damaged)))}";
+        var damageHash = Hex(HeadHash.Of(Encoding.UTF8.GetBytes(Damaged)));
+        var damage = Damaged.Length == 0 ? "" : $", without {DamagedPaths.Count} damaged records, SHA-256 {damageHash}";
         return $"accept store of {cluster.Value}: {Head}, head {Hex(HeadHash)}, after {previous}{damage}";
     }
 

@@ -62,7 +62,7 @@ public sealed class Anchor : IDisposable
         }
     }
 
-    /// <summary>Creates the file for a restored backup. Its head is unreachable, to require an acceptance.</summary>
+    /// <summary>Creates the anchor for a restored backup. No store can match it, so admins must accept the store.</summary>
     /// <param name="epoch">Epoch of the restored head.</param>
     /// <exception cref="IOException">The file exists already.</exception>
     public static Anchor CreateForBackup(string path, SecretBuffer key, StoreClusterId cluster, StoreHsmId hsm, ulong epoch) =>

@@ -24,11 +24,11 @@ internal readonly record struct AnchorSlot(ulong Count, HeadId Head)
     public static AnchorSlot Read(ReadOnlySpan<byte> bytes, int index, Sealer sealer, StoreHsmId hsm)
     {
         int length = BinaryPrimitives.ReadUInt16BigEndian(bytes);
-        if (length > SectorLength - 2 || bytes[(2 + length)..].ContainsAnyExcept((byte)0))
+        if (length > SectorLength - sizeof(ushort) || bytes[(sizeof(ushort) + length)..].ContainsAnyExcept((byte)0))
         {
             throw new FormatException("there are bytes after its end");
         }
-        var opened = sealer.Open(RecordPathOf(index), bytes.Slice(2, length).ToArray());
+        var opened = sealer.Open(RecordPathOf(index), bytes.Slice(sizeof(ushort), length).ToArray());
         try
         {
             var reader = new CborReader(opened.Content, CborConformanceMode.Canonical);
@@ -43,7 +43,8 @@ internal readonly record struct AnchorSlot(ulong Count, HeadId Head)
             }
             var count = reader.ReadUInt64();
             var head = HeadId.Read(reader);
-            return new(count, head with { Term = HeadId.ReadTerm(opened.Content.AsSpan(^reader.BytesRemaining)) });
+            var term = HeadId.ReadTerm(opened.Content.AsSpan(^reader.BytesRemaining));
+            return new(count, head with { Term = term });
         }
         catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException or ArgumentException)
         {
@@ -61,13 +62,13 @@ internal readonly record struct AnchorSlot(ulong Count, HeadId Head)
         Head.Write(cbor);
         cbor.WriteEndArray();
         var sealedSlot = sealer.Seal(RecordPathOf(index), Count, Head.AppendTermTo(cbor.Encode()));
-        if (sealedSlot.Length > SectorLength - 2)
+        if (sealedSlot.Length > SectorLength - sizeof(ushort))
         {
             throw new ArgumentException($"The HSM's id '{hsm}' is too long for an anchor.", nameof(hsm));
         }
         var bytes = new byte[Length];
         BinaryPrimitives.WriteUInt16BigEndian(bytes, (ushort)sealedSlot.Length);
-        sealedSlot.CopyTo(bytes, 2);
+        sealedSlot.CopyTo(bytes, sizeof(ushort));
         return bytes;
     }
 

@@ -21,8 +21,8 @@ public sealed class ForkFiles(string folder)
     /// <summary>The last head of this process's anchor that admins have given up; null if there is none.</summary>
     public HeadId? Abandoned => Read(_abandoned).FirstOrDefault()?.Head;
 
-    /// <summary>Replaces <see cref="Missing"/>. Omits this process's anchor if it names no real commit.</summary>
-    public void SaveMissing(IEnumerable<WitnessedHead> heads) => Write(_missing, heads.Where(head => head.Head.IsRealCommit || !head.IsOwn));
+    /// <summary>Replaces <see cref="Missing"/>. This process's own head is saved only if it is a real commit.</summary>
+    public void SaveMissing(IEnumerable<WitnessedHead> heads) => Write(_missing, heads.Where(seen => !seen.IsOwn || seen.Head.IsRealCommit));
 
     /// <summary>Records that the store has passed its checks, or that admins have accepted it.</summary>
     public void RecordOpened(SealedStore store)

@@ -18,7 +18,7 @@ public sealed record WitnessedHead(string Witness, HeadId Head)
             let words = line.Split(' ', 2)
             let head = HeadId.Parse(words[0])
             where words.Length == 2 && head is not null
-            select new WitnessedHead(words[1], head.Value),
+            select new WitnessedHead(Witness: words[1], head.Value),
         ];
 
     public override string ToString() => $"{Head} {Witness}";

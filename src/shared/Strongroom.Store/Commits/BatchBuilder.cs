@@ -62,7 +62,8 @@ internal sealed class BatchBuilder(VerifiedStore state) : ISealedView
         var bytes = effective.Sum(SealedBatch.Size);
         var readsFromBatch = _writtenPaths.Overlaps(_readPaths);
         var isHeadDue = Position.Sequence < state.MinSequence;
-        if (readsFromBatch || pending.Changes.Any(change => _writtenPaths.Contains(change.Path)))
+        var overwritesBatch = pending.Changes.Any(change => _writtenPaths.Contains(change.Path));
+        if (readsFromBatch || overwritesBatch)
         {
             Postponed.Add(pending);
             IsClosed = Postponed.Count >= MaxPostponed;
@@ -100,7 +101,8 @@ internal sealed class BatchBuilder(VerifiedStore state) : ISealedView
         }
         if (changes.Count > 0)
         {
-            new StoreTransaction([], [.. changes.Select(change => new StoreOperation(change.Path, change.Content))]).Validate();
+            var operations = changes.Select(change => new StoreOperation(change.Path, change.Content));
+            new StoreTransaction(Compares: [], [.. operations]).Validate();
         }
     }
 }

@@ -55,12 +55,13 @@ internal sealed class CommitQueue(Task<StoreException> stopped)
         _postponed = [];
         var maxMembers = _singleBatchesLeft > 0 ? 1 : int.MaxValue;
         _singleBatchesLeft = Math.Max(0, _singleBatchesLeft - 1);
+        bool HasRoom() => !batch.IsClosed && batch.Members.Count < maxMembers;
         var taken = 0;
-        while (!batch.IsClosed && batch.Members.Count < maxMembers && taken < postponed.Count)
+        while (HasRoom() && taken < postponed.Count)
         {
             batch.Add(postponed[taken++]);
         }
-        while (!batch.IsClosed && batch.Members.Count < maxMembers && _incoming.Reader.TryRead(out var pending))
+        while (HasRoom() && _incoming.Reader.TryRead(out var pending))
         {
             batch.Add(pending);
         }

@@ -43,7 +43,7 @@ public sealed class Committer : IAsyncDisposable
         _queue = new CommitQueue(_stopped.Task);
         state.OnCommitSeen = head => AnswerIfOwnCommit(head.Head.Commit, head.Position);
         state.OnCommitsSkipped = () => _unanswered.GiveUpAfterScan(state.Current.Position);
-        Follower = new(state, _stopped.Task, () => _wake.Release(), Stop, _stop.Token);
+        Follower = new(state, _stopped.Task, applied: () => _wake.Release(), fail: Stop, _stop.Token);
         _thread = new(Run) { IsBackground = true, Name = "committer" };
     }
 
@@ -169,7 +169,7 @@ public sealed class Committer : IAsyncDisposable
                 }
 
                 unansweredInRow++;
-                if (unansweredInRow > 1) // One lost answer does not show that the store is in trouble.
+                if (unansweredInRow > 1) // A single lost answer is normal, so the first retry needs no pause.
                 {
                     Thread.Sleep(UnknownPause);
                 }
@@ -187,8 +187,8 @@ public sealed class Committer : IAsyncDisposable
         }
     }
 
-    // Every commit compares the head. So a conflict means that another HSM has advanced it, or that something changed records without the
-    // head, which HSMs never do.
+    // A conflict normally means that another HSM has written a new head. If the head is still the same, another
+    // program has changed the store, because HSMs never change records without the head.
     private void CatchUpAfterConflict(BatchBuilder batch)
     {
         Blocking.Wait(Follower.ReadAsync());
@@ -268,7 +268,7 @@ public sealed class Committer : IAsyncDisposable
         }
     }
 
-    // The follower's thread calls this for each commit. If it is an own one whose answer was lost, answers its callers.
+    // The follower's thread calls this for each commit. If this HSM sent it and got no answer, answers its callers now.
     private void AnswerIfOwnCommit(CommitId id, HeadPosition position)
     {
         if (_unanswered.RecordApplied(id))

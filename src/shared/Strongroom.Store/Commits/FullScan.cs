@@ -76,7 +76,7 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
         var (head, at) = await ReadHeadAsync(store, vault, cancel);
         _damaged?.Clear();
 
-        // One page is read while the other is opened.
+        // Two buffers alternate, so that the next page is read while the current one is decrypted.
         var bufferLength = (int)Math.Min(head.Head.Records, BufferedRecords) * UsualRecordLength;
         byte[][] buffers = [new byte[bufferLength], new byte[bufferLength]];
         var pages = 0;
@@ -116,7 +116,7 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
     // Decrypts a page, adds its records to the index, and delivers those that the consumer does not have yet.
     private void IndexPage(IReadOnlyList<StoredRecord> records, Head head, RecordIndex index, RecordIndex delivered, Action<List<RecordChange>> deliver)
     {
-        var isFirstScan = delivered == index; // Then one index serves as both.
+        var isFirstScan = delivered == index; // The first scan passes the same object for both parameters.
         var changes = new List<RecordChange>(records.Count);
         OpenAll(records, head);
         for (var i = 0; i < records.Count; i++)
@@ -211,13 +211,14 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
         return (consumer.NeedsContent ? change : change with { Content = ReadOnlyMemory<byte>.Empty }, tag);
     }
 
-    // A record that claims a later epoch than the head is damaged. With a missing earlier key, it may be intact.
+    // A record can't have a later epoch than the head. If an earlier epoch's key is missing, the record may be intact.
     private static bool IsDamage(Exception? cause, HeadPosition head) =>
         cause is FormatException || (cause is UnknownEpochException unknown && unknown.Epoch > head.Epoch);
 
     private static string DescribeDamaged(StoredRecord record) => $"{record.Path} {Convert.ToHexStringLower(SHA256.HashData(record.Value.Span))}";
 
-    // The tags of damaged records are unknown. The first gets the difference between the head's and the index's sum.
+    // The tags of damaged records are unknown. So the first damaged record gets the tag that makes the index's sum
+    // equal the head's, and the others get 0.
     private static void AddDamagedToIndex(List<StoredRecord> damaged, Head head, RecordIndex index)
     {
         if (damaged.Count > MaxDamaged)
@@ -237,8 +238,8 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
         }
     }
 
-    // Each record has been verified by itself. A wrong sum means that records are missing, are old versions, or don't belong to this head; the sum does not
-    // tell which.
+    // Each record is already known to be authentic. A wrong sum means that some are missing, outdated or extra.
+    // The sum does not tell which ones.
     internal static void VerifySumAndCount(Head head, RecordIndex index)
     {
         if (index.Sum == head.Sum && (ulong)index.Count == head.Records)

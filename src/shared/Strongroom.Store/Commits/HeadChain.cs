@@ -6,7 +6,7 @@ namespace Strongroom.Store.Commits;
 /// </summary>
 internal static class HeadChain
 {
-    /// <summary>Returns the hashes at the wanted positions, as far as these commits are kept.</summary>
+    /// <summary>Verifies the chain of heads in the store's history, and returns the wanted hashes that it finds.</summary>
     /// <exception cref="StoreDamagedException">A head in the history does not follow the previous one.</exception>
     public static async Task<Dictionary<HeadPosition, HeadHash>> ReadAsync(
         IStore store,
@@ -35,8 +35,8 @@ internal static class HeadChain
                 }
                 catch (StoreDamagedException old) when (previous is null or { Position.Epoch: 1 } && vault.IsOfDroppedEpoch(old))
                 {
-                    // Heads whose key was destroyed count as compacted. Readable heads of epoch 1 may come before them,
-                    // because a KMS keeps the key of that epoch.
+                    // This head's key was destroyed, so the chain starts again after it. Only heads of epoch 1 can be
+                    // readable before such a head, because a KMS keeps the key of epoch 1.
                     previous = null;
                     continue;
                 }
@@ -61,8 +61,9 @@ internal static class HeadChain
         return hashes;
     }
 
-    // Returns the revision of the head's last deletion, or else of the last compaction. A restore into etcd deletes the
-    // head, so earlier history is another store's. An attacker gains nothing, because any writer can also compact.
+    // Returns the revision at which this store's history begins: the head's last deletion, or else the last compaction.
+    // A restore into etcd deletes the head, so the history before that belongs to another store.
+    // An attacker could hide history by deleting the head, but any writer can already do that by compacting.
     private static async Task<Revision> FindStartAsync(IStore store, FullScan.Result scan, CancellationToken cancel)
     {
         var start = scan.Compacted;

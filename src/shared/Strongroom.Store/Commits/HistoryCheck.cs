@@ -8,12 +8,13 @@ internal sealed class HistoryCheck(HeadId anchor, IEnumerable<WitnessedHead> oth
 {
     private readonly WitnessedHead[] _witnessed = [new(WitnessedHead.Own, anchor), .. others];
 
-    /// <summary>Returns the witnessed positions before this head, except the default one of a new anchor.</summary>
+    /// <summary>Returns the witnessed positions before this head. Skips new anchors, which have no position yet.</summary>
     public HashSet<HeadPosition> PositionsBefore(VerifiedHead head) =>
         [.. _witnessed.Select(witnessed => witnessed.Head.Position).Where(position => position != default && position < head.Position)];
 
     /// <summary>Whether admins have accepted the store at this head in place of a witnessed one.</summary>
-    public bool IsAccepted(VerifiedHead head) => _witnessed.Any(witnessed => accepted?.CoversRollback(Acceptance.Of(witnessed.Head, head.Id)) == true);
+    public bool IsAccepted(VerifiedHead head) =>
+        accepted is not null && _witnessed.Any(witnessed => accepted.CoversRollback(Acceptance.Of(witnessed.Head, head.Id)));
 
     /// <param name="historyHashes">The head hashes that were read from the store's history, by position.</param>
     /// <exception cref="RollbackException">The store lacks a head, and admins have not accepted that.</exception>

@@ -13,7 +13,7 @@ internal sealed class PendingChange<T>(Func<ISealedView, Proposal<T>> change, Ca
 
     public override bool Withdraw()
     {
-        // The token is read only once. Returning true without an answer would make the caller wait forever.
+        // Check the token only once, so that a result of true always comes with an answer for the waiting caller.
         if (!cancel.IsCancellationRequested)
         {
             return false;

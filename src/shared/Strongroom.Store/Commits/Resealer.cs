@@ -47,14 +47,15 @@ public sealed class Resealer
                 {
                     _state.MinSequence = Math.Max(_state.MinSequence, view.Position.Sequence + 1);
                 }
-                return Proposal.Refuse(true); // No record changes, but a raised MinSequence forces a new head.
+                // "Refuse" only means that no record changes. A raised MinSequence still forces a new head.
+                return Proposal.Refuse(true);
             },
             cancel
         );
 
     /// <summary>Re-encrypts the next batch in one commit. Only one call may run at a time.</summary>
-    /// <param name="rewrite">Returns the new content of a record with separately encrypted parts. By default the content stays the same.</param>
-    /// <returns>Whether the pass continues. If records are <see cref="RemainingRecords"/> after its end, the next call starts another pass.</returns>
+    /// <param name="rewrite">Re-encrypts any parts that are encrypted inside a record. Null keeps the content.</param>
+    /// <returns>False at the end of a pass over the store. The next call starts a new pass if old records remain.</returns>
     /// <exception cref="StoreException">See <see cref="Committer.CommitAsync"/>.</exception>
     public async Task<bool> ResealBatchAsync(CancellationToken cancel, Func<RecordChange, ReadOnlyMemory<byte>>? rewrite = null)
     {
@@ -90,7 +91,8 @@ public sealed class Resealer
         while (batch.Count < MaxRecords && _page.TryPeek(out var stored) && HasRoomFor(stored.Value.Length))
         {
             _page.Dequeue();
-            if (stored.Path != Head.Path && TryOpen(stored) is (RecordChange record, ContentSum tag) && record.Epoch < _vault.CurrentEpoch)
+            var opened = stored.Path == Head.Path ? null : TryOpen(stored);
+            if (opened is (RecordChange record, ContentSum tag) && record.Epoch < _vault.CurrentEpoch)
             {
                 batch.Add((Change.Put(stored.Path, rewrite(record)), tag));
                 bytes += stored.Value.Length;
@@ -99,7 +101,8 @@ public sealed class Resealer
         return batch;
     }
 
-    // Returns null if the record is damaged (it still counts in RemainingRecords), or is of an epoch that has just begun.
+    // Returns null if the record is damaged, or its epoch is so new that this HSM lacks the key.
+    // A damaged record still counts in RemainingRecords.
     private (RecordChange Record, ContentSum Tag)? TryOpen(StoredRecord stored)
     {
         try

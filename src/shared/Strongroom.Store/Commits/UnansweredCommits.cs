@@ -26,14 +26,14 @@ internal sealed class UnansweredCommits
     {
         if (status == CommitStatus.Committed || _hasFollowerSeenSent)
         {
-            _commits.Clear(); // Earlier attempts compared a head that is now overwritten, so they can't succeed any more.
+            _commits.Clear(); // Earlier attempts can't succeed any more, because they require the old head.
             return true;
         }
 
         if (status == CommitStatus.Unknown)
         {
             _commits[_sent!.Value] = members;
-            if (_hasScannedSinceSent) // A full scan may have passed the commit, so its id may never be seen.
+            if (_hasScannedSinceSent) // A full scan skips single commits, so this one may never be seen.
             {
                 GiveUp(position);
             }

@@ -9,12 +9,12 @@ internal sealed record VerifiedHead(Head Head, HeadHash Hash, Revision Modified)
 
     public HeadId Id => new(Position, Hash, Head.Lineage.Term);
 
-    /// <summary>Whether this head proves that another one is not in its history. False if the terms don't reach back far enough to tell.</summary>
+    /// <summary>Whether the other head is certainly not in this head's history. False if that can't be told.</summary>
     public bool Excludes(HeadId other)
     {
         if (other.Position >= Position)
         {
-            return (other.Position, other.Hash) != (Position, Hash);
+            return other.Position != Position || other.Hash != Hash;
         }
 
         var term = Head.Lineage.TermAt(other.Position.Sequence);
@@ -22,7 +22,7 @@ internal sealed record VerifiedHead(Head Head, HeadHash Hash, Revision Modified)
         return areTermsKnown && (term != other.Term || other.Position.Sequence > Position.Sequence);
     }
 
-    /// <summary>Whether a head may be abandoned. Without terms, that is any head from before an acceptance.</summary>
+    /// <summary>Whether this history may lack a head. If terms are unknown, any head before an acceptance counts.</summary>
     public bool MayHaveAbandoned(HeadId other)
     {
         var areTermsKnown = other.Term != 0 && Head.Lineage.TermAt(other.Position.Sequence) != 0;
@@ -30,7 +30,7 @@ internal sealed record VerifiedHead(Head Head, HeadHash Hash, Revision Modified)
         return Excludes(other) || (!areTermsKnown && predatesAcceptance);
     }
 
-    /// <summary>Whether this history lacks a head, and admins have not given that head up. This is the only definition of a fork.</summary>
+    /// <summary>Defines a fork: this history lacks the witnessed head, and admins have not accepted its loss.</summary>
     /// <param name="keptHash">The hash that this history has at the head's position; null if that commit is no longer kept.</param>
     public bool Lacks(WitnessedHead witnessed, HeadHash? keptHash)
     {

@@ -84,7 +84,8 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
         }
         else
         {
-            check.ThrowIfRolledBack(scan.Head, await HeadChain.ReadAsync(store, vault, check.PositionsBefore(scan.Head), scan, cancel));
+            var earlierHeads = await HeadChain.ReadAsync(store, vault, check.PositionsBefore(scan.Head), scan, cancel);
+            check.ThrowIfRolledBack(scan.Head, earlierHeads);
         }
         var neededAcceptance = IsAccepting ? accepted! : Acceptance.Of(anchorHead, scan.Head.Id);
         if (scan.Damaged.Length > 0 && scan.Damaged != accepted?.Damaged)
@@ -99,8 +100,8 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
         _watch = store.Watch(prefix: "", scan.At);
     }
 
-    /// <summary>Records the current head in the anchor, unless an acceptance is pending. In that case,
-    /// the store may have been opened only to check the admins' passwords.</summary>
+    /// <summary>Records the current head in the anchor. Does nothing while an acceptance is pending, because the store
+    /// may be open only to check the admins' passwords.</summary>
     public void AdvanceAnchor()
     {
         if (!IsAccepting)
@@ -152,7 +153,7 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
         }
     }
 
-    /// <summary>Applies a commit of this HSM, unless the follower has. It must be durable and recorded in the anchor.</summary>
+    /// <summary>Applies this HSM's own commit, which must already be durable and in the anchor.</summary>
     /// <param name="revision">Null if only the follower has seen that the commit has succeeded.</param>
     public void ApplyOwn(SealedBatch batch, Revision? revision)
     {
@@ -160,7 +161,7 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
         IsAccepting = false;
         if (revision is not { } committedAt || Current.Position >= batch.Head.Position)
         {
-            return;
+            return; // The follower has already applied the commit.
         }
 
         foreach (var record in batch.Records)

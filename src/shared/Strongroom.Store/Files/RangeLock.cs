@@ -23,7 +23,7 @@ internal static unsafe partial class RangeLock
     /// <summary>Blocks until the lock is acquired.</summary>
     public static void Take(SafeFileHandle file, long offset)
     {
-        while (!TrySetLock(file, OfdSetLockWait, WriteLock, offset)) { }
+        while (!TrySetLock(file, OfdSetLockWait, WriteLock, offset)) { } // repeats if a signal interrupts the wait
     }
 
     /// <summary>Acquires a shared lock. If this file has an exclusive lock, it becomes a shared one.</summary>

@@ -13,6 +13,7 @@ public sealed record Head(HeadPosition Position, HeadHash Previous, CommitId Com
     public const string Path = "head";
 
     private const ulong Format = 1;
+    private const int FieldCount = 7;
 
     public Lineage Lineage { get; init; } = Lineage.Empty;
 
@@ -22,7 +23,7 @@ public sealed record Head(HeadPosition Position, HeadHash Previous, CommitId Com
         try
         {
             var reader = new CborReader(content, CborConformanceMode.Canonical);
-            if (reader.ReadStartArray() != 7 || reader.ReadUInt64() != Format)
+            if (reader.ReadStartArray() != FieldCount || reader.ReadUInt64() != Format)
             {
                 throw new FormatException("the head has a format that this program does not know");
             }
@@ -45,18 +46,18 @@ public sealed record Head(HeadPosition Position, HeadHash Previous, CommitId Com
 
     public byte[] Encode()
     {
-        Span<byte> bytes = stackalloc byte[32];
+        Span<byte> scratch = stackalloc byte[32];
         var cbor = new CborWriter(CborConformanceMode.Canonical);
-        cbor.WriteStartArray(7);
+        cbor.WriteStartArray(FieldCount);
         cbor.WriteUInt64(Format);
         cbor.WriteUInt64(Position.Epoch);
         cbor.WriteUInt64(Position.Sequence);
-        Previous.Write(bytes);
-        cbor.WriteByteString(bytes);
-        Commit.Write(bytes);
-        cbor.WriteByteString(bytes[..CommitId.Length]);
-        Sum.Write(bytes);
-        cbor.WriteByteString(bytes);
+        Previous.Write(scratch);
+        cbor.WriteByteString(scratch);
+        Commit.Write(scratch);
+        cbor.WriteByteString(scratch[..CommitId.Length]);
+        Sum.Write(scratch);
+        cbor.WriteByteString(scratch);
         cbor.WriteUInt64(Records);
         cbor.WriteEndArray();
         return [.. cbor.Encode(), .. Lineage.Bytes];

@@ -69,7 +69,7 @@ public sealed class Lineage
         return 0;
     }
 
-    /// <summary>Whether a position is from before the admins' last acceptance, which then overrules it.</summary>
+    /// <summary>Whether the admins' last acceptance came after this position. Losing such a head is not a fork.</summary>
     public bool Overrules(HeadPosition position) => position.Epoch < LastAcceptance.Epoch || position.Sequence < LastAcceptance.Sequence;
 
     /// <summary>Returns the lineage of a commit that begins a term.</summary>
@@ -77,7 +77,7 @@ public sealed class Lineage
     /// <param name="accepted">The commit's own position if it completes an acceptance; otherwise null.</param>
     public Lineage BeginTerm(HeadPosition previous, CommitId commit, HeadPosition? accepted)
     {
-        // Earlier releases don't record acceptances, so one may have begun the present epoch.
+        // Earlier releases wrote no lineage. Assume then that an acceptance began the present epoch.
         var lastAccepted = this == Empty ? new HeadPosition(previous.Epoch, 0) : LastAcceptance;
         var (epoch, sequence) = accepted ?? lastAccepted;
         var keptTerms = _bytes.Length == MaxLength ? Terms[TermLength..] : Terms; // drops the oldest term

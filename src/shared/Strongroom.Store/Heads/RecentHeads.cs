@@ -24,7 +24,7 @@ internal sealed class RecentHeads
         lock (_lock)
         {
             var (storedPosition, hash) = _heads[position.Sequence % Capacity];
-            return storedPosition == position && position != default ? hash : null;
+            return storedPosition == position && position != default ? hash : null; // Unused slots contain the default.
         }
     }
 }

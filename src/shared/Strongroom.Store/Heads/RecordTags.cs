@@ -17,14 +17,15 @@ internal sealed class RecordTags(ClusterKeys keys) : IDisposable
 
     public ContentSum Compute(string path, ulong version, ulong epoch, ReadOnlySpan<byte> sealedBytes, ReusedContexts? contexts = null)
     {
-        Span<byte> header = stackalloc byte[2 + StoreLimits.PathLength + 8];
-        var pathLength = Encoding.ASCII.GetBytes(path, header[2..]);
+        Span<byte> header = stackalloc byte[sizeof(ushort) + StoreLimits.PathLength + sizeof(ulong)];
+        var pathLength = Encoding.ASCII.GetBytes(path, header[sizeof(ushort)..]);
         BinaryPrimitives.WriteUInt16BigEndian(header, (ushort)pathLength);
-        BinaryPrimitives.WriteUInt64BigEndian(header[(2 + pathLength)..], version);
+        var pathEnd = sizeof(ushort) + pathLength;
+        BinaryPrimitives.WriteUInt64BigEndian(header[pathEnd..], version);
         Span<byte> tag = stackalloc byte[HmacSha256.Size];
         using var ownContexts = contexts is null ? new ReusedContexts() : null;
         var mac = (contexts ?? ownContexts!).StartHmac(GetOrDeriveKey(epoch).Span);
-        mac.Update(header[..(2 + pathLength + 8)]);
+        mac.Update(header[..(pathEnd + sizeof(ulong))]);
         mac.Update(sealedBytes);
         mac.Finish(tag);
         return ContentSum.Read(tag);

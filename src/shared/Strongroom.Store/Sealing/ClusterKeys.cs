@@ -67,7 +67,8 @@ public sealed class ClusterKeys(StoreClusterId cluster) : IDisposable
         Dropped?.Invoke();
     }
 
-    /// <summary>Returns the keys from an epoch on, oldest first, each after its number (8 bytes, big-endian). The caller must dispose them.</summary>
+    /// <summary>Exports the keys of this and all later epochs, oldest first. The caller must dispose the result.</summary>
+    /// <returns>For each epoch, its number (8 bytes, big-endian) and then its key.</returns>
     public SecretBuffer Export(ulong from)
     {
         using var held = _dropLock.EnterScope();
@@ -100,9 +101,10 @@ public sealed class ClusterKeys(StoreClusterId cluster) : IDisposable
         }
         Span<byte> salt = stackalloc byte[64];
         salt = salt[..Encoding.UTF8.GetBytes(Cluster.Value, salt)];
-        Span<byte> info = stackalloc byte[128]; // prefix (14 bytes), purpose, 0, epoch (8 bytes), writer
-        "strongroom v1\0"u8.CopyTo(info);
-        var length = 14 + Encoding.ASCII.GetBytes(purpose, info[14..64]);
+        Span<byte> info = stackalloc byte[128]; // prefix, purpose, 0, epoch (8 bytes), writer
+        var prefix = "strongroom v1\0"u8;
+        prefix.CopyTo(info);
+        var length = prefix.Length + Encoding.ASCII.GetBytes(purpose, info[prefix.Length..64]);
         info[length++] = 0;
         BinaryPrimitives.WriteUInt64BigEndian(info[length..], epoch);
         writer.Write(info[(length + 8)..]);

@@ -27,8 +27,13 @@ internal sealed class ReusedContexts : IDisposable
 
     public MacStream StartHmac(ReadOnlySpan<byte> key)
     {
-        _hmac?.Restart(key);
-        return _hmac ??= MacStream.Hmac(DigestAlgorithm.Sha256, key);
+        if (_hmac is null)
+        {
+            return _hmac = MacStream.Hmac(DigestAlgorithm.Sha256, key);
+        }
+
+        _hmac.Restart(key);
+        return _hmac;
     }
 
     /// <summary>Decrypts a record. If it is not authentic, the content is cleared.</summary>

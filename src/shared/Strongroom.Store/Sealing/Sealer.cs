@@ -179,7 +179,7 @@ public sealed class Sealer : IDisposable
         return writing;
     }
 
-    // If the cache is full, the subkey is also returned in transient, and the caller must dispose it.
+    // Normally the cache owns the subkey. If the cache is full, sets `transient` to it, and the caller must dispose it.
     private SecretBuffer GetOrDeriveSubkey(ulong epoch, WriterId writer, out SecretBuffer? transient)
     {
         transient = null;

@@ -47,7 +47,7 @@ internal static class SqliteDatabase
     /// <exception cref="IOException">Something exists at this path already.</exception>
     public static void Create(string path)
     {
-        // The file gets its name when it is complete, so that a crash leaves no store that can't be opened.
+        // Build the database under a temporary name, so that a crash can't leave an incomplete store.
         var draft = $"{path}.{Guid.NewGuid():N}.new";
         try
         {
@@ -78,7 +78,7 @@ internal static class SqliteDatabase
         DiskSync.DirectoryOf(path);
     }
 
-    /// <summary>Opens a connection, which <see cref="PrepareWriter"/> or <see cref="PrepareReader"/> must then configure. These can fail on a full disk.</summary>
+    /// <summary>Opens a connection. Next call <see cref="PrepareWriter"/> or <see cref="PrepareReader"/>, which can fail on a full disk.</summary>
     public static SqliteConnection Connect(string path)
     {
         var connection = new SqliteConnection(
@@ -101,7 +101,8 @@ internal static class SqliteDatabase
             "PRAGMA synchronous=FULL; PRAGMA temp_store=MEMORY; PRAGMA cache_size=-16384; PRAGMA trusted_schema=OFF; PRAGMA cell_size_check=ON;"
         );
         VerifyFormat(connection, path);
-        Execute(connection, $"PRAGMA wal_autocheckpoint={WalBytes / QueryNumber(connection, "PRAGMA page_size")}");
+        var walPages = WalBytes / QueryNumber(connection, "PRAGMA page_size");
+        Execute(connection, $"PRAGMA wal_autocheckpoint={walPages}");
         if (options.MaxPages is { } pages)
         {
             Execute(connection, $"PRAGMA max_page_count={pages}");

@@ -62,7 +62,7 @@ internal sealed class SqlitePoller(Action checkFiles, WriteLockFile lockFile, Sq
     {
         using var timer = new PeriodicTimer(options.PollInterval, options.Clock);
 
-        // A cancelled wait would build a stack trace, and the first one of a process costs 20 ms.
+        // Stop by disposing the timer. A cancellation would throw, and a process's first stack trace costs 20 ms.
         using var stopping = _stop.Token.Register(timer.Dispose);
         try
         {
@@ -73,7 +73,7 @@ internal sealed class SqlitePoller(Action checkFiles, WriteLockFile lockFile, Sq
         }
         catch (Exception failure)
         {
-            // Only closing the store awaits the loop, so callers that wait for commits must get the cause here.
+            // Nobody awaits this task until the store closes. So pass the error to the callers that wait for commits.
             _fault = failure as StoreException ?? new StoreException($"looking for other HSMs' commits failed: {failure.Message}", failure);
             _nextCommit.TrySetResult();
         }

@@ -29,7 +29,8 @@ internal sealed class SqliteReader(SqliteConnection connection, SqliteFiles file
             }
             var page = ReadCurrent(request, out var more);
             var next = more ? page[^1].Path : null;
-            return new ReadPage(at < revision ? RollBackTo(page, at, request, next) : page, at, next, compacted);
+            var records = at < revision ? RollBackTo(page, at, request, lastPath: next) : page;
+            return new ReadPage(records, at, next, compacted);
         });
 
     public WatchResult ReadChangesAfter(string prefix, Revision after) =>
@@ -49,7 +50,7 @@ internal sealed class SqliteReader(SqliteConnection connection, SqliteFiles file
                 return new WatchResult(Changes: null, after);
             }
             using var command = CreateCommand(
-                "SELECT place >> 8, path, value FROM changes WHERE place >= $first ORDER BY place",
+                "SELECT place >> 8, path, value FROM changes WHERE place >= $first ORDER BY place", // >> 8: the revision
                 SqliteWriter.FirstChangeKey(new(after.Value + 1))
             );
             using var reader = command.ExecuteReader();
@@ -104,8 +105,8 @@ internal sealed class SqliteReader(SqliteConnection connection, SqliteFiles file
         return page;
     }
 
-    // Restores the state at an older revision. If a record of the page changed after that revision, its first later change contains the old
-    // value. With min(place), SQLite takes the other columns from the row of the minimum (sqlite.org/lang_select.html 2.4).
+    // Returns the page as it was at the revision `at`. A record's first change after `at` contains its old value.
+    // min(place) selects that change: SQLite takes the other columns from its row (sqlite.org/lang_select.html 2.4).
     private List<StoredRecord> RollBackTo(List<StoredRecord> page, Revision at, ReadRequest request, string? lastPath)
     {
         using var command = CreateCommand(

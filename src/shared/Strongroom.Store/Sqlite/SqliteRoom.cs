@@ -41,13 +41,14 @@ internal sealed unsafe partial class SqliteRoom(SqliteConnection connection, Sql
         }
     }
 
-    /// <summary>Reserves all pages in the database's file, so that the WAL can be copied there on a full disk.
+    /// <summary>Grows the database file to hold all pages, so that a checkpoint works even on a full disk.
     /// Call it in a transaction, after the last write.</summary>
     /// <param name="grows">Whether records were added or have grown. That needs spare pages and free space.</param>
     /// <exception cref="StoreFullException">There is not enough space.</exception>
     public void ReserveForCommit(bool grows)
     {
-        var bytes = (SqliteDatabase.QueryNumber(connection, "PRAGMA page_count") + (grows ? SparePages : 0)) * _pageSize;
+        var pages = SqliteDatabase.QueryNumber(connection, "PRAGMA page_count") + (grows ? SparePages : 0);
+        var bytes = pages * _pageSize;
         if ((grows && IsFull()) || CallFileControl(SizeHint, &bytes) != 0)
         {
             throw new StoreFullException(files.Database, inner: null);

@@ -94,8 +94,8 @@ public sealed class SqliteStore : IStore
         }
     }
 
-    // Rewrites a WAL that a killed process left. If an fsync had failed before, the kernel shows commits that are not on the disk. SQLite would consider them
-    // durable and append new commits. After a power loss, the WAL would then end before the missing part, and the new commits would be lost.
+    // Rewrites a WAL that a killed process left. After a failed fsync, some of its commits may be only in the page cache.
+    // SQLite would append new commits behind them. A power loss would then leave a gap, and lose all commits after it.
     private static void WriteWalAgain(string wal)
     {
         try
@@ -108,7 +108,7 @@ public sealed class SqliteStore : IStore
         }
         catch (IOException)
         {
-            // The disk is full, and its file system writes changes to a new place. The HSM starts anyway.
+            // On a full disk, a copy-on-write file system can't even overwrite a file. The HSM starts anyway.
         }
     }
 

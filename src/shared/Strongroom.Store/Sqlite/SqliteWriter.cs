@@ -51,7 +51,7 @@ internal sealed class SqliteWriter : IDisposable
 
     public WalIndex Index { get; }
 
-    /// <summary>Commits and fsyncs. If the disk is full, a transaction that makes no record longer uses the reserved space.</summary>
+    /// <summary>Commits and fsyncs. On a full disk, uses the reserved space unless a record would grow.</summary>
     /// <exception cref="StoreFullException">The disk is full. Nothing was written.</exception>
     public CommitOutcome Commit(StoreTransaction transaction)
     {
@@ -86,10 +86,8 @@ internal sealed class SqliteWriter : IDisposable
 
     public void Dispose()
     {
-        foreach (
-            var command in (SqliteCommand[])
-                [_begin, _commit, _rollback, _readState, _writeState, _find, _put, _delete, _addChange, _sumChangeBytes, _deleteChanges]
-        )
+        SqliteCommand[] commands = [_begin, _commit, _rollback, _readState, _writeState, _find, _put, _delete, _addChange, _sumChangeBytes, _deleteChanges];
+        foreach (var command in commands)
         {
             command.Dispose();
         }
@@ -99,7 +97,8 @@ internal sealed class SqliteWriter : IDisposable
     /// <summary>Returns the key of a commit's first change in the history. A commit has fewer than 256 changes.</summary>
     internal static long FirstChangeKey(Revision revision) => revision.Value << 8;
 
-    // Checks the compares, then writes records and history. `grows` says if a record is new or clearly longer.
+    // Writes the records and their history, unless a compared record has changed.
+    // Sets `grows` if a record is new, or becomes longer by more than RecordSlack.
     private CommitOutcome Write(StoreTransaction transaction, out bool grows)
     {
         var oldRecords = new Dictionary<string, (Revision Revision, byte[]? Value)>(transaction.Operations.Count, StringComparer.Ordinal);
@@ -119,7 +118,7 @@ internal sealed class SqliteWriter : IDisposable
                 before = Find(operation.Path);
                 oldRecords[operation.Path] = before;
             }
-            grows |= operation.Value is { } value && (before.Value is null || value.Length > before.Value.Length + RecordSlack);
+            grows |= operation.Value is { } after && (before.Value is null || after.Length > before.Value.Length + RecordSlack);
         }
         var state = ReadState();
         var revision = new Revision(state.Revision.Value + 1);
@@ -171,7 +170,8 @@ internal sealed class SqliteWriter : IDisposable
         var state = ReadState();
         while (state.KeptCommits > 1 && _room.FreePages < SqliteRoom.SparePages)
         {
-            DeleteHistory(ref state, upTo: new(state.Compacted.Value + Math.Min(state.KeptCommits - 1, 16)));
+            var commitsToDelete = Math.Min(state.KeptCommits - 1, 16);
+            DeleteHistory(ref state, upTo: new Revision(state.Compacted.Value + commitsToDelete));
         }
         WriteState(state);
     }
@@ -207,7 +207,8 @@ internal sealed class SqliteWriter : IDisposable
     // Many errors have already ended the transaction (sqlite.org/lang_transaction.html 3.1). Then a rollback would fail.
     private void RollBack()
     {
-        if (SQLitePCL.raw.sqlite3_get_autocommit(_connection.Handle) == 0)
+        var isInTransaction = SQLitePCL.raw.sqlite3_get_autocommit(_connection.Handle) == 0;
+        if (isInTransaction)
         {
             _rollback.ExecuteNonQuery();
         }
@@ -248,7 +249,7 @@ internal sealed class SqliteWriter : IDisposable
     {
         using var reader = _readState.ExecuteReader();
         return reader.Read()
-            ? new State(Revision: new(reader.GetInt64(0)), Compacted: new(reader.GetInt64(1)), reader.GetInt64(2))
+            ? new State(Revision: new(reader.GetInt64(0)), Compacted: new(reader.GetInt64(1)), HistoryBytes: reader.GetInt64(2))
             : throw new StoreDamagedException(_files.Database, "the row with the store's revision is missing");
     }
 

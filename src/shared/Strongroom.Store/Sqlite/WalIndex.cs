@@ -29,7 +29,8 @@ internal sealed unsafe partial class WalIndex
         {
             throw new StoreException("SQLite does not return its file (sqlite3_file_control)");
         }
-        _mapRegion = (delegate* unmanaged<nint, int, int, int, byte**, int>)(*(nint**)_file)[ShmMap];
+        var ioMethods = *(nint**)_file; // A sqlite3_file begins with a pointer to its table of functions.
+        _mapRegion = (delegate* unmanaged<nint, int, int, int, byte**, int>)ioMethods[ShmMap];
     }
 
     /// <summary>Returns the CRC-32C of the index without the marks of readers. Call it under the write lock.</summary>

@@ -48,7 +48,7 @@ internal sealed class WriteLockFile : IDisposable
         var length = RandomAccess.GetLength(_file);
         if (length < TurnHolder.Offset + TurnHolder.Length)
         {
-            // Reserves space for both notes, in case the disk becomes full later.
+            // Reserves space for the files' states and the lock's holder, in case the disk becomes full later.
             RandomAccess.Write(_file, new byte[TurnHolder.Offset + TurnHolder.Length - length], length);
         }
     }
@@ -112,8 +112,8 @@ internal sealed class WriteLockFile : IDisposable
     }
 
     /// <summary>Registers this process as one that has the database open. Call it under the write lock.</summary>
-    /// <returns>True if no other process has the database open. Then the note is not compared, because a power loss may have changed the
-    /// times of the files.</returns>
+    /// <returns>True if no other process has the database open. The caller then skips
+    /// <see cref="CheckFilesUnchanged"/>, because a power loss may have changed the files' times.</returns>
     public bool RegisterProcess()
     {
         var alone = RangeLock.TryTake(_file, PresenceByte);
@@ -152,7 +152,7 @@ internal sealed class WriteLockFile : IDisposable
         }
     }
 
-    /// <summary>Includes the WAL's index in the note from now on. Call it under the write lock.</summary>
+    /// <summary>Adds the WAL index's checksum to the file states that are saved. Call it under the write lock.</summary>
     /// <param name="index">Pass null before closing the connection, to leave the index out again.</param>
     public void TrackWalIndex(WalIndex? index) => _index = index;
 
@@ -240,8 +240,8 @@ internal sealed class WriteLockFile : IDisposable
     }
 
     // Waits on a separate thread, because the kernel's wait can't be cancelled. If the caller gives up, the lock is
-    // released as soon as that thread gets it. Locks belong to an open file, so each wait opens the file again.
-    // Then an abandoned wait can't release a lock that this process gets later.
+    // released as soon as that thread gets it.
+    // Each wait uses its own handle, so that an abandoned wait can't release a lock that this process takes later.
     private async Task<SafeFileHandle> WaitInKernelAsync(CancellationToken cancel)
     {
         var file = File.OpenHandle($"/proc/self/fd/{_file.DangerousGetHandle()}", FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
