@@ -40,8 +40,8 @@ public sealed class ClusterControl(Layout layout)
 
     public HsmRecord[] Hsms(DeployedCluster cluster) => [.. DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == cluster.Cluster)];
 
-    /// <summary>The root of trust that a cluster's new HSM gets by default: a file only if all HSMs use one.</summary>
-    /// <remarks>A key in a file next to the data would open what the other HSMs protect.</remarks>
+    /// <summary>Returns the default root of trust for a new HSM: the first one in the cluster that is not a file.</summary>
+    /// <remarks>A file is used only if all HSMs use one. Otherwise it would undo the other HSMs' protection.</remarks>
     /// <returns>One of <see cref="RootsOfTrust.All"/>.</returns>
     public string RootOfTrust(DeployedCluster cluster) =>
         Hsms(cluster).Select(hsm => hsm.RootOfTrust).FirstOrDefault(root => root != RootsOfTrust.InFile) ?? RootsOfTrust.InFile;
@@ -62,14 +62,14 @@ public sealed class ClusterControl(Layout layout)
     public DeployedCluster Adopt(string id, string mode, TimeProvider time) =>
         DeploymentFile.Read(layout).Clusters.FirstOrDefault(cluster => cluster.Cluster == id) ?? new DeployedCluster(id, mode, time.GetUtcNow());
 
-    /// <summary>Sends the admins' decision about a store to an HSM that does not serve this store.</summary>
+    /// <summary>Tells an HSM that refuses its store that the admins have decided to use this store anyway.</summary>
     public async Task<AcceptStoreReply> AcceptStoreAsync(HsmRecord hsm, WireAdminWord[] credentials, CancellationToken cancel, bool waivesFipsProvider = false)
     {
         await using var control = CreateControlClient(hsm);
         return await (waivesFipsProvider ? control.AcceptStoreAndWaiveAsync(credentials, cancel) : control.AcceptStoreAsync(credentials, cancel));
     }
 
-    /// <summary>Sends the admins' approval of a repair of the cluster's KMS to any HSM that serves. Returns what proves the approval to the KMS.</summary>
+    /// <summary>Has a serving HSM check the admins' approval of a KMS repair. Returns the proof for the KMS.</summary>
     public async Task<ReadOnlyMemory<byte>> ApproveRepairAsync(DeployedCluster cluster, string statement, WireAdminWord[] credentials, CancellationToken cancel)
     {
         await using var control = CreateControlClient(await ServingHsmAsync(cluster, except: null, cancel));
@@ -143,7 +143,9 @@ public sealed class ClusterControl(Layout layout)
 
         if (states.Any(state => state is HsmState.Active) && new ClusterStore(layout, cluster).IsEtcd)
         {
-            hsms.AddRange(await new RemoteHsms(await ClientOptionsAsync(cluster, cancel)).DescribeAsync(hsms.Select(hsm => hsm.Hsm).ToHashSet(), cancel));
+            var remote = new RemoteHsms(await ClientOptionsAsync(cluster, cancel));
+            var localIds = hsms.Select(hsm => hsm.Hsm).ToHashSet();
+            hsms.AddRange(await remote.DescribeAsync(localIds, cancel));
         }
 
         return new ClusterDescription(cluster.Cluster, ToApiState(states), cluster.Mode, cluster.Created, [.. hsms]) { IsCutOff = IsCutOff(cluster, states) };
@@ -167,15 +169,16 @@ public sealed class ClusterControl(Layout layout)
     /// <summary>Stores the customer's CA for the deployment's own clients.</summary>
     public void SaveTrustAnchor(DeployedCluster cluster, string trustAnchor) => new ClusterFolder(layout, cluster.Id).WriteTrustAnchor(trustAnchor);
 
-    /// <summary>Returns an HSM of the cluster that serves applications. If none serves, returns the first HSM, whose own answer says why.</summary>
+    /// <summary>Returns one of the cluster's HSMs that is active or initialized.</summary>
+    /// <remarks>If there is none, returns the first HSM, so that the caller's request fails with that HSM's error.</remarks>
     public async Task<HsmRecord> ServingHsmAsync(DeployedCluster cluster, string? except, CancellationToken cancel)
     {
         HsmRecord[] hsms = [.. Hsms(cluster).Where(hsm => hsm.Hsm != except)];
 
-        // The first round does not wait for busy HSMs. If Liveness is set, a second round does.
+        // Only a ClusterControl with Liveness waits for busy HSMs. So first ask with one that has none.
         ClusterControl[] rounds = Liveness is null ? [this] : [new ClusterControl(layout), this];
-        var hasChoice = hsms.Length > 1;
-        foreach (var round in hasChoice ? rounds : [])
+        var hasSeveralHsms = hsms.Length > 1;
+        foreach (var round in hasSeveralHsms ? rounds : [])
         {
             var hsmByQuery = round.BeginStateQueries(hsms, cancel).ToDictionary(query => query.Asked, query => query.Hsm);
 
@@ -234,19 +237,21 @@ public sealed class ClusterControl(Layout layout)
     {
         var (certificates, endPoints) = await DiscoverAsync(cluster, cancel);
         var folder = new ClusterFolder(layout, cluster.Id);
-        var hasAnchorFile = folder.HasTrustAnchor; // not if the cluster's initialization was interrupted
+        var hasAnchorFile = folder.HasTrustAnchor; // false after an interrupted initialization
+        var reportsAnchor = certificates.TrustAnchor.Length > 0;
         var hasCertificate = certificates.ClusterCertificate.Length > 0;
         if (!hasCertificate && hasAnchorFile)
         {
             throw new RefusalException($"This machine's HSMs don't serve {cluster.Cluster}. `strongroom status` says why.", Problem.Unavailable);
         }
 
-        if (!hasCertificate || (certificates.TrustAnchor.Length == 0 && !hasAnchorFile))
+        var knowsAnchor = reportsAnchor || hasAnchorFile;
+        if (!hasCertificate || !knowsAnchor)
         {
             throw new RefusalException($"{cluster.Cluster} is not initialised yet: it has no certificate of yours.", Problem.NotInitialized, cluster.Cluster);
         }
 
-        if (certificates.TrustAnchor.Length > 0 && (!hasAnchorFile || folder.ReadTrustAnchor() != certificates.TrustAnchor))
+        if (reportsAnchor && (!hasAnchorFile || folder.ReadTrustAnchor() != certificates.TrustAnchor))
         {
             SaveTrustAnchor(cluster, certificates.TrustAnchor);
         }
@@ -259,8 +264,8 @@ public sealed class ClusterControl(Layout layout)
     public async Task<GetCertificatesReply> FindCertificatesAsync(DeployedCluster cluster, CancellationToken cancel) =>
         (await DiscoverAsync(cluster, cancel)).Certificates;
 
-    // Asks the local HSMs for the certificates. If they are late or fail, returns the certificates and the remote
-    // HSMs' addresses that they have stored in files.
+    // Returns the cluster's certificates and the addresses of its HSMs. Normally, the local HSMs are asked.
+    // If they are slow or fail, their files provide the certificates and the addresses of the remote HSMs.
     private async Task<(GetCertificatesReply Certificates, IPEndPoint[] Hsms)> DiscoverAsync(DeployedCluster cluster, CancellationToken cancel)
     {
         var localHsms = Hsms(cluster);
@@ -278,7 +283,7 @@ public sealed class ClusterControl(Layout layout)
 
             return (await localAnswer, localEndPoints);
         }
-        catch (Exception failure) when (failure is HsmRefusedException or HsmUnreachableException && KnownCluster.Find(layout, localHsms) is { } stored)
+        catch (Exception failure) when ((failure is HsmRefusedException or HsmUnreachableException) && KnownCluster.Find(layout, localHsms) is { } stored)
         {
             return (stored.Certificates, [.. stored.EndPoints]);
         }

@@ -42,6 +42,9 @@ internal sealed class KnownCluster(GetCertificatesReply certificates, HsmPlace[]
     public static HsmPlace[] FindRemoteHsms(Layout layout, IReadOnlyCollection<HsmRecord> localHsms) =>
         localHsms.Select(hsm => ReadRemoteHsms(layout.Hsm(hsm.Id), localHsms)).FirstOrDefault(places => places.Length > 0) ?? [];
 
-    private static HsmPlace[] ReadRemoteHsms(string stateDirectory, IReadOnlyCollection<HsmRecord> localHsms) =>
-        [.. HsmPlace.Read(stateDirectory).Where(place => localHsms.All(hsm => hsm.Hsm != place.Hsm))];
+    private static HsmPlace[] ReadRemoteHsms(string stateDirectory, IReadOnlyCollection<HsmRecord> localHsms)
+    {
+        var localIds = localHsms.Select(hsm => hsm.Hsm).ToHashSet();
+        return [.. HsmPlace.Read(stateDirectory).Where(place => !localIds.Contains(place.Hsm))];
+    }
 }

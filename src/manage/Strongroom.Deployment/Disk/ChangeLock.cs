@@ -24,7 +24,7 @@ public static class ChangeLock
             }
 
             waits?.Invoke();
-            waits = null;
+            waits = null; // report only the first wait
             if (poll.IsOver)
             {
                 throw new RefusalException(

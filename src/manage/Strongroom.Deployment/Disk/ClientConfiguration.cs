@@ -50,18 +50,13 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
     public void Write(Layout layout) =>
         ApplicationFile.Write(layout, PathIn(layout), JsonSerializer.Serialize(this, DeploymentJson.Default.ClientConfiguration) + "\n", PrivateFile.Everyone);
 
-    /// <summary>Updates this cluster's keys, IP addresses and client certificate, or else writes the file.</summary>
+    /// <summary>Updates this cluster's keys, IP addresses and client certificate in the configuration file.</summary>
+    /// <remarks>If the file has no entry for the cluster, the whole file is replaced.</remarks>
     internal void MergeInto(Layout layout, bool keepsHostNames)
     {
         var cluster = Clusters[0];
 
-        // If the file names the same CA below another folder, DIR has moved. Its paths are corrected first.
-        var caPathSuffix = "/" + Path.GetRelativePath(layout.Root, cluster.CaFile);
-        var configuredCa = FindEntry(layout, cluster.ClusterId)?["ca_file"]?.ToString();
-        if (configuredCa is not null && configuredCa != cluster.CaFile && configuredCa.EndsWith(caPathSuffix, StringComparison.Ordinal))
-        {
-            new FolderMove(layout).CorrectJsonPaths(PathIn(layout), formerRoot: configuredCa[..^caPathSuffix.Length]);
-        }
+        CorrectPathsIfMoved(layout, cluster.ClusterId, cluster.CaFile);
 
         if (FindEntry(layout, cluster.ClusterId) is not JsonObject entry)
         {
@@ -69,7 +64,7 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
             return;
         }
 
-        // The folder's CA and learned file can belong to only one cluster, so remove the cluster that had them.
+        // Only one cluster can use the folder's CA and learned file. Remove the entry of their previous cluster.
         if (entry["learned_file"] is null && FindEntry(layout, "learned_file", cluster.LearnedFile!) is { } replaced)
         {
             entry.Parent!.AsArray().RemoveAt(replaced.GetElementIndex());
@@ -92,6 +87,17 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
         }
 
         WriteDocument(layout, entry.Root);
+    }
+
+    // DIR has moved if the configuration names the same CA file below another root folder.
+    private static void CorrectPathsIfMoved(Layout layout, string cluster, string caFile)
+    {
+        var suffix = "/" + Path.GetRelativePath(layout.Root, caFile);
+        var configuredCa = FindEntry(layout, cluster)?["ca_file"]?.ToString();
+        if (configuredCa is not null && configuredCa != caFile && configuredCa.EndsWith(suffix, StringComparison.Ordinal))
+        {
+            new FolderMove(layout).CorrectJsonPaths(PathIn(layout), formerRoot: configuredCa[..^suffix.Length]);
+        }
     }
 
     /// <summary>Returns a cluster's entry in the file. Null if there is none, or if the file is damaged.</summary>
@@ -182,10 +188,12 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
     private static void WriteDocument(Layout layout, JsonNode document) =>
         ApplicationFile.Write(layout, PathIn(layout), document.ToJsonString(new JsonSerializerOptions { WriteIndented = true }) + "\n", PrivateFile.Everyone);
 
-    // Keeps the operator's host names, and adds the cluster's reported IP addresses, unless the list had only names.
+    // Returns the host names of the local list, followed by the reported IP addresses.
+    // If the local list has only host names, the reported addresses are left out.
     private static JsonArray MergeHsms(JsonArray? local, JsonArray reported)
     {
-        JsonNode?[] hostNames = [.. (local ?? []).OfType<JsonObject>().Where(hsm => Uri.CheckHostName(hsm["address"]?.ToString()) == UriHostNameType.Dns)];
+        static bool HasHostName(JsonObject hsm) => Uri.CheckHostName(hsm["address"]?.ToString()) == UriHostNameType.Dns;
+        JsonNode?[] hostNames = [.. (local ?? []).OfType<JsonObject>().Where(HasHostName)];
         var hasOnlyNames = hostNames.Length > 0 && hostNames.Length == local!.Count;
         var all = hasOnlyNames ? hostNames : hostNames.Concat(reported);
         return new([.. all.Select(hsm => hsm!.DeepClone())]);

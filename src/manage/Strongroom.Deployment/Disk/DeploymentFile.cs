@@ -62,7 +62,8 @@ public static class DeploymentFile
     /// <summary>Changes a cluster's entry, and returns it. A missing entry is added first.</summary>
     internal static DeployedCluster Change(Layout layout, DeployedCluster cluster, Func<DeployedCluster, DeployedCluster> change)
     {
-        return Change(layout, deployment => deployment with { Clusters = ChangeOrAdd(deployment.Clusters) }).Clusters.First(IsSame);
+        var changed = Change(layout, deployment => deployment with { Clusters = ChangeOrAdd(deployment.Clusters) });
+        return changed.Clusters.First(IsSame);
 
         bool IsSame(DeployedCluster listed) => listed.Cluster == cluster.Cluster;
 

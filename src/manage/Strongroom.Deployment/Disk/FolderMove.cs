@@ -58,7 +58,7 @@ internal sealed partial class FolderMove(Layout layout)
             CorrectEnvFiles(formerRoot);
             CorrectRepositoryFiles(hsmFolders, formerRoot);
 
-            // hsm.json and DIR/env come last, because they show where DIR was.
+            // Correct hsm.json and DIR/env last. After an interruption, the next run finds the former path in them.
             var hsmSettings = hsmFolders.Select(hsm => Path.Combine(hsm, "hsm.json"));
             foreach (var file in SettingsFiles.Select(name => Path.Combine(layout.Root, name)).Concat(hsmSettings))
             {
@@ -109,12 +109,12 @@ internal sealed partial class FolderMove(Layout layout)
     {
         if (text.StartsWith("etcd://", StringComparison.Ordinal))
         {
-            var moved = FileOption()
-                .Replace(text, file => Relocate(Uri.UnescapeDataString(file.Value), formerRoot) is { } path ? EtcdAccess.Escape(path) : file.Value);
+            string RelocateOption(Match file) => Relocate(Uri.UnescapeDataString(file.Value), formerRoot) is { } path ? EtcdAccess.Escape(path) : file.Value;
+            var moved = FileOption().Replace(text, RelocateOption);
             return moved == text ? null : moved;
         }
 
-        // If DIR was moved into a subfolder of its former place, a path that is already corrected is inside both.
+        // DIR may have moved into a subfolder of formerRoot. Then a corrected path still begins with formerRoot.
         var isCorrected = IsIn(layout.Root, formerRoot) && IsIn(text, layout.Root);
         return IsIn(text, formerRoot) && !isCorrected ? layout.Root + text[formerRoot.Length..] : null;
     }
@@ -136,9 +136,10 @@ internal sealed partial class FolderMove(Layout layout)
     // The settings of the present and the former backup repositories can name a file with S3's access key.
     private void CorrectRepositoryFiles(string[] hsmFolders, string formerRoot)
     {
-        // With several machines, nothing is changed: they share these settings, and their folders have not moved.
+        // Change nothing if the cluster has other machines. They share these settings, and their DIR has not moved.
         var members = hsmFolders.SelectMany(HsmPlace.Read);
-        var hasOtherMachines = members.Any(member => !hsmFolders.Contains(Path.Combine(layout.Hsms, member.Hsm)));
+        var memberFolders = members.Select(member => Path.Combine(layout.Hsms, member.Hsm));
+        var hasOtherMachines = memberFolders.Except(hsmFolders).Any();
         if (hasOtherMachines || !Directory.Exists(layout.Regions))
         {
             return;
@@ -162,8 +163,8 @@ internal sealed partial class FolderMove(Layout layout)
 
     private static bool IsIn(string path, string folder) => (path + "/").StartsWith(folder + "/", StringComparison.Ordinal);
 
-    // Keeps the owner and the ACL, which may admit applications. The servers' user owns the files in shared folders,
-    // so those are created again.
+    // A file in a shared folder belongs to the servers' user, so it is replaced by a new file.
+    // Any other file keeps its owner and ACL, because they may give applications access.
     private static void Replace(string file, byte[] content)
     {
         if (SharedFolder.IsShared(Path.GetDirectoryName(file)!))

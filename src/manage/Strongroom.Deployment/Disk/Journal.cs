@@ -79,7 +79,7 @@ public sealed class Journal(Layout layout)
         }
     }
 
-    /// <summary>Ends a procedure that has created nothing. After the last one, also deletes the lock file.</summary>
+    /// <summary>Ends a procedure that has created nothing. If no other is open, also deletes the lock file.</summary>
     /// <remarks>The caller must have the deployment's lock, so that no other procedure begins.</remarks>
     internal void Withdraw(string command, string cluster)
     {
@@ -90,7 +90,8 @@ public sealed class Journal(Layout layout)
         }
     }
 
-    /// <summary>Ends a deleted cluster's procedures. A set-up (cluster "") belongs to the first cluster.</summary>
+    /// <summary>Ends a deleted cluster's procedures.</summary>
+    /// <remarks>The set-up's entry has "" as its cluster. It counts as the first cluster's.</remarks>
     internal void EndAllOf(string cluster)
     {
         var isFirstCluster = DeploymentFile.Read(layout).Clusters.FirstOrDefault()?.Cluster == cluster;

@@ -32,7 +32,9 @@ public sealed class LentFiles(Layout layout)
 
         using var heldLock = TakeLock();
         var copy = PathOfCopy(Folder, file);
-        PrivateFile.Write(copy + SourceEnding, file); // Lets Refresh make the copy if the servers get a user later.
+
+        // Always note the source, so that Refresh can make the copy if the servers get their own user later.
+        PrivateFile.Write(copy + SourceEnding, file);
         if (!layout.HasServersUser)
         {
             return file;
@@ -42,8 +44,9 @@ public sealed class LentFiles(Layout layout)
         return copy;
     }
 
-    /// <summary>Creates DIR/lent, once. Call it before the servers can put paths into their settings.</summary>
-    /// <param name="findTrusted">Returns the files that the settings name until then.</param>
+    /// <summary>Creates DIR/lent unless it exists, and notes the files of which the servers will get copies.</summary>
+    /// <remarks>Call it before the servers get their own user, because they can edit their settings afterwards.</remarks>
+    /// <param name="findTrusted">Returns the files that the servers' settings name now.</param>
     internal void CreateFolderOnce(Func<IEnumerable<string>> findTrusted)
     {
         using var heldLock = TakeLock();
@@ -72,9 +75,9 @@ public sealed class LentFiles(Layout layout)
         }
 
         using var heldLock = TakeLock();
-        foreach (var source in Directory.GetFiles(Folder, "*" + SourceEnding))
+        foreach (var sourceNote in Directory.GetFiles(Folder, "*" + SourceEnding))
         {
-            UpdateCopy(File.ReadAllText(source), source[..^SourceEnding.Length]);
+            UpdateCopy(file: File.ReadAllText(sourceNote), copy: sourceNote[..^SourceEnding.Length]);
         }
     }
 
@@ -83,7 +86,10 @@ public sealed class LentFiles(Layout layout)
     internal void KeepOnly(IEnumerable<string> used, DateTime lentSince)
     {
         using var heldLock = TakeLock();
-        foreach (var sourceNote in Directory.GetFiles(Folder, "*" + SourceEnding).Except(used.Select(file => PathOfCopy(Folder, file) + SourceEnding)))
+
+        // Each copy has a note, named like the copy plus SourceEnding.
+        var usedNotes = used.Select(file => PathOfCopy(Folder, file) + SourceEnding);
+        foreach (var sourceNote in Directory.GetFiles(Folder, "*" + SourceEnding).Except(usedNotes))
         {
             if (File.GetLastWriteTimeUtc(sourceNote) < lentSince)
             {
@@ -120,7 +126,7 @@ public sealed class LentFiles(Layout layout)
         {
             File.Delete(copy);
         }
-        else if (TryReadBytes(copy)?.AsSpan().SequenceEqual(content) != true)
+        else if (TryReadBytes(copy) is not { } copied || !copied.AsSpan().SequenceEqual(content))
         {
             DurableFile.Replace(copy, content, PrivateFile.OwnerOnly);
         }

@@ -23,6 +23,7 @@ internal sealed class ParsedFile<T>(JsonTypeInfo<T> type)
             return cachedContent;
         }
 
+        // The content is cached only after the stamp has stayed the same for a while (see SettlesWithin).
         // Links are never cached, because their date does not change with their target.
         var isSettled = Stopwatch.GetElapsedTime(cached.Since) > SettlesWithin && file.LinkTarget is null;
         var content = SavedJson.Read(file.FullName, type);

@@ -10,9 +10,10 @@ public static class RepeatedInput
     /// <summary>Caches each file that is read from now on, until the calling async method returns.</summary>
     public static void EnableCache() => Cache.Value ??= new();
 
-    /// <param name="kind">Distinguishes readers of the same file.</param>
+    /// <summary>Reads a file. While a cache is active, reads it only once and reuses the result.</summary>
+    /// <param name="kind">Part of the cache key, so that different readers of one file get their own results.</param>
     public static T Read<T>(string kind, string file, Func<string, T> read)
-        where T : class => Cache.Value is { } kept ? (T)kept.GetOrAdd((kind, file), key => read(key.File)) : read(file);
+        where T : class => Cache.Value is { } cache ? (T)cache.GetOrAdd((kind, file), key => read(key.File)) : read(file);
 
     public static Task<string> ReadTextAsync(string file, CancellationToken cancel) => Read("text", file, path => SavedText.ReadFileAsync(path, cancel));
 }

@@ -29,7 +29,8 @@ public sealed record RequestFile(string Cluster, string Id, long Expires, string
         var id = ReadOrDefault<string>(request, "id");
         var operations = ReadOrDefault<string>(request, "acts");
         var expires = ReadOrDefault<long>(request, "expires");
-        if (cluster is null || id is null || operations is null || expires <= 0 || $"{cluster}{id}".Any(char.IsWhiteSpace))
+        var hasSpaceInIds = $"{cluster}{id}".Any(char.IsWhiteSpace);
+        if (cluster is null || id is null || operations is null || expires <= 0 || hasSpaceInIds)
         {
             throw new InvalidDataException($"{path}: its \"{RequestProperty}\" is not complete. Download the file again.");
         }

@@ -57,14 +57,13 @@ public sealed record CertificateKind(string Name, string Stops, Func<Layout, Dat
     private static string RequestNewCertificate(Layout layout, DatedCertificate dated) =>
         OwnCommand.In(layout, "cluster certificate request", "--cluster", dated.Of, "--out", "cluster.csr");
 
-    // Replacing a trust anchor disconnects its clients. So while they can still connect, the new CA is added beside it.
+    // Replacing a trust anchor disconnects its clients. So until the old CA expires, the new one is added beside it.
     private static Func<Layout, DatedCertificate, string> RenewAnchor(bool replace) =>
         (layout, dated) =>
-            OwnCommand.In(
-                layout,
-                "cluster client-ca renew",
-                ["--cluster", dated.Of, .. replace ? ["--replace-anchor", dated.Source] : Array.Empty<string>(), "--trust-anchor", "FILE"]
-            );
+        {
+            string[] replaceOption = replace ? ["--replace-anchor", dated.Source] : [];
+            return OwnCommand.In(layout, "cluster client-ca renew", ["--cluster", dated.Of, .. replaceOption, "--trust-anchor", "FILE"]);
+        };
 
     private static string RenewAll(Layout layout, DatedCertificate dated) => OwnCommand.In(layout, "certificate renew", "--cluster", dated.Of);
 

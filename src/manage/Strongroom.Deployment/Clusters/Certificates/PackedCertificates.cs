@@ -37,7 +37,8 @@ internal static class PackedCertificates
             var buffer = new byte[MaxBytes];
             var length = deflate.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false);
             var reader = new AsnReader(buffer.AsMemory(0, length), AsnEncodingRules.DER);
-            string[] certificates = [.. Enumerable.Range(0, count).Select(_ => PemEncoding.WriteString("CERTIFICATE", reader.ReadEncodedValue().Span) + "\n")];
+            string ReadNextAsPem() => PemEncoding.WriteString("CERTIFICATE", reader.ReadEncodedValue().Span) + "\n";
+            string[] certificates = [.. Enumerable.Range(0, count).Select(_ => ReadNextAsPem())];
             reader.ThrowIfNotEmpty();
             return certificates;
         }

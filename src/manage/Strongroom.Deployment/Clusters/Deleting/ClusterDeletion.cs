@@ -19,8 +19,10 @@ public sealed class ClusterDeletion(Layout layout, TimeProvider? time = null)
     {
         var hsms = new ClusterControl(layout).Hsms(cluster);
         new RootKeyCopies(layout).CopyUsedKeys(hsms);
-        bool Stays(HsmRecord hsm) => hsm.Cluster != cluster.Cluster;
-        var remaining = DeploymentFile.Change(layout, record => record with { Hsms = [.. record.Hsms.Where(Stays)] });
+
+        // The supervisor stops a process when strongroom.json no longer lists it.
+        bool IsOfOtherCluster(HsmRecord hsm) => hsm.Cluster != cluster.Cluster;
+        var remaining = DeploymentFile.Change(layout, record => record with { Hsms = [.. record.Hsms.Where(IsOfOtherCluster)] });
         var supervisor = new SupervisorControl(layout, time);
         await supervisor.AwaitRemovedAsync([.. hsms.Select(hsm => hsm.Hsm)], cancel);
         if (cluster.Etcd is not null || cluster.Member is not null)

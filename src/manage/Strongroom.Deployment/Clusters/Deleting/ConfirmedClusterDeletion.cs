@@ -58,7 +58,8 @@ public sealed class ConfirmedClusterDeletion(Layout layout, IProgress<ProgressRe
     private void RequireNoNewHsm(DeployedCluster cluster, HsmStatus[] shown)
     {
         var deployment = DeploymentFile.Read(layout);
-        var added = deployment.Hsms.FirstOrDefault(hsm => hsm.Cluster == cluster.Cluster && shown.All(other => other.Hsm != hsm.Hsm));
+        var shownIds = shown.Select(hsm => hsm.Hsm).ToHashSet();
+        var added = deployment.Hsms.FirstOrDefault(hsm => hsm.Cluster == cluster.Cluster && !shownIds.Contains(hsm.Hsm));
         if (added is not null && deployment.Clusters.Any(listed => listed.Cluster == cluster.Cluster))
         {
             throw new RefusalException($"Nothing was deleted: {cluster.Cluster} got another HSM in the meantime, {added.Hsm}.", "Repeat the command.");
@@ -68,7 +69,8 @@ public sealed class ConfirmedClusterDeletion(Layout layout, IProgress<ProgressRe
     // The cluster's HSMs on other machines would continue to run, and count the HSMs of this machine as lost.
     private void RequireNoOtherMachine(DeployedCluster cluster, HsmStatus[] localHsms, ClusterDescription description)
     {
-        if (description.Hsms.FirstOrDefault(hsm => localHsms.All(local => local.Hsm != hsm.Hsm)) is { } other)
+        var localIds = localHsms.Select(local => local.Hsm).ToHashSet();
+        if (description.Hsms.FirstOrDefault(hsm => !localIds.Contains(hsm.Hsm)) is { } other)
         {
             throw new RefusalException(
                 $"Nothing was deleted: {cluster.Cluster} also has {other.Hsm}, on another machine ({other.Address}).",

@@ -20,7 +20,8 @@ public static class ClusterKeyStatus
                 progress.Line($"{hsm.Cluster}: {recordsAre} not yet encrypted under the newest cluster key.");
             }
 
-            if (rotation.OldKeys > 0 && ListAwaitedHsms(hsm) is "")
+            var allHaveNewestKey = ListAwaitedHsms(hsm) is "";
+            if (rotation.OldKeys > 0 && allHaveNewestKey)
             {
                 ReportOldKeys(hsm.Cluster, lacking: "", rotation.KeptUntil, progress);
             }

@@ -28,11 +28,15 @@ public static class ClusterKeyList
     /// <summary>Returns a key's reference as all commands print it.</summary>
     public static string Reference(ulong handle) => $"0x{handle:x16}";
 
-    /// <summary>Returns the keys of all users. <see cref="KeyFacts.MaterialSince"/> is null: the audit logs have the time, also for copies of keys.</summary>
+    /// <summary>Returns the private and secret keys of all users.</summary>
+    /// <remarks><see cref="KeyFacts.MaterialSince"/> is left null. Take that time from the audit logs.</remarks>
     public static async Task<IReadOnlyList<KeyFacts>> ReadAsync(HsmClient admin, string cluster, CancellationToken cancel)
     {
         // PKCS#11 gives an admin no read-only session.
         await using var session = await admin.OpenSessionAsync(readWrite: true, cancel);
+        const int ClassIndex = 0,
+            TypeIndex = 1,
+            LabelIndex = 2;
         var all = await SearchAsync(session, [], [Cka.Class, Cka.KeyType, Cka.Label], cancel);
 
         // Admins can search by CKA_EXTRACTABLE, but they can't read it.
@@ -40,7 +44,7 @@ public static class ClusterKeyList
         var extractable = (await SearchAsync(session, query, [], cancel)).Select(key => key.Handle).ToHashSet();
 
         var keys = new List<KeyFacts>();
-        var nonPublic = all.Where(key => ReadNumber(key.Attributes[0]) is Cko.PrivateKey or Cko.SecretKey);
+        var nonPublic = all.Where(key => ReadNumber(key.Attributes[ClassIndex]) is Cko.PrivateKey or Cko.SecretKey);
         foreach (var batch in nonPublic.Chunk(ConcurrentRequests))
         {
             keys.AddRange((await Task.WhenAll(batch.Select(DescribeAsync))).OfType<KeyFacts>());
@@ -53,9 +57,10 @@ public static class ClusterKeyList
             try
             {
                 var info = await admin.GetKeyInfoAsync(key.Handle, cancel);
-                var keyClass = ReadNumber(key.Attributes[0]) == Cko.SecretKey ? "secret" : "private";
-                var type = ReadNumber(key.Attributes[1]);
-                return new KeyFacts(cluster, Reference(key.Handle), Encoding.UTF8.GetString(key.Attributes[2].Value.GetValueOrDefault().Span))
+                var keyClass = ReadNumber(key.Attributes[ClassIndex]) == Cko.SecretKey ? "secret" : "private";
+                var type = ReadNumber(key.Attributes[TypeIndex]);
+                var label = Encoding.UTF8.GetString(key.Attributes[LabelIndex].Value.GetValueOrDefault().Span);
+                return new KeyFacts(cluster, Reference(key.Handle), label)
                 {
                     Owner = info.Owner,
                     Kind = $"{KeyTypes.GetValueOrDefault(type, $"type 0x{type:x}")} {keyClass} key",
@@ -70,7 +75,7 @@ public static class ClusterKeyList
         }
     }
 
-    /// <summary>Returns the handles of all users' keys with a label, also of public keys.</summary>
+    /// <summary>Returns the handles of the keys with this label, including public keys, whoever owns them.</summary>
     public static async Task<HashSet<ulong>> FindByLabelAsync(HsmClient admin, string label, CancellationToken cancel, bool withPrivateKeys = true)
     {
         await using var session = await admin.OpenSessionAsync(readWrite: true, cancel);

@@ -14,14 +14,14 @@ public static class KmsKeyList
         foreach (var listed in await kms.ListAsync("ListKeys", "Keys", [], cancel))
         {
             var arn = (string)listed["KeyArn"]!;
-            var account = arn.Split(':')[4];
+            var account = arn.Split(':')[4]; // arn:aws:kms:REGION:ACCOUNT:key/ID
             var key = new KeyFacts(account, (string)listed["KeyId"]!, arn);
             try
             {
                 var metadata = (await kms.CallJsonAsync("DescribeKey", new() { ["KeyId"] = arn }, cancel))["KeyMetadata"]!;
                 var spec = (string?)metadata["KeySpec"];
                 var origin = (string?)metadata["Origin"];
-                var canRotate = spec == "SYMMETRIC_DEFAULT" && origin is "AWS_KMS" or "EXTERNAL";
+                var canRotate = spec == "SYMMETRIC_DEFAULT" && (origin is "AWS_KMS" or "EXTERNAL");
                 var rotations = canRotate ? await kms.ListAsync("ListKeyRotations", "Rotations", new() { ["KeyId"] = arn }, cancel) : [];
                 keys.Add(FactsOf(metadata, rotations.Select(rotation => (double?)rotation["RotationDate"]).Max()));
             }

@@ -6,7 +6,8 @@ namespace Strongroom.Deployment.Clusters.KeyRules;
 /// <summary>Changes which keys are trusted, in an admin's login.</summary>
 public static class TrustedKeys
 {
-    /// <summary>Returns the only key with this label that can be trusted. Private keys can't, so the label of a pair names its public key.</summary>
+    /// <summary>Returns the only secret or public key with this label.</summary>
+    /// <remarks>Private keys are ignored, because they can't be marked as trusted.</remarks>
     public static async Task<ulong> FindAsync(HsmClient admin, string label, CancellationToken cancel)
     {
         ulong[] keys = [.. (await ClusterKeyList.FindByLabelAsync(admin, label, cancel, withPrivateKeys: false)).Order()];

@@ -12,7 +12,7 @@ internal sealed class KmsSettingStore(Layout layout) : ISettingStore
 
     public MergeFiles Files => MergeFiles.OfKms(layout, _records);
 
-    /// <summary>Returns null at revision 0, that is, until the KMS has imported this machine's records.</summary>
+    /// <summary>Returns null until the KMS has imported this machine's records. Their revision is 0 until then.</summary>
     public (RecordSet Records, DateTimeOffset Changed)? Read() => _records.Local.Revision > 0 ? (_records.Read(), SettingFile.LastChangeOf(_records)) : null;
 
     // There is nothing to refuse: until the KMS imports the records, each machine has its own settings.

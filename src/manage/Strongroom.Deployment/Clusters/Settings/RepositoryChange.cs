@@ -67,8 +67,8 @@ public sealed class RepositoryChange(Layout layout)
         }
     }
 
-    // Refuses a change that needs approvals while no HSM answers. A single machine would otherwise use the new
-    // repository at once, and commit it later. During a restore, the admins' acceptance covers that.
+    // Refuses a change that needs approvals if no HSM answers. Otherwise, a single machine would use the new
+    // repository before it is approved. A restore is exempt, because admins must accept the restored cluster anyway.
     private void RequireAnsweringHsm()
     {
         var mainCluster = _files.RegionsWithRepository.Count > 0 ? new SharedSettings(layout).FindMainCluster() : null;

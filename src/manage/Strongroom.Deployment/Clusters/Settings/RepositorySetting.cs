@@ -40,5 +40,9 @@ internal sealed class RepositorySetting(Layout layout, string region) : SharedSe
 
     public override JsonNode? Read() => _files.Read(region) is { } record ? ValueOf(record, _files.ReadKeyText(region)) : null;
 
-    public override void Write(JsonNode? value) => _files.Replace(region, value!["store"].Deserialize(RegionJson.Default.RegionRecord)!, (string)value["key"]!);
+    public override void Write(JsonNode? value)
+    {
+        var repository = value!["store"].Deserialize(RegionJson.Default.RegionRecord)!;
+        _files.Replace(region, repository, (string)value["key"]!);
+    }
 }

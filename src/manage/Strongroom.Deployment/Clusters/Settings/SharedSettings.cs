@@ -26,8 +26,8 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
 
     private SettingMerge KmsMerge => new(layout, Settled is null ? new KmsSettingStore(layout) : _kmsStore, _ => [.. KmsSetting.All(layout), .. more]);
 
-    /// <summary>Lets this machine's settings win over those of a backup. Call this before the restore.</summary>
-    /// <param name="isTrial">Whether to leave out the backup's stores for backups and its audit settings.</param>
+    /// <summary>Makes this machine's settings take precedence over a backup's. Call this before the restore.</summary>
+    /// <param name="isTrial">If true, the backup's repository and audit settings are not restored.</param>
     public void PrepareRestore(string cluster, bool isTrial) => GetRecords(cluster).Files.BeginRestore(isTrial);
 
     /// <summary>Call this before a restored KMS is installed.</summary>
@@ -47,26 +47,31 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
         merge.Set(setting, value, write);
     }
 
-    /// <summary>Gives a setting of the KMS the deployment's value if it has none here, without waiting for the servers to do that.</summary>
+    /// <summary>Copies a KMS setting's shared value to this machine, if the setting has no value here.</summary>
+    /// <remarks>The servers would do the same, but only later.</remarks>
     public void Inherit(SharedSetting setting) => IgnoreFailure(() => KmsMerge.Inherit(_ => [setting]));
 
-    /// <summary>Gives each region that has no backup repository here the one from the main cluster.</summary>
+    /// <summary>Copies the main cluster's repository settings for the regions that have none on this machine.</summary>
     public void InheritRepositories() =>
-        IgnoreFailure(() => ListClusterMerges(_ => true).FirstOrDefault()?.Inherit(records => RepositorySetting.All(layout, records)));
+        IgnoreFailure(() =>
+        {
+            var mainMerge = ListClusterMerges(_ => true).FirstOrDefault();
+            mainMerge?.Inherit(records => RepositorySetting.All(layout, records));
+        });
 
-    /// <summary>Commits the edits of this machine, and follows those of other machines.</summary>
+    /// <summary>Commits this machine's edits to the store, and writes other machines' edits into the files.</summary>
     /// <param name="withKms">Whether the KMS serves.</param>
     public (SharedSetting[] Written, string[] Failures) Update(bool withKms) => Update(withKms, onlyCommits: false);
 
     /// <summary>Commits this machine's edits now, so that a backup has them. A failure must not prevent the backup, and <see cref="Check"/> reports it.</summary>
     public void CommitEdits() => Update(withKms: true, onlyCommits: true);
 
-    /// <summary>Commits and follows only the settings of a cluster's HSMs, without waiting for the servers to do that.</summary>
+    /// <summary>Merges the HSM settings of one cluster now, instead of waiting for the servers to do it.</summary>
     internal void UpdateHsms(string cluster)
     {
         var records = GetRecords(cluster);
         var merge = new SettingMerge(layout, records, _ => records.HsmSettings) { IsComplete = false };
-        IgnoreFailure(() => merge.Update([], []));
+        IgnoreFailure(() => merge.Update(written: [], failures: []));
     }
 
     internal ClusterRecords? FindMainCluster() => ListClusters().FirstOrDefault();
@@ -137,18 +142,22 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
         }
 
         var kmsCluster = FindKmsCluster();
-        return clusters.OrderBy(records => !records.HasOtherMachines).ThenBy(records => records.Cluster != kmsCluster);
+        return clusters.OrderByDescending(records => records.HasOtherMachines).ThenByDescending(records => records.Cluster == kmsCluster);
     }
 
-    // Returns a merge for each cluster whose id is included. The main cluster comes first.
+    // Creates a merge for each cluster whose id passes the filter. The main cluster comes first.
     private IEnumerable<SettingMerge> ListClusterMerges(Func<string, bool> includesCluster) =>
         ListClusters()
             .Select((records, index) => (Records: records, IsMain: index == 0))
             .Where(cluster => includesCluster(cluster.Records.Cluster))
             .Select(cluster => CreateClusterMerge(cluster.Records, cluster.IsMain));
 
-    private SettingMerge CreateClusterMerge(ClusterRecords cluster, bool isMain) =>
-        new(layout, cluster, records => cluster.HsmSettings.Concat(isMain ? ListMainSettings(records) : [])) { IsComplete = isMain };
+    private SettingMerge CreateClusterMerge(ClusterRecords cluster, bool isMain)
+    {
+        return new SettingMerge(layout, cluster, ListSettings) { IsComplete = isMain };
+
+        IEnumerable<SharedSetting> ListSettings(RecordSet records) => cluster.HsmSettings.Concat(isMain ? ListMainSettings(records) : []);
+    }
 
     private SharedSetting[] ListMainSettings(RecordSet records)
     {

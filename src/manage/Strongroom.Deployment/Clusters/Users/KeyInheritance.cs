@@ -11,13 +11,14 @@ public static class KeyInheritance
 {
     private const int MaxNamed = 10;
 
-    /// <summary>Warns of objects that share a label or id with the new owner's. Returns null for none.</summary>
+    /// <summary>Returns a warning if the user's objects share a label or id with the new owner's, or else null.</summary>
     /// <exception cref="HsmRefusedException">One of the users does not exist.</exception>
     public static async Task<string?> FindConflictAsync(HsmClient admin, string name, string newOwner, CancellationToken cancel)
     {
         try
         {
-            var namesakes = (await admin.CallAsync<DescribeUserRequest, DescribeUserReply>(new(name, 0, newOwner), cancel)).Namesakes;
+            var request = new DescribeUserRequest(name, After: 0, newOwner);
+            var namesakes = (await admin.CallAsync<DescribeUserRequest, DescribeUserReply>(request, cancel)).Namesakes;
             return namesakes is []
                 ? null
                 : $"{newOwner} can use objects with the same label or id as these, so its programs could get the wrong one: {DescribeObjects(namesakes)}.";
@@ -29,7 +30,9 @@ public static class KeyInheritance
     }
 
     /// <summary>Returns the handles and labels of the first objects.</summary>
-    public static string DescribeObjects(WireUserKey[] objects) =>
-        string.Join(", ", objects.Take(MaxNamed).Select(key => $"0x{key.Key:x16} '{Printable.Text(Encoding.UTF8.GetString(key.Label.Span))}'"))
-        + (objects.Length > MaxNamed ? " and more" : "");
+    public static string DescribeObjects(WireUserKey[] objects)
+    {
+        var names = objects.Take(MaxNamed).Select(key => $"0x{key.Key:x16} '{Printable.Text(Encoding.UTF8.GetString(key.Label.Span))}'");
+        return string.Join(", ", names) + (objects.Length > MaxNamed ? " and more" : "");
+    }
 }

@@ -53,11 +53,12 @@ public static class UserLogin
         }
     }
 
-    /// <summary>Refuses an auditor, who logs in like an admin.</summary>
-    /// <remarks>The HSM refuses an auditor's changes too, but a command can have effects before it asks.</remarks>
+    /// <summary>Throws if the user is an auditor. Auditors log in like admins, so the login does not tell.</summary>
+    /// <remarks>The HSM refuses an auditor's changes too, but a command may change files before it calls the HSM.</remarks>
     public static async Task RequireAdminAsync(HsmClient client, string name, CancellationToken cancel)
     {
-        if ((await client.ListUsersAsync(cancel)).Any(user => user.Role == (ulong)Role.Auditor && user.Name.Equals(name, StringComparison.OrdinalIgnoreCase)))
+        var auditors = (await client.ListUsersAsync(cancel)).Where(user => user.Role == (ulong)Role.Auditor);
+        if (auditors.Any(user => user.Name.Equals(name, StringComparison.OrdinalIgnoreCase)))
         {
             throw new RefusalException($"{name} is an auditor, and this needs an admin.");
         }

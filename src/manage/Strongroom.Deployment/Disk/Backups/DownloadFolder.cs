@@ -51,7 +51,7 @@ internal sealed class DownloadFolder(string folder)
         return RootKeyFile;
     }
 
-    /// <summary>Copies a root key that the HSM can't read into the folder.</summary>
+    /// <summary>If the HSM is not able to read a root key's file, copies that file into this folder.</summary>
     /// <returns>The copy's path; null if the file does not exist or the HSM can read it.</returns>
     public string? CopyHiddenRootKey(string? file, Func<string, bool> canRead)
     {
@@ -75,7 +75,7 @@ internal sealed class DownloadFolder(string folder)
         }
     }
 
-    // Deletes all files but the skipped list, which the next run needs. The plaintext root key must not stay.
+    // Shreds the plaintext root key and deletes the downloads. The list of skipped backups stays for the next run.
     public void DeleteDownloads()
     {
         if (!Directory.Exists(folder))

@@ -29,7 +29,8 @@ internal sealed record ExpiryRequest(string Backup, DateTimeOffset Asked, DateTi
         DiskSync.Directory(layout.RegionBackups(region));
     }
 
-    // Parses "1 ASKED DUE last|replaced", where 1 is the format. Returns null if the file is gone or damaged.
+    // Parses "1 ASKED DUE SCOPE": the format version, two Unix times, and "last" or "replaced".
+    // Returns null if the file is gone or damaged.
     private static ExpiryRequest? Read(string file)
     {
         try

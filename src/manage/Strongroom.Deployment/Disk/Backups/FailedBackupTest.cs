@@ -20,7 +20,8 @@ public sealed record FailedBackupTest(DateTimeOffset Began, string Cause)
         }
     }
 
-    /// <summary>Runs a test, or a part of it. The file is written first and deleted after a success, so a killed test also leaves it.</summary>
+    /// <summary>Runs a backup test or one of its steps, and leaves a ".failed" file unless it succeeds.</summary>
+    /// <remarks>The file is written before the test starts, so that a killed test also counts as failed.</remarks>
     internal static async Task<T> RecordAsync<T>(Layout layout, string cluster, TimeProvider time, Func<Task<T>> test)
     {
         var file = Path.Combine(layout.TestedBackups, $"{cluster}.{time.GetUtcNow().ToString(TimeFormat, CultureInfo.InvariantCulture)}.failed");

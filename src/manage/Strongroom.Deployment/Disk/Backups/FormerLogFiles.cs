@@ -14,7 +14,7 @@ internal sealed record FormerLogFiles(string Folder)
 
     public static FormerLogFiles[] ListComplete(Layout layout, string region) => [.. ListAll(layout, region).Where(files => File.Exists(files.RecordFile))];
 
-    /// <summary>Saves the location and key of a region's logs, if the next repository or key is another one.</summary>
+    /// <summary>Saves the former location and key of a region's logs when its repository or key changes.</summary>
     public static void Add(Layout layout, string region, (RegionRecord Record, string Key) former, (RegionRecord Record, string Key) next)
     {
         var isFolderGone = former.Record.Bucket is null && !FolderRepository.Exists(former.Record);
@@ -25,7 +25,7 @@ internal sealed record FormerLogFiles(string Folder)
             return;
         }
 
-        // Reuse a folder in which an interrupted run has left only the key. Nothing else would delete it.
+        // An interrupted run may have left a folder with only the key. Reuse it, because nothing else would delete it.
         var files = ListAll(layout, region).FirstOrDefault(leftOver => !File.Exists(leftOver.RecordFile))
             ?? new FormerLogFiles(Path.Combine(layout.Regions, region, Prefix + ResourceName.Generate()));
         Directory.CreateDirectory(files.Folder, PrivateFile.OwnerOnlyDirectory);
@@ -40,7 +40,7 @@ internal sealed record FormerLogFiles(string Folder)
         return (record, Convert.FromHexString(RegionKeyFile.Parse(File.ReadAllText(KeyFile), KeyFile)));
     }
 
-    /// <returns>Null if the logs were copied meanwhile, or if a file can't be read. The transfer reports such a file.</returns>
+    /// <returns>Null if the files are gone or unreadable. Copying the logs deletes them, or reports the fault.</returns>
     public byte[]? TryReadKey() => TryRead()?.Key;
 
     /// <inheritdoc cref="TryReadKey"/>

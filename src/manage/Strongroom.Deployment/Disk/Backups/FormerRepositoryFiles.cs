@@ -30,7 +30,7 @@ internal sealed class FormerRepositoryFiles(Layout layout, string region)
 
     public void Add(RegionRecord former) => PrivateFile.WriteJson(FileOf(UncopiedPrefix, former), former, RegionJson.Default.RegionRecord);
 
-    /// <summary>Lets only one process copy. Both commands and the servers do that.</summary>
+    /// <summary>Takes the lock for copying backups, so that a command and the servers don't copy at once.</summary>
     public IDisposable Lock() => FileLock.Take(Path.Combine(_folder, "moving.lock"));
 
     /// <summary>Records that a former repository is copied, and which original backups it still has.</summary>
@@ -42,12 +42,12 @@ internal sealed class FormerRepositoryFiles(Layout layout, string region)
         File.Delete(pendingFile);
     }
 
-    /// <summary>The path of a backup on its way between two repositories.</summary>
+    /// <summary>The temporary file for a backup that is being copied between two repositories.</summary>
     public string DownloadFileOf(BackupEntry backup) => Path.Combine(_folder, backup.Backup + DownloadEnding);
 
     public void DeleteDownloads() => Array.ForEach(Directory.GetFiles(_folder, "*" + DownloadEnding), File.Delete);
 
-    /// <summary>Replaces a file of <see cref="WithOriginals"/>. Deletes it if no originals are left.</summary>
+    /// <summary>Saves the list of backups that remain in a former repository. Deletes the file if none remain.</summary>
     public static void Write(string file, Originals left)
     {
         if (left.Backups is [])

@@ -48,7 +48,7 @@ public sealed class RegionFiles(Layout layout)
         backup.Store is { } name && File.Exists(RecordFile(name)) ? name : FindTargetRegion(backup.Region);
 
     /// <summary>Returns the regions whose repositories have backups of an HSM.</summary>
-    /// <remarks>If its root of trust was a file, the manifest of each backup contains that key.</remarks>
+    /// <remarks>If the HSM's root key was stored in a file, each backup's manifest contains that key.</remarks>
     internal string[] FindRegionsWith(string hsm) =>
         [.. new ApiRecordFile(layout).Read().Backups.Where(backup => backup.Hsm == hsm).Select(FindRepositoryRegion).OfType<string>().Distinct()];
 
@@ -169,7 +169,7 @@ public sealed class RegionFiles(Layout layout)
         return FileOf(backup);
     }
 
-    /// <summary>The name under which a <see cref="PrepareBackupPath"/> is written. The servers ignore it until <see cref="Publish"/>.</summary>
+    /// <summary>The temporary name of a new backup. The servers ignore it until <see cref="Publish"/> is called.</summary>
     internal static string DraftOf(string file) => file + ".made";
 
     internal static void Publish(string file) => DurableFile.Rename(DraftOf(file), file);
@@ -182,7 +182,8 @@ public sealed class RegionFiles(Layout layout)
         DurableFile.Rename(draft, FileOf(copy));
     }
 
-    /// <summary>Moves a backup's file to another region, and returns whether it is there. A backup in a repository outside DIR stays in its region.</summary>
+    /// <summary>Moves a backup's file to another region's folder. Returns whether the file is now there.</summary>
+    /// <remarks>A backup in a repository outside DIR has no such file, and is not moved.</remarks>
     internal bool TryMove(BackupEntry backup, string region)
     {
         var moved = backup with { Region = region };

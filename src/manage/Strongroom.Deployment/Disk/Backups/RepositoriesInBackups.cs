@@ -23,7 +23,8 @@ public sealed class RepositoriesInBackups(Layout layout, DeployedCluster cluster
     internal IEnumerable<WireBackupFile> ListFilesForBackup()
     {
         var ownRegion = _regions.RegionsWithRepository.Count == 0 ? null : _regions.RegionOf(cluster);
-        return from region in _regions.RegionsWithRepository.OrderBy(region => region != ownRegion).Take(MaxRegions)
+        var ownFirst = _regions.RegionsWithRepository.OrderByDescending(region => region == ownRegion);
+        return from region in ownFirst.Take(MaxRegions)
             from file in new[] { _regions.KeyFile(region), _regions.RecordFile(region) }
             where File.Exists(file)
             select new WireBackupFile($"{Folder}/{(region == ownRegion ? OwnRegionName : region)}/{Path.GetFileName(file)}", file);

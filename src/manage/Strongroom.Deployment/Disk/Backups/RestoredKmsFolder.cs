@@ -47,7 +47,7 @@ internal sealed class RestoredKmsFolder(Layout layout)
         }
     }
 
-    /// <summary>Adds a subfolder that stays, so that <see cref="HasArrived"/> is still true after the move.</summary>
+    /// <summary>Creates a subfolder that is not moved, so that <see cref="HasArrived"/> stays true afterwards.</summary>
     public void BeginMove() => Directory.CreateDirectory(layout.RestoredKms.Client);
 
     /// <summary>Puts the endpoint's CA into use, unless an earlier run has done that.</summary>
@@ -62,7 +62,8 @@ internal sealed class RestoredKmsFolder(Layout layout)
         }
     }
 
-    /// <summary>Keeps endpoint.json out of the move. Otherwise the servers could take the former address before the restore has chosen one.</summary>
+    /// <summary>Takes endpoint.json out of the restored folders before they are moved into DIR.</summary>
+    /// <remarks>Otherwise the servers could listen on the former address before the restore has chosen one.</remarks>
     public void HoldBackEndpoint()
     {
         if (new EndpointFiles(layout.RestoredKms) is { Exist: true } restored)
@@ -75,7 +76,8 @@ internal sealed class RestoredKmsFolder(Layout layout)
         }
     }
 
-    /// <summary>Keeps the XKS proxy from serving after the move. It needs no endpoint.json, so it would take the former address.</summary>
+    /// <summary>Writes the file that keeps a restored XKS proxy from serving.</summary>
+    /// <remarks>The proxy starts even without endpoint.json, and would otherwise listen on its former address.</remarks>
     public void HoldBackProxy()
     {
         if (Has("xks"))

@@ -8,7 +8,7 @@ public sealed class RootKeyCopies(Layout layout)
 {
     public string FileOf(string hsm) => layout.RootKeyCopy(hsm);
 
-    /// <summary>Copies the HSMs' keys. Call it before they write a backup, as they may be deleted afterwards.</summary>
+    /// <summary>Copies the HSMs' root keys. Call it before a backup, because the backup may outlive its HSM.</summary>
     public void CopyKeys(IEnumerable<HsmRecord> hsms)
     {
         foreach (var hsm in hsms.Select(hsm => hsm.Id).Where(hsm => File.Exists(layout.RootKey(hsm)) && !File.Exists(FileOf(hsm.Value))))
@@ -33,7 +33,8 @@ public sealed class RootKeyCopies(Layout layout)
         }
     }
 
-    /// <summary>Keeps the root key from the manifest of another machine's backup, unless that HSM's key is already here.</summary>
+    /// <summary>Saves the root key of another machine's HSM, unless a copy exists.</summary>
+    /// <param name="rootKey">The key from a backup's manifest.</param>
     internal void Add(string hsm, byte[] rootKey)
     {
         if (!File.Exists(FileOf(hsm)))
@@ -46,7 +47,8 @@ public sealed class RootKeyCopies(Layout layout)
     internal async Task<byte[]?> ReadAsync(string hsm, CancellationToken cancel) =>
         File.Exists(FileOf(hsm)) ? await File.ReadAllBytesAsync(FileOf(hsm), cancel) : null;
 
-    // Shreds the copies that no HSM, kept backup or backup file needs. A backup without its key would be lost.
+    // Shreds the root key copies that are no longer needed. A key is kept while its HSM or any of its backups exists,
+    // because a backup can't be opened without it.
     internal void DeleteUnused(IEnumerable<BackupEntry> keptBackups)
     {
         if (!Directory.Exists(layout.BackupKeys) || !Directory.Exists(layout.Regions))

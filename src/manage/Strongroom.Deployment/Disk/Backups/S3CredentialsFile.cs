@@ -16,7 +16,7 @@ internal static class S3CredentialsFile
                 File.Exists(file)
                 && new SharedCredentialsFile(file).TryGetProfile("default", out var profile)
                 && profile.Options is { AccessKey.Length: > 0, SecretKey.Length: > 0 } key
-                && $"{key.AccessKey}{key.Token}".All(letter => letter is > ' ' and <= '~') // printable ASCII
+                && IsPrintableAscii($"{key.AccessKey}{key.Token}")
             )
             {
                 return key.Token is { Length: > 0 } token
@@ -31,6 +31,8 @@ internal static class S3CredentialsFile
 
         var fault = File.Exists(file) ? "has no valid access key" : "is missing";
         throw new IOException($"{file} {fault}. It needs the lines [default], aws_access_key_id = …, aws_secret_access_key = …");
+
+        static bool IsPrintableAscii(string text) => text.All(letter => letter is > ' ' and <= '~');
     }
 
     /// <summary>Returns the record with the access key itself, so that other machines need no copy of the file.</summary>

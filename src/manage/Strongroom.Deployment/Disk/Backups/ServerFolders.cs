@@ -37,26 +37,26 @@ internal sealed class ServerFolders(Layout layout)
         from file in ServerPart.All.SelectMany(part => part.ListBackedUpFiles(layout))
         let name = Path.GetFileName(file)
         where !SelfChangingFiles.Contains(name)
-        // The copy of the records counts only while it has changes that the KMS lacks.
-        where name != DeploymentRecords.FileName || _endpoint.Records.Local is not { Revision: > 0, Queue: [] }
+        // Skip the local copy of the records if the KMS already has all of its changes.
+        let isSyncedCopy = name == DeploymentRecords.FileName && _endpoint.Records.Local is { Revision: > 0, Queue: [] }
+        where !isSyncedCopy
         select File.GetLastWriteTimeUtc(file);
 
-    public IEnumerable<WireBackupFile> FindForBackup(Func<string, bool> isNeedless) =>
-        ServerPart
-            .All.SelectMany(part => part.ListBackedUpFiles(layout))
-            .Where(file => !isNeedless(file))
-            .Prepend(new SetAsideRecords(_kms.Folder, records: null).PendingFile)
-            .Prepend(_kms.Anchor)
-            .Prepend(_endpoint.Authority)
-            .Where(File.Exists)
-            .Select(file => new WireBackupFile(Path.GetRelativePath(layout.Root, file), file));
+    public IEnumerable<WireBackupFile> FindForBackup(Func<string, bool> isNeedless)
+    {
+        string[] fixedFiles = [_endpoint.Authority, _kms.Anchor, new SetAsideRecords(_kms.Folder, records: null).PendingFile];
+        var serverFiles = ServerPart.All.SelectMany(part => part.ListBackedUpFiles(layout)).Where(file => !isNeedless(file));
+        var existing = fixedFiles.Concat(serverFiles).Where(File.Exists);
+        return existing.Select(file => new WireBackupFile(Path.GetRelativePath(layout.Root, file), file));
+    }
 
-    /// <summary>Whether the KMS has created a file that a restore needs after this list was made.</summary>
-    public bool HasLateFile(WireBackupFile[] listed) => _kms.FilesCreatedLater.Where(File.Exists).Any(lateFile => listed.All(file => file.Path != lateFile));
+    /// <summary>Whether <paramref name="listed"/> lacks a file that the KMS has since created and a restore needs.</summary>
+    public bool HasLateFile(WireBackupFile[] listed) => _kms.FilesCreatedLater.Where(File.Exists).Except(listed.Select(file => file.Path)).Any();
 
     /// <summary>Moves these folders and the copy of the KMS's anchor into a new folder, and returns its path.</summary>
     public string MoveAside(string[] folderNames, TimeProvider time)
     {
+        // The name contains the Unix time. If that name is taken, the following seconds are tried.
         var target = Enumerable
             .InfiniteSequence(time.GetUtcNow().ToUnixTimeSeconds(), 1)
             .Select(unixTime => Path.Combine(layout.Root, $"before-restore-{unixTime}"))

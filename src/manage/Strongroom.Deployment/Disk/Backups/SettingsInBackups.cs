@@ -51,7 +51,8 @@ public sealed class SettingsInBackups(Layout layout, DeployedCluster cluster)
         catch (Exception failed)
             when (failed is RefusalException or IOException or UnauthorizedAccessException or InvalidOperationException or ArgumentException)
         {
-            // A mistake in hsm.json or a full disk must not prevent the backup of the keys. The backup gets the settings of the last one.
+            // A mistake in hsm.json or a full disk must not prevent the backup of the keys.
+            // The backup then gets the settings that were saved for the previous backup.
         }
 
         return AreSaved ? [new(NameInBackup, _saved)] : [];

@@ -12,11 +12,11 @@ internal sealed class TrialHsmFolder(Layout layout)
     /// <summary>Returns null if a test is running.</summary>
     public IDisposable? TryLock() => ChangeLock.TryOpenExclusively(Root + ".lock");
 
-    /// <summary>Whether the folder exists although no test runs. A test can end before the lock is taken.</summary>
+    /// <summary>Whether the folder exists although no test runs.</summary>
     public bool IsLeftBehind()
     {
         using var heldLock = Exists ? TryLock() : null;
-        return heldLock is not null && Exists;
+        return heldLock is not null && Exists; // Check again: a test may have ended and deleted the folder meanwhile.
     }
 
     public void Create() => Directory.CreateDirectory(Root, PrivateFile.OwnerOnlyDirectory);

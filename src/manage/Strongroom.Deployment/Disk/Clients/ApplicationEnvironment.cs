@@ -20,7 +20,7 @@ internal static class ApplicationEnvironment
             return;
         }
 
-        // A lost folder for clients must not keep the HSMs from starting.
+        // Recreate a deleted DIR/client. Otherwise the write would fail and keep the HSMs from starting.
         if (!Directory.Exists(layout.Client))
         {
             layout.Create();

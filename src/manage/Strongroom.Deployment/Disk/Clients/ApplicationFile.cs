@@ -8,7 +8,8 @@ internal static class ApplicationFile
     // All threads of a process use the same draft for a file. In quick tests, a command and the servers write these files from one process.
     private static readonly Lock Writing = new();
 
-    /// <summary>On a client, an existing file keeps its owner, mode and ACL. Other files get the given mode.</summary>
+    /// <summary>Writes a file for applications, with the given mode.</summary>
+    /// <remarks>In a folder installed from a bundle, an existing file keeps its owner, mode and ACL instead.</remarks>
     public static void Write(Layout layout, string path, string text, UnixFileMode mode = PrivateFile.OwnerOnly)
     {
         using var heldLock = Writing.EnterScope();

@@ -54,7 +54,8 @@ internal static class BundleFiles
         }
     }
 
-    /// <summary>Locks a bundle's draft, so that the file can't get a password that another command replaces.</summary>
+    /// <summary>Locks a bundle's draft against other commands that write the same bundle.</summary>
+    /// <remarks>Otherwise, one command could replace the password that the other has put into the file.</remarks>
     /// <exception cref="RefusalException">Another command has written the file meanwhile, or still has the lock after 30 seconds.</exception>
     public static IDisposable LockDraft(string file)
     {

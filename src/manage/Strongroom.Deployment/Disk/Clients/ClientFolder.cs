@@ -28,7 +28,7 @@ internal sealed class ClientFolder(Layout layout)
 
     public string? FindAuthority() => IfPresent.ReadText(AuthorityFile);
 
-    /// <summary>Whether a file's CA is newer than <see cref="AuthorityFile"/>, and nobody has added it there yet.</summary>
+    /// <summary>Whether the given file is newer than <see cref="AuthorityFile"/>, and its CA is missing there.</summary>
     public bool LacksAuthorityOf(string authorityFile) =>
         File.GetLastWriteTimeUtc(authorityFile) > File.GetLastWriteTimeUtc(AuthorityFile)
         && FindAuthority()?.Contains(File.ReadAllText(authorityFile).Trim(), StringComparison.Ordinal) == false;
@@ -39,7 +39,7 @@ internal sealed class ClientFolder(Layout layout)
     public string? FindLabel() => IsInDeployment ? null : ClientConfiguration.FindEntry(layout, "learned_file", LearnedFile)?["label"]?.ToString();
 
     /// <summary>Resets learned.json to the configured keys and addresses.</summary>
-    /// <remarks>If it were only deleted, a program under seccomp would create it with its own umask.</remarks>
+    /// <remarks>The file is not simply deleted, because a client under seccomp would recreate it with its own umask.</remarks>
     public void ResetLearned(string cluster)
     {
         var entry = ClientConfiguration.FindEntry(layout, cluster)!.AsObject();

@@ -60,19 +60,21 @@ public static class EndpointEnvironment
             return;
         }
 
-        // The server and a command may both do this after a change. The one that writes last must have read last.
+        // The server and a command can run this at the same time. The lock keeps old data from overwriting new data.
         using var heldLock = FileLock.Take(files.Environment + ".lock");
         if (DevelopmentRecord.Exists(layout) && DevelopmentMode.IsOn(layout))
         {
-            // Development uses a dummy key. A real one is verified, so it would fail with a test's dummy session token.
+            // Development uses a dummy key. The endpoint verifies a real key, and would refuse a test's dummy session token.
             Write(layout, endpoint.Url, endpoint.Region, key: ("test", "test"), ListRedirectedServices(DevelopmentRecord.Read(layout)));
             return;
         }
 
-        Write(layout, endpoint.Url, endpoint.Region, FindAdministratorKey(files) is { } key ? (key.Id, key.Secret) : null);
+        var adminKey = FindAdministratorKey(files);
+        Write(layout, endpoint.Url, endpoint.Region, adminKey is null ? null : (adminKey.Id, adminKey.Secret));
     }
 
-    /// <summary>Writes the AWS variables and DIR/bin/aws. Redirects all services if <c>only</c> is null.</summary>
+    /// <summary>Writes the AWS variables and DIR/bin/aws.</summary>
+    /// <param name="only">The AWS services to redirect to this endpoint. Null redirects all services.</param>
     internal static void Write(Layout layout, string url, string region, (string Id, string Secret)? key, string[]? only = null)
     {
         var files = new EndpointFiles(layout);
@@ -129,7 +131,8 @@ public static class EndpointEnvironment
         };
     }
 
-    /// <summary>Returns access to this deployment's KMS. It has the shell's credentials if they are for this deployment, and otherwise those of DIR/env.</summary>
+    /// <summary>Returns the address and credentials for this deployment's KMS.</summary>
+    /// <remarks>Uses the shell's credentials if they are for this deployment. Otherwise uses those of DIR/env.</remarks>
     /// <param name="shell">Returns the value of an environment variable.</param>
     public static KmsAccess KmsAccessOf(Layout layout, Func<string, string?> shell)
     {
@@ -148,7 +151,7 @@ public static class EndpointEnvironment
             };
     }
 
-    /// <summary>Returns the shell's credential variable that <see cref="KmsAccessOf"/> ignores, or null.</summary>
+    /// <summary>If <see cref="KmsAccessOf"/> ignores the shell's credentials, names a variable that sets them.</summary>
     public static string? FindIgnoredCredentials(Layout layout, Func<string, string?> shell)
     {
         var files = new EndpointFiles(layout);
@@ -160,7 +163,7 @@ public static class EndpointEnvironment
         return Array.Find(CredentialVariables, name => !string.IsNullOrEmpty(shell(name)));
     }
 
-    // Whether the shell's access key is meant for this deployment, or there is no administrator's key to use instead.
+    // The shell's access key is used if there is no administrator's key, or if it is meant for this deployment.
     private static bool UsesShellCredentials(EndpointFiles files, EndpointRecord endpoint, Func<string, string?> shell)
     {
         if (FindAdministratorKey(files) is null)
@@ -200,11 +203,14 @@ public static class EndpointEnvironment
             _ => null,
         };
 
-    // Returns the script for DIR/bin/aws that redirects only these services. CLOUDHSM_V2 is the command cloudhsmv2.
+    // Returns the script for DIR/bin/aws that redirects only these services.
     private static string WrapperFor(string[] services)
     {
+        // A service name such as CLOUDHSM_V2 becomes the AWS CLI's command cloudhsmv2.
         var commands = string.Join(" | ", services).Replace("_", "", StringComparison.Ordinal).ToLowerInvariant();
-        return Wrapper.Replace("IFS=:", ChooseEndpoint.Replace("COMMANDS", commands, StringComparison.Ordinal) + "IFS=:", StringComparison.Ordinal);
+        var endpointChoice = ChooseEndpoint.Replace("COMMANDS", commands, StringComparison.Ordinal);
+        const string InsertBefore = "IFS=:";
+        return Wrapper.Replace(InsertBefore, endpointChoice + InsertBefore, StringComparison.Ordinal);
     }
 
     private static string[] ExportServiceEndpoints(string url, string region, string[] services) =>

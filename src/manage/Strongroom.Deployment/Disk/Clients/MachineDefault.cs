@@ -15,7 +15,7 @@ public sealed class MachineDefault(string folder = MachineDefault.UsualFolder)
     /// <returns>The other configuration that was the default until now, or null.</returns>
     public string? Set(Layout layout)
     {
-        var former = Files
+        var formerDefault = Files
             .Select(file => new FileInfo(file).LinkTarget)
             .FirstOrDefault(target => target is not null && target != ClientConfiguration.PathIn(layout));
         var regularFiles = Files.Where(file => new FileInfo(file) is { Exists: true, LinkTarget: null }).ToArray();
@@ -38,7 +38,7 @@ public sealed class MachineDefault(string folder = MachineDefault.UsualFolder)
                 DurableFile.Rename(draft, file);
             }
 
-            return former;
+            return formerDefault;
         }
         catch (UnauthorizedAccessException denied)
         {

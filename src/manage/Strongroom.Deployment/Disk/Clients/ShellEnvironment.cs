@@ -40,8 +40,8 @@ public static class ShellEnvironment
         unset STRONGROOM_EARLIER
         """;
 
-    /// <param name="pin"><c>user:password</c> of the crypto user as which applications log in. If null, the user of the file must set it.</param>
-    /// <param name="endpoint">On a client: the lines for AWS's clients, so that access to this file is enough for an application.</param>
+    /// <param name="pin">The applications' login, as <c>user:password</c>. If null, each application must set it.</param>
+    /// <param name="endpoint">The lines for AWS clients. Given on a client, so that an application needs only this file.</param>
     public static void Write(Layout layout, string tokenLabel, string? pin, string[]? endpoint = null)
     {
         string[] login = pin is null
@@ -51,8 +51,8 @@ public static class ShellEnvironment
         ApplicationEnvironment.Write(layout);
     }
 
-    /// <summary>Makes DIR/env source the variables for AWS clients.</summary>
-    /// <remarks>Without a cluster, the file's only other lines set the deployment and PATH.</remarks>
+    /// <summary>Adds a line to DIR/env that loads the variables for AWS clients.</summary>
+    /// <remarks>If DIR/env does not exist yet, it is created with the lines that set the deployment and PATH.</remarks>
     internal static void IncludeEndpoint(Layout layout)
     {
         string[] lines = File.Exists(layout.EnvironmentFile) ? File.ReadAllLines(layout.EnvironmentFile) : [TitleLine(layout), .. FirstLines(layout)];
@@ -96,8 +96,7 @@ public static class ShellEnvironment
         var updated = Array.ConvertAll(lines, UpdatePath);
         if (!updated.Contains(SavePreviousDirLine))
         {
-            var index = Array.FindIndex(updated, line => line.StartsWith(DirectoryLine, StringComparison.Ordinal));
-            updated = [.. updated[..index], SavePreviousDirLine, updated[index], .. UnsetPreviousScript.Split('\n'), .. updated[(index + 1)..]];
+            updated = AddUnsetScript(updated);
         }
 
         if (!updated.SequenceEqual(lines))
@@ -127,6 +126,14 @@ public static class ShellEnvironment
             $"export STRONGROOM_TOKEN_LABEL={ShellWord.Quote(tokenLabel)}",
         ];
 
+    // Surrounds the line that exports DIR with the lines that unset the previous deployment's variables.
+    private static string[] AddUnsetScript(string[] lines)
+    {
+        var index = Array.FindIndex(lines, line => line.StartsWith(DirectoryLine, StringComparison.Ordinal));
+        string[] replacement = [SavePreviousDirLine, lines[index], .. UnsetPreviousScript.Split('\n')];
+        return [.. lines[..index], .. replacement, .. lines[(index + 1)..]];
+    }
+
     private static void WriteLines(Layout layout, IEnumerable<string> lines) =>
         ApplicationFile.Write(layout, layout.EnvironmentFile, string.Join('\n', lines) + "\n");
 
@@ -134,7 +141,7 @@ public static class ShellEnvironment
 
     private static string Unquote(string word) => word.StartsWith('\'') ? word[1..^1].Replace("'\\''", "'", StringComparison.Ordinal) : word;
 
-    // The lines of DIR/env that contain absolute paths, each with the text with which it begins in every release.
+    // The lines of DIR/env that contain absolute paths. Begins is the line's prefix, which is the same in all releases.
     private static (string Begins, string Line)[] PathLines(Layout layout) =>
         [
             ("# Written by strongroom", TitleLine(layout)),

@@ -14,7 +14,7 @@ public static class CertificateDates
     // By the hash of the text. Each health check reads all certificates, and parsing them would take most of its time.
     private static readonly ConcurrentDictionary<string, Validity[]> Parsed = new();
 
-    /// <summary>A chain is valid until its first certificate expires.</summary>
+    /// <summary>Returns the earliest expiry among a chain's certificates.</summary>
     public static DateTimeOffset? ReadChainExpiry(string file) => Read(file).Min(validity => validity.End);
 
     /// <summary>Returns from when all certificates of a chain are valid.</summary>
@@ -53,7 +53,10 @@ public static class CertificateDates
         }
         finally
         {
-            certificates.ToList().ForEach(certificate => certificate.Dispose());
+            foreach (var certificate in certificates)
+            {
+                certificate.Dispose();
+            }
         }
     }
 

@@ -65,7 +65,7 @@ public sealed class ClusterStore(Layout layout, DeployedCluster cluster)
     }
 
     /// <summary>The cluster whose records an HSM uses.</summary>
-    /// <returns>Null if the HSM's settings are missing or damaged, or name a location that no command has chosen.</returns>
+    /// <returns>Null if hsm.json is missing or damaged, or if its store's location has an unusual form.</returns>
     internal static string? ReadClusterId(string hsmFolder)
     {
         try
@@ -78,7 +78,7 @@ public sealed class ClusterStore(Layout layout, DeployedCluster cluster)
         }
     }
 
-    /// <summary>Returns the location of the KMS's records beside a location of this cluster's records in etcd.</summary>
+    /// <summary>Converts this cluster's etcd location to the KMS's: "/CLUSTER?" becomes "/CLUSTER-kms?".</summary>
     internal string ToKmsLocation(string location) => location.Replace($"/{cluster.Cluster}?", $"/{cluster.Cluster}-kms?", StringComparison.Ordinal);
 
     // The HSM writes this file when members of etcd are replaced.
@@ -123,6 +123,7 @@ public sealed class ClusterStore(Layout layout, DeployedCluster cluster)
         }
     }
 
+    // Returns the comma-separated MEMBERS of etcd://MEMBERS/…, or none for another kind of location.
     private static string[] ParseMembers(string location) =>
         location.StartsWith(EtcdScheme, StringComparison.Ordinal) ? location[EtcdScheme.Length..location.IndexOf('/', EtcdScheme.Length)].Split(',') : [];
 }

@@ -44,7 +44,7 @@ public sealed class CustomerAuthority(string folder)
         return Issue(new CertificateRequest(csr.SubjectName, csr.PublicKey, HashAlgorithmName.SHA256), passphrase, now);
     }
 
-    /// <summary>Extends the CA itself, and signs the name and key of the cluster's present certificate again.</summary>
+    /// <summary>Extends the CA if needed, then issues a new cluster certificate with the same name and key.</summary>
     /// <inheritdoc cref="SignCluster" path="/returns"/>
     internal string Renew(string certificatePem, ReadOnlySpan<byte> passphrase, DateTimeOffset now)
     {
@@ -72,13 +72,15 @@ public sealed class CustomerAuthority(string folder)
         using var authority = LoadWithPrivateKey(passphrase);
         using var rsa = authority.GetRSAPrivateKey();
         using var ec = authority.GetECDsaPrivateKey();
-        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: false, hasPathLengthConstraint: false, 0, critical: true));
+        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForEndEntity(critical: true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true));
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid("1.3.6.1.5.5.7.3.1")], critical: false)); // serverAuth
         var hasKeyId = authority.Extensions.Any(extension => extension is X509SubjectKeyIdentifierExtension);
         var issuerId = X509AuthorityKeyIdentifierExtension.CreateFromCertificate(authority, hasKeyId, includeIssuerAndSerial: false);
         request.CertificateExtensions.Add(issuerId);
         var signer = RootRenewal.SignerOf(authority, rsa, ec);
+
+        // The certificate's validity must lie within the CA's.
         var notBefore = now.AddMinutes(-5) > authority.NotBefore ? now.AddMinutes(-5) : authority.NotBefore;
         var notAfter = now.AddYears(ValidYears) < authority.NotAfter ? now.AddYears(ValidYears) : authority.NotAfter;
         using var certificate = request.Create(authority.SubjectName, signer, notBefore, notAfter, CertificateSerial.Generate());

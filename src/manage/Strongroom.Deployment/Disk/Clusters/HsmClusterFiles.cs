@@ -54,12 +54,13 @@ internal sealed class HsmClusterFiles(Layout layout, HsmId hsm)
         File.Delete(UnknownHsmsFile);
     }
 
-    /// <summary>Returns [backup, HSM, HSM, …] for a stored backup that unknown HSMs have made, or else [].</summary>
+    /// <summary>Returns the id of a backup that unknown HSMs have made, followed by their ids. Empty if none.</summary>
     public string[] ReadUnknownHsms() => IfPresent.ReadText(UnknownHsmsFile)?.Split(' ', StringSplitOptions.RemoveEmptyEntries) ?? [];
 
     public void WriteUnknownHsms(string[] backupAndHsms) => PrivateFile.Write(UnknownHsmsFile, string.Join(' ', backupAndHsms));
 
-    /// <summary>Returns the store's epoch when the repository last had no later one. Null if that is unknown.</summary>
+    /// <summary>Returns the store's epoch at the last check that found no later epoch in the backup repository.</summary>
+    /// <returns>Null if no such check is recorded.</returns>
     public ulong? ReadReachedEpoch() => ulong.TryParse(IfPresent.ReadText(ReachedEpochFile), out var epoch) ? epoch : null;
 
     public void WriteReachedEpoch(ulong epoch) => PrivateFile.Write(ReachedEpochFile, $"{epoch}");

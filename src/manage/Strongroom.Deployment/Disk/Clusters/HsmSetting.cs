@@ -25,7 +25,8 @@ internal sealed class HsmSetting(Layout layout, HsmRecord hsm, string member) : 
 
     private string RestartCommand => OwnCommand.In(layout, "hsm restart", "--cluster", hsm.Cluster, hsm.Hsm);
 
-    /// <summary>Lists the settings of joined HSMs. Others get the <see cref="InheritedSettings"/> on joining.</summary>
+    /// <summary>Lists the shared settings of each HSM that has joined the cluster.</summary>
+    /// <remarks>An HSM that joins later gets them as <see cref="InheritedSettings"/>.</remarks>
     public static IEnumerable<SharedSetting> All(Layout layout, string cluster, Func<HsmRecord, SettingsReport?> ask) =>
         from hsm in DeploymentFile.Read(layout).Hsms
         where hsm.Cluster == cluster && layout.HasJoined(hsm.Id)
@@ -34,7 +35,8 @@ internal sealed class HsmSetting(Layout layout, HsmRecord hsm, string member) : 
 
     public override string? FindRestartCommand(DateTime written) => File.Exists(_socket) && !IsInEffect(written) ? RestartCommand : null;
 
-    /// <summary>In the audit settings, leaves out the defaults, and replaces each CA's path by its PEM text.</summary>
+    /// <summary>Reads the setting from hsm.json.</summary>
+    /// <remarks>For the audit settings, leaves out the defaults and replaces each CA's path by its PEM text.</remarks>
     public override JsonNode? Read()
     {
         var value = SavedJson.ReadNode(FileName)?[member];
@@ -65,12 +67,13 @@ internal sealed class HsmSetting(Layout layout, HsmRecord hsm, string member) : 
     // A value is in effect if the HSM has started after it was written, or if the HSM reports that it uses the value.
     private bool IsInEffect(DateTime written)
     {
-        if (File.GetLastWriteTimeUtc(_socket) >= written)
+        var hsmStarted = File.GetLastWriteTimeUtc(_socket); // the HSM creates its socket when it starts
+        if (hsmStarted >= written)
         {
             return true;
         }
 
-        // The report must be about the file that the caller has read.
+        // The report counts only if it is about the current version of the file.
         var modified = File.GetLastWriteTimeUtc(FileName);
         return AskHsm() is { } report && report.Written == modified && report.InEffect.Contains(member);
     }

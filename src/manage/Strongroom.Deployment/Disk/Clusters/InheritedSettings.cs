@@ -17,7 +17,8 @@ public sealed record InheritedSettings(string Json, Dictionary<string, string> R
     // The values that `strongroom-hsm create` writes. Nobody has chosen them.
     private static readonly JsonNode Defaults = JsonNode.Parse("""{"mode": "kernel", "capacityMiB": 8192, "segmentMiB": 32, "forward": []}""")!;
 
-    /// <summary>Reads the settings of the cluster's HSMs on this machine. If they differ, each member comes from the first HSM in which somebody has set it.</summary>
+    /// <summary>Merges the settings of the cluster's HSMs on this machine.</summary>
+    /// <remarks>If several HSMs have customized a setting, the first HSM's value is used.</remarks>
     /// <param name="except">The id of the new HSM, which is left out. Empty to read all HSMs.</param>
     /// <exception cref="RefusalException">The settings of an HSM can't be read.</exception>
     public static InheritedSettings Of(Layout layout, DeployedCluster cluster, string except)
@@ -33,7 +34,8 @@ public sealed record InheritedSettings(string Json, Dictionary<string, string> R
             }
         }
 
-        return new(merged.ToJsonString(), AuthorityFiles(merged).Distinct().Where(File.Exists).ToDictionary(file => file, SavedText.ReadPemFile));
+        var pemByFile = AuthorityFiles(merged).Distinct().Where(File.Exists).ToDictionary(file => file, SavedText.ReadPemFile);
+        return new(merged.ToJsonString(), pemByFile);
     }
 
     public static IEnumerable<string> AuthorityFiles(JsonNode? settings) => Receivers(settings).Select(receiver => (string?)receiver["ca"]).OfType<string>();
@@ -44,6 +46,7 @@ public sealed record InheritedSettings(string Json, Dictionary<string, string> R
         var inherited = JsonNode.Parse(Json)!.AsObject();
         foreach (var (index, receiver) in Receivers(inherited).Index())
         {
+            // Give the HSM its own copy of each receiver's CA that it could not otherwise rely on.
             if ((string?)receiver["ca"] is { } path && ReceiverAuthorities.TryGetValue(path, out var pem) && !StaysAvailable(layout, path, pem))
             {
                 var copy = Path.Combine(layout.Hsm(hsm), $"receiver-{index + 1}-ca.crt");
@@ -63,7 +66,8 @@ public sealed record InheritedSettings(string Json, Dictionary<string, string> R
     internal static bool IsCustomized(KeyValuePair<string, JsonNode?> setting) =>
         setting.Value is not null && !string.Equals(setting.Value.ToJsonString(), Defaults[setting.Key]?.ToJsonString(), StringComparison.OrdinalIgnoreCase);
 
-    // Another machine may not have the file, and a file in the folder of an HSM is deleted with that HSM.
+    // Whether this machine has the same file at this path. A file in an HSM's folder does not count, because it is
+    // deleted with that HSM.
     private static bool StaysAvailable(Layout layout, string path, string pem) =>
         !path.StartsWith(layout.Hsms + "/", StringComparison.Ordinal) && File.Exists(path) && SavedText.ReadPemFile(path) == pem;
 
@@ -79,7 +83,8 @@ public sealed record InheritedSettings(string Json, Dictionary<string, string> R
         return added.Length > 0;
     }
 
-    // Whether somebody has set a member of hsm.json. "audit" is the only object, and counts if a part is not a default.
+    // Whether somebody has set a member of hsm.json. Only "audit" is an object. It is set if any of its values
+    // differs from the default.
     private static bool IsCustomized(JsonNode? member) => member is JsonObject audit ? audit.Any(IsCustomized) : member is not null;
 
     private static IEnumerable<JsonObject> Receivers(JsonNode? settings) =>

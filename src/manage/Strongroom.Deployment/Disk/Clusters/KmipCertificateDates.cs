@@ -39,7 +39,8 @@ public sealed class KmipCertificateDates(Layout layout)
             stop
         );
 
-    /// <summary>Updates the copy. A certificate with a successor is listed until it has expired and the client has used a valid one.</summary>
+    /// <summary>Saves the expiry dates of the KMIP clients' certificates, if they have changed.</summary>
+    /// <remarks>A replaced certificate is listed until it has expired and its client has used a valid one.</remarks>
     public void Write(IReadOnlyList<KmipClient> clients, DateTimeOffset now)
     {
         Row[] rows =
@@ -48,10 +49,12 @@ public sealed class KmipCertificateDates(Layout layout)
             from certificate in client.Certificates
             let isReplaced = certificate != client.Certificates[^1]
             let isReplacedAndExpired = isReplaced && certificate.NotAfter < now
-            where !(isReplacedAndExpired && HasUsedValidOneSince(client, certificate.LastUsed.GetValueOrDefault()))
+            let isObsolete = isReplacedAndExpired && HasUsedValidOneSince(client, certificate.LastUsed.GetValueOrDefault())
+            where !isObsolete
             select new Row(client.Name, certificate.Fingerprint, certificate.NotAfter, isReplaced),
         ];
-        var isOutdated = File.Exists(_file) ? _written?.SequenceEqual(rows) != true : rows.Length > 0;
+        var isSameAsWritten = _written is not null && _written.SequenceEqual(rows);
+        var isOutdated = File.Exists(_file) ? !isSameAsWritten : rows.Length > 0;
         if (isOutdated)
         {
             PrivateFile.Write(_file, JsonSerializer.Serialize(rows, DeploymentJson.Default.RowArray));

@@ -34,7 +34,8 @@ public sealed class KmsSetting(KmsFiles files, string member) : SharedSetting($"
             return SettingFile.ReadAuthorities((string)value!);
         }
 
-        if (member == "proxy_addresses" && !value.AsObject().All(host => IPEndPoint.TryParse((string?)host.Value ?? "", out _)))
+        static bool IsEndPoint(JsonNode? node) => IPEndPoint.TryParse((string?)node ?? "", out _);
+        if (member == "proxy_addresses" && !value.AsObject().All(host => IsEndPoint(host.Value)))
         {
             throw new RefusalException("Each value in proxy_addresses must be an IP address with a port.");
         }
@@ -57,7 +58,8 @@ public sealed class KmsSetting(KmsFiles files, string member) : SharedSetting($"
     /// <summary>Lists the settings that are shared through the KMS's store.</summary>
     internal static IEnumerable<SharedSetting> All(Layout layout) => CreateSettings(layout, Members);
 
-    /// <summary>These are in a cluster's store, because the servers can write the KMS's records without approvals.</summary>
+    /// <summary>Lists the trail's retention settings, which are shared through a cluster's store.</summary>
+    /// <remarks>In the KMS's records, the servers could change them without approvals.</remarks>
     internal static IEnumerable<SharedSetting> ListTrailSettings(Layout layout) => CreateSettings(layout, [TrailDays, TrailGigabytes]);
 
     internal static int? FindNumber(RecordSet records, string member) =>

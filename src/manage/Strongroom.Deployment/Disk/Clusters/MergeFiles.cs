@@ -25,15 +25,19 @@ internal sealed class MergeFiles(Layout layout, string folder, string restoreFol
         return new(layout, folder, folder);
     }
 
-    /// <summary>The common values are beside the copy of the KMS's records, so a restore moves both aside.</summary>
+    /// <summary>Returns the merge files for the KMS's settings.</summary>
+    /// <remarks>The last merged values are stored in the records' folder, so a restore moves both aside.</remarks>
     public static MergeFiles OfKms(Layout layout, DeploymentRecords records) => new(layout, records.Folder, layout.Root);
 
     /// <summary>Whether the settings of a restored cluster, or of a restored KMS, are not in use yet.</summary>
-    public static bool IsAnyRestored(Layout layout, string cluster) =>
-        OfCluster(layout, cluster).IsRestored || new MergeFiles(layout, layout.Root, layout.Root).IsRestored;
+    public static bool IsAnyRestored(Layout layout, string cluster)
+    {
+        var ofKms = new MergeFiles(layout, layout.Root, layout.Root);
+        return OfCluster(layout, cluster).IsRestored || ofKms.IsRestored;
+    }
 
-    /// <summary>Lets this machine's files win against the records that a restore brings.</summary>
-    /// <param name="isTrial">Whether to remove the stores for backups and the audit settings from these records, unless this machine has its own.</param>
+    /// <summary>Marks a restore as begun. This machine's settings then take precedence over the restored ones.</summary>
+    /// <param name="isTrial">If true, drops restored repository and audit settings that this machine lacks.</param>
     public void BeginRestore(bool isTrial)
     {
         Directory.CreateDirectory(restoreFolder, PrivateFile.OwnerOnlyDirectory);
@@ -44,9 +48,12 @@ internal sealed class MergeFiles(Layout layout, string folder, string restoreFol
 
     public IDisposable Lock() => FileLock.Take(CommonFile + ".lock");
 
-    /// <summary>Returns a text that changes when the common values or the file of a setting are written.</summary>
-    public string ReadDates(IEnumerable<SharedSetting> settings) =>
-        string.Join(' ', settings.Select(setting => setting.FileName).Append(CommonFile).Distinct().Select(file => File.GetLastWriteTimeUtc(file).Ticks));
+    /// <summary>Returns the write times of the settings' files and of the last merged values, as one text.</summary>
+    public string ReadDates(IEnumerable<SharedSetting> settings)
+    {
+        var files = settings.Select(setting => setting.FileName).Append(CommonFile).Distinct();
+        return string.Join(' ', files.Select(file => File.GetLastWriteTimeUtc(file).Ticks));
+    }
 
     public CommonValue? FindLastMerged(SharedSetting setting) => ReadCommon().GetValueOrDefault(KeyOf(setting));
 
@@ -80,6 +87,7 @@ internal sealed class MergeFiles(Layout layout, string folder, string restoreFol
 
     private string KeyOf(SharedSetting setting) => $"{setting.Name} {Path.GetRelativePath(layout.Root, setting.FileName)}";
 
-    // A damaged file counts as empty. Two different values are then a conflict, so nothing is overwritten.
+    // A damaged file counts as empty. That is safe: without a last merged value, a setting whose file and record
+    // differ is reported as a conflict, and is not overwritten.
     private Dictionary<string, CommonValue> ReadCommon() => IfPresent.ReadJsonIfValid(CommonFile, SharingJson.Default.DictionaryStringCommonValue) ?? [];
 }

@@ -16,7 +16,9 @@ internal sealed class SeenKmsServers(Layout layout, ClusterId cluster)
     /// <summary>Stores the servers that are enrolled now. All other known servers count as withdrawn.</summary>
     public void Update(string[] enrolled)
     {
-        var withdrawn = ReadWithdrawn().Union(Read(Enrolled).Except(enrolled)).ToArray();
+        var withdrawnEarlier = ReadWithdrawn();
+        var withdrawnNow = Read(Enrolled).Except(enrolled);
+        var withdrawn = withdrawnEarlier.Union(withdrawnNow).ToArray();
         var enrolledLines = enrolled.Except(withdrawn).Select(name => name + Enrolled);
         var lines = enrolledLines.Concat(withdrawn.Select(name => name + Withdrawn)).ToArray();
         if (lines.Length > 0)

@@ -29,7 +29,7 @@ internal static class SettingFile
         PrivateFile.Write(file, Encoding.UTF8.GetString(text.AsSpan(0, start)) + inserted + Encoding.UTF8.GetString(text.AsSpan(end)));
     }
 
-    /// <summary>Returns the certificates of a PEM file, and nothing else of it. Other machines get them instead of the file's path.</summary>
+    /// <summary>Returns only the certificates of a PEM file. Other machines get this text instead of the path.</summary>
     /// <exception cref="RefusalException">The file has no certificate.</exception>
     public static string ReadAuthorities(string file)
     {
@@ -54,7 +54,7 @@ internal static class SettingFile
         }
     }
 
-    /// <summary>Returns a file with these certificates: one of this machine's own files, or else a new one in a folder.</summary>
+    /// <summary>Returns the path of a local file with these certificates. If there is none, writes a new one.</summary>
     public static string WriteAuthorities(string pem, IEnumerable<string> localFiles, string folder)
     {
         if (localFiles.FirstOrDefault(file => File.Exists(file) && ReadAuthorities(file) == pem) is { } existingFile)
@@ -72,7 +72,8 @@ internal static class SettingFile
     /// <summary>When this machine's copy of the KMS's records was last written, UTC.</summary>
     public static DateTime LastChangeOf(DeploymentRecords records) => File.GetLastWriteTimeUtc(Path.Combine(records.Folder, DeploymentRecords.FileName));
 
-    /// <summary>The start and end of a member's value, including its quotation marks. If it is missing, both are the place after the first brace.</summary>
+    /// <summary>Returns the byte range of a top-level member's value, including any quotation marks.</summary>
+    /// <remarks>For a missing member, returns an empty range just after the opening brace.</remarks>
     private static (int Start, int End) FindValue(ReadOnlySpan<byte> text, string name)
     {
         var reader = new Utf8JsonReader(text, new JsonReaderOptions { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip });

@@ -30,7 +30,7 @@ public static class UsageFile
     public static void Write(Layout layout, UsageRecord record) => PrivateFile.WriteJson(PathIn(layout), record, UsageJson.Default.UsageRecord);
 
     /// <summary>Adds the use since the last measurement to the record, and returns the new record.</summary>
-    /// <param name="now">The current moment, without operations.</param>
+    /// <param name="now">The time of this measurement. Its operation counts are ignored.</param>
     public static UsageRecord Add(UsageRecord before, UsageMark now, IEnumerable<UsageSnapshot> clusters)
     {
         var month = now.Time.UtcDateTime.ToString("yyyy-MM", CultureInfo.InvariantCulture);
@@ -42,7 +42,7 @@ public static class UsageFile
             var newOperations = 0UL;
             foreach (var (hsm, count) in cluster.Hsms)
             {
-                // An HSM that was started again counts from 0. An HSM that does not answer is asked again later.
+                // The count is null if the HSM did not answer. It is lower than before if the HSM has restarted.
                 var lastCount = before.Last?.Operations.GetValueOrDefault(hsm) ?? 0;
                 if (count is { } counted)
                 {
@@ -71,7 +71,8 @@ public static class UsageFile
         return new UsageRecord(UsageRecord.CurrentFormat, now with { Operations = countByHsm }, [.. months]);
     }
 
-    // Within one boot, uses the uptime. Across a reboot only the clock is left, which people can set, so it is capped.
+    // Within one boot, uses the uptime. Across a reboot, uses the wall clock.
+    // People can set that clock, so its result is capped.
     private static double SecondsBetween(UsageMark before, UsageMark now) =>
         before.Boot == now.Boot ? Math.Max(0, now.Uptime - before.Uptime) : Math.Clamp((now.Time - before.Time).TotalSeconds, 0, MaxDowntime.TotalSeconds);
 }

@@ -22,7 +22,7 @@ public sealed record FipsFiles(string Module, string Config, int? Certificate = 
             .. Certificate is { } number ? ["--fips-certificate", number.ToString(CultureInfo.InvariantCulture)] : (string[])[],
         ];
 
-    /// <summary>Returns an HSM's provider. Null if none, or if hsm.json is damaged. The HSM reports that.</summary>
+    /// <summary>Returns an HSM's FIPS provider, or null. Also null for a damaged hsm.json, which the HSM reports.</summary>
     public static FipsFiles? Of(Layout layout, HsmId hsm) => IfPresent.ReadPartIfValid(layout.HsmSettings(hsm), settings => Parse(settings["fips"]));
 
     /// <summary>Returns the provider that <c>strongroom fips enable</c> has chosen for new HSMs, or null.</summary>
@@ -57,9 +57,9 @@ public sealed record FipsFiles(string Module, string Config, int? Certificate = 
         return json;
     }
 
-    /// <summary>Refuses an HSM from an earlier run that lacks the FIPS options which the command has now.</summary>
-    /// <param name="options">Those of <c>strongroom-hsm create</c>.</param>
-    /// <param name="remedy">Null if the HSM can get another module.</param>
+    /// <summary>Throws unless an HSM that an earlier run created has all FIPS options of the current command.</summary>
+    /// <param name="options">The arguments for <c>strongroom-hsm create</c>.</param>
+    /// <param name="remedy">The command that deletes the HSM. If null, the error advises <c>fips enable</c>.</param>
     internal static HsmRecord RequireSameOptions(Layout layout, HsmRecord hsm, IReadOnlyList<string> options, string? remedy = null)
     {
         var existing = Of(layout, hsm.Id)?.Options ?? [];
@@ -85,7 +85,8 @@ public sealed record FipsFiles(string Module, string Config, int? Certificate = 
 
     public static string FormatEnableCommand(Layout layout) => OwnCommand.In(layout, "fips enable", "--fips-module", "FILE", "--fips-config", "FILE");
 
-    /// <summary>Returns why a service could not read a file, although a command can. Its units hide some folders, and its servers have their own user.</summary>
+    /// <summary>Returns why the systemd service can't read a file that this command can read, or null.</summary>
+    /// <remarks>The service's units hide some folders, and the servers run as another user.</remarks>
     internal static string? ExplainUnreadable(string file)
     {
         if (ServiceUnit.FindHiddenFolder(file) is { } folder)

@@ -31,7 +31,7 @@ public sealed class HsmStateFolders(Layout layout)
         return layout.Hsm(hsm);
     }
 
-    /// <summary>Makes the move durable, and creates the cluster's folder, in which the HSM may open its store.</summary>
+    /// <summary>Makes <see cref="PlaceDraft"/> durable, and creates the cluster's folder for the HSM's store.</summary>
     public void PrepareStart(HsmId hsm, ClusterId cluster)
     {
         DiskSync.DirectoryOf(layout.Hsm(hsm));
@@ -58,7 +58,7 @@ public sealed class HsmStateFolders(Layout layout)
 
     public DateTimeOffset MarkedAt(HsmId hsm, UnfinishedCommand command) => File.GetLastWriteTimeUtc(CommandMarkerIn(layout.Hsm(hsm), command));
 
-    /// <summary>Deletes the mark durably, so that the next command is not taken for a repetition.</summary>
+    /// <summary>Records durably that the command has finished, so that its next run is not mistaken for a retry.</summary>
     public void Unmark(HsmId hsm, UnfinishedCommand command) => IfPresent.DeleteFileDurably(CommandMarkerIn(layout.Hsm(hsm), command));
 
     private static string CommandMarkerIn(string folder, UnfinishedCommand command) =>

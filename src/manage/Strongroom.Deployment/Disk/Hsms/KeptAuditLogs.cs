@@ -54,7 +54,7 @@ internal static class KeptAuditLogs
 
     public static bool IsClosed(string folder) => ListNonEmptySegments(folder) is [.., var last] && SegmentScan.Of(LogFiles.Open(last)).IsClosed;
 
-    // An HSM creates the file of its next segment in advance, and deletes it when it stops.
+    // A file can be empty or gone: an HSM creates its next segment in advance, and deletes it again when it stops.
     private static SegmentFile[] ListNonEmptySegments(string folder) =>
         [.. LogFiles.Segments(folder).Where(file => new FileInfo(file.Path) is { Exists: true, Length: > 0 })];
 

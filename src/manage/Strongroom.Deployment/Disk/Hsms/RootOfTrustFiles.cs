@@ -51,7 +51,7 @@ public static class RootOfTrustFiles
     /// <summary>Returns the copy of an HSM's root.key that opens the backups of the CloudHSM API, or null if there is none.</summary>
     public static string? FindRootKeyCopy(Layout layout, string hsm) => File.Exists(layout.RootKeyCopy(hsm)) ? layout.RootKeyCopy(hsm) : null;
 
-    /// <summary>The count grows when a change of the root of trust also replaces the cluster key.</summary>
+    /// <summary>Counts an HSM's wrapping keys. A change of the root of trust adds one if it replaces the cluster key.</summary>
     internal static int CountWrappingKeys(string stateDirectory) => Directory.GetFiles(stateDirectory, "wrapping-key*.sealed").Length;
 
     /// <summary>Returns a public value that changes with each change of an HSM's root of trust. Null if the HSM has no root.json.</summary>
@@ -78,7 +78,7 @@ public static class RootOfTrustFiles
     internal static (string Json, string Id) ReadSet(string path)
     {
         var json = IfPresent.ReadPartIfValid(ResolveSetFile(path), file =>
-            file["publicKey"] is null || file["holders"] is not JsonArray ? null : file.ToJsonString()
+            file["publicKey"] is not null && file["holders"] is JsonArray ? file.ToJsonString() : null
         );
         if (json is null || ReadSetId(path) is not { } id)
         {
@@ -88,7 +88,7 @@ public static class RootOfTrustFiles
         return (json, id);
     }
 
-    /// <summary>Writes a public set into DIR for <c>strongroom-hsm</c>, and returns the file's path.</summary>
+    /// <summary>Writes the public description of a new share set for <c>strongroom-hsm</c>. Returns its path.</summary>
     internal static string WriteNextSet(Layout layout, string json)
     {
         var file = Path.Combine(layout.Root, "next-share-set.json");

@@ -39,7 +39,7 @@ internal static class SentFile
         return Parse(bytes, path, type);
     }
 
-    /// <summary>Parses content whose hash was checked, or that came over a channel to which nobody else can write.</summary>
+    /// <summary>Parses JSON from another machine. The caller must have checked its hash, or trust the channel.</summary>
     /// <param name="source">Names the content in a refusal.</param>
     public static T Parse<T>(byte[] bytes, string source, JsonTypeInfo<T> type)
         where T : class

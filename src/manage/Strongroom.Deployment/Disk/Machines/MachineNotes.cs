@@ -43,7 +43,7 @@ internal sealed class MachineNotes(MemberFiles files)
         var contactTime = (reached ?? ContactTime ?? DateTimeOffset.UnixEpoch).UtcDateTime;
         if (hasChanged || !File.Exists(ContactFile))
         {
-            // The file gets its date before its name, so that a crash can't leave the time of this write.
+            // Set the date before the rename. Otherwise, a crash could leave the current time as the contact time.
             var draft = ContactFile + ".next";
             position.Write(draft);
             File.SetLastWriteTimeUtc(draft, contactTime);

@@ -64,7 +64,8 @@ internal sealed class MemberData(MemberFiles files, string store)
         }
     }
 
-    /// <summary>Refuses if the disk has no room for another etcd with these records. etcd itself would only crash.</summary>
+    /// <summary>Throws if the disk has no room to run a second etcd on a copy of this database.</summary>
+    /// <remarks>Without this check, that etcd would crash.</remarks>
     public void RequireRoomForCopy(string database)
     {
         var needed = (4 * new FileInfo(database).Length) + NewLogBytes;
@@ -83,7 +84,7 @@ internal sealed class MemberData(MemberFiles files, string store)
 
     public void Resume() => File.Delete(SuspendedFile);
 
-    /// <summary>Renames the data's folder, if it has a database. Only a person deletes that folder. The member must not run.</summary>
+    /// <summary>Renames the data folder, which is then kept until an operator deletes it. The member must not run.</summary>
     /// <returns>The new name; null if there is nothing to keep.</returns>
     public string? SetAside(DateTimeOffset now)
     {
@@ -96,7 +97,7 @@ internal sealed class MemberData(MemberFiles files, string store)
         files.SetLearnerMarker(isLearner: false);
         if (SharedFolder.IsShared(_folder))
         {
-            // This mode turns the ACL off, so etcd's user loses the folder.
+            // This mode disables the folder's ACL, so etcd's user loses access.
             File.SetUnixFileMode(_folder, PrivateFile.OwnerOnlyDirectory);
         }
 

@@ -57,7 +57,7 @@ public sealed class MemberFiles(Layout layout, ClusterId cluster)
         }
     }
 
-    /// <summary>The folders with the data of this and of earlier etcds.</summary>
+    /// <summary>Lists the data folders of the current etcd cluster and of earlier ones.</summary>
     public string[] ListData() => IfPresent.ListFolders(Folder, "data-*");
 
     /// <summary>Creates a new identity, which trusts only itself. The member must not run.</summary>
@@ -74,7 +74,7 @@ public sealed class MemberFiles(Layout layout, ClusterId cluster)
     }
 
     /// <summary>Returns a new private key and its certificate, in PEM.</summary>
-    /// <param name="former">An earlier address of the machine. While the machine keeps it, the kernel may choose it as the source of connections.</param>
+    /// <param name="former">An earlier address. Outgoing connections may use it while the machine still has it.</param>
     internal static (string Key, string Certificate) GenerateIdentity(string name, IPAddress address, IPAddress? former = null)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -112,7 +112,7 @@ public sealed class MemberFiles(Layout layout, ClusterId cluster)
         where ResourceName.IsValid(Path.GetFileName(folder), "cluster-") && Directory.Exists(Path.Combine(folder, FolderName))
         select new MemberFiles(layout, ClusterId.Parse(Path.GetFileName(folder)));
 
-    /// <returns>Null if the file is missing or damaged. The running member's version then replaces it.</returns>
+    /// <summary>Reads the file that <see cref="WriteVersion"/> wrote. Null if it is missing or damaged.</summary>
     internal MemberVersion? ReadVersion()
     {
         var words = IfPresent.ReadTextIfReadable(VersionFile)?.Trim().Split(' ');
@@ -134,7 +134,8 @@ public sealed class MemberFiles(Layout layout, ClusterId cluster)
 
     internal X509Certificate2 LoadIdentity() => X509Certificate2.CreateFromPemFile(Certificate, Key);
 
-    /// <summary>Deletes the data of all etcds except the one with this id. Null deletes all.</summary>
+    /// <summary>Deletes the member's data folders.</summary>
+    /// <param name="except">The id of the etcd cluster whose folder is kept. Null deletes all.</param>
     internal void DeleteData(string? except)
     {
         SetLearnerMarker(isLearner: false);

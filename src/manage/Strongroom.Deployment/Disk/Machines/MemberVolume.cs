@@ -13,7 +13,7 @@ public sealed class MemberVolume(string data, string settings)
 
     internal MemberPodState ReadState()
     {
-        // This catches the exception, because Directory.Exists would report an unreadable volume as empty.
+        // Directory.Exists is avoided, because it would make an unreadable volume look empty.
         try
         {
             if (Directory.GetFiles(Path.Combine(Folder, "wal"), "*.wal") is not [])
@@ -23,7 +23,7 @@ public sealed class MemberVolume(string data, string settings)
         }
         catch (DirectoryNotFoundException)
         {
-            // The member has never voted, because etcd creates its log before that.
+            // etcd creates its write-ahead log before it first votes, so this member has never voted.
         }
 
         return File.Exists(FounderFile) ? MemberPodState.Founder : MemberPodState.Empty;

@@ -13,7 +13,8 @@ internal sealed class SyncProbe(string folder)
     private long _began;
 
     /// <summary>Returns how long the previous call's write took, and begins the next write.</summary>
-    /// <returns>The time so far if that write still hangs. Null on the first call, or if the write failed.</returns>
+    /// <remarks>If the previous write still hangs, returns its duration so far and begins no new one.</remarks>
+    /// <returns>Null on the first call, or if the write failed.</returns>
     public TimeSpan? CollectAndRestart()
     {
         if (_running is { IsCompleted: false })
@@ -35,7 +36,7 @@ internal sealed class SyncProbe(string folder)
             if (_file is null)
             {
                 _file = File.OpenHandle(path, FileMode.Create, FileAccess.Write, FileShare.Delete);
-                File.Delete(path);
+                File.Delete(path); // The handle stays usable, and no file is left behind.
             }
 
             RandomAccess.Write(_file, [0], 0);

@@ -15,14 +15,15 @@ internal sealed class ChildLog(string path)
     /// <summary>Notes where the output of the next process begins. Call this before that process starts.</summary>
     public void MarkProcessStart() => _outputOffset = new FileInfo(path) is { Exists: true, Length: var length } ? length : 0;
 
-    /// <summary>Returns the current process's last line (at most 512 characters), which may say why it ended.</summary>
+    /// <summary>Returns the last line of the child's latest run (at most 512 characters). It may say why it ended.</summary>
     /// <remarks>Indented lines are ignored, because they belong to a stack trace.</remarks>
     public string ReadLastLine()
     {
         try
         {
             using var stream = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-            var start = stream.Length < _outputOffset ? 0 : _outputOffset;
+            var wasTruncated = stream.Length < _outputOffset;
+            var start = wasTruncated ? 0 : _outputOffset;
             stream.Seek(Math.Max(start, stream.Length - MaxRead), SeekOrigin.Begin);
             using var reader = new StreamReader(stream);
             var lines = reader.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries);

@@ -9,7 +9,8 @@ internal sealed class EtcdFolders(Layout layout, uint user)
     // clusters/CLUSTER/machine/data-STORE. etcd's user can change only what is below that.
     private const int DepthOfData = 3;
 
-    /// <summary>Returns why the folders can't be shared, or null. etcd's user can't change the answer.</summary>
+    /// <summary>Returns why the folders can't be shared with etcd's user, or null.</summary>
+    /// <remarks>That user can't influence the result.</remarks>
     public static string? FindObstacle(Layout layout) =>
         SharedFolder.CanShare(layout.Root) ? FindObstacle(new DirectoryInfo(layout.Clusters), DepthOfData) : DescribeMissingAcls(layout.Root);
 
@@ -57,7 +58,7 @@ internal sealed class EtcdFolders(Layout layout, uint user)
 
     private void Share(string folder)
     {
-        // This must not bring back a DIR that was just removed.
+        // Create the folder only if its parent exists, so that a DIR that was just removed is not created again.
         if (!Directory.Exists(folder) && Directory.Exists(Path.GetDirectoryName(folder)))
         {
             PrivateFiles.CreateDirectory(folder);

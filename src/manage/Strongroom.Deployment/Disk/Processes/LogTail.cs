@@ -41,7 +41,7 @@ public static class LogTail
             // One more read follows the cancellation, for the last lines of a program that has ended.
             isLastRead = cancel.IsCancellationRequested;
 
-            // Get the newest file before reading. So all lines that were appended before the next file began are read.
+            // Look for a newer file before reading this one, so that no line written before the switch is missed.
             var nextPath = newest();
             var bytesRead = 0;
             if (File.Exists(path))
@@ -52,9 +52,7 @@ public static class LogTail
                 var buffer = new byte[64 * 1024];
                 bytesRead = await stream.ReadAsync(buffer, CancellationToken.None);
                 position += bytesRead;
-                var text = new char[decoder.GetCharCount(buffer, 0, bytesRead)];
-                var charCount = decoder.GetChars(buffer, 0, bytesRead, text, 0);
-                var lines = (partialLine + new string(text, 0, charCount)).Split('\n');
+                var lines = (partialLine + Decode(decoder, buffer, bytesRead)).Split('\n');
                 foreach (var completeLine in lines[..^1])
                 {
                     line(completeLine);
@@ -73,5 +71,12 @@ public static class LogTail
                 await poll.PauseAsync(cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
+    }
+
+    private static string Decode(Decoder decoder, byte[] buffer, int length)
+    {
+        var text = new char[decoder.GetCharCount(buffer, 0, length)];
+        var charCount = decoder.GetChars(buffer, 0, length, text, 0);
+        return new string(text, 0, charCount);
     }
 }

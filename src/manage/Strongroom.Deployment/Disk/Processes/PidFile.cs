@@ -17,13 +17,13 @@ internal sealed class PidFile(FileStream held, Layout layout) : IDisposable
     /// <param name="isServed">Whether another supervisor listens on its socket. If not, it may be ending, so this method waits longer.</param>
     public static PidFile? TryTake(Layout layout, TimeProvider time, Func<bool>? isServed = null)
     {
-        // A process that only asks for the supervisor's id takes the lock for a moment too. So one failed attempt does not mean that a supervisor runs.
-        var untilProbeEnds = new PollTimer(MaxProbeTime, time);
+        // A process that reads the supervisor's id also holds the lock briefly, so retry for at least MaxProbeTime.
+        var minimumWait = new PollTimer(MaxProbeTime, time);
         var poll = new PollTimer(MaxExitTime, time) { Interval = TimeSpan.FromMilliseconds(20) };
         FileStream? held;
         while ((held = TryLock(layout, FileShare.None)) is null)
         {
-            if (poll.IsOver || (untilProbeEnds.IsOver && isServed?.Invoke() == true))
+            if (poll.IsOver || (minimumWait.IsOver && isServed?.Invoke() == true))
             {
                 return null;
             }
@@ -44,7 +44,8 @@ internal sealed class PidFile(FileStream held, Layout layout) : IDisposable
             return null;
         }
 
-        // A shared lock, because several processes may ask at the same time. They must not mistake each other for a supervisor.
+        // If the lock can be taken, no supervisor runs. It is taken shared, so that two processes that ask at the same
+        // time don't mistake each other for a supervisor.
         using (var sharedLock = TryLock(layout, FileShare.Read))
         {
             if (sharedLock is not null)

@@ -24,7 +24,8 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
     /// <summary>Shares the folders before the servers start. The first call migrates a one-user deployment.</summary>
     public void Prepare()
     {
-        // The paths in the settings are trusted only until the servers have their own user, who can change them.
+        // Once the servers have their own user, they can edit their settings. So the files that the settings name are
+        // copied for them only before that.
         Func<string?[]>[] readers = [ListKmsFiles, ListXksFiles, ofConsole];
         var namedFiles = readers.SelectMany(ReadIfValid).OfType<string>().Where(file => file.Length > 0);
         _lent.CreateFolderOnce(() => layout.HasServersUser ? [] : namedFiles);
@@ -50,9 +51,13 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
     {
         CreateIfMissing(_trail.Commands);
         var existing = ListSharedFolders(layout).Where(Directory.Exists);
-        foreach (var folder in existing.Where(folder => folder != _trail.WriteFolder && (folder != _endpoint.Folder || TryPrepareRecords())))
+        foreach (var folder in existing.Where(folder => folder != _trail.WriteFolder))
         {
-            Share(folder, canWrite: true);
+            var isReady = folder != _endpoint.Folder || TryPrepareRecords();
+            if (isReady)
+            {
+                Share(folder, canWrite: true);
+            }
         }
 
         // The trail is shared only once, because it has many files, and only the servers add new ones.
@@ -62,7 +67,8 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
         }
     }
 
-    /// <summary>Deletes the lent copies that no settings name. A path in the settings never creates a copy.</summary>
+    /// <summary>Deletes the file copies that were made for the servers and are no longer named in any settings.</summary>
+    /// <remarks>It never creates a copy, even if the settings name a new file.</remarks>
     public void DeleteUnusedCopies()
     {
         TakeBackEtcdKeys();
@@ -77,7 +83,8 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
         }
     }
 
-    /// <summary>Returns why the folders can't be shared, or null. Call this only before the first move, because the servers can change the answer afterwards.</summary>
+    /// <summary>Returns why the folders can't be shared with the servers' user, or null.</summary>
+    /// <remarks>Call this only before the folders are first shared. Afterwards, the servers can change the answer.</remarks>
     internal static string? FindObstacle(Layout layout)
     {
         var trailLink = Path.Combine(new KmsFiles(layout).Folder, "trail");
@@ -105,7 +112,7 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
 
     internal static bool HasServers(Layout layout) => new EndpointFiles(layout).Exist || Directory.Exists(XksSetup.FolderOf(layout));
 
-    // In the order of sharing. The endpoint serves as soon as its folder is shared, so the KMS's comes first.
+    // The folders are shared in this order. The endpoint starts serving once its folder is shared, and needs the KMS's.
     private static string[] ListSharedFolders(Layout layout) =>
         [
             new TrailFolders(layout).WriteFolder,
@@ -119,7 +126,7 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
 
     private static string CreateIfMissing(string folder)
     {
-        // This must not bring back a DIR that was just removed.
+        // Create the folder only if its parent exists, so that a DIR that was just removed is not created again.
         if (!Path.Exists(folder) && Directory.Exists(Path.GetDirectoryName(folder)))
         {
             PrivateFiles.CreateDirectory(folder);
@@ -156,7 +163,8 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
     {
         try
         {
-            if (!SharedFolder.IsShared(_endpoint.Folder) && _endpoint.Records.Local is { Version: 0 } local && local.Committed.Folders.Any())
+            var needsConversion = !SharedFolder.IsShared(_endpoint.Folder) && _endpoint.Records.Local is { Version: 0 } local && local.Committed.Folders.Any();
+            if (needsConversion)
             {
                 _endpoint.Records.Update(earlier => earlier); // any write converts them
             }
@@ -188,8 +196,8 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
     private IEnumerable<(string Location, string? MembersFile)> ListKmsStores() =>
         DeploymentFile.Read(layout).Clusters.Select(cluster => new ClusterStore(layout, cluster).FollowedKmsLocation);
 
-    // Deletes the copies of etcd's client keys that releases up to 0.9.0 made. The servers could otherwise keep
-    // them by naming them in their settings.
+    // Releases up to 0.9.0 gave the servers copies of etcd's client keys. These copies are deleted explicitly,
+    // because the general clean-up keeps any copy that the servers name in their settings.
     private void TakeBackEtcdKeys()
     {
         var keys = ReadIfValid(() => [.. ListKmsStores().Select(store => EtcdAccess.Parse(store.Location)?.Key)]);

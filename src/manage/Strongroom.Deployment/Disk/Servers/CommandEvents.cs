@@ -64,7 +64,7 @@ public sealed class CommandEvents(Layout layout)
     }
 
     /// <summary>Moves the events of ended commands into the log. A crash can log one twice, with the same id.</summary>
-    /// <param name="since">When the servers last looked. The commands have ended after that, whatever their own clocks say.</param>
+    /// <param name="since">When the servers last looked. Event times are clamped between this time and now.</param>
     public void MoveTo(CallLog log, DateTimeOffset since, DateTimeOffset now)
     {
         var ended = Read().ToArray();
@@ -90,10 +90,12 @@ public sealed class CommandEvents(Layout layout)
         try
         {
             var lines = new FileInfo(file).Length <= MaxBytes ? File.ReadAllText(file).Split('\n') : [];
+
+            // The last item is the text after the final newline, so it is empty or incomplete.
             var logged = lines is [.., var lastComplete, _] ? JsonNode.Parse(lastComplete) as JsonObject : null;
             if (logged?["eventTime"] is null)
             {
-                throw new JsonException();
+                throw new JsonException(); // caught below
             }
 
             return logged;

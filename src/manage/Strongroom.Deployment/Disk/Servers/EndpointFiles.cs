@@ -94,7 +94,7 @@ public sealed class EndpointFiles(Layout layout)
         }
     }
 
-    /// <summary>Returns where this machine serves a service with the endpoint's certificate. Null if the service is off.</summary>
+    /// <summary>Returns the address of a service that uses the endpoint's certificate. Null if it is off.</summary>
     public IPEndPoint? AddressOf(string service) =>
         Read() is { } endpoint && ServiceSettings.Find(Records, service) is { } settings ? new(endpoint.Listens.Address, settings.Port) : null;
 
@@ -110,7 +110,7 @@ public sealed class EndpointFiles(Layout layout)
     public static RefusalException NoEndpointRefusal(Layout layout) =>
         new($"{layout.Root} has no endpoint for AWS's clients yet.", OwnCommand.In(layout, "endpoint enable"));
 
-    /// <summary>Lets only one thread or process at a time write the endpoint's files. Don't change the records meanwhile.</summary>
+    /// <summary>Locks the endpoint's files against other writers. Don't change the records while holding this lock.</summary>
     internal IDisposable TakeLock() => FileLock.Take(Path.Combine(Folder, "endpoint.lock"));
 
     internal void Write(EndpointRecord record)
@@ -149,7 +149,7 @@ public sealed class EndpointFiles(Layout layout)
     }
 
     /// <summary>Returns the certificate and key of the CA in DIR/customer, which quickstart's clients trust.</summary>
-    /// <returns>Null if none exists, or if the servers' user could get the key through the shared records.</returns>
+    /// <returns>Null if there is no such CA. Also null if the servers have their own user, who must not get it.</returns>
     internal string? ReadCustomerAuthority() => SharedFolder.IsShared(Folder) ? null : ReadPair(Path.Combine(layout.Customer, "customerCA.crt"), CustomerKey);
 
     /// <summary>Returns a CA's certificate and its key as one text. Null if a file is missing.</summary>

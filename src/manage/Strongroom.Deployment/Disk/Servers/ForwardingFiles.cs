@@ -43,13 +43,14 @@ internal sealed class ForwardingFiles(string folder, string name, string to)
         return receivers;
     }
 
-    /// <summary>Returns the trail part that the receiver has reached. The name is empty without a valid file.</summary>
+    /// <summary>Returns how far the trail was sent to the receiver. Part is empty if that is unknown.</summary>
     /// <remarks>Bytes counts what was sent. Ending is the end of the last line that was sent, in hex.</remarks>
     public (string Part, long Bytes, string Ending) ReadPosition()
     {
         var words = IfPresent.ReadText(_positionFile)?.Split(' ', 4) ?? [];
 
-        // A new receiver can reuse an old name, so the address must match too. Release 0.10.0 did not store it.
+        // The line is "PART BYTES ENDING ADDRESS". Release 0.10.0 did not write the address.
+        // It must match, because a new receiver can reuse the name of an old one.
         var hasOtherAddress = words.Length == 4 && words[3] != to;
         if (hasOtherAddress || words.Length < 2 || !long.TryParse(words[1], out var bytes))
         {

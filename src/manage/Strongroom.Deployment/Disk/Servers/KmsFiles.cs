@@ -86,10 +86,11 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
             { TrailGigabytes: < 1 } => throw Invalid($"trail_gigabytes must be at least 1, not {record.TrailGigabytes}."),
             { TrailDays: < 1 or > 36500 } => throw Invalid($"trail_days must be between 1 and 36500, not {record.TrailDays}."),
             { Cluster: null } or { Server: null } => throw VersionedFile.Unusable(RecordFile, record.Format, KmsRecord.CurrentFormat),
-            _ when (record.Cluster + record.Server).All(letter => letter is > ' ' and <= '~') => record,
+            _ when IsPrintableAscii(record.Cluster + record.Server) => record,
             _ => throw Invalid("cluster and server must be names without spaces."),
         };
 
+        static bool IsPrintableAscii(string text) => text.All(letter => letter is > ' ' and <= '~');
         RefusalException Invalid(string rule) => new($"{RecordFile}: {rule}");
     }
 
@@ -109,7 +110,8 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     /// <summary>Puts the prepared server into use, after admins have enrolled it.</summary>
     internal void Join(HsmRecord hsm) => Write(new KmsRecord(KmsRecord.CurrentFormat, hsm.Cluster, PrepareJoin(hsm).Name) { IsShared = true });
 
-    /// <summary>Creates a server for restored records that came without one. It serves after admins have enrolled it, as a withdrawn server does.</summary>
+    /// <summary>Creates a server identity for KMS records that were restored without one.</summary>
+    /// <remarks>The server serves only after admins have enrolled it.</remarks>
     internal void CreateUnenrolled(string cluster)
     {
         var publicKey = EnsureIdentity(IdentityFile);
@@ -144,10 +146,11 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     }
 
     /// <summary>Creates the next identity, and returns its public key. The caller must have the lock.</summary>
-    /// <param name="isRequested">Whether an open request names this public key. Then the identity of the earlier run stays.</param>
+    /// <param name="isRequested">Whether an open approval request names a public key.</param>
     internal byte[] RenewNextIdentity(Predicate<byte[]> isRequested)
     {
-        // An interrupted run's key may have been copied since, so it is reused only for its open request.
+        // An interrupted run may have left a next identity. Somebody could have copied it since, so it is reused only
+        // if an open request still names it.
         if (!IsStillRequested())
         {
             File.Delete(NextIdentityFile);
@@ -168,7 +171,8 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
         }
     }
 
-    /// <summary>Switches to the identity with this public key, and returns its instance key, or else null.</summary>
+    /// <summary>Switches to the next identity if it has this public key.</summary>
+    /// <returns>The instance key if the current identity now has this public key. Otherwise null.</returns>
     public async Task<byte[]?> AdoptAsync(ReadOnlyMemory<byte> publicKey, CancellationToken cancel)
     {
         using var heldLock = TakeLock();
@@ -177,7 +181,7 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
             await UseNextIdentityAsync(cancel);
         }
 
-        // Make the rename durable. A command may have been interrupted just before it did that.
+        // The switch renames a file. Always sync, because an earlier command may have stopped right after that rename.
         DiskSync.DirectoryOf(IdentityFile);
         return publicKey.Span.SequenceEqual(ReadPublicKey(IdentityFile)) ? InstanceKey() : null;
     }
@@ -195,7 +199,7 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     /// <exception cref="RefusalException">The file with the key is damaged.</exception>
     public byte[] InstanceKey() => DecryptInstanceKey(IdentityFile);
 
-    /// <summary>The server's first instance key; null if it still has this key.</summary>
+    /// <summary>Returns the instance key of the server's first identity. Null if it was never replaced.</summary>
     /// <exception cref="RefusalException">The file with the key is damaged.</exception>
     public ReadOnlyMemory<byte>? FirstInstanceKey() => File.Exists(FirstIdentityFile) ? DecryptInstanceKey(FirstIdentityFile) : default(ReadOnlyMemory<byte>?);
 
@@ -220,7 +224,8 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
 
     internal static string NameOf(byte[] publicKey) => $"kms-{Convert.ToHexStringLower(publicKey)[..8]}";
 
-    /// <summary>Switches to the next identity. The first one is saved, because it encrypts the anchor.</summary>
+    /// <summary>Switches to the next identity.</summary>
+    /// <remarks>The server's first identity is kept, because the anchor file stays encrypted under it.</remarks>
     internal async Task UseNextIdentityAsync(CancellationToken cancel)
     {
         if (!File.Exists(FirstIdentityFile))

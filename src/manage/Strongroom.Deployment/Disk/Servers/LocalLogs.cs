@@ -9,8 +9,8 @@ namespace Strongroom.Deployment.Disk.Servers;
 /// <summary>Lists and reads the files of this machine's logs, while their writers can append to them or delete them.</summary>
 internal static class LocalLogs
 {
-    /// <summary>Lists a trail's files in reading order, each with its length that is final so far.</summary>
-    /// <remarks>The length is null for a file that can't grow.</remarks>
+    /// <summary>Lists a trail's files in reading order, each with the number of bytes that may be sent.</summary>
+    /// <remarks>That number is null if the file can't grow any more.</remarks>
     public static List<(string, long?)> ListCallFiles(string folder)
     {
         List<(string, long?)> files = [.. Directory.GetFiles(folder, "*.crt").Select(file => (file, (long?)null))];
@@ -20,7 +20,8 @@ internal static class LocalLogs
             // The marks are measured before the content, so that no mark covers lines that are not sent.
             var marksLength = MarkFile.FinalLength(part);
             files.AddRange(ListContent(part));
-            files.Add((part.Marks, part == partsWithMarks[^1] ? marksLength : null));
+            var canGrow = part == partsWithMarks[^1];
+            files.Add((part.Marks, canGrow ? marksLength : null));
         }
 
         return files;
@@ -37,15 +38,22 @@ internal static class LocalLogs
         return [(Path.Combine(folder, LogFiles.Certificates), null), .. segments];
     }
 
-    /// <summary>Returns the log's id from a part's first mark, which begins with {"log":"ID". Null if none.</summary>
-    public static string? ReadLogId(TrailPart part) =>
-        File.Exists(part.Marks) && File.ReadLines(part.Marks).FirstOrDefault()?.Split('"') is [_, "log", _, var id, ..] ? id : null;
+    /// <summary>Returns the log's id from a part's first mark. Null if there is none.</summary>
+    public static string? ReadLogId(TrailPart part)
+    {
+        // A mark is a line that begins with {"log":"ID".
+        var firstMark = File.Exists(part.Marks) ? File.ReadLines(part.Marks).FirstOrDefault() : null;
+        return firstMark?.Split('"') is [_, "log", _, var id, ..] ? id : null;
+    }
 
     public static long ReadLength(string path) => new FileInfo(path).Length;
 
-    /// <summary>Returns a time after a file's records: the end of a trail part's day, or else its last write.</summary>
-    public static DateTimeOffset EndOf(string path) =>
-        TrailPart.Parse($"{LogPiece.StemOf(Path.GetFileName(path))}.marks")?.EndOfDay ?? File.GetLastWriteTimeUtc(path);
+    /// <summary>Returns a time that is later than all records in a log file.</summary>
+    public static DateTimeOffset EndOf(string path)
+    {
+        var trailPart = TrailPart.Parse($"{LogPiece.StemOf(Path.GetFileName(path))}.marks");
+        return trailPart?.EndOfDay ?? File.GetLastWriteTimeUtc(path);
+    }
 
     public static JsonNode? ReadAuditSettings(Layout layout, HsmRecord hsm) => SavedJson.ReadNode(layout.HsmSettings(hsm.Id))?["audit"];
 
@@ -53,12 +61,14 @@ internal static class LocalLogs
     public static Stream OpenAt(string path, long offset) =>
         new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete) { Position = offset };
 
-    /// <summary>Returns the bytes at the place of a piece. They are fewer if the file ends earlier.</summary>
+    /// <summary>Reads the byte range that the piece describes. Returns fewer bytes if the file ends earlier.</summary>
     public static async Task<byte[]> ReadPieceAsync(string path, bool decompresses, LogPiece piece, CancellationToken cancel)
     {
         await using var file = OpenAt(path, decompresses ? 0 : piece.Offset);
         await using Stream content = decompresses ? new GZipStream(file, CompressionMode.Decompress) : file;
         var buffer = new byte[Math.Max(piece.Length, 1 << 16)];
+
+        // A gzip stream can't seek, so the bytes before the piece are read and dropped.
         var toSkip = decompresses ? piece.Offset : 0;
         while (toSkip > 0)
         {

@@ -12,7 +12,8 @@ internal sealed class LogCopy(string folder)
         return new(Directory.CreateDirectory(Path.Combine(copies, source), PrivateFile.OwnerOnlyDirectory).FullName);
     }
 
-    /// <summary>Deletes the parts of the copied logs of calls whose retention has ended. Deletions in the store never reach a copy.</summary>
+    /// <summary>Deletes the expired parts from the local copies of other machines' trails.</summary>
+    /// <remarks>Deleting a part in the backup repository does not delete its copies.</remarks>
     public static void Expire(string copiesFolder, Func<DateTimeOffset, bool> isExpired)
     {
         foreach (var folder in IfPresent.ListFolders(copiesFolder))
@@ -20,7 +21,7 @@ internal sealed class LogCopy(string folder)
             using var heldLock = FileLock.Take(folder + ".lock");
             TrailPart[] expired = [.. TrailPart.ListIn(folder).TakeWhile(part => isExpired(EndOf(part)))];
 
-            // The newest marks stay. Their signed time shows that the log was not cut off early.
+            // Keep the last expired part's marks. Their signed time proves that the log was not cut off early.
             foreach (var file in expired.SelectMany(FilesOf).Where(file => file != expired[^1].Marks))
             {
                 File.Delete(file);
@@ -42,7 +43,8 @@ internal sealed class LogCopy(string folder)
     /// <summary>Returns the names of the parts that still have all lines, including the uses of keys.</summary>
     public IEnumerable<string> ListUnthinnedParts() => TrailPart.ListIn(folder).Where(part => part.Form <= PartForm.Compressed).Select(part => part.Name);
 
-    /// <summary>Deletes the oldest parts of a trail while the copy is too large. A part goes only after it was read back from the repository.</summary>
+    /// <summary>Deletes a trail's oldest parts while the copy is too large. Only archived parts are deleted.</summary>
+    /// <remarks><see cref="IsArchived"/> checks that by reading the part back from the repository.</remarks>
     public void Trim(ITrailArchive archive, long maxBytes)
     {
         var parts = TrailPart.ListIn(folder);
@@ -97,7 +99,7 @@ internal sealed class LogCopy(string folder)
         DiskSync.File(file.SafeFileHandle, path);
     }
 
-    /// <summary>Deletes each file that also exists as .gz. If the .gz fails verification, deletes it instead.</summary>
+    /// <summary>Where both FILE and FILE.gz exist, deletes FILE. If FILE.gz is damaged, deletes FILE.gz instead.</summary>
     public void DeleteDuplicateForms()
     {
         foreach (var file in Directory.GetFiles(folder).Where(file => File.Exists($"{file}.gz")))
@@ -108,16 +110,19 @@ internal sealed class LogCopy(string folder)
         }
     }
 
-    private static string[] FilesOf(TrailPart part) =>
-        [.. Enum.GetValues<PartForm>().Select(form => part with { Form = form }).SelectMany(inForm => new[] { inForm.Index, inForm.File })];
+    private static string[] FilesOf(TrailPart part)
+    {
+        var variants = Enum.GetValues<PartForm>().Select(form => part with { Form = form });
+        return [.. variants.SelectMany(variant => new[] { variant.Index, variant.File })];
+    }
 
     // Whether the repository has a complete, verified copy of a part.
     private static bool IsArchived(ITrailArchive archive, TrailPart part)
     {
         var stored = part with { Folder = archive.Location, Archive = archive, Form = PartForm.Compressed };
 
-        // Version 0.9.0 also thinned parts in the repository, which removed the uses of keys. A thinned copy there is
-        // enough only if this machine has no full form, which could be the last one with those uses.
+        // Release 0.9.0 "thinned" parts in the repository too: it removed the key uses, leaving PartForm.Changes.
+        // Accept such a copy only if this machine has no full copy. A full one may be the last record of those uses.
         var hasFullForm = File.Exists((part with { Form = PartForm.Plain }).File) || File.Exists((part with { Form = PartForm.Compressed }).File);
         if (!IsFinished(stored.File) && part.Form == PartForm.Changes && !hasFullForm)
         {

@@ -29,8 +29,10 @@ internal sealed class OwnCertificate
                 );
             }
 
+            // A wildcard name such as *.example.com is tested as x.example.com.
+            bool IsCovered(string name) => leaf.MatchesHostname(name.Replace('*', 'x'), allowCommonName: false);
             var names = endpoint.AllNames.Prepend(endpoint.Address);
-            if (names.FirstOrDefault(name => !leaf.MatchesHostname(name.Replace('*', 'x'), allowCommonName: false)) is { } lacking)
+            if (names.FirstOrDefault(name => !IsCovered(name)) is { } lacking)
             {
                 throw new RefusalException(
                     $"{certificate} lacks the alternative name {lacking}, with which clients connect.",
@@ -50,7 +52,7 @@ internal sealed class OwnCertificate
 
     public string Authority { get; }
 
-    // Returns only the certificates of a PEM file. It may also contain a key, and everyone can read the copies.
+    // Drops any private key in the PEM file, because the result is stored where every user can read it.
     private static string ExtractCertificates(string file)
     {
         var certificates = new X509Certificate2Collection();

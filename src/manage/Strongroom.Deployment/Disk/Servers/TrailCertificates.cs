@@ -40,8 +40,8 @@ internal sealed class TrailCertificates(Layout layout, HsmRecord[] hsms)
         return trusted;
     }
 
-    // Returns the owner's root in PEM, or null. A machine that has joined finds it only in the other machines' logs.
-    // The servers can write those, so ReadRootIfIssuer checks it.
+    // Returns the owner's root certificate in PEM, or null. On a machine that joined later, only the copies of
+    // other machines' logs contain it. The servers can write to the logs, so ReadRootIfIssuer verifies it.
     private string? FindRoot()
     {
         var folders = new TrailFolders(layout);

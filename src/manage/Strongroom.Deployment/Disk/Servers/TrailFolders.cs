@@ -53,7 +53,7 @@ public sealed class TrailFolders(Layout layout)
             {
                 if (new DirectoryInfo(_formerFolder).LinkTarget is not null)
                 {
-                    throw new IOException("It is on another disk.");
+                    throw new IOException("It is on another disk."); // caught below, like a failed move
                 }
 
                 Directory.Move(_formerFolder, WriteFolder);

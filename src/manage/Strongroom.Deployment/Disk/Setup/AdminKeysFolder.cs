@@ -9,7 +9,7 @@ internal sealed class AdminKeysFolder(string folder)
 
     public bool HasKey(string admin) => File.Exists(KeyFileOf(admin));
 
-    /// <summary>Writes the file through which admins find the cluster. Does nothing if the file exists, or if the folder was moved away.</summary>
+    /// <summary>Writes the admins' bundle. Does nothing if it exists, or if the folder was moved away.</summary>
     public void WriteMissing(Bundle bundle)
     {
         var file = Path.Combine(folder, Bundle.AdminsFileName);

@@ -63,8 +63,14 @@ public sealed class CeremonyFolder(string root)
         return key;
     }
 
-    /// <summary>Lists the step's new and changed files, and .run/pid: an empty list would mean a failure.</summary>
-    public void WriteResults() => Write(".run/results", string.Concat(HashFiles().Except(_hashesAtStart).Select(file => file.Key + "\n")) + ".run/pid\n");
+    /// <summary>Writes the list of the files that this step has created or changed.</summary>
+    public void WriteResults()
+    {
+        var changed = HashFiles().Except(_hashesAtStart).Select(file => file.Key);
+
+        // Always list .run/pid, because an empty list means that the step has failed.
+        Write(".run/results", string.Join('\n', changed.Append(".run/pid")) + "\n");
+    }
 
     public CeremonyFacts ReadFacts()
     {
@@ -108,10 +114,11 @@ public sealed class CeremonyFolder(string root)
 
     internal byte[] ReadBytes(string name) => Has(name) ? File.ReadAllBytes(PathOf(name)) : [];
 
-    /// <summary>Makes the script create or update a Secret, after it has saved the step's files.</summary>
+    /// <summary>Queues a Kubernetes Secret. The set-up script applies it after it has saved this step's files.</summary>
     internal void AddSecret(string manifest) => Write(Secrets, $"{Read(Secrets)}---\n{manifest}");
 
-    /// <summary>Writes the input for <c>strongroom-hsm</c>, and returns its path. Returns null if the folder lacks a part, so that people must type it.</summary>
+    /// <summary>Writes the passphrase and shares with which <c>strongroom-hsm</c> unseals into one file.</summary>
+    /// <returns>The file's path. Null if a secret is missing from the folder, so that people must type them.</returns>
     internal string? WriteUnsealInput(bool withPassphrase, int threshold)
     {
         var shares = ListFiles().Where(IsShare).Order(StringComparer.Ordinal).Take(threshold).ToArray();
@@ -120,12 +127,14 @@ public sealed class CeremonyFolder(string root)
             return null;
         }
 
-        var lines = ReadLines(Passphrase).Take(withPassphrase ? 1 : 0).Concat(shares.SelectMany(ReadLines));
+        var passphraseLine = ReadLines(Passphrase).Take(withPassphrase ? 1 : 0);
+        var lines = passphraseLine.Concat(shares.SelectMany(ReadLines));
         Write(Local + "unseal", string.Join('\n', lines) + "\n");
         return PathOf(Local + "unseal");
     }
 
-    /// <summary>Copies the CAs, and the credentials that the set-up has left in DIR. The other lines of an application's file name paths in the pod.</summary>
+    /// <summary>Copies the CA certificates and the applications' credentials from DIR.</summary>
+    /// <remarks>Only the export lines of an application's file are copied. The others name paths in the pod.</remarks>
     internal void CopyClientFiles(Layout layout, string[] applications)
     {
         foreach (var authority in Directory.GetFiles(layout.Client, "*.crt"))

@@ -127,7 +127,7 @@ public sealed class CeremonyRoots(string folder)
         }
     }
 
-    // The message does not advise to run the command as root. That would not help, because the command then runs as the user who owns the deployment.
+    // Running as root would not help, because the command switches to the user who owns the deployment.
     private RefusalException ToPermissionRefusal(UnauthorizedAccessException denied) =>
         new(
             $"Cannot read the identity CAs in {folder}: permission denied for user {Environment.UserName}. Give this user access to the folder and its files while the command runs.",
@@ -149,7 +149,7 @@ public sealed class CeremonyRoots(string folder)
         return Certify(new CertificateRequest(certificate.SubjectName, certificate.PublicKey, HashAlgorithmName.SHA384), passphrase, now);
     }
 
-    /// <summary>Extends the roots if they would end before a new identity.</summary>
+    /// <summary>Extends the roots unless they outlive an identity certified now by at least a year.</summary>
     internal void RenewIfExpiringSoon(ReadOnlySpan<byte> passphrase, DateTimeOffset now)
     {
         using var owner = X509Certificate2.CreateFromPem(Certificate(RootKind.Owner));

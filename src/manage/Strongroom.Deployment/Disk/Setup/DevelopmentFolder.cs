@@ -36,7 +36,7 @@ public sealed class DevelopmentFolder : IDisposable
     public Layout Layout { get; }
 
     /// <param name="directory">Null for a temporary folder.</param>
-    /// <param name="choose">Gets the stored or the default values, and returns them with those that the user has named.</param>
+    /// <param name="choose">Applies the user's options to the stored or default values.</param>
     public static DevelopmentFolder Open(string? directory, bool reset, Func<DevelopmentRecord, DevelopmentRecord> choose)
     {
         // Check the user's values before any folder is created or deleted.
@@ -92,7 +92,8 @@ public sealed class DevelopmentFolder : IDisposable
     {
         using (_lock)
         {
-            SetTemporaryMarker(isTemporary: false); // Otherwise, another start could delete the folder at the same time.
+            // Remove the marker while the lock is held, so that no other start deletes the folder at the same time.
+            SetTemporaryMarker(isTemporary: false);
         }
 
         if (_isTemporary)
@@ -145,7 +146,7 @@ public sealed class DevelopmentFolder : IDisposable
     private static bool IsOnAnyCommandLine(string folder) =>
         ProcFiles.ListProcesses().Any(pid => ProcFiles.ReadCommandLine(pid).Contains(folder, StringComparison.Ordinal));
 
-    // A killed run's folder loses its mark when --dir names it, so that its keys are kept from then on.
+    // A later start deletes folders with this marker. If --dir names the folder of a killed run, the marker is removed.
     private void SetTemporaryMarker(bool isTemporary)
     {
         var mark = Path.Combine(Layout.Root, MarkName);
@@ -169,8 +170,8 @@ public sealed class DevelopmentFolder : IDisposable
         }
 
         // Only the choice of endpoints may differ from the earlier run.
-        var fixedValues = choose(stored) with { SetsOnlyOwnEndpoints = stored.SetsOnlyOwnEndpoints, SetsOnlyKmsEndpoint = stored.SetsOnlyKmsEndpoint };
-        if (fixedValues != stored)
+        var withStoredEndpoints = choose(stored) with { SetsOnlyOwnEndpoints = stored.SetsOnlyOwnEndpoints, SetsOnlyKmsEndpoint = stored.SetsOnlyKmsEndpoint };
+        if (withStoredEndpoints != stored)
         {
             throw new RefusalException(
                 $"{Layout.Root} keeps its account {stored.Account}, its region {stored.Region}, its label and its PIN.",
@@ -181,10 +182,9 @@ public sealed class DevelopmentFolder : IDisposable
         choose(stored).Write(Layout);
     }
 
-    // Ignores lost+found, and the lock and drafts that `strongroom dev` creates first.
-    private static bool IsEmpty(Layout layout) =>
-        !Directory.Exists(layout.Root)
-        || new DirectoryInfo(layout.Root)
-            .EnumerateFileSystemInfos()
-            .All(entry => entry.Name == "lost+found" || entry.Name.TrimStart('.').StartsWith("development.", StringComparison.Ordinal));
+    private static bool IsEmpty(Layout layout) => !Directory.Exists(layout.Root) || new DirectoryInfo(layout.Root).EnumerateFileSystemInfos().All(IsIgnored);
+
+    // The "development." files are the lock and the drafts, which `strongroom dev` creates before anything else.
+    private static bool IsIgnored(FileSystemInfo entry) =>
+        entry.Name == "lost+found" || entry.Name.TrimStart('.').StartsWith("development.", StringComparison.Ordinal);
 }

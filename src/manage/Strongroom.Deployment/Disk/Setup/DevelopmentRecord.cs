@@ -65,7 +65,8 @@ public sealed record DevelopmentRecord(int Format, string Account, string Region
             return $"'{Region}' is not the name of a region, such as {Default.Region}.";
         }
 
-        if (Pin.Split(':', 2) is not [{ Length: > 0 }, _] || Password().Length is < 4 or > 32)
+        var hasUser = Pin.Split(':', 2) is [{ Length: > 0 }, _];
+        if (!hasUser || Password().Length is < 4 or > 32)
         {
             return "The PIN must be PASSWORD or USER:PASSWORD, and the password must have 4 to 32 bytes.";
         }

@@ -28,13 +28,16 @@ public static class IdentityCaId
         );
     }
 
-    public static string? OfCluster(Layout layout, string? cluster) =>
-        OfHsm(layout, Array.Find(DeploymentFile.Read(layout).Hsms, hsm => hsm.Cluster == cluster && layout.HasJoined(hsm.Id))?.Hsm);
+    public static string? OfCluster(Layout layout, string? cluster)
+    {
+        var joinedHsm = Array.Find(DeploymentFile.Read(layout).Hsms, hsm => hsm.Cluster == cluster && layout.HasJoined(hsm.Id));
+        return OfHsm(layout, joinedHsm?.Hsm);
+    }
 
-    /// <summary>Whether a folder certainly has other CAs than the expected ones.</summary>
+    /// <summary>Whether the id of the folder's CAs differs from the expected id. False if either is unknown.</summary>
     public static bool Differs(string ceremony, string? expected) => expected is not null && OfFolder(ceremony) is { } actual && actual != expected;
 
-    /// <summary>Refuses CAs whose certificates the cluster would refuse.</summary>
+    /// <summary>Throws if the identity CAs in the ceremony folder are not the ones that the cluster expects.</summary>
     public static void Require(string ceremony, string? expected)
     {
         if (Differs(ceremony, expected))

@@ -123,7 +123,7 @@ public sealed record InitAnswers
         }
     }
 
-    /// <summary>Call this before the answers are stored, because later runs keep a stored name.</summary>
+    /// <summary>Checks the KMS's host name. Call this before storing the answers, because later runs reuse it.</summary>
     public void RequireValidName()
     {
         if (Name is not null && (Kms == None || Uri.CheckHostName(Name) == UriHostNameType.Unknown))

@@ -10,15 +10,16 @@ public sealed class PodVolume(Layout layout)
     /// <summary>Makes the pod's next start move DIR aside. A running pod can't do that, because its second container has mounted DIR.</summary>
     public void BeginAgain() => PrivateFile.Write(PathOf("begin-again"), "");
 
-    /// <summary>Makes the pod's first process become the supervisor.</summary>
+    /// <summary>Writes the file that tells the pod's first process to continue as the supervisor.</summary>
     internal void MarkAsSetUp()
     {
         PrivateFile.Write(PathOf("setup-done"), "");
         File.Delete(PathOf("admission"));
     }
 
-    /// <summary>Stores the admission until the pod is set up, because an HSM that has joined can't apply again.</summary>
-    /// <param name="admission">Null to use that of an interrupted run.</param>
+    /// <summary>Saves the cluster's answer to the HSM's join request, and returns the file and its hash.</summary>
+    /// <remarks>It is needed until the pod is set up, because an HSM that has joined can't ask again.</remarks>
+    /// <param name="admission">The answer. If null, the one that an interrupted run has saved is used.</param>
     internal (string File, string Sha256) KeepAdmission(string? admission)
     {
         var file = PathOf("admission");

@@ -15,7 +15,8 @@ internal sealed class UnfinishedRoots(string mark, FileStream held) : IDisposabl
     public static UnfinishedRoots Begin(string folder, IReadOnlyCollection<string> files)
     {
         var held = LockMarkFile(folder, "creating");
-        if (held.Length > 0)
+        var wasInterrupted = held.Length > 0; // Mark writes into the file, and Finish empties it.
+        if (wasInterrupted)
         {
             // Also deletes the temporary files of a killed process.
             var leftOvers = files.SelectMany(file => Directory.GetFiles(folder, file).Concat(Directory.GetFiles(folder, $"{file}.*.new")));

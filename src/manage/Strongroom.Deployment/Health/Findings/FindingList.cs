@@ -21,11 +21,12 @@ public sealed class FindingList
         var unexplained = Array.FindAll(_withSymptoms, finding => !IsRepeated(finding) && !IsExplained(finding));
         _causes = Array.FindAll(unexplained, IsMostSevereOfOrigin);
 
-        // All machines report a shared finding, so another machine's counts only if it is the first of its kind.
+        // Every machine reports a shared finding. Keep only the first one, and ignore the other machines' copies.
         bool IsRepeated(Finding finding) => finding is { Kind.IsShared: true, Machine: not null } && !firstOfKind.Contains(finding);
 
         bool IsExplained(Finding finding) => possibleCauses.Any(cause => Causes.Explains(cause, finding));
 
+        // The findings are sorted by severity, so the first one with the same origin has the most severe kind.
         bool IsMostSevereOfOrigin(Finding finding) => finding.Origin is null || unexplained.First(other => other.Origin == finding.Origin).Kind == finding.Kind;
     }
 
@@ -35,7 +36,7 @@ public sealed class FindingList
     /// <summary>Returns the findings of at least this severity. Faults come first, and this machine comes before the others.</summary>
     public IEnumerable<Finding> AtLeast(Severity severity) => _causes.Where(cause => cause.Kind.Severity >= severity);
 
-    /// <summary>Returns this machine's findings of these kinds, even if others explain them.</summary>
+    /// <summary>Returns this machine's findings of these kinds, including mere symptoms of other findings.</summary>
     public IEnumerable<Finding> OfKinds(params FindingKind[] kinds) => _withSymptoms.Where(finding => finding.Machine is null && kinds.Contains(finding.Kind));
 
     /// <summary>Whether a part of this machine fails only because of another finding.</summary>
@@ -44,7 +45,7 @@ public sealed class FindingList
 
     internal FindingList Without(FindingKind kind) => new(_withSymptoms.Where(finding => finding.Kind != kind));
 
-    /// <summary>Returns the first cause for which any of these calls fail on this machine. Null if they work.</summary>
+    /// <summary>Returns the root cause that makes any of these calls fail on this machine. Null if they work.</summary>
     public Finding? FindObstacle(Calls calls)
     {
         var obstacle = _causes.Concat(_withSymptoms).FirstOrDefault(finding => finding.Machine is null && (finding.Stops & calls) != Calls.None);

@@ -21,7 +21,7 @@ internal static class ApprovalRules
                 );
             }
 
-            // HSMs that don't know the setting don't report it.
+            // AreNamed is null on an HSM that is too old to have this setting.
             if (approvals.Any(approval => approval is { Needed: > 1, AreNamed: false }))
             {
                 yield return new(

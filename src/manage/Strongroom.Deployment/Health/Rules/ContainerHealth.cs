@@ -16,8 +16,12 @@ public static class ContainerHealth
 
     private static readonly FindingKind[] ServerFaults = [FindingKind.ServersDown, FindingKind.EndpointFailing, FindingKind.KmsFailing];
 
-    /// <summary>Returns the named deployment, or a running <c>dev</c> if the named one is not for production.</summary>
-    public static Layout FindDeployment(Layout named) => DeploymentFile.Exists(named) && !DevelopmentMode.IsOn(named) ? named : FindDevelopment() ?? named;
+    /// <summary>Returns the named deployment if it is for production. Otherwise prefers a running <c>dev</c>.</summary>
+    public static Layout FindDeployment(Layout named)
+    {
+        var isProduction = DeploymentFile.Exists(named) && !DevelopmentMode.IsOn(named);
+        return isProduction ? named : FindDevelopment() ?? named;
+    }
 
     /// <returns>Null if the container is healthy.</returns>
     public static Finding? FindObstacle(DeploymentStatus status, FindingList findings)
@@ -27,7 +31,7 @@ public static class ContainerHealth
             return findings.FindObstacle(Calls.Hsm | Calls.Aws);
         }
 
-        // Silent servers may only be overloaded. So they count only while the container starts.
+        // Servers that don't answer may just be overloaded. So that counts as a fault only while the container starts.
         var isStarting = status.Hsms.All(hsm => hsm.UptimeSeconds < StartSeconds);
         var silence = isStarting ? findings.OfKinds(FindingKind.ServersSilent).FirstOrDefault() : null;
         bool StopsServers(Finding fault) => fault.Stops.HasFlag(Calls.Aws) && ServerFaults.Contains(fault.Kind);

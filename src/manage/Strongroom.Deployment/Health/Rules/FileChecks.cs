@@ -40,16 +40,17 @@ internal static class FileChecks
             .. RunCheck(() => status.Endpoint is { IsServing: true } ? FindReplacedKeysInUse(layout, time) : []),
         ];
 
-    /// <summary>Runs the checks of <c>doctor</c>, which read all policies and the newest backups. The servers read those backups by themselves too.</summary>
+    /// <summary>Runs the slow checks of <c>doctor</c>, which read all policies and the newest backups.</summary>
+    /// <remarks>The servers also read those backups on their own.</remarks>
     public static async Task<Finding[]> RunSlowAsync(Layout layout, DeploymentStatus status, DateTimeOffset now, CancellationToken cancel)
     {
         var kmsReport = status.AreServersSilent ? null : await MaintenanceSocket.AskAsync(layout.KmsSocket, new() { ChecksPolicies = true }, cancel);
-        var isRepositoryAway = status.Backups.SelectMany(backups => backups.Problems).Any(problem => problem.Kind == BackupProblemKind.NotStored);
+        var hasUnstoredBackups = status.Backups.SelectMany(backups => backups.Problems).Any(problem => problem.Kind == BackupProblemKind.NotStored);
         var isOwnMemberRunning = status.Machines?.Observed.Any(observed => observed.IsOwn && observed.IsMemberRunning) == true;
         var usesEtcd = status.Machines is not null || status.Etcd is not [];
         return
         [
-            .. isRepositoryAway ? [] : await StoredBackupCheck.RunAsync(layout, cancel),
+            .. hasUnstoredBackups ? [] : await StoredBackupCheck.RunAsync(layout, cancel),
             .. UnexpiringBackups.Find(layout, now),
             .. RunCheck(() => PolicyChecks.Find(layout, kmsReport)),
             .. RunCheck(() => PolicyChecks.FindInBackups(layout)),
@@ -89,7 +90,7 @@ internal static class FileChecks
         {
             null => [],
             (var text, IsTooFar: false) => [Finding.Passed(text)],
-            var (text, _) => [new(FindingKind.HostAdvice, "distance", text, RoundTrip.WhenTooFar)],
+            (var text, IsTooFar: true) => [new Finding(FindingKind.HostAdvice, "distance", text, RoundTrip.WhenTooFar)],
         };
     }
 
@@ -117,18 +118,18 @@ internal static class FileChecks
             $"a program has used the replaced access key {use.Key} of {use.User} at {use.Used:u}, and will fail when the overlap ends"
         );
 
-    private static IEnumerable<Finding> FindOpenJobs(Layout layout, DeploymentStatus status) =>
-        DeploymentFile
-            .Read(layout)
-            .Clusters.Where(cluster => status.Hsms.Any(hsm => hsm.Cluster == cluster.Cluster && hsm.IsServing))
-            .SelectMany(cluster => JobView.Find(layout, cluster));
+    private static IEnumerable<Finding> FindOpenJobs(Layout layout, DeploymentStatus status)
+    {
+        bool IsServed(DeployedCluster cluster) => status.Hsms.Any(hsm => hsm.Cluster == cluster.Cluster && hsm.IsServing);
+        return DeploymentFile.Read(layout).Clusters.Where(IsServed).SelectMany(cluster => JobView.Find(layout, cluster));
+    }
 
     private static IEnumerable<Finding> FindInterrupted(Layout layout) =>
         from entry in new Journal(layout).Read()
         where entry.IsInterrupted
-        from finding in ProcedureRules
-            .CheckBegunMove(layout, entry)
-            .Append(ProcedureRules.DescribeUnfinished(entry.Command, entry.Step, entry.CommandToContinue(layout)))
+        let moveFindings = ProcedureRules.CheckBegunMove(layout, entry)
+        let unfinished = ProcedureRules.DescribeUnfinished(entry.Command, entry.Step, entry.CommandToContinue(layout))
+        from finding in moveFindings.Append(unfinished)
         select finding;
 
     private static IEnumerable<Finding> FindLeftovers(Layout layout)

@@ -28,10 +28,11 @@ public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumera
 
     private delegate Task<IReadOnlyDictionary<string, StartTrial>> StartTrialRunner(HsmStatus[] hsms, CancellationToken cancel);
 
-    /// <summary>Asks all machines, and tries what this machine's HSMs need at their next start.</summary>
+    /// <summary>Reads the status of all machines, and tests whether this machine's HSMs could start again.</summary>
     public Task<HealthFacts> ReadAsync(CancellationToken cancel) => ReadAsync(CreateTrialRunner(isUnattended: true), TimeBudget.Unlimited, cancel);
 
-    /// <summary>Like <see cref="ReadAsync(CancellationToken)"/>, but ends within five seconds whatever hangs. A finding names the checks that were left out.</summary>
+    /// <summary>Like <see cref="ReadAsync(CancellationToken)"/>, but always ends within five seconds.</summary>
+    /// <remarks>Unfinished checks are cancelled, and a finding lists them.</remarks>
     public async Task<HealthFacts> ReadQuicklyAsync(CancellationToken cancel)
     {
         using var deadline = new AnswerDeadline(QuickReadTimeout, CancellationToken.None);
@@ -89,6 +90,8 @@ public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumera
     {
         var hsmsTask = _status.ReadHsmsAsync(cancel);
         var statusTask = _status.ReadAsync(hsmsTask, budget, cancel);
+
+        // These reads run in parallel. One that exceeds the budget gives its fallback, and a finding with the given text.
         var outdated = budget.WaitOrFallBackAsync(new OutdatedProcesses(layout, time).FindAsync(cancel), [], "the versions of the processes");
         var etcdCertificates = budget.WaitOrFallBackAsync(_certificates.AskMembersAsync(cancel), [], "etcd's certificates");
         var ownStatus = await hsmsTask;
@@ -123,7 +126,8 @@ public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumera
             var clusters = new ClusterControl(layout);
             var hsms = new RemoteHsms(await clusters.ClientOptionsAsync(clusters.Find(cluster.Key), deadline.Token));
             IPEndPoint EndPointOf(HsmStatus hsm) => new(IPAddress.Parse(hsm.Address), HsmAddress.Port);
-            return await Task.WhenAll(cluster.Select(async hsm => (hsm.Hsm, await hsms.ProbeAsync(EndPointOf(hsm), cancel))));
+            var probes = cluster.Select(async hsm => (hsm.Hsm, await hsms.ProbeAsync(EndPointOf(hsm), cancel)));
+            return await Task.WhenAll(probes);
         }
         catch (Exception failed) when (PreventsProbe(failed) && !cancel.IsCancellationRequested)
         {

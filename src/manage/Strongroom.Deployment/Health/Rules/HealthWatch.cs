@@ -51,7 +51,8 @@ public sealed class HealthWatch(Layout layout, HealthReader reader, SpeedWatch s
     /// <remarks>These faults make calls fail although the servers work.</remarks>
     public IEnumerable<Finding> ListOutages()
     {
-        if (_certificates is not { } cached || Time.GetElapsedTime(cached.Ended) > CertificatesEvery)
+        var cached = _certificates;
+        if (cached is null || Time.GetElapsedTime(cached.Ended) > CertificatesEvery)
         {
             var certificateFindings = CertificateRules.Find(layout, CertificateTable.ReadServerCertificates(layout), Time.GetUtcNow());
             cached = new CheckResult(new FindingList(certificateFindings), Time.GetTimestamp());
@@ -62,14 +63,18 @@ public sealed class HealthWatch(Layout layout, HealthReader reader, SpeedWatch s
         return findings.AtLeast(Severity.Fault).Union(findings.OfKinds(FindingKind.TooSlow));
     }
 
-    /// <summary>Observes the deployment now. Only the trials can be a minute old.</summary>
+    /// <summary>Reads the current facts. Only the results of the HSMs' start tests are cached, for a minute.</summary>
     public async Task<HealthFacts> ReadAsync(CancellationToken cancel) => await reader.ReadWithoutTrialsAsync(cancel) with { Trials = _trials };
 
     /// <summary>Returns this machine's own findings for a status that was just read.</summary>
-    public FindingList Diagnose(DeploymentStatus own) =>
-        (reader.AddOwnFiles(own) with { Trials = _trials, Checked = FileChecks.FindLostFiles(layout, own) }).Diagnose();
+    public FindingList Diagnose(DeploymentStatus own)
+    {
+        var facts = reader.AddOwnFiles(own) with { Trials = _trials, Checked = FileChecks.FindLostFiles(layout, own) };
+        return facts.Diagnose();
+    }
 
-    /// <summary>Asks for a new list. Returns the last one if that takes long, as it does while a machine is away.</summary>
+    /// <summary>Requests a new check, and returns its findings.</summary>
+    /// <remarks>If the check takes too long, as when a machine is unreachable, returns the previous findings.</remarks>
     public async Task<FindingList> ReadRecentAsync(CancellationToken cancel)
     {
         var next = _nextCheck.Task;
@@ -91,7 +96,11 @@ public sealed class HealthWatch(Layout layout, HealthReader reader, SpeedWatch s
     /// <summary>Waits for a request or the interval, then checks, and logs which findings began or ended.</summary>
     internal async Task CheckWhenDueAsync(CancellationToken cancel)
     {
-        _nextCheck = _nextCheck.Task.IsCompleted ? new(TaskCreationOptions.RunContinuationsAsynchronously) : _nextCheck;
+        if (_nextCheck.Task.IsCompleted)
+        {
+            _nextCheck = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        }
+
         await _requests.WaitAsync(Interval, cancel);
         var earlierFindings = _lastCheck.Findings.AtLeast(Severity.Warning);
         var current = await CheckAsync(cancel);

@@ -17,13 +17,13 @@ internal static unsafe partial class HostChecks
         ("aws", "apt-get install awscli, or on Ubuntu 24.04: snap install aws-cli --classic", "for the KMS and CloudHSM APIs"),
     ];
 
-    /// <param name="isRunning">Whether the HSMs run. The limits of the caller's shell then stop nothing.</param>
+    /// <param name="isRunning">Whether the HSMs already run. If so, a failed check is only advice.</param>
     public static IEnumerable<Finding> Run(Layout layout, string searchPath, bool isRunning)
     {
-        var unfit = isRunning ? FindingKind.HostAdvice : FindingKind.HostUnfit;
-        var memory = Environment.IsPrivilegedProcess ? Finding.Passed("root may lock memory") : CheckLockedMemory(ThisHost.ReadLimits(), unfit);
+        var failureKind = isRunning ? FindingKind.HostAdvice : FindingKind.HostUnfit;
+        var memory = Environment.IsPrivilegedProcess ? Finding.Passed("root may lock memory") : CheckLockedMemory(ThisHost.ReadLimits(), failureKind);
         var programs = ThisHost.IsImage ? [] : Programs.Select(program => CheckInstalled(program, searchPath));
-        return [memory, CheckPorts(layout, unfit), CheckClock(), .. programs];
+        return [memory, CheckPorts(layout, failureKind), CheckClock(), .. programs];
     }
 
     private static Finding CheckInstalled((string Name, string Remedy, string For) program, string searchPath) =>
@@ -50,25 +50,33 @@ internal static unsafe partial class HostChecks
         );
     }
 
-    private static Finding CheckPorts(Layout layout, FindingKind unfit)
+    private static Finding CheckPorts(Layout layout, FindingKind failureKind)
     {
         try
         {
-            HsmAddress.Choose(DeploymentFile.Read(layout).Hsms.Select(hsm => hsm.Address).OfType<string>().ToHashSet());
+            var usedAddresses = DeploymentFile.Read(layout).Hsms.Select(hsm => hsm.Address).OfType<string>().ToHashSet();
+            HsmAddress.Choose(usedAddresses); // throws if no address has free ports
             return Finding.Passed($"ports {HsmAddress.Port} and {HsmAddress.MetricsPort} are free for another HSM");
         }
         catch (RefusalException refusal)
         {
-            return new Finding(unfit, "ports", refusal.Message, "Stop the program that listens on these ports of all addresses (ss -ltnp), or bind it to one.");
+            return new Finding(
+                failureKind,
+                "ports",
+                refusal.Message,
+                "Stop the program that listens on these ports of all addresses (ss -ltnp), or bind it to one."
+            );
         }
     }
 
     // The clock decides when tokens, tickets and signatures of requests expire.
     private static Finding CheckClock()
     {
-        var state = stackalloc long[64]; // struct timex has 208 bytes; with zeros, adjtimex only returns the state
-        new Span<long>(state, 64).Clear();
-        return adjtimex(state) == NotSynchronised
+        // struct timex needs 208 bytes. If it is all zeros, adjtimex changes nothing and only returns the state.
+        const int BufferLongs = 64;
+        var timex = stackalloc long[BufferLongs];
+        new Span<long>(timex, BufferLongs).Clear();
+        return adjtimex(timex) == NotSynchronised
             ? new Finding(
                 FindingKind.HostAdvice,
                 "clock",

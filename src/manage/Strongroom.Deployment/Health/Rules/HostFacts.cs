@@ -36,15 +36,13 @@ public sealed record HostFacts
     {
         var disk = ThisHost.MeasureDisk(layout);
         var machines = MachineList.Find(layout);
-        var addresses = status
-            .Hsms.Where(hsm => hsm.State == HsmRunState.Down)
-            .Select(hsm => HsmSettings.ReadAddress(layout, hsm.Id))
-            .Prepend(machines?.Member.Address);
+        var downHsms = status.Hsms.Where(hsm => hsm.State == HsmRunState.Down);
+        var addresses = downHsms.Select(hsm => HsmSettings.ReadAddress(layout, hsm.Id)).Prepend(machines?.Member.Address);
         var isNetworked = machines is { Known.Length: > 1 } && !IPAddress.IsLoopback(IPAddress.Parse(machines.Member.Address));
         var needsBalancer = isNetworked && status.Endpoint is { IsServing: true };
 
-        // A folder that was moved away from its service runs the servers itself.
-        var hasUnit = layout.HasServersUser && (!SystemdFiles.IsBooted || ServiceUnit.NameFor(layout.Root) is not null);
+        // If DIR was moved, no systemd unit refers to it any more, and the servers run without their own unit.
+        var hasServersUnit = layout.HasServersUser && (!SystemdFiles.IsBooted || ServiceUnit.NameFor(layout.Root) is not null);
         return new()
         {
             FreeBytes = disk.FreeBytes,
@@ -54,7 +52,7 @@ public sealed record HostFacts
             IsMember = machines is not null,
             ToMoveEndpoint =
                 needsBalancer && StoreMove.ToMoveEndpoint(layout, machines!.Member.Address) is [_, ..] commands ? string.Join('\n', commands) : null,
-            IsServersUnitStopped = status.AreServersSilent && hasUnit && UnixUser.FindListeningOn(LauncherUnit.OfServers(layout).SocketPath) is null,
+            IsServersUnitStopped = status.AreServersSilent && hasServersUnit && UnixUser.FindListeningOn(LauncherUnit.OfServers(layout).SocketPath) is null,
         };
     }
 

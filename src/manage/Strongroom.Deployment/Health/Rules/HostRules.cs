@@ -59,9 +59,9 @@ internal static class HostRules
 
         if (host.LostAddress is { } address)
         {
-            var howToKeepNew = !host.IsMember
-                ? "If it must keep the new one, move each HSM there with `strongroom hsm set-address`."
-                : $"If it is a clone, switch it off. If it must keep the new address, run:\n{OwnCommand.Of("machine set-address", "--dir", status.Directory)} ADDRESS";
+            var howToKeepNew = host.IsMember
+                ? $"If it is a clone, switch it off. If it must keep the new address, run:\n{OwnCommand.Of("machine set-address", "--dir", status.Directory)} ADDRESS"
+                : "If it must keep the new one, move each HSM there with `strongroom hsm set-address`.";
             yield return new(
                 FindingKind.AddressChanged,
                 address,

@@ -56,24 +56,25 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
         return snapshot is null ? null : (snapshot.Records, snapshot.Changed);
     }
 
-    /// <summary>Whether admins must approve changes that keep fewer logs or backups.</summary>
-    /// <remarks>The HSM adds the record cluster/quorum to those that it returns.</remarks>
+    /// <summary>Whether a quorum of admins must approve any reduction of the logs or backups that are kept.</summary>
+    /// <remarks>The HSM signals this by adding the record cluster/quorum to its reply.</remarks>
     public static bool HasQuorum(RecordSet records) => records.ContentOf("cluster/quorum") is not null;
 
     public static bool HasOpenJob(RecordSet records, string name) =>
         records.ContentOf($"jobs/{name}") is { } job && (bool?)JsonNode.Parse(job)?["is_done"] != true;
 
-    /// <summary>Uses up the admins' approval of a deletion outside the store, or opens a request for it.</summary>
-    /// <param name="subject">What is deleted. Admins read it after the words "give up".</param>
+    /// <summary>Asks the HSM to permit deleting data outside the store, by writing a record that describes it.</summary>
+    /// <param name="subject">The data to delete. The approval request shows it as "give up SUBJECT".</param>
     public void PermitDeletion(string subject)
     {
         var content = Encoding.UTF8.GetBytes(new JsonObject { ["subject"] = subject, ["id"] = ResourceName.Generate() }.ToJsonString());
 
-        // The HSM commits this record only with that approval.
+        // The HSM commits this record only if admins have approved it. Otherwise it opens an approval request.
         Change(records => HasQuorum(records) ? records.Apply([new("deletions/newest", content)]) : records);
     }
 
-    /// <summary>After a failed read, refuses a change that other machines would miss.</summary>
+    /// <summary>Throws if the shared settings could not be read and the cluster has other machines.</summary>
+    /// <remarks>Those machines would miss a change that is only written locally.</remarks>
     public void RequireAlone()
     {
         if (_failure is { IsTooOld: false } failure && HasOtherMachines)
@@ -86,7 +87,7 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
     public RecordSet Change(Func<RecordSet, RecordSet> change) => Change(change, throughHsm: null);
 
     /// <inheritdoc cref="Change(Func{RecordSet, RecordSet})"/>
-    /// <param name="throughHsm">The HSM that must commit it. Null: any of this machine.</param>
+    /// <param name="throughHsm">The HSM that must commit the change. If null, any HSM of this machine may.</param>
     public RecordSet Change(Func<RecordSet, RecordSet> change, string? throughHsm)
     {
         for (var attempt = 0; attempt < Attempts; attempt++)
@@ -127,7 +128,7 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
     {
         var failure = new Failure("it has no HSM of the cluster");
         var candidates = JoinedHsms.Where(hsm => onlyHsm is null || hsm.Hsm == onlyHsm);
-        foreach (var hsm in candidates.OrderBy(hsm => hsm != _snapshot?.Hsm))
+        foreach (var hsm in candidates.OrderByDescending(hsm => hsm == _snapshot?.Hsm))
         {
             var began = TimeProvider.System.GetTimestamp();
             try
@@ -155,8 +156,8 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
         return null;
     }
 
-    // Reads all pages, and begins again if the records change meanwhile. The HSM answers with version 0 if it can't
-    // read them. If _snapshot has the current version, the HSM sends no records.
+    // Reads all pages, and starts again if the records change in between.
+    // Version 0 means that the HSM can't read the records. If _snapshot is current, the HSM sends no records.
     private async Task<(Snapshot? Snapshot, Failure Failure)> ReadAsync(HsmRecord hsm, ControlClient control)
     {
         var previous = _snapshot;
@@ -182,14 +183,15 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
             writes.AddRange(page.Records.Select(record => new RecordWrite(record.Name, record.Content.ToArray())));
             if (!page.More)
             {
-                var records = version == previous?.Version ? previous.Records : RecordSet.Empty.Apply(writes.Where(write => write.Path.Contains('/')));
+                var isUnchanged = version == previous?.Version;
+                var records = isUnchanged ? previous!.Records : RecordSet.Empty.Apply(writes.Where(write => write.Path.Contains('/')));
                 var changed = TimeProvider.System.GetUtcNow().AddSeconds(-(double)page.Age);
                 return (new Snapshot(hsm, version, changed, records), new Failure(Cause: ""));
             }
         }
     }
 
-    // Returns false if another change came first, for which the HSM answers with version 0.
+    // Returns false if another change came first. The HSM signals that with version 0.
     // Each record is committed separately. That is enough, because no record depends on another.
     private bool TryWrite(Snapshot basis, RecordWrite[] writes)
     {

@@ -39,7 +39,7 @@ internal sealed record ReceiverChanges(JsonNode[] Deleted, JsonNode[] Added)
         return [.. receivers.OfType<JsonObject>()];
     }
 
-    /// <summary>Leaves out the added receivers that these audit settings lack.</summary>
+    /// <summary>Returns a copy whose <see cref="Added"/> has only the receivers listed in these audit settings.</summary>
     public ReceiverChanges KeepAddedIn(string? json)
     {
         var receivers = ReceiversIn(json);

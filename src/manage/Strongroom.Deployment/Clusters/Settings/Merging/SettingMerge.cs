@@ -38,11 +38,12 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
     public void Set(SharedSetting setting, JsonNode? value, Action write)
     {
         // A restored store can't commit before admins have accepted the cluster.
-        if (store.Files.IsRestored || store.Read() is null)
+        var cannotCommit = store.Files.IsRestored || store.Read() is null;
+        if (cannotCommit)
         {
             if (!store.Files.IsRestored)
             {
-                store.RequireAlone();
+                store.RequireAlone(); // throws if other machines would miss this change
             }
 
             write();
@@ -61,7 +62,7 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
         store.Files.SaveLastMerged(setting, FindRecord(committed, setting), written: null);
     }
 
-    /// <summary>Copies the store's values into the files of those settings that have no value here.</summary>
+    /// <summary>For each selected setting that has no value on this machine, copies the value from the store.</summary>
     public void Inherit(Func<RecordSet, IEnumerable<SharedSetting>> selectSettings)
     {
         if (store.Read()?.Records is not { } records)
@@ -76,16 +77,16 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
         }
     }
 
-    /// <summary>Commits the edits of this machine, and follows those of other machines.</summary>
+    /// <summary>Commits this machine's edits to the store, and writes other machines' edits into the files.</summary>
     /// <param name="written">Receives the settings whose files were written.</param>
-    /// <param name="failures">Receives why others could not be updated.</param>
+    /// <param name="failures">Receives a message for each setting that could not be updated.</param>
     /// <param name="onlyCommits">Whether to write no files, because the caller can't put new values into effect.</param>
     public void Update(List<SharedSetting> written, List<string> failures, bool onlyCommits = false, SettledSettings? settled = null)
     {
         var isRestored = store.Files.IsRestored;
         var mayEndRestore = !onlyCommits;
 
-        // The state of files and records when they were last all equal. Null if that is not known.
+        // The file dates and records from the last time that all settings were in sync. Null if unknown.
         var settledInputs = isRestored ? null : settled?.Find(store);
 
         // On a single machine, each commit also changes a local file. So unchanged files prove unchanged records.
@@ -130,6 +131,7 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
             }
             catch (Exception failed) when (IsFailure(failed))
             {
+                // A restore is not finished while a needed step has failed.
                 mayEndRestore &= step == MergeStep.None;
                 failures.Add(failed.Message);
             }
@@ -151,10 +153,16 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
         }
     }
 
-    public Finding[] Check(DateTimeOffset now) =>
-        store.Read() is { } read
-            ? [.. settingsIn(read.Records).Select(setting => CheckSetting(setting, read.Records, read.Changed, now)).OfType<Finding>()]
-            : [];
+    public Finding[] Check(DateTimeOffset now)
+    {
+        if (store.Read() is not { } read)
+        {
+            return [];
+        }
+
+        var findings = settingsIn(read.Records).Select(setting => CheckSetting(setting, read.Records, read.Changed, now));
+        return [.. findings.OfType<Finding>()];
+    }
 
     private static SharedValue? FindRecord(RecordSet records, SharedSetting setting) => records.Find(SharedValue.Kind, setting.Name);
 
@@ -165,6 +173,7 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
     {
         try
         {
+            // After a change of the record or the file, the servers get some time to merge it.
             var isLate = (now - changed).Duration() > Grace && (now - SettingFile.LastChangeOf(setting)).Duration() > Grace;
             var hint = $"This machine's servers do that. To see why they don't, run: {OwnCommand.In(layout, "logs")}";
             var (step, ownJson) = Compare(setting, records);
@@ -186,7 +195,7 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
                 MergeStep.Commit when isLate => Pending($"the edit of {setting.Title} is not committed for all machines yet", hint),
                 MergeStep.Follow when isLate => Pending($"{setting.Title} does not have the cluster's value yet", hint),
                 MergeStep.FollowReceivers when isLate => Pending($"{setting.Title} has outdated receivers", hint),
-                _ when store.Files.FindLastMerged(setting)?.Written is { } written && setting.FindRestartCommand(written) is { } command => Pending(
+                _ when FindRestartCommand() is { } command => Pending(
                     $"{setting.Title} has got the cluster's value, which is not in effect yet",
                     $"Run: {command}"
                 ),
@@ -200,6 +209,8 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
                 Origin = failed.Message,
             };
         }
+
+        string? FindRestartCommand() => store.Files.FindLastMerged(setting)?.Written is { } written ? setting.FindRestartCommand(written) : null;
 
         Finding Pending(string text, string remedy) => new(FindingKind.SettingPending, setting.Name, text, remedy);
     }
@@ -215,12 +226,14 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
         var isLeftOut = isRestored && isOnlyInRecord && setting.IsLeftOutOfTrials && store.Files.IsTrial;
         var context = new MergeContext(setting.IsEssential, isRestored, setting.IsRestoredAsFile, isLeftOut);
         var step = SettingRules.Decide(ownJson, shared, lastMerged, context);
-        if (step is MergeStep.Commit or MergeStep.Conflict && ReceiverChanges.Find(lastMerged, shared) is not null)
+        var wouldCommitOrConflict = step is MergeStep.Commit or MergeStep.Conflict;
+        if (wouldCommitOrConflict && ReceiverChanges.Find(lastMerged, shared) is not null)
         {
             return (MergeStep.FollowReceivers, ownJson);
         }
 
-        // Release 0.10.0 has stored only the hash of the common value. Remember adds the JSON for ReceiverChanges.
+        // Release 0.10.0 stored only the hash of the last merged value, but ReceiverChanges needs its JSON.
+        // The step Remember saves that.
         var lacksJson = setting.Name == ReceiverChanges.Setting && lastMerged is { Hash: not null, Json: null };
         return (step == MergeStep.None && lacksJson ? MergeStep.Remember : step, ownJson);
 
@@ -255,16 +268,10 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
         {
             case MergeStep.Follow:
                 setting.Write(shared!.Json is null ? null : JsonNode.Parse(shared.Json));
-                store.Files.SaveLastMerged(setting, shared, DateTime.UtcNow); // It is compared with the times of files.
+                store.Files.SaveLastMerged(setting, shared, DateTime.UtcNow); // the real clock, as for file dates
                 return true;
-            // The common value changes too, so that the edit stays the only difference from it.
             case MergeStep.FollowReceivers:
-                var changes = ReceiverChanges.Find(lastMerged, shared)!;
-                var followed = changes.ApplyTo(ownJson);
-                var commonValue = changes.KeepAddedIn(SharedValue.JsonOf(followed)).ApplyTo(lastMerged!.Json);
-                var commonJson = SharedValue.JsonOf(commonValue);
-                setting.Write(followed);
-                store.Files.SaveLastMerged(setting, shared! with { Json = commonJson }, DateTime.UtcNow);
+                FollowReceivers(setting, ownJson, shared!, lastMerged!);
                 return true;
             // An edit is committed only after it was checked. A restored HSM checks it when admins accept the store.
             case MergeStep.Commit when setting.PendingCheck is null || (lastMerged is null && store.Files.IsRestored):
@@ -278,6 +285,18 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
             default:
                 return false;
         }
+    }
+
+    // Applies other machines' changes of the audit log's receivers to this machine's edited file. The last merged value
+    // gets them too, so that it still differs from the file only by the local edit.
+    private void FollowReceivers(SharedSetting setting, string? ownJson, SharedValue shared, CommonValue lastMerged)
+    {
+        var changes = ReceiverChanges.Find(lastMerged, shared)!;
+        var fileValue = changes.ApplyTo(ownJson);
+        var appliedChanges = changes.KeepAddedIn(SharedValue.JsonOf(fileValue));
+        var lastMergedJson = SharedValue.JsonOf(appliedChanges.ApplyTo(lastMerged.Json));
+        setting.Write(fileValue);
+        store.Files.SaveLastMerged(setting, shared with { Json = lastMergedJson }, DateTime.UtcNow);
     }
 
     // Compare-and-swap: commits `next` only if the store still has `stored`.

@@ -13,7 +13,7 @@ public sealed class SettledSettings
     internal static Inputs ReadInputs(ISettingStore store, RecordSet records, IEnumerable<SharedSetting> settings) =>
         new(records, store.Files.ReadDates(settings));
 
-    /// <summary>Returns the inputs with which all settings were recently found equal, or null.</summary>
+    /// <summary>Returns the records and file dates from when all settings were last in sync. Null if too old.</summary>
     internal Inputs? Find(ISettingStore store) => _stores.TryGetValue(store.Files.CommonFile, out var last) && !last.Validity.IsOver ? last.Inputs : null;
 
     internal void Add(ISettingStore store, Inputs inputs) => _stores[store.Files.CommonFile] = (inputs, new PollTimer(CompareEvery));

@@ -35,7 +35,8 @@ public abstract class SharedSetting(string name, string file)
     /// <summary>Replaces the value, so that <see cref="Read"/> returns it. Null removes it.</summary>
     public abstract void Write(JsonNode? value);
 
-    /// <summary>Returns the restart command that a value written at this UTC time still needs, or null.</summary>
+    /// <summary>Returns the restart command that puts the value into effect. Null if no restart is needed.</summary>
+    /// <param name="written">When the value was written, in UTC.</param>
     public virtual string? FindRestartCommand(DateTime written) => null;
 
     /// <summary>Does the slow work that follows <see cref="Write"/>.</summary>

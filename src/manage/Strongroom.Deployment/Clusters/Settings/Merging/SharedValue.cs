@@ -26,7 +26,8 @@ internal sealed record SharedValue(string Name, string? Json, long Revision)
             return stored;
         }
 
-        // A value that the store has lost keeps its revision, so a machine with a later one can still replace it.
+        // If the store has lost an unedited value, the value is stored again under its old revision.
+        // A machine that knows a later revision can then still replace it.
         var keepsRevision = !isNew && known > storedRevision;
         return new(name, json, keepsRevision ? known : Math.Max(known, storedRevision) + 1);
     }
