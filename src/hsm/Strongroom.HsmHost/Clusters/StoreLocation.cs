@@ -43,7 +43,7 @@ internal sealed class StoreLocation(string location, string? membersFile = null)
     }
 
     /// <summary>Creates the store with the records of a backup, or continues an interrupted attempt. It never overwrites a record.</summary>
-    /// <param name="claim">Null for the store of a KMS, which the claim to its cluster's store covers.</param>
+    /// <param name="claim">Keeps other HSMs' restores out. Null for a KMS store: the cluster's claim covers it.</param>
     public async Task FillAsync(Func<IAsyncEnumerable<IReadOnlyList<StoredRecord>>> readPages, RestoreClaim? claim, CancellationToken cancel)
     {
         await using var store = await OpenOrCreateAsync(cancel);
@@ -58,7 +58,8 @@ internal sealed class StoreLocation(string location, string? membersFile = null)
             );
         }
 
-        await StoreCopy.WriteAsync(store, readPages().SelectMany(page => page).Skip(written).Chunk(StoreLimits.Operations), cancel);
+        var missingRecords = readPages().SelectMany(page => page).Skip(written);
+        await StoreCopy.WriteAsync(store, missingRecords.Chunk(StoreLimits.Operations), cancel);
         await (claim?.EndAsync(store, cancel) ?? Task.CompletedTask);
     }
 
@@ -94,7 +95,8 @@ internal sealed class StoreLocation(string location, string? membersFile = null)
         onCopied();
         foreach (var chunk in moved.Chunk(StoreLimits.Operations))
         {
-            var deleted = await store.CommitAsync(new(chunk, [.. chunk.Select(record => StoreOperation.Delete(record.Path))]), cancel);
+            var deletions = chunk.Select(record => StoreOperation.Delete(record.Path));
+            var deleted = await store.CommitAsync(new(chunk, [.. deletions]), cancel); // Only if they are unchanged.
             if (deleted.Status != CommitStatus.Committed)
             {
                 throw new StateException($"the store at {Name} did not answer, or a KMS server still writes to it. Stop that server, and try again");
@@ -105,15 +107,15 @@ internal sealed class StoreLocation(string location, string? membersFile = null)
     public async Task<IStore> OpenAsync(CancellationToken cancel) => await _kind.OpenAsync(location, cancel);
 
     /// <summary>
-    /// Throws if the store of a new cluster already exists. If the store does not answer, the step is only refused and
-    /// the HSM does not fail, because nothing has changed yet.
+    /// Throws if a new cluster's store already exists. An unreachable store causes only a refusal, and does not make
+    /// the HSM fail, because nothing has changed yet.
     /// </summary>
-    public async Task RequireAbsentAsync(string leftoverCondition, CancellationToken cancel)
+    public async Task RequireAbsentAsync(string possibleCause, CancellationToken cancel)
     {
         if (await RefuseIfUnreachableAsync(ExistsAsync(cancel)))
         {
             throw new IdentityException(
-                $"a store already exists at {Name}. If {leftoverCondition}, remove it ({RemovalCommand}) and try again. If not, it belongs to another cluster"
+                $"a store already exists at {Name}. If {possibleCause}, remove it ({RemovalCommand}) and try again. If not, it belongs to another cluster"
             );
         }
     }

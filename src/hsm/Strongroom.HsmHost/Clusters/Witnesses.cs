@@ -43,16 +43,17 @@ internal sealed class Witnesses(StateDirectory state, RootKey root, HardwareIden
     }
 
     /// <summary>
-    /// Asks the members whether a store that can't be decrypted is forked, and notes it. If both sides of a fork have
-    /// replaced the cluster key, only the members can distinguish the fork from damage.
+    /// Asks the members whether an undecryptable store is forked, and records a fork on disk. A fork looks like damage
+    /// if both sides have replaced the cluster key, so only the other members can detect it.
     /// </summary>
     public async Task DetectAndRecordForkAsync(HeadId ownHead, CancellationToken cancel)
     {
         var members = new LastMembers(state, root).ReadIfNewer(default) ?? [];
-        var answers = await AskForHeadsAsync(members, new(default, identity.Certificate, identity.Anchor), ownHead, cancel);
+        var certificate = new ClusterCertificate(SealedKey: default, identity.Certificate, identity.Anchor);
+        var answers = await AskForHeadsAsync(members, certificate, ownHead, cancel);
         if (answers.Any(answer => answer.LacksOther))
         {
-            _files.SaveMissing([new(WitnessedHead.Own, ownHead)]);
+            _files.SaveMissing([new WitnessedHead(WitnessedHead.Own, ownHead)]);
         }
     }
 
@@ -67,7 +68,8 @@ internal sealed class Witnesses(StateDirectory state, RootKey root, HardwareIden
 
         var question = new HeadQuestion(state.Hsm.Hsm, hardware, identity);
         var others = members.Where(member => member.Hsm != state.Hsm.Hsm);
-        var headToCompare = ownHead.IsRealCommit ? ownHead : default; // Only the head of a commit can be in another store.
+        // Send no placeholder head, because no other store could contain it.
+        var headToCompare = ownHead.IsRealCommit ? ownHead : default;
         var answers = await Task.WhenAll(others.Select(other => question.AskAsync(other, certificate, headToCompare, cancel)));
         return [.. answers.OfType<SeenHead>()];
     }

@@ -19,13 +19,13 @@ internal static class CreateCommand
         SecretArena.Initialize();
         SelfTests.Run();
         var likeRootFile = arguments.Find("--like") is { } other ? FindRootFile(other) : null;
-        var rootChoice = ReadChoice(arguments, default, likeRootFile);
+        var rootChoice = ReadChoice(arguments, defaultKind: RootOfTrustKind.File, likeRootFile);
         var path = Path.GetFullPath(arguments["--state"]);
         var store = arguments["--store"];
         var location = store.Contains("://", StringComparison.Ordinal) ? store : Path.GetFullPath(store);
         var hsm = new HsmFile(arguments["--hsm"], arguments["--address"], rootChoice.Kind, location) { Zone = arguments.Find("--zone") ?? "a", Fips = fips };
 
-        // Check this for a new cluster too, so that nothing is created if etcd can't be reached.
+        // Ask the store even for a new cluster: this throws if etcd is unreachable, before anything is created.
         var isStoreMissing = !arguments.Has("--store-later") && !await new StoreLocation(hsm.Store).ExistsAsync(CancellationToken.None);
         if (isStoreMissing && arguments.Has("--store-exists"))
         {
@@ -121,7 +121,7 @@ internal static class CreateCommand
         using var backup = BackupReader.Open(path);
         var sharesKind = RootOfTrustKind.Shares.Name();
         return backup.Header.RootOfTrust == sharesKind
-            ? new RootFile(1, sharesKind, ShareSlot.Decode(backup.Opener), Tpm: null, Passphrase: null, SealedKey: null, [])
+            ? new RootFile(Format: 1, sharesKind, ShareSlot.Decode(backup.Opener), Tpm: null, Passphrase: null, SealedKey: null, Tag: [])
             : null;
     }
 }

@@ -44,9 +44,9 @@ internal static class PassphraseInput
     }
 
     /// <summary>
-    /// Asks for an existing passphrase, or reads it from standard input. Returns its normalised Unicode form first. Other forms can follow,
-    /// because passphrases set with earlier releases are the text as typed, not normalised. Those set with the first release are the exact bytes
-    /// of the line, including a byte-order mark and a carriage return.
+    /// Asks for an existing passphrase, or reads it from standard input. Returns the forms to try, the normalised
+    /// Unicode form first. Earlier releases did not normalise passphrases. The first release even kept the line's
+    /// byte-order mark and carriage return.
     /// </summary>
     public static Memory<byte>[] ReadExisting(bool fromPipe, string prompt)
     {
@@ -59,7 +59,8 @@ internal static class PassphraseInput
         return ListUnicodeForms(typed.Bytes.Span);
     }
 
-    /// <summary>Sends the forms of a passphrase until one is accepted, and clears them. Use it only where refusals are not counted.</summary>
+    /// <summary>Sends the Unicode forms of a passphrase until one is accepted, and then clears them all.</summary>
+    /// <remarks>Do not use this where the HSM counts wrong passphrases.</remarks>
     /// <returns>Null if a form was accepted, otherwise the cause of the first refusal.</returns>
     public static async Task<string?> SendEachAsync(Memory<byte>[] passphrases, Func<ReadOnlyMemory<byte>, Task<string?>> send)
     {
@@ -96,8 +97,9 @@ internal static class PassphraseInput
     private static Memory<byte>[] ReadExistingFromPipe()
     {
         using var line = ReadLine();
-        var isUnchanged = line.Text.Span.SequenceEqual(line.SavedBytes.Span);
-        return isUnchanged ? ListUnicodeForms(line.Text.Span) : [.. ListUnicodeForms(line.Text.Span), CopyToPinned(line.SavedBytes.Span)];
+        // The first release used the line's raw bytes as the passphrase, so try those too if they differ.
+        var equalsRawBytes = line.Text.Span.SequenceEqual(line.SavedBytes.Span);
+        return equalsRawBytes ? ListUnicodeForms(line.Text.Span) : [.. ListUnicodeForms(line.Text.Span), CopyToPinned(line.SavedBytes.Span)];
     }
 
     private static SecretLine ReadLine()
@@ -114,8 +116,8 @@ internal static class PassphraseInput
 
     private static PassphraseException TooLong() => new($"a passphrase can have at most {MaxLength} bytes");
 
-    // Returns the Unicode forms to try. A byte-order mark here is part of the secret, because the file's own mark is
-    // already removed. FormsOf would drop it, so a form that keeps it comes first.
+    // Returns the Unicode forms to try. The file's byte-order mark is already removed, so another one belongs to the
+    // passphrase. FormsOf would drop that mark, so a form that keeps it is added.
     private static Memory<byte>[] ListUnicodeForms(ReadOnlySpan<byte> text) =>
         text.StartsWith("\uFEFF"u8) ? [TypedText.Normalize(text), .. TypedText.FormsOf(text)] : [.. TypedText.FormsOf(text)];
 
@@ -137,7 +139,7 @@ internal static class PassphraseInput
         }
 
         var bytes = GC.AllocateArray<byte>(MaxLength + 4, pinned: true); // Room for one more UTF-8 character.
-        using var clearedOnExit = new ClearedBytes(bytes); // It also contains characters that Backspace has removed.
+        using var clearedOnExit = new ClearedBytes(bytes); // Also clears the characters that Backspace has removed.
         var length = ReadKeystrokes(bytes, prompt);
         return length <= MaxLength ? CopyToPinned(bytes.AsSpan(0, length)) : throw TooLong();
     }

@@ -31,9 +31,9 @@ internal static class ProvisionCommand
                     secrets.RecordAndRewind(from: 0);
                     break;
                 case "restore":
-                    // In the input, the backup's secret follows the new HSM's, unless the two are the same.
+                    // The input has the new HSM's secret, then the backup's. If both are the same, it is given once.
                     var root = RootFile.Find(step["--state"]);
-                    var hasPassphrase = root is null || root.Kind.HasPassphrase(); // root.json is for shares or a TPM.
+                    var hasPassphrase = root is null || root.Kind.HasPassphrase(); // A plain passphrase has no root.json.
                     var isSameSet = !hasPassphrase && root?.Shares?.Set.Id == ShareSetIdOf(step["--backup"]);
                     secrets.RecordAndRewind(isSameSet ? 0 : endOfOwnSecret, orFromStart: hasPassphrase);
                     break;
@@ -42,7 +42,11 @@ internal static class ProvisionCommand
             }
 
             var status = await runStep(stepArguments);
-            endOfOwnSecret = step.Verb == "restore" ? endOfOwnSecret : secrets.ReplayPosition;
+            if (step.Verb != "restore")
+            {
+                endOfOwnSecret = secrets.ReplayPosition;
+            }
+
             results.WriteByte((byte)status);
         }
 

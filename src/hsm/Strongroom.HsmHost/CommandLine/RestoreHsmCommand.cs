@@ -37,8 +37,8 @@ internal static class RestoreHsmCommand
             ? (epoch, sequence, kmsSequence)
             : throw new UsageException("--at-least needs three numbers with dots between them");
 
-    // Decrypts the backup's secret with this HSM's external key, or returns null. Both must have the same share set.
-    // Otherwise, access to the key would be enough to replace the share holders.
+    // Decrypts the backup's secret with this HSM's external key, or returns null. The HSM and the backup must have the
+    // same share set. Otherwise, access to the external key would be enough to replace the share holders.
     private static Memory<byte>? TryExternalKey(string state, BackupReader backup)
     {
         if (

@@ -32,8 +32,8 @@ internal sealed class SecretPipe : Stream
         set => throw new NotSupportedException();
     }
 
-    /// <summary>Keeps all further input in locked memory, and continues to read at an earlier place of it.</summary>
-    /// <param name="orFromStart">Whether to read from the start instead if the input ends at that place.</param>
+    /// <summary>Records all further input in locked memory, and moves the read position to an offset in it.</summary>
+    /// <param name="orFromStart">Whether to replay from the start instead if no input follows that offset.</param>
     public void RecordAndRewind(int from, bool orFromStart = false)
     {
         _kept ??= SecretBuffer.Allocate(MaxKept);
@@ -48,7 +48,7 @@ internal sealed class SecretPipe : Stream
             return _input.ReadByte();
         }
 
-        // Replay the recorded bytes first. After them, read and record new input.
+        // Read and record new input only when all recorded bytes were replayed. -1: there is no new byte.
         var newByte = _next == _length ? _input.ReadByte() : -1;
         if (newByte >= 0)
         {

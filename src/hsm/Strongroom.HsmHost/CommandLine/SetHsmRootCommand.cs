@@ -32,7 +32,7 @@ internal static class SetHsmRootCommand
         var namesPcrsOrShares = arguments.Find("--pcrs") is not null || arguments.Find("--share-set") is not null;
         var keepsPassphrase = usesPassphrase && choice.Kind == presentRoot.Kind && namesPcrsOrShares;
 
-        // The secrets that this change does not need stay empty. Without a passphrase, the request is sent once.
+        // Secrets that this change does not need stay empty. One empty passphrase makes SendEachAsync send one request.
         Memory<byte>[] passphrases = [default];
         Memory<byte> shares = default;
         Memory<byte> newPassphrase = default;
@@ -75,7 +75,8 @@ internal static class SetHsmRootCommand
             {
                 await Console.Error.WriteLineAsync($"the root of trust is now {reply.Description}");
                 var chosenWarning = RootOfTrust.Of(choice.Kind, state, hsm.Hsm).WarningWhenChosen;
-                foreach (var warning in reply.Warning.Split('\n').Append(chosenWarning).Where(text => text is { Length: > 0 }))
+                var warnings = reply.Warning.Split('\n').Append(chosenWarning);
+                foreach (var warning in warnings.Where(text => !string.IsNullOrEmpty(text)))
                 {
                     await Console.Error.WriteLineAsync($"warning: {warning}");
                 }

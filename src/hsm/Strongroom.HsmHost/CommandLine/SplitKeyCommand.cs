@@ -79,14 +79,15 @@ internal static class SplitKeyCommand
         };
     }
 
-    // Checks that each share, combined with the next ones, opens a trial key. That key has no HSM, so the id is empty.
+    // Checks that each share helps to open a trial key. That key belongs to no HSM, so the HSM id is empty.
     private static void Verify(ShareSet set, Share[] shares)
     {
         using var trial = RootKey.Generate(hsm: "");
         var slot = ShareSlot.Seal(set, trial, hsm: "");
         for (var first = 0; first < shares.Length; first++)
         {
-            using var combined = Shamir.Combine([.. shares.Concat(shares).Skip(first).Take(set.Threshold)]);
+            var consecutive = shares.Concat(shares).Skip(first).Take(set.Threshold); // Wraps around at the end.
+            using var combined = Shamir.Combine([.. consecutive]);
             using var opened = slot.TryOpen(combined.Span, hsm: "") ?? throw new StateException("libgfshare made shares that do not work. Install it again");
         }
     }

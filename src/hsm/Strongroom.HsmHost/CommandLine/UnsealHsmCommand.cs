@@ -34,8 +34,8 @@ internal static class UnsealHsmCommand
         };
     }
 
-    // The HSM counts each wrong passphrase towards zeroizing, so it must get only a person's guess, and that only once. Everything else is
-    // tried here first. This gives nobody a new way to guess: a program that can read the state directory can always guess offline.
+    // Too many wrong passphrases zeroize the HSM. So only a person's guess is sent untested, and in only one form.
+    // All other input is tested here first. That helps no attacker, who could also guess offline with these files.
     private static async Task<string?> GivePassphraseAsync(string state, bool fromPipe, bool isUnattended)
     {
         var forms = PassphraseInput.ReadExisting(fromPipe, "Passphrase: ");
@@ -58,7 +58,7 @@ internal static class UnsealHsmCommand
         }
     }
 
-    // Tries the Unicode forms of a passphrase on the HSM's files, where failures are not counted. Null if none fits.
+    // Returns the Unicode form of a passphrase that opens the HSM's files, or null. The HSM does not count these tries.
     private static async Task<Memory<byte>?> FindRightFormAsync(string state, Memory<byte>[] forms, bool isHumanGuess)
     {
         var hsm = HsmFile.ReadFrom(state);
@@ -71,7 +71,7 @@ internal static class UnsealHsmCommand
         hsm.Fips?.Load();
         SecretArena.Initialize();
 
-        // A guess's first form needs no trial, because the caller sends it anyway if this returns null.
+        // Skip the first form of a person's guess: the caller sends that one to the HSM if no other form fits.
         foreach (var form in isHumanGuess ? forms[1..] : forms)
         {
             if (await trust.IsPassphraseAsync(form, CancellationToken.None))
@@ -110,16 +110,16 @@ internal static class UnsealHsmCommand
             isLastRefused = false;
             foreach (var state in waiting.ToArray())
             {
-                var (reply, refused) = await OwnRequests.CallAsync<GiveShareRequest, GiveShareReply>(state, new(share));
-                isAnyAccepted = isAnyAccepted || refused is null;
-                isLastRefused = isLastRefused || refused is not null;
-                var isUnsealed = refused is null && reply.Given >= reply.Needed;
+                var (reply, refusal) = await OwnRequests.CallAsync<GiveShareRequest, GiveShareReply>(state, new(share));
+                isAnyAccepted = isAnyAccepted || refusal is null;
+                isLastRefused = isLastRefused || refusal is not null;
+                var isUnsealed = refusal is null && reply.Given >= reply.Needed;
                 if (isUnsealed)
                 {
                     waiting.Remove(state);
                 }
 
-                var result = refused ?? $"took the share of {reply.Holder}, {reply.Given} of {reply.Needed}{(isUnsealed ? "; unsealed" : "")}";
+                var result = refusal ?? $"took the share of {reply.Holder}, {reply.Given} of {reply.Needed}{(isUnsealed ? "; unsealed" : "")}";
                 await Console.Error.WriteLineAsync($"{Path.GetFileName(state)}: {result}");
             }
 

@@ -14,11 +14,9 @@ internal static class ZeroizeHsmCommand
     {
         var state = Path.TrimEndingDirectorySeparator(Path.GetFullPath(arguments["--state"]));
         var hsm = arguments["--hsm"];
-        var reason = arguments.Find("--reason") is { } given
-            ? $"because of: {string.Concat(given.Where(letter => !char.IsControl(letter)).Take(60))}"
-            : "by a command";
+        var reason = arguments.Find("--reason") is { } given ? $"because of: {Sanitize(given)}" : "by a command";
 
-        // A damaged hsm.json must not prevent this, if the directory has the HSM's name.
+        // If the directory is named after the HSM, skip hsm.json, so that damage to it can't prevent the zeroization.
         var isNamedAfterHsm = Path.GetFileName(state) == hsm && Directory.Exists(state);
         var hsmInDirectory = isNamedAfterHsm ? hsm : HsmFile.ReadFrom(state).Hsm;
         if (hsmInDirectory != hsm)
@@ -49,6 +47,8 @@ internal static class ZeroizeHsmCommand
 
         await Console.Error.WriteLineAsync(trouble is null ? $"{hsm} is zeroized" : $"strongroom-hsm: the files of {hsm} are zeroized, but {trouble}");
         return trouble is null ? 0 : 1;
+
+        static string Sanitize(string text) => string.Concat(text.Where(letter => !char.IsControl(letter)).Take(60));
     }
 
     private static async Task WaitForAnswerAsync(Task answer) => await answer.WaitAsync(AnswerWithin).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -66,9 +66,13 @@ internal sealed class Admission(ConnectionLimits limits, ListenerCounters counte
         return admitted;
     }
 
-    private Place? FindSlowHandshake(long startedBefore) =>
-        _handshakes.First?.Value is { Socket: not null } oldest && oldest.AdmittedAt <= startedBefore ? oldest : null;
+    private Place? FindSlowHandshake(long startedBefore)
+    {
+        var oldest = _handshakes.First?.Value;
+        return oldest is { Socket: not null } && oldest.AdmittedAt <= startedBefore ? oldest : null;
+    }
 
+    // Returns the connection that has been idle for longest and is safe to close, or null.
     private Place? FindIdle(long idleBefore)
     {
         Place? longestIdle = null;
@@ -99,10 +103,11 @@ internal sealed class Admission(ConnectionLimits limits, ListenerCounters counte
     private bool CanCloseWithoutLoss(DataConnection connection) =>
         !connection.HasRunningRequests && (connection.Caller is not { } caller || HasOtherConnection(caller) || !caller.HasStateToLose);
 
-    // Closing connections do not count, because they do not keep the instance's state.
+    // Connections that are being closed do not count, because they can't keep the client's sessions alive.
     private bool HasOtherConnection(Hsm.Sessions.CallingInstance caller) =>
         caller.Connections - _closing.Count(closing => closing.Connection?.Caller == caller) > 1;
 
+    // Moves a connection to another list, or only removes it if that list is null. Updates the counters.
     private void Move(Place place, LinkedList<Place>? to)
     {
         place.Node.List?.Remove(place.Node);

@@ -33,7 +33,7 @@ internal sealed class ConnectionMemory(ServingHsm hsm, string host, ClientSocket
     }
 
     /// <summary>Waits for quota for a long reply to a short frame. A short reply needs no quota.</summary>
-    /// <returns>The quota to return when the reply has been sent. Null if the connection ended first.</returns>
+    /// <returns>The bytes to release after the reply is sent. Null if the connection ended first.</returns>
     public async ValueTask<int?> ReserveForReplyAsync(int bytes)
     {
         if (bytes <= hsm.Limits.SmallFrame)

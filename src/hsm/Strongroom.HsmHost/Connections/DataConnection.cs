@@ -119,7 +119,7 @@ internal sealed class DataConnection : IAsyncDisposable
     private async Task RunReadingLoopAsync()
     {
         _deadline.Arm("proof of an instance key", _hsm.Limits.ProofWithin);
-        var singleRequestReads = 0; // A long run of them shows a client with only one caller.
+        var singleRequestReads = 0; // Reads in a row with one request each. Many suggest a client with only one caller.
         while (await _socket.WaitAsync(mayPoll: singleRequestReads == SingleCallerReads))
         {
             var batchBytes = _hsm.Limits.GetBatchBytes(_socket) + Frames.PrefixSize;
@@ -165,13 +165,13 @@ internal sealed class DataConnection : IAsyncDisposable
     }
 
     // A frame must be complete within a time limit, which starts with its first byte. Idle connections have no time limit.
-    private void UpdateFrameDeadline(ulong served, bool hasPartialFrame)
+    private void UpdateFrameDeadline(ulong servedFrames, bool hasPartialFrame)
     {
         if (!hasPartialFrame)
         {
             _deadline.Disarm();
         }
-        else if (served > 0 || !_deadline.IsArmed)
+        else if (servedFrames > 0 || !_deadline.IsArmed) // The partial frame is a new one.
         {
             _deadline.Arm("rest of a frame", _hsm.Limits.FrameWithin);
         }
@@ -236,8 +236,8 @@ internal sealed class DataConnection : IAsyncDisposable
         }
     }
 
-    // Attach may present a ticket from another HSM. The ticket may be encrypted under the key of a new epoch, or be for a new user, which
-    // this HSM has not read from the store yet.
+    // Attach may present a login ticket from another HSM. That ticket may need a key or a user that this HSM has not
+    // read from the store yet. So this HSM first catches up with the client.
     private async ValueTask CatchUpForTicketAsync(ReadOnlyMemory<byte> frame)
     {
         _exchange.Start(frame);
@@ -288,8 +288,8 @@ internal sealed class DataConnection : IAsyncDisposable
             _exchange.Start(frame); // ReplyBytes has read the fields, so start again.
         }
 
-        // Wait only for events that this thread logs. Other requests of the same instance log events on other threads. A signature must not
-        // wait for the disk because a key is wrapped at the same time.
+        // The thread's audit mark changes if this request logs an event, and only then must its reply wait for the
+        // disk. The client's other requests log on other threads, and must not delay this one.
         var auditMarkBefore = AuditRequests.MarkOfThread;
         try
         {

@@ -128,7 +128,7 @@ internal sealed class DataListener : IAsyncDisposable
         }
         catch (IOException e)
         {
-            // Load balancers check the port in this way.
+            // Not counted as a failure, because load balancers check the port by connecting and disconnecting.
             Log.ConnectionEnded(_logger, socket.Address.ToString(), e.Message);
         }
 

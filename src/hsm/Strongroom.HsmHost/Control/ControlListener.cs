@@ -74,13 +74,13 @@ internal sealed class ControlListener : IAsyncDisposable
                 or Function.ListDepartures
                 or Function.PermitReading;
 
-    // Whether the function writes an audit event. Zeroize is exempt, because a full log must not prevent it.
+    // True for functions that write an audit event, except Zeroize: a full log must not prevent that.
     private static bool NeedsAuditLogRoom(Function function) =>
         function is Function.OpenRequest or Function.PermitReading // The only routine functions with events.
         || (!IsRoutine(function) && function != Function.Zeroize);
 
-    // Cancels the answer when the caller disconnects. While the store is away, callers give up and ask again. Their old
-    // requests would take all connections, and the HSM would seem to hang.
+    // Cancels the request when the caller disconnects. If the store is unreachable, callers time out and ask again.
+    // Their abandoned requests would otherwise use up all connections, and the HSM would seem to hang.
     private static async Task AnswerWhileConnectedAsync(Socket connection, Func<CancellationToken, Task> answer, CancellationToken stopping)
     {
         using var cancelAnswer = CancellationTokenSource.CreateLinkedTokenSource(stopping);
@@ -126,7 +126,7 @@ internal sealed class ControlListener : IAsyncDisposable
             input.Advance(length);
             while (TryFindFrame(input, out var frame))
             {
-                // A step can outlive its connection, so it gets memory that no other connection uses afterwards.
+                // Copy the frame, because its handler may still run when another connection reuses the input buffer.
                 var copy = GC.AllocateUninitializedArray<byte>((int)frame.Length, pinned: true);
                 frame.CopyTo(copy);
                 input.RemoveFirst(Frames.PrefixSize + copy.Length);

@@ -17,8 +17,8 @@ internal sealed class SharedRecordFunctions(RunningHsm running)
 
     private string InactiveCause => $"the HSM is {running.State.ToString().ToLowerInvariant()}";
 
-    // Returns a page of records, or none if the caller has the current version. A failure is reported in the reply:
-    // the servers ask every second, and each refusal would be logged.
+    // Returns a page of records, or none if the caller has the current version.
+    // A failure goes into the reply instead of a refusal. Refusals are logged, and the servers ask every second.
     public async Task<ReadSharedRecordsReply> ReadAsync(ReadSharedRecordsRequest request, CancellationToken cancel)
     {
         if (ActiveModule is not { } module)
@@ -58,7 +58,7 @@ internal sealed class SharedRecordFunctions(RunningHsm running)
     {
         var module = ActiveModule ?? throw new NotNowException(InactiveCause);
 
-        // This reads the store, because admins may have approved the request at another HSM a moment ago.
+        // Called only to refresh from the store, because admins may have just approved the request at another HSM.
         await module.FindStoreTroubleAsync(cancel);
         var service = (Hsm.Settings.QuorumService)Math.Min(request.Service, int.MaxValue);
         if (!request.Create)

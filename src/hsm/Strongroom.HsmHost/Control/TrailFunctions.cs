@@ -10,28 +10,26 @@ internal sealed class TrailFunctions(RunningHsm running)
 {
     private const int MaxDepartures = 1000;
 
-    // Stores and signs a checkpoint of a trail. A failure is reported in the reply, because each refusal is logged.
+    // Stores and signs a checkpoint of a trail. Failures go into the reply, because refusals would fill the HSM's log.
     public async Task<AnchorTrailReply> AnchorAsync(AnchorTrailRequest request, CancellationToken cancel)
     {
         if (running is not { State: HsmState.Active, Cluster: { } cluster, Identity: { } identity })
         {
-            return new(DescribeState(), default, Head: "");
+            return new(Cause: DescribeState(), Previous: default, Head: "");
         }
 
         var added = await cluster.Module.TrailAnchors.AddAsync(request.Log, request.Machine, request.Mark.ToArray(), cancel);
         if (!added.IsOk)
         {
-            return new(added.Cause.Text, default, Head: "");
+            return new(added.Cause.Text, Previous: default, Head: "");
         }
 
         var anchor = added.Value;
         var clusterId = cluster.Identity.Cluster.Value;
-        var signature = identity.AuditSigner.Sign(AuditHead.SignedBytes(clusterId, anchor.Log, 0, anchor.Sequence, anchor.Chain, anchor.Time));
-        return new(
-            Cause: "",
-            anchor.Previous.ToArray(),
-            new AuditHead(clusterId, anchor.Log, 0, anchor.Sequence, anchor.Chain, anchor.Time, signature).ToJson()
-        );
+        var statement = AuditHead.SignedBytes(clusterId, anchor.Log, reboot: 0, anchor.Sequence, anchor.Chain, anchor.Time);
+        var signature = identity.AuditSigner.Sign(statement);
+        var head = new AuditHead(clusterId, anchor.Log, Reboot: 0, anchor.Sequence, anchor.Chain, anchor.Time, signature);
+        return new(Cause: "", anchor.Previous.ToArray(), head.ToJson());
     }
 
     public async Task<ListTrailsReply> ListAsync(CancellationToken cancel)
@@ -50,7 +48,7 @@ internal sealed class TrailFunctions(RunningHsm running)
             anchor.Log,
             anchor.Machine,
             anchor.Hsm,
-            module.Membership.Members.Any(member => member.Hsm == anchor.Hsm),
+            IsMember: module.Membership.Members.Any(member => member.Hsm == anchor.Hsm),
             anchor.Sequence,
             (ulong)anchor.Time.ToUnixTimeSeconds(),
             anchor.Chain.ToArray()
@@ -76,8 +74,8 @@ internal sealed class TrailFunctions(RunningHsm running)
             return new(DescribeState());
         }
 
-        // A cut-off HSM does not know which logins have ended. The first call, which has no answer yet, skips this
-        // read of the store, because anybody can make that call.
+        // Read the store, to learn which logins have ended. Skip that for the first call of the exchange (no Answer
+        // yet), because anybody can make that call.
         if (!request.Answer.IsEmpty && await module.FindStoreTroubleAsync(cancel) is not null)
         {
             return new("the HSM can't read the cluster's store");

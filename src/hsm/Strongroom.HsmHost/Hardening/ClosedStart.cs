@@ -66,14 +66,14 @@ public static partial class ClosedStart
     {
         foreach (var name in environment.Keys.Cast<string>().Order(StringComparer.Ordinal))
         {
-            if (!Allowed.TryGetValue(name, out var value) && !Tolerated.TryGetValue(name, out value))
+            if (!Allowed.TryGetValue(name, out var requiredValue) && !Tolerated.TryGetValue(name, out requiredValue))
             {
                 return $"the environment variable {name} is set; strongroom-hsm starts only with a cleared environment";
             }
 
-            if (value is not null && (string?)environment[name] != value)
+            if (requiredValue is not null && (string?)environment[name] != requiredValue)
             {
-                return $"the environment variable {name} must be {value}";
+                return $"the environment variable {name} must be {requiredValue}";
             }
         }
 
@@ -91,7 +91,8 @@ public static partial class ClosedStart
     /// <exception cref="StartRefusedException">The process can't be protected. The message says why.</exception>
     public static void Require()
     {
-        if ((Refuse(Environment.GetEnvironmentVariables()) ?? Refuse(ParseFirstEnvironment())) is { } cause)
+        var cause = Refuse(Environment.GetEnvironmentVariables()) ?? Refuse(ParseFirstEnvironment());
+        if (cause is not null)
         {
             throw new StartRefusedException(cause);
         }
@@ -124,8 +125,8 @@ public static partial class ClosedStart
         }
         catch (UnauthorizedAccessException)
         {
-            // Only root can open that file if the user can't read the program. So read the environment from memory.
-            // The fields 50 and 51 of proc_pid_stat(5) are its start and end address. Field 3 follows "(name) ".
+            // If this user can't read the program file, only root can open environ. So read the variables from memory.
+            // Their start and end addresses are fields 50 and 51 of proc_pid_stat(5). Field 3 comes after "(name) ".
             var status = File.ReadAllText("/proc/self/stat");
             var fieldsFromThird = status[(status.LastIndexOf(')') + 2)..].Split(' ');
             var start = nuint.Parse(fieldsFromThird[50 - 3], CultureInfo.InvariantCulture);

@@ -16,7 +16,7 @@ internal sealed partial class InstalledProgram(string path)
 
     public string Path => path;
 
-    /// <summary>Names the calling thread after the program. The kernel has named the process after the descriptor through which it was started.</summary>
+    /// <summary>Names the thread strongroom-hsm. After a restart, its name is a file descriptor's number.</summary>
     public static void RestoreName()
     {
         const int SetName = 15; // PR_SET_NAME
@@ -40,9 +40,9 @@ internal sealed partial class InstalledProgram(string path)
         var folder = System.IO.Path.GetDirectoryName(path)!;
         string[] folders = ClosedStart.Runtime is { } runtime ? [folder, runtime] : [folder];
         string[] fipsFiles = fips is null ? [] : [fips.Module, fips.Config];
-        var inFolders = folders.Select(RootOnlyFiles.FindChangeableIn);
-        var changeable = inFolders.Concat(fipsFiles.Select(RootOnlyFiles.FindChangeable)).OfType<string>();
-        if (changeable.FirstOrDefault() is { } file)
+        var changeableInFolders = folders.Select(RootOnlyFiles.FindChangeableIn);
+        var changeableFipsFiles = fipsFiles.Select(RootOnlyFiles.FindChangeable);
+        if (changeableInFolders.Concat(changeableFipsFiles).FirstOrDefault(found => found is not null) is { } file)
         {
             return $"users other than root can change {file}";
         }
@@ -65,7 +65,7 @@ internal sealed partial class InstalledProgram(string path)
     /// <exception cref="StartRefusedException">The program does not start.</exception>
     public async Task<Version> TryStartAsync(string stateDirectory, FipsSettings? fips, CancellationToken cancel)
     {
-        // The module is not taken from hsm.json, because another one could print any version.
+        // Pass the FIPS module explicitly. A changed hsm.json could name another module, which could print any version.
         string[] fipsOptions = fips is null ? [] : ["--fips-module", fips.Module, "--fips-config", fips.Config];
         var start = new ProcessStartInfo(path, ["try-start", "--state", stateDirectory, .. fipsOptions]);
         start.Environment.Clear();
@@ -92,7 +92,8 @@ internal sealed partial class InstalledProgram(string path)
         }
     }
 
-    /// <summary>Returns the program's SHA-256. The packages state it in a file beside the program, because only root can read the program itself.</summary>
+    /// <summary>Returns the program's SHA-256, or null if it is unknown.</summary>
+    /// <remarks>Only root can read a packaged program, so packages put the hash in a file beside it.</remarks>
     public string? FindHash()
     {
         try

@@ -18,8 +18,8 @@ internal static class Restart
             return;
         }
 
-        // Keep only the program's own arguments: an emulator, as on Apple's processors, can put its name before them.
-        var arguments = File.ReadAllText("/proc/self/cmdline").Split('\0')[..^1];
+        // An emulator, such as Apple's, can put its name first. So keep only as many arguments as .NET has received.
+        var arguments = File.ReadAllText("/proc/self/cmdline").Split('\0')[..^1]; // The text ends with a \0.
         if (Path.GetFileName(Environment.ProcessPath) != "dotnet") // The dotnet host needs its own arguments too.
         {
             arguments = arguments[^Environment.GetCommandLineArgs().Length..];

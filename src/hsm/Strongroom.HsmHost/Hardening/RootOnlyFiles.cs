@@ -12,7 +12,7 @@ internal static partial class RootOnlyFiles
     // With an ACL, the group's bits are the most that any named user or group has.
     private const UnixFileMode OthersWrite = UnixFileMode.GroupWrite | UnixFileMode.OtherWrite;
 
-    /// <summary>Returns the part of an absolute path that others can change, or null. A missing part counts too.</summary>
+    /// <summary>Returns the first part of an absolute path that is missing or that non-root users can change.</summary>
     public static string? FindChangeable(string path) => FindChangeablePart(path, MaxLinks);
 
     /// <summary>Like <see cref="FindChangeable"/>, for a folder and everything in it.</summary>
@@ -63,7 +63,7 @@ internal static partial class RootOnlyFiles
     {
         const int WorkingDirectory = -100;
         const int NoFollow = 0x100;
-        const int OwnerAt = 20;
+        const int OwnerAt = 20; // The offsets of stx_uid and stx_mode in struct statx.
         const int ModeAt = 28;
         const int TypeModeAndOwner = 0xB; // statx(2)
         Span<byte> status = stackalloc byte[256];

@@ -7,7 +7,7 @@ internal sealed record CertificateExpiry(string Name, string Subject, DateTimeOf
 {
     private static readonly int[] WarningDays = [7, 30, 60, 90];
 
-    /// <summary>Returns the first of 7, 30, 60 and 90 days within which it expires (7 if expired), or 0.</summary>
+    /// <summary>Returns the shortest warning period that has begun: 7, 30, 60 or 90 days. 0 if none has.</summary>
     public int GetWarningDays(DateTimeOffset now) => WarningDays.FirstOrDefault(days => NotAfter - now < TimeSpan.FromDays(days));
 
     /// <summary>Returns the certificates in a PEM text, which may be empty.</summary>

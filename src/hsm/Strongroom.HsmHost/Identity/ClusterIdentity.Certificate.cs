@@ -16,13 +16,12 @@ internal sealed partial class ClusterIdentity
     private readonly List<ClusterTlsKey> _replacedKeys = [];
 
     /// <summary>
-    /// Installs a certificate that the customer's CA signed: the cluster's first certificate, a new one for the same key, or the first one
-    /// for the cluster's next key.
-    /// The new files are prepared before the record is written. So a full disk refuses the whole change. If the HSM crashes after some of
-    /// the files are written, it completes the change at its next start.
+    /// Installs a certificate that the customer's CA has signed for the cluster's present or next key.
+    /// The files are prepared before the certificate is published in the store, so a full disk changes nothing.
+    /// If the HSM crashes while it replaces the files, its next start completes the change.
     /// </summary>
     /// <param name="nextKey">The cluster's next key from <see cref="SealNextTlsKey"/>. Null if there is none.</param>
-    /// <param name="publish">Writes the record: the certificate, the customer's CA, and the next key if the certificate is for it.</param>
+    /// <param name="publish">Stores the certificate, the CA, and the next key if the certificate is for it.</param>
     /// <exception cref="IdentityException">A certificate breaks a rule. Nothing is changed.</exception>
     public async ValueTask<Outcome> InstallAsync(
         string certificatePem,
@@ -65,16 +64,16 @@ internal sealed partial class ClusterIdentity
         return published;
     }
 
-    /// <summary>Takes over the certificate and the key from the store, if they differ from this HSM's copy.</summary>
+    /// <summary>Installs the certificate and the key from the store, if they differ from this HSM's copy.</summary>
     /// <returns>Whether they differed.</returns>
     public bool AdoptIfChanged(ClusterCertificate stored, HardwareIdentity identity, DateTimeOffset now)
     {
         lock (_changing)
         {
-            var isNew = stored.Certificate.Length > 0 && (stored.Certificate != Certificate || stored.CustomerCa != Anchor);
-            if (isNew)
+            var hasChanged = stored.Certificate.Length > 0 && (stored.Certificate != Certificate || stored.CustomerCa != Anchor);
+            if (hasChanged)
             {
-                var newKey = PrepareRenewal(stored, identity, now);
+                var newKey = PrepareRenewal(stored, identity, now); // Writes RenewalItem.
                 ApplyPendingRenewal(_state, _root);
                 if (newKey is not null)
                 {
@@ -86,14 +85,14 @@ internal sealed partial class ClusterIdentity
             }
 
             _state.Remove(RenewalItem);
-            return isNew;
+            return hasChanged;
         }
     }
 
     /// <summary>Encrypts the cluster's private key for TLS under the cluster key, for the store.</summary>
     public byte[] SealTlsKey() => _tlsKey.Seal(Keys);
 
-    /// <summary>Generates the key pair that will replace the present one, and encrypts it in the same way.</summary>
+    /// <summary>Generates the cluster's next TLS key pair, and returns it encrypted under the cluster key.</summary>
     public byte[] SealNextTlsKey()
     {
         using var nextKey = ClusterTlsKey.Generate();
@@ -129,8 +128,8 @@ internal sealed partial class ClusterIdentity
     }
 
     // Writes everything that a renewal replaces into one file. Returns the new key, or null if the key stays the same.
-    // Format: the cluster's certificate and the customer's CA. With a new key, these follow:
-    // \0 request \0 the HSM's certificate for the key \0 key.
+    // The file begins with the cluster's certificate and the customer's CA. A new key adds three parts, each after a
+    // zero byte: the certificate request, the HSM's certificate for the key, and the key itself.
     private ClusterTlsKey? PrepareRenewal(ClusterCertificate stored, HardwareIdentity identity, DateTimeOffset now)
     {
         var certificates = Encoding.ASCII.GetBytes(stored.Certificate + stored.CustomerCa);

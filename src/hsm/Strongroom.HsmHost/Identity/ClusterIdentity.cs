@@ -73,6 +73,8 @@ internal sealed partial class ClusterIdentity : IDisposable
     public static bool Exists(StateDirectory state)
     {
         var isComplete = state.Has(CreationItem.Name);
+
+        // During a restore or a join, it is normal that the certificate exists before the creation item.
         if (!isComplete && state.Has(CertificateItem) && !state.Has(RestoredItem) && !state.Has(JoiningItem))
         {
             throw new StateException(
@@ -185,7 +187,7 @@ internal sealed partial class ClusterIdentity : IDisposable
 
             Keys.Add(epoch, SecretBuffer.CopyOf(key));
 
-            // A full disk must not stop the HSM. The store keeps the key for this HSM until the HSM confirms that it has stored it.
+            // Ignore a full disk. The store keeps this HSM's copy of the key until the HSM confirms that it is on disk.
             TryStoreKeysFrom(oldest: 0);
         }
     }

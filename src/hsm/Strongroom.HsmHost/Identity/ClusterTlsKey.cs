@@ -49,7 +49,7 @@ internal sealed class ClusterTlsKey(EvpKey pair) : IDisposable
     {
         using var encoded = _key.ToPkcs8();
         using var sealer = new Sealer(keys, ClusterCertificate.SealingPurpose);
-        return sealer.Seal(ClusterCertificate.SealedName, 0, encoded.Span);
+        return sealer.Seal(ClusterCertificate.SealedName, version: 0, encoded.Span);
     }
 
     /// <summary>Decrypts the result of <see cref="Seal"/>. Returns PKCS#8, which the caller must dispose.</summary>
@@ -79,7 +79,7 @@ internal sealed class ClusterTlsKey(EvpKey pair) : IDisposable
 
     public bool IsKeyOf(X509Certificate2 certificate) => certificate.PublicKey.ExportSubjectPublicKeyInfo().AsSpan().SequenceEqual(_key.SubjectPublicKeyInfo());
 
-    /// <summary>Returns a copy of the key's certificate with the private key as a libcrypto object, for the listener.</summary>
+    /// <summary>Returns a copy of the certificate that includes this private key, which stays in libcrypto.</summary>
     public X509Certificate2 AttachTo(X509Certificate2 certificate)
     {
         using var handle = new SafeEvpPKeyHandle(_key.DangerousGetHandle(), ownsHandle: false);

@@ -38,22 +38,27 @@ internal sealed record CreationItem(StoreClusterId Cluster, IReadOnlyList<byte[]
     /// <summary>Whether the item contains the digests of all public files.</summary>
     public bool HasAllDigests => Digests.Count == PublicFiles.Length;
 
-    public static void Write(StateDirectory state, RootKey root, StoreClusterId cluster) =>
-        state.WriteSealed(root, Name, [FormatVersion, .. PublicFiles.SelectMany(file => DigestOf(state, file)), .. Encoding.ASCII.GetBytes(cluster.Value)]);
+    public static void Write(StateDirectory state, RootKey root, StoreClusterId cluster)
+    {
+        var digests = PublicFiles.SelectMany(file => DigestOf(state, file));
+        state.WriteSealed(root, Name, [FormatVersion, .. digests, .. Encoding.ASCII.GetBytes(cluster.Value)]);
+    }
 
     /// <exception cref="StateException">The item is missing or was changed.</exception>
     public static CreationItem Read(StateDirectory state, RootKey root)
     {
         using var item = state.ReadSealed(root, Name);
-        var count = item.Span[0] switch // The first byte is the format. Earlier formats have fewer digests.
+        var digestCount = item.Span[0] switch // The first byte is the format. Earlier formats have fewer digests.
         {
             FormatVersion => PublicFiles.Length,
             2 => InitializationFiles,
             1 => 0,
             _ => throw new StateException($"{state.File(Name)} has a format of another version"),
         };
-        var digests = item.Span.Slice(1, count * DigestSize).ToArray().Chunk(DigestSize).ToArray();
-        return new CreationItem(new StoreClusterId(Encoding.ASCII.GetString(item.Span[(1 + (count * DigestSize))..])), digests);
+        var digestsEnd = 1 + (digestCount * DigestSize);
+        var digests = item.Span[1..digestsEnd].ToArray().Chunk(DigestSize).ToArray();
+        var cluster = new StoreClusterId(Encoding.ASCII.GetString(item.Span[digestsEnd..]));
+        return new CreationItem(cluster, digests);
     }
 
     /// <summary>Checks that the public files are those that this HSM wrote.</summary>

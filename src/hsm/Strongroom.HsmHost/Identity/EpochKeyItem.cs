@@ -20,7 +20,7 @@ internal static class EpochKeyItem
         state.WriteSealed(root, Name, record.Span);
     }
 
-    /// <summary>Replaces the keys if they differ. The item must exist, so that an erased HSM never writes it again.</summary>
+    /// <summary>Replaces the keys if they differ. Throws if the file is missing, so an erased HSM stays so.</summary>
     public static void Replace(StateDirectory state, RootKey root, ReadOnlySpan<byte> keys)
     {
         using var before = state.ReadSealed(root, Name);

@@ -102,7 +102,7 @@ internal sealed class HardwareIdentity(StateDirectory state, EvpKey key) : IDisp
         return new HardwareIdentity(state, key);
     }
 
-    /// <exception cref="StateException">It is missing or damaged.</exception>
+    /// <exception cref="StateException">The key's file is missing or damaged.</exception>
     public static HardwareIdentity Open(StateDirectory state, RootKey root)
     {
         using var encoded = state.ReadSealed(root, KeyItem);
@@ -187,8 +187,10 @@ internal sealed class HardwareIdentity(StateDirectory state, EvpKey key) : IDisp
         serial[0] = (byte)((serial[0] & 0x7F) | 0x40); // Make the serial number positive, and always 16 bytes long (RFC 5280 4.1.2.2).
         var notAfter = owner.NotAfter < manufacturer.NotAfter ? owner.NotAfter : manufacturer.NotAfter;
 
-        // An HSM whose hardware certificates have expired must still be able to take over the cluster's next key.
-        var notBefore = now.AddMinutes(-5) < notAfter ? now.AddMinutes(-5) : new DateTimeOffset(notAfter).AddMinutes(-5);
+        // The certificate must begin before it ends, even if the hardware certificates have expired. Such an HSM must
+        // still be able to adopt the cluster's next key.
+        var backdated = now.AddMinutes(-5);
+        var notBefore = backdated < notAfter ? backdated : new DateTimeOffset(notAfter).AddMinutes(-5);
         return request.Create(owner.SubjectName, signatures, notBefore, notAfter, serial);
     }
 

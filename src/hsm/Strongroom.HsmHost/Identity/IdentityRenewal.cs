@@ -26,7 +26,8 @@ internal static class IdentityRenewal
         }
 
         using var item = state.ReadSealed(root, Item);
-        foreach (var (file, certificate) in Files.Zip(Pem.Certificates(Encoding.ASCII.GetString(item.Span), Item, Files.Length)))
+        var certificates = Pem.Certificates(Encoding.ASCII.GetString(item.Span), Item, maxCount: Files.Length);
+        foreach (var (file, certificate) in Files.Zip(certificates))
         {
             state.WriteText(file, Pem.Certificate(certificate));
         }

@@ -21,10 +21,11 @@ internal sealed class KeySignatures(EvpKey key) : X509SignatureGenerator
         var algorithm = _isP384 ? DigestAlgorithm.Sha384 : DigestAlgorithm.Sha256;
         Span<byte> digest = stackalloc byte[algorithm.Size];
         Digest.Compute(algorithm, data, digest);
-        Span<byte> plain = stackalloc byte[key.SignatureSize];
-        key.Sign(SignatureScheme.Ecdsa, digest, plain);
-        var der = new byte[EcdsaSignature.MaxDerSize(plain.Length / 2)];
-        return der[..EcdsaSignature.ToDer(plain, der)];
+        Span<byte> signature = stackalloc byte[key.SignatureSize];
+        key.Sign(SignatureScheme.Ecdsa, digest, signature);
+        var der = new byte[EcdsaSignature.MaxDerSize(signature.Length / 2)]; // The signature's halves are r and s.
+        var derLength = EcdsaSignature.ToDer(signature, der);
+        return der[..derLength];
     }
 
     protected override PublicKey BuildPublicKey() => PublicKey.CreateFromSubjectPublicKeyInfo(key.SubjectPublicKeyInfo(), out _);

@@ -56,7 +56,7 @@ internal sealed class Vouching(HardwareIdentity identity, ClusterIdentity cluste
         return renewed;
     }
 
-    /// <summary>Returns the SHA-256 of the present TLS key, that of the next one or an empty text, and the customer's CA.</summary>
+    /// <summary>Returns the SHA-256 of the present and the next TLS key ("" if none), and the customer's CA.</summary>
     public (string Key, string NextKey, string Anchor) DescribeTrust()
     {
         // Read the next key before the certificate. A key that is installed meanwhile then appears in at least one of them.

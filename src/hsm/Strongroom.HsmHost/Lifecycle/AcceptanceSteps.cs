@@ -45,8 +45,8 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
             cancel
         );
 
-    /// <summary>Makes a restored backup, once accepted, continue in an epoch after the given one.</summary>
-    /// <remarks>New backups then rank above those of abandoned histories.</remarks>
+    /// <summary>Skips the epochs up to <paramref name="last"/> when admins accept a restored backup.</summary>
+    /// <remarks>Later backups then count as newer than those that the restore has abandoned.</remarks>
     public Task SkipEpochsAsync(ulong last, CancellationToken cancel) =>
         steps.RunAsync(
             async () =>
@@ -68,13 +68,13 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
     /// <param name="storeCopyPath">The path of a copy of the store. Empty: this HSM's own store.</param>
     public async Task<Outcome> CheckAdminsAsync(IReadOnlyList<AdminCredential> credentials, string storeCopyPath, CancellationToken cancel)
     {
-        // While the HSM serves, it ignores the copy, so that nobody can bypass the lockout with one.
+        // A serving HSM checks its own store. Otherwise a caller could bypass the lockout with a copy of the store.
         if (running is { State: HsmState.Active, Cluster: { } cluster } && await cluster.Module.FindStoreTroubleAsync(cancel) is null)
         {
             return await cluster.Module.AdminPasswords.CheckAsync(credentials, cancel);
         }
 
-        // This is outside the step, because no step can begin while the HSM's start waits for its store.
+        // Check this before the step, which would block while the HSM's start waits for its store.
         if (running.State == HsmState.Sealed)
         {
             throw new NotNowException("this HSM is sealed, or waits for its store");
@@ -88,8 +88,8 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
         return await steps.RunAsync(() => CheckStoredAdminsAsync(credentials, storeCopyPath, cancel), cancel);
     }
 
-    // Checks admins' passwords against a store that is not open, or a copy. A right password does not reset the delay:
-    // otherwise one admin could guess the others' passwords quickly.
+    // Checks admins' passwords against a store that is not open, or against a copy. A right password does not reset the
+    // delay after wrong guesses. Otherwise one admin could guess the others' passwords quickly.
     private async Task<Outcome> CheckStoredAdminsAsync(IReadOnlyList<AdminCredential> credentials, string copyPath, CancellationToken cancel)
     {
         Outcome result;
@@ -114,8 +114,8 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
         return result;
     }
 
-    // Logs a wrong password, and only then delays the answer, because the caller can cancel the wait.
-    // The event names nobody: a typed name may be a password.
+    // Logs a wrong password before it delays the answer, because the caller can cancel the delay.
+    // The event omits the user name, in case somebody has typed a password there.
     private async Task AuditAndDelayGuessAsync(CancellationToken cancel)
     {
         try
@@ -129,7 +129,7 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
         }
     }
 
-    private static bool IsWrongAdmin(Cause? cause, int admins) => Enumerable.Range(0, admins).Any(index => cause == AdminRefusals.WrongAdmin(index));
+    private static bool IsWrongAdmin(Cause? cause, int adminCount) => Enumerable.Range(0, adminCount).Any(index => cause == AdminRefusals.WrongAdmin(index));
 
     // Checks the admins, records their acceptance, and opens the cluster. Returns a refusal only for wrong credentials.
     private async Task<Cause?> TryAcceptAsync(

@@ -75,8 +75,9 @@ internal sealed class BackupSteps(StateDirectory state, RunningHsm running, Clus
             cancel
         );
 
-    /// <summary>Counts the keys that a backup with this sequence lacks. This does not wait for other steps.</summary>
-    public ulong CountNewKeys(ulong sequence) => running.State == HsmState.Active ? running.Cluster?.Module.Cluster.CountKeysAfter(sequence) ?? 0 : 0;
+    /// <summary>Counts the keys that are newer than a backup's sequence number. Does not wait for steps.</summary>
+    public ulong CountNewKeys(ulong sequence) =>
+        running is { State: HsmState.Active, Cluster: { } cluster } ? cluster.Module.Cluster.CountKeysAfter(sequence) : 0;
 
     /// <summary>Restores a backup (absolute path) to this blank HSM. It serves when admins accept the store.</summary>
     /// <returns>False if the passphrase or key file is wrong.</returns>

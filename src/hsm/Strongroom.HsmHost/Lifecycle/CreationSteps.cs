@@ -66,7 +66,7 @@ internal sealed class CreationSteps(StateDirectory state, RunningHsm running, St
             cancel
         );
 
-    /// <summary>Runs a renewal of this HSM's or its cluster's certificate as a step, if there is a cluster.</summary>
+    /// <summary>Runs a certificate renewal as a step. Refuses if the HSM has no initialized cluster.</summary>
     public Task<T> RenewAsync<T>(Func<Renewals, Task<T>> renew, CancellationToken cancel) =>
         steps.RunAsync(
             () =>
@@ -105,7 +105,8 @@ internal sealed class CreationSteps(StateDirectory state, RunningHsm running, St
                     nextKey: null,
                     running.Identity!,
                     clock.GetUtcNow(),
-                    (certificate, anchor, _) => cluster.Module.Membership.ReplaceCertificateAsync(mandate: null, certificate, anchor, nextKey: null, cancel)
+                    publish: (certificate, anchor, _) =>
+                        cluster.Module.Membership.ReplaceCertificateAsync(mandate: null, certificate, anchor, nextKey: null, cancel)
                 );
                 if (!installed.IsOk)
                 {

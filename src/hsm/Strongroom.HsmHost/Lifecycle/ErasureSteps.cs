@@ -83,7 +83,7 @@ internal sealed class ErasureSteps(StateDirectory state, RunningHsm running, Ste
         }
     }
 
-    // Writes the receipt before anything is destroyed: the answer may be lost, and no other can be signed afterwards.
+    // Saves the signed receipt first. The reply may be lost, and without its keys the HSM can't sign another receipt.
     // If the write fails, this HSM tells the cluster that it remains a member.
     private async Task<byte[]> BeginErasureAsync(HardwareIdentity identity, string hsm, CancellationToken cancel)
     {
@@ -109,8 +109,8 @@ internal sealed class ErasureSteps(StateDirectory state, RunningHsm running, Ste
         }
     }
 
-    // Also runs at the next start if the process ended before it was complete. The receipt gets its final name only when everything is
-    // destroyed, so that it never confirms an incomplete erasure.
+    // Destroys the keys. If the process ends meanwhile, the next start calls this again.
+    // The receipt is renamed last, so that it never confirms an incomplete erasure.
     private void FinishErasure()
     {
         if (Zeroization.DestroyRootKey(state.Path) is { } trouble)

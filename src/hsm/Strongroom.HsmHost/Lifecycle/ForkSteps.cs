@@ -11,7 +11,7 @@ namespace Strongroom.HsmHost.Lifecycle;
 /// <summary>The requests with which backups show a fork, and keep its sides.</summary>
 internal sealed class ForkSteps(StateDirectory state, RunningHsm running, TrustInUse trust, StepRunner steps, TimeProvider clock)
 {
-    /// <summary>Reads the last commits (heads) in a backup of this HSM, and encrypts them as its proof.</summary>
+    /// <summary>Returns a backup's proof: its last commits (heads), encrypted under the cluster key.</summary>
     public Task<byte[]> ProveAsync(string path, CancellationToken cancel) =>
         RunRefusingFileErrorsAsync(
             async () =>

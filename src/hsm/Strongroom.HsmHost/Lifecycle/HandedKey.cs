@@ -38,8 +38,8 @@ internal sealed class HandedKey : IDisposable
     public static HandedKey? Receive(int descriptor, HsmFile hsm)
     {
         var handed = new HandedKey();
-        var facts = KeyPipe.Drain(descriptor, handed._key)?.Split('\0');
-        if (facts is [Format, var earlierSettings, var rootOfTrust, var recovered, var anchor, var program] && earlierSettings == DescribeHsmAndModule(hsm))
+        var fields = KeyPipe.Drain(descriptor, handed._key)?.Split('\0');
+        if (fields is [Format, var hsmAndModule, var rootOfTrust, var recovered, var anchor, var program] && hsmAndModule == DescribeHsmAndModule(hsm))
         {
             // Close the descriptor through which this program was started.
             new SafeFileHandle(int.Parse(program, CultureInfo.InvariantCulture), ownsHandle: true).Dispose();
@@ -56,7 +56,7 @@ internal sealed class HandedKey : IDisposable
     /// <summary>The next program accepts the root key only if this is true.</summary>
     public static bool HasSameHsmAndModule(HsmFile running, HsmFile next) => DescribeHsmAndModule(running) == DescribeHsmAndModule(next);
 
-    /// <summary>Returns the key once. Returns null if the files of the root of trust were changed.</summary>
+    /// <summary>Returns the root key, and wipes this copy. Null if the root of trust's files were changed.</summary>
     public RootKey? Take(RootOfTrust trust, string hsm)
     {
         var root = new RootKey(SecretBuffer.CopyOf(_key), hsm);

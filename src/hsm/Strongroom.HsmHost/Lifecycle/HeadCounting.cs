@@ -25,7 +25,7 @@ internal sealed class HeadCounting(RunningHsm running, TrustInUse trust, StepRun
         }
     }
 
-    /// <summary>Advances the TPM's counter if the head is new. Returns whether it has used the TPM.</summary>
+    /// <summary>Advances the TPM's rollback counter after a new commit. Returns whether the TPM was used.</summary>
     /// <remarks>A failing TPM does not stop the HSM, but the next start will need recovery shares.</remarks>
     public bool CountNewHead()
     {
@@ -57,5 +57,9 @@ internal sealed class HeadCounting(RunningHsm running, TrustInUse trust, StepRun
     private void ScheduleNextCount(TimeSpan delay) => _ = steps.RunLaterAsync(delay, CountAndRepeatAsync, CancellationToken.None);
 
     // Pauses longer after a use of the TPM, to spare its flash memory.
-    private async Task CountAndRepeatAsync() => ScheduleNextCount(CountNewHead() ? CountAtMostEvery : HeadCheckInterval);
+    private async Task CountAndRepeatAsync()
+    {
+        var hasUsedTpm = CountNewHead();
+        ScheduleNextCount(hasUsedTpm ? CountAtMostEvery : HeadCheckInterval);
+    }
 }

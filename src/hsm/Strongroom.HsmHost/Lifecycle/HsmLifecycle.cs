@@ -41,7 +41,12 @@ internal sealed class HsmLifecycle : IAsyncDisposable
         _state = state;
         _trust = new TrustInUse(state);
         _logger = loggers.CreateLogger("Strongroom.Life");
-        _steps = new StepRunner(_logger, clock, () => _running!.Service is not null, () => _ = _running!.Service?.StopListeningAsync());
+        _steps = new StepRunner(
+            _logger,
+            clock,
+            watchesStore: () => _running!.Service is not null,
+            stopServing: () => _ = _running!.Service?.StopListeningAsync()
+        );
         _clock = clock;
         _started = clock.GetTimestamp();
         _backups = new ClusterBackups(state, () => _trust.Current, clock);
@@ -145,7 +150,8 @@ internal sealed class HsmLifecycle : IAsyncDisposable
     public async Task<GetHsmReportReply> ReportAsync(CancellationToken cancel)
     {
         var report = await ReadReportAsync(cancel);
-        var counters = CountersOf(report).GroupBy(counter => counter.Name).ToDictionary(group => group.Key, group => group.Last().Value);
+        var countersByName = CountersOf(report).GroupBy(counter => counter.Name);
+        var counters = countersByName.ToDictionary(group => group.Key, group => group.Last().Value);
         var complete = report with { Counters = counters, Settings = _state.CompareSettings() };
         return new GetHsmReportReply(HsmReport.Format, complete.Encode());
     }
@@ -262,8 +268,8 @@ internal sealed class HsmLifecycle : IAsyncDisposable
             Epoch = position.Epoch,
             Sequence = position.Sequence,
             UptimeSeconds = (ulong)_clock.GetElapsedTime(_started).TotalSeconds,
-            Anchor = _running.Unaccepted is { IsOfBackup: false, IsDiskRollback: false } asked
-                ? new AnchorReport(asked.Anchor.Epoch, asked.Anchor.Sequence)
+            Anchor = _running.Unaccepted is { IsOfBackup: false, IsDiskRollback: false } unaccepted
+                ? new AnchorReport(unaccepted.Anchor.Epoch, unaccepted.Anchor.Sequence)
                 : null,
             IsTpmUnused = hasTpm ? _trust.IsRecovered || _trust.Trouble is not null : null,
             FormerRootOpensStore = _running.Cluster is { UsesFormerMemberKey: true },

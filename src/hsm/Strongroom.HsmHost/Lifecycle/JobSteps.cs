@@ -14,7 +14,12 @@ internal sealed class JobSteps(StateDirectory state, RunningHsm running, RootOfT
         }
 
         var (arguments, mandate) = permitted.Value;
-        switch (request.CheckOnly ? null : request.Name) // A check runs nothing.
+        if (request.CheckOnly)
+        {
+            return Outcome.Ok;
+        }
+
+        switch (request.Name)
         {
             case JobNames.Shares:
                 await roots.ReplaceSharesAsync((string)arguments["share_set"]!, cancel);

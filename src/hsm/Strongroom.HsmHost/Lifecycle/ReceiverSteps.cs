@@ -37,7 +37,7 @@ internal sealed class ReceiverSteps(StateDirectory state, RunningHsm running, St
             cancel
         );
 
-    /// <summary>Stops sending to each receiver that is deleted, until it is cancelled.</summary>
+    /// <summary>Checks regularly for deleted audit receivers, and stops sending to them.</summary>
     public Task FollowDeletionsAsync(CancellationToken stop) =>
         Background.RepeatAsync(
             CheckInterval,
@@ -48,8 +48,8 @@ internal sealed class ReceiverSteps(StateDirectory state, RunningHsm running, St
             stop
         );
 
-    // True if the cluster's settings no longer have the receiver's address, or if a working receiver has it too.
-    // The other receiver must work, because a deletion needs no approvals while the address remains.
+    // True if the cluster's settings no longer list the receiver's address, or if another receiver sends to it.
+    // That other receiver must be working. Otherwise deleting a duplicate would stop the forwarding without approvals.
     private bool MayStop(ForwardSettings receiver)
     {
         if (running is not { Cluster: { } cluster, Service: { } service })
@@ -62,8 +62,9 @@ internal sealed class ReceiverSteps(StateDirectory state, RunningHsm running, St
         return !cluster.Module.Jobs.HasReceiver(receiver.To) || sameAddress.Intersect(working).Any();
     }
 
-    // A receiver must be missing from both the cluster's settings and hsm.json. The cluster's settings never list the
-    // receivers of an HSM that runs without a supervisor, and an edit of hsm.json needs no approvals.
+    // Stops the audit receivers that were deleted from both hsm.json and the cluster's settings (see MayStop).
+    // One of them is not enough: editing hsm.json needs no approvals, and the cluster's settings never list the
+    // receivers of an HSM that runs without a supervisor.
     private async Task StopDeletedAsync()
     {
         var settingsOnDisk = state.ReadSettingsAgain();

@@ -47,11 +47,11 @@ internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, V
         return anchor.IsOk ? new RenewTrustAnchorReply((ulong)anchor.Value.Reference) : anchor.Cause;
     }
 
-    /// <summary>Installs a job's certificates. Admins have not seen them, so only their dates may be new.</summary>
+    /// <summary>Installs a job's certificates. No admin has reviewed them, so only their dates may differ.</summary>
     /// <exception cref="IdentityException">A certificate is missing, or has another key, name or CA.</exception>
     public async Task<Outcome> RenewForJobAsync(string hsm, JsonNode arguments, Mandate mandate, CancellationToken cancel)
     {
-        // An HSM that has joined since has new certificates anyway.
+        // Skip an HSM that joined after the job began, because its certificates are new anyway.
         var isInJob = arguments["hsms"]!.AsArray().Any(named => (string?)named == hsm);
         if (isInJob && arguments["identities"]?[hsm] is JsonArray and [var owner, var manufacturer])
         {
@@ -113,7 +113,8 @@ internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, V
         return present.GetCertHashString(HashAlgorithmName.SHA256) == sha256;
     }
 
-    /// <summary>Whether a job's certificate is another one than the present one, and lasts at least as long. Dates have only whole seconds.</summary>
+    /// <summary>Whether a job's certificate differs from the present one, and does not expire earlier.</summary>
+    /// <remarks>The same expiry is allowed, because certificates have dates in whole seconds.</remarks>
     internal static bool IsRenewal(string renewedPem, string presentPem)
     {
         using X509Certificate2 renewed = Pem.OneCertificate(renewedPem, "the job's certificate");

@@ -30,7 +30,8 @@ internal sealed class RestartSteps(StateDirectory state, RunningHsm running, Tru
     /// <exception cref="NotNowException">The HSM would not start again, even with its root of trust.</exception>
     public async Task<string?> PlanAsync(RestartRequest request, CancellationToken cancel)
     {
-        // Pin the checked file. The HSM's user can pause the process until root has installed another one.
+        // Keep the program file open, so that the file that is checked is also the one that runs. Otherwise the HSM's
+        // user could pause this process until root has installed another file.
         using var pinned = Program.Pin();
         if (FindObstacle(request.Program) is { } obstacle)
         {
@@ -54,7 +55,7 @@ internal sealed class RestartSteps(StateDirectory state, RunningHsm running, Tru
         return request.CheckOnly ? null : await steps.RunAsync(() => LogAndPlanAsync(request.Program, pinned, eventText), cancel);
     }
 
-    /// <summary>Call this after the cluster's last commit.</summary>
+    /// <summary>Puts the root key in a pipe for a planned restart. Call it after the cluster's last commit.</summary>
     public void SendKeyIfPlanned()
     {
         if (Planned.IsCompleted && !steps.Failed.IsCompleted)
@@ -67,8 +68,10 @@ internal sealed class RestartSteps(StateDirectory state, RunningHsm running, Tru
     public string ExecNextProgram(string[] arguments)
     {
         Directory.SetCurrentDirectory("/");
-        string[] command = [Program.Path, .. arguments, "--key-from", $"{KeyPipe.KeepOpenAcrossExec((int)Pipe!.DangerousGetHandle())}"];
-        return ProcessImage.Replace($"/proc/self/fd/{KeyPipe.KeepOpenAcrossExec(_nextProgram)}", command, ClosedStart.ListCleanVariables());
+        var keyDescriptor = KeyPipe.KeepOpenAcrossExec((int)Pipe!.DangerousGetHandle());
+        var programDescriptor = KeyPipe.KeepOpenAcrossExec(_nextProgram);
+        string[] command = [Program.Path, .. arguments, "--key-from", $"{keyDescriptor}"];
+        return ProcessImage.Replace($"/proc/self/fd/{programDescriptor}", command, ClosedStart.ListCleanVariables());
     }
 
     private async Task<string?> LogAndPlanAsync(string requestedProgram, SafeFileHandle pinned, string eventText)
@@ -90,11 +93,12 @@ internal sealed class RestartSteps(StateDirectory state, RunningHsm running, Tru
         return null;
     }
 
-    // Without a handover, the caller may simply end this HSM. So check first that the installed program starts.
+    // If the root key can't be handed over, the caller may stop and start the HSM instead. Checks that it would start.
     private async Task CheckProgramStartsAsync(RestartRequest request, CancellationToken cancel)
     {
-        var getsNoKey = running.State == HsmState.Active && (StartsWithoutPerson || !running.Cluster!.Module.Cluster.AllowsUnsealedRestart);
-        if (getsNoKey && request.CheckOnly && request.Program == Program.Path && HandedKey.HasSameHsmAndModule(state.Hsm, state.ReadSettingsAgain()))
+        var restartsWithoutKey = running.State == HsmState.Active && (StartsWithoutPerson || !running.Cluster!.Module.Cluster.AllowsUnsealedRestart);
+        var checksOwnProgram = request.CheckOnly && request.Program == Program.Path;
+        if (restartsWithoutKey && checksOwnProgram && HandedKey.HasSameHsmAndModule(state.Hsm, state.ReadSettingsAgain()))
         {
             await TryStartAsync(cancel);
         }

@@ -34,8 +34,11 @@ internal sealed class RootOfTrustSteps(
             cancel
         );
 
-    /// <summary>Replaces the shares for an approved job. The holders must have agreed to it at any HSM.</summary>
-    /// <remarks>Otherwise admins could get shares that open the backups.</remarks>
+    /// <summary>Replaces the shares for an approved job.</summary>
+    /// <remarks>
+    /// <see cref="RequireNewSharesAsync"/> checks that the present share holders have agreed at one of the HSMs.
+    /// Without their consent, admins could get shares that open the backups.
+    /// </remarks>
     public async Task ReplaceSharesAsync(string shareSet, CancellationToken cancel)
     {
         if (trust.Current is not { Described.Shares.Set: var presentSet } || trust.Current.Kind.HasPassphrase())
@@ -45,7 +48,7 @@ internal sealed class RootOfTrustSteps(
 
         if (presentSet.Statement != ShareSet.Parse(shareSet, "the job's set").Statement)
         {
-            var withoutSecrets = new SetRootOfTrustRequest(trust.Name, shareSet, Tpm: null, Pcrs: null, default, default, default, default);
+            var withoutSecrets = new SetRootOfTrustRequest { RootOfTrust = trust.Name, ShareSet = shareSet };
             _ = await RunChangeAsync(withoutSecrets, externalKey: default, cancel, isOfJob: true)
                 ?? throw new NotNowException("its root of trust does not open its root key");
         }
@@ -54,7 +57,7 @@ internal sealed class RootOfTrustSteps(
     // Checks the caller's secrets, and then changes the root of trust. Returns null if the present secret is wrong.
     private Task<SetRootOfTrustReply?> RunChangeAsync(
         SetRootOfTrustRequest request,
-        (string?, string?) externalKey,
+        (string? Name, string? VariablesFile) externalKey,
         CancellationToken cancel,
         bool isOfJob = false
     ) =>
@@ -69,7 +72,8 @@ internal sealed class RootOfTrustSteps(
                 try
                 {
                     var choice = ParseChoice(request, externalKey);
-                    // A TPM or external key must open the present root key in a job too. Otherwise the HSM's user could put in their own.
+                    // Only a job that sets plain shares skips this proof. With a TPM or an external key, the
+                    // HSM's Unix user could otherwise substitute their own.
                     var needsProof = !isOfJob || choice.Kind != RootOfTrustKind.Shares;
                     if (needsProof && !await HasPresentSecretAsync(request, choice, cancel))
                     {
@@ -125,7 +129,8 @@ internal sealed class RootOfTrustSteps(
 
     private async Task<bool> HasPresentSecretAsync(SetRootOfTrustRequest request, RootChoice choice, CancellationToken cancel)
     {
-        // The share holders have just approved this state of the machine, so they need not meet again to seal the key to it.
+        // The holders have just unsealed this HSM with recovery shares. They need not meet again only to seal the key
+        // to the same TPM, with the same shares.
         if (
             trust.IsRecovered
             && trust.Current.Described is { Kind: RootOfTrustKind.Tpm2 } present
@@ -157,9 +162,9 @@ internal sealed class RootOfTrustSteps(
         }
     }
 
-    // A change to other shares, another TPM or another external key needs the present shares or the admins' approval.
-    // Otherwise a caller who may only start the HSM could choose ones of its own, and open the backups or the root key.
-    // Returns the external key's variables as admins have approved them, or null if the change needs no approval.
+    // New shares, a new TPM or a new external key need either the present shares or the admins' approval.
+    // Otherwise a caller who may only start the HSM could set their own, and then open the backups or the root key.
+    // Returns the approved description of the external key's variables, or null if no approval was needed.
     private async Task<string?> RequireConsentAsync(SetRootOfTrustRequest request, RootChoice choice, CancellationToken cancel)
     {
         if (!request.Shares.IsEmpty || !ClusterIdentity.Exists(state) || trust.Current.Described is not { Shares.Set: var presentSet } present)
@@ -189,7 +194,7 @@ internal sealed class RootOfTrustSteps(
         return variables;
     }
 
-    // Checks that the new shares work. A job has no shares, so the present holders must have consented earlier.
+    // Checks that the new shares work. A job brings no shares, so it needs the present holders' recorded consent.
     private async Task RequireNewSharesAsync(SetRootOfTrustRequest request, RootChoice choice, bool isOfJob, CancellationToken cancel)
     {
         var oldSet = trust.Current.Described?.Shares?.Set;
@@ -217,7 +222,7 @@ internal sealed class RootOfTrustSteps(
         }
     }
 
-    // Replaces the root key. Returns warnings about what the earlier secret still opens. Some of them can be null.
+    // Replaces the root key. Returns warnings about what the earlier secret still opens. Skip the null entries.
     private async Task<string?[]> ChangeAsync(
         SetRootOfTrustRequest request,
         RootChoice choice,
@@ -230,7 +235,8 @@ internal sealed class RootOfTrustSteps(
         var keepsShares = choice.Set is not null && choice.Set.Statement == previous.Described?.Shares?.Set.Statement;
         var keepsPassphrase = !choice.Kind.HasPassphrase() || CryptographicOperations.FixedTimeEquals(request.Passphrase.Span, request.NewPassphrase.Span);
 
-        // A firmware update seals the key to the TPM again twice. No person's secret changes, so the cluster key stays.
+        // A firmware update needs the key to be sealed to the TPM again, twice. Shares and passphrase stay the same
+        // then, so the cluster key need not be replaced.
         var onlySealsAgain = choice.Kind.HasTpm() && choice.Kind == previous.Kind && keepsShares && keepsPassphrase;
         var hasCluster = ClusterIdentity.Exists(state);
         using var newRoot = RootKey.Generate(state.Hsm.Hsm);
@@ -258,7 +264,9 @@ internal sealed class RootOfTrustSteps(
         using (var closedAnchor = isClosed ? AnchoredStore.OpenAnchor(state, running.Root!, CreationItem.Read(state, running.Root!).Cluster) : null)
         {
             var anchor = running.Cluster?.Anchor ?? closedAnchor;
-            new RootKeyChange(state, running.Root!).Run(newRoot, anchor, hasCluster && !onlySealsAgain, newTrust.Install, () => IsInstalled(previous));
+            var change = new RootKeyChange(state, running.Root!);
+            var replacesMemberKey = hasCluster && !onlySealsAgain;
+            change.Run(newRoot, anchor, replacesMemberKey, newTrust.Install, isUnchanged: () => IsInstalled(previous));
         }
 
         trust.Replace(newTrust);
@@ -269,18 +277,19 @@ internal sealed class RootOfTrustSteps(
         }
 
         var keepsKey = choice.External is not null && choice.External.Name == previous.Described?.External?.Key.Name;
-        var hasApplied = !hasCluster && state.Has(MemberKey.Item);
+        var hasAppliedToJoin = !hasCluster && state.Has(MemberKey.Item);
         var obstacle = hasCluster ? await running.PublishMemberKeyAsync() : null;
         return
         [
             keepsShares ? "the shares are the same, so they also open later backups. If they have leaked, repeat the command with a new --share-set" : null,
             keepsKey ? "the external key is the same, so it also opens later backups" : null,
             choice.Kind.HasPassphrase() && keepsPassphrase ? "the passphrase is the same. If it has leaked, repeat the command with a new one" : null,
-            hasApplied ? "this HSM has applied to a cluster with a key that the earlier secret opens. Repeat the command when it has joined" : null,
+            hasAppliedToJoin ? "this HSM has applied to a cluster with a key that the earlier secret opens. Repeat the command when it has joined" : null,
             obstacle is null ? null : $"the cluster key is not replaced yet: {obstacle}. The HSM keeps trying",
         ];
     }
 
-    // Compares with root.json on disk, because a write can fail after replacing it. Some roots of trust have no file.
-    private bool IsInstalled(RootOfTrust wanted) => RootFile.Find(state.Path)?.Tag.AsSpan().SequenceEqual(wanted.Described?.Tag) ?? wanted.Described is null;
+    // Reads root.json from disk, because a failed write may still have replaced it. Some roots of trust have none.
+    private bool IsInstalled(RootOfTrust wanted) =>
+        RootFile.Find(state.Path) is { } onDisk ? onDisk.Tag.AsSpan().SequenceEqual(wanted.Described?.Tag) : wanted.Described is null;
 }

@@ -137,7 +137,7 @@ internal sealed class RunningHsm(
         _root = root;
     }
 
-    /// <summary>Opens the cluster. A consistent but unexpected store waits for admins; other damage is fatal.</summary>
+    /// <summary>Opens the cluster. Waits for admins if the store needs their acceptance. Other damage throws.</summary>
     public async Task OpenClusterAsync(RootKey root, CancellationToken cancel)
     {
         var watch = Stopwatch.StartNew();
@@ -163,7 +163,7 @@ internal sealed class RunningHsm(
         Log.Opened(logger, cluster.Identity.Cluster.Value, position.Epoch, position.Sequence, watch.ElapsedMilliseconds);
         SetCluster(cluster);
         await new PendingEvents(state, root).LogAsync(cluster.Module);
-        _ = await PublishMemberKeyAsync(); // It tries again by itself.
+        _ = await PublishMemberKeyAsync(); // After a failure, this retries in the background.
         if (cluster.Identity.IsInitialized)
         {
             StartServing(cluster, root);
@@ -193,10 +193,10 @@ internal sealed class RunningHsm(
         _cluster = cluster;
     }
 
-    /// <param name="root">At the start, <see cref="Root"/> is set only after the cluster serves.</param>
+    /// <param name="root">A parameter, because <see cref="Root"/> is still null during the HSM's start.</param>
     public void StartServing(OpenCluster cluster, RootKey root) => _service!.Listen(createServingHsm(cluster, root), state.Hsm.DataEndPoint, clock);
 
-    /// <summary>Repeats an action that has begun and can't be undone, until store and disk are available.</summary>
+    /// <summary>Retries an action until the store and the disk are available. Use it if there is no way back.</summary>
     /// <remarks>A starting or unreachable etcd recovers by itself. A full disk needs somebody to free space.</remarks>
     public async Task RetryUntilPossibleAsync(Func<Task> open, CancellationToken cancel)
     {
@@ -225,8 +225,14 @@ internal sealed class RunningHsm(
         }
     }
 
-    /// <summary>Reads the store once, if there is a cluster. A new store needs longer for its first read.</summary>
-    public async Task ProbeStoreAsync(CancellationToken cancel) => _ = ClusterIdentity.Exists(state) && await new StoreLocation(state).ExistsAsync(cancel);
+    /// <summary>Reads the store once, if there is a cluster. The first read of a new store is slower.</summary>
+    public async Task ProbeStoreAsync(CancellationToken cancel)
+    {
+        if (ClusterIdentity.Exists(state))
+        {
+            _ = await new StoreLocation(state).ExistsAsync(cancel);
+        }
+    }
 
     // Marks the store as unaccepted, and watches it for an acceptance on another HSM. Logs each new cause once.
     public void WaitForAcceptance(Acceptance acceptable, string cause, RootKey root)
@@ -254,12 +260,13 @@ internal sealed class RunningHsm(
         return true;
     }
 
-    // Opens the cluster if admins have accepted the store on another HSM. In a fork between machines it tries anyway:
-    // the attempt informs members that have started since, and updates what the admins must accept.
+    // Opens the cluster if admins have accepted the store on another HSM.
+    // After a fork between machines, it tries even without an acceptance. That attempt tells newly started members
+    // about the fork, and updates what the admins must accept.
     private async Task CheckStoreAgainAsync(Acceptance unaccepted, RootKey root)
     {
-        var isBetweenMachines = unaccepted is { Damaged: "", IsDiskRollback: false } && new StoreLocation(state).Folder is null;
-        var isFork = isBetweenMachines && new ForkFiles(state.Path).Missing is not [];
+        var isIntactSharedStore = unaccepted is { Damaged: "", IsDiskRollback: false } && new StoreLocation(state).Folder is null;
+        var isFork = isIntactSharedStore && new ForkFiles(state.Path).Missing is not [];
         if (!await OpenIfAcceptedAsync(root, CancellationToken.None) && isFork)
         {
             await OpenClusterAsync(root, CancellationToken.None);

@@ -12,7 +12,8 @@ internal sealed class SlowedGuesses(TimeProvider clock)
     public Task DelayWrongGuessAsync(CancellationToken cancel)
     {
         WrongGuesses++;
-        var wait = TimeSpan.FromSeconds(Math.Pow(2, Math.Min(WrongGuesses - 1, 10)));
+        var doublings = Math.Min(WrongGuesses - 1, 10); // The limit prevents an overflow.
+        var wait = TimeSpan.FromSeconds(Math.Pow(2, doublings));
         return Task.Delay(wait < MaxDelay ? wait : MaxDelay, clock, cancel);
     }
 

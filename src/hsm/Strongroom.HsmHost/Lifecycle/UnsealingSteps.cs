@@ -77,7 +77,7 @@ internal sealed class UnsealingSteps(
                     throw new NotNowException($"this HSM has no shares: {running.WaitsFor.Text}");
                 }
 
-                // Add throws for a wrong share. So the first valid share begins the collection and its time limit.
+                // Add throws for a wrong share, so only a valid share can set _shares and start its time limit.
                 var shares = _shares ?? new GivenShares(set);
                 var holder = shares.Add(text.Span).Name;
                 if (_shares is null)
@@ -99,7 +99,8 @@ internal sealed class UnsealingSteps(
             cancel
         );
 
-    /// <summary>Part of the start. If the TPM or external key fails, the HSM stays sealed and does not fail, so that recovery shares can open it.</summary>
+    /// <summary>Unseals the HSM without a person, if its root of trust allows that.</summary>
+    /// <remarks>If the TPM or external key fails, the HSM stays sealed, so that recovery shares can open it.</remarks>
     public Task OpenUnattendedAsync(CancellationToken cancel)
     {
         if (!trust.Current.Kind.HasExternalKey())
@@ -111,7 +112,8 @@ internal sealed class UnsealingSteps(
         return Task.CompletedTask;
     }
 
-    /// <summary>Part of the start after a planned restart. It opens only the cluster that the HSM has served, in the same or a later state.</summary>
+    /// <summary>Unseals the HSM after a planned restart, with the root key that it handed to itself.</summary>
+    /// <remarks>HandedAnchor makes the HSM refuse another cluster, and a store that was rolled back.</remarks>
     public async Task OpenHandedAsync(HandedKey handed, CancellationToken cancel)
     {
         if (!ClusterIdentity.Exists(state) || handed.Take(trust.Current, state.Hsm.Hsm) is not { } root)
@@ -135,22 +137,23 @@ internal sealed class UnsealingSteps(
         _shares = null;
     }
 
-    // Waits outside a step, so that a device that hangs delays neither the recovery shares nor a stop.
+    // Asks the external key outside the step lock. A device that hangs then blocks neither recovery shares nor a stop.
     private async Task AskExternalKeyAsync(RootOfTrust externalTrust, CancellationToken cancel)
     {
         var gettingRootKey = Task.Factory.StartNew(externalTrust.OpenUnattended, cancel, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         await ((Task)gettingRootKey).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        var isUsed = false; // Stays false if the HSM was unsealed or stopped meanwhile.
+        var isKeyUsed = false; // Stays false if the HSM was unsealed or stopped meanwhile.
         await steps.RunLaterAsync(
             TimeSpan.Zero,
             () =>
             {
-                isUsed = running.Root is null;
-                return isUsed ? OpenWithAsync(gettingRootKey.GetAwaiter().GetResult, cancel) : Task.CompletedTask;
+                isKeyUsed = running.Root is null;
+                var getKeyOrThrow = gettingRootKey.GetAwaiter().GetResult;
+                return isKeyUsed ? OpenWithAsync(getKeyOrThrow, cancel) : Task.CompletedTask;
             },
             cancel
         );
-        if (!isUsed && gettingRootKey.IsCompletedSuccessfully)
+        if (!isKeyUsed && gettingRootKey.IsCompletedSuccessfully)
         {
             (await gettingRootKey)?.Dispose();
         }
@@ -176,7 +179,8 @@ internal sealed class UnsealingSteps(
         }
         catch (Exception refused) when (refused is TpmException or ExternalKeyException)
         {
-            // Every fault of an external key can be repaired while the HSM waits. The child process never repeats a refused PIN.
+            // Retry after any fault of an external key, because it can be repaired while the HSM waits.
+            // This is safe: the process that uses the key never repeats a refused PIN.
             trust.Trouble = refused.Message;
             if (refused is ExternalKeyException or TpmException { IsTemporary: true })
             {
@@ -256,7 +260,8 @@ internal sealed class UnsealingSteps(
         await OpenAndAuditAsync(root, holders.Select(holder => $"{kind} of set {set.Id}: {holder}"), cancel);
     }
 
-    // Opens the HSM after a passphrase or shares were entered. Each holder has an event, as its text must be short.
+    // Opens the HSM after a passphrase or shares were entered, and logs the events.
+    // Each share holder gets a separate event, because an event's text must be short.
     private async Task OpenAndAuditAsync(RootKey root, IEnumerable<string> events, CancellationToken cancel)
     {
         guesses.ResetDelay();
@@ -297,17 +302,17 @@ internal sealed class UnsealingSteps(
 
     private async Task OpenAsync(RootKey root, CancellationToken cancel)
     {
-        var interrupted = new RootKeyChange(state, root);
-        interrupted.FinishIfInterrupted();
+        var keyChange = new RootKeyChange(state, root);
+        keyChange.FinishIfInterrupted();
         await running.OpenAsync(root, cancel);
-        interrupted.DiscardDrafts();
+        keyChange.DiscardDrafts();
         state.Used.Change(RootOfTrust.Items, trust.Current.RemoveEarlierFiles);
-        state.Used.Add(MemberKey.Item); // Only a start after a new epoch reads it.
+        state.Used.Add(MemberKey.Item); // Needed, although the start reads this file only after a new epoch has begun.
 
         counting.StartCounting();
     }
 
-    // Programs up to release 0.10.0 distinguish a sealed HSM from a starting one by the words "recovery shares".
+    // Keep the words "recovery shares": releases up to 0.10.0 use them to tell a sealed HSM from a starting one.
     private WaitCause DescribeWhySealed()
     {
         var expectsPassphrase = trust.Current.Kind.HasPassphrase() && trust.Trouble is null && _shares is null;

@@ -40,7 +40,7 @@ internal sealed class ZeroizingSteps(StateDirectory state, RunningHsm running, S
     }
 
     /// <summary>Leaves the cluster and destroys this HSM's keys at an admin's request.</summary>
-    /// <remarks>It runs as a step, or a concurrent removal could make other HSMs rely on this one again.</remarks>
+    /// <remarks>This runs as a step. Otherwise a concurrent removal could make HSMs rely on this one again.</remarks>
     public async Task<Outcome<ZeroizeAsAdminReply>> ZeroizeAsAdminAsync(CallingInstance admin, Mandate mandate, CancellationToken cancel)
     {
         try
@@ -62,21 +62,23 @@ internal sealed class ZeroizingSteps(StateDirectory state, RunningHsm running, S
     }
 
     /// <summary>Stops serving and destroys the keys. Returns whether everything was destroyed in time.</summary>
-    public async Task<bool> DestroyAsync(string reason, TimeSpan within)
+    public async Task<bool> DestroyAsync(string reason, TimeSpan timeLimit)
     {
         IsZeroizing = true;
         var destruction = Task.Run(() => Zeroization.Run(state.Path, reason, clock.GetUtcNow()));
-        _ = running.Service?.StopListeningAsync(extraTime: within);
+        _ = running.Service?.StopListeningAsync(extraTime: timeLimit);
         steps.TryFail($"this HSM was zeroized {reason}");
         Log.Zeroized(logger, reason);
 
-        // Keys are still in memory, so wait long only for the files, and briefly for the log. The next start completes
-        // the slower parts, and reports any failure.
-        var destroyedAndLogged = Task.WhenAll(destruction, Task.Run(() => running.RecordAsync(AuditOperation.EraseHsm, $"{state.Hsm.Hsm} zeroized {reason}")));
-        await WaitAtMostAsync(destruction, within - ZeroizeWithin);
+        // Keys stay in memory during these waits, so the audit event gets only a short time after the files.
+        // The next start completes an unfinished destruction, and reports any failure.
+        var eventText = $"{state.Hsm.Hsm} zeroized {reason}";
+        var logging = Task.Run(() => running.RecordAsync(AuditOperation.EraseHsm, eventText));
+        var destroyedAndLogged = Task.WhenAll(destruction, logging);
+        await WaitAtMostAsync(destruction, timeLimit - ZeroizeWithin);
         await WaitAtMostAsync(destroyedAndLogged, ZeroizeWithin);
         _zeroized.TrySetResult();
-        return destruction.IsCompletedSuccessfully && await destruction is null;
+        return destruction.IsCompletedSuccessfully && await destruction is null; // A text would describe a failure.
     }
 
     private async Task WaitAtMostAsync(Task task, TimeSpan limit) => await task.WaitAsync(limit, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -63,8 +63,8 @@ internal sealed class EpochKeys(StateDirectory state, RootKey root, HardwareIden
     /// <summary>Takes over the keys of epochs that began while this HSM was down or cut off. Call this before the store is scanned.</summary>
     public async Task CatchUpAsync(IStore store, CancellationToken cancel)
     {
-        // The record with the key of an epoch is encrypted under the key of the previous epoch, so several rounds may be needed. The record of
-        // the member that signed it may already be encrypted under the newest key. So the keys are only tried first, and verified at the end.
+        // Each epoch's key record is encrypted under the previous epoch's key, so several rounds may be needed.
+        // A signer's member record may need the newest key. So collect all keys first, and verify them at the end.
         using var tentativeKeys = EpochKeyItem.Read(cluster.CopyKeys(), cluster.Cluster, EpochKeyItem.Name);
         StoredMembership stored;
         int knownEpochs;

@@ -8,12 +8,13 @@ namespace Strongroom.HsmHost.Membership;
 internal sealed class ForkGuard(StateDirectory state, Module module, Action<Exception> fail)
 {
     /// <summary>
-    /// Whether a head can stop a cluster in this epoch. Heads of earlier epochs can't: each acceptance and each removal
-    /// begins an epoch, so an abandoned history stops only its own HSMs.
+    /// Whether a store that lacks this commit (head) must stop its HSM. Commits of earlier epochs are ignored.
+    /// Accepting a store or removing an HSM begins a new epoch, so abandoned commits can't stop the cluster.
     /// </summary>
     public static bool CanStopCluster(WitnessedHead witnessed, ulong epoch) => witnessed.Head.Position.Epoch >= epoch;
 
-    /// <summary>Stops the HSM if its store lacks the head. Read the store first: lagging is not a fork.</summary>
+    /// <summary>Stops the HSM if its store lacks a commit that another HSM or a backup has.</summary>
+    /// <remarks>Read the store first. Otherwise an HSM that is only behind would stop too.</remarks>
     public void StopIfHeadIsMissing(WitnessedHead witnessed)
     {
         if (!CanStopCluster(witnessed, module.Position.Epoch) || !module.Lacks(witnessed))

@@ -9,10 +9,10 @@ namespace Strongroom.HsmHost.Membership;
 /// </summary>
 internal static class HardwareProof
 {
-    /// <summary>Checks another HSM's two PEM certificates against the ceremony's roots. Returns their key.</summary>
-    /// <param name="hsm">The id that the other HSM claims to have. Both certificates must contain it. Null: it does not claim any.</param>
+    /// <summary>Checks another HSM's two PEM certificates against the root CAs, and returns their key.</summary>
+    /// <param name="hsm">The id that both certificates must contain. Null accepts any id.</param>
     /// <returns>The SubjectPublicKeyInfo of the key.</returns>
-    /// <exception cref="IdentityException">The certificates do not prove this. The message says why.</exception>
+    /// <exception cref="IdentityException">A certificate is not valid, or the two have different keys.</exception>
     public static byte[] Check(
         HardwareIdentity own,
         string? hsm,
@@ -21,16 +21,16 @@ internal static class HardwareProof
         DateTimeOffset now
     )
     {
-        var key = Check(own.OwnerCertificate, hsm, certificates.Owner, roots.Owner, "owner's", now);
+        var ownersKey = Check(own.OwnerCertificate, hsm, certificates.Owner, roots.Owner, "owner's", now);
         var manufacturersKey = Check(own.ManufacturerCertificate, hsm, certificates.Manufacturer, roots.Manufacturer, "manufacturer's", now);
-        return manufacturersKey.AsSpan().SequenceEqual(key)
-            ? key
+        return manufacturersKey.AsSpan().SequenceEqual(ownersKey)
+            ? ownersKey
             : throw new IdentityException("the other HSM's two hardware certificates are for different keys");
     }
 
     /// <summary>
-    /// Checks that a new hardware certificate has the name and the root of the present one, which may have expired. An HSM admits the HSMs
-    /// of its own roots. So with other roots, the administrator of its host could have it admit any HSM.
+    /// Checks that a new hardware certificate has the same name and root CA as the present one, even if that expired.
+    /// An HSM admits other HSMs under its own root CAs. If they could change, the host's admin could admit any HSM.
     /// </summary>
     /// <exception cref="IdentityException">The name or the root differs, or the new certificate is not valid.</exception>
     public static void RequireRenewal(string presentPem, string renewedPem, string rootPem, string whose, DateTimeOffset now)
@@ -93,12 +93,12 @@ internal static class HardwareProof
         }
     }
 
-    // Without a time, the dates of the certificates are not checked.
+    // Whether the root has signed the certificate directly. If now is null, the validity dates are ignored.
     private static bool IsValidUnder(X509Certificate2 certificate, X509Certificate2 root, DateTimeOffset? now)
     {
         using var chain = CustomerCa.CreateOfflineChain(root);
         chain.ChainPolicy.VerificationTime = now?.UtcDateTime ?? certificate.NotBefore;
         chain.ChainPolicy.VerificationFlags = now is null ? X509VerificationFlags.IgnoreNotTimeValid : X509VerificationFlags.NoFlag;
-        return chain.Build(certificate) && chain.ChainElements.Count == 2;
+        return chain.Build(certificate) && chain.ChainElements.Count == 2; // Only the certificate and the root.
     }
 }

@@ -49,12 +49,14 @@ internal sealed class HeadComparison(
         // Each own commit is a reason to compare. With a shared store, each period that has passed is one too.
         ulong CountReasons()
         {
-            var headStart = lost.Count > 0 ? SharedStorePeriod - PollInterval : TimeSpan.Zero; // A recovery is announced at once.
-            return module.OwnCommits + (isShared ? (ulong)((clock.GetElapsedTime(began) + headStart) / SharedStorePeriod) : 0);
+            // After a recovery, the first period ends at the first poll, so that the recovery is announced at once.
+            var skippedTime = lost.Count > 0 ? SharedStorePeriod - PollInterval : TimeSpan.Zero;
+            var periods = isShared ? (ulong)((clock.GetElapsedTime(began) + skippedTime) / SharedStorePeriod) : 0;
+            return module.OwnCommits + periods;
         }
     }
 
-    /// <summary>Answers another HSM with this one's last commit (head). Stops if the store lacks the other's.</summary>
+    /// <summary>Returns this HSM's last commit (head). Stops this HSM if its store lacks the asker's head.</summary>
     /// <exception cref="IdentityException">The question does not come from an HSM of the cluster, or the store can't be read now.</exception>
     public async ValueTask<byte[]> AnswerAsync(ReadOnlyMemory<byte> question, CancellationToken cancel)
     {
@@ -70,7 +72,7 @@ internal sealed class HeadComparison(
 
         var witnessed = new WitnessedHead(received.From, received.Head);
         var answer = new SeenHead(cluster.Cluster.Value, hsm, received.From, received.Nonce, module.NewestId, module.Lacks(witnessed)).Write(identity);
-        if (FindMemberKey(received.From) is not null) // A lost HSM gets an answer, but can't stop this one.
+        if (FindMemberKey(received.From) is not null) // An HSM that a recovery has given up can't stop this one.
         {
             guard.StopIfHeadIsMissing(witnessed);
         }
@@ -84,7 +86,7 @@ internal sealed class HeadComparison(
         await _comparing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    /// <summary>Compares soon after this HSM has written, until it is stopped. A comparison that failed is repeated.</summary>
+    /// <summary>Runs the comparison whenever the count of writes has changed, and retries it if it fails.</summary>
     internal static async Task CompareAfterWritesAsync(
         Func<ulong> countWrites,
         Func<Task> compare,

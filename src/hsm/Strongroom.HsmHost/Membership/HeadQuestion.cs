@@ -22,7 +22,8 @@ internal sealed class HeadQuestion(string hsm, HardwareIdentity identity, Cluste
 
         try
         {
-            var answer = SeenHead.Read(reply.Head, cluster.Cluster.Value, hsm, from => from == peer.Hsm ? peer.IdentityKey : (ReadOnlyMemory<byte>?)null);
+            ReadOnlyMemory<byte>? KeyOfPeerOnly(string sender) => sender == peer.Hsm ? peer.IdentityKey : (ReadOnlyMemory<byte>?)null;
+            var answer = SeenHead.Read(reply.Head, cluster.Cluster.Value, hsm, KeyOfPeerOnly);
             return answer.Nonce.Span.SequenceEqual(nonce) ? answer : null;
         }
         catch (Exception e) when (e is IdentityException or CryptographicException)

@@ -19,7 +19,8 @@ internal sealed class KnownMembers(StateDirectory state, RootKey root)
 
     public void Save(IReadOnlyCollection<Member> members)
     {
-        var encoded = RecordCbor.Write(1 + (2 * members.Count), Format, writer =>
+        var arrayLength = 1 + (2 * members.Count); // The format, then an id and a key for each member.
+        var encoded = RecordCbor.Write(arrayLength, Format, writer =>
         {
             foreach (var member in members)
             {
@@ -57,14 +58,14 @@ internal sealed class KnownMembers(StateDirectory state, RootKey root)
 
         Member StoredOrFormer(string hsm, byte[] identityKey) =>
             stored.FirstOrDefault(member => member.Hsm == hsm && member.IdentityKey.Span.SequenceEqual(identityKey))
-            ?? new Member(hsm, identityKey, default, Address: "", 0, Zone: "", default);
+            ?? new Member(hsm, identityKey, WrappingKey: default, Address: "", Port: 0, Zone: "", Admitted: default);
 
         bool IsEndorsed(Member member) =>
             trusted.TryGetValue(member.AdmittedBy, out var sponsor)
             && HardwareProof.IsSignedBy(sponsor.IdentityKey.Span, member.Statement(cluster), member.Endorsement.Span);
     }
 
-    /// <summary>Remembers the present members as lost. They still get this HSM's newest head, so they stop if they return.</summary>
+    /// <summary>Records the known members as lost. One that returns gets this HSM's last commit, and stops.</summary>
     public void SaveAsLost()
     {
         if (state.Has(Item))
@@ -103,7 +104,8 @@ internal sealed class KnownMembers(StateDirectory state, RootKey root)
         try
         {
             var reader = new CborReader(item.Span.ToArray(), CborConformanceMode.Canonical);
-            var count = ((reader.ReadStartArray() ?? 1) - 1) / 2; // After the format, each HSM has an id and a key.
+            var arrayLength = reader.ReadStartArray() ?? 1;
+            var count = (arrayLength - 1) / 2; // The format comes first, then an id and a key for each HSM.
             if (reader.ReadInt32() != Format)
             {
                 throw new StateException($"{state.File(name)} has the format of another version");

@@ -7,7 +7,7 @@ namespace Strongroom.HsmHost.Membership;
 internal sealed class Leaving(string hsm, HardwareIdentity identity, ClusterIdentity cluster, Module module)
 {
     /// <summary>Marks this HSM as leaving, and checks that a remaining HSM answers and has its last commit.</summary>
-    /// <returns>A refusal if this HSM must stay. Then the others rely on it again, to keep the keys.</returns>
+    /// <returns>A refusal if this HSM must stay to keep the cluster's keys. The mark is then removed again.</returns>
     public async Task<Outcome> BeginAsync(CancellationToken cancel)
     {
         var remaining = await module.Membership.LeaveAsync(cancel);
@@ -35,6 +35,6 @@ internal sealed class Leaving(string hsm, HardwareIdentity identity, ClusterIden
 
         var question = new HeadQuestion(hsm, identity, cluster);
         var answers = await Task.WhenAll(staying.Select(member => question.AskAsync(member, certificate, module.NewestId, cancel)));
-        return answers.Any(answer => answer is { LacksOther: false });
+        return answers.Any(answer => answer is { LacksOther: false }); // That member has this HSM's last commit.
     }
 }

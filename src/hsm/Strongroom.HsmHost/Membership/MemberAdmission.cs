@@ -51,8 +51,8 @@ internal sealed record MemberAdmission(
         return SignedStatement.Write(identity, "admission", content);
     }
 
-    /// <summary>Reads an admission, and checks that it comes from an HSM of the same hardware ceremony.</summary>
-    /// <exception cref="IdentityException">It does not. The message says why.</exception>
+    /// <summary>Reads an admission, and checks that its signer has the same root CAs as this HSM.</summary>
+    /// <exception cref="IdentityException">The admission is damaged, or its signer is not trusted.</exception>
     public static MemberAdmission Read(ReadOnlyMemory<byte> bytes, HardwareIdentity own, DateTimeOffset now) =>
         SignedStatement.Read(bytes, "admission", Fields, Format, (reader, content, signature) =>
         {
@@ -60,8 +60,8 @@ internal sealed record MemberAdmission(
                 Cluster: reader.ReadTextString(),
                 Hsm: reader.ReadTextString(),
                 Envelope: reader.ReadByteString(),
-                new HeadPosition(reader.ReadUInt64(), reader.ReadUInt64()),
-                ReadHash(reader.ReadByteString()),
+                Position: new HeadPosition(Epoch: reader.ReadUInt64(), Sequence: reader.ReadUInt64()),
+                Head: ReadHash(reader.ReadByteString()),
                 OwnerCertificate: reader.ReadTextString(),
                 ManufacturerCertificate: reader.ReadTextString(),
                 OwnerRoot: reader.ReadTextString(),

@@ -21,14 +21,15 @@ internal static class MemberKey
 
     public static bool WasReplaced(StateDirectory state) => FormerItems(state).Any();
 
-    /// <summary>Generates a new key pair. The present one is kept, because an older store that admins accept can still name it.</summary>
+    /// <summary>Generates a new key pair. Keeps the old one: admins may accept an older store that needs it.</summary>
     /// <param name="write">Writes an item. All items must take effect together.</param>
     public static void Replace(StateDirectory state, RootKey root, Action<string, ReadOnlySpan<byte>> write)
     {
         using var key = Open(state, root);
         using var present = key.ToPkcs8();
         using var newKey = Generate();
-        write(FormerItem(FormerItems(state).Count() + 1), present.Span);
+        var nextNumber = FormerItems(state).Count() + 1;
+        write(FormerItem(nextNumber), present.Span);
         write(Item, newKey.Span);
     }
 
@@ -49,6 +50,7 @@ internal static class MemberKey
 
     private static string FormerItem(int number) => $"wrapping-key-{number}.sealed";
 
+    // Returns the files of the former keys, which are numbered from 1 without gaps.
     private static IEnumerable<string> FormerItems(StateDirectory state) => Enumerable.Range(1, int.MaxValue).Select(FormerItem).TakeWhile(state.Has);
 
     private static SecretBuffer Generate()

@@ -41,7 +41,7 @@ internal sealed class PeerClient(string cluster, byte[] clusterKey, SslStreamCer
 
     private async Task<SslStream> ConnectAsync(DnsEndPoint hsm, CancellationToken cancel)
     {
-        // A frozen HSM never ends the handshake. It must not delay the caller for longer on an overloaded machine.
+        // A frozen HSM never ends the handshake. The deadline limits the wait, even on an overloaded machine.
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(ReachWithin);
         return await new Outgoing { ReadTls = TlsOptions }.ConnectTlsAsync(hsm, deadline.Token);
@@ -65,8 +65,9 @@ internal sealed class PeerClient(string cluster, byte[] clusterKey, SslStreamCer
             },
         };
 
-    // The handshake proves that the server has the private key. A check of the CA would add nothing, because anyone with this key can
-    // also present the cluster's public certificate. The dates are ignored, so that HSMs still detect forks after it has expired.
+    // Compares only the public key. The TLS handshake proves that the server has the private key.
+    // Checking the CA would add nothing: anyone with that key can also present the cluster's certificate.
+    // The dates are ignored, so that HSMs still detect forks after the certificate has expired.
     private bool HasClusterKey(X509Certificate? certificate) =>
         certificate is X509Certificate2 presented && presented.PublicKey.ExportSubjectPublicKeyInfo().AsSpan().SequenceEqual(clusterKey);
 

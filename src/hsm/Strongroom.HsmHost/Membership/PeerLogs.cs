@@ -18,7 +18,9 @@ internal sealed class PeerLogs(Func<IEnumerable<Task<bool>>> ask, TimeProvider c
 
     public static PeerLogs Of(string hsm, Module module, ClusterIdentity cluster, TimeProvider clock)
     {
-        return new(() => module.Membership.Members.Where(member => member.Hsm != hsm).Select(HasSpaceAsync), clock);
+        return new(() => OtherMembers().Select(HasSpaceAsync), clock);
+
+        IEnumerable<Hsm.Membership.Member> OtherMembers() => module.Membership.Members.Where(member => member.Hsm != hsm);
 
         async Task<bool> HasSpaceAsync(Hsm.Membership.Member peer) =>
             module.Membership.Certificate is { } certificate
@@ -27,7 +29,7 @@ internal sealed class PeerLogs(Func<IEnumerable<Task<bool>>> ask, TimeProvider c
     }
 
     /// <summary>Whether another HSM's audit log had space when last asked. Never blocks.</summary>
-    /// <remarks>True also without a recent answer, so that the client retries until one comes.</remarks>
+    /// <remarks>Also true if no HSM was asked recently, so that the client retries until the result is known.</remarks>
     public bool MayHaveSpace()
     {
         var last = _lastAnswer;

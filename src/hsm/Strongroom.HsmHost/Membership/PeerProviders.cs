@@ -6,7 +6,8 @@ namespace Strongroom.HsmHost.Membership;
 /// <summary>Asks the other HSMs before require-fips-provider is turned on, because that setting stops each HSM without a provider.</summary>
 internal sealed class PeerProviders(ClusterIdentity cluster, Module module)
 {
-    /// <summary>Returns why the setting must stay off, or null. The module checks this HSM and the cluster's mode itself.</summary>
+    /// <summary>Asks the other HSMs whether require-fips-provider can be turned on. Returns why not, or null.</summary>
+    /// <remarks>The caller's change of settings checks this HSM's own provider and the cluster's mode.</remarks>
     public async Task<Cause?> FindRefusalAsync(CancellationToken cancel)
     {
         var ownInfo = module.Cluster.GetInfo();

@@ -29,7 +29,7 @@ internal sealed class RecoveryNotice(string cluster, Module module, Anchor ancho
     /// <exception cref="StoreException">The notice was not stored.</exception>
     public async Task PublishAsync(string hsm, HardwareIdentity identity, CancellationToken cancel)
     {
-        var version = module.SharedRecords.Read().Version; // 0 while an HSM is too old for shared records.
+        var version = module.SharedRecords.Read().Version; // 0 if a member's release has no shared records yet.
         var epoch = module.Position.Epoch;
         var canWrite = version != 0 && module.Membership.WrittenForm >= Form;
         if (!canWrite || Verify(module.SharedRecords.Find(Record), afterEpoch: 0) == (hsm, epoch))
@@ -44,7 +44,8 @@ internal sealed class RecoveryNotice(string cluster, Module module, Anchor ancho
         writer.WriteUInt64(epoch);
         writer.WriteEndArray();
         var notice = new SharedRecord(Record, SignedStatement.Write(identity, Kind, writer.Encode()));
-        if (await module.SharedRecords.WriteAsync(version, notice, cancel) is not { IsOk: true, Value: not 0 })
+        var newVersion = await module.SharedRecords.WriteAsync(version, notice, cancel);
+        if (!newVersion.IsOk || newVersion.Value == 0) // 0: another write came first.
         {
             throw new StoreException("the notice of the recovery is not stored yet");
         }
@@ -72,25 +73,25 @@ internal sealed class RecoveryNotice(string cluster, Module module, Anchor ancho
             return;
         }
 
-        var recovered = new HeadPosition(epoch, 0);
+        var recovered = new HeadPosition(epoch, Sequence: 0);
         try
         {
-            anchor.Remember(recovered, default);
+            anchor.Remember(recovered, default(HeadHash));
         }
         finally
         {
             guard.Stop(
-                new WitnessedHead(survivor, new HeadId(recovered, default)),
+                new WitnessedHead(survivor, new HeadId(recovered, Hash: default)),
                 $"{survivor} has recovered {cluster} without this HSM, as a client's ticket proves. Erase this machine"
             );
         }
     }
 
-    // Skips the mark, the length and the notice, if the ticket begins with them.
+    // A ticket can begin with a two-byte header (Mark and a length) and a notice. Returns where they end, or 0.
     private static int GetSealedPartOffset(ReadOnlySpan<byte> ticket) => ticket is [Mark, var length, ..] && ticket.Length >= length + 2 ? length + 2 : 0;
 
-    // Returns the signer and epoch of a valid notice of a later epoch than the given one, or null. The signer must be a
-    // present member. Otherwise a client, or a machine that was removed, could stop the cluster.
+    // Returns the notice's signer and epoch. Null if the notice is invalid, or its epoch is not after afterEpoch.
+    // The signer must be a present member. Otherwise a client or a removed machine could stop the cluster.
     private (string Hsm, ulong Epoch)? Verify(ReadOnlyMemory<byte> notice, ulong afterEpoch)
     {
         if (notice.IsEmpty)

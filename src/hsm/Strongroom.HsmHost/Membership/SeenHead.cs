@@ -43,11 +43,11 @@ internal sealed record SeenHead(string Cluster, string From, string To, ReadOnly
                 From: reader.ReadTextString(),
                 To: reader.ReadTextString(),
                 Nonce: reader.ReadByteString(),
-                new HeadId(new(reader.ReadUInt64(), reader.ReadUInt64()), ReadHash(reader.ReadByteString())),
+                Head: new HeadId(new(Epoch: reader.ReadUInt64(), Sequence: reader.ReadUInt64()), ReadHash(reader.ReadByteString())),
                 LacksOther: reader.ReadBoolean()
             );
-            // The head's term follows the array.
-            message = message with { Head = message.Head with { Term = HeadId.ReadTerm(content.AsSpan(^reader.BytesRemaining)) } };
+            var afterArray = content.AsSpan(^reader.BytesRemaining);
+            message = message with { Head = message.Head with { Term = HeadId.ReadTerm(afterArray) } };
             var senderKey = keyOf(message.From) ?? throw new IdentityException($"{message.From} is not an HSM of {cluster}");
             SignedStatement.RequireSignature(senderKey.Span, Kind, content, signature);
             return message.Cluster == cluster && message.To == to

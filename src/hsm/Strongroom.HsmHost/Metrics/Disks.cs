@@ -19,7 +19,7 @@ internal sealed class Disks(TimeProvider clock, params (string Name, string Path
 
     public IReadOnlyList<(string Name, string Path)> All => disks;
 
-    /// <summary>Uses a result of the last few seconds. If a new check hangs, it returns the previous result.</summary>
+    /// <summary>Caches the list for a few seconds. If a new check hangs, returns the previous list.</summary>
     public IReadOnlyList<string> ListFullDisks()
     {
         Task<string[]> checking;

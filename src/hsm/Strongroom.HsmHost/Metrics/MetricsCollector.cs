@@ -9,7 +9,7 @@ namespace Strongroom.HsmHost.Metrics;
 /// <summary>Collects the metrics of an HSM, for /metrics and for <c>strongroom status</c>.</summary>
 internal sealed class MetricsCollector(StateDirectory directory, ListenerCounters listener, Disks disks, TimeProvider clock)
 {
-    /// <summary>Without a cluster, cluster and receivers are null. While sealed, the identity is null.</summary>
+    /// <summary>Returns the metrics in Prometheus's text format. Omits those whose source is null.</summary>
     public async Task<string> RenderAsync(HsmState state, OpenCluster? cluster, HardwareIdentity? identity, Receivers? receivers, CancellationToken cancel)
     {
         // Read the store first, so that the metrics after it include its newest record.
@@ -61,8 +61,9 @@ internal sealed class MetricsCollector(StateDirectory directory, ListenerCounter
             .. report.ReplacedFiles.SelectMany(file => GaugeIfKnown($"strongroom_code_replaced{{file=\"{file}\"}}", 1)),
         ];
 
-        // The operations come last, because only they can be too many for the reply.
-        return all.OrderBy(counter => counter.Name.StartsWith("strongroom_operation", StringComparison.Ordinal)).Take(256);
+        // The reply has room for only so many counters. Put those of operations last, so that only they can be cut off.
+        const int MaxCounters = 256;
+        return all.OrderBy(counter => counter.Name.StartsWith("strongroom_operation", StringComparison.Ordinal)).Take(MaxCounters);
     }
 
     private static Counter[] GaugeIfKnown(string name, ulong? value) => value is { } number ? [new(name, number, IsGauge: true)] : [];

@@ -31,7 +31,8 @@ internal sealed class MetricsListener : IAsyncDisposable
     {
         _open = open;
         _read = read;
-        _listener = TcpPort.Listen(endPoint, endPoint.Address.Equals(IPAddress.IPv6Any) ? socket => socket.DualMode = true : null);
+        var acceptsIPv4Too = endPoint.Address.Equals(IPAddress.IPv6Any);
+        _listener = TcpPort.Listen(endPoint, acceptsIPv4Too ? socket => socket.DualMode = true : null);
         _serving = Task.Run(() => AcceptLoop.ServeAsync(_listener.AcceptAsync, AnswerAsync, int.MaxValue, LogFailure, _stopping.Token));
 
         // Slow clients and those that disconnect are not worth a line in the log.
@@ -52,7 +53,7 @@ internal sealed class MetricsListener : IAsyncDisposable
         _stopping.Dispose();
     }
 
-    // Reads up to the blank line after the headers, and returns the first line. "" if that blank line does not come.
+    // Reads an HTTP request's headers, and returns its first line. Returns "" if they are incomplete or too long.
     private static async Task<string> ReadRequestLineAsync(Stream stream, CancellationToken cancel)
     {
         var request = new byte[MaxRequestLength];

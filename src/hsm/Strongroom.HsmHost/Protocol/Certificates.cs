@@ -55,7 +55,7 @@ internal static class Certificates
             mandate => RenewAsync(exchange.Peer.Hsm.Vouching, mandate, request.Certificate, request.TrustAnchor, cancel)
         );
 
-    /// <summary>Installs a certificate. The cause of a refusal is not a constant, because a certificate can be wrong in many ways.</summary>
+    /// <summary>Installs a certificate. Returns a refusal if it is not valid, or if the disk is full.</summary>
     public static async ValueTask<Outcome> RenewAsync(Vouching vouching, Mandate mandate, string certificate, string trustAnchor, CancellationToken cancel)
     {
         try

@@ -52,7 +52,7 @@ internal sealed class ClientTrust : IDisposable
         }
         catch (CryptographicException)
         {
-            faults.Add((false, "the client certificate can't be read"));
+            faults.Add((IsOfOtherCa: false, "the client certificate can't be read"));
         }
         finally
         {
@@ -64,12 +64,12 @@ internal sealed class ClientTrust : IDisposable
             return client;
         }
 
-        // A fault under the client's own CA says more than one about another CA, so it comes first.
+        // Prefer a fault from the client's own CA, because it explains more than a mismatch with another CA.
         var likeliestFault = faults.OrderBy(fault => fault.IsOfOtherCa).FirstOrDefault().Text;
         throw new TlsException(likeliestFault ?? "the cluster enforces mTLS, and the client sent no certificate");
     }
 
-    /// <summary>Adds a connection. Ends it if a change of mTLS settings during its handshake now refuses it.</summary>
+    /// <summary>Adds a connection, and checks it again: mTLS settings may have changed during its handshake.</summary>
     public void Add(DataConnection connection)
     {
         lock (_open)

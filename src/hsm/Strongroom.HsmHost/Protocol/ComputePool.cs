@@ -31,7 +31,7 @@ internal sealed class ComputePool
     /// <summary>The pool for RSA key pairs, which take seconds each. It leaves one core to the uses of keys.</summary>
     public static ComputePool KeyPairs => LazyKeyPairs.Value;
 
-    /// <summary>The code after the await runs on a thread of this pool, until it has to wait for something.</summary>
+    /// <summary>Await this to continue on a thread of this pool. A later await can leave the pool again.</summary>
     public Turn WaitForTurn(object owner, ulong key) => new(this, (owner, key));
 
     private void Add((object Owner, ulong Key) queueId, Action work)

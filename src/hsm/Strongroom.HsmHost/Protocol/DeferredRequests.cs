@@ -33,7 +33,7 @@ internal sealed class DeferredRequests(
     /// <returns>False if the limit on running requests is reached. Then the frame is served later.</returns>
     public bool TryStart(ServedFunction function, ReadOnlySpan<byte> frame, int replyBytes, ulong? slowKey = null)
     {
-        // Before Attach, every request that comes here is malformed.
+        // No deferred function is allowed before Attach.
         if (peer.Caller is null)
         {
             throw new WireFormatException($"{function.Function} before Attach");
@@ -112,8 +112,8 @@ internal sealed class DeferredRequests(
         _outstanding.Release(units);
     }
 
-    // False if the client has repeated the request, which is then already answered. This runs before the store is read,
-    // so that GetLostReply also finds a request that waits for the store.
+    // Registers the request. If it is a repetition, this answers it and returns false.
+    // Call this before reading the store, so that GetLostReply also finds a request that waits for the store.
     private async ValueTask<bool> IsFirstAttemptAsync(ServedFunction function, byte[] frame, Exchange exchange)
     {
         exchange.Start(frame);

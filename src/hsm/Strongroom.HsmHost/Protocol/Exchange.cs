@@ -67,25 +67,30 @@ internal sealed class Exchange(Peer peer, IBufferWriter<byte> output)
     }
 
     /// <exception cref="WireFormatException">The client has not proved its instance key yet.</exception>
-    public void RequireAttached() => _ = Caller;
+    public void RequireAttached() => _ = Caller; // The getter throws.
 
-    /// <summary>Returns true and defers a search until the store is read, if other HSMs may add matches.</summary>
+    /// <summary>Defers a search until the store is read, if other HSMs may have added matches.</summary>
+    /// <returns>Whether the search is deferred.</returns>
     public bool DeferUntilCaughtUp() => MustCatchUp = !HasCaughtUp && Module.HasOtherHsms;
 
-    /// <summary>Returns true and defers the request until the store is read, if its objects may be new.</summary>
+    /// <summary>Defers the request until the store is read, if another HSM may have just created its objects.</summary>
+    /// <returns>Whether the request is deferred.</returns>
     public bool DeferIfUnknown(params ReadOnlySpan<ulong> handles) => MustCatchUp = !HasCaughtUp && Module.MayLackObjects(handles);
 
-    /// <summary>For a request that must wait. Returns true on the reading loop, which then serves the request again outside the loop.</summary>
+    /// <summary>Defers a request that must wait, so that it does not block the connection's reading loop.</summary>
+    /// <returns>False if the request already runs outside that loop.</returns>
     public bool TryLeaveLoop() => MustCatchUp = !HasCaughtUp;
 
-    /// <summary>Returns true and defers the request to the <see cref="ComputePool"/>, if this key is slow.</summary>
+    /// <summary>Defers the request to the <see cref="ComputePool"/> if its key is slow.</summary>
+    /// <returns>Whether the request is deferred.</returns>
     public bool DeferIfSlow(ulong key)
     {
         SlowKey = !MayCompute && Module.Crypto.IsSlow(Caller, new ObjectHandle(key)) ? key : null;
         return SlowKey is not null;
     }
 
-    /// <summary>Returns true and defers a use of an asymmetric KMS key, unless it already runs on the pool.</summary>
+    /// <summary>Defers a use of an asymmetric KMS key to the <see cref="ComputePool"/>.</summary>
+    /// <returns>False if the request already runs there.</returns>
     public bool DeferIfSlow(string kmsKey)
     {
         SlowKey = MayCompute ? null : (ulong)kmsKey.GetHashCode(StringComparison.Ordinal); // Only selects a queue.

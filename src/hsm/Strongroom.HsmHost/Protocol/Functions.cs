@@ -178,9 +178,9 @@ internal static class Functions
     private static ServedFunction?[] IndexByNumber()
     {
         var table = new ServedFunction?[(int)All.Max(f => f.Function) + 1];
-        foreach (var function in All)
+        foreach (var served in All)
         {
-            table[(int)function.Function] = function;
+            table[(int)served.Function] = served;
         }
 
         return table;

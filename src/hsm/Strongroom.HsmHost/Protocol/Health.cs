@@ -51,7 +51,9 @@ internal static class Health
     {
         exchange.RequireAttached();
         var probe = exchange.Module.Probe;
-        return new ProbeReply(probe.Run() ?? "", (ulong)Math.Max(0, probe.Now.ToUnixTimeSeconds()), exchange.Peer.Hsm.ShareSet() ?? "");
+        var failure = probe.Run() ?? "";
+        var unixSeconds = (ulong)Math.Max(0, probe.Now.ToUnixTimeSeconds());
+        return new ProbeReply(failure, unixSeconds, exchange.Peer.Hsm.ShareSet() ?? "");
     }
 
     public static Outcome<GetFullDisksReply> GetFullDisks(Exchange exchange, GetFullDisksRequest request)
@@ -86,7 +88,7 @@ internal static class Health
         ]);
     }
 
-    /// <summary>Returns which members of etcd answer. `strongroom status` on the HSM's own machine shows why the others do not.</summary>
+    /// <summary>Returns which etcd members answer. `strongroom status` on the HSM's machine shows the causes.</summary>
     public static Outcome<GetStoreMembersReply> GetStoreMembers(Exchange exchange, GetStoreMembersRequest request)
     {
         exchange.RequireAttached();

@@ -48,7 +48,8 @@ internal static class LocalSockets
             return NotConnected;
         }
 
-        // Admins may have forbidden local sockets meanwhile. With the barrier, this check or ClientTrust sees that.
+        // Admins may forbid local sockets at this very moment. The barrier ensures that either the check below sees
+        // the new setting, or ClientTrust sees HasMoved and ends the connection.
         exchange.Peer.HasMoved = true;
         Interlocked.MemoryBarrier();
         if (!exchange.Module.Cluster.AllowsLocalSocket)

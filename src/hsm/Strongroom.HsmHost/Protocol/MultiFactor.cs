@@ -38,9 +38,9 @@ internal static class MultiFactor
         return challenge.IsOk ? new BeginMfaRegistrationReply(challenge.Value) : challenge.Cause;
     }
 
-    // The key is copied, because it is still needed after the request's frame is cleared.
     public static ValueTask<Outcome> ChangeAsync(Exchange exchange, ChangeMfaRequest request, CancellationToken cancel)
     {
+        // The key is still needed after the request's frame is cleared.
         var keyCopy = request.Key is { } key ? key.ToArray() : (ReadOnlyMemory<byte>?)null;
         var change = new MfaChange(keyCopy, request.Challenge ?? default, request.Signature ?? default, request.ChangeQuorum, request.Password);
         return exchange.Module.Users.ChangeMfaAsync(exchange.Caller, request.Name, (Role)Math.Min(request.Role, int.MaxValue), change, cancel);

@@ -71,7 +71,6 @@ internal static class Objects
             : read.Cause;
     }
 
-    // The request id 0 means "none": version 1 clients reuse ids on each connection, so an id can't show a repetition.
     public static ValueTask<Outcome> SetAttributesAsync(Exchange exchange, SetAttributesRequest request, CancellationToken cancel) =>
         exchange.Module.Objects.SetAttributesAsync(
             exchange.Caller,
@@ -79,7 +78,7 @@ internal static class Objects
             new ObjectHandle(request.Handle),
             Templates.FromWire(request.Template),
             cancel,
-            exchange.Peer.Version > 1 ? exchange.Head.Id : 0
+            exchange.Peer.Version > 1 ? exchange.Head.Id : 0 // No id for version 1, whose clients reuse request ids.
         );
 
     public static Outcome<FindObjectsReply> Find(Exchange exchange, FindObjectsRequest request)

@@ -9,7 +9,7 @@ internal static class PendingRequests
     {
         exchange.RequireAttached();
 
-        // This call reads the store, because another HSM may have opened a request a moment ago.
+        // Called only to refresh from the store, because another HSM may have opened a request a moment ago.
         await exchange.Module.FindStoreTroubleAsync(cancel);
         return new ListRequestsReply([.. exchange.Module.Approvals.Open.Select(ToWire)]);
     }

@@ -62,7 +62,8 @@ internal sealed class Redirection(Func<bool> hasOtherHsms, Func<bool> mayOthersL
         return cause;
     }
 
-    /// <summary>Clients use Echo to find an HSM that serves. Returns the answer of an HSM with a full log, or null if no other HSM has space.</summary>
+    /// <summary>Returns a refusal that sends a client's Echo to another HSM, for use when the log is full.</summary>
+    /// <returns>Null if no other HSM has space in its log.</returns>
     public Cause? RedirectEcho(ulong version)
     {
         var answer = Apply(Refusals.AuditFull, Function.Echo, version);

@@ -35,7 +35,8 @@ internal static partial class Repeats
         Rule<DeriveSecretRequest>((exchange, request) => KeepIfConsentNeeded(exchange, request.Session, request.BaseKey)),
     ];
 
-    /// <summary>Whether clients fetch a lost reply with GetLostReply, because another HSM would not recognise the request.</summary>
+    /// <summary>Whether a client must fetch a lost reply with GetLostReply, instead of repeating the request.</summary>
+    /// <remarks>Another HSM would not recognise the repetition.</remarks>
     public static bool IsLostReplyFetched(Function function) => function is not (Function.Update or Function.Finish) && !ProtocolRepeats.MayRepeat(function);
 
     /// <summary>Returns the rule that decides how a request's reply is kept. Null if replies are never kept.</summary>
@@ -48,7 +49,8 @@ internal static partial class Repeats
 
     private static Keeping? KeepPartIfRepeatable(Exchange exchange, ulong session) => exchange.RepeatableId == 0 ? null : new Keeping(ReplyKind.Part, session);
 
-    // Other single-part operations change nothing. Keeping their replies would cost a copy, and retain plaintext.
+    // Keeps a single-part operation's reply only if its key needs consent for each use. Other such operations change
+    // nothing, so they can run again. Keeping their replies would cost a copy, and retain plaintext.
     private static Keeping? KeepIfConsentNeeded(Exchange exchange, ulong session, ulong key) =>
         exchange.Module.Crypto.NeedsConsent(exchange.Caller, new ObjectHandle(key)) ? new Keeping(ReplyKind.Output, session) : null;
 }

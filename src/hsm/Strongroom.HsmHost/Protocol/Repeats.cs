@@ -11,12 +11,13 @@ internal static partial class Repeats
     public static bool TryBegin(Exchange exchange, Keeping keeping) =>
         FindKeptReplies(exchange, keeping) is not { } replies || TryBegin(exchange, replies, keeping.Kind);
 
-    /// <summary>Waits for an earlier attempt, and repeats its reply. True if the request must be executed.</summary>
+    /// <summary>Registers a request. If the client has sent it before, repeats the earlier reply instead.</summary>
+    /// <returns>True if the caller must execute the request.</returns>
     public static async ValueTask<bool> BeginAsync(Exchange exchange, Keeping keeping, CancellationToken cancel)
     {
         var replies = FindKeptReplies(exchange, keeping);
 
-        // Repeats if the earlier attempt has ended without a final reply. Then this attempt may begin.
+        // TryBegin fails if there is an earlier attempt. If that one ends without a final reply, the loop tries again.
         while (replies is not null && !TryBegin(exchange, replies, keeping.Kind))
         {
             if (await replies.TryReplayAsync(exchange.Head.Id, (ulong)exchange.Head.Function, exchange.Output, cancel))

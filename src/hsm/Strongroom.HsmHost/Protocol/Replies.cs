@@ -30,7 +30,7 @@ internal sealed class Replies(ClientSocket connection, Peer peer, ConnectionLimi
     public void ReleaseLock() => _lock.Release();
 
     /// <summary>Sends the written replies. Only the current writer can call this.</summary>
-    /// <param name="auditedCaller">Its audit events must be on disk first. Null if it has only used keys.</param>
+    /// <param name="auditedCaller">The caller whose audit events must reach the disk first. Null for key uses.</param>
     /// <exception cref="AuditFailedException">The events can't be logged. The replies are not sent, and the connection ends.</exception>
     /// <exception cref="TimeoutException">The client does not read its replies. The connection ends.</exception>
     /// <exception cref="IOException">The client has closed the connection.</exception>

@@ -8,7 +8,7 @@ internal static class RoomClaims
     /// <returns>Null if the function needs no space, because it has no event or the log can count its events.</returns>
     public static RoomClaim? Of(ServedFunction served) => served.WorksWithoutStore || served.IsListing ? null : Of(served.Function);
 
-    // Returns with which priority the function gets space in the audit log. Null: it needs no space.
+    // Returns the function's priority for space in the audit log, or null if it needs no space.
     private static RoomClaim? Of(Function function) =>
         function switch
         {
@@ -20,7 +20,7 @@ internal static class RoomClaims
             Function.GetSettings or Function.GetClusterTrust or Function.ListRequests or Function.ListQuorumTokens or Function.ListKeyEnds => null,
             Function.Update or Function.Cancel or Function.CancelCreation or Function.ListAudit or Function.ReadAudit or Function.ListFormerHsms => null,
 
-            // A KMS server checks its enrolment with this before each change, also before it withdraws a right.
+            // A KMS server calls this to check its enrolment before each change, even one that withdraws a right.
             Function.KeepTokensFrom => null,
 
             // These have an event only if they read a secret value, or if they are refused.
@@ -28,7 +28,8 @@ internal static class RoomClaims
             Function.Finish => RoomClaim.Urgent,
             Function.GetMetadataKey or Function.GetMetadataKeys or Function.FollowKmsRotation or Function.PermitRights => RoomClaim.Urgent,
 
-            // Making room can need approvals. Refusals without a login are only counted then, so strangers can't use up that space.
+            // Freeing space in a full log can need approvals. Strangers can't use up the admins' reserve with these
+            // calls, because a full log only counts refusals without a login.
             Function.ApproveRequest or Function.RejectRequest => RoomClaim.Admin,
             _ => RoomClaim.Ordinary,
         };

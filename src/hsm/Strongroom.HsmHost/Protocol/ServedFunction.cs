@@ -20,8 +20,8 @@ internal abstract class ServedFunction
     /// <summary>Whether the function is served if reading the store fails, as long as this HSM's view is still valid.</summary>
     public bool IsListing { get; private set; }
 
-    /// <summary>Returns the most bytes in the reply to a short request, or 0 if the reply is always short.</summary>
-    /// <remarks>Unless the result is 0, this has read the request, so start the exchange again to serve it.</remarks>
+    /// <summary>Returns the maximum length of the reply, or 0 if this function's replies are always short.</summary>
+    /// <remarks>After any other result, call <see cref="Exchange.Start"/> again: the fields were consumed.</remarks>
     /// <exception cref="WireFormatException">The fields do not belong to this function.</exception>
     public virtual int ReplyBytes(Exchange request) => 0;
 
@@ -42,10 +42,10 @@ internal abstract class ServedFunction
     }
 
     /// <summary>Creates a function that runs on the reading loop and answers at once.</summary>
-    /// <param name="awaits">Returns true if the HSM must read the store first, or if the work is slow.</param>
-    public static ServedFunction Immediate<TRequest, TReply>(Func<Exchange, TRequest, Outcome<TReply>> handler, Func<Exchange, TRequest, bool>? awaits = null)
+    /// <param name="defers">Returns true to answer later, because the store must be read or the work is slow.</param>
+    public static ServedFunction Immediate<TRequest, TReply>(Func<Exchange, TRequest, Outcome<TReply>> handler, Func<Exchange, TRequest, bool>? defers = null)
         where TRequest : IWireRequest<TRequest, TReply>
-        where TReply : IWireFields<TReply> => new ImmediateFunction<TRequest, TReply>(handler, awaits);
+        where TReply : IWireFields<TReply> => new ImmediateFunction<TRequest, TReply>(handler, defers);
 
     /// <summary>Creates a function that first tries to read the store, to show changes made at other HSMs.</summary>
     public static ServedFunction Listing<TRequest, TReply>(Func<Exchange, TRequest, Outcome<TReply>> handler)
@@ -89,7 +89,7 @@ internal abstract class ServedFunction
     private EventRoom? ReserveAuditRoom(Exchange exchange, int textBytes = 0) =>
         RoomClaims.Of(this) is { } claim ? exchange.Module.Audit.Reserve(claim, exchange.Caller, textBytes) : EventRoom.Unneeded;
 
-    private class ImmediateFunction<TRequest, TReply>(Func<Exchange, TRequest, Outcome<TReply>> handler, Func<Exchange, TRequest, bool>? awaits = null)
+    private class ImmediateFunction<TRequest, TReply>(Func<Exchange, TRequest, Outcome<TReply>> handler, Func<Exchange, TRequest, bool>? defers = null)
         : ServedFunction
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>
@@ -103,7 +103,7 @@ internal abstract class ServedFunction
         public override ValueTask ServeAsync(Exchange exchange, CancellationToken stopping)
         {
             var request = exchange.Reader.Fields<TRequest>();
-            if (awaits is not null && awaits(exchange, request))
+            if (defers is not null && defers(exchange, request))
             {
                 return ValueTask.CompletedTask; // The request is served again outside the reading loop.
             }

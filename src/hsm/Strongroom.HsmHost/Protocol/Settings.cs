@@ -17,8 +17,8 @@ internal static class Settings
 
     public static async ValueTask<Outcome> ChangeAsync(Exchange exchange, ChangeSettingsRequest request, CancellationToken cancel)
     {
-        // Before require-fips-provider is turned on, ask whether the other HSMs have one. Do that first, so that a
-        // refusal uses up no approval, and only for an admin, so that others can't make this HSM call its peers.
+        // Before require-fips-provider is turned on, ask whether the other HSMs have one. Ask first, so that a
+        // refusal uses up no approval. Ask only for an admin, so that other users can't make this HSM call its peers.
         var needsProviders = request.Settings.Contains(new("require-fips-provider", "on")) && exchange.Module.Cluster.MayChangeSettings(exchange.Caller).IsOk;
         if (needsProviders && await exchange.Peer.Hsm.PeerProviders.FindRefusalAsync(cancel) is { } obstacle)
         {

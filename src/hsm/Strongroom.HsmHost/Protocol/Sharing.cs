@@ -27,6 +27,11 @@ internal static class Sharing
             .Module.Keys.GetInfo(exchange.Caller, new ObjectHandle(request.Key))
             .Map(key => new GetKeyTimesReply((ulong)Math.Max(0, key.Created.ToUnixTimeSeconds()), (ulong?)key.UnusedFor?.TotalSeconds));
 
-    public static KeyTerms ToKeyTerms(WireKeyUser[]? shareWith, ulong? manageQuorum, ulong? useQuorum) =>
-        new([.. (shareWith ?? []).Select(user => user.Name)], (int)Math.Min(manageQuorum ?? 0, int.MaxValue), (int)Math.Min(useQuorum ?? 0, int.MaxValue));
+    public static KeyTerms ToKeyTerms(WireKeyUser[]? shareWith, ulong? manageQuorum, ulong? useQuorum)
+    {
+        var userNames = (shareWith ?? []).Select(user => user.Name);
+        return new([.. userNames], ToInt(manageQuorum), ToInt(useQuorum));
+
+        static int ToInt(ulong? quorum) => (int)Math.Min(quorum ?? 0, int.MaxValue);
+    }
 }

@@ -27,8 +27,9 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
             : Banner;
 
     /// <summary>
-    /// Prepares a root of trust for a root key: it gives the TPM or external key a secret, and checks that it gets it back. Nothing uses the result until
-    /// <see cref="Install"/> is called. Afterwards, call <see cref="TpmLeftovers.RemoveUnused"/>, whether it was installed or not.
+    /// Prepares a root of trust for a root key. Checks that the TPM or external key returns the secret that it gets.
+    /// The result takes effect only with <see cref="Install"/>.
+    /// Finally call <see cref="TpmLeftovers.RemoveUnused"/>, even if the result was not installed.
     /// </summary>
     /// <param name="passphrase">The new passphrase in UTF-8. Empty if the type has none.</param>
     /// <param name="head">The store's newest head, which the TPM's counter protects from now on.</param>
@@ -60,7 +61,7 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
             var external = choice.External is { } key ? new ExternalKeyProgram(choice.Kind, key, directory, hsm).Wrap(secret!) : null;
             var sealedKey = wrappingKey?.Seal(PassphraseRootOfTrust.Item, root.Bytes);
             var format = external is null ? 1 : 2;
-            var file = new RootFile(format, choice.Kind.Name(), shares, tpm, hashParameters, sealedKey, []) { External = external };
+            var file = new RootFile(format, choice.Kind.Name(), shares, tpm, hashParameters, sealedKey, Tag: []) { External = external };
             var prepared = new DescribedRootOfTrust(directory, hsm, file.SignedBy(root));
             prepared.FindCounter(root)?.Write(counterValue, head);
             if (external is not null)
@@ -130,8 +131,8 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
             return TryOpenRootKey(passphraseKey: null) ?? throw new TpmException($"the TPM's secret does not open {RootFile.Item}: the file was changed");
         }
 
-        // A person must unseal. Test the TPM now, which throws if it refuses. Otherwise that could stay unnoticed,
-        // because a stored passphrase is sent to the HSM only if it opens the key.
+        // A person must unseal this HSM. Test the TPM now, so that a refusal throws. Otherwise a TPM fault could stay
+        // unnoticed: the unseal command sends a stored passphrase to the HSM only after it has opened the key itself.
         file.Tpm?.Unseal().Dispose();
         return null;
     }
@@ -161,8 +162,9 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
     private static async Task<SecretBuffer?> DerivePassphraseKeyAsync(byte[]? parameters, ReadOnlyMemory<byte> passphrase, CancellationToken cancel) =>
         parameters is null ? null : await PasswordHash.DeriveKeyAsync(passphrase, PasswordParameters.Parse(parameters), Aead.KeySize, cancel);
 
-    // Returns the key that encrypts the root key, or null if only shares do. The passphrase is mixed in here instead of
-    // being the TPM's password. So wrong guesses never lock the TPM, and a broken TPM chip does not reveal the key.
+    // Returns the key that encrypts the root key. Null if the root of trust has only shares.
+    // The passphrase is part of this key, and is not the TPM's password. So wrong guesses never lock the TPM, and an
+    // attacker who breaks the TPM still needs the passphrase.
     private static RootKey? CreateWrappingKey(SecretBuffer? secret, SecretBuffer? passphraseKey, string hsm)
     {
         if (secret is not null && passphraseKey is not null)

@@ -19,7 +19,7 @@ internal sealed class FailedUnseals(StateDirectory state)
         }
 
         var stored = int.TryParse(state.ReadText(Item), CultureInfo.InvariantCulture, out var number) ? number : 0;
-        _count = 1 + Math.Max(_count, stored);
+        _count = 1 + Math.Max(_count, stored); // The count in memory still applies if the file was deleted.
         if (_count < limit)
         {
             state.WriteText(Item, _count.ToString(CultureInfo.InvariantCulture));

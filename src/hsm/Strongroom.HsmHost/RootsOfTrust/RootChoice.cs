@@ -59,15 +59,15 @@ internal sealed record RootChoice(RootOfTrustKind Kind, ShareSet? Set, string? D
 
         if (!kind.HasTpm())
         {
-            return new(kind, set, Device: null, []) { External = key };
+            return new(kind, set, Device: null, Pcrs: []) { External = key };
         }
 
         device ??= existing?.Tpm?.Device ?? TpmConnection.DefaultDevice;
         return new(kind, set, device, TpmSlot.ParsePcrs(pcrs ?? existing?.Tpm?.PcrList ?? TpmSlot.DefaultPcrs));
     }
 
-    /// <summary>Whether holders must first show their shares: for a new set, or if only shares will unseal.</summary>
-    /// <param name="present">The root of trust that the HSM has, or from which it takes its set.</param>
+    /// <summary>Whether the holders must first enter their shares, to prove that the shares work.</summary>
+    /// <param name="present">The HSM's root of trust. For a new HSM, the one whose share set it copies.</param>
     /// <param name="arePresentSharesGiven">Whether the same command checks the shares of <paramref name="present"/>.</param>
     public bool NeedsProofOfShares(RootFile? present, bool arePresentSharesGiven)
     {

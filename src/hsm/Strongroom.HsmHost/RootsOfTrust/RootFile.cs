@@ -78,13 +78,14 @@ internal sealed record RootFile(int Format, string RootOfTrust, ShareSlot? Share
 
     public bool IsSignedBy(RootKey root)
     {
-        using var emptyPlaintext = root.TryOpen(BuildSignedText(), Tag); // The statement is the associated data.
+        // The tag is an encryption of nothing, with the signed text as its associated data.
+        using var emptyPlaintext = root.TryOpen(BuildSignedText(), Tag);
         return emptyPlaintext is not null;
     }
 
     public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, RootJson.Default.RootFile);
 
-    // Returns the item name that binds the tag to all fields. They are hashed, because libcrypto limits HKDF's info.
+    // Returns the text that the tag authenticates. The fields are hashed, because libcrypto limits HKDF's info length.
     private string BuildSignedText()
     {
         var fields = string.Join('\n', RootOfTrust, Shares?.Set.Statement, Hex(Shares?.Envelope), Tpm?.Statement, Hex(Passphrase), Hex(SealedKey));

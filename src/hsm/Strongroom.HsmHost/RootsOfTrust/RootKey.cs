@@ -29,9 +29,11 @@ internal sealed class RootKey(SecretBuffer key, string hsm) : IDisposable
     {
         var sealedItem = new byte[HeaderSize + plaintext.Length + Aead.TagSize];
         sealedItem[0] = FormatVersion;
-        RandomSource.Fill(sealedItem.AsSpan(1, SaltSize + Aead.NonceSize));
-        using var itemKey = DeriveItemKey(item, sealedItem.AsSpan(1, SaltSize));
-        Aead.Seal(itemKey.Span, sealedItem.AsSpan(1 + SaltSize, Aead.NonceSize), AssociatedData(item), plaintext, sealedItem.AsSpan(HeaderSize));
+        var saltAndNonce = sealedItem.AsSpan(1, SaltSize + Aead.NonceSize);
+        RandomSource.Fill(saltAndNonce);
+        using var itemKey = DeriveItemKey(item, salt: saltAndNonce[..SaltSize]);
+        var nonce = saltAndNonce[SaltSize..];
+        Aead.Seal(itemKey.Span, nonce, AssociatedData(item), plaintext, sealedItem.AsSpan(HeaderSize));
         return sealedItem;
     }
 
@@ -54,7 +56,7 @@ internal sealed class RootKey(SecretBuffer key, string hsm) : IDisposable
     }
 
     /// <summary>Derives a key for a file that has its own encryption, such as the anchor. The caller must dispose it.</summary>
-    public SecretBuffer Derive(string purpose) => DeriveItemKey(purpose, default);
+    public SecretBuffer Derive(string purpose) => DeriveItemKey(purpose, salt: default);
 
     public void Dispose() => key.Dispose();
 

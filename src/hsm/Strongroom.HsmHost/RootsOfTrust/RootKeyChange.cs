@@ -18,7 +18,8 @@ internal sealed class RootKeyChange(StateDirectory state, RootKey root)
     private const string MarkItem = "root-change";
     private const string DraftSuffix = ".next";
 
-    /// <summary>Gives the root key the value of <paramref name="next"/>. If this fails and <see cref="StateDirectory.IsBetweenKeys"/>, the HSM must stop.</summary>
+    /// <summary>Re-encrypts the HSM's files under <paramref name="next"/>, and makes that the root key.</summary>
+    /// <remarks>If this throws and <see cref="StateDirectory.IsBetweenKeys"/> is true, the HSM must stop.</remarks>
     /// <param name="anchor">Null if the HSM has no cluster.</param>
     /// <param name="install">Installs the new root of trust. This one write commits the change.</param>
     /// <param name="isUnchanged">Whether the disk still has the previous root of trust.</param>
@@ -61,6 +62,7 @@ internal sealed class RootKeyChange(StateDirectory state, RootKey root)
     /// <summary>Completes a change that was committed and then interrupted. Call it before any item is read.</summary>
     public void FinishIfInterrupted()
     {
+        // The mark is encrypted under the new root key, so it opens only if the change was committed.
         using var mark = state.Has(MarkItem) ? state.TryReadSealed(root, MarkItem) : null;
         if (mark is not null)
         {
@@ -70,8 +72,12 @@ internal sealed class RootKeyChange(StateDirectory state, RootKey root)
     }
 
     /// <summary>Removes an uncommitted change's files. Call it only after the root key has opened the HSM.</summary>
-    public void DiscardDrafts() =>
-        Zeroization.Shred(state.Path, [MarkItem, RootFile.Item + ".new", .. FindItems("*.sealed" + DraftSuffix + "*"), AnchoredStore.AnchorItem + DraftSuffix]);
+    public void DiscardDrafts()
+    {
+        var itemDrafts = FindItems($"*.sealed{DraftSuffix}*");
+        var anchorDraft = AnchoredStore.AnchorItem + DraftSuffix;
+        Zeroization.Shred(state.Path, [MarkItem, RootFile.Item + ".new", .. itemDrafts, anchorDraft]);
+    }
 
     private void WriteDrafts(RootKey newRoot, bool replacesMemberKey)
     {

@@ -35,7 +35,7 @@ internal sealed record ExternalKey(string Name, string? VariablesFile)
         return null;
     }
 
-    /// <summary>Whether the key may be in another Strongroom. Only the endpoint shows that an ARN is at AWS.</summary>
+    /// <summary>Whether another Strongroom may have the key. An ARN may, unless its endpoint is at AWS.</summary>
     public bool MayBeInDeployment() =>
         Name.StartsWith("arn:", StringComparison.Ordinal)
             ? !File.Exists(VariablesFile) || !File.ReadLines(VariablesFile).Any(IsEndpointOfAws)
@@ -44,10 +44,13 @@ internal sealed record ExternalKey(string Name, string? VariablesFile)
     public override string ToString() => VariablesFile is null ? Name : $"{Name} with the variables in {VariablesFile}";
 
     // Matches lines such as AWS_ENDPOINT_URL=https://kms.eu-west-1.amazonaws.com, also for FIPS and VPC endpoints.
-    private static bool IsEndpointOfAws(string line) =>
-        line.Trim().TrimEnd('/').Split('=', '/', '.')
-            is ["AWS_ENDPOINT_URL", ..]
-                and ([.., "kms" or "kms-fips", _, "amazonaws", "com"] or [.., "kms", _, "vpce", "amazonaws", "com"]);
+    private static bool IsEndpointOfAws(string line)
+    {
+        var parts = line.Trim().TrimEnd('/').Split('=', '/', '.');
+        var isRegional = parts is [.., "kms" or "kms-fips", _, "amazonaws", "com"];
+        var isVpc = parts is [.., "kms", _, "vpce", "amazonaws", "com"];
+        return parts[0] == "AWS_ENDPOINT_URL" && (isRegional || isVpc);
+    }
 
     private static bool IsPrintableAscii(string text, int maxLength) =>
         text.Length > 0 && text.Length <= maxLength && !text.AsSpan().ContainsAnyExceptInRange(' ', '~');

@@ -11,8 +11,8 @@ internal static class VariablesText
     // Anybody can list requests, and any other value may be a PIN.
     private static readonly string[] ShownVariables = ["AWS_ENDPOINT_URL", "AWS_ACCESS_KEY_ID", "AWS_CA_BUNDLE"];
 
-    /// <summary>Returns a text that changes with each byte of the file, or an empty text if there is no file.</summary>
-    /// <param name="root">Keys the checksum, so that readers can't use it to guess a PIN.</param>
+    /// <summary>Lists a file's variables and its checksum, for approvers. Returns "" if the path is null.</summary>
+    /// <param name="root">The checksum is an HMAC under this key, so readers can't use it to guess a PIN.</param>
     /// <exception cref="StateException">The file is too long or can't be read.</exception>
     public static string DescribeFile(string? file, RootKey root)
     {
@@ -29,10 +29,11 @@ internal static class VariablesText
         return $" [{string.Join(", ", variables)}] (checksum {Convert.ToHexStringLower(checksum)})";
     }
 
-    // Returns a NAME=VALUE line as approvers see it. Null for other lines, or if the value is empty or begins with "=".
+    // Formats a NAME=VALUE line for approvers, and hides a value that may be secret. Returns null for other lines.
     private static string? Describe(string line)
     {
-        if (line.Split('=', 2) is not [var name, [not '=', ..] value] || !name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_'))
+        // The value must not be empty or begin with "=".
+        if (line.Split('=', 2) is not [var name, [not '=', ..] value] || !name.All(IsNameCharacter))
         {
             return null;
         }
@@ -40,6 +41,8 @@ internal static class VariablesText
         // A URL with @ can contain a password. A space could imitate the next variable.
         var isShown = ShownVariables.Contains(name) && !value.Contains('@', StringComparison.Ordinal);
         return isShown ? OperationTexts.Escape(line).Replace(" ", "\\u0020", StringComparison.Ordinal) : $"{name}=(hidden)";
+
+        static bool IsNameCharacter(char letter) => char.IsAsciiLetterOrDigit(letter) || letter == '_';
     }
 
     private static byte[] Read(string file)
