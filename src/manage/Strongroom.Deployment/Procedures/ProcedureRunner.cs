@@ -71,13 +71,15 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
 
     private static void RequireChecksFirst(Procedure procedure)
     {
-        if (procedure.Steps.SkipWhile(step => step.Kind != StepKind.Change).FirstOrDefault(step => step.Kind == StepKind.Check) is { } late)
+        var fromFirstChange = procedure.Steps.SkipWhile(step => step.Kind != StepKind.Change);
+        if (fromFirstChange.FirstOrDefault(step => step.Kind == StepKind.Check) is { } late)
         {
             throw new InvalidOperationException($"{procedure.Command}: the step '{late.Name}' follows one that can't be undone.");
         }
     }
 
-    // Returns whether the journal has an entry of an earlier run. Unless that run paused, checks the repeated options.
+    // Returns whether the journal has an entry of an earlier run. If that run failed or was interrupted, this also
+    // checks that its options are given again.
     private bool TryResume(Procedure procedure)
     {
         var entry = _journal.Find(procedure.Command, procedure.Cluster);

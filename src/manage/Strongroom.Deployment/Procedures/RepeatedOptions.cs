@@ -10,7 +10,7 @@ internal sealed class RepeatedOptions(Procedure procedure, JournalEntry earlier)
 {
     private readonly string[] _given = procedure.OptionsToContinue ?? [];
 
-    /// <summary>Refuses a run that leaves out an option which only the journal has.</summary>
+    /// <summary>Refuses this run if it omits an option that the earlier run has not applied yet.</summary>
     public void RequireComplete(Layout layout, IProgress<ProgressReport> progress)
     {
         var omitted = Array.FindAll(procedure.KeptOptions, option =>
@@ -23,7 +23,8 @@ internal sealed class RepeatedOptions(Procedure procedure, JournalEntry earlier)
 
         var text = $"The unfinished {procedure.Command} began with {string.Join(", ", omitted.Select(option => option.Name))}, which this run leaves out.";
         var hasFailed = earlier.Process is null;
-        if (!hasFailed || Array.Exists(omitted, option => !option.MayBeDropped))
+        var mayUseDefaults = hasFailed && Array.TrueForAll(omitted, option => option.MayBeDropped);
+        if (!mayUseDefaults)
         {
             throw new RefusalException(
                 $"{text} To correct an option, give it with another value. To begin again, run `{OwnCommand.In(layout, "stop")}`, and use an empty --dir. To continue, run:",
@@ -34,7 +35,7 @@ internal sealed class RepeatedOptions(Procedure procedure, JournalEntry earlier)
         progress.Warning($"{text} The defaults apply instead.");
     }
 
-    /// <summary>Returns this run's options, with the journal's values for those that are applied.</summary>
+    /// <summary>Returns this run's options. An option that has already taken effect keeps its earlier value.</summary>
     public string[] Merge()
     {
         var merged = _given;

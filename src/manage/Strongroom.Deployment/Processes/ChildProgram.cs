@@ -45,7 +45,7 @@ public sealed record ChildProgram(string Name, string File, IReadOnlyList<string
     /// <summary>Whether a process is etcd's <see cref="StandIn"/> and not etcd. Not valid for other programs.</summary>
     internal static bool IsStandIn(ProcessHandle process) => process.CommandLine.Contains("--part");
 
-    // Only a program that stops by SIGKILL can have a stand-in. StandIn is ignored, because a command does not know
-    // whether the service uses one.
+    // A stand-in is the supervisor's proxy for a program of another Unix user. Commands don't know whether the service
+    // uses one, so this searches whenever one is possible: for every program that stops by SIGKILL.
     private ProcessHandle? FindStandIn() => StopsByKill ? ProcessHandle.FindByCommandLine("strongroom", Identity) : null;
 }

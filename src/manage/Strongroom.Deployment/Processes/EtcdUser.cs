@@ -13,10 +13,12 @@ public static class EtcdUser
     /// <exception cref="RefusalException">The service names an unknown user.</exception>
     public static uint? Find(Layout layout) => FindName(layout) is { } name ? UnixUser.RequireOtherUser(layout, Variable, name) : null;
 
-    /// <summary>Returns the program that runs a member as the right user. The choice must not depend on anything that this user can change.</summary>
+    /// <summary>Returns the program that runs etcd as its own Unix user, if the service has one. This decision must not
+    /// depend on anything that etcd's user can change.</summary>
     public static ChildProgram WithRightUser(Layout layout, ChildProgram etcd) => FindName(layout) is { } user ? WithStandIn(layout, etcd, user) : etcd;
 
-    /// <summary>Like <see cref="WithRightUser"/>, for commands. Without the variable, it takes the launcher's user.</summary>
+    /// <summary>Like <see cref="WithRightUser"/>, for commands. A command may lack the service's
+    /// <see cref="Variable"/>. This method then uses the user of etcd's running launcher.</summary>
     public static ChildProgram WithRightUserInCommand(Layout layout, ChildProgram etcd)
     {
         var launcherSocket = LauncherUnit.OfEtcd(layout).SocketPath;

@@ -19,15 +19,17 @@ public sealed record LauncherUnit(string Name, string Title, string Folder, IRea
 
     public static LauncherUnit OfEtcd(Layout layout) => new("etcd", "etcd's unit", layout.EtcdUserFolder, [EtcdPart, PortPart]);
 
-    /// <summary>Whether the unit's user gets a variable of the service. Variables can contain secrets, such as a proxy's password.</summary>
+    /// <summary>Whether an environment variable of the service is passed to this unit. Most are not, because they can
+    /// contain secrets, such as a proxy's password.</summary>
     internal bool ReceivesVariable(string variable)
     {
-        return Array.Exists(LibraryVariables, Matches) || (Parts.Contains(ServersProgram.Name) && Array.Exists(ProxyVariables, Matches));
+        var runsServers = Parts.Contains(ServersProgram.Name);
+        return Array.Exists(LibraryVariables, Matches) || (runsServers && Array.Exists(ProxyVariables, Matches));
 
         bool Matches(string beginning) => variable.StartsWith(beginning, StringComparison.OrdinalIgnoreCase);
     }
 
-    /// <summary>Returns the unit's full name, which has the same suffix as the deployment's service.</summary>
+    /// <summary>Returns the unit's full name. For the service strongroom@x, that is strongroom-NAME@x.</summary>
     public string NameIn(Layout layout) => $"strongroom-{Name}{ServiceUnit.NameFor(layout.Root)?["strongroom".Length..]}";
 
     internal string StartCommand(Layout layout) => $"systemctl start {NameIn(layout)}";

@@ -59,7 +59,8 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
             return new(pid, descriptor);
         }
 
-        // For these errors, the id is a thread's. After others, the kernel may lack pidfds, so use the start time.
+        // These two errors mean that the id belongs to a thread. Other errors can mean that the kernel lacks pidfds.
+        // The start time then identifies the process.
         var isThread = Marshal.GetLastPInvokeError() is NoSuchFile or InvalidArgument;
         return !isThread && ProcFiles.ReadStart(pid) is { } started ? new(pid, descriptor: -1, started) : null;
     }
@@ -150,7 +151,8 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
         return true;
     }
 
-    /// <summary>Reaps a zombie that this process has started before an exec. .NET reaps only its own.</summary>
+    /// <summary>Reaps an ended child that was started before this process called exec. .NET does not know such a
+    /// child, so it would stay a zombie.</summary>
     public void Reap()
     {
         const int NoHang = 1;
@@ -164,7 +166,7 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
 
     private void SendSignal(int signal)
     {
-        // Without a handle, the id of an ended process may already belong to another one.
+        // IsInvalid means that there is no pidfd. The id of an ended process may then belong to another process.
         if (IsInvalid && HasEnded)
         {
             return;

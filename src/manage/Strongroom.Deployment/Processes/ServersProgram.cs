@@ -13,7 +13,7 @@ internal static class ServersProgram
     public static ChildProgram Program(Layout layout) =>
         new(Name, InstalledPrograms.Strongroom, ["serve", "--dir", layout.Root], CopyEnvironment(), layout.ServersLog) { IsReplaceable = true };
 
-    // The environment that every child process would inherit. Only the servers read it, for example for the proxy settings of an HTTP client.
+    // Copies this process's environment for the servers, which need it for settings such as HTTP proxies.
     private static Dictionary<string, string> CopyEnvironment() =>
         new ProcessStartInfo()
             .Environment.Where(variable => !NotPassedOn.Contains(variable.Key))

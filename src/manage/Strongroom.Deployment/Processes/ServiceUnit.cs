@@ -52,7 +52,7 @@ public static partial class ServiceUnit
         return isMainProcess ? UnitOf(ProcFiles.ReadControlGroups(pid)) : null;
     }
 
-    /// <summary>Returns the text of the units of the service that this process runs. Empty if it is not the main process of a service.</summary>
+    /// <summary>Returns the text of Strongroom's units. Empty unless this is a service's main process.</summary>
     public static string ReadOwnUnits() => FindByMainProcess(Environment.ProcessId) is null ? "" : SystemdFiles.ReadUnits("strongroom*.service");
 
     /// <summary>Whether the command that runs now belongs to a service, for example as its <c>ExecStop</c>.</summary>
@@ -65,14 +65,14 @@ public static partial class ServiceUnit
     /// <summary>Whether the supervisor of DIR can read a file. Also true if no supervisor runs.</summary>
     public static bool CanRead(Layout layout, string file) => CanAccess(layout, file, Read);
 
-    /// <summary>Copies files that a command's options name for the servers, if they run as another user.</summary>
-    /// <exception cref="RefusalException">The service can't read one of them. Then none is lent.</exception>
+    /// <summary>Gives the servers readable copies of these files, if the servers run as another user.</summary>
+    /// <exception cref="RefusalException">The service can't read one of the files. Nothing is copied then.</exception>
     public static void LendToServers(Layout layout, IReadOnlyCollection<string> files)
     {
-        if (files.FirstOrDefault(file => !CanRead(layout, file)) is { } hidden)
+        if (files.FirstOrDefault(file => !CanRead(layout, file)) is { } unreadable)
         {
             throw new RefusalException(
-                $"Nothing was changed: the service can't read {hidden}. Its sandbox hides /home and /tmp.",
+                $"Nothing was changed: the service can't read {unreadable}. Its sandbox hides /home and /tmp.",
                 "Move the file, for example to /etc/strongroom, and repeat the command."
             );
         }
@@ -95,10 +95,10 @@ public static partial class ServiceUnit
         return name.Length > 0 && !name.Contains('/') ? "strongroom@" + name : null;
     }
 
-    /// <summary>Returns the folder above a file that the units hide, or null.</summary>
+    /// <summary>Returns the folder that contains the file and is hidden by systemd's sandbox, or null.</summary>
     public static string? FindHiddenFolder(string file) => Array.Find(HiddenFolders, hidden => file.StartsWith(hidden, StringComparison.Ordinal));
 
-    /// <summary>Whether the units hide a folder, or make it read-only.</summary>
+    /// <summary>Whether systemd's sandbox hides a folder from the service, or makes it read-only.</summary>
     public static bool IsProtected(string folder) =>
         HiddenFolders.Concat(ReadOnlyFolders).Any(parent => (folder + "/").StartsWith(parent, StringComparison.Ordinal));
 

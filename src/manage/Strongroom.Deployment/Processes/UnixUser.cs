@@ -35,7 +35,7 @@ public static unsafe partial class UnixUser
         return (MemoryMarshal.Read<int>(credentials), MemoryMarshal.Read<uint>(credentials[4..]));
     }
 
-    /// <summary>Refuses a connection unless it comes from this process's user or from the guest.</summary>
+    /// <summary>Accepts only the Unix user of this process and one optional other user, the guest.</summary>
     internal static void RequirePeer(Socket connection, uint? guest)
     {
         var user = OfPeer(connection);
@@ -45,7 +45,7 @@ public static unsafe partial class UnixUser
         }
     }
 
-    /// <summary>Returns the id of the user that a variable of the service names, or whose id it contains.</summary>
+    /// <summary>Returns the id of the user in an environment variable. The value is a name or a numeric id.</summary>
     /// <exception cref="RefusalException">The user is unknown, or is this process's user.</exception>
     internal static uint RequireOtherUser(Layout layout, string variable, string name)
     {

@@ -11,7 +11,8 @@ public static class UserCommand
     public static Task<int> RunAsync(Layout layout, IEnumerable<string> words, CancellationToken stop) =>
         Task.Factory.StartNew(() => Run(layout, words, stop), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
-    // The kernel sends the parent's death signal when the starting thread ends. So that thread must wait for the command.
+    // Blocks until the command ends. With --pdeathsig, the command gets SIGTERM as soon as the thread that started it
+    // ends, so that thread must stay alive.
     private static int Run(Layout layout, IEnumerable<string> words, CancellationToken stop)
     {
         const string LoadEnvironmentAndRun = ". \"$1\" && shift && exec \"$@\"";

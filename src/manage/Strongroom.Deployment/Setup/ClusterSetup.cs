@@ -104,7 +104,7 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
     {
         _state = await choices.StartAsync(provisioner, Hsms[0], cancel);
 
-        // A run that was killed before it stored the activation code has left a cluster that nobody can use.
+        // If an earlier run was killed before it stored the activation code, nobody can use its cluster. Start over.
         if (choices is CustomerChoices && await _ownCluster.DeleteIfUnfinishedAsync(_cluster, _state, cancel))
         {
             await PrepareClusterAsync(cancel);
@@ -172,6 +172,7 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
         progress.Done(Customer.DescribeActivation());
     }
 
+    // The first HSM creates the cluster, so only further HSMs must join it.
     private async Task<bool> HasAllHsmsAsync(CancellationToken cancel) =>
         Hsms.Length >= Customer.HsmCount && (Hsms.Length == 1 || await provisioner.FindUnjoinedAsync(_cluster, cancel) is null);
 

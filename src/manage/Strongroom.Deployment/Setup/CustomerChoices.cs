@@ -38,7 +38,8 @@ public abstract class CustomerChoices(Layout layout) : SetupChoices, IAsyncDispo
     /// <summary>Returns a user's password. Store a generated one first, so that a repeated run can use it.</summary>
     public abstract byte[] ChoosePassword(string user, Role role);
 
-    /// <summary>Returns a new user's password. Don't reuse a stored one: it may be a deleted user's, and leaked.</summary>
+    /// <summary>Returns a new user's password. An override must not reuse a stored password, which may be the leaked
+    /// one of a deleted user.</summary>
     public virtual byte[] ChooseNewPassword(string user, Role role) => ChoosePassword(user, role);
 
     /// <summary>Creates the endpoint, if one is wanted and missing.</summary>
@@ -50,7 +51,8 @@ public abstract class CustomerChoices(Layout layout) : SetupChoices, IAsyncDispo
     /// <summary>Makes a change with the approvals that it needs.</summary>
     public virtual Task ApproveAsync(Func<Task> operation, CancellationToken cancel) => operation();
 
-    /// <summary>Returns the admins who admit a further HSM. By default, the setting auto-join replaces them.</summary>
+    /// <summary>Returns the credentials of the admins who admit a further HSM. This default implementation turns on the
+    /// setting auto-join instead, so it needs no credentials.</summary>
     public virtual async Task<WireAdminWord[]> PermitJoiningAsync(CancellationToken cancel)
     {
         await (await AsAdminAsync(cancel)).ChangeSettingsAsync([new WireSetting("auto-join", "on")], cancel);
@@ -73,7 +75,7 @@ public abstract class CustomerChoices(Layout layout) : SetupChoices, IAsyncDispo
 
     protected virtual Task<HsmClient> LoginAsync(CancellationToken cancel) =>
         UserLogin.LoginAsync(
-            new(layout),
+            new ClusterControl(layout),
             Cluster,
             Role.Admin,
             InitAnswers.FirstAdmin,

@@ -90,7 +90,7 @@ public sealed class DevelopmentSetup(Layout layout, IPEndPoint endpoint, TimePro
 
     private async Task CreateAsync(CancellationToken cancel)
     {
-        await using var choices = this;
+        await using var choices = this; // Disposes this object at the end.
         _creatingFiles = Task.Run(CreateFiles, cancel);
         await Task.WhenAll(new ClusterSetup(Layout, choices, Provisioner, Progress, time).RunAsync(cancel), _creatingFiles);
     }

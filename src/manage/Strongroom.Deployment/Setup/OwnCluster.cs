@@ -32,7 +32,8 @@ public sealed class OwnCluster(Layout layout, IProgress<ProgressReport> progress
             _folder.DeleteUnfinishedMark();
         });
 
-    /// <summary>Deletes the cluster and its HSM if <see cref="CreateAsync"/> began but did not store the code. Such a cluster has no users or keys.</summary>
+    /// <summary>Deletes the cluster and its HSM if <see cref="CreateAsync"/> began but did not store the activation
+    /// code. Such a cluster has no users or keys.</summary>
     /// <param name="state">The state of its first HSM. An HSM that is still creating the cluster is blank.</param>
     /// <returns>Whether the cluster was deleted.</returns>
     public async Task<bool> DeleteIfUnfinishedAsync(DeployedCluster cluster, HsmRunState state, CancellationToken cancel)
@@ -48,7 +49,8 @@ public sealed class OwnCluster(Layout layout, IProgress<ProgressReport> progress
             return false;
         }
 
-        // An initialized HSM also reports "uninitialized" until it listens, so the certificates are checked too. That request waits for a running creation.
+        // An initialized HSM reports "uninitialized" until it listens, so also check that it has no certificates.
+        // If the HSM is still creating the cluster, GetCertificatesAsync waits for that.
         var isOnlyNewHsm = state is HsmRunState.Blank or HsmRunState.Uninitialized && DeploymentFile.Read(layout) is { Clusters.Length: 1, Hsms.Length: 1 };
         if (!isOnlyNewHsm || await _clusters.GetCertificatesAsync(cluster, cancel) is not { ClusterCertificate: "", TrustAnchor: "" })
         {

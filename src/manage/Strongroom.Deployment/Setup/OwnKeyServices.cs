@@ -9,8 +9,8 @@ public static class OwnKeyServices
     /// <param name="serial">The serial number of a token of Strongroom's PKCS#11 library.</param>
     public static bool HasToken(Layout layout, string serial) => DeploymentFile.Read(layout).Clusters.Any(cluster => cluster.Cluster == $"cluster-{serial}");
 
-    /// <summary>Whether an endpoint is this deployment's KMS. The access key shows that even behind a load balancer.
-    /// A machine that is joining has no access keys yet, so it compares hosts.</summary>
+    /// <summary>Whether an endpoint is this deployment's KMS. Compares access keys, which works even behind a load
+    /// balancer. A machine that is still joining has no access keys, so it compares host names instead.</summary>
     public static bool HasKms(Layout layout, Uri endpoint, string accessKeyId)
     {
         if (new EndpointFiles(layout) is { Exist: true } files)
@@ -20,9 +20,12 @@ public static class OwnKeyServices
 
         var joins = DeploymentFile.Read(layout).Clusters.Select(cluster => new JoinFiles(layout, cluster.Id));
         var offers = joins.Where(joined => joined.HasOffer).Select(joined => joined.ReadOffer());
+        var host = endpoint.IdnHost;
         return offers.Any(offer =>
-            offer.Endpoint?.AllNames.Contains(endpoint.IdnHost, StringComparer.OrdinalIgnoreCase) == true
-            || (offer.Endpoint?.Port == endpoint.Port && offer.Machines.Any(machine => machine.Address == endpoint.IdnHost))
-        );
+        {
+            var hasName = offer.Endpoint?.AllNames.Contains(host, StringComparer.OrdinalIgnoreCase) == true;
+            var hasPort = offer.Endpoint?.Port == endpoint.Port;
+            return hasName || (hasPort && offer.Machines.Any(machine => machine.Address == host));
+        });
     }
 }

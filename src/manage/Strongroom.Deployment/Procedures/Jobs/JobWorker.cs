@@ -35,7 +35,7 @@ internal sealed class JobWorker(Layout layout, DeployedCluster cluster, JobRecor
         using var workLock = JobLock.TryLockExecution(layout);
         var part = member.Part with { State = PartState.Working, Attempts = member.Part.Attempts + 1, Cause = "" };
 
-        // Record the start of the round, unless a part has changed since the state was read.
+        // A part is one HSM's progress in the job. Record the start only if all parts are still as they were read.
         var hasStarted = workLock is not null && records.TryWrite(state.Job, part, HasSameParts);
         if (!hasStarted)
         {
@@ -77,8 +77,8 @@ internal sealed class JobWorker(Layout layout, DeployedCluster cluster, JobRecor
                 or IOException
                 or UnauthorizedAccessException;
 
-    // The turn may ask a person for secrets only if that person was warned. For HSMs before 0.11.0, `upgrade --check`
-    // and the manual give that warning. For other HSMs, the job first stops once with NeedsPerson.
+    // A turn may prompt for secrets only if the operator was warned to have them ready. A job gives that warning by
+    // stopping once with NeedsPerson. For HSMs before 0.11.0, `upgrade --check` and the manual give it instead.
     private JobTurn CreateTurn(Job job, JobMember member)
     {
         var commands = person ?? new UnattendedHsmCommands();

@@ -68,7 +68,7 @@ public sealed class MachineRestart(Layout layout, IHsmCommands commands, IProgre
             throw new RefusalException($"Nothing runs in {layout.Root}, so there is nothing to restart.", OwnService.StartCommand(layout.Root));
         }
 
-        // systemd starts no new supervisor until the reload has ended.
+        // Changed units need a new supervisor, but systemd starts none while `systemctl reload` is running.
         if (IsReload && await SupervisorSocket.AskAsync(layout, SupervisorVerb.Reload, cancel) is [{ HaveUnitsChanged: true }, ..])
         {
             throw new RefusalException(
@@ -78,8 +78,8 @@ public sealed class MachineRestart(Layout layout, IHsmCommands commands, IProgre
         }
     }
 
-    // Whether the HSM already runs the installed code, and so needs no restart. Changed settings don't count.
-    // Otherwise one machine's owner could put a shared setting into effect on the others.
+    // Whether the HSM already runs the installed code, and so needs no restart. Changed settings don't cause a restart.
+    // If they did, one machine's owner could force a shared setting into effect on the other machines.
     private async Task<bool> IsCurrentAsync(HsmRecord hsm, CancellationToken cancel)
     {
         var report = (await new StatusReader(layout, Time).ReadHsmAsync(hsm.Hsm, cancel)).Report;
@@ -93,7 +93,7 @@ public sealed class MachineRestart(Layout layout, IHsmCommands commands, IProgre
             throw versionRefusal;
         }
 
-        // etcd may need this member for a moment after the previous machine's restart.
+        // After the previous machine's restart, etcd's majority may briefly depend on this machine's member.
         var poll = new PollTimer(ServesWithin, Time);
         await poll.WaitUntilAsync(async () => !await _processes.IsOutdatedMemberNeededAsync(cancel), cancel);
 

@@ -29,7 +29,7 @@ public static class ReceiverJob
         };
         if (receiver.Check() is { } fault)
         {
-            // The fault begins with a field of hsm.json. Only the field "to" has an option with another name.
+            // Turn "audit.forward.FIELD: …" into "--FIELD: …". The option for the field "to" is --address.
             var withOption = fault.Replace("audit.forward.to:", "audit.forward.address:", StringComparison.Ordinal);
             throw new RefusalException($"The receiver is not valid: --{withOption["audit.forward.".Length..]}.");
         }
@@ -51,7 +51,9 @@ public static class ReceiverJob
         }
 
         var stored = run.Records.Read().Find(SharedValue.Kind, Setting);
-        var isStored = ReferenceEquals(WithReceiver(stored, arguments), stored); // Also refuses a name that is taken.
+
+        // WithReceiver returns its argument if the receiver is already stored, and throws if the name is taken.
+        var isStored = ReferenceEquals(WithReceiver(stored, arguments), stored);
         var isRepeated = isStored && run.IsDone(JobNames.Receiver, arguments);
         await ProbeAsync(receiver, cancel); // Admins should not be asked to approve a receiver that does not work.
         if (!isRepeated)
@@ -109,7 +111,8 @@ public static class ReceiverJob
 
     private static bool IsWithdrawn(JobTurn turn) => IsWithdrawn(turn, new JobRecords(turn.Layout, turn.Cluster).Read());
 
-    // Whether admins deleted or changed the receiver after one machine had added it. A late machine must not undo that.
+    // Whether admins have deleted or changed the receiver since one machine finished this job. The other machines
+    // must then not add it again.
     private static bool IsWithdrawn(JobTurn turn, RecordSet records)
     {
         var members = new JobRecords(turn.Layout, turn.Cluster).ProgressOf(turn.Job, records).Members;

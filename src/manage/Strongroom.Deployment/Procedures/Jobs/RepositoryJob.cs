@@ -44,9 +44,9 @@ public static class RepositoryJob
         // Admins should not be asked to approve a repository that does not work.
         await ProbeAsync(run.Layout, region, withCredentials, cancel);
         var arguments = new JsonObject { ["region"] = region, ["store"] = JsonSerializer.SerializeToNode(withCredentials, RegionJson.Default.RegionRecord) };
-        var usesItAlready = former == withCredentials;
-        var isJobDone = usesItAlready && run.IsDone(JobNames.Repository, arguments);
-        if (!isJobDone && usesItAlready && IsSettled(run, region, withCredentials))
+        var hasSwitchedHere = former == withCredentials;
+        var isJobDone = hasSwitchedHere && run.IsDone(JobNames.Repository, arguments);
+        if (!isJobDone && hasSwitchedHere && IsSettled(run, region, withCredentials))
         {
             run.Progress.Done($"there is nothing to do: {region} already has its backups in {FormatLocation(repository)}, with these settings");
             return;
@@ -59,7 +59,7 @@ public static class RepositoryJob
 
         run.Progress.Done($"every machine stores the backups of {region} in {repository.Store}, and has copied its earlier ones");
         await new ManualBackups(run.Layout).StoreAsync(run.Cluster, run.Progress, TimeProvider.System, cancel);
-        if (usesItAlready)
+        if (hasSwitchedHere)
         {
             AdviseAfterSwitch(run, repository);
             return;
@@ -101,7 +101,8 @@ public static class RepositoryJob
             Ensure("wait until the servers have copied the logs", AwaitLogsAsync).WithoutLock(),
         ];
 
-        // Leaves a notice of the move in the former repository. ApplyAsync removes it if both turn out to be the same.
+        // Leaves a notice of the move in the former repository. If the two locations turn out to be the same
+        // repository, ApplyAsync removes the notice.
         async Task CopyAsync(CancellationToken cancel)
         {
             if (files.Read(region) is { } former && FormatLocation(former) != FormatLocation(repository))
@@ -139,8 +140,8 @@ public static class RepositoryJob
         }
     }
 
-    // Whether no move is open, and the cluster's setting names this repository. After a cancelled move, this machine's
-    // own files may still differ from that setting.
+    // True if the cluster's shared setting names this repository and no move is open. This machine's own files are
+    // not enough, because a cancelled move can leave them different from that setting.
     private static bool IsSettled(JobRun run, string region, RegionRecord repository)
     {
         var setting = run.Records.Read().Find(SharedValue.Kind, new RepositorySetting(run.Layout, region).Name);
@@ -174,7 +175,7 @@ public static class RepositoryJob
         }
     }
 
-    // Advises without naming the former repository, which this machine no longer knows after its switch.
+    // The advice can't name the former repository, because this machine has already switched and forgotten it.
     private static void AdviseAfterSwitch(JobRun run, RegionRecord repository)
     {
         AdviseChecklist(run, repository);
@@ -187,13 +188,14 @@ public static class RepositoryJob
     internal static string FormatLocation(RegionRecord repository) =>
         repository.S3Endpoint is { } endpoint ? $"{repository.Store} --s3-endpoint {endpoint}" : repository.Store;
 
-    // The former folder may be the new one behind a link or a second mount. Then it has this job's marker file too.
+    // Whether the former and the new path lead to the same folder, through a link or a second mount. If so, the
+    // marker file that this job wrote to the new path is also visible at the former path.
     internal static bool IsSameFolder(JobRun run, RegionRecord former) =>
         former.Bucket is null
         && JobRecords.Find(run.Records.Read(), Job.Kind, JobNames.Repository) is { } job
         && new FolderRepository(former.Store).HasJobMarker(job.Id);
 
-    // An empty mount point passes the probe. So the first machine leaves a marker file, which each machine must find.
+    // An unmounted folder is writable too. So the first machine writes a marker file, and all others must find it.
     private static ProcedureStep SameFolderCheck(JobTurn turn, RegionRecord repository) =>
         Check("check that all machines have the same folder", () => RequireMarkerFile(turn, repository));
 
@@ -220,7 +222,8 @@ public static class RepositoryJob
         return ((string)arguments["region"]!, arguments["store"].Deserialize(RegionJson.Default.RegionRecord)!);
     }
 
-    // Probes without marking the folder. It may be an empty mount point, where a mark would hide a missing mount.
+    // Does not write the file that marks the folder as a repository. If the folder is an empty mount point, that file
+    // would hide the missing mount.
     private static Task ProbeAsync(Layout layout, string region, RegionRecord repository, CancellationToken cancel)
     {
         var files = new RegionFiles(layout);

@@ -11,7 +11,7 @@ public static class RestartJob
     public static async Task RunAsync(JobRun run, CancellationToken cancel)
     {
         DevelopmentMode.RequireOff(run.Layout);
-        // Back up before a new job, and also if an open job for a patch is continued with a later release.
+        // Back up before a new job. Back up again if a later release continues a job that began as a patch update.
         var open = run.FindOpen(JobNames.Restart);
         if (open is null || DoAllServeOlderVersion(await run.Records.ObserveAsync(run.Records.ListMembers(), cancel)))
         {

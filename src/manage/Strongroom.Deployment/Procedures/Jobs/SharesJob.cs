@@ -100,7 +100,8 @@ public static class SharesJob
             }
         }
 
-        // Asks the holders if the HSM refuses. That happens if the first HSM had the set already, or was removed.
+        // If the HSM refuses, asks the share holders and tries again. The holders may not have been asked yet, because
+        // the job's first HSM already had the set or was removed.
         async Task ReplaceAsync(CancellationToken cancel)
         {
             try
@@ -129,7 +130,7 @@ public static class SharesJob
         }
     }
 
-    // A job can't seal a new root key under a passphrase, because it does not have the passphrase.
+    // Replacing the set of shares creates a new root key. A job lacks the passphrase to seal that key.
     private static bool NeedsPassphrase(string? root, string? presentSet, string newSet) =>
         root is not null && RootsOfTrust.HasPassphrase(root) && presentSet is { Length: > 0 } && presentSet != newSet;
 

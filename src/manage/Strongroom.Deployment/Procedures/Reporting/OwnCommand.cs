@@ -13,21 +13,24 @@ public static class OwnCommand
     /// <summary>Rewrites the words of a command line in the present spelling. The program sets this once, when it starts.</summary>
     public static Func<string[], string[]> Respell { get; set; } = words => words;
 
-    /// <summary>Returns a journal's command in today's spelling. The journal keeps the spelling of 0.10.0.</summary>
-    public static string Stored(string directory, string command, string[] options) =>
-        string.Join(' ', Respell([.. command.Split(' '), "--dir", directory, .. options]).Prepend(Program).Select(ShellWord.Quote));
+    /// <summary>Returns a command from the journal in its current spelling. The journal uses that of 0.10.0.</summary>
+    public static string Stored(string directory, string command, string[] options)
+    {
+        var words = Respell([.. command.Split(' '), "--dir", directory, .. options]);
+        return string.Join(' ', words.Prepend(Program).Select(ShellWord.Quote));
+    }
 
     /// <summary>Returns a command such as <c>strongroom cluster csr show --dir /srv/strongroom --out cluster.csr</c>.</summary>
     /// <param name="options">The names and values of options. Values are quoted if a shell needs it.</param>
     public static string In(Layout layout, string command, params IEnumerable<string> options) => Of(command, ["--dir", layout.Root, .. options]);
 
-    /// <summary>Returns a command for which --dir is not added automatically.</summary>
+    /// <summary>Returns a command line. Unlike <see cref="In"/>, this does not add --dir.</summary>
     public static string Of(string command, params IEnumerable<string> options) =>
         string.Join(' ', [ShellWord.Quote(Program), command, .. options.Select(ShellWord.Quote)]);
 
     /// <summary>
-    /// Returns a command for another machine, where the program may have another path. The command takes DIR from the variable that DIR/env exports there. If
-    /// the variable is not set, DIR is the same folder as on this machine.
+    /// Returns a command to run on another machine, where the program and DIR may have other paths. The command reads
+    /// DIR from the variable STRONGROOM_DIR, and uses this machine's path as the default.
     /// </summary>
     /// <param name="here">The path of DIR on this machine.</param>
     public static string Elsewhere(string here, string command, params IEnumerable<string> options) =>

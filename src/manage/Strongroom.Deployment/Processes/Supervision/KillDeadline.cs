@@ -8,8 +8,9 @@ internal sealed class KillDeadline(bool isSilent, Func<bool> waitsForDisk, TimeP
     private readonly PollTimer _sinceSignal = new(TimeSpan.FromSeconds(25), time);
     private PollTimer _sinceDiskWait = new(SupervisedProcess.StopWithin, time);
 
-    /// <summary>Whether to kill the HSM now. Call this several times a second. An HSM that had stopped answering gets
-    /// less time, but that time starts again while it waits for its disk, as it may be writing its last records.</summary>
+    /// <summary>Whether to kill the HSM now. Call this several times a second. An HSM that had stopped answering has a
+    /// shorter deadline. That deadline restarts while the HSM waits for its disk, because it may be writing its last
+    /// records.</summary>
     public bool IsOver()
     {
         if (isSilent && waitsForDisk())

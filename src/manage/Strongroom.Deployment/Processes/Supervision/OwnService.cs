@@ -12,7 +12,8 @@ public static class OwnService
     public static string StartCommand(string directory) =>
         ServiceUnit.FindEnabled(new Layout(directory)) is { } service ? $"systemctl start {service}" : OwnCommand.Of("up", "--dir", directory);
 
-    /// <summary>Call this before HSMs start, or they would run without the service's limits and sandbox.</summary>
+    /// <summary>Requires that the deployment's systemd service, if it has one, is running. Call this before starting
+    /// HSMs, which would otherwise run without the service's limits and sandbox.</summary>
     /// <exception cref="RefusalException">The deployment has a service that is not running.</exception>
     public static async Task RequireAsync(Layout layout, TimeProvider time, CancellationToken cancel)
     {

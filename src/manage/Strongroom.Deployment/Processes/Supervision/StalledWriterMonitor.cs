@@ -32,6 +32,7 @@ internal sealed class StalledWriterMonitor(Layout layout, TimeProvider time, ILo
         }
     }
 
+    // Kills an HSM that has held the store's write lock for MaxStall, and is stopped by SIGSTOP or a debugger.
     private void EndIfStalled(ClusterId cluster, Func<IReadOnlyCollection<int>> listChildPids)
     {
         var holder = TurnHolder.Read(layout.Store(cluster) + "-lock");

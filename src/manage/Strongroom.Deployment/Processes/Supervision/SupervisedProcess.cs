@@ -76,7 +76,7 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
     /// <summary>Ends a process with SIGTERM. If the process does not end in time, SIGKILL is used.</summary>
     internal static async Task EndAsync(ChildProgram program, ProcessHandle process, TimeProvider time, ILogger log)
     {
-        // A stand-in gets SIGTERM too. It then has its program killed, and ends after it.
+        // A stand-in always gets SIGTERM. It makes the launcher kill the real program, and exits after that program.
         if (!program.StopsByKill || ChildProgram.IsStandIn(process))
         {
             process.AskToEnd();
@@ -115,7 +115,7 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
             return await StartAndWaitAsync(stop);
         }
 
-        // A command or an earlier release may have started the program as the wrong user.
+        // A command or an earlier release may have started the program without its stand-in, so as the wrong user.
         var lacksStandIn = !program.IsReplaceable && program.StandIn is not null && !ChildProgram.IsStandIn(running);
         if (program.IsReplaceable || lacksStandIn)
         {

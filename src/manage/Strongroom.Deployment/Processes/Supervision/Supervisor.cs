@@ -65,7 +65,8 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
         }
     }
 
-    /// <summary>Runs until cancelled; false if another supervisor runs. It listens before it first yields.</summary>
+    /// <summary>Runs until cancelled. The socket listens as soon as this method has returned a task.</summary>
+    /// <returns>False if another supervisor runs.</returns>
     public async Task<bool> RunUntilAsync(CancellationToken cancellation)
     {
         using var pidFile = PidFile.TryTake(layout, time, IsServedByAnother);

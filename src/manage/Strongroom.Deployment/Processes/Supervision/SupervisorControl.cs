@@ -29,7 +29,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
 
         await TakeOverIfGoneAsync(cancel);
 
-        // HSMs that a command starts would run outside the service's sandbox.
+        // Let root start the service. HSMs that this command started itself would run outside the service's sandbox.
         if (RootCaller.StartsService && DeploymentFile.Exists(layout) && ServiceUnit.FindRunning(layout) is null)
         {
             await RootCaller.AskAsync(RootRequest.StartService, cancel);
@@ -45,8 +45,8 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
                     return report;
                 }
 
-                // A supervisor that was just killed still holds DIR for some time, so wait until DIR is free. If the process that was started here has ended
-                // but DIR is held, another supervisor was started at the same time. That one will answer.
+                // Launch only when no supervisor holds DIR. The holder is either a killed supervisor that will release
+                // DIR soon, or one that another command has just started and that will answer.
                 if (PidFile.FindSupervisorPid(layout) is null)
                 {
                     if (started is { HasExited: true })
@@ -106,12 +106,14 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         // Wait until systemd has restarted its service. Otherwise the caller might start a supervisor outside it.
         for (var poll = new PollTimer(StartWithin, _time); awaitsSystemd && !poll.IsOver; await poll.PauseAsync(cancel))
         {
-            awaitsSystemd = await AskForReportAsync(cancel) is null;
+            var hasRestarted = await AskForReportAsync(cancel) is not null;
+            awaitsSystemd = !hasRestarted;
         }
     }
 
-    /// <summary>Replaces a supervisor from another folder, because it would restart the HSMs and servers with that
-    /// folder's programs. The HSMs continue. Returns a refusal if another version keeps running, else null.</summary>
+    /// <summary>Replaces a supervisor that runs from another installation folder. That supervisor would restart the
+    /// HSMs and servers with the programs in its own folder. The HSMs keep running.</summary>
+    /// <returns>A refusal if the supervisor has another version and can't be replaced. Otherwise null.</returns>
     public async Task<RefusalException?> TakeOverAsync(CancellationToken cancel)
     {
         using var supervisor = ProcessHandle.FindListeningOn(layout.SupervisorSocket);
@@ -161,7 +163,8 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
     public Task<bool> AnswersAsync(TimeSpan within, CancellationToken cancel) =>
         new PollTimer(within, _time).WaitUntilAsync(async () => await AskForReportAsync(cancel) is not null, cancel);
 
-    /// <summary>Makes the supervisor apply strongroom.json. It starts no supervisor, so children can use it.</summary>
+    /// <summary>Makes the running supervisor apply strongroom.json. This method never starts a supervisor, so the
+    /// supervisor's own child processes can call it.</summary>
     /// <exception cref="RefusalException">No supervisor answers.</exception>
     public async Task ReloadAsync(CancellationToken cancel) =>
         _ = await AskToReloadAsync(cancel) ?? throw new RefusalException($"The supervisor of {layout.Root} does not answer.");
@@ -221,7 +224,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         async Task<ChildReport[]> ReadChildrenAsync() => await AskForReportAsync(cancel) ?? await StartAsync(cancel);
     }
 
-    /// <summary>Waits until HSMs or members of etcd that strongroom.json no longer lists have stopped.</summary>
+    /// <summary>Waits until these HSMs or etcd members stop. First remove them from strongroom.json.</summary>
     public async Task AwaitRemovedAsync(IReadOnlyCollection<string> hsms, CancellationToken cancel)
     {
         ChildReport[]? children = null;
@@ -240,6 +243,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
             }
         }
 
+        // The time is over. A supervisor that does not run the servers is from an older release.
         static bool HasServers(ChildReport[] reports) => reports.Any(child => child.Name == ServersProgram.Name);
         var isOlderSupervisor = children is not null && !DevelopmentMode.IsOn(layout) && !HasServers(children);
         if (!isOlderSupervisor)
@@ -260,7 +264,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         return new($"The supervisor of {layout.Root} {failure}. The end of {layout.SupervisorLog}:\n{lastLines}");
     }
 
-    // Replaces a supervisor whose program was deleted or moved. It could only stop programs, but start none.
+    // Replaces a supervisor whose program was deleted or moved, because that supervisor can't start any child.
     private async Task TakeOverIfGoneAsync(CancellationToken cancel)
     {
         if (PidFile.FindSupervisorPid(layout) is { } supervisor && ProcFiles.IsProgramGone(supervisor))
@@ -289,7 +293,8 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         }
     }
 
-    // Returns why one of these servers does not run, or null. One that is no longer reported may have been disabled.
+    // Returns why one of these servers does not run, or null. Ignores a server that is missing from the report,
+    // because it may have been disabled.
     private async Task<string?> FindOutageAsync(HashSet<string> names, CancellationToken cancel)
     {
         if (await AskServersAsync(cancel) is not { } parts)
@@ -297,7 +302,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
             return "they have not answered";
         }
 
-        // An endpoint is also unreported while it starts. Only its files show whether it was deleted instead.
+        // The endpoint is an exception: it is also missing while it starts. Its files show whether it still exists.
         var awaitsEndpoint = names.Contains(ChildReport.EndpointName) && new EndpointFiles(layout).Exist;
         if (awaitsEndpoint && !Array.Exists(parts, part => part.Name == ChildReport.EndpointName))
         {
@@ -350,11 +355,13 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         return await DoHsmsOutliveItAsync(cancel) ? null : $"Stop it first: {Procedures.Reporting.OwnCommand.In(layout, "stop")}";
     }
 
-    // Whether the HSMs continue when the supervisor ends. They don't in the early releases without a servers' process.
+    // Whether the HSMs keep running when the supervisor ends. That is true since the release that introduced the
+    // servers' process, so this looks for that child.
     private async Task<bool> DoHsmsOutliveItAsync(CancellationToken cancel) =>
         await AskForReportAsync(cancel) is { } children && children.Any(child => child.Name == ServersProgram.Name);
 
-    // Asks the supervisor and then the servers to reload. Servers that don't answer are starting, and read the files then.
+    // Asks the supervisor and then the servers to reload. The servers need not answer: if they don't, they are still
+    // starting, and will read the files anyway.
     private async Task<ChildReport[]?> AskToReloadAsync(CancellationToken cancel)
     {
         var report = await SupervisorSocket.AskAsync(layout, SupervisorVerb.Reload, cancel);
@@ -366,8 +373,8 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         return report;
     }
 
-    // Finds the supervisor's process. The pid file is not used, because after a crash its id may belong to another program. A supervisor that has just started
-    // has no socket yet, so it is found by its command line.
+    // Finds the supervisor by its socket, or by its command line if it has just started. The pid file only shows
+    // whether to keep looking, because after a crash its id may belong to another program.
     private async Task<ProcessHandle?> FindSupervisorAsync(CancellationToken cancel)
     {
         for (var poll = new PollTimer(StartWithin, _time); ; await poll.PauseAsync(cancel))
@@ -391,9 +398,9 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         }
     }
 
-    // The supervisor must not keep descriptors of this process. Otherwise it would keep the pipe of `strongroom up | less` open for ever. The .NET runtime
-    // duplicates its standard descriptors before any of this program's code runs, and a shell may have passed on others. So a shell closes them all between
-    // fork and exec.
+    // The supervisor must not inherit file descriptors, or the pipe of `strongroom up | less` would never close.
+    // This process has extra descriptors from the .NET runtime, and possibly from its shell. So a bash script
+    // redirects the output to the log ($1), closes all descriptors above 2, and then runs the supervisor ($0).
     private Process LaunchSupervisor()
     {
         DevelopmentMode.RequireOff(layout);

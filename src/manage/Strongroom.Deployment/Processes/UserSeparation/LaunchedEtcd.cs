@@ -89,7 +89,7 @@ public static class LaunchedEtcd
             return [new(FindingKind.HostAdvice, "etcd", $"{unit.Title} does not run", $"As root, run:\n{unit.StartCommand(layout)}")];
         }
 
-        // Report nothing if the stand-in runs but can't start etcd. The findings for machines report that.
+        // If the unit runs but etcd does not, the checks of the machines already report that.
         return isMemberRunning ? [Finding.Passed("etcd runs as another user than the HSMs")] : [];
     }
 
@@ -107,7 +107,8 @@ public static class LaunchedEtcd
         await KeepSharedAsync(ShareCertificates, Interval, running, log);
         return await running;
 
-        // The unit gives all files back to the owner when it starts, so they are shared after that.
+        // Called once the launcher answers. Sharing the files earlier would be useless, because the start of etcd's
+        // unit gives them all back to DIR's owner.
         KeyValuePair<string, string>[] Prepare()
         {
             folders.ShareData(FindDataFolder(arguments));
@@ -124,7 +125,7 @@ public static class LaunchedEtcd
         }
     }
 
-    // Returns the values of all options with this ending. A value follows after "=", or is the next argument.
+    // Returns the values of all options whose names end with optionEnding. Accepts "--name=value" and "--name value".
     private static IEnumerable<string> ListOptionValues(string optionEnding, string[] arguments)
     {
         string[] words = [.. arguments.SelectMany(argument => argument.StartsWith('-') ? argument.Split('=', 2) : [argument])];

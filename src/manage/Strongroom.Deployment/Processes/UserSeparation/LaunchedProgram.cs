@@ -62,7 +62,9 @@ public static class LaunchedProgram
             return false;
         }
 
-        var variables = ServersProgram.Program(layout).Environment.Where(variable => unit.ReceivesVariable(variable.Key)).Concat(prepare()).ToDictionary();
+        var environment = ServersProgram.Program(layout).Environment;
+        var passedOn = environment.Where(variable => unit.ReceivesVariable(variable.Key));
+        var variables = passedOn.Concat(prepare()).ToDictionary();
 
         using var stream = new NetworkStream(socket);
         var json = JsonSerializer.Serialize(variables, ControlJson.Default.DictionaryStringString);

@@ -44,7 +44,8 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
     /// <summary>Tests replace this to choose how etcd ends.</summary>
     internal string EtcdProgram { get; init; } = "etcd";
 
-    /// <summary>Runs until it is stopped. It waits until the owner has shared the folder, also after DIR was replaced.</summary>
+    /// <summary>Runs until it is stopped. Serves only while DIR's owner shares the unit's folder. If DIR is replaced,
+    /// the launcher waits until the folder is shared again.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
@@ -53,7 +54,7 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
         await Background.RepeatAsync(Interval, TimeProvider.System, ServeAsync, IsIo, log.LaunchFailed, ending.Token);
     }
 
-    // Only root can restart a unit, so an outdated launcher ends while it is idle, and systemd starts it again.
+    // Only root can restart a unit. So an outdated launcher exits when it is idle, and systemd starts the new one.
     private void EndIfOutdated()
     {
         var isIdle = _running.Values.All(part => part is "launcher" or LauncherUnit.PortPart or ConsoleProgram.Name);
@@ -189,16 +190,17 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
         _running.TryRemove(process.Id, out _);
         await output;
         var isOrdinaryStop = part == LauncherUnit.EtcdPart && callerLeft.IsCompleted;
-        if (process.ExitCode > 128 && !isOrdinaryStop)
+        var signal = process.ExitCode - 128; // The exit code 128 + N stands for the signal N.
+        if (signal > 0 && !isOrdinaryStop)
         {
-            using var line = new MemoryStream(Encoding.ASCII.GetBytes($"the process of the {part} was ended by signal {process.ExitCode - 128}\n"));
+            using var line = new MemoryStream(Encoding.ASCII.GetBytes($"the process of the {part} was ended by signal {signal}\n"));
             await CopyAsync(line, caller);
         }
 
         return process.ExitCode;
     }
 
-    // If the caller has died, the rest is discarded, so that the program can still write.
+    // Forwards a program's output. If the caller has died, discards the rest, so that the program does not block.
     private static async Task CopyAsync(Stream output, NetworkStream caller)
     {
         try

@@ -25,18 +25,19 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
     {
         LauncherUnit[] units = ServiceUnit.FindInstalled(layout) is null ? [] : [LauncherUnit.OfServers(layout), LauncherUnit.OfEtcd(layout)];
         var answers = await Task.WhenAll(units.Select(unit => LaunchedProgram.FindOutdatedAsync(unit, cancel)));
-        return [.. units.Zip(answers).SelectMany(pair => pair.Second.Select(process => process with { Unit = pair.First.NameIn(layout) }))];
+        var byUnit = units.Zip(answers, (unit, processes) => processes.Select(process => process with { Unit = unit.NameIn(layout) }));
+        return [.. byUnit.SelectMany(processes => processes)];
     }
 
-    /// <summary>Restarts the outdated processes. It leaves out a member that etcd needs for its majority.</summary>
-    /// <param name="alsoCurrentServers">Whether the supervisor and the servers restart in any case.</param>
+    /// <summary>Restarts the outdated processes. Skips etcd if its cluster would lose the majority.</summary>
+    /// <param name="alsoCurrentServers">Restarts the supervisor and the servers even if they are up to date.</param>
     public async Task RestartAsync(CancellationToken cancel, bool alsoCurrentServers = false)
     {
         var supervisor = new SupervisorControl(layout, time);
         var outdated = await FindAsync(cancel);
         if (alsoCurrentServers || outdated.Any(RestartsWithSupervisor))
         {
-            // The servers' launcher ends with the servers if it is outdated.
+            // This also renews an outdated launcher of the servers, which exits when the servers stop.
             await supervisor.RenewAsync(cancel);
         }
 
@@ -45,7 +46,7 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
             return;
         }
 
-        // A new supervisor replaces the servers, but takes etcd over. It needs a moment to find the running processes.
+        // A new supervisor restarts the servers, but adopts the running etcd. Wait until it has found the processes.
         await supervisor.StartAsync(cancel);
         var poll = new PollTimer(SupervisedProcess.StopWithin, time);
         await poll.WaitUntilAsync(async () => !await IsSupervisorSearchingAsync(cancel), cancel);
@@ -58,8 +59,8 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
     public async Task<bool> IsOutdatedMemberNeededAsync(CancellationToken cancel) =>
         (await FindAsync(cancel)).Any(BelongsToEtcd) && await IsMemberNeededAsync(cancel);
 
-    /// <summary>Whether etcd would stop without this machine's member. Always false with fewer than three machines,
-    /// because waiting could not help there.</summary>
+    /// <summary>Whether a restart of this machine's member must wait, because etcd would lose its majority. Always
+    /// false with fewer than three machines, because such a cluster never has a spare member.</summary>
     public async Task<bool> IsMemberNeededAsync(CancellationToken cancel)
     {
         if (MachineList.Find(layout) is not { Own: { } own } list)
@@ -89,7 +90,7 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
             }
         }
 
-        // etcd's launcher ends with etcd if it is outdated.
+        // Restarting etcd also renews an outdated launcher, which exits when etcd stops.
         var isEtcdOutdated = MachineList.Find(layout) is not null && (await FindOutdatedInUnitsAsync(cancel)).Any(BelongsToEtcd);
         string[] memberInUnit = isEtcdOutdated ? [MemberProgram.Name] : [];
         var outdatedChildren = (await FindOutdatedChildrenAsync(cancel)).Select(child => child.Name);
@@ -116,7 +117,8 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
         }
     }
 
-    // A member of etcd gives up its leadership first. Afterwards it must answer, so that the next machine can restart.
+    // Runs restart. For etcd, it first hands over the leadership, and afterwards waits until the member has caught up.
+    // Only then can the next machine restart safely.
     internal async Task RestartAsync(string name, bool isEtcd, Func<Task> restart, CancellationToken cancel)
     {
         if (!isEtcd || MachineList.Find(layout) is not { Own: { } own } list)

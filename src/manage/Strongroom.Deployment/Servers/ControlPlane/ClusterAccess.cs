@@ -20,14 +20,14 @@ public sealed record ClusterAccess(string Cluster, string[] Hsms, string TrustAn
 
     public HsmClientOptions ToOptions(ControlPlaneClient control)
     {
-        var certificate = AskForCertificate(control, last: null);
+        var lastCertificate = AskForCertificate(control, last: null);
         return new HsmClientOptions
         {
             ClusterId = Cluster,
             Hsms = [.. Hsms.Select(IPEndPoint.Parse)],
             Trust = ToTrust().RenewedBy(async cancel => (await control.AskAsync(ControlRequests.ReachCluster, Cluster, cancel)).ToTrust()),
-            ClientCertificate = certificate,
-            ReadClientCertificate = () => certificate = AskForCertificate(control, certificate),
+            ClientCertificate = lastCertificate,
+            ReadClientCertificate = () => lastCertificate = AskForCertificate(control, lastCertificate),
             Application = "strongroom",
         };
     }

@@ -25,6 +25,7 @@ public sealed class ControlPlaneClient(Layout layout, ControlAnswers? answers = 
 
     public TOutput Ask<TOutput>(ControlRequest<string, TOutput> request) => Ask(request, "");
 
+    // Calls the control plane directly if it runs in this process, and otherwise through its socket.
     private Task<byte[]> SendAsync(string name, byte[] input, CancellationToken cancel) =>
         answers?.RunAsync(name, input, cancel) ?? ControlPlaneSocket.AskAsync(SocketPath, name, input, cancel);
 

@@ -21,8 +21,8 @@ public static class ControlPlaneSocket
     private static readonly TimeSpan ArrivesWithin = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan BlocksAtMost = TimeSpan.FromSeconds(30);
 
-    /// <summary>Serves until it is stopped. The socket listens when this returns its task.</summary>
-    /// <param name="guest">The id of the callers' user. Only it and this process's user get answers.</param>
+    /// <summary>Serves until it is stopped. Callers can connect as soon as this method has returned a task.</summary>
+    /// <param name="guest">The id of another Unix user that may call, besides the user of this process.</param>
     public static async Task ServeAsync(string socket, ControlAnswers answers, uint? guest, Action<Exception> failed, CancellationToken stop)
     {
         using var server = new UnixSocketServer(socket, backlog: int.MaxValue);
@@ -108,6 +108,8 @@ public static class ControlPlaneSocket
             }
 
             callDeadline.CancelAfter(Timeout.InfiniteTimeSpan);
+
+            // The caller sends nothing after its request, so this read ends when the caller disconnects.
             var callerLeft = stream.ReadAsync(new byte[1], stop).AsTask();
             var answering = RunAndEncodeAsync(answers, line, callDeadline.Token);
             if (await Task.WhenAny(answering, callerLeft) == callerLeft)

@@ -15,7 +15,7 @@ public sealed class KmsGate(Layout layout, uint servers) : IDisposable
     private readonly Lock _lock = new();
     private volatile EtcdGate? _gate;
 
-    /// <summary>Serves until it is stopped. The socket listens when this returns its task.</summary>
+    /// <summary>Serves until it is stopped. Callers can connect as soon as this method has returned a task.</summary>
     public async Task ServeAsync(Action<Exception> failed, CancellationToken stop)
     {
         using var server = new UnixSocketServer(layout.EtcdGateSocket, backlog: int.MaxValue);
@@ -27,7 +27,8 @@ public sealed class KmsGate(Layout layout, uint servers) : IDisposable
     /// <summary>Lets the servers use a cluster's KMS records from now on. Returns the socket's path.</summary>
     internal string Open(DeployedCluster cluster, string location)
     {
-        // If a person has renamed the store in hsm.json, the location is that of the HSMs' records. Never open those.
+        // If someone has renamed the store in hsm.json, location points to the HSMs' own records.
+        // The servers must never reach those.
         if (!location.Contains($"/{cluster.Cluster}-kms?", StringComparison.Ordinal))
         {
             throw new RefusalException($"The KMS has no store of its own in etcd. In hsm.json, the store must be in etcd and have the name {cluster.Cluster}.");

@@ -51,7 +51,12 @@ internal sealed class ServingZones(Layout layout, DeployedCluster cluster)
         var askedElsewhere = KnownCluster.FindRemoteHsms(layout, here).Select(AskElsewhereAsync);
         await foreach (var answer in Task.WhenEach([.. askedHere, .. askedElsewhere]))
         {
-            if (answer is { IsCompletedSuccessfully: true, Result: { } zone } && zones.Add(zone) && zones.Count == EnoughZones)
+            if (answer is { IsCompletedSuccessfully: true, Result: { } zone })
+            {
+                zones.Add(zone);
+            }
+
+            if (zones.Count == EnoughZones)
             {
                 return [.. zones];
             }

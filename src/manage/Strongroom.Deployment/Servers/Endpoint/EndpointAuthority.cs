@@ -37,8 +37,9 @@ internal sealed class EndpointAuthority(EndpointFiles files)
     /// <summary>Creates the CA if there is none, and renews one that ends within a year. The endpoint's certificate can't outlast its CA.</summary>
     public void Prepare(DateTimeOffset now)
     {
-        var isCurrent = KeepIfUsable(Pem) is { } present && RenewIfDue(present, now) == present;
-        if (!isCurrent)
+        var present = KeepIfUsable(Pem);
+        var needsChange = present is null || RenewIfDue(present, now) != present;
+        if (needsChange)
         {
             ChangeStoredCa(stored => RenewIfDue(ChooseCa(stored), now));
         }
@@ -128,7 +129,8 @@ internal sealed class EndpointAuthority(EndpointFiles files)
         return certificate.ExportCertificatePem() + "\n";
     }
 
-    // Null if the CA lacks an extension that Issue needs. No client can depend on such a CA, so it may be replaced.
+    // Returns caPem, or null if the CA lacks an extension that is needed to issue certificates. Such a CA has no
+    // clients, so it may be replaced.
     private static string? KeepIfUsable(string? caPem)
     {
         using var authority = caPem is null ? null : X509Certificate2.CreateFromPem(caPem);

@@ -25,7 +25,7 @@ public static class ListenAddress
         return false;
     }
 
-    /// <summary>Refuses an unusable address. The supervisor finds out itself whether it may listen there.</summary>
+    /// <summary>Refuses an unusable address. Does not check permissions, because the supervisor's may differ.</summary>
     /// <param name="present">The IP address and port at which the same server listens now. Null if it does not listen.</param>
     /// <exception cref="RefusalException">The address does not belong to this machine, or another program already listens there.</exception>
     public static void RequireFree(IPEndPoint wanted, string? present)

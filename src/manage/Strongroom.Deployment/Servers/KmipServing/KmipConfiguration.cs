@@ -71,7 +71,7 @@ public sealed record KmipConfiguration(string Host, int Port, string Authority, 
 
     public static IEnumerable<string> Products => Table.Keys;
 
-    /// <summary>Says where a product's lines are entered.</summary>
+    /// <summary>Returns where the user enters the configuration lines for a product.</summary>
     public static string PlaceFor(string product) => Table[product].Place;
 
     public string LinesFor(string product) => Table[product].Lines(this);

@@ -60,7 +60,7 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
             throw new RefusalException($"There is no KMIP client {name}.", OwnCommand.In(layout, "kmip client list"));
         }
 
-        // Admins may have approved the certificate that this command generated before midnight.
+        // The default folder's name has the date. Continue yesterday's pending renewal, which admins may have approved.
         var yesterday = FolderOf(time.GetUtcNow().AddDays(-1));
         return await RegisterAsync([], yesterday.IsPending ? yesterday : FolderOf(time.GetUtcNow()), isRenewal: true, cancel);
 
@@ -74,7 +74,7 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
     }
 
     private static string[] ListFingerprints(JsonObject? client) =>
-        [.. client?["Certificates"]!.AsArray().Select(certificate => $"{certificate!["Fingerprint"]}") ?? []];
+        client is null ? [] : [.. client["Certificates"]!.AsArray().Select(entry => $"{entry!["Fingerprint"]}")];
 
     private async Task<JsonObject?> FindClientAsync(CancellationToken cancel) =>
         (await kms.ListAsync("ListKmipClients", "Clients", [], cancel)).Find(client => client.Text("ClientName") == name);
@@ -103,7 +103,9 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
             RequireRepetition(folder, certificate, ListFingerprints(await FindClientAsync(cancel)), isRenewal);
         }
 
-        if (isRenewal && OwnCertificate is not null && ListFingerprints(await FindClientAsync(cancel)).Contains(KmipPeer.FingerprintOf(certificate.RawData)))
+        var fingerprint = KmipPeer.FingerprintOf(certificate.RawData);
+        var renewsWithOwnCertificate = isRenewal && OwnCertificate is not null;
+        if (renewsWithOwnCertificate && ListFingerprints(await FindClientAsync(cancel)).Contains(fingerprint))
         {
             throw new RefusalException($"The client {name} already has this certificate, so nothing was renewed.", "Name a new one with --client-cert.");
         }
@@ -118,7 +120,7 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
         request["Certificate"] = Convert.ToBase64String(certificate.RawData);
         var client = await SendAsync(isRenewal ? "RenewKmipClient" : "CreateKmipClient", request, folder, cancel);
         folder.MarkRegistered();
-        var fingerprint = KmipPeer.FingerprintOf(certificate.RawData);
+        var earlierFingerprints = ListFingerprints(client).TakeWhile(other => other != fingerprint);
         var host = endpoint.Read()!.AllNames.FirstOrDefault(other => !other.StartsWith('*')) ?? listens.Address.ToString();
         var (certificateFile, keyFile, bothFile) = ListFiles(folder);
         return new EnrolledKmipClient(
@@ -127,7 +129,7 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
             client.Text("Scope"),
             fingerprint,
             certificate.NotAfter.ToUniversalTime(),
-            [.. ListFingerprints(client).TakeWhile(other => other != fingerprint)],
+            [.. earlierFingerprints],
             new KmipConfiguration(host, listens.Port, folder.Authority, certificateFile, keyFile, bothFile),
             SuggestPolicyCommand(client, folder)
         );
@@ -138,7 +140,8 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
             ? (folder.Certificate, folder.Key, folder.CombinedFile)
             : (Path.GetFullPath(OwnCertificate), "YOUR_KEY_FILE", "YOUR_FILE_WITH_CERTIFICATE_AND_KEY");
 
-    // Only these errors discard the client's new key. After others, the KMS may have it, or admins may approve it.
+    // After these errors, the client's new key can be discarded. After any other error it must be kept, because the KMS
+    // may have registered it, or admins may still approve it.
     private static bool IsInvalidRequest(KmsClientException refused) =>
         refused.Code
             is "ValidationException"
@@ -173,7 +176,7 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
             throw new RefusalException($"The certificate in {folder.Root} was revoked, or belongs to another client. It is not registered again.", OtherFolder);
         }
 
-        // Only a renewal of the last 24 hours is a repetition, or a yearly job would succeed without renewing anything.
+        // A renewal counts as repeated only within 24 hours. Otherwise a yearly job would succeed without renewing.
         var isFirstCertificate = index == 0;
         if (isRenewal && (isFirstCertificate || KmipClientFolder.CreationOf(certificate).AddDays(1) < time.GetUtcNow()))
         {
@@ -181,7 +184,8 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
         }
     }
 
-    // Writes a policy that allows KMIP, and returns the command that attaches it. Null if any such use is allowed already.
+    // Writes a policy that allows KMIP, and returns the command that attaches it. Returns null if the client's user may
+    // already get, encrypt or decrypt with the objects of its scope.
     private string? SuggestPolicyCommand(JsonObject client, KmipClientFolder folder)
     {
         var keyArn = client.Text("KeyId").Split(':');

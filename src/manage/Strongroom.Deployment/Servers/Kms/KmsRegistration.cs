@@ -35,8 +35,9 @@ public static class KmsRegistration
         await files.UseNextIdentityAsync(cancel);
     }
 
-    /// <summary>Returns the name of the identity to enrol (the next one, if a KMS exists), and creates that identity
-    /// if needed. If several machines can have a server, the name ends with the id of an HSM of this machine.</summary>
+    /// <summary>Creates the identity to enrol if it is missing, and returns its name. If a KMS exists, that is the
+    /// server's next identity. With etcd, several machines can have a server, so the name ends with the id of a
+    /// local HSM.</summary>
     public static async Task<string> ChooseServerNameAsync(this KmsFiles files, DeployedCluster cluster, HsmClient admin, CancellationToken cancel)
     {
         var publicKey = PrepareKeyToEnrol(files);

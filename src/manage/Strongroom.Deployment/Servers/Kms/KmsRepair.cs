@@ -90,13 +90,14 @@ public sealed class KmsRepair(
         progress.Command(OwnCommand.In(layout, "kms record restore", "--from-dir", "/srv/rescue"));
     }
 
-    /// <summary>Copies the records that were set aside from a folder into which a backup was restored.</summary>
+    /// <summary>Replaces the KMS records that were set aside with their copies from a backup.</summary>
+    /// <param name="folder">A folder into which the backup was restored.</param>
     public async Task RestoreAsync(string folder, CancellationToken cancel)
     {
         var kmsRecord = _files.Require();
         var setAside = (await _kms.ReadAsync(cancel)).SetAside;
 
-        // The KMS refuses a request that contains a KMIP client, because the old record could bring back a revoked certificate.
+        // The KMS refuses to restore KMIP clients, because an old record could bring back a revoked certificate.
         string[] clients = [.. setAside.Where(path => path.StartsWith("kmip-clients/", StringComparison.Ordinal))];
         foreach (var client in clients)
         {
@@ -127,7 +128,8 @@ public sealed class KmsRepair(
         progress.Done($"restored {found.Count} of {setAside.Length} records");
     }
 
-    /// <summary>Copies one KMIP object that no longer exists from a folder into which a backup was restored.</summary>
+    /// <summary>Restores one KMIP object that no longer exists.</summary>
+    /// <param name="folder">A folder into which a backup was restored.</param>
     public async Task RestoreObjectAsync(string folder, string id, CancellationToken cancel)
     {
         var found = await ReadFromBackupAsync(folder, [$"kmip-objects/{id}"], cancel);
@@ -144,7 +146,7 @@ public sealed class KmsRepair(
 
     private async Task PutBackAsync(KmsRecord kmsRecord, List<StoredRecord> records, CancellationToken cancel)
     {
-        // Refuse to restore only some KMIP objects. After a Re-key, the old record still has its successor's name.
+        // Restore all KMIP objects or none. Re-key moves a name to a new object, but the old record still has it.
         string[] paths = [.. records.Select(record => record.Path)];
         var checksNames = !WithoutTakenNames && paths.Any(IsKmipObject);
         if (checksNames && (await _kms.ReadAsync(cancel)).SetAside.Except(paths).FirstOrDefault(IsKmipObject) is { } other)
@@ -201,6 +203,7 @@ public sealed class KmsRepair(
             request["Policy"] = await ServerInputs.ReadKeyPolicyAsync(policyFile, cancel);
         }
 
+        // Without an approval, the call only returns the policy and the statement that admins must sign.
         var proposal = await callKms("ReplaceKeyPolicy", (JsonObject)request.DeepClone(), cancel);
         progress.Line($"The new policy of {proposal["KeyId"]}:");
         progress.Line(proposal["Policy"]!.GetValue<string>());

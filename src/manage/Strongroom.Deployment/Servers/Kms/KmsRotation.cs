@@ -51,7 +51,8 @@ public sealed class KmsRotation(
         await new ProcedureRunner(layout, progress, time).RunAsync(Procedure, cancel);
         progress.Done($"{_files.Require().Server} has a new identity, and the HSMs refuse the old one");
         var enrolled = await admin.ListKmsServersAsync(cancel);
-        if (enrolled.Where(server => !_files.IsAmong([server])).Select(server => server.Name).ToArray() is [_, ..] others)
+        var others = enrolled.Where(server => !_files.IsAmong([server])).Select(server => server.Name).ToArray();
+        if (others is not [])
         {
             progress.Line($"These servers keep their identities, and also get the new key: {string.Join(", ", others)}.");
         }
@@ -74,13 +75,13 @@ public sealed class KmsRotation(
         byte[] nextKey;
         using (_files.TakeLock())
         {
-            // The identity of an earlier run stays if an open request already names its key.
-            nextKey = _files.RenewNextIdentity(key =>
-                openRequests.Any(request => request.Acts.EndsWith(OperationTexts.Target(kms.Server, key), StringComparison.Ordinal))
-            );
+            // Keep the identity of an earlier run if an open approval request already names its key.
+            bool IsRequested(byte[] key) =>
+                openRequests.Any(request => request.Acts.EndsWith(OperationTexts.Target(kms.Server, key), StringComparison.Ordinal));
+            nextKey = _files.RenewNextIdentity(IsRequested);
         }
 
-        // Admins sign without the lock. If the server replaces the next identity meanwhile, their approval is invalid.
+        // The lock is not held while admins sign. If the server replaces nextKey meanwhile, their approval is invalid.
         await approve(new(ApprovedOperation.RotateKmsKey, kms.Server) { Key = nextKey }, async () =>
         {
             using var heldLock = _files.TakeLock();

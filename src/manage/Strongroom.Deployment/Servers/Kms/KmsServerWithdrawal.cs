@@ -19,10 +19,10 @@ public sealed class KmsServerWithdrawal(Layout layout, HsmClient admin, Func<App
 
     public async Task RunAsync(string server, CancellationToken cancel)
     {
-        var orderedBefore = NoOrder;
+        var epochBefore = NoOrder;
         await approve(new(ApprovedOperation.WithdrawKmsServer, server), async () =>
         {
-            orderedBefore = await ReadOrderedEpochAsync(cancel);
+            epochBefore = await ReadOrderedEpochAsync(cancel);
             await admin.WithdrawKmsServerAsync(server, cancel);
         });
         progress.Done($"{server} may no longer use keys");
@@ -32,7 +32,7 @@ public sealed class KmsServerWithdrawal(Layout layout, HsmClient admin, Func<App
             progress.Command(OwnCommand.In(layout, "kms enable", "--cluster", localKms.Cluster));
         }
 
-        if (await ReadOrderedEpochAsync(cancel) > orderedBefore)
+        if (await ReadOrderedEpochAsync(cancel) > epochBefore)
         {
             progress.Line("The other servers replace the key of the KMS's records as soon as all HSMs serve.");
             return;

@@ -8,7 +8,7 @@ public static class PartnerAddress
     private const int SignatureSize = 64;
     private const int KeySize = 32;
 
-    /// <summary>Returns the key that identifies that deployment, for the admins who approve it.</summary>
+    /// <summary>Returns the key that identifies the partner deployment, for the admins who approve it.</summary>
     public static byte[] KeyOf(byte[] address)
     {
         try

@@ -23,14 +23,14 @@ internal static class ReturnedKmsServers
         }
     }
 
-    /// <summary>Names each returned server, with the command that withdraws it.</summary>
+    /// <summary>Warns of each KMS server that had lost its enrolment and is enrolled again.</summary>
     /// <param name="hsms">The cluster's HSMs on this machine.</param>
     public static void Warn(Layout layout, DeployedCluster cluster, HsmStatus[] hsms, IProgress<ProgressReport> output)
     {
         var withdrawn = new SeenKmsServers(layout, cluster.Id).ReadWithdrawn();
         foreach (var name in withdrawn.Intersect(ListEnrolledServers(hsms.Where(HasReliableServerList))))
         {
-            // The server may also have vanished in an earlier rollback. So the admin decides.
+            // The admin must decide, because a rollback can have removed the enrolment as well as a withdrawal.
             output.Warning($"The KMS server {name} had lost its enrolment, but can use all KMS keys again.");
             output.Line("If it was withdrawn, withdraw it again:");
             output.Command(OwnCommand.In(layout, "kms server delete", "--cluster", cluster.Cluster, name));
@@ -40,6 +40,6 @@ internal static class ReturnedKmsServers
     // An active cluster always has an admin. A report without users comes from an HSM that is just closing its store.
     private static bool HasReliableServerList(HsmStatus hsm) => hsm.IsServing && hsm.Report.Module.Users > 0;
 
-    // Uses the servers of all HSMs, because one HSM may not have read a new enrolment yet.
+    // KmsLagSeconds lists the enrolled servers. Merge all HSMs' lists, because one may lack a new enrolment.
     private static string[] ListEnrolledServers(IEnumerable<HsmStatus> hsms) => [.. hsms.SelectMany(hsm => hsm.Report.Module.KmsLagSeconds.Keys).Distinct()];
 }

@@ -37,23 +37,23 @@ internal sealed class TrailAnchoring(Layout layout)
 
     private HsmRecord[] Hsms => Cluster is { } cluster ? new ClusterControl(layout).Hsms(cluster) : [];
 
-    /// <summary>Returns all HSMs on other machines if none of them has signed a log, and otherwise none. One signer
-    /// is enough, because it is unknown which HSMs share a machine, and so a log.</summary>
+    /// <summary>Returns the HSMs on other machines if none of them has signed a log. Otherwise the result is empty:
+    /// the HSMs may all be on one machine, and a machine's log needs only one signer.</summary>
     public IEnumerable<string> FindHsmsWithoutAnchor(WireTrailAnchor[]? anchors)
     {
         var others = KnownCluster.FindRemoteHsms(layout, Hsms).Select(place => place.Hsm).ToArray();
         return anchors is null || anchors.Any(anchor => others.Contains(anchor.Hsm)) ? [] : others;
     }
 
-    /// <summary>Returns the HSMs on other machines that don't serve, don't say so in time, or whose servers have failed.</summary>
+    /// <summary>Returns the remote HSMs that don't answer in time, or whose machine's servers are down.</summary>
     public async Task<string[]> FindDownAsync(TimeSpan patience, CancellationToken cancel)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         limit.CancelAfter(patience);
         var places = KnownCluster.FindRemoteHsms(layout, Hsms);
         var hsmsWithoutServers = Task.WhenAll(OtherMachines.Select(machine => FindWithoutServersAsync(machine, limit.Token)));
-        var serves = await Task.WhenAll(places.Select(AnswersAsync));
-        var silentHsms = places.Where((_, index) => !serves[index]).Select(place => place.Hsm);
+        var hasAnswered = await Task.WhenAll(places.Select(AnswersAsync));
+        var silentHsms = places.Where((_, index) => !hasAnswered[index]).Select(place => place.Hsm);
         return [.. silentHsms.Union((await hsmsWithoutServers).SelectMany(hsms => hsms))];
 
         async Task<bool> AnswersAsync(HsmPlace place)

@@ -19,19 +19,19 @@ internal sealed class TrailRetention(Layout layout)
     /// <returns>Null while the approved limits can't be read. Nothing may be deleted then.</returns>
     public (TimeSpan Age, long Bytes)? FindTrailLimits()
     {
-        var own = (Age: _folders.Retention, Bytes: _folders.MaxBytes);
+        var localLimits = (Age: _folders.Retention, Bytes: _folders.MaxBytes);
         if (_settings.FindMainCluster() is not { } cluster)
         {
-            return own;
+            return localLimits;
         }
 
         if (cluster.Read()?.Records is not { } records)
         {
             var needsApproval = ApiFile.ReadFrom(layout).Find(cluster.Cluster) is { HasQuorum: true };
-            return needsApproval ? null : own;
+            return needsApproval ? null : localLimits;
         }
 
-        return RaiseToApproved(records, own);
+        return RaiseToApproved(records, localLimits);
     }
 
     /// <summary>Returns this machine's limits, raised to the approved ones if the cluster has a quorum.</summary>
@@ -64,14 +64,15 @@ internal sealed class TrailRetention(Layout layout)
         return TimesInRepository(trailDays, auditDays);
     }
 
-    /// <summary>Audit logs get the longest of all limits. If one of them has no limit (null), none has.</summary>
+    /// <summary>Audit logs are kept for the longest of all given times. A null in auditDays means for ever.</summary>
     internal static (TimeSpan Trail, TimeSpan? Audit) TimesInRepository(int trailDays, int?[] auditDays)
     {
         TimeSpan? audit = auditDays.Any(days => days is null) ? null : TimeSpan.FromDays(Math.Max(trailDays, auditDays.Max() ?? 0));
         return (TimeSpan.FromDays(trailDays), audit);
     }
 
-    /// <summary>Estimates from hsm.json when an HSM needs space. Only the read-back and the forecast use this. The HSM decides what it deletes.</summary>
+    /// <summary>Estimates the limits of an HSM's audit log from hsm.json. The estimate serves only forecasts and the
+    /// verification of stored copies. The HSM itself decides what it deletes.</summary>
     public LogLimits ReadAuditLimits(HsmRecord hsm)
     {
         try
@@ -88,14 +89,14 @@ internal sealed class TrailRetention(Layout layout)
 
     private static LogLimits LimitsOf(JsonNode? audit, bool servesKms)
     {
-        long capacity = (int?)audit?["capacityMiB"] ?? 8192;
-        long segment = (int?)audit?["segmentMiB"] ?? 32;
+        long capacityMiB = (int?)audit?["capacityMiB"] ?? 8192;
+        long segmentMiB = (int?)audit?["segmentMiB"] ?? 32;
         var age = (int?)audit?["keepDays"] is { } days ? TimeSpan.FromDays(days) : TimeSpan.MaxValue;
 
         var refusesWhenFull = audit?["whenFull"]?.ToString().Equals("refuse", StringComparison.OrdinalIgnoreCase);
 
-        // The HSM makes room at three quarters of its capacity, and counts its open segment too.
-        var keptMiB = Math.Max(0, (capacity * 3 / 4) - segment);
+        // The HSM frees space when its log reaches three quarters of the capacity, including the open segment.
+        var keptMiB = Math.Max(0, (capacityMiB * 3 / 4) - segmentMiB);
         return new(age, keptMiB << 20) { LosesRecords = refusesWhenFull is { } refuses ? !refuses : servesKms };
     }
 }

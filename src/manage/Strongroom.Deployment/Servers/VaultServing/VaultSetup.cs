@@ -37,7 +37,8 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
         );
     }
 
-    /// <summary>Starts the server on the address of each endpoint, and returns this machine's with the port. Existing tokens and secrets are kept.</summary>
+    /// <summary>Starts the server on every machine, at its endpoint's address. Keeps tokens and secrets.</summary>
+    /// <returns>This machine's IP address and port.</returns>
     public async Task<string> ServeAsync(int port, CancellationToken cancel)
     {
         var endpoint = _endpoint.Read() ?? throw EndpointFiles.NoEndpointRefusal(layout);
@@ -92,7 +93,8 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
                 : throw new RefusalException($"There is no token {name}.")
         );
 
-    /// <summary>Like <see cref="AddSecret"/>, but refuses a key that the running KMS lacks. A database would notice that only at its first start.</summary>
+    /// <summary>Like <see cref="AddSecret"/>, but refuses if the running KMS lacks the key. Otherwise a database that
+    /// uses the secret would fail only at its first start.</summary>
     public async Task AddCheckedSecretAsync(string mount, string id, string kmsKey, CancellationToken cancel)
     {
         RequirePath(mount, id);
@@ -128,7 +130,7 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
 
     /// <summary>Gives a secret its data key now, unless it has one, so that every later backup contains it.</summary>
     /// <param name="findAccess">Returns the operator's credentials. The KMS may allow only the secret's reader.</param>
-    /// <returns>Why the data key is left to the first read. Null if the secret has its data key.</returns>
+    /// <returns>Null if the secret has its data key. Otherwise why only the first read can create it.</returns>
     public async Task<string?> TryGenerateKeyAsync(string path, Func<KmsAccess> findAccess, CancellationToken cancel)
     {
         var records = Records.ReadNewest();
@@ -137,7 +139,7 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
             return null;
         }
 
-        // A read looks the alias up in its token's account. The operator's account may have it for another key.
+        // A client's read resolves the alias in the client's account. In the operator's, it may name another key.
         var isAlias = secret.Key.StartsWith("alias/", StringComparison.Ordinal);
         if (isAlias && records.Identities() is { Accounts.Length: > 1 })
         {
@@ -165,7 +167,8 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
         Change(all =>
         {
             var atPath = VaultSecret.FindAtPath(all, $"{mount}/{id}");
-            var chosen = atPath is [var only] && machine is null ? only : Array.Find(atPath, other => other.Machine == (machine ?? Records.Machine));
+            bool IsOfWantedMachine(VaultSecret other) => other.Machine == (machine ?? Records.Machine);
+            var chosen = atPath is [var only] && machine is null ? only : Array.Find(atPath, IsOfWantedMachine);
             if (chosen is not { } secret)
             {
                 var machines = string.Join(", ", atPath.Select(copy => copy.Machine));
@@ -239,8 +242,10 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
         }
 
         return Records.Change(all =>
-            all.All(ServiceSettings.Kind).Any(settings => settings.Service == ServiceSettings.Vault) ? change(all) : throw NotServedError()
-        );
+        {
+            var isServed = all.All(ServiceSettings.Kind).Any(settings => settings.Service == ServiceSettings.Vault);
+            return isServed ? change(all) : throw NotServedError();
+        });
     }
 
     private RefusalException NotServedError() => new($"{layout.Root} does not serve Vault's clients yet.", OwnCommand.In(layout, "vault enable"));

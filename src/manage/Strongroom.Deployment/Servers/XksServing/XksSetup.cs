@@ -56,7 +56,7 @@ public sealed class XksSetup(Layout layout, TimeProvider time)
 
     internal static bool IsOn(Layout layout) => FileOf(layout).Read() is not null;
 
-    /// <summary>Lets a proxy that listens on the endpoint's address follow a restored endpoint to its new one.</summary>
+    /// <summary>Moves the proxy to a restored endpoint's new address, if the proxy listened on the old one.</summary>
     internal void Move(IPAddress from, IPAddress to)
     {
         var listens = FileOf(layout).Read() is { } proxy ? IPEndPoint.Parse(proxy.Listens) : null;
@@ -66,8 +66,8 @@ public sealed class XksSetup(Layout layout, TimeProvider time)
         }
     }
 
-    /// <summary>Returns the CA and the name that client certificates must have. "" removes a value. Null keeps it,
-    /// or a command that only sets a new password would open the proxy to everybody.</summary>
+    /// <summary>Returns the CA and the name that client certificates must have. "" removes a value, and null keeps the
+    /// old one. Otherwise a command that only sets a new password would open the proxy to everybody.</summary>
     internal static (string? Authority, string? Name) MergeClientSettings(XksRecord? old, string? authority, string? name)
     {
         var newAuthority = authority switch
@@ -87,7 +87,7 @@ public sealed class XksSetup(Layout layout, TimeProvider time)
 
     private XksRecord Change(Func<XksRecord?, XksRecord> change)
     {
-        // In release 0.1, this file also has the key stores. The empty update saves them as records first.
+        // Release 0.1 kept the key stores in the proxy's file. An update without a change migrates them to the records.
         new EndpointFiles(layout).Records.Update(local => local);
         return FileOf(layout).Change(change);
     }

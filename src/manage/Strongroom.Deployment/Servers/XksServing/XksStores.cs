@@ -36,12 +36,14 @@ public sealed partial class XksStores(Layout layout, TimeProvider time)
         var changed = Records.Change(all =>
         {
             var stores = StoresAt(all, path) is [_, ..] existing ? existing : [new XksStore(path, [], [], [], Records.Machine)];
-            return stores.Aggregate(all, (next, store) => next.With(XksStore.Kind, WithKeysAndCallers(store, keys, principals)));
+            var updated = stores.Select(store => WithKeysAndCallers(store, keys, principals));
+            return updated.Aggregate(all, (records, store) => records.With(XksStore.Kind, store));
         });
         return StoresAt(changed, path)[0];
     }
 
-    /// <summary>Warns of each key that the proxy's user does not have. It never refuses, because a script may create the key later, or the HSMs may be sealed.</summary>
+    /// <summary>Warns of each key that the proxy's user lacks. A missing key is not an error, because a script may
+    /// create it later. A failed check is not an error either, because the HSMs may be sealed.</summary>
     public async Task WarnOfMissingKeysAsync(string[] keys, IProgress<ProgressReport> progress, CancellationToken cancel)
     {
         if (keys is [])
@@ -134,7 +136,11 @@ public sealed partial class XksStores(Layout layout, TimeProvider time)
     private void Change(string path, Func<RecordSet, XksStore[], RecordSet> change)
     {
         RequireProxy();
-        Records.Change(all => StoresAt(all, path) is [_, ..] stores ? change(all, stores) : throw new RefusalException($"There is no key store at {path}."));
+        Records.Change(all =>
+        {
+            var stores = StoresAt(all, path);
+            return stores is [] ? throw new RefusalException($"There is no key store at {path}.") : change(all, stores);
+        });
     }
 
     private XksRecord RequireProxy() =>

@@ -10,7 +10,8 @@ public sealed class AgreedPlan(Func<Task<IDisposable>> begin, Func<Task<IReadOnl
     /// <returns>Whether the deployment is now as wanted. False if the user did not agree.</returns>
     public async Task<bool> RunAsync(Action<PlannedStep> done, CancellationToken cancel)
     {
-        // Repeats until the plan, read under the lock, is empty or equals the agreed one. The user decides without the lock.
+        // The lock is released while the user decides, so the plan can change meanwhile. Ask again until the current
+        // plan is empty or is the one that the user has agreed to.
         string[] agreed = [];
         while (true)
         {

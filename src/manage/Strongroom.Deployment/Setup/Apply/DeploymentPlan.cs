@@ -79,6 +79,8 @@ public sealed class DeploymentPlan(
             .Parse(region, wanted.Store, wanted.S3Endpoint, wanted.S3Region, wanted.S3Credentials, folder)
             .WithS3Options(wanted.S3Ca is null ? null : Path.GetFullPath(wanted.S3Ca, folder), wanted.S3Encryption, wanted.S3KmsKey);
         var current = new RegionFiles(layout).Read(region);
+
+        // Compare all settings except IsMarked.
         var isAsWanted = current is not null && current with { IsMarked = record.IsMarked } == record;
         if (!isAsWanted)
         {
@@ -166,7 +168,7 @@ public sealed class DeploymentPlan(
             unmatched.Remove(match!);
         }
 
-        // Delete the unjoined HSMs that the file does not describe. The others are in `missing`, and continue to join.
+        // Delete the unjoined HSMs that the file does not describe. Those that it describes are in `missing`.
         foreach (var hsm in unmatched.Where(hsm => unjoined.Contains(hsm.Hsm)))
         {
             yield return new PlannedStep($"delete {hsm.Hsm} in zone {hsm.Zone}, which never joined {cluster.Cluster}", cancel =>

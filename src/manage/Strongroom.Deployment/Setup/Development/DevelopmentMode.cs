@@ -19,7 +19,7 @@ public static class DevelopmentMode
     public static string NewClusterId(Layout layout) =>
         IsOn(layout) ? (DevelopmentCluster.Prefix + ResourceName.Generate())[..DevelopmentCluster.IdLength] : ClusterId.New().Value;
 
-    /// <summary>Throws in development mode, so that no command runs it in another way or makes it look secure.</summary>
+    /// <summary>Throws in development mode, so that no command can make such a deployment look secure.</summary>
     public static void RequireOff(Layout layout)
     {
         if (IsOn(layout))

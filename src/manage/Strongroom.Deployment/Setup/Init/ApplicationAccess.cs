@@ -9,7 +9,8 @@ namespace Strongroom.Deployment.Setup.Init;
 /// <summary>Gives an application access to the KMS: an IAM user, a policy for the application's own keys, and an access key in its env file.</summary>
 internal sealed class ApplicationAccess(Layout layout, IProgress<ProgressReport> progress, TimeProvider time)
 {
-    /// <summary>Does nothing if the application's file has an access key or was moved away. So a user that an admin has deleted is not created again.</summary>
+    /// <summary>Creates the application's IAM user, and writes its access key to the application's environment file.
+    /// Does nothing if that file has a key or was moved away, so that a deleted user is not created again.</summary>
     public void CreateMissing(string name)
     {
         var applications = new Applications(layout);
@@ -21,7 +22,7 @@ internal sealed class ApplicationAccess(Layout layout, IProgress<ProgressReport>
         var identities = new EndpointFiles(layout).Identities;
         identities.Change(record => ApplicationPolicy.FindUser(record, name) is null ? WithApplication(record, name) : record);
 
-        // An interrupted run may have created the user. Any other user of this name may have more permissions.
+        // Accept only a user that looks as this method creates it. Another user of this name may have more permissions.
         if (ApplicationPolicy.FindUser(identities.Read().Record, name) is not { Policies: [{ Name: ApplicationPolicy.Name }], Keys: [var key] })
         {
             progress.Warning(

@@ -62,6 +62,8 @@ internal sealed class ClusterAdmins(
         {
             var openRequests = (await client.CallAsync<ListRequestsRequest, ListRequestsReply>(new(), cancel)).Requests;
             var request = openRequests.Single(candidate => OperationTexts.Code(candidate.Acts) == HsmCauses.RequestCodeOf(refused.Cause));
+
+            // Each approval returns the updated request, so the loop stops when no approval is missing.
             foreach (var admin in answers.Admins!.TakeWhile(_ => request.Missing > 0))
             {
                 request = await RequestApproval.ApproveAsync(client, cluster.Cluster, request, admin, GetOrOpenKey(admin), answer: "", cancel);
@@ -123,7 +125,7 @@ internal sealed class ClusterAdmins(
     {
         if (!_keys.TryGetValue(admin, out var key))
         {
-            // If a key was created here, its passphrase is the admin's password. ApprovalKeyFile clears the arrays that it gets, so it gets copies.
+            // A key from `init` has the admin's password as its passphrase. Pass copies, because Open clears them.
             key = ApprovalKeyFile.Open(
                 KeyFileOf(admin),
                 () => [.. GetPasswordForms(admin, isNew: false).Select(form => form.ToArray())],
@@ -135,7 +137,8 @@ internal sealed class ClusterAdmins(
         return key;
     }
 
-    // Asks only once. Returns the forms in which earlier releases may have stored the password. A new password has one form.
+    // Prompts once per admin, and caches the result. An existing password has several possible encodings ("forms"),
+    // because earlier releases may have stored it differently. A new password has only one.
     private byte[][] GetPasswordForms(string admin, bool isNew)
     {
         if (!_passwords.TryGetValue(admin, out var forms))

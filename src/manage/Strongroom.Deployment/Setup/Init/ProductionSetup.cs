@@ -91,7 +91,7 @@ public sealed class ProductionSetup(
     /// <summary>Runs the set-up, and then clears all secrets.</summary>
     public async Task RunAsync(CancellationToken cancel)
     {
-        await using var choices = this;
+        await using var choices = this; // Disposing this object clears the secrets.
         var provisioner = new HsmProvisioner(Layout, commands, progress, time);
         await new ClusterSetup(Layout, choices, provisioner, progress, time).RunAsync(cancel);
     }
@@ -124,7 +124,7 @@ public sealed class ProductionSetup(
         var chosen = RootOptions.Where(option => option.Value is not (null or InitAnswers.None));
         var options = chosen.SelectMany(option => new[] { option.Name, option.Value! }).ToList();
 
-        // Name the FIPS module only if no HSM has one yet, because the saved answers miss later updates of the module.
+        // The module may have been updated since the answers were saved. So use them only if no HSM has one yet.
         if (NamesFipsModule && _clusters.Hsms(cluster).All(existing => FipsFiles.Of(Layout, existing.Id) is null))
         {
             options.AddRange(new FipsFiles(answers.FipsModule!, answers.FipsConfig!).Options);
@@ -184,7 +184,8 @@ public sealed class ProductionSetup(
 
     private void CheckAnswers()
     {
-        if (answers.Machine is not null && (answers.Hsms!.Contains(InitAnswers.Local) || answers.Kms == InitAnswers.Local))
+        var expectsOtherMachines = answers.Machine is not null;
+        if (expectsOtherMachines && (answers.Hsms!.Contains(InitAnswers.Local) || answers.Kms == InitAnswers.Local))
         {
             throw new RefusalException(
                 $"Other machines can't reach an address that is '{InitAnswers.Local}'.",
@@ -203,8 +204,8 @@ public sealed class ProductionSetup(
     private void RequireEarlierAnswers(DeployedCluster cluster)
     {
         // Only an unfinished set-up is checked. After it, other commands change the HSM but not the saved answers.
-        var first = _clusters.Hsms(cluster).FirstOrDefault();
-        if (first is not null && new Journal(Layout).Find(Command, cluster: "") is null)
+        var firstHsm = _clusters.Hsms(cluster).FirstOrDefault();
+        if (firstHsm is not null && new Journal(Layout).Find(Command, cluster: "") is null)
         {
             return;
         }
@@ -221,11 +222,11 @@ public sealed class ProductionSetup(
             ("--etcd-cert", answers.Etcd?.Certificate),
             ("--etcd-key", answers.Etcd?.Key),
         ];
-        new EarlierChoices(Layout, cluster, first).RefuseConflicts(
+        new EarlierChoices(Layout, cluster, firstHsm).RefuseConflicts(
             given.Where(answer => answer.Value is not (null or InitAnswers.None)).Select(answer => (answer.Name, answer.Value!)),
             $"Set them in the file of --answers, or in {InitAnswers.FileOf(Layout)}. {EarlierChoices.AdviseEmptyFolder(Layout)}"
         );
-        var conflicts = first is null ? "" : string.Join("; ", ListLaterConflicts(cluster));
+        var conflicts = firstHsm is null ? "" : string.Join("; ", ListLaterConflicts(cluster));
         if (conflicts is not "")
         {
             throw new RefusalException(
@@ -235,7 +236,7 @@ public sealed class ProductionSetup(
         }
     }
 
-    // Returns the answers that would need something to be removed or changed. The set-up can only add what is missing.
+    // Returns the answers that contradict what an earlier run has created. The set-up can only add, not change.
     private IEnumerable<string> ListLaterConflicts(DeployedCluster cluster)
     {
         var addresses = Array.ConvertAll(_clusters.Hsms(cluster), hsm => hsm.Address);
@@ -269,7 +270,7 @@ public sealed class ProductionSetup(
         }
 
         static bool Matches(string answer, string address) =>
-            ParseAddress(answer)?.Equals(IPAddress.Parse(address)) ?? IPAddress.IsLoopback(IPAddress.Parse(address));
+            ParseAddress(answer) is { } wanted ? wanted.Equals(IPAddress.Parse(address)) : IPAddress.IsLoopback(IPAddress.Parse(address));
     }
 
     private void CreateRoots()
@@ -319,7 +320,7 @@ public sealed class ProductionSetup(
         );
     }
 
-    // False also if this run has logged in, because it may then have created an admin who still needs a key.
+    // A run that has logged in may have created an admin who still needs a key. So the result is false for such a run.
     private async Task<bool> AreApprovalsSetUpAsync(CancellationToken cancel)
     {
         await using var client = await _clusters.ConnectAsync(Cluster, cancel);

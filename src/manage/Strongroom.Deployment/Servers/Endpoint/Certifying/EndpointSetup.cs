@@ -52,7 +52,7 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
     }
 
     /// <summary>Gives the endpoint another address, and a certificate for it.</summary>
-    /// <param name="keepsCertificate">Whether the operator must install a new certificate instead.</param>
+    /// <param name="keepsCertificate">True to issue no certificate. The operator must then install one.</param>
     internal EndpointRecord Move(IPAddress address, bool keepsCertificate = false) =>
         Change(record =>
         {
@@ -96,7 +96,8 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
             bool HasDeploymentsCa() => local.Revision > 0 || (local.Home != RecordHome.File && IsUpgradingFrom01());
 
             // After `--new-ca` on another machine, this endpoint keeps its certificate until its clients have the new CA.
-            var needsCertificate = record.AwaitsCertificate ? HasDeploymentsCa() : withSharedNames != record && Authority.IsInUse;
+            var hasNewNames = withSharedNames != record;
+            var needsCertificate = record.AwaitsCertificate ? HasDeploymentsCa() : hasNewNames && Authority.IsInUse;
             if (needsCertificate)
             {
                 var certified = Authority.HasInstalled(record.Address) ? record : IssueCertificate(withSharedNames);
@@ -130,8 +131,14 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
             address = null; // An endpoint without TLS gets only a loopback address.
         }
 
-        bool MayKeep(IPAddress former) => former.Equals(address) || (IPAddress.IsLoopback(former) ? address is null : !isTrial);
-        isWhereItWas = record is not null && HsmAddress.FindBindError(record.Listens.Address, record.Port) is null && MayKeep(record.Listens.Address);
+        bool MayKeep(IPAddress former)
+        {
+            var isAcceptable = IPAddress.IsLoopback(former) ? address is null : !isTrial;
+            return former.Equals(address) || isAcceptable;
+        }
+
+        var isFree = record is not null && HsmAddress.FindBindError(record.Listens.Address, record.Port) is null;
+        isWhereItWas = isFree && MayKeep(record!.Listens.Address);
         const int Port = EndpointRecord.DefaultPort;
         var moved = record ?? new(EndpointRecord.CurrentFormat, AddressFor(Port), Port, EndpointRecord.DefaultRegion, PlainHttp: false);
         if (record is not null && !isWhereItWas)
@@ -171,6 +178,8 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
         layout.Create();
         var now = time.GetUtcNow();
         var identities = _files.Records.Read().Identities();
+
+        // WithAdministrator returns its argument if there is nothing to add.
         var hasAdministrator = identities is not null && ReferenceEquals(WithAdministrator(identities, now), identities);
         if (!hasAdministrator)
         {
@@ -184,9 +193,8 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
         }
 
         using var heldLock = _files.TakeLock();
-        var record = WithSharedOrigins(
-            IssueCertificate(new EndpointRecord(EndpointRecord.CurrentFormat, address.ToString(), port, region, plainHttp) { Names = names })
-        );
+        var record = new EndpointRecord(EndpointRecord.CurrentFormat, address.ToString(), port, region, plainHttp) { Names = names };
+        record = WithSharedOrigins(IssueCertificate(record));
         _files.Write(record);
         EndpointEnvironment.Write(layout);
         return record;

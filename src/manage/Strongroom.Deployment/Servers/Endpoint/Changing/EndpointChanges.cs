@@ -38,7 +38,7 @@ public sealed class EndpointChanges(Layout layout, IProgress<ProgressReport> pro
             throw new RefusalException($"'{address}' is not an IP address.");
         }
 
-        // With plain HTTP, the setup refuses everything except loopback.
+        // Plain HTTP needs no check here, because CreateIfMissing then accepts only loopback addresses.
         if (ip is not null && !plainHttp)
         {
             ListenAddress.RequireOwn(ip);

@@ -21,8 +21,8 @@ internal static class KmsReturn
     // The KMS tries to start every 5 seconds. After this time, its status is not from before the recovery any more.
     private static readonly TimeSpan MaxRetry = TimeSpan.FromSeconds(12);
 
-    /// <summary>Marks in the KMS's folder that its cluster goes back to an older state. That KMS may be a restored
-    /// one that is not in use yet. Returns null if the cluster has no KMS, or if the mark already exists.</summary>
+    /// <summary>Records in the KMS's folder that its cluster is being rolled back. This also works for a restored KMS
+    /// that is not in use yet. Returns null if the cluster has no KMS, or if the record exists already.</summary>
     public static OlderRecords? AnnounceRollback(Layout layout, DeployedCluster cluster)
     {
         var isInUse = new KmsFiles(layout).Read()?.Cluster == cluster.Cluster;
@@ -58,23 +58,25 @@ internal static class KmsReturn
 
         // Admins may have to approve again, if another server reports newer records meanwhile.
         HashSet<Acceptance> approved = [];
-        var retry = new PollTimer(MaxRetry, time);
+        var shortWait = new PollTimer(MaxRetry, time);
 
         // Repeats until the KMS has checked its keys and serves. It fails after MaxWait, or already after MaxRetry
         // if only admins can help.
-        for (var poll = new PollTimer(MaxWait, time); ; await poll.PauseAsync(cancel))
+        for (var longWait = new PollTimer(MaxWait, time); ; await longWait.PauseAsync(cancel))
         {
             var report = await kms.ReadAsync(cancel);
             var olderState = report.Older is { } older ? Acceptance.Parse(older) : null;
-            if (approve is not null && olderState is not null && approved.Count < MaxApprovals && approved.Add(olderState))
+            var mayAskAdmins = approved.Count < MaxApprovals;
+            if (olderState is not null && !approved.Contains(olderState) && mayAskAdmins && approve is not null)
             {
+                approved.Add(olderState);
                 progress.Line($"The KMS does not serve: {OlderRecords.Describe(olderState)}.");
                 var approval = await approve(OlderRecords.StatementOf(olderState));
                 await kms.AskAsync(new() { AcceptOlder = approval.ToArray() }, cancel);
                 progress.Done($"the KMS's records are accepted as they were at sequence {olderState.Head.Sequence}");
                 whenAccepted?.Invoke();
-                poll = new PollTimer(MaxWait, time);
-                retry = new PollTimer(MaxRetry, time);
+                longWait = new PollTimer(MaxWait, time);
+                shortWait = new PollTimer(MaxRetry, time);
             }
 
             var isChecked = !report.IsChecking;
@@ -83,7 +85,7 @@ internal static class KmsReturn
                 throw UnusableKeysError(unusable, new KeyCheck(new KmsFiles(layout).Folder).ResultFile);
             }
 
-            if (!isChecked && !retry.IsOver)
+            if (!isChecked && !shortWait.IsOver)
             {
                 continue;
             }
@@ -98,7 +100,7 @@ internal static class KmsReturn
             }
 
             var needsAdmins = status.Obstacle is KmsObstacle.NotEnrolled or KmsObstacle.KeyMissing || report.Damaged is not null || olderState is not null;
-            if (poll.IsOver || (retry.IsOver && needsAdmins))
+            if (longWait.IsOver || (shortWait.IsOver && needsAdmins))
             {
                 throw status.IsServing
                     ? new RefusalException(

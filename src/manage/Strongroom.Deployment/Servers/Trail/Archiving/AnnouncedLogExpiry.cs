@@ -14,7 +14,7 @@ public sealed class AnnouncedLogExpiry(RegionRecord repository, int keptDays, IP
         ? TimeSpan.FromDays(keptDays)
         : throw new RefusalException($"Logs can be kept for 1 to 36500 days, not for {keptDays}.");
 
-    /// <returns>The number of logs with parts that are due, but that the credentials may not delete. Locked parts do not count.</returns>
+    /// <returns>The number of logs for which the repository has refused a deletion. Object locks don't count.</returns>
     public async Task<int> RunAsync(bool isDryRun, CancellationToken cancel)
     {
         try
@@ -42,7 +42,9 @@ public sealed class AnnouncedLogExpiry(RegionRecord repository, int keptDays, IP
         var (cluster, name, lastPart) = notices[^1];
         var logs = new LogRepository(repository, regionKey: [], cluster);
         var repositoryTime = await logs.ReadClockAsync(cancel);
-        var now = repositoryTime < time.GetUtcNow() ? repositoryTime : time.GetUtcNow(); // Both clocks must agree.
+
+        // Use the earlier clock, so that a part is deleted only if it is old enough by both.
+        var now = repositoryTime < time.GetUtcNow() ? repositoryTime : time.GetUtcNow();
         var source = await ExpiringSource.ListAsync(logs, name, cancel);
         bool IsAnnounced(string part) => string.CompareOrdinal(part, lastPart) <= 0;
         var announced = await source.FindExpiredAsync((part, _) => IsAnnounced(part), cancel);
@@ -65,7 +67,7 @@ public sealed class AnnouncedLogExpiry(RegionRecord repository, int keptDays, IP
                 progress.Line($"The log {name} {(isDryRun ? "would be" : "is")} deleted up to {newest}.");
             }
 
-            // The newest notice stays while some of its parts do.
+            // Keep the newest notice until all parts that it announces are deleted.
             var fulfilled = keepsYoungParts ? notices[..^1] : notices;
             foreach (var notice in isDryRun ? [] : fulfilled)
             {

@@ -71,14 +71,16 @@ internal sealed class EndedAuditLogs(Layout layout)
     internal static async Task SendAsync(LogRepository repository, string hsm, string folder, Func<DateTimeOffset, bool> isExpired, CancellationToken cancel)
     {
         var files = LocalLogs.ListAuditFiles(folder);
-        if (isExpired(LocalLogs.EndOf(files[^1].Item1)))
+        var (newestPath, _) = files[^1];
+        if (isExpired(LocalLogs.EndOf(newestPath)))
         {
             return;
         }
 
         // A new branch could hide the log of a new HSM that has the same id.
-        var newest = LogBranch.Newest(hsm, await repository.ListSourcesAsync(cancel));
-        if (await LogBranch.ChooseAsync(repository, hsm, files.Select(file => file.Item1), cancel) == newest)
+        var newestBranch = LogBranch.Newest(hsm, await repository.ListSourcesAsync(cancel));
+        var paths = files.Select(file => file.Item1);
+        if (await LogBranch.ChooseAsync(repository, hsm, paths, cancel) == newestBranch)
         {
             await new LogShipper(repository, hsm).RunAsync(files, isExpired, cancel);
         }

@@ -19,14 +19,15 @@ internal sealed class ExpiringSource(LogRepository repository, string source, Li
         return new(repository, source, pieces, growing);
     }
 
-    /// <summary>Returns the oldest parts, up to the first one that must stay. So no log gets a hole. Empty if there is nothing to delete.</summary>
-    /// <param name="isOver">Gets a part's name, and a time after all its records.</param>
-    public async Task<List<string>> FindExpiredAsync(Func<string, DateTimeOffset, bool> isOver, CancellationToken cancel)
+    /// <summary>Returns the expired parts, oldest first. Stops at the first part that must stay, so that the remaining
+    /// log is contiguous. Empty if there is nothing to delete.</summary>
+    /// <param name="isExpired">Gets a part's name, and a time after all its records.</param>
+    public async Task<List<string>> FindExpiredAsync(Func<string, DateTimeOffset, bool> isExpired, CancellationToken cancel)
     {
         List<string> expired = [];
         foreach (var part in _parts)
         {
-            if (!isOver(part, await FindEndAsync(part, cancel)))
+            if (!isExpired(part, await FindEndAsync(part, cancel)))
             {
                 // DeleteAsync keeps the marks of the newest expired part, so there may be nothing else to delete.
                 var areOnlyMarksLeft = expired is [var only] && FilesOf(only).All(name => name == MarksFileOf(only));
@@ -51,6 +52,7 @@ internal sealed class ExpiringSource(LogRepository repository, string source, Li
                 await DeleteFileAsync(name, cancel);
             }
 
+            // Delete the marks one part late, so that those of the newest deleted part always remain.
             if (index > 0)
             {
                 await DeleteFileAsync(MarksFileOf(expired[index - 1]), cancel);
@@ -74,7 +76,8 @@ internal sealed class ExpiringSource(LogRepository repository, string source, Li
 
     private static string MarksFileOf(string part) => $"{part}.marks";
 
-    // Returns the later of the day in the part's name and the dates of its pieces, because either clock can be behind.
+    // Returns a time after all records of a part. The day in the part's name comes from the machine's clock, and the
+    // pieces' dates from the repository's. Either clock can be behind, so the latest time counts.
     private async Task<DateTimeOffset> FindEndAsync(string part, CancellationToken cancel)
     {
         List<LogPiece> partPieces = [.. _finished[part]];

@@ -11,8 +11,8 @@ internal sealed class FormerLogs(Layout layout, Func<LogRepository[]> listReposi
     public FormerLogs(Layout layout)
         : this(layout, () => [.. DeploymentFile.Read(layout).Clusters.Select(cluster => LogRepository.FindFor(layout, cluster)).OfType<LogRepository>()]) { }
 
-    /// <summary>Copies the logs of each former repository that the previous call has seen too. The delay lets the
-    /// command finish writing the new settings.</summary>
+    /// <summary>Copies the logs of the former repositories. A newly listed repository waits until the next call, so
+    /// that the command that replaces it can finish writing the new settings.</summary>
     /// <exception cref="IOException">Some logs were not copied.</exception>
     public async Task CopyAsync(CancellationToken cancel)
     {

@@ -55,9 +55,9 @@ internal sealed class LogArchive(LogRepository repository, string log, TimeProvi
 
         // A log can be restored to an older state while this process runs. Only a new shipper notices that.
         var growing = files.LastOrDefault(file => file.Final > 0);
-        var wasPutBack =
-            string.CompareOrdinal(growing.Path, _lastGrowingFile.Path) < 0 || (growing.Path == _lastGrowingFile.Path && growing.Final < _lastGrowingFile.Final);
-        if (wasPutBack)
+        var isOlderFile = string.CompareOrdinal(growing.Path, _lastGrowingFile.Path) < 0;
+        var hasShrunk = growing.Path == _lastGrowingFile.Path && growing.Final < _lastGrowingFile.Final;
+        if (isOlderFile || hasShrunk)
         {
             _shipper = null;
         }
@@ -96,7 +96,8 @@ internal sealed class LogArchive(LogRepository repository, string log, TimeProvi
         var previous = _shipper;
         var now = time.GetUtcNow();
         _shipper = null;
-        if (previous is not null && (now - _lastSuccess).Duration() < MaxPause && now - _lastListing < ListEvery)
+        var isRecent = (now - _lastSuccess).Duration() < MaxPause && now - _lastListing < ListEvery;
+        if (previous is not null && isRecent)
         {
             return previous;
         }
@@ -105,32 +106,32 @@ internal sealed class LogArchive(LogRepository repository, string log, TimeProvi
         return new(repository, log) { OnMissingFile = name => _readBack.Remove(LogPiece.StemOf(name)) };
     }
 
-    // Verifies the repository's copies of the oldest parts, but not of the newest bytes. So a part is checked shortly
-    // before its local copy is deleted, and a restart does not download the whole log.
+    // Verifies the repository's copies of the parts, oldest first, and skips the newest ones. A part is therefore
+    // verified shortly before its local copy is deleted, and a restart does not download the whole log.
     private async Task ReadBackAsync(LogShipper shipper, IReadOnlyList<(string Path, long? Final)> files, long newestBytesToSkip, CancellationToken cancel)
     {
         var recordFiles = files.Select(file => file.Path).Where(LogPiece.HasAllRecords);
         var completeParts = recordFiles.Select(path => (Part: PartOf(path), Bytes: LocalLogs.ReadLength(path))).ToArray();
         _readBack.IntersectWith(completeParts.Select(entry => entry.Part));
         var filesByPart = files.ToLookup(file => PartOf(file.Path));
-        var bytesLeft = completeParts.Sum(entry => entry.Bytes);
+        var bytesFromHere = completeParts.Sum(entry => entry.Bytes);
         var bytesRead = 0L;
         foreach (var (part, bytes) in completeParts)
         {
-            if (bytesLeft <= newestBytesToSkip || bytesRead >= MaxBytesReadBack)
+            if (bytesFromHere <= newestBytesToSkip || bytesRead >= MaxBytesReadBack)
             {
                 return;
             }
 
-            bytesLeft -= bytes;
-            if (!_readBack.Contains(part) && await IsStoredAsync(part))
+            bytesFromHere -= bytes;
+            if (!_readBack.Contains(part) && await VerifyPartAsync(part))
             {
                 _readBack.Add(part);
                 bytesRead += bytes;
             }
         }
 
-        async Task<bool> IsStoredAsync(string part)
+        async Task<bool> VerifyPartAsync(string part)
         {
             var isGrowing = filesByPart[part].Any(file => file.Final is not null);
             if (isGrowing)
@@ -138,7 +139,7 @@ internal sealed class LogArchive(LogRepository repository, string log, TimeProvi
                 return false;
             }
 
-            // The large file is last, so that a wrong index does not make each run download it.
+            // Reverse puts the small index first. If the index differs, the large file is not downloaded in every run.
             foreach (var (path, _) in filesByPart[part].Reverse())
             {
                 if (!await shipper.ReadBackAsync(path, cancel))

@@ -53,7 +53,8 @@ internal readonly record struct LogBranch(string Log, int Number)
 
     private static bool HasRecords(string file) => Path.GetExtension(file) is not (".crt" or ".index");
 
-    // Returns the last piece of each file of the newest part. Logs are hash chains, so these prove the whole branch.
+    // Returns the last piece of each file of the newest part. A log is a hash chain, so if these pieces match the
+    // local files, the whole branch does.
     private async Task<LogPiece[]> ListLastPiecesAsync(LogRepository repository, CancellationToken cancel)
     {
         var (pieces, growing) = await repository.ListFilesAsync(Source, cancel);
@@ -72,7 +73,7 @@ internal readonly record struct LogBranch(string Log, int Number)
     {
         if ((onDisk.GetValueOrDefault(piece.File) ?? onDisk.GetValueOrDefault($"{piece.File}.gz")) is not { } path)
         {
-            // The disk may have thinned or deleted this part while the repository was away.
+            // The file is missing. That is expected if it expired or was reduced while the repository was unreachable.
             var isOlderThanDisk = onDisk.Keys.All(name => string.CompareOrdinal(name, piece.File) > 0);
             return isOlderThanDisk || LogPiece.LaterForms(piece.File).Any(onDisk.ContainsKey);
         }
@@ -85,7 +86,7 @@ internal readonly record struct LogBranch(string Log, int Number)
         }
         catch (Exception damaged) when (LogRepository.IsDamage(damaged.GetBaseException()))
         {
-            return false; // A damaged copy must neither be continued, nor keep later records from the repository.
+            return false; // Don't append to a damaged copy. Don't throw either, so that later records are still sent.
         }
     }
 }

@@ -10,7 +10,8 @@ internal static class LogForecast
 
     /// <summary>Predicts when the size limit deletes records of a log that does not reach a repository.</summary>
     /// <param name="parts">The local parts that have all their records, oldest first.</param>
-    /// <returns>The days until the first record is deleted. Null if that is far away, or if the record is old enough by then.</returns>
+    /// <returns>The days until the first record is deleted. Null if that day is far away, or if the record's retention
+    /// has ended by then.</returns>
     public static int? FindDaysUntilLoss(IReadOnlyList<(DateTimeOffset End, long Bytes, bool IsStored)> parts, LogLimits limits, DateTimeOffset now)
     {
         var onlyHere = parts.Where(part => !part.IsStored).ToArray();
@@ -22,19 +23,19 @@ internal static class LogForecast
         var bytesLeft = limits.Bytes - onlyHere.Sum(part => part.Bytes);
         var days = FindDaysUntilFull(bytesLeft, BytesPerDay([.. parts.Select(part => (part.End, part.Bytes))], now));
 
-        // No disk can keep a log without a time limit, so such a log is measured against the default.
+        // No disk can keep a log for ever, so use the default retention for a log without an age limit.
         var wantedDays = limits.Age == TimeSpan.MaxValue ? TrailKeeping.DefaultDays : limits.Age.TotalDays;
         var ageAtLoss = (now - onlyHere[0].End).TotalDays + days;
         return ageAtLoss < wantedDays ? days : null;
     }
 
-    /// <summary>Returns the bytes by which a log in the repository grows each day, after those that expire.</summary>
+    /// <summary>Returns a log's daily growth in the repository: new bytes minus expiring bytes.</summary>
     /// <param name="age">Null if nothing expires.</param>
     public static double NetBytesPerDay(IReadOnlyList<(DateTimeOffset End, long Bytes)> files, TimeSpan? age, DateTimeOffset now)
     {
-        // Files that are long overdue show that nobody deletes them.
-        var isDeleting = !files.Any(file => now - file.End > age + TimeSpan.FromDays(WarningDays));
-        var expiringSoon = files.Where(file => isDeleting && now.AddDays(MeasuredDays) - file.End > age);
+        // If files are long overdue, expiry does not work, and will free no space.
+        var hasOverdueFiles = files.Any(file => now - file.End > age + TimeSpan.FromDays(WarningDays));
+        var expiringSoon = hasOverdueFiles ? [] : files.Where(file => now.AddDays(MeasuredDays) - file.End > age);
         var daysMeasured = Math.Min(MeasuredDays, age?.TotalDays ?? MeasuredDays);
         return BytesPerDay(files, now) - (expiringSoon.Sum(file => file.Bytes) / daysMeasured);
     }
@@ -48,7 +49,8 @@ internal static class LogForecast
     // A young log counts as a day old, so that a short burst raises no warning.
     private static double BytesPerDay(IReadOnlyList<(DateTimeOffset End, long Bytes)> files, DateTimeOffset now)
     {
-        var days = Math.Clamp((now - files.Select(file => file.End).DefaultIfEmpty(now).Min()).TotalDays, 1, MeasuredDays);
+        var oldestEnd = files.Select(file => file.End).DefaultIfEmpty(now).Min();
+        var days = Math.Clamp((now - oldestEnd).TotalDays, 1, MeasuredDays);
         return files.Where(file => (now - file.End).TotalDays < MeasuredDays).Sum(file => file.Bytes) / days;
     }
 }

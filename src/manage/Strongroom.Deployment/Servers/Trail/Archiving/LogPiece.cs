@@ -27,21 +27,22 @@ internal sealed record LogPiece(string File, long Offset, int Length, long Total
             ? new(file, offset, length, total) { Written = stored.Written }
             : null;
 
-    /// <summary>Returns the pieces that cover a file from this offset, in order, up to the first hole.</summary>
+    /// <summary>Returns the pieces that cover a file from this offset, in order, until a piece is missing.</summary>
     public static IEnumerable<LogPiece> ChainFrom(long offset, IEnumerable<LogPiece> pieces)
     {
         foreach (var piece in pieces.OrderBy(piece => piece.Offset).ThenByDescending(piece => piece.Length))
         {
-            var isEmptyFile = piece.Length + offset == 0; // Its only piece has no bytes.
-            if (piece.Offset <= offset && (piece.Offset + piece.Length > offset || isEmptyFile))
+            var pieceEnd = piece.Offset + piece.Length;
+            var isEmptyFile = offset == 0 && piece.Length == 0;
+            if (piece.Offset <= offset && (pieceEnd > offset || isEmptyFile))
             {
-                offset = piece.Offset + piece.Length;
+                offset = pieceEnd;
                 yield return piece;
             }
         }
     }
 
-    /// <summary>Returns the length that the pieces have without a hole; null if the first piece is missing.</summary>
+    /// <summary>Returns the file's length up to the first missing piece. Null if no piece has offset 0.</summary>
     public static long? FindContiguousLength(IEnumerable<LogPiece> pieces) =>
         ChainFrom(0, pieces).LastOrDefault() is { } last ? last.Offset + last.Length : null;
 
@@ -50,7 +51,8 @@ internal sealed record LogPiece(string File, long Offset, int Length, long Total
     public static LogPiece[]? FindCompleteChain(IEnumerable<LogPiece> pieces) =>
         pieces
             .OrderByDescending(piece => piece.Total)
-            .GroupBy(piece => piece.Total, (_, same) => ChainFrom(0, same).ToArray())
+            .GroupBy(piece => piece.Total)
+            .Select(sameTotal => ChainFrom(0, sameTotal).ToArray())
             .FirstOrDefault(chain => chain is [.., var last] && last.Offset + last.Length == last.Total);
 
     public static bool IsCertificate(string file) => file.EndsWith(".crt", StringComparison.Ordinal);
@@ -58,7 +60,8 @@ internal sealed record LogPiece(string File, long Offset, int Length, long Total
     /// <summary>Whether a file has all records of its part or segment, compressed or not.</summary>
     public static bool HasAllRecords(string file) => file.Split('.') is [.., "jsonl" or "log"] or [.., "jsonl" or "log", "gz"];
 
-    /// <summary>Returns the names of the files that replace a local file: compressed, or without the uses of keys.</summary>
+    /// <summary>Returns the names that a local file can get later. Any file can be compressed. A part of the trail
+    /// (.jsonl) can also be reduced to the events that changed something.</summary>
     public static string[] LaterForms(string file) =>
         file.Contains(".jsonl", StringComparison.Ordinal) ? [$"{file}.gz", $"{StemOf(file)}.changes.gz"] : [$"{file}.gz"];
 

@@ -67,7 +67,8 @@ internal sealed class LogRepository(RegionRecord record, byte[] regionKey, strin
 
     public async Task<string[]> ListSourcesAsync(CancellationToken cancel) => FoldersIn(await ListAsync(source: "", cancel));
 
-    /// <summary>Returns the pieces of the finished files, and the names of the files that have a folder.</summary>
+    /// <summary>Returns the pieces of the finished files, and the names of the growing files. Each growing file has
+    /// a folder for its pieces.</summary>
     public async Task<(List<LogPiece> Pieces, string[] Growing)> ListFilesAsync(string source, CancellationToken cancel)
     {
         var files = await ListAsync(source, cancel);
@@ -119,7 +120,8 @@ internal sealed class LogRepository(RegionRecord record, byte[] regionKey, strin
     public async Task PutAsync(string source, LogPiece piece, byte[] content, CancellationToken cancel)
     {
         using var packed = new MemoryStream();
-        var compression = piece.Total > 0 ? CompressionLevel.NoCompression : CompressionLevel.Fastest;
+        var isOfFinishedFile = piece.Total > 0;
+        var compression = isOfFinishedFile ? CompressionLevel.NoCompression : CompressionLevel.Fastest;
         await using (var gzip = new GZipStream(packed, compression, leaveOpen: true))
         {
             await gzip.WriteAsync(content, cancel);
@@ -168,11 +170,12 @@ internal sealed class LogRepository(RegionRecord record, byte[] regionKey, strin
         }
     }
 
-    /// <summary>Also reads a piece that is still encrypted with a <see cref="Former"/> key. Use it to compare a local file with the repository.</summary>
+    /// <summary>Reads a piece with the present region key or a <see cref="Former"/> one. Use this method to compare
+    /// a local file with the repository.</summary>
     /// <returns>Null if the piece is damaged.</returns>
     public async Task<byte[]?> TryGetWithAnyKeyAsync(string source, LogPiece piece, CancellationToken cancel)
     {
-        // The present key is last, because a transfer can encrypt the piece with it meanwhile.
+        // Try the present key last, because a transfer may re-encrypt the piece under that key during this loop.
         foreach (var key in Former.Select(files => files.TryReadKey()).OfType<byte[]>())
         {
             if (await new LogRepository(record, key, cluster).TryGetAsync(source, piece, cancel) is { } content)
@@ -205,7 +208,7 @@ internal sealed class LogRepository(RegionRecord record, byte[] regionKey, strin
 
     private static string FolderOf(string source, LogPiece piece) => piece.IsOfGrowingFile ? $"{source}/{piece.File}" : source;
 
-    // Each piece has a key of its own, which also binds it to its place.
+    // Each piece's key is derived from its cluster, source and name, so a moved or renamed piece can't be decrypted.
     private AesGcm CreateCipher(string source, LogPiece piece)
     {
         var place = Encoding.UTF8.GetBytes($"strongroom log 1\n{cluster}\n{source}\n{piece.Name}");

@@ -109,8 +109,8 @@ internal sealed class LogShipper(LogRepository repository, string log)
         var (pieces, growing) = await repository.ListFilesAsync(_source, cancel);
         _finished = pieces.GroupBy(piece => piece.File).ToDictionary(same => same.Key, same => same.ToList());
         _growing = growing.ToDictionary(name => name, _ => (long?)null);
-        _oldestStoredPart = _finished.Keys.Concat(growing).Where(name => !LogPiece.IsCertificate(name)).Select(LogPiece.StemOf).Min(StringComparer.Ordinal)
-            ?? "";
+        var partFiles = _finished.Keys.Concat(growing).Where(name => !LogPiece.IsCertificate(name));
+        _oldestStoredPart = partFiles.Select(LogPiece.StemOf).Min(StringComparer.Ordinal) ?? "";
     }
 
     private bool NeedsSending(string path, Func<DateTimeOffset, bool> isExpired)
@@ -129,7 +129,7 @@ internal sealed class LogShipper(LogRepository repository, string log)
             return false;
         }
 
-        // Another machine can expire a part before this one deletes its own copy.
+        // Another machine may have deleted an expired part from the repository. Don't send such a part again.
         var mayBeExpired = string.CompareOrdinal(part, _oldestStoredPart) <= 0 && !_growing.ContainsKey(GrowingFormOf(name));
         return !mayBeExpired || !isExpired(LocalLogs.EndOf(path));
     }
@@ -140,7 +140,7 @@ internal sealed class LogShipper(LogRepository repository, string log)
         var total = LocalLogs.ReadLength(path);
         var pieces = _finished.GetValueOrDefault(name) ?? [];
 
-        // Pieces with another total belong to a file of another length.
+        // Ignore stored pieces that come from a version of this file with another length.
         long? sentBytes = LogPiece.FindContiguousLength(pieces.Where(piece => piece.Total == total));
         if (sentBytes >= total)
         {
@@ -157,8 +157,8 @@ internal sealed class LogShipper(LogRepository repository, string log)
         _finished[name] = [.. pieces, .. await UploadRangeAsync(path, start: sentBytes ?? 0, end: total, total, cancel)];
     }
 
-    // Whether a compressed part of the trail differs from the lines that were sent while it grew, as the servers can
-    // rewrite it. The lines are a hash chain, so comparing the last stored piece is enough.
+    // Whether a compressed part of the trail differs from the lines that were sent while it grew. The servers could
+    // have rewritten it. The lines form a hash chain, so comparing the last stored piece is enough.
     private async Task<bool> ContradictsStoredLinesAsync(string path, CancellationToken cancel)
     {
         var growing = GrowingFormOf(Path.GetFileName(path));
@@ -194,7 +194,7 @@ internal sealed class LogShipper(LogRepository repository, string log)
 
         if (_growing.GetValueOrDefault(name) is not { } sent)
         {
-            return;
+            return; // The file has no stable bytes yet.
         }
 
         var end = Math.Min(stableLength, LocalLogs.ReadLength(path));

@@ -48,8 +48,8 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
         return Task.WhenAll(sends.Append(_ended.SendAllAsync(time.GetUtcNow(), cancel)));
     }
 
-    /// <summary>Whether the trail must free a part. It may exceed its limit by 5 % while it waits for a part to be
-    /// read back from the repository.</summary>
+    /// <summary>Whether the trail must free disk space. If there is a repository, but no part is verified as stored in
+    /// it yet, the trail may exceed its limit by 5 %.</summary>
     public bool IsTrailTooLarge(long bytes)
     {
         if (_retention.FindTrailLimits() is not { Bytes: var limit } || bytes <= limit)

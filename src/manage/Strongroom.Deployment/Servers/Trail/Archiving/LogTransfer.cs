@@ -18,7 +18,7 @@ internal sealed class LogTransfer(LogRepository former, LogRepository present)
             }
             catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or RefusalException)
             {
-                // New records must not wait for it. The transfer reports the failure.
+                // A failing former repository must not delay new records. The transfer reports the failure.
             }
         }
 
@@ -32,13 +32,14 @@ internal sealed class LogTransfer(LogRepository former, LogRepository present)
         var sources = await former.ListSourcesAsync(cancel);
         string? conflict = null;
 
-        // Copy each log's newest branch first, so that the machine that writes it never continues an earlier branch.
+        // Copy each log's newest branch first. Otherwise the log's machine could find and continue an older branch.
         var newestFirst = sources.Select(LogBranch.Parse).OrderByDescending(branch => branch.Number);
         foreach (var branches in newestFirst.GroupBy(branch => branch.Log))
         {
             var listed = await present.ListSourcesAsync(cancel);
             var newestInPresent = LogBranch.Newest(branches.Key, listed);
-            if (listed.Contains(newestInPresent.Source) && newestInPresent.Number < branches.First().Number)
+            var formerHasNewerBranch = newestInPresent.Number < branches.First().Number;
+            if (listed.Contains(newestInPresent.Source) && formerHasNewerBranch)
             {
                 conflict = newestInPresent.Source;
                 continue;
@@ -79,10 +80,11 @@ internal sealed class LogTransfer(LogRepository former, LogRepository present)
     {
         var copiedNames = alreadyCopied.Select(piece => piece.Name).ToHashSet();
 
-        // By their names, a part's lines come before its marks.
+        // Sorting by name copies a part's file of events before its file of marks (signed checkpoints).
         foreach (var piece in pieces.OrderBy(next => next.File, StringComparer.Ordinal).ThenBy(next => next.Offset))
         {
-            if (copiedNames.Contains(piece.Name) && await present.TryGetAsync(source, piece, cancel) is not null)
+            var hasIntactCopy = copiedNames.Contains(piece.Name) && await present.TryGetAsync(source, piece, cancel) is not null;
+            if (hasIntactCopy)
             {
                 continue;
             }

@@ -27,12 +27,12 @@ internal sealed class RepositoryKeeping(Layout layout, TimeProvider time)
         }
 
         var byLocation = measured.GroupBy(entry => entry.Store.Record.Store);
-        var forecasts = byLocation.Select(same => FindRiskOfFullDisk(same.First().Store, same.Sum(entry => entry.Growth)));
+        var forecasts = byLocation.Select(group => FindRiskOfFullDisk(group.First().Store, group.Sum(entry => entry.Growth)));
         _forecasts = [.. forecasts.OfType<ReportedFinding>()];
     }
 
-    // Whether this machine has itself counted that much time since the date. False until it has counted MinMachineAge.
-    // Jumps[0] is the start of its count.
+    // Whether age has passed since date by this machine's own count of time, which does not rely on the system clock.
+    // The count begins at Jumps[0], and is trusted only after it has run for MinMachineAge.
     internal static bool HasPassed(TimeRecord? passed, DateTimeOffset date, TimeSpan age) =>
         passed is not null && passed.Counted - passed.Jumps[0].At >= MinMachineAge && passed.IsOver(date + age, age);
 

@@ -28,7 +28,8 @@ internal sealed class ForwardedTrail(string folder, string machine, ForwardingFi
 
     public ValueTask<IReadOnlyList<ForwardedMessage>> ReadAsync(int most, CancellationToken cancel)
     {
-        // An enumerator closes its files when it ends or throws. After an exception, the next read continues this batch with a new one.
+        // _records keeps the enumerator only if it stops at a full batch. If it ends or throws, it closes its files,
+        // and the next call creates a new one. After an exception, _batch keeps its records for that call.
         var records = _records ?? ReadToEnd().GetEnumerator();
         _records = null;
         var bytes = 0;
@@ -147,7 +148,8 @@ internal sealed class ForwardedTrail(string folder, string machine, ForwardingFi
         var (part, opened) = listed.UseCurrentForm(present => (present, present.Open(OffsetIn(present))));
         using var content = opened;
         using var lines = TrailLines.Read(content).GetEnumerator();
-        _readPosition = OffsetIn(part) > 0 ? _readPosition! : new(part, 0);
+        var continuesPart = OffsetIn(part) > 0;
+        _readPosition = continuesPart ? _readPosition! : new(part, Bytes: 0);
         bool? hasLine; // null: the rest of the part is damaged
         while ((hasLine = TryMoveNext(lines)) == true)
         {
@@ -158,13 +160,11 @@ internal sealed class ForwardedTrail(string folder, string machine, ForwardingFi
             }
         }
 
-        if (hasLine is null || part.Form > PartForm.Compressed)
+        var isDamaged = hasLine is null;
+        if (isDamaged || part.Form is PartForm.Changes or PartForm.Gone)
         {
             _readPosition = _readPosition with { IsFinished = true };
-            yield return CreateCriticalNotice(
-                "MissingCalls",
-                new() { ["part"] = part.Name, ["cause"] = hasLine is null ? "damaged" : "deleted from this machine" }
-            );
+            yield return CreateCriticalNotice("MissingCalls", new() { ["part"] = part.Name, ["cause"] = isDamaged ? "damaged" : "deleted from this machine" });
         }
     }
 

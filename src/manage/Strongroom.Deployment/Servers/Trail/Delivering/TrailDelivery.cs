@@ -71,7 +71,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
     /// <summary>Says that the log gets no more marks, so that its end is sent.</summary>
     public void MarkEnded() => _lastMark.TrySetResult();
 
-    // Returns null if no HSM signs. After a minute without a signature, it throws instead.
+    // Returns null if no HSM signs the mark. Throws instead once signing has failed for a minute.
     private async Task<string?> SignAsync(TrailMark mark, CancellationToken cancel)
     {
         var signature = await _anchoring.SignAsync(_folders.WriteFolder, mark, cancel);
@@ -127,7 +127,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
                 var start = TimeProvider.System.GetTimestamp();
                 await _jobs.TryAsync(Job, former.CopyAsync, cancel);
 
-                // Each attempt reads the copied pieces again, so a long one gets a long pause.
+                // A retry reads all copied pieces again. So the longer this attempt took, the longer the pause.
                 retry = new(ShipEvery + TimeProvider.System.GetElapsedTime(start));
             }
         }
@@ -151,11 +151,11 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
         Task StepAsync(CancellationToken cancel)
         {
             var signatures = Interlocked.Read(ref _signatureCount);
-            var isDue = timer.IsOver;
-            var isNew = signatures != signaturesSent && !_jobs.IsFailing(Job);
-            timer = isDue ? new PollTimer(ShipEvery) : timer;
+            var isTimerOver = timer.IsOver;
+            var hasNewSignature = signatures != signaturesSent && !_jobs.IsFailing(Job);
+            timer = isTimerOver ? new PollTimer(ShipEvery) : timer;
             signaturesSent = signatures;
-            return isDue || isNew ? SendAsync(withAuditLogs: isDue, cancel) : Task.CompletedTask;
+            return isTimerOver || hasNewSignature ? SendAsync(withAuditLogs: isTimerOver, cancel) : Task.CompletedTask;
         }
 
         async Task SendAsync(bool withAuditLogs, CancellationToken cancel)
@@ -163,7 +163,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
             await _jobs.TryAsync(Job, _shipping.SendCallsAsync, cancel);
             if (withAuditLogs)
             {
-                // The servers can damage the trail. That must not keep the audit logs from the repository.
+                // This is a separate job, so that the audit logs are sent even if the servers have damaged the trail.
                 await _jobs.TryAsync("sending audit logs to the backup repository", _shipping.SendAuditLogsAsync, cancel);
                 await _jobs.TryAsync("measuring the logs", limit => Task.Run(_shipping.UpdateForecasts, limit), cancel);
             }

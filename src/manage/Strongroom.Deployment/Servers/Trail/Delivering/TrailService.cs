@@ -42,9 +42,11 @@ public sealed class TrailService(Layout layout, CallLog calls, ControlPlaneClien
     private async Task SignAsync(CancellationToken stop)
     {
         var commands = new CommandEvents(layout);
-        var marker = default(TrailMarker);
-        var commandsMovedAt = default(DateTimeOffset?);
+        TrailMarker? marker = null;
+        DateTimeOffset? commandsMovedAt = null;
         await _jobs.RepeatAsync("signing the trail", Second / 2, cancel => StepAsync(isLast: false, cancel), stop);
+
+        // The servers are stopping, so sign a last time.
         using var limit = new CancellationTokenSource(Second);
         await _jobs.TryAsync("signing the trail", cancel => StepAsync(isLast: true, cancel), limit.Token);
         await _jobs.TryAsync("ending the trail", cancel => control.AskAsync(ControlRequests.EndTrail, cancel), CancellationToken.None);
@@ -93,7 +95,7 @@ public sealed class TrailService(Layout layout, CallLog calls, ControlPlaneClien
         return _jobs.RepeatAsync("compressing the trail", 3 * Second, cancel => Task.Run(() => keeping.Run(_folders.MaxBytes, cancel), cancel), stop);
     }
 
-    // The control plane knows the approved retention, and whether that much time has really passed.
+    // Checks the local retention first. The control plane then checks the approved one, and that the time has passed.
     private bool IsExpired(DateTimeOffset written) => written + _folders.Retention <= time.GetUtcNow() && control.Ask(ControlRequests.IsExpired, written);
 
     private void ReportDeletion(TrailPart part)

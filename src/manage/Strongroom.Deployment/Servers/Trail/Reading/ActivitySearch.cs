@@ -44,7 +44,8 @@ public sealed class ActivitySearch(string account, string firstAccount)
     // Texts that every matching line contains. They reject most other lines without parsing them.
     private string[] RequiredTexts => field ??= ListRequiredTexts();
 
-    /// <summary>The index finds callers, keys and requests by their whole names. A search for another text reads all events.</summary>
+    /// <summary>Builds the search, with index terms where possible. The index has only whole names of callers, keys
+    /// and requests, so a search for any other text reads all events.</summary>
     public TrailSearch ToSearch()
     {
         var isWholeArn = Target.Split(':') is ["arn", _, "kms" or "kmip", _, _, [.., not '/']];
@@ -69,18 +70,21 @@ public sealed class ActivitySearch(string account, string firstAccount)
     {
         try
         {
-            // \ud can begin an invalid surrogate. ToJsonString then throws here, and not later in a page.
             return Array.TrueForAll(RequiredTexts, text => line.Contains(text, StringComparison.OrdinalIgnoreCase))
                 && JsonNode.Parse(line) is JsonObject logged
                 && Matches(logged, line)
-                && (!line.Contains("\\ud", StringComparison.OrdinalIgnoreCase) || logged.ToJsonString().Length > 0);
+                && CanSerialize(logged);
         }
         catch (Exception damaged) when (damaged is JsonException or InvalidOperationException or ArgumentException)
         {
             return false; // A damaged line must not hide the others. The verification reports it.
         }
+
+        // An escape \ud… can be an invalid surrogate. ToJsonString then throws now, instead of later in a web page.
+        bool CanSerialize(JsonObject logged) => !line.Contains("\\ud", StringComparison.OrdinalIgnoreCase) || logged.ToJsonString().Length > 0;
     }
 
+    // Returns texts that the raw JSON line of every matching event must contain.
     private string[] ListRequiredTexts()
     {
         var endOfTarget = KeysOfAlias.Count == 0 ? Target.Split(':', '/')[^1] : "";
@@ -126,8 +130,15 @@ public sealed class ActivitySearch(string account, string firstAccount)
 
         static string? AccountOf(string arn) => arn.Split(':').ElementAtOrDefault(4);
 
-        bool IsAboutTarget() =>
-            Key is { } key ? LoggedCall.TryParse(line) is { } call && key.Matches(call with { Account = recipient }) : HasTarget(logged, resources, recipient);
+        bool IsAboutTarget()
+        {
+            if (Key is not { } key)
+            {
+                return HasTarget(logged, resources, recipient);
+            }
+
+            return LoggedCall.TryParse(line) is { } call && key.Matches(call with { Account = recipient });
+        }
     }
 
     private bool IsShown(JsonObject logged) =>
@@ -139,7 +150,7 @@ public sealed class ActivitySearch(string account, string firstAccount)
             _ => true,
         };
 
-    // An ARN must match exactly, so that bob's does not find bobby. Other texts can match a part of an ARN.
+    // An ARN must match exactly, so that ".../bob" does not find ".../bobby". Other texts can match a part of an ARN.
     private bool HasUser(JsonObject logged)
     {
         var caller = TrueCaller.Of(logged);

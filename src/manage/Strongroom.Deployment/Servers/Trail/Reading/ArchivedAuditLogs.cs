@@ -55,15 +55,16 @@ public static class ArchivedAuditLogs
         var branches = sources.Select(LogBranch.Parse).Where(branch => !TrailLink.IsLogId(branch.Log));
         foreach (var log in branches.OrderByDescending(branch => branch.Number).GroupBy(branch => branch.Log))
         {
-            // An earlier branch has other events under the same numbers. Only its segments before the later branch belong to the same log.
-            var endNumber = uint.MaxValue;
+            // The newest branch comes first. Branches reuse segment numbers for different events, so an older branch
+            // contributes only the segments below the lowest number so far.
+            var lowestNumber = uint.MaxValue;
             foreach (var branch in log)
             {
                 var (pieces, growing) = await store.ListFilesAsync(branch.Source, cancel);
                 var finished = pieces.ToLookup(piece => piece.File);
-                var copies = CopiesOf(store, branch, finished, growing).Where(copy => copy.Number < endNumber).ToArray();
+                var copies = CopiesOf(store, branch, finished, growing).Where(copy => copy.Number < lowestNumber).ToArray();
                 archive.Segments.AddRange(copies);
-                endNumber = copies.Select(copy => copy.Number).Append(endNumber).Min();
+                lowestNumber = copies.Select(copy => copy.Number).Append(lowestNumber).Min();
                 if (finished.Contains(LogFiles.Certificates))
                 {
                     archive.Certificates.TryAdd(log.Key, (to, stop) => DownloadAsync(store, branch, finished[LogFiles.Certificates], to, long.MaxValue, stop));
@@ -93,7 +94,7 @@ public static class ArchivedAuditLogs
         }
     }
 
-    // A file can be stored in several lengths, so this takes the longest version. Its pieces can overlap.
+    // Downloads the stored version of a file that has the most contiguous bytes. That version's pieces can overlap.
     private static async Task DownloadAsync(
         LogRepository store,
         LogBranch branch,

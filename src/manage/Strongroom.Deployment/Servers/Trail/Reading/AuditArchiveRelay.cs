@@ -32,9 +32,12 @@ public static class AuditArchiveRelay
             HasFailed = listed.Failure is not null,
             ExpiredBefore = listed.ExpiredBefore,
         };
-        archive.Segments.AddRange(
-            listed.Copies.Select(copy => new SegmentCopy(copy.Hsm, copy.Number, (to, needed, stop) => CopyAsync(control, cluster, copy, to, needed, stop)))
-        );
+        foreach (var copy in listed.Copies)
+        {
+            Task DownloadAsync(Stream to, long bytes, CancellationToken stop) => CopyAsync(control, cluster, copy, to, bytes, stop);
+            archive.Segments.Add(new SegmentCopy(copy.Hsm, copy.Number, DownloadAsync));
+        }
+
         return archive;
     }
 
@@ -60,10 +63,10 @@ public static class AuditArchiveRelay
         {
             var archive = await listArchive(cluster, cancel);
 
-            // A segment can have several copies. An index tells them apart.
-            var copies = archive
-                .Segments.GroupBy(copy => (copy.Hsm, copy.Number))
-                .SelectMany(same => same.Index())
+            // A segment can have several copies, so number the copies of each segment.
+            var bySegment = archive.Segments.GroupBy(copy => (copy.Hsm, copy.Number));
+            var copies = bySegment
+                .SelectMany(copiesOfSegment => copiesOfSegment.Index())
                 .ToDictionary(row => new AuditCopy(row.Item.Hsm, row.Item.Number, row.Index), row => row.Item);
             if (copies.Count > 0)
             {

@@ -39,7 +39,7 @@ public sealed record CallFilter
         && (Request is null || EqualsIgnoringCase(call.Request, Request))
         && (!OnlyFailures || call.Error.Length > 0);
 
-    /// <summary>An empty filter takes each line without parsing it. So --json also prints damaged lines.</summary>
+    /// <summary>An empty filter matches a line without parsing it, so that --json prints damaged lines too.</summary>
     public bool Matches(string line) => this == new CallFilter() || Matches(LoggedCall.Parse(line));
 
     public TrailSearch ToSearch()
@@ -82,6 +82,10 @@ public sealed record CallFilter
     }
 
     // The role is "role/PATH/NAME". Its sessions are "assumed-role/NAME/SESSION", without the path.
-    private static bool IsSessionOf(LoggedCall call, string partition, string account, string role) =>
-        call.Caller.StartsWith($"arn:{partition}:sts::{account}:assumed-{role.Split('/')[0]}/{role.Split('/')[^1]}/", StringComparison.Ordinal);
+    private static bool IsSessionOf(LoggedCall call, string partition, string account, string role)
+    {
+        var segments = role.Split('/');
+        var sessionPrefix = $"arn:{partition}:sts::{account}:assumed-{segments[0]}/{segments[^1]}/";
+        return call.Caller.StartsWith(sessionPrefix, StringComparison.Ordinal);
+    }
 }

@@ -52,11 +52,13 @@ public sealed class DeploymentLogs
     /// <summary>Returns <see cref="HasOtherMachines"/> before any log is fetched.</summary>
     public static bool HasOtherMachinesIn(Layout layout) => new TrailAnchoring(layout).HasOtherMachines;
 
-    /// <param name="patience">How long to wait for marks that the cluster knows, but that have not reached the store yet.</param>
+    /// <param name="patience">How long to wait for signed calls that have not reached the repository yet.</param>
     public static Task<DeploymentLogs> FetchAsync(Layout layout, TimeSpan patience, CancellationToken cancel) =>
         FetchAsync(layout, patience, TimeProvider.System, cancel);
 
-    /// <summary>Finds the logs, with the clock that decides which calls have expired.</summary>
+    /// <summary>Finds the logs of all machines.</summary>
+    /// <param name="patience">How long to wait for other machines, and for their newest calls.</param>
+    /// <param name="time">Decides which calls have expired.</param>
     public static async Task<DeploymentLogs> FetchAsync(Layout layout, TimeSpan patience, TimeProvider time, CancellationToken cancel)
     {
         var anchoring = new TrailAnchoring(layout);
@@ -91,42 +93,50 @@ public sealed class DeploymentLogs
     }
 
     /// <summary>Returns the newest events of all logs that match, oldest first.</summary>
-    /// <param name="takes">The search's own test, for the events of commands that are not in the log yet.</param>
-    public List<string> ReadNewest(TrailSearch search, Func<string, bool> takes, int count, CancellationToken cancel)
+    /// <param name="matches">The search's filter. It is applied to command events that are not logged yet.</param>
+    public List<string> ReadNewest(TrailSearch search, Func<string, bool> matches, int count, CancellationToken cancel)
     {
-        var waiting = new CommandEvents(_layout).Read().Select(command => (Id: $"{command.Event["eventID"]}", Line: command.Event.ToJsonString())).ToArray();
+        var pendingCommands = new CommandEvents(_layout)
+            .Read()
+            .Select(command => (Id: $"{command.Event["eventID"]}", Line: command.Event.ToJsonString()))
+            .ToArray();
         List<string>[] byLog = [.. Logs.Select(log => search.WithCountedPeriods(_countedPeriods).ReadNewest(log, count, cancel))];
-        bool IsInOwnLog(string id) => byLog[0].Exists(line => line.Contains(id, StringComparison.Ordinal));
-        var commands = waiting.Where(row => takes(row.Line) && !IsInOwnLog(row.Id)).Select(row => row.Line);
+        var ownLines = byLog[0];
+        bool IsInOwnLog(string id) => ownLines.Exists(line => line.Contains(id, StringComparison.Ordinal));
+        var commands = pendingCommands.Where(row => matches(row.Line) && !IsInOwnLog(row.Id)).Select(row => row.Line);
 
-        // The branches of a log begin with the same lines.
+        // Distinct is needed because the branches of a log begin with the same lines.
         return [.. byLog.SelectMany(lines => lines).Distinct().Concat(commands).OrderBy(TimeOf).TakeLast(count)];
     }
 
-    /// <summary>Returns all events that match, one log after the other. Only a log with several branches needs memory for them, to omit repeats.</summary>
+    /// <summary>Returns all events that match, one log after the other. The branches of a log repeat events, so a log
+    /// with several branches keeps its events in memory to remove the duplicates.</summary>
     public IEnumerable<string> Read(TrailSearch search) =>
         Logs.GroupBy(Listing.IdOf)
             .SelectMany(branches => branches.Count() == 1 ? search.Read(branches.First()) : branches.SelectMany(log => search.Read(log)).Distinct());
 
-    /// <summary>Returns the same search, but <see cref="GapsIn"/> then also reports unlogged refusals.</summary>
+    /// <summary>Returns a search that also records the periods in which refused calls were only counted, not logged.
+    /// <see cref="GapsIn"/> reports these periods.</summary>
     public TrailSearch NotingCounted(TrailSearch search) => search.WithCountedPeriods(_countedPeriods);
 
-    /// <summary>Returns the gaps that concern a period, oldest first. Call it after the search, so that it includes the files that were unreadable.</summary>
+    /// <summary>Returns the gaps that overlap a period, oldest first. Call this after the search, so that the result
+    /// includes the files that the search could not read.</summary>
     /// <param name="retention">Null for the deployment's own retention.</param>
     public LogGap[] GapsIn(DateTimeOffset since, DateTimeOffset until, TimeSpan? retention = null)
     {
-        var expired = ExpiredBefore(_time.GetUtcNow(), retention);
+        var expiredBefore = ExpiredBefore(_time.GetUtcNow(), retention);
         LogGap[] gaps =
         [
-            .. _ends.FindGaps(expired),
-            .. Logs.SelectMany(log => log.FindGaps(since, until, expired)),
+            .. _ends.FindGaps(expiredBefore),
+            .. Logs.SelectMany(log => log.FindGaps(since, until, expiredBefore)),
             .. FindUnknownLogs(),
             .. FindCountedRefusalsGap(),
         ];
         return [.. gaps.Where(gap => gap.Overlaps(since, until)).Distinct().OrderBy(gap => gap.Until)];
     }
 
-    /// <summary>Returns the gap for the newest calls of other machines, if it concerns a period. A healthy cluster has it too.</summary>
+    /// <summary>Other machines' newest calls need a moment to arrive, even in a healthy cluster. Returns that gap if it
+    /// overlaps the period from <paramref name="since"/> to <paramref name="until"/>.</summary>
     /// <param name="asked">A time just before the logs were fetched.</param>
     public LogGap[] PendingIn(DateTimeOffset since, DateTimeOffset until, DateTimeOffset asked)
     {
@@ -195,7 +205,7 @@ public sealed class DeploymentLogs
     }
 
     private static Task<TrailListing> ListAsync(Layout layout, string? own, CancellationToken cancel) =>
-        TrailListing.FetchAsync(new(layout), () => LogRepository.FindFor(layout, new TrailAnchoring(layout).Cluster), own, cancel);
+        TrailListing.FetchAsync(new TrailFolders(layout), () => LogRepository.FindFor(layout, new TrailAnchoring(layout).Cluster), own, cancel);
 
     private DateTimeOffset ExpiredBefore(DateTimeOffset now, TimeSpan? retention) => now - (retention ?? Retention) + ExpiryTolerance;
 
@@ -208,10 +218,12 @@ public sealed class DeploymentLogs
             return null;
         }
 
-        // This machine's log must reach its anchor. A copy of another log may be behind: that is a gap, not a break.
+        // This machine's log must reach its anchor. A copy of another machine's log may merely lag behind, which is
+        // reported as a gap and not as a broken chain.
         bool IsNewestBranch() => log == Listing.BranchesOf(id)[^1];
         bool HasCaughtUp() => log.Outage is null && anchor.Sequence <= log.Newest?.Signature!.Head.Sequence;
-        var mustReachAnchor = log == Logs[0] || (IsNewestBranch() && HasCaughtUp());
+        var isOwnLog = log == Logs[0];
+        var mustReachAnchor = isOwnLog || (IsNewestBranch() && HasCaughtUp());
         return mustReachAnchor ? (anchor.Sequence, AuditDigest.From(anchor.Chain.Span)) : null;
     }
 
@@ -219,19 +231,14 @@ public sealed class DeploymentLogs
     {
         const string Reason =
             "a caller had so many that they were only counted. `refusalsNotLogged` in `strongroom trail list --failures --json` has their number";
-        return _countedPeriods is []
-            ? []
-            :
-            [
-                LogGap.Of(
-                    log: "",
-                    GapCause.Lost,
-                    "Some refused calls",
-                    _countedPeriods.Min(period => period.Since),
-                    _countedPeriods.Max(period => period.Until),
-                    Reason
-                ),
-            ];
+        if (_countedPeriods is [])
+        {
+            return [];
+        }
+
+        var since = _countedPeriods.Min(period => period.Since);
+        var until = _countedPeriods.Max(period => period.Until);
+        return [LogGap.Of(log: "", GapCause.Lost, "Some refused calls", since, until, Reason)];
     }
 
     private IEnumerable<LogGap> FindUnknownLogs()
@@ -247,11 +254,11 @@ public sealed class DeploymentLogs
             yield return new(Log: "", GapCause.Unreachable, $"Calls may be missing: {uncopied}.");
         }
 
-        // Only the repository knows all logs from before a restore.
+        // An outage of the repository matters even with one machine: only it lists the logs from before a restore.
         var cause = HasOtherMachines ? _ends.Failure ?? Unanchored : Listing.Outage;
         var isOnlyOwnAnchored = _ends.Anchors is [var only] && only.Log == Listing.Own;
-        var mayHaveOthers = HasOtherMachines || Logs.Length > 1 || !isOnlyOwnAnchored;
-        if (cause is not null && mayHaveOthers)
+        var mayHaveOtherLogs = HasOtherMachines || Logs.Length > 1 || !isOnlyOwnAnchored;
+        if (cause is not null && mayHaveOtherLogs)
         {
             yield return new(Log: "", GapCause.Unreachable, $"Calls to the servers of other machines may be missing: {cause}.");
         }

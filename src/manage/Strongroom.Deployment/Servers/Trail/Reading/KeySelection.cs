@@ -24,7 +24,8 @@ public sealed record KeySelection(string Name)
     /// <summary>Returns the alias that a text may stand for, because people leave out its prefix.</summary>
     public static string AsAlias(string text) => IsAlias(text) ? text : LoggedCall.AliasPrefix + text;
 
-    /// <summary>Reads a name as a person types it. A text that can't be an ARN, an id or the beginning of an id is an alias without its prefix.</summary>
+    /// <summary>Parses a key's name as a person types it: an ARN, an id or the beginning of an id. Any other text is
+    /// an alias, so the prefix "alias/" is optional.</summary>
     public static KeySelection Parse(string text)
     {
         var digits = text.StartsWith("mrk-", StringComparison.Ordinal) ? text[4..] : text;
@@ -41,7 +42,8 @@ public sealed record KeySelection(string Name)
         return namesInCall.Any(named => wantedNames.Any(wanted => NamesSameKey(wanted, named, call)));
     }
 
-    /// <summary>Adds the keys that the alias has named at any time in the trail. A search for a short period needs the earlier changes too.</summary>
+    /// <summary>Adds every key to which the alias has ever pointed. Reads the whole trail, because the alias may have
+    /// been set before the searched period.</summary>
     /// <param name="read">Returns the events of all machines that match a search.</param>
     public KeySelection WithHistory(Func<TrailSearch, IEnumerable<string>> read)
     {
@@ -54,7 +56,8 @@ public sealed record KeySelection(string Name)
         bool NamesAlias(string line) => line.Contains(alias, StringComparison.Ordinal);
         ulong[] operations = [.. AliasChanges.Select(TrailTerms.Of)];
         var changes = new TrailSearch(NamesAlias) { NeedsOnlyChanges = true, Terms = [operations] };
-        return read(changes).Select(LoggedCall.TryParse).OfType<LoggedCall>().Aggregate(this, (selection, call) => selection.WithKeysOf(call));
+        var calls = read(changes).Select(LoggedCall.TryParse).OfType<LoggedCall>();
+        return calls.Aggregate(this, (selection, call) => selection.WithKeysOf(call));
     }
 
     /// <summary>Returns the gaps that can hide a change of the alias, whichever period is searched.</summary>
@@ -88,9 +91,10 @@ public sealed record KeySelection(string Name)
         }
 
         // A null region or account matches any.
-        var (region, account) = PlaceOf(wanted) ?? (null, IsAlias(wanted) ? Account : null);
-        var place = PlaceOf(named) ?? (call.Region, call.Account);
-        if ((region is not null && region != place.Region) || (account is not null && account != place.Account))
+        var defaultAccount = IsAlias(wanted) ? Account : null;
+        var (region, account) = PlaceOf(wanted) ?? (null, defaultAccount);
+        var namedPlace = PlaceOf(named) ?? (call.Region, call.Account);
+        if ((region is not null && region != namedPlace.Region) || (account is not null && account != namedPlace.Account))
         {
             return false;
         }

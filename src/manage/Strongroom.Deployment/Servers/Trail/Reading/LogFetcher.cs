@@ -49,13 +49,15 @@ internal sealed class LogFetcher(LogRepository store, string copies)
             }
 
             var part = LogPiece.StemOf(name);
-            if (string.CompareOrdinal(part, lastExpiredPart) <= 0 || (IsCache && !partsToCache.Contains(part)))
+            var isExpired = string.CompareOrdinal(part, lastExpiredPart) <= 0;
+            if (isExpired || (IsCache && !partsToCache.Contains(part)))
             {
                 return false;
             }
 
-            var fullerForm = name.Contains(".changes.", StringComparison.Ordinal) ? $"{part}.jsonl.gz" : $"{name}.gz";
-            return !stored.Finished.ContainsKey(fullerForm) && !copy.Has(fullerForm);
+            // Skip a file if its part also exists as a complete compressed file.
+            var compressedName = name.Contains(".changes.", StringComparison.Ordinal) ? $"{part}.jsonl.gz" : $"{name}.gz";
+            return !stored.Finished.ContainsKey(compressedName) && !copy.Has(compressedName);
         }
     }
 
@@ -63,7 +65,7 @@ internal sealed class LogFetcher(LogRepository store, string copies)
     {
         var needed = ChooseFiles(stored, copy);
 
-        // Marks are listed first and written last, so that a reader never finds a mark without its lines.
+        // List the files of marks first, and write them last. A reader then never finds a mark without its lines.
         Dictionary<string, List<LogPiece>> growingPieces = [];
         foreach (var name in needed.Intersect(stored.Growing).OrderByDescending(IsMarks))
         {
@@ -74,7 +76,8 @@ internal sealed class LogFetcher(LogRepository store, string copies)
         var hasGrown = growingPieces.Any(file => LogPiece.FindContiguousLength(file.Value) > copy.LengthOf(file.Key));
         var relisted = hasGrown ? await ArchivedLog.ListAsync(store, source, cancel) : stored;
         var newlyFinished = relisted.Finished.Keys.Except(stored.Finished.Keys).Select(LogPiece.StemOf);
-        if (newlyFinished.Intersect(growingPieces.Keys.Select(LogPiece.StemOf)).FirstOrDefault() is { } finished)
+        var growingParts = growingPieces.Keys.Select(LogPiece.StemOf);
+        if (newlyFinished.Intersect(growingParts).FirstOrDefault() is { } finished)
         {
             throw new FileNotFoundException($"{source}/{finished} was replaced in the repository while it was listed. Try again.");
         }

@@ -19,12 +19,12 @@ internal sealed class ReadAhead(LogPiece[] row, Func<LogPiece, Task<byte[]?>> do
             return await download(piece);
         }
 
-        var direction = wanted - (_lastIndex ?? wanted); // 1 or -1 while the reader walks through the pieces
+        var step = _lastIndex is { } last ? wanted - last : 0;
         _lastIndex = wanted;
         if (!_fetched.ContainsKey(wanted))
         {
-            var count = Math.Abs(direction) == 1 ? MaxPieces : 1;
-            var indexes = Enumerable.Range(0, count).Select(ahead => wanted + (ahead * direction));
+            var isSequential = step is 1 or -1;
+            var indexes = Enumerable.Range(0, isSequential ? MaxPieces : 1).Select(ahead => wanted + (ahead * step));
             _fetched = indexes.Where(index => index >= 0 && index < row.Length).ToDictionary(index => index, index => download(row[index]));
 
             // A failure matters only if the reader asks for that piece.

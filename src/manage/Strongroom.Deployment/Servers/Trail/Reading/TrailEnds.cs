@@ -37,7 +37,7 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
 
     public WireTrailAnchor? AnchorOf(string id) => anchors?.Where(anchor => anchor.Log == id).Cast<WireTrailAnchor?>().FirstOrDefault();
 
-    /// <param name="expiredBefore">The retention of earlier calls has ended.</param>
+    /// <param name="expiredBefore">Calls before this time have expired.</param>
     public IEnumerable<LogGap> FindGaps(DateTimeOffset expiredBefore)
     {
         var anchoredIds = (anchors ?? []).Select(anchor => anchor.Log);
@@ -45,17 +45,19 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
         return logIds.Select(id => FindGap(id, expiredBefore)).OfType<LogGap>().Concat(FindGapsWithoutAnchor());
     }
 
-    // Whether the log has fewer marks than its anchor. This machine's log may lack one, because the anchor comes first.
+    // Whether the log has fewer marks than the HSMs have signed. This machine's log may lack one mark, because the
+    // HSMs update the anchor before the mark is written.
     public bool IsBehind(WireTrailAnchor anchor)
     {
         var marks = FindNewestMark(anchor.Log)?.Signature!.Head.Sequence ?? 0;
-        var mayLack = anchor.Log == listing.Own ? 1UL : 0;
-        return marks + mayLack < anchor.Sequence;
+        var toleratedLag = anchor.Log == listing.Own ? 1UL : 0;
+        return marks + toleratedLag < anchor.Sequence;
     }
 
     private static string DescribeCallsTo(string machine) => $"The calls to the servers of the machine {Printable.Text(machine)}";
 
-    // A machine that fails before its first signature has neither an anchor nor a log in the repository.
+    // Reports the machines that are down and have never had their log signed. Nothing else reveals such a machine,
+    // because the HSMs have no anchor (last signed position) for it, and the repository has no log.
     private IEnumerable<LogGap> FindGapsWithoutAnchor()
     {
         const string Reason = "it has signed none, and does not serve. Run `strongroom status`";
@@ -92,7 +94,7 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
 
         var until = FindLatestCall(id, end);
 
-        // Without an anchor, the machine counts as gone too: a restored cluster has none for logs newer than its backup.
+        // A machine without an anchor has left too. A restored cluster has no anchors for logs newer than its backup.
         var hasLeft = anchors is not null && anchor is not { IsMember: true };
         var isExpired = (until ?? end) < expiredBefore;
         if (!hasLeft || isExpired || TrailClosure.IsClosed(listing.BranchesOf(id)[^1]))
@@ -121,7 +123,7 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
             return Gap(GapCause.Deleted, "this machine's log was shortened. Run `strongroom trail verify`");
         }
 
-        var lacksOnlyLastMarks = head?.Sequence + MaxUnsentMarks >= anchor.Sequence;
+        var lacksOnlyLastMarks = head is { } newest && newest.Sequence + MaxUnsentMarks >= anchor.Sequence;
         if (failure is null && !anchor.IsMember && lacksOnlyLastMarks)
         {
             return Gap(GapCause.UnknownEnd, "the machine has left the cluster before it sent them to the backup repository");
@@ -138,21 +140,22 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
         }
     }
 
-    // Returns the latest possible time of a former machine's calls, or null. An idle machine signs nothing, so its
-    // last signature is not that limit.
-    private DateTimeOffset? FindLatestCall(string id, DateTimeOffset signed)
+    // Returns the latest time at which a removed machine can have served a call, or null if that is unknown.
+    // That can be long after its last signature, because an idle machine signs nothing.
+    private DateTimeOffset? FindLatestCall(string id, DateTimeOffset lastSigned)
     {
         string?[] signers = [AnchorOf(id)?.Hsm, FindNewestMark(id)?.Signature!.Hsm];
         var departedSigners = Array.FindAll(Departures, former => signers.Contains(former.Hsm));
-        if (LatestOf(departedSigners) is { } departure && departure >= signed - TrailSource.MaxSigningDelay)
+        if (LatestOf(departedSigners) is { } departure && departure >= lastSigned - TrailSource.MaxSigningDelay)
         {
-            return departure > signed ? departure : signed;
+            return departure > lastSigned ? departure : lastSigned;
         }
 
-        // A restored cluster does not know the HSMs that joined after its backup. They left with the restore, before any new machine began its log.
-        var oldestPresent = listing.Logs.Where(log => IsPresent(listing.IdOf(log))).Min(log => log.Start);
-        var restoreTime = oldestPresent > signed ? oldestPresent : LatestOf(Departures);
-        return restoreTime > signed ? restoreTime : null;
+        // A restored cluster has no departure for HSMs that joined after its backup. Those HSMs left at the restore,
+        // so before any present machine began its log.
+        var oldestPresentStart = listing.Logs.Where(log => IsPresent(listing.IdOf(log))).Min(log => log.Start);
+        var restoreTime = oldestPresentStart > lastSigned ? oldestPresentStart : LatestOf(Departures);
+        return restoreTime > lastSigned ? restoreTime : null;
 
         static DateTimeOffset? LatestOf(WireFormerHsm[] hsms) => hsms.Max(former => (DateTimeOffset?)AuditTime.FromMicroseconds((long)former.Left));
     }

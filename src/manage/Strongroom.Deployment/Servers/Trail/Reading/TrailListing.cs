@@ -100,8 +100,11 @@ internal sealed class TrailListing(TrailFolders folders, string? own)
 
     private TrailSource[] CombineLocalAndStored()
     {
-        var stored = _archives.Keys.Where(source => source != _ownSource).Select(source => Path.Combine(folders.Copies, source));
-        var listed = folders.ListLogs().Union(stored).ToArray();
+        var otherSources = _archives.Keys.Where(source => source != _ownSource);
+        var cacheFolders = otherSources.Select(source => Path.Combine(folders.Copies, source));
+        var listed = folders.ListLogs().Union(cacheFolders).ToArray();
+
+        // Each branch refers to its earlier branches, so create those first. The result keeps the listed order.
         List<TrailSource> logs = [];
         foreach (var folder in listed.OrderBy(folder => BranchOf(folder).Number))
         {

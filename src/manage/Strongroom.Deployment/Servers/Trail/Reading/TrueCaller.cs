@@ -21,7 +21,11 @@ public sealed record TrueCaller(string Arn, string AssumedBy)
     public string NameFor(string account) => FormatWith(arn => ShortName(arn, account));
 
     /// <summary>Whether the text is a short name of the caller, of the session, or of the user who assumed the role.</summary>
-    public bool IsNamed(string text, string account) => ListNames(account).Concat(ListNames(account: "")).Contains(text, StringComparer.OrdinalIgnoreCase);
+    public bool IsNamed(string text, string account)
+    {
+        var namesWithAccount = ListNames(account: ""); // No account matches "", so none is omitted.
+        return ListNames(account).Concat(namesWithAccount).Contains(text, StringComparer.OrdinalIgnoreCase);
+    }
 
     // With an empty account, the names contain every account.
     private string[] ListNames(string account) => [NameFor(account), ShortName(Arn, account), ShortName(AssumedBy, account)];

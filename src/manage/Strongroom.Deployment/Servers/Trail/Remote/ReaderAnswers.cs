@@ -50,7 +50,7 @@ public sealed class ReaderAnswers
         foreach (var hsm in DeploymentFile.Read(_layout).Hsms.Where(hsm => hsm.Cluster == cluster))
         {
             cause = await AskAsync(hsm.Id, request, cancel);
-            if (cause is "")
+            if (cause is "") // The HSM has permitted the question.
             {
                 return;
             }
