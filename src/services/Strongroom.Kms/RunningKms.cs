@@ -46,30 +46,30 @@ internal sealed class RunningKms : IAsyncDisposable
         var state = records.State;
         var uses = new LastUses(time);
         var events = new OwnEvents(trail, time);
-        var passed = new PassedTime(Path.Combine(setup.Folder, "time.json"), time, setup.BootClock);
+        var passedTime = new PassedTime(Path.Combine(setup.Folder, "time.json"), time, setup.BootClock);
         var access = new KeyAccess(state, uses, time) { IsForTests = setup.IsDevelopment || setup.TakesSeeds is not null };
         var scopesOfObjects = new ScopeFile(setup.Folder, state.Kmip);
         var missing = new MissingObjects(state, _setAside, scopesOfObjects);
         var changes = new KeyChange(records, access, new NeededKeys(missing));
         var rotating = new Rotating(changes, fleet, events, time);
         var check = new KeyCheck(setup.Folder);
-        var ends = new ScheduledDeletions(state, changes, fleet, passed, time);
-        var renewal = new KeyTokenRenewal(records, state, fleet, Rotation, check, _setAside, passed, time, log);
+        var deletions = new ScheduledDeletions(state, changes, fleet, passedTime, time);
+        var renewal = new KeyTokenRenewal(records, state, fleet, Rotation, check, _setAside, passedTime, time, log);
 
         var encryption = new ObjectEncryption(access, fleet, new SymmetricEncryption(fleet, _connections), uses);
-        var writes = new ObjectWrites(records, missing, passed);
+        var writes = new ObjectWrites(records, missing, passedTime);
         var rights = new Machines.RightsApproval(fleet, records);
         var kmip = new KmipOperations(state.Kmip, encryption, writes, missing, new KmipFips(new ClusterFips(fleet)));
         var objects = new ObjectManagement(state.Kmip, kmip, writes, rights, time);
         var scopes = new ScopeManagement(records, access, encryption, writes, missing, rights);
         var restores = new RestoreOperations(records, fleet, encryption, time);
-        Work = new KmsWork(records, state, changes, rotating, _connections, uses, ends, renewal, check, events, passed, time, log);
+        Work = new KmsWork(records, state, changes, rotating, _connections, uses, deletions, renewal, check, events, passedTime, time, log);
         Reset = setup.IsDevelopment ? new KeyReset(records, uses) : null;
         Health = new KmsHealth(records, state, fleet, _connections, trail);
         Databases = new DatabaseHealth(state, access, missing);
         Users = new UserMaintenance(records, access);
         Api = new KmsApi(
-            KmsOperations.Create(records, access, changes, rotating, fleet, _connections, _connector, uses, objects, scopes, restores, passed, time, setup),
+            KmsOperations.Create(records, access, changes, rotating, fleet, _connections, _connector, uses, objects, scopes, restores, passedTime, time, setup),
             records,
             time,
             new CallQuotas(setup.Quotas, time),

@@ -121,11 +121,11 @@ internal sealed class EndpointService(
         _clusterApi = clusters;
         await WaitForChangeAsync(() => HasChanged(IsOutdated), stop);
 
+        bool IsOutdated() => _files.Read() is not { } current || NeedsRestart(current) || identities.Read().Record.Accounts[0] != owner;
+
         // Changes of Origins, Names and AwaitsCertificate need no restart.
-        bool IsOutdated() =>
-            _files.Read() is not { } current
-            || current with { Origins = endpoint.Origins, Names = endpoint.Names, AwaitsCertificate = endpoint.AwaitsCertificate } != endpoint
-            || identities.Read().Record.Accounts[0] != owner;
+        bool NeedsRestart(EndpointRecord current) =>
+            current with { Origins = endpoint.Origins, Names = endpoint.Names, AwaitsCertificate = endpoint.AwaitsCertificate } != endpoint;
     }
 
     private async Task WaitForChangeAsync(Func<bool> hasChanged, CancellationToken stop)

@@ -109,14 +109,16 @@ internal sealed class NetworkServers : IDisposable
     /// <summary>Runs the servers. The sockets already listen when this method returns its task.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        // Open the sockets before the servers read any file. A command that changes a file and finds no listener then knows that the change will be read.
-        // The servers' socket opens last, because commands take servers with only that socket for an earlier release.
+        // Open the sockets before reading any file. If a command changes a file and finds no socket, it can then
+        // be sure that the servers will read the change.
+        // Open ServersSocket last. If only that socket exists, commands assume that an earlier release is running.
         using var changes = new UnixSocketServer(_layout.RecordsSocket, backlog: MaxChanges);
         using var maintenance = new UnixSocketServer(_layout.KmsSocket, backlog: MaxChanges);
         using var socket = new SupervisorSocket(_layout.ServersSocket, AnswerAsync, _log);
         if (_layout.HasServersUser)
         {
-            // Such a command may have restored folders that are not shared yet. If sharing fails, the control plane reports and repeats it.
+            // A command may have restored folders that the servers' user can't read yet. Reload shares them.
+            // If that fails, the control plane reports it and tries again.
             await ((Task)_control.AskAsync(ControlRequests.Reload, stop)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
@@ -225,6 +227,11 @@ internal sealed class NetworkServers : IDisposable
             return IPAddress.Parse(endpoint.Address);
         }
 
-        return xks.Address ?? (_control.Ask(ControlRequests.DescribeMachine).HsmAddress is { } address ? IPAddress.Parse(address) : null);
+        if (xks.Address is { } xksAddress)
+        {
+            return xksAddress;
+        }
+
+        return _control.Ask(ControlRequests.DescribeMachine).HsmAddress is { } address ? IPAddress.Parse(address) : null;
     }
 }

@@ -36,28 +36,29 @@ public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
         }
     }
 
-    /// <summary>Applies the deployment's choice, and watches it. Call this as DIR's owner, before any cryptography.</summary>
-    /// <param name="restart">Called when the choice has changed, because a process can't load another module.</param>
+    /// <summary>Applies and watches the FIPS settings. Call this as DIR's owner, before any cryptography.</summary>
+    /// <param name="restart">Called when the settings change, because a process can't load another module.</param>
     /// <exception cref="RefusalException">The module does not load.</exception>
     public static void Follow(Layout layout, Action restart, CancellationToken stop)
     {
-        (TryFind(layout)?.Choice ?? Applied).Apply();
+        var settings = TryFind(layout)?.Choice ?? Applied;
+        settings.Apply();
         _ = Task.Run(() => WatchAsync(layout, restart, stop), stop);
     }
 
-    // Calls `restart` once the FIPS settings have changed and their module, if any, passes its check.
+    // Calls `restart` when the FIPS settings have changed. If they name a module, it must pass its check first.
     private static async Task WatchAsync(Layout layout, Action restart, CancellationToken stop)
     {
         var poll = new PollTimer(TimeSpan.MaxValue) { Interval = Interval };
         while (true)
         {
             await poll.PauseAsync(stop);
-            if (TryFind(layout) is not var (choice, hasKms) || !NeedsRestart(choice, hasKms))
+            if (TryFind(layout) is not { } found || !NeedsRestart(found.Choice, found.HasKms))
             {
                 continue;
             }
 
-            if (choice.Module is not { } module || await module.FindFaultAsync(layout, stop) is null)
+            if (found.Choice.Module is not { } module || await module.FindFaultAsync(layout, stop) is null)
             {
                 restart();
                 return;
@@ -70,7 +71,7 @@ public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
 
     private static bool NeedsRestart(ServersFips choice, bool hasKms)
     {
-        // Without a KMS, a new mode causes no restart, which would interrupt the calls that create the first cluster.
+        // Ignore a new mode until there is a KMS. A restart would interrupt the calls that create the first cluster.
         var compared = hasKms ? choice : choice with { IsFipsMode = Applied.IsFipsMode };
 
         // In FIPS mode, running servers never give up their module, because the cluster may require one.
@@ -85,12 +86,14 @@ public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
         {
             var deployment = DeploymentFile.Read(layout);
             var kmsCluster = new KmsFiles(layout).Read()?.Cluster;
+            // Without a KMS, the first cluster decides.
             var cluster = deployment.Clusters.FirstOrDefault(item => kmsCluster is null || item.Cluster == kmsCluster);
             HsmId[] hsms = [.. deployment.Hsms.Where(hsm => hsm.Cluster == cluster?.Cluster).Select(hsm => hsm.Id)];
             var isKmsWithoutFips = kmsCluster is not null && cluster?.Mode == "NON_FIPS";
             var modulesOfHsms = hsms.Select(hsm => FipsFiles.Of(layout, hsm));
             var module = isKmsWithoutFips ? null : modulesOfHsms.FirstOrDefault(fips => fips is not null) ?? FipsFiles.OfMachine(layout);
-            var choice = new ServersFips(cluster?.Mode == "FIPS" || module is not null, module is null ? null : module with { Certificate = null })
+            var isFipsMode = cluster?.Mode == "FIPS" || module is not null;
+            var choice = new ServersFips(isFipsMode, module is null ? null : module with { Certificate = null })
             {
                 Installation = module is { Config.Length: > 0 } ? ReadIfPossible(module.Config) : null,
             };

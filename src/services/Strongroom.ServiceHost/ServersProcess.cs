@@ -19,7 +19,7 @@ public static class ServersProcess
     public static Task RunAsync(Layout layout, ILoggerFactory loggers, TimeProvider time, CancellationToken stop) =>
         RunServersAsync(layout, new ControlAnswers(), loggers, time, stop);
 
-    /// <summary>Runs the control plane, and has the servers launched as their user.</summary>
+    /// <summary>Runs the control plane. A launcher starts the servers under their own Unix user.</summary>
     /// <param name="output">Gets the servers' messages.</param>
     public static async Task RunControlPlaneAsync(Layout layout, uint user, Stream output, ILoggerFactory loggers, TimeProvider time, CancellationToken stop)
     {
@@ -33,7 +33,7 @@ public static class ServersProcess
         );
     }
 
-    /// <summary>Runs only the servers. This is the second process.</summary>
+    /// <summary>Runs only the servers. The control plane runs in another process.</summary>
     public static Task RunLaunchedAsync(Layout layout, ILoggerFactory loggers, TimeProvider time, CancellationToken stop) =>
         RunServersAsync(layout, answers: null, loggers, time, stop);
 
@@ -48,7 +48,7 @@ public static class ServersProcess
         await (answers is null ? servers.RunAsync(stop) : RunBothAsync(layout, answers, servers, loggers, time, stop));
     }
 
-    /// <param name="answers">Empty, for the control plane to fill. The servers' client must use them.</param>
+    /// <param name="answers">An empty table that the control plane fills. The servers' client must use it.</param>
     internal static async Task RunBothAsync(
         Layout layout,
         ControlAnswers answers,

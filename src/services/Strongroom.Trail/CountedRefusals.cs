@@ -16,7 +16,8 @@ public sealed class CountedRefusals
 
     internal bool IsEmpty => _kinds.Count == 0;
 
-    /// <summary>Returns the period of the refusals that an event has only counted. Null if there are none that concern a search.</summary>
+    /// <summary>If an event stands for refusals that were counted instead of logged, returns their period.</summary>
+    /// <returns>Null if it stands for none, or if they do not concern the search.</returns>
     /// <param name="matches">Whether the search has selected the event.</param>
     public static (DateTimeOffset Since, DateTimeOffset Until)? FindPeriod(string line, bool matches)
     {
@@ -56,7 +57,7 @@ public sealed class CountedRefusals
             : (Newest: refused, Others: 0, Since: (string?)refused["eventTime"]);
     }
 
-    /// <summary>Removes the kind that has waited longest, and returns its newest event with the count of the others.</summary>
+    /// <summary>Removes the oldest group of refusals. Returns its newest event, which counts the others.</summary>
     internal JsonObject TakeNextEvent()
     {
         var (kind, (newest, others, since)) = _kinds.GetAt(0);

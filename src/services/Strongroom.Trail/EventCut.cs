@@ -17,7 +17,7 @@ internal static class EventCut
     private static readonly string[] ChosenByCaller = ["awsRegion", "userAgent", "errorMessage", "requestParameters", "responseElements"];
     private static readonly (int Text, int Items)[] Steps = [(1024, 64), (512, 32), (128, 32), (64, 8), (32, 0)];
 
-    /// <summary>Cuts the event in place, with ever stricter limits, until it fits or the strictest is used.</summary>
+    /// <summary>Cuts the event in place. It tries stricter and stricter limits until the event fits.</summary>
     public static void Apply(JsonObject logged, int maxBytes)
     {
         foreach (var limits in Steps)
@@ -35,7 +35,8 @@ internal static class EventCut
         }
     }
 
-    /// <summary>Like <see cref="Apply"/>, but a policy stays whole. Otherwise padding could hide a new right. Returns whether anything was cut.</summary>
+    /// <summary>Like <see cref="Apply"/>, but keeps policies whole, or padding could hide a permission.</summary>
+    /// <returns>Whether anything was cut.</returns>
     public static bool ApplyToChange(JsonObject logged, int maxBytes)
     {
         var parameters = logged["requestParameters"] as JsonObject ?? [];
@@ -67,7 +68,8 @@ internal static class EventCut
 
                 return shortened;
             case JsonArray items:
-                return new JsonArray([.. items.DistinctBy(item => item?.ToJsonString()).Take(max.Items).Select(item => Cut(item, max, depth + 1))]);
+                var kept = items.DistinctBy(item => item?.ToJsonString()).Take(max.Items);
+                return new JsonArray([.. kept.Select(item => Cut(item, max, depth + 1))]);
             case JsonValue scalar when scalar.TryGetValue(out string? text):
                 return depth == 1 && LooksLikeName(text) ? text : Shorten(text, max.Text);
             default:
@@ -86,6 +88,7 @@ internal static class EventCut
             return text;
         }
 
-        return text[..(char.IsLowSurrogate(text[max]) ? max - 1 : max)] + "…";
+        var length = char.IsLowSurrogate(text[max]) ? max - 1 : max; // Don't split a surrogate pair.
+        return text[..length] + "…";
     }
 }

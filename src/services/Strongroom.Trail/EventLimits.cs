@@ -32,7 +32,7 @@ public sealed class EventLimits(TimeProvider time)
     private long CurrentSecond => time.GetTimestamp() / time.TimestampFrequency;
 
     /// <summary>Returns the event to log, cut if it is too long.</summary>
-    /// <returns>For a rate-limited refusal, nothing or an earlier refusal that was waiting.</returns>
+    /// <remarks>Refusals are rate-limited. For a refusal, the result can be empty, or be an earlier refusal.</remarks>
     public ReadOnlySpan<byte> Apply(ReadOnlySpan<byte> json)
     {
         if (json.Length <= MaxBytes && json.IndexOf("\"errorCode\":"u8) < 0)
@@ -61,8 +61,9 @@ public sealed class EventLimits(TimeProvider time)
         return logged["errorCode"] is null ? BytesOf(logged) : LogOrCount(logged);
     }
 
-    /// <summary>Returns waiting refusals that the rate limit now allows, so they need no later refusal.</summary>
-    /// <param name="isLast">Whether the server stops, so that nothing may wait.</param>
+    /// <summary>Takes the waiting refusals that the rate limit now allows.</summary>
+    /// <param name="isLast">Whether the server is stopping. Then all waiting refusals are taken.</param>
+    /// <remarks>Without this, they would wait until the same caller is refused again.</remarks>
     internal List<byte[]> TakeCounted(bool isLast)
     {
         lock (_lock)
@@ -117,8 +118,11 @@ public sealed class EventLimits(TimeProvider time)
         return (string?)(identity?["sessionContext"]?["sessionIssuer"]?["arn"] ?? identity?["identityProvider"] ?? identity?["arn"]);
     }
 
-    private static void AddOriginalLength(JsonObject logged, long fullLength) =>
-        (logged["additionalEventData"] ??= new JsonObject())["cutFromBytes"] = fullLength;
+    private static void AddOriginalLength(JsonObject logged, long fullLength)
+    {
+        var extraData = logged["additionalEventData"] ??= new JsonObject();
+        extraData["cutFromBytes"] = fullLength;
+    }
 
     private static byte[] BytesOf(JsonObject logged) => Encoding.UTF8.GetBytes(logged.ToJsonString());
 
@@ -126,13 +130,15 @@ public sealed class EventLimits(TimeProvider time)
     private byte[] LogOrCount(JsonObject refused)
     {
         var caller = CallerOf(refused["userIdentity"]);
-        var name = $"{refused["eventType"]} {refused["readOnly"]} {caller}"; // A flood of uses must not hide refused changes or logins.
+
+        // Each type of event has its own limit, so that a flood of refused uses can't hide refused changes or logins.
+        var limitKey = $"{refused["eventType"]} {refused["readOnly"]} {caller}";
         lock (_lock)
         {
-            if (!_callers.TryGetValue(name, out var refusals))
+            if (!_callers.TryGetValue(limitKey, out var refusals))
             {
                 refusals = new(caller is null ? MaxStrangers : MaxRefusals);
-                _callers[name] = refusals;
+                _callers[limitKey] = refusals;
             }
 
             var now = CurrentSecond;

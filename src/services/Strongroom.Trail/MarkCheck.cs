@@ -36,18 +36,19 @@ internal sealed class MarkCheck(string folder, TrailTrust trust)
                 continue;
             }
 
-            var (previous, _, head) = signed.Signature;
-            if (head.Hsm != mark.Log || head.Chain != TrailLink.Next(previous, mark.Hash()))
+            var (signedPrevious, _, head) = signed.Signature;
+            if (head.Hsm != mark.Log || head.Chain != TrailLink.Next(signedPrevious, mark.Hash()))
             {
                 throw new InvalidDataException($"{part.Marks}, mark {number}: it is not the one that was signed");
             }
 
-            // The chain may go back, after admins have accepted an older copy of the cluster's store. It may skip marks
-            // if the disk went back and an earlier branch has them. Later signatures don't cover the marks before
-            // such a break, so both sides are verified here.
-            if (previousHead is not null && previous != previousHead.Chain)
+            // The chain of marks can break in two valid ways:
+            // - It goes back, after admins have accepted an older copy of the cluster's store.
+            // - It skips marks that an earlier branch of the log has, after the disk was rolled back.
+            // Later signatures don't cover the marks before a break, so verify the signatures on both sides.
+            if (previousHead is not null && signedPrevious != previousHead.Chain)
             {
-                if (head.Sequence > previousHead.Sequence && !trust.EarlierEnds.Contains(previous))
+                if (head.Sequence > previousHead.Sequence && !trust.EarlierEnds.Contains(signedPrevious))
                 {
                     throw new InvalidDataException($"{part.Marks}, mark {number}: marks before it were removed");
                 }
@@ -72,7 +73,7 @@ internal sealed class MarkCheck(string folder, TrailTrust trust)
     {
         if (trust.Anchor is { } anchor && !_hasAnchor && !trust.EarlierEnds.Contains(anchor.Chain))
         {
-            var sequence = Newest?.Signature!.Head.Sequence;
+            var sequence = Newest?.Signature!.Head.Sequence; // null if the log has no signed mark
             var cause =
                 sequence >= anchor.Sequence
                     ? "was rewritten: its marks are not those that the cluster knows"

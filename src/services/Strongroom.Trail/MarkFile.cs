@@ -34,16 +34,19 @@ public static class MarkFile
     /// <summary>Returns the length of the complete lines in the part's file of marks. These never change.</summary>
     public static long FinalLength(TrailPart part)
     {
-        using var file = (part with { Form = PartForm.Gone }).OpenFile(); // This form's file is the file of marks.
+        var marksOnly = part with { Form = PartForm.Gone };
+        using var file = marksOnly.OpenFile();
         return FindEndOfLastLine(file);
     }
 
+    // Reads only two lines: the mark and its signature.
     internal static SignedMark? ReadFirst(TrailPart part) => Read(part, content => TrailLines.Read(content).Take(2)).FirstOrDefault();
 
     internal static SignedMark? ReadLastSigned(TrailPart part)
     {
         var last = ReadLast(part);
-        return last is { Signature: null } ? Read(part).FindLast(mark => mark.Signature is not null) : last;
+        var isUnsigned = last is { Signature: null };
+        return isUnsigned ? Read(part).FindLast(mark => mark.Signature is not null) : last;
     }
 
     /// <summary>Appends a line durably. It replaces an incomplete last line, which a crash can leave.</summary>
@@ -79,6 +82,7 @@ public static class MarkFile
 
     private static ReadOnlyMemory<byte>[] TakeLinesOfLastMark(IEnumerable<ReadOnlyMemory<byte>> fromEnd)
     {
+        // Returns the last mark's line, followed by its signature's line if it has one.
         var lines = fromEnd.Take(2).ToArray();
         return lines is [var last, var mark] && IsSignature(last) ? [mark, last] : [.. lines.Take(1)];
     }

@@ -44,12 +44,13 @@ internal sealed class PartCopies(TrailPart local, ITrailArchive? archive)
     /// <summary>The time of its newest event in seconds since 1970, if a search has read its index.</summary>
     public long? LastSecond { get; set; }
 
-    /// <summary>Returns the forms that exist, fullest first. Each comes with the reason why it lacks calls, or null.</summary>
-    /// <remarks>A file is looked up only when its turn comes. So a reader follows a part that is compressed or thinned meanwhile.</remarks>
+    /// <summary>Returns the existing forms, fullest first. Lack says why calls are missing, or is null.</summary>
+    /// <remarks>Files are looked up lazily, because the part may be compressed or thinned meanwhile.</remarks>
     public IEnumerable<(TrailPart Part, GapCause? Lack)> ListForms()
     {
         List<TrailPart> shortened = [];
-        foreach (var part in ListExisting(local, PartForm.Plain, PartForm.Compressed).Concat(ListExisting(_inRepository, PartForm.Compressed, PartForm.Plain)))
+        var onDisk = ListExisting(local, PartForm.Plain, PartForm.Compressed);
+        foreach (var part in onDisk.Concat(ListExisting(_inRepository, PartForm.Compressed, PartForm.Plain)))
         {
             if (IsShortened(part))
             {
@@ -60,6 +61,7 @@ internal sealed class PartCopies(TrailPart local, ITrailArchive? archive)
             yield return (part, null);
         }
 
+        // A copy in an earlier branch of the log has the same lines if it ends with the same mark.
         var withSameMark = Earlier.Where(other => Last is not null && other.Last?.Mark == Last.Mark);
         foreach (var form in withSameMark.SelectMany(other => other.ListForms()).Where(form => form.Lack is null))
         {
@@ -80,10 +82,10 @@ internal sealed class PartCopies(TrailPart local, ITrailArchive? archive)
     }
 
     /// <summary>
-    /// Tries a function on each copy, the most complete first. The last one is <see cref="PartForm.Gone"/>, which has no lines.
+    /// Reads the fullest copy that is readable. The last resort is <see cref="PartForm.Gone"/>, which has no lines.
     /// Sets <see cref="Failure"/> if an error has forced the use of an incomplete copy.
     /// </summary>
-    /// <param name="needsOnlyChanges">Tries the local thinned copy first. It has all changes, so it leaves no gap for this caller.</param>
+    /// <param name="needsOnlyChanges">Tries the local copy with only changes first. It counts as complete.</param>
     public T Read<T>(Func<TrailPart, T> read, bool needsOnlyChanges = false)
     {
         GapCause? noGap = null;
@@ -124,7 +126,7 @@ internal sealed class PartCopies(TrailPart local, ITrailArchive? archive)
     // Whether a plain file is shorter than its last mark says.
     private bool IsShortened(TrailPart part)
     {
-        // The mark is read first, because its lines were written before it.
+        // Read the mark before the file's length. Otherwise a newer mark could make the file look too short.
         if (part.Form != PartForm.Plain || Last is not { Mark.Bytes: var markedLength })
         {
             return false;

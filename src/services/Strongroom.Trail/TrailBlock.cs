@@ -20,7 +20,7 @@ internal sealed record TrailBlock(long Offset, int Length, long First, long Last
     public static TrailBlock Create(long offset, int length, MemoryStream lines)
     {
         var terms = new List<ulong>();
-        var distinct = new HashSet<ulong>();
+        var distinctTerms = new HashSet<ulong>();
         var previousTerms = new List<ulong>();
         var first = long.MaxValue;
         var last = long.MinValue;
@@ -32,10 +32,10 @@ internal sealed record TrailBlock(long Offset, int Length, long First, long Last
             var time = TrailTerms.Collect(line.Span, terms);
             for (var at = 0; at < terms.Count; at++)
             {
-                // Most terms are those of the line before.
+                // Most terms equal those of the line before. Comparing them is cheaper than adding them to the set.
                 if (at >= previousTerms.Count || previousTerms[at] != terms[at])
                 {
-                    distinct.Add(terms[at]);
+                    distinctTerms.Add(terms[at]);
                 }
             }
 
@@ -51,8 +51,8 @@ internal sealed record TrailBlock(long Offset, int Length, long First, long Last
             }
         }
 
-        var filter = new byte[(distinct.Count * BitsPerTerm / 8) + 8];
-        foreach (var term in distinct)
+        var filter = new byte[(distinctTerms.Count * BitsPerTerm / 8) + 8];
+        foreach (var term in distinctTerms)
         {
             for (var probe = 0; probe < Probes; probe++)
             {

@@ -22,13 +22,14 @@ public sealed class TrailClosure(TrailLog log, TrailMarker marker, Func<string, 
             return false;
         }
 
-        // Start at the signed event. An attempt to reopen can follow it, which stays unsigned if the HSM was erased.
+        // The signed event is one of the last two: an attempt to reopen stays unsigned if the HSM was erased.
         var newestTwo = TrailSearch.All.ReadNewest(log, 2, CancellationToken.None);
         var fromSigned = newestTwo.SkipWhile(line => !line.EndsWith(chain + "\"}", StringComparison.Ordinal));
         return fromSigned.Select(BoundaryOf).ToArray() is [Closed] or [Closed, Reopened];
     }
 
-    /// <summary>Logs and signs the closing or reopening. While the log is closed, run this, not the marker.</summary>
+    /// <summary>Closes or reopens the log, with a signed event.</summary>
+    /// <remarks>While the log is closed, call this instead of <see cref="TrailMarker.RunAsync"/>.</remarks>
     public async Task RunAsync(bool closes, CancellationToken cancel)
     {
         if (closes && !log.IsClosed)
@@ -63,7 +64,8 @@ public sealed class TrailClosure(TrailLog log, TrailMarker marker, Func<string, 
                 return null;
             }
 
-            return $"{logged!["eventSource"]} {logged["eventType"]}" == "strongroom AwsServiceEvent" ? name : null;
+            var isOwnEvent = $"{logged!["eventSource"]} {logged["eventType"]}" == "strongroom AwsServiceEvent";
+            return isOwnEvent ? name : null;
         }
         catch (Exception damaged) when (damaged is JsonException or ArgumentException)
         {

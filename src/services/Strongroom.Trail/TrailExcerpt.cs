@@ -18,7 +18,7 @@ public static class TrailExcerpt
         bool BeginsAfter(TrailPart part) => part.EndOfDay.AddDays(-2) >= until;
         foreach (var copies in log.Parts.Where(part => !EndsBefore(part.Local) && !BeginsAfter(part.Local)))
         {
-            // The mark is read first, because its lines were written before it.
+            // Read the mark before the lines, so that the copy has every line that the mark covers.
             var signed = copies.LastSigned;
             var copy = copies.Local with { Folder = folder, Form = PartForm.Changes };
             var isCopied = copies.Read(part => WriteChanges(part, copy.File), needsOnlyChanges: true);

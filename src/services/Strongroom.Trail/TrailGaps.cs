@@ -19,6 +19,7 @@ internal sealed class TrailGaps(TrailSource log, DateTimeOffset expiredBefore)
                 continue;
             }
 
+            // Consecutive parts with the same cause form one gap.
             var last = first + _parts.Skip(first + 1).TakeWhile(part => CauseOfGap(part) == cause).Count();
 
             // If a log's oldest parts are gone, its start time is unknown.
@@ -38,8 +39,8 @@ internal sealed class TrailGaps(TrailSource log, DateTimeOffset expiredBefore)
             _ => GapCause.Unreachable,
         };
 
-    // Estimates when a part began: the earlier of its day's start and its first signature. Either can be too late,
-    // the signature if the HSMs were sealed, and the day if the clock went back.
+    // Estimates when a part began: at the start of its day or at its first signature, whichever is earlier.
+    // The signature is late if the HSMs were sealed. The day is late if the clock was set back.
     private static DateTimeOffset StartOf(PartCopies part)
     {
         var midnight = new DateTimeOffset(part.Local.Day, TimeOnly.MinValue, TimeSpan.Zero);
@@ -47,7 +48,7 @@ internal sealed class TrailGaps(TrailSource log, DateTimeOffset expiredBefore)
         return signed < midnight ? signed.Value : midnight;
     }
 
-    // Returns the time of the last signature. The newest part still grows, so it lasts at least until its day ends.
+    // Returns the time of the last signature. The newest part can still grow, so it ends no earlier than its day.
     private DateTimeOffset EndOf(PartCopies part)
     {
         var signed = part.Last?.Signature?.Head.Time ?? part.Local.EndOfDay;
@@ -55,7 +56,7 @@ internal sealed class TrailGaps(TrailSource log, DateTimeOffset expiredBefore)
         return mayGrow && signed < part.Local.EndOfDay ? part.Local.EndOfDay : signed;
     }
 
-    // Returns the gap of the parts that are missing completely just before this one, or null.
+    // Returns a gap if whole parts are missing just before the part at `index`. Otherwise returns null.
     private LogGap? FindHoleBefore(int index)
     {
         var part = _parts[index];
@@ -66,17 +67,19 @@ internal sealed class TrailGaps(TrailSource log, DateTimeOffset expiredBefore)
 
         if (log.HasHoleBefore(index))
         {
-            // Only a part's last signature is verified. So an earlier one must not make the gap look expired.
+            // The first signature is not verified, so its time is ignored if it would make the gap look expired.
             var firstSigned = part.First?.Signature?.Head.Time;
             DateTimeOffset? since = index == 0 ? null : StartOf(_parts[index - 1]);
             var until = firstSigned >= expiredBefore ? firstSigned.Value : EndOf(part);
             return CreateGap(GapCause.Deleted, since, until);
         }
 
-        return index == 0 && part.Read(FindStartAfterLostParts) is { } oldest ? CreateGap(GapCause.Deleted, since: null, oldest) : null;
+        var startAfterLoss = index == 0 ? part.Read(FindStartAfterLostParts) : null;
+        return startAfterLoss is { } start ? CreateGap(GapCause.Deleted, since: null, start) : null;
     }
 
-    // Returns the oldest event's time if the first line's hash is not zero, which means that earlier parts are lost.
+    // A log's first line has a hash of zeros. Any other hash means that earlier parts are lost.
+    // In that case this returns the time of the part's first event. Otherwise it returns null.
     private static DateTimeOffset? FindStartAfterLostParts(TrailPart part)
     {
         if (part.Archive is not null || part.Form > PartForm.Compressed)

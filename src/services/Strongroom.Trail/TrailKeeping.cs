@@ -21,11 +21,11 @@ public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExp
     /// <summary>Returns the names of the parts that were read back from the repository.</summary>
     public Func<string[]> ListStored { get; init; } = () => [];
 
-    /// <param name="maxBytes">The maximum size of all parts that still have their uses.</param>
+    /// <param name="maxBytes">The maximum total size of the parts that still have their events of key uses.</param>
     /// <exception cref="IOException">A part can't be replaced. The remaining parts are unchanged.</exception>
     public void Run(long maxBytes, CancellationToken cancel)
     {
-        // Another part may begin meanwhile. The part that is the newest now is not changed in any case.
+        // Skip the newest part, because it may still be written to.
         var finished = TrailPart.ListIn(folder).SkipLast(1);
         foreach (var part in finished.Where(NeedsCompression))
         {
@@ -37,7 +37,7 @@ public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExp
         DeleteUsesAbove(maxBytes, cancel);
     }
 
-    /// <summary>Deletes the parts whose retention has ended. The marks of the newest one stay: their signed time shows that the log was not cut off early.</summary>
+    /// <summary>Deletes the parts whose retention has ended.</summary>
     public void Expire()
     {
         TrailPart[] expired = [.. ListClosedParts().TakeWhile(IsExpired)];
@@ -47,6 +47,7 @@ public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExp
             report(part with { Form = PartForm.Gone });
         }
 
+        // Keep the marks of the newest expired part. Their signed time proves that nothing was deleted too early.
         Array.ForEach([.. expired.SkipLast(1)], part => File.Delete(part.Marks));
     }
 
@@ -98,7 +99,7 @@ public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExp
             DiskSync.File(target.SafeFileHandle, draft);
         }
 
-        // After a crash in between, the file has no index, and the next run repeats this.
+        // A crash between these steps leaves the file without an index. The next run then rewrites it.
         DurableFile.Rename(draft, next.File);
         DeleteForms(part, before: form);
         DurableFile.Replace(next.Index, TrailBlock.WriteIndex(blocks), OwnerOnly);
@@ -117,7 +118,7 @@ public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExp
         return block;
     }
 
-    // Returns the parts before the newest one with marks. Only these certainly have all their marks.
+    // Returns the parts that are older than the newest marked part. Only they are certain to have all their marks.
     private TrailPart[] ListClosedParts()
     {
         var parts = TrailPart.ListIn(folder);
@@ -134,7 +135,8 @@ public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExp
 
         var inRepository = ListStored().ToHashSet();
         var compressed = ListClosedParts().Where(part => part.Form == PartForm.Compressed);
-        foreach (var part in compressed.OrderByDescending(part => inRepository.Contains(part.Name)))
+        var backedUpFirst = compressed.OrderByDescending(part => inRepository.Contains(part.Name));
+        foreach (var part in backedUpFirst)
         {
             if (size <= maxBytes || !IsTooLarge(size))
             {
@@ -150,7 +152,7 @@ public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExp
         }
     }
 
-    private bool TryRewrite(TrailPart part, PartForm form, CancellationToken cancel)
+    private bool TryRewrite(TrailPart part, PartForm newForm, CancellationToken cancel)
     {
         if (_damagedFiles.Contains(part.File) || !TrailVerifier.IsWhole(part))
         {
@@ -158,7 +160,7 @@ public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExp
             return false;
         }
 
-        Rewrite(part, form, cancel);
+        Rewrite(part, newForm, cancel);
         return true;
     }
 

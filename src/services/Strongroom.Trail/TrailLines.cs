@@ -16,17 +16,26 @@ public static class TrailLines
     private static ReadOnlySpan<byte> ContinuationPrefix => "{\"continues\":\""u8;
 
     /// <summary>Whether a line is an event. Otherwise it only continues the chain.</summary>
-    public static bool IsEvent(ReadOnlySpan<byte> line) => !line.StartsWith(ContinuationPrefix) || line.Length != ContinuationPrefix.Length + HexLength + 2;
+    public static bool IsEvent(ReadOnlySpan<byte> line)
+    {
+        var continuationLength = ContinuationPrefix.Length + HexLength + "\"}"u8.Length;
+        var isContinuation = line.StartsWith(ContinuationPrefix) && line.Length == continuationLength;
+        return !isContinuation;
+    }
 
-    /// <summary>Whether a call has tried to change something. Quotation marks in callers' texts are escaped, so those can't match.</summary>
+    /// <summary>Whether a call has tried to change something.</summary>
+    /// <remarks>A text from a caller can't match, because its quotation marks are escaped.</remarks>
     public static bool IsManagement(ReadOnlySpan<byte> line) => line.IndexOf("\"readOnly\":false"u8) >= 0;
 
-    /// <summary>Whether a call may have changed something. Refused calls don't count, or a caller without rights could fill the disk with events that stay.</summary>
-    public static bool IsChange(ReadOnlySpan<byte> line) => IsManagement(line) && !IsRefusal(line[..Math.Max(0, line.IndexOf("\"requestParameters\":"u8))]);
+    /// <summary>Whether a call may have changed something.</summary>
+    /// <remarks>Changes outlive other events. So refusals don't count, or any caller could fill the disk.</remarks>
+    public static bool IsChange(ReadOnlySpan<byte> line) => IsManagement(line) && !IsRefusal(BeforeParameters(line));
+
+    private static ReadOnlySpan<byte> BeforeParameters(ReadOnlySpan<byte> line) => line[..Math.Max(0, line.IndexOf("\"requestParameters\":"u8))];
 
     /// <summary>
-    /// Returns each line without its end. It is valid until the next one is read. A last line without an end is left out: it is being written, or its
-    /// writer has stopped before the caller got an answer.
+    /// Returns each line without its line feed. A line is valid only until the next one is read.
+    /// An unfinished last line is skipped: either it is still being written, or its call was never answered.
     /// </summary>
     /// <exception cref="InvalidDataException">A line is too long, or the compressed data is damaged.</exception>
     public static IEnumerable<ReadOnlyMemory<byte>> Read(Stream content)
@@ -52,7 +61,8 @@ public static class TrailLines
             rest.CopyTo(buffer);
             if (pending == buffer.Length)
             {
-                Array.Resize(ref buffer, pending < MaxLength ? 2 * pending : throw LineTooLong());
+                var newSize = pending < MaxLength ? 2 * pending : throw LineTooLong();
+                Array.Resize(ref buffer, newSize);
             }
         }
     }
@@ -94,10 +104,10 @@ public static class TrailLines
         return value.ContainsAnyExcept(HexDigits) ? [] : value;
     }
 
-    /// <summary>Returns the part of a line that is hashed: all before its chain member. Empty if it has none.</summary>
+    /// <summary>Returns the hashed part of a line: the text before its chain member, or else nothing.</summary>
     internal static ReadOnlySpan<byte> HashedTextOf(ReadOnlySpan<byte> line)
     {
-        var beforeValue = ChainValueOf(line).IsEmpty ? [] : line[..^(HexLength + 2)];
+        var beforeValue = ChainValueOf(line).IsEmpty ? [] : line[..^(HexLength + "\"}"u8.Length)];
         return beforeValue.EndsWith(TrailChain.Separator) ? beforeValue[..^TrailChain.Separator.Length] : [];
     }
 
@@ -108,7 +118,7 @@ public static class TrailLines
 
     private static InvalidDataException LineTooLong() => new($"A line has more than {MaxLength} bytes.");
 
-    // Takes only the text before requestParameters, in which a caller could fake an error code.
+    // Pass only the text before requestParameters, because a caller could fake an error code in the parameters.
     private static bool IsRefusal(ReadOnlySpan<byte> beforeParameters)
     {
         var member = "\"errorCode\":\""u8;

@@ -40,13 +40,14 @@ public sealed class TrailLog : IDisposable
             _day = newest.Day;
             _partNumber = newest.Number;
 
-            // Only finished parts get another form. So the part after this one is missing, and the chain must not look complete here.
+            // Only finished parts are compressed or thinned. If the newest part is, its successor is missing.
+            // Don't resume it then: the chain must show the loss.
             if (newest.Form != PartForm.Plain || TryResumePart(newest.File))
             {
                 return;
             }
 
-            // The disk was full when this part was begun, or the process stopped at that moment. Without its first line, the part would break the chain.
+            // This part lacks its first line, because of a full disk or a crash. It would break the chain.
             File.Delete(newest.File);
         }
     }
@@ -71,7 +72,7 @@ public sealed class TrailLog : IDisposable
         }
     }
 
-    /// <summary>Whether the next events go into this part, unless it is full.</summary>
+    /// <summary>Whether this is the log's current part.</summary>
     internal bool IsWriting(TrailPart part)
     {
         lock (_lock)
@@ -161,7 +162,7 @@ public sealed class TrailLog : IDisposable
             {
                 OpenNextPartIfDue();
             }
-            catch (Exception failed) when (failed is IOException or UnauthorizedAccessException && _file is not null)
+            catch (Exception failed) when (_file is not null && failed is IOException or UnauthorizedAccessException)
             {
                 // The next part can't be created, but the reserved space is in this part.
             }
@@ -225,7 +226,7 @@ public sealed class TrailLog : IDisposable
         }
     }
 
-    /// <summary>Appends an event to a closed log, unless calls that have begun must still append theirs.</summary>
+    /// <summary>Appends an event to a closed log. Does nothing while running calls still have reserved space.</summary>
     internal void TryAppendBoundary(string name, ReadOnlySpan<byte> json)
     {
         lock (_lock)
@@ -247,7 +248,7 @@ public sealed class TrailLog : IDisposable
         }
     }
 
-    // Appends the events as chained lines. A failure undoes the file and the chain. Needs the lock.
+    // Appends the events as chained lines. On failure, it restores the file and the chain. Needs the lock.
     private void Write(ReadOnlySpan<byte> json, ReadOnlySpan<int> lengths)
     {
         Span<byte> hashBefore = stackalloc byte[_chain.Value.Length];
@@ -305,11 +306,11 @@ public sealed class TrailLog : IDisposable
         }
     }
 
-    // Begins the next part. Its day never goes back with the clock, because parts are ordered by name.
+    // Begins the next part. If the clock was set back, the part keeps the later day, because parts are ordered by name.
     private void OpenNextPart(DateOnly today)
     {
-        var (day, part) = today > _day ? (today, 1) : (_day, _partNumber + 1);
-        var path = new TrailPart(Folder, day, part, PartForm.Plain).File;
+        var (day, number) = today > _day ? (today, 1) : (_day, _partNumber + 1);
+        var path = new TrailPart(Folder, day, number, PartForm.Plain).File;
         var file = OpenAtEnd(path);
         try
         {
@@ -334,7 +335,7 @@ public sealed class TrailLog : IDisposable
         _file?.Dispose();
         _file = file;
         _day = day;
-        _partNumber = part;
+        _partNumber = number;
         _allocatedUntil = file.Position + _reservedForCalls;
     }
 
@@ -373,11 +374,11 @@ public sealed class TrailLog : IDisposable
             var start = file.Length - tail.Length;
             file.Seek(start, SeekOrigin.Begin);
             file.ReadExactly(tail);
-            var end = tail.AsSpan().LastIndexOf((byte)'\n');
-            var begin = end < 0 ? -1 : tail.AsSpan(0, end).LastIndexOf((byte)'\n');
-            if (begin >= 0 || start == 0)
+            var lastFeed = tail.AsSpan().LastIndexOf((byte)'\n');
+            var previousFeed = lastFeed < 0 ? -1 : tail.AsSpan(0, lastFeed).LastIndexOf((byte)'\n');
+            if (previousFeed >= 0 || start == 0)
             {
-                return end < 0 ? ([], 0) : (tail[(begin + 1)..end], start + end + 1);
+                return lastFeed < 0 ? ([], 0) : (tail[(previousFeed + 1)..lastFeed], start + lastFeed + 1);
             }
 
             size *= 4;

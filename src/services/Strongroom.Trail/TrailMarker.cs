@@ -50,7 +50,8 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
 
             var read = TryScan();
             _read = read;
-            var isMarkDue = next is not null || isLast || read.Changes != _marked!.Changes || time.GetElapsedTime(_markedAt) >= MarkDelayOfUses;
+            var mustMarkNow = next is not null || isLast || read.Changes != _marked!.Changes;
+            var isMarkDue = mustMarkNow || time.GetElapsedTime(_markedAt) >= MarkDelayOfUses;
             if (read.Bytes > _marked!.Bytes && isMarkDue)
             {
                 var (machine, server) = Writer();
@@ -79,19 +80,23 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
         }
     }
 
-    // A log can have many thousand parts, so the folder is listed only if the writer has left this part.
-    private TrailPart? FindNextPart(TrailPart part) =>
-        log.IsWriting(part) ? null : Array.Find(TrailPart.ListIn(log.Folder), other => (other.Day, other.Number).CompareTo((part.Day, part.Number)) > 0);
+    private TrailPart? FindNextPart(TrailPart part)
+    {
+        // A log can have many thousand parts, so the folder is listed only if the writer has left this part.
+        return log.IsWriting(part) ? null : Array.Find(TrailPart.ListIn(log.Folder), IsLater);
+
+        bool IsLater(TrailPart other) => (other.Day, other.Number).CompareTo((part.Day, part.Number)) > 0;
+    }
 
     // Continues at the newest mark, or else begins at the first part. Returns false if the log has no parts.
     private bool TryResume()
     {
         var parts = TrailPart.ListIn(log.Folder);
         var newestFirst = parts.Reverse().Select(part => (part, Last: MarkFile.TryReadLast(part)));
-        var (marked, last) = newestFirst.FirstOrDefault(entry => entry.Last is not null);
+        var (markedPart, last) = newestFirst.FirstOrDefault(entry => entry.Last is not null);
         if (last is not null)
         {
-            _part = marked;
+            _part = markedPart;
             _read = last.Mark;
             _marked = last.Mark;
             HasSignedAll = last.Signature is not null;
@@ -142,7 +147,7 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
         if (part.Form == PartForm.Plain && content.Length < bytes && log.IsWriting(part))
         {
             ReportTruncation();
-            log.BeginPart(); // The part was cut, which its marks show.
+            log.BeginPart(); // Somebody has truncated the file. Its marks remain as proof.
         }
 
         foreach (var line in TrailLines.Read(content))

@@ -38,7 +38,7 @@ public sealed record TrailPart(string Folder, DateOnly Day, int Number, PartForm
 
     public string Index => Path.ChangeExtension(File, ".index");
 
-    /// <summary>Returns a folder's parts, oldest first, each in its latest form with lines, or else as Gone.</summary>
+    /// <summary>Returns a folder's parts, oldest first, each in its latest form. Gone is the last resort.</summary>
     public static TrailPart[] ListIn(string folder)
     {
         var files = Directory.Exists(folder) ? Directory.EnumerateFiles(folder) : [];
@@ -62,7 +62,7 @@ public sealed record TrailPart(string Folder, DateOnly Day, int Number, PartForm
         return form >= 0 && isDay && isNumber ? new(Path.GetDirectoryName(path)!, day, number, (PartForm)form) : null;
     }
 
-    /// <summary>Runs a function on this part. If the part has got another form since it was listed, it runs on that form.</summary>
+    /// <summary>Runs a function on this part. If its file has vanished, retries with the part's next form.</summary>
     public T UseCurrentForm<T>(Func<TrailPart, T> use)
     {
         try

@@ -20,7 +20,8 @@ public sealed class TrailSearch(Func<string, bool> matches)
 
     public static string? ReadOldest(TrailSource log) => log.Parts.Select(part => part.Read(ReadOldestIn)).FirstOrDefault(line => line is not null);
 
-    /// <summary>Returns the same search, which also collects the periods in which matching refusals may only have been counted.</summary>
+    /// <summary>Returns a copy of this search that also fills <paramref name="periods"/>.</summary>
+    /// <param name="periods">Gets the periods in which matching refusals may have been only counted.</param>
     public TrailSearch WithCountedPeriods(ICollection<(DateTimeOffset Since, DateTimeOffset Until)> periods)
     {
         return new(Matches)
@@ -47,8 +48,13 @@ public sealed class TrailSearch(Func<string, bool> matches)
     public List<string> ReadNewest(TrailSource log, int count, CancellationToken cancel)
     {
         List<string> newest = [];
-        foreach (var part in PartsOf(log).Reverse().TakeWhile(_ => newest.Count < count))
+        foreach (var part in PartsOf(log).Reverse())
         {
+            if (newest.Count >= count)
+            {
+                break;
+            }
+
             newest.AddRange(part.Read(form => FindNewestIn(part, form, count - newest.Count, cancel), NeedsOnlyChanges));
         }
 
@@ -57,14 +63,18 @@ public sealed class TrailSearch(Func<string, bool> matches)
     }
 
     /// <summary>Returns all events that match, oldest first. Afterwards, <see cref="TrailSource.FindGaps"/> says what the answer lacks.</summary>
-    public IEnumerable<string> Read(TrailSource log) =>
-        PartsOf(log)
-            .SelectMany(part => Enumerable.Reverse(part.Read(form => FindNewestIn(part, form, int.MaxValue, CancellationToken.None), NeedsOnlyChanges)));
+    public IEnumerable<string> Read(TrailSource log)
+    {
+        return PartsOf(log).SelectMany(part => Enumerable.Reverse(NewestFirst(part)));
+
+        List<string> NewestFirst(PartCopies part) => part.Read(form => FindNewestIn(part, form, int.MaxValue, CancellationToken.None), NeedsOnlyChanges);
+    }
 
     /// <summary>Reads only what a folder has, without a report of gaps.</summary>
     public IEnumerable<string> Read(string folder) => Read(new TrailSource(folder));
 
-    // A part's day is never before that of its events, except around midnight. It can be much later, if the clock was set back.
+    // Whether a part can have calls from `since` onwards. Around midnight, a call can be in the previous day's part.
+    // There is no upper bound: if the clock was set back, a part's day can be much later than its calls.
     internal static bool CanHaveCalls(TrailPart part, DateTimeOffset since) => part.Day.DayNumber + 1 >= DateOnly.FromDateTime(since.UtcDateTime).DayNumber;
 
     private static string? ReadOldestIn(TrailPart part)
@@ -75,11 +85,13 @@ public sealed class TrailSearch(Func<string, bool> matches)
 
     private IEnumerable<PartCopies> PartsOf(TrailSource log) => log.Parts.Where(part => CanHaveCalls(part.Local, Since));
 
-    // Returns a part's matches. If its uses were deleted during an outage, the repository still has the earlier ones.
+    // Returns a part's matches. The local copy may have lost its events of key uses during an outage of the repository.
+    // The repository then still has the beginning of the part, so that is searched too.
     private List<string> FindNewestIn(PartCopies copies, TrailPart part, int count, CancellationToken cancel)
     {
         var localMatches = FindNewestInForm(copies, part, count, cancel);
-        var needsUses = !NeedsOnlyChanges && part.Day.DayNumber - 1 <= DateOnly.FromDateTime(Until.UtcDateTime).DayNumber;
+        var mayBeInPeriod = part.Day.DayNumber - 1 <= DateOnly.FromDateTime(Until.UtcDateTime).DayNumber;
+        var needsUses = !NeedsOnlyChanges && mayBeInPeriod;
         if (part.Form != PartForm.Changes || !needsUses || copies.StoredPrefix is not { } prefix)
         {
             return localMatches;
@@ -126,15 +138,11 @@ public sealed class TrailSearch(Func<string, bool> matches)
         copies.LastSecond = blocks.LastOrDefault()?.Last ?? long.MinValue;
         var since = Since.ToUnixTimeSeconds();
         var until = Until.ToUnixTimeSeconds();
-        return
-        [
-            .. blocks
-                .Where(block => block.Last >= since && block.First <= until)
-                .Where(block => Array.TrueForAll(Terms, alternatives => Array.Exists(alternatives, block.MayContain)))
-                .Reverse()
-                .SelectMany(block => SelectMatches(TrailLines.Read(block.Read(file)), cancel).Reverse())
-                .Take(count),
-        ];
+        var candidates = blocks.Where(block => block.Last >= since && block.First <= until && MayHaveTerms(block));
+        return [.. candidates.Reverse().SelectMany(MatchesNewestFirst).Take(count)];
+
+        bool MayHaveTerms(TrailBlock block) => Array.TrueForAll(Terms, group => Array.Exists(group, block.MayContain));
+        IEnumerable<string> MatchesNewestFirst(TrailBlock block) => SelectMatches(TrailLines.Read(block.Read(file)), cancel).Reverse();
     }
 
     private IEnumerable<string> SelectMatches(IEnumerable<ReadOnlyMemory<byte>> lines, CancellationToken cancel)
@@ -156,18 +164,18 @@ public sealed class TrailSearch(Func<string, bool> matches)
         }
     }
 
-    private bool HasTerms(ReadOnlySpan<byte> line, List<ulong> terms)
+    private bool HasTerms(ReadOnlySpan<byte> line, List<ulong> termsOfLine)
     {
         if (Terms is [])
         {
             return true;
         }
 
-        terms.Clear();
-        TrailTerms.Collect(line, terms);
+        termsOfLine.Clear();
+        TrailTerms.Collect(line, termsOfLine);
         foreach (var group in Terms)
         {
-            if (!CollectionsMarshal.AsSpan(terms).ContainsAny(group))
+            if (!CollectionsMarshal.AsSpan(termsOfLine).ContainsAny(group))
             {
                 return false;
             }

@@ -27,12 +27,13 @@ public sealed class TrailSource(string folder, ITrailArchive? archive = null)
     /// <summary>Oldest first.</summary>
     internal PartCopies[] Parts => field ??= ListParts();
 
-    /// <summary>Returns the gaps before the log's end that concern a period. Call it after a search, so that it includes the files that were unreadable.</summary>
+    /// <summary>Returns the gaps that overlap a period. Calls after the log's end do not count as a gap.</summary>
     /// <param name="expiredBefore">The retention of earlier calls has ended.</param>
+    /// <remarks>Call this after a search, so that it includes the files that the search could not read.</remarks>
     public IEnumerable<LogGap> FindGaps(DateTimeOffset since, DateTimeOffset until, DateTimeOffset expiredBefore) =>
         new TrailGaps(this, expiredBefore).Find(since).Where(gap => gap.Overlaps(since, until));
 
-    /// <summary>Whether parts are missing, with all their files, just before one of the <see cref="Parts"/>.</summary>
+    /// <summary>Whether whole parts are missing just before the part at this index of <see cref="Parts"/>.</summary>
     internal bool HasHoleBefore(int index)
     {
         var part = Parts[index];
@@ -43,7 +44,8 @@ public sealed class TrailSource(string folder, ITrailArchive? archive = null)
 
         var previous = Parts[index - 1];
         var days = part.Local.Day.DayNumber - previous.Local.Day.DayNumber;
-        var skipsNumbers = part.Local.Number != (days == 0 ? previous.Local.Number + 1 : 1);
+        var expectedNumber = days == 0 ? previous.Local.Number + 1 : 1;
+        var skipsNumbers = part.Local.Number != expectedNumber;
         var followsDirectly = !skipsNumbers && (days == 0 || (days == 1 && !MayEndEarly(previous)));
         if (followsDirectly)
         {
@@ -59,8 +61,8 @@ public sealed class TrailSource(string folder, ITrailArchive? archive = null)
         return start.Head.Sequence > end.Head.Sequence + 1 && !EarlierEnds.Contains(start.Previous);
     }
 
-    // Whether the day may have had more parts. Only marks show that, and those of a busy day have megabytes. So they
-    // are downloaded only if a search has seen that the part's calls end before midnight.
+    // Whether this part may not be the last of its day. Only its marks can tell, and they can have megabytes.
+    // So marks in the repository are worth a download only if a search saw the part's calls end before midnight.
     private bool MayEndEarly(PartCopies part) =>
         archive is null || part.WithMostMarks.Archive is null || part.LastSecond < (part.Local.EndOfDay - MaxSigningDelay).ToUnixTimeSeconds();
 
@@ -82,10 +84,12 @@ public sealed class TrailSource(string folder, ITrailArchive? archive = null)
             parts.Remove(newest);
         }
 
-        // A new branch begins with the parts that the disk still had.
+        // This branch of the log begins with the parts that the disk still had. Older ones come from the branch before.
         var ofLastBranch = EarlierBranches.LastOrDefault()?.Parts ?? [];
-        var inherited = ofLastBranch.TakeWhile(part => parts is [var first, ..] && OrderOf(part.Local).CompareTo(OrderOf(first.Local)) < 0);
+        var inherited = ofLastBranch.TakeWhile(IsBeforeFirstPart);
         return [.. inherited, .. parts];
+
+        bool IsBeforeFirstPart(PartCopies part) => parts is [var first, ..] && OrderOf(part.Local).CompareTo(OrderOf(first.Local)) < 0;
 
         bool IsOnlyAnnounced(PartCopies part) =>
             part.Local.Form is PartForm.Plain or PartForm.Gone && !local.Contains(part.Local) && part is { Last: null, Failure: null };

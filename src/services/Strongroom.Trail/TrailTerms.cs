@@ -13,11 +13,15 @@ public static class TrailTerms
     /// <summary>Longer pieces are cut, so that the beginning of a key's id finds the key.</summary>
     public const int Length = 12;
 
-    /// <summary>Returns the search term for a name, id or ARN: the hash of its piece after the last : or /.</summary>
-    public static ulong Of(string text) => Hash(System.Text.Encoding.UTF8.GetBytes(text[(text.AsSpan().LastIndexOfAny(':', '/') + 1)..]));
+    /// <summary>Returns the search term for a name, id or ARN: the hash of its last segment.</summary>
+    public static ulong Of(string text)
+    {
+        var lastSegment = text[(text.AsSpan().LastIndexOfAny(':', '/') + 1)..];
+        return Hash(System.Text.Encoding.UTF8.GetBytes(lastSegment));
+    }
 
     /// <summary>Adds the terms of a line, and returns its eventTime.</summary>
-    /// <remarks>A caller's own JSON can add terms, but can't hide any. That is why every member with one of the names counts.</remarks>
+    /// <remarks>Members count at any depth. So JSON that a caller sent can add terms, but can't hide any.</remarks>
     internal static ReadOnlySpan<byte> Collect(ReadOnlySpan<byte> line, List<ulong> terms)
     {
         ReadOnlySpan<byte> time = [];
@@ -26,20 +30,20 @@ public static class TrailTerms
             terms.Add(Change);
         }
 
-        // Visit each member whose value is a text. `name` is all that precedes it, so only its end is compared.
+        // Visit each member whose value is a text. `before` ends with the member's name.
         for (var at = line.IndexOf("\":\""u8); at >= 0; at = line.IndexOf("\":\""u8))
         {
-            var name = line[..at];
+            var before = line[..at];
             line = line[(at + 3)..];
-            if (name.EndsWith("\"errorCode"u8))
+            if (before.EndsWith("\"errorCode"u8))
             {
                 terms.Add(Failure);
             }
-            else if (time.IsEmpty && name.EndsWith("\"eventTime"u8))
+            else if (time.IsEmpty && before.EndsWith("\"eventTime"u8))
             {
                 time = line[..Math.Max(0, line.IndexOf((byte)'"'))];
             }
-            else if (IsIndexed(name))
+            else if (IsIndexed(before))
             {
                 AddPieces(line[..Math.Max(0, line.IndexOf((byte)'"'))], terms); // The writers escape a quotation mark as \u0022.
             }
@@ -71,15 +75,17 @@ public static class TrailTerms
         }
     }
 
-    // FNV-1a of the piece's beginning, ignoring case. It ends before the first character that JSON may escape.
+    // FNV-1a of the piece's beginning, ignoring case. It stops at the first character that JSON may escape.
     private static ulong Hash(ReadOnlySpan<byte> piece)
     {
         var hash = 14695981039346656037;
-        for (var at = 0; at < piece.Length && at < Length && (char.IsAsciiLetterOrDigit((char)piece[at]) || piece[at] is (byte)'-' or (byte)'_'); at++)
+        for (var at = 0; at < piece.Length && at < Length && IsNeverEscaped((char)piece[at]); at++)
         {
             hash = (hash ^ (byte)(piece[at] | 0x20)) * 1099511628211;
         }
 
         return hash;
+
+        static bool IsNeverEscaped(char letter) => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_';
     }
 }

@@ -24,27 +24,28 @@ public sealed class TrailVerifier
 
     public static TrailVerdict Run(string folder, TrailTrust trust) => Run(new TrailSource(folder), trust);
 
-    /// <summary>Verifies each part. If the repository is unreachable, it begins after the last missing part.</summary>
+    /// <summary>Verifies the parts in order. It starts after any parts that have expired or are unreachable.</summary>
     public static TrailVerdict Run(TrailSource log, TrailTrust trust)
     {
         var folder = log.Folder;
         var verifier = new TrailVerifier(folder, trust);
-        var start = FindStart(log, trust);
-        var parts = log.Parts[(start ?? 0)..];
-        verifier._verdict = new() { HasStart = start is null };
+        var indexAfterHole = FindStart(log, trust);
+        var hasStart = indexAfterHole is null;
+        var parts = log.Parts[(indexAfterHole ?? 0)..];
+        verifier._verdict = new() { HasStart = hasStart };
         var firstInPeriod = Array.FindIndex(parts, part => part.Local.Day >= trust.FirstDay);
         string? fault = null;
         var at = firstInPeriod < 0 ? Math.Max(0, parts.Length - 1) : firstInPeriod;
         try
         {
-            while (at > 0 && !trust.BeginsBy(parts[at].Local) && !verifier.TryContinue(parts[at - 1].WithMostMarks, parts[at].WithMostMarks))
+            while (at > 0 && !TryStartChainAt(at))
             {
-                at--; // Step back until the chain has a known start.
+                at--;
             }
 
             for (; at < parts.Length; at++)
             {
-                verifier.VerifyPart(parts[at], isFirst: at == 0 && start is null, isLast: at == parts.Length - 1);
+                verifier.VerifyPart(parts[at], isFirst: at == 0 && hasStart, isLast: at == parts.Length - 1);
             }
 
             verifier._marks.RequireAnchor();
@@ -63,6 +64,9 @@ public sealed class TrailVerifier
             Newest = verifier._marks.Newest,
             Servers = verifier._marks.Servers,
         };
+
+        bool TryStartChainAt(int index) =>
+            trust.BeginsBy(parts[index].Local) || verifier.TryContinue(parts[index - 1].WithMostMarks, parts[index].WithMostMarks);
     }
 
     /// <summary>Whether a form of a part has the lines that its marks describe. It checks no signature.</summary>
@@ -84,8 +88,8 @@ public sealed class TrailVerifier
         }
     }
 
-    // Returns the index of the part after the last hole that is not a fault, or null if there is no such hole.
-    // A hole is not a fault while the repository is away, or if the retention of its parts has ended.
+    // A hole is a run of missing parts. It is excused if the repository is unreachable, or if its parts have expired.
+    // Returns the index of the part after the last excused hole, or null if there is none.
     private static int? FindStart(TrailSource log, TrailTrust trust)
     {
         for (var at = log.Parts.Length - 1; at >= 0; at--)
@@ -107,7 +111,8 @@ public sealed class TrailVerifier
         bool IsGoneEarly(PartCopies copies) => ChooseForm(copies).Form == PartForm.Gone && !IsExpired(copies);
     }
 
-    // Returns the fullest form. But the file that is being written wins over the repository, so that a cut is noticed.
+    // Returns the fullest form of a part. For a part that is still being written, it returns the local file
+    // instead of the repository's copy, so that a truncation is noticed.
     private static TrailPart ChooseForm(PartCopies copies)
     {
         var fullest = copies.ListForms().First().Part;
@@ -137,7 +142,8 @@ public sealed class TrailVerifier
         }
     }
 
-    // Continues the chain from the last signed mark of a part before the period, so that missing parts are noticed.
+    // Starts the chain at the last mark of `before`, if that mark is signed and `next` has marks too.
+    // A missing part between the two then breaks the chain.
     private bool TryContinue(TrailPart before, TrailPart next)
     {
         if (!next.Has(next.Marks) || MarkFile.Read(before) is not [.., { Signature: not null } last] marks)
@@ -155,7 +161,7 @@ public sealed class TrailVerifier
     {
         var withMarks = copies.WithMostMarks;
 
-        // The marks are read first, because their lines were written before them.
+        // Read the marks before the lines, so that every line that they cover is already written.
         var marks = MarkFile.Read(withMarks);
         var hasUnsignedCalls = _calls > _signedCalls;
         _marks.VerifyPart(withMarks, marks);
@@ -171,13 +177,15 @@ public sealed class TrailVerifier
         {
             var isExpired = lastSigned?.Time < _trust.ExpiredBefore;
             var lacksEarlierParts = isFirst && !_trust.BeginsBy(part) && marks is [{ Signature.Head.Sequence: > 1 }, ..];
-            if (!isExpired && (part.Form == PartForm.Gone || lacksEarlierParts) && _trust.Since < lastSigned?.Time)
+            var mustBeKept = !isExpired && _trust.Since < lastSigned?.Time;
+            if (mustBeKept && (part.Form == PartForm.Gone || lacksEarlierParts))
             {
                 var deleted = part.Form == PartForm.Gone ? "the calls of" : "the parts before";
                 throw new InvalidDataException($"{deleted} {Path.Combine(part.Folder, part.Name)} were deleted before their retention had ended");
             }
 
-            if (lacksLines && ((isLast && !isExpired) || lastSigned is null))
+            var lacksSuccessor = isLast && !isExpired;
+            if (lacksLines && (lacksSuccessor || lastSigned is null))
             {
                 throw new InvalidDataException($"{part.File}: its signature or the part after it is missing");
             }
@@ -205,7 +213,7 @@ public sealed class TrailVerifier
     {
         var lineNumber = 0;
         var calls = 0L;
-        var changes = "";
+        var changesHash = "";
         var nextMark = 0;
         var hasAllLines = part.Form != PartForm.Changes;
         foreach (var line in ReadLinesCheckingIndex(part, content))
@@ -214,20 +222,9 @@ public sealed class TrailVerifier
             if (!TrailLines.IsEvent(line.Span))
             {
                 // This line gives the chain's value: at the start of a part, or before each change of a thinned part.
-                var value = TrailLines.ChainValueOf(line.Span);
-                var continuesChain = lineNumber == 1 && (!_isChained || _chain.HasValue(value));
-                if (value.IsEmpty || (hasAllLines && !continuesChain))
-                {
-                    throw Broken("the file does not continue the one before");
-                }
-
-                // A log's very first line continues from zeros.
-                var lacksStart = isFirst && hasAllLines && value.ContainsAnyExcept((byte)'0');
-                _verdict = lacksStart ? _verdict with { HasStart = false } : _verdict;
-                _chain.ContinueFrom(value);
-                _isChained = true;
+                ContinueChain(TrailLines.ChainValueOf(line.Span));
             }
-            else if (lineNumber == 1 || !_chain.AdvanceAndVerify(line.Span) || !(hasAllLines || TrailLines.IsChange(line.Span)))
+            else if (lineNumber == 1 || !_chain.AdvanceAndVerify(line.Span) || !FitsForm(line.Span))
             {
                 throw Broken("the line was changed, or lines before it were removed or added");
             }
@@ -235,13 +232,13 @@ public sealed class TrailVerifier
             {
                 calls++;
                 _calls++;
-                changes = TrailLines.IsChange(line.Span) ? TrailMark.AddChange(changes, line.Span) : changes;
+                changesHash = TrailLines.IsChange(line.Span) ? TrailMark.AddChange(changesHash, line.Span) : changesHash;
             }
 
             // Check the marks that end at this line.
             for (; hasAllLines && nextMark < marks.Count && marks[nextMark].Mark.Calls == calls; nextMark++)
             {
-                if (marks[nextMark].Mark.Chain != _chain.Last || marks[nextMark].Mark.Changes != changes)
+                if (marks[nextMark].Mark.Chain != _chain.Last || marks[nextMark].Mark.Changes != changesHash)
                 {
                     _calls = _signedCalls;
                     throw Broken("the lines up to this one are not those that were signed");
@@ -256,13 +253,29 @@ public sealed class TrailVerifier
             throw Broken($"the file was shortened: it has {calls} of {marks[^1].Mark.Calls} marked calls");
         }
 
-        if (!hasAllLines && marks.LastOrDefault()?.Mark.Changes != changes)
+        if (!hasAllLines && marks.LastOrDefault()?.Mark.Changes != changesHash)
         {
             throw Broken("management events were removed or added");
         }
 
         _signedCalls = hasAllLines ? _signedCalls : _calls;
 
+        void ContinueChain(ReadOnlySpan<byte> value)
+        {
+            var continuesChain = lineNumber == 1 && (!_isChained || _chain.HasValue(value));
+            if (value.IsEmpty || (hasAllLines && !continuesChain))
+            {
+                throw Broken("the file does not continue the one before");
+            }
+
+            // A log's very first line continues from zeros.
+            var lacksStart = isFirst && hasAllLines && value.ContainsAnyExcept((byte)'0');
+            _verdict = lacksStart ? _verdict with { HasStart = false } : _verdict;
+            _chain.ContinueFrom(value);
+            _isChained = true;
+        }
+
+        bool FitsForm(ReadOnlySpan<byte> line) => hasAllLines || TrailLines.IsChange(line);
         InvalidDataException Broken(string cause) => new(string.Create(CultureInfo.InvariantCulture, $"{part.File}, line {lineNumber}: {cause}"));
     }
 }

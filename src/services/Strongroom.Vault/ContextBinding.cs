@@ -21,7 +21,7 @@ internal sealed record ContextBinding(JsonObject? Current, JsonObject? Earlier)
         {
             var entries = ParseEntries(context);
 
-            // A context is used as opaque bytes if it has no entries, or if their names collide with our own.
+            // Use the context as opaque bytes, unless it is a JSON object of texts without our two reserved names.
             if (entries is null || entries.ContainsKey(Context) || entries.ContainsKey(AssociatedData))
             {
                 current[Context] = Convert.ToBase64String(context);
@@ -33,7 +33,7 @@ internal sealed record ContextBinding(JsonObject? Current, JsonObject? Earlier)
                 current = ToJsonObject(entries);
                 earlier = ToJsonObject(entries);
 
-                // Another spelling of the same entries must give another encryption context.
+                // The same entries with other spacing or order are a different context, so add the hash of the bytes.
                 if (!JsonText.Bytes(current).AsSpan().SequenceEqual(context))
                 {
                     current[Context] = "sha256:" + Convert.ToHexStringLower(SHA256.HashData(context));
@@ -62,9 +62,13 @@ internal sealed record ContextBinding(JsonObject? Current, JsonObject? Earlier)
         {
             var options = new JsonDocumentOptions { AllowDuplicateProperties = false };
             var entries = Utf8.IsValid(context) ? JsonNode.Parse(context, documentOptions: options) as JsonObject : null;
-            var hasOnlyTexts = entries is { Count: > 0 } && entries.All(entry => entry.Value?.GetValueKind() == JsonValueKind.String);
-            var texts = hasOnlyTexts ? entries!.ToDictionary(entry => entry.Key, entry => entry.Value!.GetValue<string>()) : null;
-            return texts is null ? null : new SortedDictionary<string, string>(texts, StringComparer.Ordinal);
+            if (entries is not { Count: > 0 } || entries.Any(entry => entry.Value?.GetValueKind() != JsonValueKind.String))
+            {
+                return null;
+            }
+
+            var texts = entries.ToDictionary(entry => entry.Key, entry => entry.Value!.GetValue<string>());
+            return new SortedDictionary<string, string>(texts, StringComparer.Ordinal);
         }
         catch (Exception other) when (other is JsonException or InvalidOperationException) // InvalidOperationException means half a surrogate pair
         {

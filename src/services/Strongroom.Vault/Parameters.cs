@@ -47,7 +47,7 @@ internal static class Parameters
     }
 
     /// <summary>Whether a member is set: it exists, and is not empty, false or zero.</summary>
-    public static bool IsSet(this JsonObject request, string name) => request[name]?.ToString() is { Length: > 0 } value and not ("false" or "0" or "0s");
+    public static bool IsSet(this JsonObject request, string name) => request[name]?.ToString() is not (null or "" or "false" or "0" or "0s");
 
     public static VaultRefusal Invalid(string message) => new(StatusCodes.Status400BadRequest, message);
 }

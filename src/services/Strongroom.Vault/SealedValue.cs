@@ -21,26 +21,26 @@ internal sealed record SealedValue(byte[] Key, byte[] Content)
     private const int TagSize = 16;
 
     /// <param name="plaintextKey">the data key, which must be new; it is cleared</param>
-    public static SealedValue Seal(byte[] key, byte[] plaintextKey, ReadOnlySpan<byte> value)
+    public static SealedValue Seal(byte[] encryptedKey, byte[] plaintextKey, ReadOnlySpan<byte> value)
     {
         var content = new byte[NonceSize + TagSize + value.Length];
         RandomNumberGenerator.Fill(content.AsSpan(0, NonceSize));
         using var cipher = new AesGcm(plaintextKey, TagSize);
         CryptographicOperations.ZeroMemory(plaintextKey);
         cipher.Encrypt(content.AsSpan(0, NonceSize), value, content.AsSpan(NonceSize + TagSize), content.AsSpan(NonceSize, TagSize));
-        return new SealedValue(key, content);
+        return new SealedValue(encryptedKey, content);
     }
 
     /// <returns>null if it is a ciphertext of the KMS</returns>
     public static SealedValue? Read(ReadOnlySpan<byte> written)
     {
-        if (written is not [Format, _, _, .. var rest])
+        if (written is not [Format, _, _, .. var rest]) // The two bytes are the length of the encrypted key.
         {
             return null;
         }
 
-        int length = BinaryPrimitives.ReadUInt16BigEndian(written[1..]);
-        return rest.Length < length + NonceSize + TagSize ? null : new SealedValue(rest[..length].ToArray(), rest[length..].ToArray());
+        int keyLength = BinaryPrimitives.ReadUInt16BigEndian(written[1..]);
+        return rest.Length < keyLength + NonceSize + TagSize ? null : new SealedValue(rest[..keyLength].ToArray(), rest[keyLength..].ToArray());
     }
 
     public byte[] Write()

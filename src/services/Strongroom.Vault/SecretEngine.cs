@@ -62,7 +62,7 @@ internal sealed class SecretEngine(DeploymentRecords records, VaultToken token, 
         }
     }
 
-    // Returns the secret that is stored afterwards, which can be that of another request.
+    // Returns the stored secret: `replacement`, or another request's secret if that request was faster.
     private VaultSecret ReplaceIfUnchanged(VaultSecret old, VaultSecret replacement)
     {
         var changed = records.Change(all => Find(all, old.Path) == old ? all.With(VaultSecret.Kind, replacement) : all);
@@ -71,13 +71,14 @@ internal sealed class SecretEngine(DeploymentRecords records, VaultToken token, 
 
     private VaultSecret Find(RecordSet all, string path)
     {
-        // A token that is older than the move of its machine's secret still reads it at the first path.
+        // A secret can have moved to another path. Its machine's tokens from before the move still use the first path.
         var fromPath = all.All(VaultSecret.Kind).Where(secret => secret.FirstPath == path);
         var moved = fromPath.FirstOrDefault(secret => secret.Machine == token.Machine && token.Created < secret.Separated);
         return moved ?? ChooseAt(all, path);
     }
 
-    // If a path has different secrets, returns that of the token's machine. A wrong one would destroy a database.
+    // Several machines can have different secrets at one path. Then this returns the secret of the token's machine,
+    // because a wrong secret would destroy a database.
     private VaultSecret ChooseAt(RecordSet all, string path) =>
         VaultSecret.FindAtPath(all, path) switch
         {

@@ -58,7 +58,7 @@ internal sealed class SignatureFormat(SigningKeyType type, JsonObject request)
     {
         var numbers = new AsnReader(der, AsnEncodingRules.DER).ReadSequence();
         var joined = new byte[2 * _numberSize];
-        for (var end = _numberSize; end <= joined.Length; end += _numberSize)
+        foreach (var end in (int[])[_numberSize, joined.Length])
         {
             var number = numbers.ReadIntegerBytes().Span.TrimStart((byte)0);
             number.CopyTo(joined.AsSpan(end - number.Length));

@@ -42,9 +42,9 @@ internal sealed class TransitEngine(TransitKeys keys)
             ),
             ["decrypt", _, ..] => await Batch.AnswerAsync(request, TransitRequest.Decrypt, item => DecryptAsync(TransitKeyName.FromPath(route[1..]), item)),
             ["rewrap", _, ..] => await Batch.AnswerAsync(request, TransitRequest.Rewrap, item => RewrapAsync(TransitKeyName.FromPath(route[1..]), item)),
-            ["sign" or "verify", _, ..] => await TransitSigning.AnswerAsync(keys, route[1..], request, verifies: route[0] == "verify"),
+            ["sign" or "verify", _, ..] => await TransitSigning.AnswerAsync(keys, route[1..], request, isVerify: route[0] == "verify"),
 
-            // The path after the name could be an operation of Vault, such as /rotate, so the name can't contain slashes here.
+            // A new key's name can't contain slashes here, because its last segment could be an operation like /rotate.
             ["keys", var name] => await keys.CreateAsync(TransitKeyName.FromPath([name]), request),
             ["keys", _, .., "rotate"] => await keys.RotateAsync(TransitKeyName.FromPath(route[1..^1]), request),
             ["keys", _, .., "config"] => await keys.ConfigureAsync(TransitKeyName.FromPath(route[1..^1]), request),
@@ -87,7 +87,8 @@ internal sealed class TransitEngine(TransitKeys keys)
         return new VaultAnswer(StatusCodes.Status200OK, answer);
     }
 
-    // As in Vault, the first encryption creates a missing key if the user may create keys. With a context, that key is derived.
+    // As in Vault, the first encryption creates a missing key if the user may create keys.
+    // If the request has a context, the new key is "derived": it then requires a context for every use.
     private async Task<JsonObject> CreateAndEncryptAsync(TransitKeyName key, JsonObject item)
     {
         var plaintext = item["plaintext"] is null ? throw Parameters.Invalid("missing plaintext to encrypt") : item.Base64("plaintext") ?? [];
@@ -136,6 +137,7 @@ internal sealed class TransitEngine(TransitKeys keys)
             return keys.CallWithKeyAsync(key, "Decrypt", input, item);
         });
         CheckVersion(ciphertext);
+        // For a sealed value, the KMS has decrypted only its data key.
         var plaintext = ciphertext.Value is { } value ? Convert.ToBase64String(value.Open(opened.Blob("Plaintext")!)) : opened["Plaintext"]!.DeepClone();
         return new JsonObject { ["plaintext"] = plaintext };
     }
@@ -178,7 +180,8 @@ internal sealed class TransitEngine(TransitKeys keys)
         }
     }
 
-    // The KMS always encrypts with the latest version. A request for a version is checked afterwards, because a rotation can happen at any time.
+    // The KMS always encrypts with the latest key version, and a rotation can happen at any time.
+    // So a requested version is compared with the version in the ciphertext.
     private JsonObject ToCiphertextAnswer(JsonObject kmsAnswer, SealedValue? value, JsonObject request)
     {
         var kmsCiphertext = kmsAnswer.Blob("CiphertextBlob")!;

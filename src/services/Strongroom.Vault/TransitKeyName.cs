@@ -29,8 +29,8 @@ internal sealed partial record TransitKeyName(string Text, string[] Candidates)
     /// <summary>Returns Vault's name for an alias: alias/app becomes app, and alias/dotted/a/b becomes a.b.</summary>
     public static string VaultNameOf(string alias)
     {
-        var dotted = alias.StartsWith(Dotted, StringComparison.Ordinal) ? alias[Dotted.Length..] : "";
-        return dotted.Contains('/', StringComparison.Ordinal) ? dotted.Replace('/', '.') : alias[Alias.Length..];
+        var afterDotted = alias.StartsWith(Dotted, StringComparison.Ordinal) ? alias[Dotted.Length..] : "";
+        return afterDotted.Contains('/', StringComparison.Ordinal) ? afterDotted.Replace('/', '.') : alias[Alias.Length..];
     }
 
     // Clients of S3 use every form of name that AWS accepts. A name that looks like an id can also be an alias.

@@ -124,7 +124,8 @@ internal sealed partial class TransitKeys
         }
     }
 
-    // Makes every KMS server refuse uses without a context, also through its own API. Associated data does not count.
+    // The policy denies uses without an encryption context, so the KMS's own API refuses them too.
+    // A context that has only associated_data counts as missing.
     private string CreateDerivedKeyPolicy() =>
         $$"""
             {

@@ -74,14 +74,15 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
         var dates = versionDates is { Count: > 0 }
             ? versionDates.Select(date => date.ToUnixTimeSeconds()).ToArray()
             : [(long)key["CreationDate"]!.GetValue<double>()];
-        var type = SigningKeyType.FromKmsMetadata(key);
+        var type = SigningKeyType.FromKmsMetadata(key); // null for an encryption key
+        var datesByVersion = dates.Select((date, index) => KeyValuePair.Create($"{index + 1}", (JsonNode?)date));
         return new JsonObject
         {
             ["name"] = name.Text,
             ["type"] = type?.Name ?? TransitEngine.KeyType,
             ["keys"] = type is not null
                 ? new JsonObject { ["1"] = type.Describe(await PublicKeyOfAsync(name), DateTimeOffset.FromUnixTimeSeconds(dates[0])) }
-                : new JsonObject(dates.Select((date, index) => KeyValuePair.Create((index + 1).ToString(CultureInfo.InvariantCulture), (JsonNode?)date))),
+                : new JsonObject(datesByVersion),
             ["latest_version"] = dates.Length,
             [RotationPeriod.Name] = (versions.RotationDaysOf(region, id) ?? 0) * RotationPeriod.SecondsOfDay,
             ["min_decryption_version"] = 1,
@@ -185,7 +186,7 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
         }
     }
 
-    // False also if the key can't be described. The caller then passes on the KMS's original refusal.
+    // Returns false if the key can't be described, so that the caller reports the KMS's original refusal.
     private async Task<bool> IsDerivedAsync(TransitKeyName key)
     {
         try

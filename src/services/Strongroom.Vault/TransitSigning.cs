@@ -18,7 +18,7 @@ internal sealed class TransitSigning(TransitKeys keys, TransitKeyName key, Signi
     ];
 
     /// <param name="route">the key's name, which can be followed by the name of a hash</param>
-    public static async Task<VaultAnswer> AnswerAsync(TransitKeys keys, string[] route, JsonObject request, bool verifies)
+    public static async Task<VaultAnswer> AnswerAsync(TransitKeys keys, string[] route, JsonObject request, bool isVerify)
     {
         var endsWithHash = route.Length > 1 && SigningScheme.HashesOfVault.Contains(route[^1]);
         var hash = endsWithHash ? route[^1] : null;
@@ -38,11 +38,11 @@ internal sealed class TransitSigning(TransitKeys keys, TransitKeyName key, Signi
                 throw Parameters.Invalid($"{misplaced} has no effect in an item: put it beside batch_input");
             }
 
-            return verifies ? signing.VerifyAsync(item) : signing.SignAsync(item);
+            return isVerify ? signing.VerifyAsync(item) : signing.SignAsync(item);
         });
 
         // In a batch, an item that failed with an error must also have "valid": false.
-        var verdicts = verifies ? answer.Data!["batch_results"] as JsonArray : null;
+        var verdicts = isVerify ? answer.Data!["batch_results"] as JsonArray : null;
         foreach (var result in verdicts ?? [])
         {
             result!["valid"] ??= false;

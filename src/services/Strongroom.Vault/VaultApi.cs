@@ -84,19 +84,16 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
         }
 
         await kms.FollowAsync(http.RequestAborted);
-        var all = records.Read();
-        var token = Authenticate(all, TokenOf(http.Request.Headers));
+        var allRecords = records.Read();
+        var token = Authenticate(allRecords, TokenOf(http.Request.Headers));
         NoteUse(token, region);
         var origin = CallOrigin.Of(http, region);
         call.Origin = origin;
         call.Caller = kms.FindCaller(token.UserId);
-
-        // Vault has older auth routes with a token in their path. That part must not be logged.
-        var loggedRoute = route is [_, "auth", ..] ? route.Take(4) : route;
         call.Parameters = new()
         {
             ["method"] = http.Request.Method,
-            ["path"] = string.Concat(string.Join('/', loggedRoute).EnumerateRunes().Take(600)),
+            ["path"] = LoggedPathOf(route),
             ["tokenName"] = token.Name,
         };
         Task<JsonObject> Ask(string operation, JsonObject input) => kms.AskAsync(token.UserId, operation, Members.Compact(input), origin, http.RequestAborted);
@@ -126,7 +123,14 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
         };
         return new VaultAnswer(StatusCodes.Status200OK, data);
 
-        bool HasMount(string mount) => all.All(VaultSecret.Kind).Any(secret => secret.Mount == mount);
+        bool HasMount(string mount) => allRecords.All(VaultSecret.Kind).Any(secret => secret.Mount == mount);
+    }
+
+    private static string LoggedPathOf(string[] route)
+    {
+        // Some of Vault's older auth routes have a token after the fourth segment. It must not be logged.
+        var path = string.Join('/', route is [_, "auth", ..] ? route.Take(4) : route);
+        return string.Concat(path.EnumerateRunes().Take(600));
     }
 
     private static JsonObject DescribeToken(VaultToken token) =>
@@ -219,7 +223,7 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
         return Members.Compact(answer);
     }
 
-    // Answers under /v1/sys contain their data twice: as usual, and also directly beside the other members, where some clients read it.
+    // Answers under /v1/sys have their data twice: under "data", and at the top level, where some clients read it.
     private static JsonObject ToSysEnvelope(JsonObject data)
     {
         var answer = ToEnvelope(data.DeepClone().AsObject());

@@ -57,7 +57,7 @@ internal sealed class VaultBody(HttpContext http) : IDisposable
 
     private static JsonObject Parse(ReadOnlySpan<byte> body)
     {
-        // Count the JSON tokens before building a tree of them. A shorter body can't have too many.
+        // Limit the number of JSON tokens before building a tree. Each takes at least a byte, so short bodies are safe.
         if (body.Length > MaxTokens)
         {
             var reader = new Utf8JsonReader(body, new JsonReaderOptions { MaxDepth = Depth });

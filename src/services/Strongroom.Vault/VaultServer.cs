@@ -44,7 +44,7 @@ public sealed class VaultServer(
         State.Now switch
         {
             null => Trouble.Absent,
-            (false, var cause) => new Trouble("the server for Vault's clients does not serve", cause),
+            (IsServing: false, var cause) => new Trouble("the server for Vault's clients does not serve", cause),
             _ => await kms.FindTroubleAsync(cancel),
         };
 
@@ -58,7 +58,8 @@ public sealed class VaultServer(
             State
         );
 
-    /// <summary>Reports conflicting secrets, or null. Not for load balancers: each client still gets its own.</summary>
+    /// <summary>Reports conflicting secrets, or returns null.</summary>
+    /// <remarks>Load balancers must not see this trouble, because each client still gets its own secret.</remarks>
     public Trouble? FindTroubleOfSecrets() =>
         VaultSecret.FindConflictingPaths(records.Read()) is [_, ..] paths
             ? new Trouble("several machines had different secrets at one path", $"{string.Join(", ", paths)}. Run: strongroom vault secret rename")

@@ -18,12 +18,14 @@ internal static class ConsoleRights
             return;
         }
 
-        // The first write makes the KMS check and log the approval. The second removes it, so that it works only once.
+        // Writing this setting makes the KMS check and log the approval.
+        // The setting is then removed, so that the approval works only once.
         records.Change(all => Setting.Write(all, Setting.NewConsoleProxies, $"{added}. {Describe(wanted)}"));
         records.Change(all => Setting.Write(all, Setting.NewConsoleProxies, null));
     }
 
-    /// <summary>Refuses a new identity provider that the KMS has not committed. Just after a restore, commands write the file without a commit.</summary>
+    /// <summary>Refuses a new identity provider that lacks a required approval.</summary>
+    /// <remarks>Normally the KMS checks this. But just after a restore, commands bypass the KMS.</remarks>
     public static void RequireApprovedProvider(RecordSet records, ConsoleSettings? present, ConsoleSettings wanted)
     {
         var provider = ProviderOf(wanted);
@@ -37,7 +39,7 @@ internal static class ConsoleRights
         }
     }
 
-    // The same command can change these settings, so the approval covers them too.
+    // Describes the settings for the approval of new proxies. The command that adds proxies can change them too.
     private static string Describe(ConsoleSettings settings)
     {
         var tls = settings is { Certificate: { } certificate, Key: { } key }

@@ -33,7 +33,8 @@ public sealed class ConsoleSetup(Layout layout, IProgress<ProgressReport> progre
         settings.RequireValid();
         CheckCertificate(settings);
 
-        // Lend only the files that this command names: the servers' user can put any path in the stored settings.
+        // Give the servers access only to the files that this command names, so apply the change to the defaults.
+        // The stored paths can't be trusted, because the servers' user can edit them.
         var fromCommand = change(ConsoleFiles.Default(endpoint));
         ServiceUnit.LendToServers(layout, [.. new[] { fromCommand.Certificate, fromCommand.Key }.OfType<string>()]);
 

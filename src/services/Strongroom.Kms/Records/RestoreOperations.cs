@@ -72,7 +72,7 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
 
     private async Task<KmipObject> PrepareObjectAsync(AwsCall call, KmipObject stored, CancellationToken cancel)
     {
-        // If another scope has imported the id while the object was missing, the object gets a substitute.
+        // Another scope may have taken this id meanwhile. The restored object then gets a substitute record id.
         await kmsStore.ReadNewestAsync();
         if (kmsStore.State.Kmip.Object(stored.Id) is { } other && other.Scope != stored.Scope)
         {
@@ -91,17 +91,19 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
             return key;
         }
 
+        // Only the materials that are present have a token to renew.
         Material[] materials = [.. key.Materials];
         int[] tokenPositions = [.. Enumerable.Range(0, materials.Length).Where(position => materials[position].IsThere)];
         var renewed = await fleet.RenewAsync([.. tokenPositions.Select(position => new WireKeyToken(key.Id, materials[position].Token))], cancel);
-        foreach (var (index, position) in tokenPositions.Index())
+        foreach (var (answerIndex, position) in tokenPositions.Index())
         {
-            if (renewed[index].Token.IsEmpty)
+            var answer = renewed[answerIndex];
+            if (answer.Token.IsEmpty)
             {
-                throw new AwsException("KMSInvalidStateException", $"{key.Arn} can't be restored: {renewed[index].Cause}.");
+                throw new AwsException("KMSInvalidStateException", $"{key.Arn} can't be restored: {answer.Cause}.");
             }
 
-            materials[position] = materials[position] with { Token = renewed[index].Token.ToArray() };
+            materials[position] = materials[position] with { Token = answer.Token.ToArray() };
         }
 
         return key with
@@ -110,7 +112,7 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
         };
     }
 
-    // Restores a KMIP object, and returns a warning or null. An existing object stays, so a repair can be repeated.
+    // Restores a KMIP object, and returns a warning or null. An existing object is kept, so a restore can be repeated.
     private static string? PutObject(ChangeSet changes, KmipObject stored, List<object> records, bool mayLoseNames)
     {
         var existing = changes.KmipObject(stored.Id) ?? changes.State.Kmip.Object(stored.Scope, stored.Identifier);
@@ -130,6 +132,11 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
             throw new AwsException("AlreadyExistsException", $"Another object has the identifier of {stored.Id} now.");
         }
 
+        return FindWarning(changes, stored, existing, lostNames);
+    }
+
+    private static string? FindWarning(ChangeSet changes, KmipObject stored, KmipObject? existing, string[] lostNames)
+    {
         if ((existing ?? stored).Deletion is not null)
         {
             return $"{stored.Id} is destroyed. To undo that, run: strongroom kmip object restore {stored.Id}";
@@ -153,7 +160,7 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
         return null;
     }
 
-    // Restores the records that are not KMIP objects. Both lists have the same order.
+    // Restores the records that are not KMIP objects. records[i] is the opened form of sealedRecords[i].
     private static void PutOtherRecords(ChangeSet changes, (string Path, byte[] Sealed)[] sealedRecords, List<object> records)
     {
         var otherPaths = sealedRecords.Select(record => record.Path).Where(path => !MissingObjects.IsObjectPath(path));

@@ -23,7 +23,8 @@ internal static class LocalStackTags
             throw KmsErrors.InvalidTag($"The tag {Id} {KmsKeyReference.NameRule}.");
         }
 
-        if (KmsKeyReference.IsId(name, isMultiRegion: true) != key.IsMultiRegion)
+        var isMultiRegionId = KmsKeyReference.IsId(name, isMultiRegion: true);
+        if (isMultiRegionId != key.IsMultiRegion)
         {
             throw KmsErrors.InvalidTag($"The tag {Id} must be mrk- and 32 hexadecimal digits for a multi-Region key, and only for such a key.");
         }

@@ -52,9 +52,9 @@ public sealed record SeedFile(SeedKey[] Keys)
             from name in (key.Aliases ?? []).Distinct()
             select (key.Account, region, Name: name);
         var repeated = aliases.CountBy(alias => alias).Where(counted => counted.Value > 1);
-        if (repeated.Select(counted => counted.Key.Name).FirstOrDefault() is { } twice)
+        if (repeated.Select(counted => counted.Key.Name).FirstOrDefault() is { } duplicate)
         {
-            throw new FormatException($"Two keys have the alias {twice}.");
+            throw new FormatException($"Two keys have the alias {duplicate}.");
         }
     }
 }

@@ -41,7 +41,7 @@ public sealed partial record SeedKey(
     /// <summary>Returns the id that answers, policies and logs use.</summary>
     public string StoredId() => KmsKeyReference.IdOfName(Id);
 
-    /// <summary>Returns the input of the operation SeedKey. The secrets are members of their own, so that the log omits only them.</summary>
+    /// <summary>Returns the input of the operation SeedKey. "Entry" is logged, so it has no secrets.</summary>
     public JsonObject ToRequest(bool checkOnly)
     {
         var entry = this with { Material = null, PrivateKey = null, OlderMaterials = null, Policy = null, Tags = null };
@@ -105,9 +105,12 @@ public sealed partial record SeedKey(
             NextRotation = RotationDays is { } days ? now.AddDays(days) : null,
         };
 
-    /// <summary>Returns the given materials, oldest first. The caller must wipe them.</summary>
-    internal IEnumerable<byte[]> ReadMaterials() =>
-        HasMaterial ? (OlderMaterials ?? []).Append(Material).Select(material => SeedMaterial.Read(KmsKeySpec.Find(Spec)!, material, PrivateKey)) : [];
+    /// <summary>Returns the key's materials, oldest first. The caller must wipe them.</summary>
+    internal IEnumerable<byte[]> ReadMaterials()
+    {
+        var texts = HasMaterial ? (OlderMaterials ?? []).Append(Material) : [];
+        return texts.Select(text => SeedMaterial.Read(KmsKeySpec.Find(Spec)!, text, PrivateKey));
+    }
 
     internal string? FindFault()
     {
@@ -168,7 +171,8 @@ public sealed partial record SeedKey(
             return $"only a symmetric key with \"material\" can have older materials, and at most {MaxOlderMaterials}";
         }
 
-        if (RotationDays is not null && (RotationDays is < 90 or > 2560 || Spec != KmsKeySpec.Symmetric || OriginOrDefault() != KeyRecord.FromKms))
+        var canRotate = Spec == KmsKeySpec.Symmetric && OriginOrDefault() == KeyRecord.FromKms;
+        if (RotationDays is not null && (!canRotate || RotationDays is < 90 or > 2560))
         {
             return "only a symmetric key with the origin AWS_KMS can rotate, every 90 to 2560 days";
         }

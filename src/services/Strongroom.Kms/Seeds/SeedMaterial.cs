@@ -60,6 +60,7 @@ public static class SeedMaterial
     {
         var publicKey = PublicKey.CreateFromSubjectPublicKeyInfo(key.PublicKey, out _);
         using var rsa = publicKey.GetRSAPublicKey();
-        return rsa?.KeySize == spec.RsaBits && (spec.Curve is null || EcCurve.FromOid(publicKey.EncodedParameters?.RawData) == spec.Curve);
+        var hasSize = rsa?.KeySize == spec.RsaBits; // Both are null for other types of key.
+        return hasSize && (spec.Curve is null || EcCurve.FromOid(publicKey.EncodedParameters?.RawData) == spec.Curve);
     }
 }

@@ -23,13 +23,18 @@ internal static class TagRules
     }
 
     /// <summary>Adds new tags to a key's tags. A new tag replaces an old tag with the same name.</summary>
-    public static Tag[] Merge(Tag[] old, Tag[] added) => RequireWithinLimit([.. old.Where(tag => added.All(other => other.Key != tag.Key)), .. added]);
+    public static Tag[] Merge(Tag[] old, Tag[] added)
+    {
+        return RequireWithinLimit([.. old.Where(tag => !IsReplaced(tag)), .. added]);
+
+        bool IsReplaced(Tag tag) => added.Any(other => other.Key == tag.Key);
+    }
 
     public static JsonObject ToJson(Tag tag) => new() { ["TagKey"] = tag.Key, ["TagValue"] = tag.Value };
 
     private static Tag[] RequireWithinLimit(Tag[] tags)
     {
-        // `migrate kms` adds these two to a key's own tags.
+        // The two tags that `migrate kms` adds do not count.
         var count = tags.Count(tag => tag.Key is not ("migrated-from" or "migration-awaits-material"));
         return count <= MaxTags ? tags : throw KmsErrors.InvalidTag("Too many tags");
     }

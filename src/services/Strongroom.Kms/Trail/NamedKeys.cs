@@ -11,7 +11,8 @@ internal static class NamedKeys
     /// <summary>Adds the keys to the call's resources. The caller's account can read the event, so this adds no key of another account.</summary>
     public static void AddToResources(AwsCall call, KmsState state)
     {
-        var ids = Parameters.Select(name => FindId(call, name, state)).Append(CiphertextName.Read(call.Input.Blob("CiphertextBlob"))?.Key);
+        var idInCiphertext = CiphertextName.Read(call.Input.Blob("CiphertextBlob"))?.Key;
+        var ids = Parameters.Select(name => FindId(call, name, state)).Append(idInCiphertext);
         foreach (var id in ids.OfType<string>())
         {
             if (state.Key(new KeyName(call.Region, id)) is { } key && key.Record.Account == call.Caller.AccountId)

@@ -23,7 +23,8 @@ internal sealed class OwnEvents(TrailLog log, TimeProvider time)
     public Task RunAsync(string name, KmipObject stored, Func<Task<JsonObject?>> change) =>
         RunAsync(name, (stored.Scope.Account, stored.Scope.Region, stored.Arn, "objectId", stored.Id), change);
 
-    /// <summary>Stores new credentials or rights, and logs them. A command's own event is not enough, because its user can delete that.</summary>
+    /// <summary>Stores new credentials or rights, and logs them.</summary>
+    /// <remarks>The command logs an event too, but the user who ran the command can delete that event.</remarks>
     /// <param name="store">Returns whether it has stored them. If it returns false, nothing is logged.</param>
     public async Task<bool> GiveRightsAsync(string rights, Func<Task<bool>> store)
     {

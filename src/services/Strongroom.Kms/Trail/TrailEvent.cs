@@ -69,7 +69,8 @@ internal static class TrailEvent
         if (call.Rights.Origin is { } origin)
         {
             json.WriteString("sourceIPAddress"u8, origin.Address);
-            json.WriteString("userAgent"u8, origin.UserAgent.AsSpan(0, Math.Min(origin.UserAgent?.Length ?? 0, MaxUserAgentLength)));
+            var userAgentLength = Math.Min(origin.UserAgent?.Length ?? 0, MaxUserAgentLength);
+            json.WriteString("userAgent"u8, origin.UserAgent.AsSpan(0, userAgentLength));
         }
 
         if (refusal is not null)
@@ -133,7 +134,7 @@ internal static class TrailEvent
         json.WriteEndObject();
     }
 
-    // As in CloudTrail, a change of a key has the key's ARN even if the response does not have it.
+    // As in CloudTrail, responseElements names the changed key even if the operation's answer does not.
     private static void WriteResponse(Utf8JsonWriter json, JsonObject? answer, Shape? shape, IList<string> keys)
     {
         if (answer is null || (answer.Count == 0 && keys.Count == 0))

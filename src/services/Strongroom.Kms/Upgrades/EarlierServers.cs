@@ -23,13 +23,17 @@ internal sealed class EarlierServers(RecordStore store, DeploymentRecords record
         private set => Volatile.Write(ref field, value);
     } = machine is null ? null : "a backup";
 
-    /// <summary>Returns the identities and the CA that the servers of release 0.1 have shared, and the servers whose own records are still to come.</summary>
-    public static RecordSet RecordsOf(IdentitiesRecord shared) =>
-        Setting
-            .Write(RecordSet.Empty.WithIdentities(EarlierIdentities.Read(shared.Content)), Setting.EndpointAuthority, shared.Authority)
-            .WithOnly(Receipt.AwaitedImports, [.. (shared.Upgraded ?? []).Select(server => new Receipt(server, default))]);
+    /// <summary>Returns the identities, the CA and the awaited imports in release 0.1's shared record.</summary>
+    public static RecordSet RecordsOf(IdentitiesRecord shared)
+    {
+        var identities = RecordSet.Empty.WithIdentities(EarlierIdentities.Read(shared.Content));
+        var withCa = Setting.Write(identities, Setting.EndpointAuthority, shared.Authority);
+        var awaited = (shared.Upgraded ?? []).Select(server => new Receipt(server, default));
+        return withCa.WithOnly(Receipt.AwaitedImports, [.. awaited]);
+    }
 
-    /// <summary>Makes the backup, announces that this server is ready, and checks whether the others are. This takes as long as a backup.</summary>
+    /// <summary>Makes a backup, and announces that this server is upgraded. Sets <see cref="WaitsFor"/>.</summary>
+    /// <remarks>This takes as long as a backup.</remarks>
     public async Task PrepareAsync(CancellationToken cancel)
     {
         if (machine is null)
@@ -87,14 +91,15 @@ internal sealed class EarlierServers(RecordStore store, DeploymentRecords record
             return isUnchanged ? updated : updated with { Committed = merged, Queue = [] };
         });
 
-    /// <summary>Commits a change, together with the changes of identities that the other servers have not received yet.</summary>
+    /// <summary>Commits a change locally. It first shares any unshared changes of identities or the CA.</summary>
     /// <returns>False if another commit came first.</returns>
     public async Task<bool> SendAsync(StoredDeployment basis, LocalRecords local, RecordWrite[] writes, CancellationToken cancel)
     {
         var changed = local.Committed.Apply(writes);
         if (store.IsShared && basis.Identities is { } shared && HasUnsharedChanges(changed, shared))
         {
-            var next = shared with { Content = EarlierIdentities.Write(changed.Identities()!), Authority = Setting.Read(changed, Setting.EndpointAuthority) };
+            var content = EarlierIdentities.Write(changed.Identities()!);
+            var next = shared with { Content = content, Authority = Setting.Read(changed, Setting.EndpointAuthority) };
             if (next.Content.Length <= MaxIdentityBytes)
             {
                 if (!await store.ChangeAsync(changes => PutIfUnchanged(changes, shared, next), cancel))
@@ -117,7 +122,8 @@ internal sealed class EarlierServers(RecordStore store, DeploymentRecords record
     private static bool HasUnsharedChanges(RecordSet own, IdentitiesRecord shared)
     {
         var stored = RecordsOf(shared);
-        return stored.WritesTo(RecordImport.JoinShared(stored, own, isUnused: false)) is not [];
+        var joined = RecordImport.JoinShared(stored, own, isUnused: false);
+        return stored.WritesTo(joined) is not [];
     }
 
     private static bool PutIfUnchanged(ChangeSet changes, IdentitiesRecord expected, IdentitiesRecord next)
@@ -135,7 +141,8 @@ internal sealed class EarlierServers(RecordStore store, DeploymentRecords record
     private RecordSet Receive(RecordSet own, IdentitiesRecord shared)
     {
         var joined = RecordImport.JoinShared(RecordsOf(shared), own, machine?.IsUnused(own) == true);
-        own = Setting.Write(own.WithIdentities(joined.Identities()), Setting.EndpointAuthority, Setting.Read(joined, Setting.EndpointAuthority));
-        return Setting.Write(own, Setting.CommonIdentities, Encoding.UTF8.GetString(shared.Content));
+        var withIdentities = own.WithIdentities(joined.Identities());
+        var withCa = Setting.Write(withIdentities, Setting.EndpointAuthority, Setting.Read(joined, Setting.EndpointAuthority));
+        return Setting.Write(withCa, Setting.CommonIdentities, Encoding.UTF8.GetString(shared.Content));
     }
 }

@@ -15,7 +15,8 @@ internal sealed class ActivityOperations(Layout layout, ConsoleFiles files, Time
 
     private static readonly TimeSpan FetchTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>Callers see the calls of their own account, and other accounts' calls about its keys. The first account also sees those without an account.</summary>
+    /// <summary>Callers see their own account's calls, and other accounts' calls to its keys.</summary>
+    /// <remarks>The first account also sees calls that have no account.</remarks>
     public async Task<JsonObject> LookUpAsync(AwsCall call, CancellationToken cancel)
     {
         var limit = Math.Min(int.Parse(call.Input.Text("Limit"), CultureInfo.InvariantCulture), MaxEvents);

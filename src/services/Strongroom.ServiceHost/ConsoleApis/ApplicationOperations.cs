@@ -100,9 +100,9 @@ internal sealed class ApplicationOperations(Layout layout, ControlPlaneClient co
         {
             return await _description.AskKmsAsync(request, cancel);
         }
-        catch (RefusalException away)
+        catch (RefusalException refusal)
         {
-            throw new AwsException(AwsException.Unavailable, away.Message);
+            throw new AwsException(AwsException.Unavailable, refusal.Message);
         }
     }
 
@@ -116,9 +116,9 @@ internal sealed class ApplicationOperations(Layout layout, ControlPlaneClient co
             await using var client = new HsmClient(options with { Connections = 1, ReachWithin = ReachWithin });
             return (cluster, ApplicationList.FromUsers(await client.ListUsersAsync(cancel), identities.Records.Read()));
         }
-        catch (Exception away) when (away is RefusalException or HsmUnreachableException or HsmRefusedException or HsmNotTrustedException)
+        catch (Exception failure) when (failure is RefusalException or HsmUnreachableException or HsmRefusedException or HsmNotTrustedException)
         {
-            throw new AwsException(AwsException.Unavailable, $"The users of {cluster} can't be listed: {away.Message.TrimEnd('.')}. Run: strongroom status");
+            throw new AwsException(AwsException.Unavailable, $"The users of {cluster} can't be listed: {failure.Message.TrimEnd('.')}. Run: strongroom status");
         }
     }
 }

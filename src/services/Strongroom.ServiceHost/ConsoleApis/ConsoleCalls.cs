@@ -186,7 +186,7 @@ internal sealed class ConsoleCalls(
                 var callCancel = call.Api == "kms" ? CancellationToken.None : cancel;
                 var answer = await DelegatedCalls.RunAsync(call, api, (caller, current), time.GetUtcNow(), callCancel);
 
-                // People search the activity for the ids that they see, so an id that is not logged is not shown.
+                // Here only KMS calls are logged. Hide the ids of other requests, because nobody could look them up.
                 return call.Api == "kms" ? answer : answer with { Request = "" };
             }
 

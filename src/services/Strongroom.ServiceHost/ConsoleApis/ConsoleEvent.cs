@@ -80,7 +80,9 @@ internal sealed class ConsoleEvent(DelegatedCall call, Caller? caller)
         {
             JsonObject members => new JsonObject(members.Select(member => KeyValuePair.Create(member.Key, Truncate(member.Value, max)))),
             JsonArray items => new JsonArray([.. items.Select(item => Truncate(item, max))]),
-            JsonValue leaf when leaf.TryGetValue(out string? text) && text.Length > max => text[..(char.IsLowSurrogate(text[max]) ? max - 1 : max)] + "…",
+            JsonValue leaf when leaf.TryGetValue(out string? text) && text.Length > max => Cut(text, max),
             _ => value?.DeepClone(),
         };
+
+    private static string Cut(string text, int max) => text[..(char.IsLowSurrogate(text[max]) ? max - 1 : max)] + "…";
 }

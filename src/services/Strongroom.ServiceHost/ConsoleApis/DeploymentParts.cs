@@ -54,10 +54,11 @@ internal static class DeploymentParts
             yield return Server("KMS", kms.IsServing, kms.Text);
         }
 
-        // List the enrolled servers only if some are on other machines. The HSMs don't know whether these serve.
+        // List the enrolled KMS servers only if some are on other machines. The HSMs can't tell whether those are up.
         var enrolled = LaggingKmsServers.ListEnrolled(status).ToArray();
         var localServers = status.Kms is null ? 0 : 1;
-        foreach (var server in enrolled.Length > localServers ? enrolled : [])
+        var hasRemoteServers = enrolled.Length > localServers;
+        foreach (var server in hasRemoteServers ? enrolled : [])
         {
             yield return Part("server", $"KMS server {server.Name}", server.IsLagging ? "Behind" : "Enrolled", detail: "", server.Cluster);
         }

@@ -25,14 +25,20 @@ internal sealed class LoadHistory(ControlPlaneClient control, CallCounters calls
     public JsonArray ToJson()
     {
         var samples = _samples;
-        return Members.Array(samples.Zip(samples.Skip(1), (before, after) => new JsonObject
-                {
-                    ["Time"] = Members.Seconds(after.Time),
-                    ["Calls"] = after.Latencies.Sum() - before.Latencies.Sum(),
-                    ["Refusals"] = after.Refusals - before.Refusals,
-                    ["Milliseconds"] = 1000 * P95([.. after.Latencies.Zip(before.Latencies, (now, earlier) => now - earlier)], Buckets.OfCalls.Seconds),
-                    ["Operations"] = after.Hsms.Sum(hsm => CountOperationsSince(before, hsm.Key, hsm.Value)),
-                }));
+        return Members.Array(samples.Zip(samples.Skip(1), DescribeMinute));
+
+        JsonObject DescribeMinute(Sample before, Sample after)
+        {
+            var callsPerBucket = after.Latencies.Zip(before.Latencies, (now, earlier) => now - earlier);
+            return new JsonObject
+            {
+                ["Time"] = Members.Seconds(after.Time),
+                ["Calls"] = after.Latencies.Sum() - before.Latencies.Sum(),
+                ["Refusals"] = after.Refusals - before.Refusals,
+                ["Milliseconds"] = 1000 * P95([.. callsPerBucket], Buckets.OfCalls.Seconds),
+                ["Operations"] = after.Hsms.Sum(hsm => CountOperationsSince(before, hsm.Key, hsm.Value)),
+            };
+        }
     }
 
     /// <summary>Interpolates within a bucket, as Prometheus's histogram_quantile does.</summary>
@@ -67,7 +73,8 @@ internal sealed class LoadHistory(ControlPlaneClient control, CallCounters calls
         _samples = [.. _samples.TakeLast(Minutes), SampleOf(hsms)];
     }
 
-    // An HSM's counter restarts with the HSM. Without a valid earlier sample, count it only in its first two minutes.
+    // An HSM's counter restarts with the HSM, so there may be no earlier sample to subtract.
+    // The whole counter is then used if the HSM started in the last two minutes. Otherwise the result is 0.
     private static double CountOperationsSince(Sample before, string hsm, (ulong Count, ulong Uptime) now)
     {
         if (before.Hsms.TryGetValue(hsm, out var earlier) && earlier.Count <= now.Count)
@@ -81,9 +88,11 @@ internal sealed class LoadHistory(ControlPlaneClient control, CallCounters calls
     private Sample SampleOf(HsmLoad[] hsms)
     {
         var latencies = calls.ReadLatencies().ToArray();
+        double CallsIn(int bucket) => latencies.Sum(histogram => (double)histogram.Counts[bucket]);
+        var bucketCount = Buckets.OfCalls.Seconds.Count + 1; // The last bucket has no upper bound.
         return new Sample(
             time.GetUtcNow(),
-            [.. Enumerable.Range(0, Buckets.OfCalls.Seconds.Count + 1).Select(bucket => latencies.Sum(histogram => (double)histogram.Counts[bucket]))],
+            [.. Enumerable.Range(0, bucketCount).Select(CallsIn)],
             calls.Errors,
             hsms.ToDictionary(hsm => hsm.Hsm, hsm => (hsm.Operations, hsm.UptimeSeconds))
         );

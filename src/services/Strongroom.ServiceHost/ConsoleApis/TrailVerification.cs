@@ -35,9 +35,8 @@ internal sealed class TrailVerification(string file)
         {
             TrailVerdict[] verdicts = [.. logs.Logs.Select(log => logs.Verify(log, DateTimeOffset.MinValue, now))];
             var gaps = logs.GapsIn(DateTimeOffset.MinValue, DateTimeOffset.MaxValue);
-            var faults = verdicts
-                .Select(verdict => verdict.Break)
-                .Concat(gaps.Where(gap => gap.Cause == GapCause.Unreachable).Select(gap => gap.Text.TrimEnd('.')));
+            var outages = gaps.Where(gap => gap.Cause == GapCause.Unreachable).Select(gap => gap.Text.TrimEnd('.'));
+            var faults = verdicts.Select(verdict => verdict.Break).Concat(outages);
             var result = new JsonObject
             {
                 ["Time"] = Members.Seconds(now),

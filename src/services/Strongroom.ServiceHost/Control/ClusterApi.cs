@@ -119,11 +119,12 @@ internal sealed class ClusterApi(Layout layout, ILogger log, TimeProvider time) 
     {
         var earlierFailure = _failure; // Only a failure after this point counts.
         Reload();
+        bool HasFailed() => _failure != earlierFailure;
         for (var poll = new PollTimer(OpensWithin); !IsOpenFor(ReadOwner()); await poll.PauseAsync(cancel))
         {
-            if (_failure != earlierFailure || poll.IsOver)
+            if (HasFailed() || poll.IsOver)
             {
-                throw new RefusalException(_failure != earlierFailure ? _failure!.Message : "The CloudHSM API is still finishing its earlier work.");
+                throw new RefusalException(HasFailed() ? _failure!.Message : "The CloudHSM API is still finishing its earlier work.");
             }
         }
 

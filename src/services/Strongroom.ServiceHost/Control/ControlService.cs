@@ -69,16 +69,16 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
         answers.Add(ControlRequests.ListForkedHsms, (_, _) => Task.FromResult(forks.ListForkedHsms()));
         using var gate = Shared is null ? null : new KmsGate(layout, Shared.User);
         AddAnswers(machines, gate);
-        using var ended = new CancellationTokenSource();
-        using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop, ended.Token);
+        using var serversEnded = new CancellationTokenSource();
+        using var stopLoops = CancellationTokenSource.CreateLinkedTokenSource(stop, serversEnded.Token);
         Action<Exception> logRefusal = failed => _log.RequestRefused(failed.Message);
-        var answering = ControlPlaneSocket.ServeAsync(layout.ControlPlaneSocket, answers, Shared?.User, logRefusal, ended.Token);
+        var answering = ControlPlaneSocket.ServeAsync(layout.ControlPlaneSocket, answers, Shared?.User, logRefusal, serversEnded.Token);
         await ThrowIfFailed(answering);
-        var gating = gate?.ServeAsync(logRefusal, ended.Token) ?? Task.CompletedTask;
+        var gating = gate?.ServeAsync(logRefusal, serversEnded.Token) ?? Task.CompletedTask;
         await ThrowIfFailed(gating);
         var servers = runServers();
         var working = _loops.RunAsync(
-            ending.Token,
+            stopLoops.Token,
             [
                 .. _trail.Loops,
                 .. forks.Loops,
@@ -106,7 +106,7 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
         finally
         {
             _trail.MarkEnded();
-            await ended.CancelAsync();
+            await serversEnded.CancelAsync();
             await Task.WhenAll(working, answering, gating);
         }
     }

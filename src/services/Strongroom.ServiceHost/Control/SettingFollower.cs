@@ -33,13 +33,12 @@ internal sealed class SettingFollower(Layout layout, ControlService.AskServers a
                 await askServers(SupervisorVerb.RestartKms, cancel);
             }
 
-            await Task.WhenAll(
-                written.Select(setting =>
-                {
-                    log.SettingFollowed(setting.Title);
-                    return setting.ApplyAsync(cancel);
-                })
-            );
+            var applying = written.Select(setting =>
+            {
+                log.SettingFollowed(setting.Title);
+                return setting.ApplyAsync(cancel);
+            });
+            await Task.WhenAll(applying);
         }
         catch (Exception failed) when (failed is RefusalException or IdentityException or IOException or UnauthorizedAccessException)
         {

@@ -72,7 +72,8 @@ internal sealed class DevelopmentRun : IAsyncDisposable
         var cluster = await new DevelopmentSetup(Layout, endpoint, TimeProvider.System).RunAsync(cancel);
 
         _servers = Task.Run(RunServersAsync, CancellationToken.None);
-        for (var poll = new PollTimer(StartTimeout); _handler is null || !Kms.Status.IsServing; await poll.PauseAsync(cancel))
+        var poll = new PollTimer(StartTimeout);
+        while (_handler is null || !Kms.Status.IsServing)
         {
             if (poll.IsOver || _servers.IsCompleted)
             {
@@ -80,6 +81,8 @@ internal sealed class DevelopmentRun : IAsyncDisposable
                     $"The servers do not start. The KMS says: {Kms.Status.Text}\n{string.Join('\n', LogTail.Read(Layout.ServersLog, 5))}"
                 );
             }
+
+            await poll.PauseAsync(cancel);
         }
 
         _reset = Values.IsComplete ? null : new QuickReset(Layout, cluster, Kms, Values.Pin);
@@ -132,7 +135,8 @@ internal sealed class DevelopmentRun : IAsyncDisposable
 
             var ahead = Clock.Ahead + step;
             var skipped = step > TimeSpan.Zero ? Clock.Skipped + step : Clock.Skipped;
-            (Values with { IsComplete = true, ClockAhead = ahead, ClockUndone = skipped - ahead }).Write(Layout);
+            var saved = Values with { IsComplete = true, ClockAhead = ahead, ClockUndone = skipped - ahead };
+            saved.Write(Layout);
             Clock.Ahead = ahead;
             Clock.Skipped = skipped;
         }

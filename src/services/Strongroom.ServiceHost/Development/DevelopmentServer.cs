@@ -109,9 +109,10 @@ public sealed class DevelopmentServer(DevelopmentFolder folder, Seed? seed)
         var current = _period;
         var run = await current.Started.Task.WaitAsync(http.RequestAborted);
         http.Response.Headers["x-strongroom-mode"] = "development";
-        await (ControlPaths.IsControlPath(http.Request) ? new ControlPaths(run, ResetAsync).AnswerAsync(http) : run.AnswerAsync(http));
+        var isControlPath = ControlPaths.IsControlPath(http.Request);
+        await (isControlPath ? new ControlPaths(run, ResetAsync).AnswerAsync(http) : run.AnswerAsync(http));
 
-        // Requests that arrive together share one reset.
+        // Asks for the next period, and waits until it has started. Requests that arrive together share one reset.
         async Task ResetAsync()
         {
             current.Next.TrySetResult(new Period());

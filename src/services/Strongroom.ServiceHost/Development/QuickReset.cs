@@ -46,7 +46,7 @@ internal sealed class QuickReset(Layout layout, DeployedCluster cluster, KmsServ
 
     public ValueTask DisposeAsync() => _hsm?.DisposeAsync() ?? default;
 
-    // Tries a direct commit first. The fallback, Change, waits 30 ms for the servers of other processes.
+    // Commits directly if possible, because _records.Change waits 30 ms for the servers of other processes.
     private async Task ResetIdentitiesAsync(CancellationToken cancel)
     {
         var version = _records.Local.Version;

@@ -59,7 +59,9 @@ internal sealed class SharedPort(Layout layout, Func<Task> started, ILogger log)
         {
             var read = await input.ReadAsync();
             var bytes = read.Buffer.FirstSpan is [TlsHandshake, ..] ? read.Buffer.ToArray() : [];
-            var isWhole = bytes is [_, _, _, var lengthHigh, var lengthLow, ..] && bytes.Length >= RecordHeader + (lengthHigh << 8 | lengthLow);
+            var isWhole =
+                bytes is [_, _, _, var lengthHigh, var lengthLow, ..] // type, version (2 bytes), length (2 bytes)
+                && bytes.Length >= RecordHeader + (lengthHigh << 8 | lengthLow);
             if (isWhole || bytes is [] || read.IsCompleted)
             {
                 input.AdvanceTo(read.Buffer.Start);

@@ -36,7 +36,7 @@ internal sealed class KmsConfiguration(Layout layout, ControlPlaneClient control
             // An election in etcd takes less than 2 s. If no HSM reaches the store by then, this machine is cut off, so the call fails.
             CatchUpWithin = record.IsShared ? TimeSpan.FromSeconds(2) : null,
 
-            // An HSM without its store also refuses new connections. The caller can try another machine, so it must not wait for the usual time.
+            // An HSM that is cut off also refuses new connections. Fail early, so the caller can try elsewhere.
             ReachWithin = record.IsShared ? TimeSpan.FromSeconds(8) : hsms.ReachWithin,
         };
         return new KmsSetup(files.Folder, client)

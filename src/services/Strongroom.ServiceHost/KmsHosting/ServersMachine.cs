@@ -35,7 +35,8 @@ internal sealed class ServersMachine(ControlPlaneClient control, string server) 
 
         var storedCiphertexts = stored.All(VaultSecret.Kind).Select(secret => secret.Ciphertext).ToHashSet();
         var withDataKey = copy.All(VaultSecret.Kind).Where(secret => secret.Ciphertext is not null);
-        return withDataKey.Where(secret => !storedCiphertexts.Contains(secret.Ciphertext)).Aggregate(stored, Add);
+        var missing = withDataKey.Where(secret => !storedCiphertexts.Contains(secret.Ciphertext));
+        return missing.Aggregate(stored, Add);
 
         // If another data key has taken the name since the store was rolled back, add "-earlier" until it is free.
         static RecordSet Add(RecordSet all, VaultSecret secret) =>

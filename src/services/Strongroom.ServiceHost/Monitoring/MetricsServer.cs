@@ -85,7 +85,7 @@ internal sealed class MetricsServer(
         }
     }
 
-    // If the file can't be read for a moment, continue to serve at the known address.
+    // If the settings can't be read for a moment, continue to serve at the known address.
     private bool IsStillAt(IPAddress served)
     {
         try
@@ -98,14 +98,15 @@ internal sealed class MetricsServer(
         }
     }
 
-    /// <summary>Reads the certificates, and returns their expiry times as metrics. A certificate that can't be read has the time 0, so it raises the alert.</summary>
-    /// <remarks>It does not wait for HSMs. Their own metrics have the trust anchors for clients.</remarks>
+    /// <summary>Returns the expiry times as metrics. An unreadable certificate gets 0, to raise the alert.</summary>
+    /// <remarks>It asks no HSM. The HSMs' own metrics cover the trust anchors for clients.</remarks>
     public static async Task<Counter[]> ReadCertificatesAsync(CertificateTable table, CancellationToken cancel) =>
         [
             .. from cert in await table.ReadAsync([], cancel)
             let isKmipClient = cert.Kind == CertificateKind.KmipClient || cert.Kind == CertificateKind.OldKmipClient
-            let owner = isKmipClient ? "kmip" : cert.Of // KMIP clients are often named after users.
-            group cert.Expires?.ToUnixTimeSeconds() ?? 0 by (cert.Kind.Name, Of: ToLabelValue(owner)) into expiries
+            let owner = isKmipClient ? "kmip" : cert.Of // A KMIP client's name could reveal a user's name.
+            let expiry = cert.Expires?.ToUnixTimeSeconds() ?? 0
+            group expiry by (cert.Kind.Name, Of: ToLabelValue(owner)) into expiries
             let labels = $"certificate=\"{expiries.Key.Name}\",of=\"{expiries.Key.Of}\""
             select new Counter($"{CertificateMetric}{{{labels}}}", (ulong)Math.Max(0, expiries.Min()), IsGauge: true),
         ];
@@ -128,23 +129,30 @@ internal sealed class MetricsServer(
         var servers = await Task.WhenAll(health.Checks.Select(async check => (Name: check.Key, Trouble: await check.Value.GetResultAsync())));
         var failingStores = await health.FailingStores.GetResultAsync();
         Counter[] stores = failingStores is { } failing ? [new("strongroom_key_stores_failing", (ulong)failing, IsGauge: true)] : [];
+        var serverStates = servers
+            .Where(server => server.Trouble != Trouble.Absent)
+            .OrderBy(server => server.Name, StringComparer.Ordinal)
+            .Select(server => new Counter($"strongroom_server_up{{server=\"{server.Name}\"}}", server.Trouble is null ? 1UL : 0UL, IsGauge: true));
         return MetricsText.Render(
             [
                 new Counter($"strongroom_servers_info{{version=\"{Version}\"}}", 1, IsGauge: true),
-                .. servers
-                    .Where(server => server.Trouble != Trouble.Absent)
-                    .OrderBy(server => server.Name, StringComparer.Ordinal)
-                    .Select(server => new Counter($"strongroom_server_up{{server=\"{server.Name}\"}}", server.Trouble is null ? 1UL : 0UL, IsGauge: true)),
+                .. serverStates,
                 .. stores,
                 .. await control.AskAsync(ControlRequests.ReadBackupMetrics, CancellationToken.None),
                 .. await _certificates.GetResultAsync(),
                 .. await findings,
                 .. calls.Read(),
                 .. calls.Listeners.SelectMany(listener => listener.Read()),
-                .. ((await control.AskAsync(ControlRequests.DescribeState, CancellationToken.None)).Limits ?? []).SelectMany(limit => limit.ToCounters()),
+                .. await ReadLimitsAsync(),
             ],
             calls.ReadLatencies(),
             ServersHelp.Of
         );
+
+        async Task<IEnumerable<Counter>> ReadLimitsAsync()
+        {
+            var state = await control.AskAsync(ControlRequests.DescribeState, CancellationToken.None);
+            return (state.Limits ?? []).SelectMany(limit => limit.ToCounters());
+        }
     }
 }

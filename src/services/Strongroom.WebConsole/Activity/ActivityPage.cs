@@ -124,9 +124,10 @@ internal static class ActivityPage
             }
         }
 
-        // An auditor could mistake an incomplete export for a complete one. So the person must ask for it, and each gap gets a row.
-        // A gap on a later page gets only its row, because the search did not show it and offered no choice.
-        async Task<(byte[], bool)> ReadPageAsync(bool isFirst)
+        // An auditor could mistake an incomplete export for a complete one, so each gap in the logs gets a row.
+        // A gap on the first page, or a failed request, also stops the export unless the person chose "anyway".
+        // Other gaps do not stop it, because the search page could not warn of them.
+        async Task<(byte[] Page, bool HasMore)> ReadPageAsync(bool isFirst)
         {
             var (events, hasOlder) = await timeline.ReadAsync(ExportPageSize, withAuditLogs: true);
             var refusesGaps = (isFirst || timeline.HasFailed) && !visit.IsSet("incomplete");
@@ -183,7 +184,7 @@ internal static class ActivityPage
         return Card(title, Join(gaps, table), search);
     }
 
-    // The log names keys by their ids, and the table shows them by their aliases. So the text is looked up as an alias, in each region.
+    // The table shows aliases, but the log has key ids. So the search text is looked up as an alias in each region.
     private static async Task<Timeline> OpenTimelineAsync(Visit visit)
     {
         var text = visit["key"];
@@ -204,7 +205,7 @@ internal static class ActivityPage
             }
         }
 
-        // The default selection hides reads, and the form always sends it. It must not hide an operation that the person has typed.
+        // The form sends "uses" by default, which hides reads. That must not hide an operation that the person typed.
         var show = visit["show"].OrNull() ?? "uses";
         var showsAll = visit.IsSet("request") || (show == "uses" && visit.IsSet("operation"));
         var timeline = new Timeline(visit, keys is [] ? text : alias, showsAll ? "all" : show) { KeysOfAlias = [.. keys.Distinct()] };
@@ -236,10 +237,14 @@ internal static class ActivityPage
     }
 
     // Returns a link that keeps the current filters, except the changed ones.
-    private static string Address(Visit visit, string path, params (string Name, string? Value)[] changed) =>
-        To(path, [.. Filters.Except(changed.Select(field => field.Name)).Select(name => (name, (string?)visit[name])), .. changed]);
+    private static string Address(Visit visit, string path, params (string Name, string? Value)[] changed)
+    {
+        var unchanged = Filters.Except(changed.Select(field => field.Name));
+        return To(path, [.. unchanged.Select(name => (name, (string?)visit[name])), .. changed]);
+    }
 
-    // Logs can be read only backwards. So the parameter "newer" is a stack of the times at which newer pages began.
+    // Logs can be read only backwards. So to page forwards, the parameter "newer" keeps a stack of the "before" values
+    // of the newer pages. "Older events" pushes one, and "Newer events" pops one.
     private static Html PagerOf(Visit visit, int count, DateTimeOffset? older)
     {
         var newer = visit["newer"].Split(',', StringSplitOptions.RemoveEmptyEntries);

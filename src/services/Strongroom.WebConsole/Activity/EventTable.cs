@@ -37,15 +37,16 @@ internal static class EventTable
         var accountPart = $":{visit.Session.Person.Account}:";
         var targets = events.Select(entry => entry.Target).Distinct();
         var ofAccount = targets.Where(target => target.Contains(accountPart, StringComparison.Ordinal));
-        foreach (var keys in ofAccount.GroupBy(RegionOfKey).Where(keys => keys.Key is not null))
+        foreach (var arnsInRegion in ofAccount.GroupBy(RegionOfKey).Where(group => group.Key is not null))
         {
-            var firstPage = await visit.TryAsync("kms", "ListAliases", new() { ["Limit"] = 100 }, keys.Key);
-            foreach (var arn in keys)
+            var region = arnsInRegion.Key;
+            var firstPage = await visit.TryAsync("kms", "ListAliases", new() { ["Limit"] = 100 }, region);
+            foreach (var arn in arnsInRegion)
             {
                 var alias = Find(firstPage, arn);
                 if (alias is null && firstPage.Flag("Truncated"))
                 {
-                    alias = Find(await visit.TryAsync("kms", "ListAliases", new() { ["KeyId"] = arn }, keys.Key), arn);
+                    alias = Find(await visit.TryAsync("kms", "ListAliases", new() { ["KeyId"] = arn }, region), arn);
                 }
 
                 if (alias is not null)

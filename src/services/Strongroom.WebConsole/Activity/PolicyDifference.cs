@@ -25,7 +25,8 @@ internal static class PolicyDifference
         };
         var found = await visit.TryAsync("cloudtrail", "LookupEvents", search);
         var previous = found.Items("Events").Select(TimelineEvent.OfCall).Where(entry => KeyOf(entry) == change.Target).MaxBy(entry => entry.Time);
-        if (previous is null || (previous.Action == "ReplaceKeyPolicy" && !IsPolicyChange(previous)))
+        var isOutcomeUnknown = previous is { Action: "ReplaceKeyPolicy" } && !IsPolicyChange(previous);
+        if (previous is null || isOutcomeUnknown)
         {
             return Join(Hint("The previous policy was not found in the trail. This is the new policy:"), Code(policy));
         }
@@ -39,7 +40,8 @@ internal static class PolicyDifference
         );
     }
 
-    // Returns the ARN of the key whose policy an event may have set. Earlier releases did not log whether ReplaceKeyPolicy had its approval.
+    // Returns the ARN of the key whose policy an event may have set.
+    // Earlier releases did not log isReplaced, so ReplaceKeyPolicy counts unless that member is false.
     private static string? KeyOf(TimelineEvent entry) =>
         entry switch
         {
@@ -50,7 +52,7 @@ internal static class PolicyDifference
             _ => null,
         };
 
-    // Returns the policy that an event has set, or else the default policy. Indented, so that layout doesn't differ.
+    // Returns the policy that an event has set, or else the default policy. It is indented for the diff.
     private static string PolicyOf(TimelineEvent entry)
     {
         var defaultPolicy = KeyOf(entry)?.Split(':') is ["arn", _, _, var region, var account, _] ? DefaultKeyPolicy.Create(account, region) : "";

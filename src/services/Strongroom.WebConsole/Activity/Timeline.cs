@@ -82,7 +82,7 @@ internal sealed class Timeline(Visit visit, string key, string show)
 
         var ordered = events.OrderByDescending(entry => entry.Time).ToArray();
 
-        // A page does not end between events of the same time, because the next page begins before that time.
+        // Keep events with the same time on one page. The next page has only older events, so it would skip the rest.
         var page = ordered.TakeWhile((item, index) => index < count || item.Time == ordered[count - 1].Time).ToArray();
         _until = page is [.., var last] ? last.Time : _until;
         return (page, page.Length < ordered.Length);
@@ -133,9 +133,9 @@ internal sealed class Timeline(Visit visit, string key, string show)
         HasOtherMachines = found.Flag(nameof(HasOtherMachines));
         var events = found.Items("Events").Select(TimelineEvent.OfCall).ToArray();
         var gaps = found.Items(nameof(Gaps)).Select(gap => $"{gap}");
-        if (RecentChanges is { } shown)
+        if (RecentChanges is { } shownCount) // Report only the gaps that could hide one of the newest changes.
         {
-            var oldestShown = events.Length < shown ? DateTimeOffset.MinValue : events[^shown].Time;
+            var oldestShown = events.Length < shownCount ? DateTimeOffset.MinValue : events[^shownCount].Time;
             gaps = CallGaps.ListHidingChanges(found, oldestShown);
         }
 
@@ -180,7 +180,12 @@ internal sealed class Timeline(Visit visit, string key, string show)
             || Array.Exists([entry.Event.Target?.Name ?? "", entry.Log.Cluster, entry.Log.Hsm], name => name.Contains(key, StringComparison.OrdinalIgnoreCase));
 
         bool IsHidden(AuditOperation operation) =>
-            (show is "changes" or "uses" && Routine.Contains(operation)) || (show == "changes" && Uses.Contains(operation));
+            show switch
+            {
+                "changes" => Routine.Contains(operation) || Uses.Contains(operation),
+                "uses" => Routine.Contains(operation),
+                _ => false,
+            };
 
         bool Matches(AuditEntry entry) =>
             (handle is not null || MatchesKeyText(entry)) // The filter has already compared the handle.

@@ -20,8 +20,8 @@ internal static class ApprovalsTab
         }
 
         var ofOwnRole = visit.Site.Waiting.ListFor(cluster.Id).Where(entry => entry.Login.Role == login.Role);
-        var ofConsole = ofOwnRole.Select(entry => Show(cluster, login, entry));
-        Html[] waiting = [.. ofConsole, .. await ClusterRequests.ShowAsync(visit, cluster, login)];
+        var consoleCards = ofOwnRole.Select(entry => Show(cluster, login, entry));
+        Html[] waiting = [.. consoleCards, .. await ClusterRequests.ShowAsync(visit, cluster, login)];
         var tokens = await login.Client.ListQuorumTokensAsync(visit.Cancel);
         var rows = tokens.Select(token =>
             new Html?[]
@@ -163,8 +163,9 @@ internal static class ApprovalsTab
             Form.Of(cluster.FormAddress("approve", operation: "", item), Form.Submit("Approve"), Field.File("Signed token file", "token"))
         );
 
-    // Deletes an admin's quorum token, which would block the next request for its service. Crypto users can't delete
-    // tokens, but can have any number. Returns a sentence for each other change that ends with it, or "".
+    // Deletes an admin's quorum token, because it would block the admin's next request for the same service.
+    // A crypto user's tokens block nothing, and can't be deleted.
+    // Returns a message about other waiting changes that had to end too, or "".
     private static async Task<string> DeleteTokenAsync(Visit visit, WaitingChanges.Entry ended)
     {
         if (ended.Login.Role != Role.Admin)
@@ -189,14 +190,14 @@ internal static class ApprovalsTab
     {
         var ofAdmins = visit.Site.Waiting.ListFor(ended.Cluster).Where(other => other.Login.Role == Role.Admin);
         var ofRequester = ofAdmins.Where(other => other.Login.User == ended.Login.User).ToArray();
-        var others = Array.FindAll(ofRequester, visit.Site.Waiting.TryRemove);
-        Array.ForEach(others, other => CryptographicOperations.ZeroMemory(other.Change.Secret));
-        foreach (var login in others.Prepend(ended).Select(entry => entry.Login).Distinct())
+        var removed = Array.FindAll(ofRequester, visit.Site.Waiting.TryRemove); // Also takes them off the waiting list.
+        Array.ForEach(removed, other => CryptographicOperations.ZeroMemory(other.Change.Secret));
+        foreach (var login in removed.Prepend(ended).Select(entry => entry.Login).Distinct())
         {
             await login.Client.DeleteQuorumTokensAsync(all: false);
         }
 
-        return string.Concat(others.Select(other => $" The request to {other.Change.Text} has ended too."));
+        return string.Concat(removed.Select(other => $" The request to {other.Change.Text} has ended too."));
     }
 
     private static async Task RunAsync(ClusterChange change)
@@ -213,7 +214,7 @@ internal static class ApprovalsTab
         visit.EventDetails["Change"] = entry.Change.Text;
         visit.EventDetails["Requester"] = entry.Session.Person.Name;
 
-        // The change runs with the requester's rights, which may have been withdrawn since the last sweep.
+        // The change runs with the requester's rights. If those were withdrawn, this check ends the change.
         await Withdrawals.CheckAsync(visit.Site, entry.Session, calls: null, visit.Cancel);
         var stillWaits = visit.Site.Waiting.ListFor(cluster.Id).Contains(entry);
         return stillWaits ? (login, entry) : throw NoLongerWaits();

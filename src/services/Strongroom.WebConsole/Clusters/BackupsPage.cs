@@ -59,14 +59,14 @@ internal static class BackupsPage
             {
                 "READY" => Actions(
                     restore,
-                    Form.Dialog("Copy", $"Copy {id} to another region", Change("CopyBackupToRegion"), Field.Text("Destination region", "destination")),
-                    Form.Danger("Delete", $"Delete {id}?", Change("DeleteBackup"), Hint("You can cancel the deletion for 7 days."))
+                    Form.Dialog("Copy", $"Copy {id} to another region", AddressOf("CopyBackupToRegion"), Field.Text("Destination region", "destination")),
+                    Form.Danger("Delete", $"Delete {id}?", AddressOf("DeleteBackup"), Hint("You can cancel the deletion for 7 days."))
                 ),
-                "PENDING_DELETION" => Form.Button("Cancel deletion", Change("RestoreBackup")),
+                "PENDING_DELETION" => Form.Button("Cancel deletion", AddressOf("RestoreBackup")),
                 _ => null,
             },
         ];
 
-        string Change(string operation) => To("backups/change", ("id", id), ("in", region), ("do", operation));
+        string AddressOf(string operation) => To("backups/change", ("id", id), ("in", region), ("do", operation));
     }
 }

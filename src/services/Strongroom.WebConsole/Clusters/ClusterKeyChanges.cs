@@ -45,17 +45,17 @@ internal static class ClusterKeyChanges
             return new Done(next, "The key was deleted.");
         }
 
-        var shares = operation == "share";
-        var verb = shares ? "share" : "stop sharing";
+        var isSharing = operation == "share";
+        var verb = isSharing ? "share" : "stop sharing";
         var info = await client.GetKeyInfoAsync(key, visit.Cancel);
         var change = new ClusterChange(
             $"{verb} the key {ClusterKeysTab.ReferenceOf(key)} with {user}",
             info.ManageQuorum,
             () => client.GenerateQuorumTokenAsync(QuorumService.KeyManagement, key),
-            () => shares ? client.ShareKeyAsync(key, user) : client.UnshareKeyAsync(key, user)
+            () => isSharing ? client.ShareKeyAsync(key, user) : client.UnshareKeyAsync(key, user)
         )
         {
-            Check = () => shares ? RequireUserAsync() : Task.CompletedTask,
+            Check = () => isSharing ? RequireUserAsync() : Task.CompletedTask,
         };
         return await ApprovalsTab.RunOrRequestAsync(visit, cluster, login, change, next);
 
@@ -73,17 +73,17 @@ internal static class ClusterKeyChanges
         var mechanism = new WireMechanism(generator, Shape: 0);
 
         // Programs find the two keys of a pair by their common id.
-        WireAttribute[] ofEveryKey =
+        WireAttribute[] common =
         [
             new(Cka.Label, Encoding.UTF8.GetBytes(visit["label"])),
             new(Cka.Id, System.Security.Cryptography.RandomNumberGenerator.GetBytes(16)),
             Flag(Cka.Token),
         ];
-        WireAttribute[] ofSecretOrPrivate = [.. ofEveryKey, Flag(Cka.Private), Flag(Cka.Extractable, visit.IsSet("extractable"))];
+        WireAttribute[] secretOrPrivate = [.. common, Flag(Cka.Private), Flag(Cka.Extractable, visit.IsSet("extractable"))];
         WireAttribute[] onlyEncrypts = [Flag(Cka.Encrypt), Flag(Cka.Decrypt), Flag(Cka.Sign, false), Flag(Cka.Verify, false)];
         return generator == Ckm.AesKeyGen
-            ? session.GenerateKeyAsync(mechanism, [.. ofSecretOrPrivate, .. parameters, .. onlyEncrypts], visit.Cancel)
-            : session.GenerateKeyPairAsync(mechanism, [.. ofEveryKey, .. parameters, Flag(Cka.Verify)], [.. ofSecretOrPrivate, Flag(Cka.Sign)], visit.Cancel);
+            ? session.GenerateKeyAsync(mechanism, [.. secretOrPrivate, .. parameters, .. onlyEncrypts], visit.Cancel)
+            : session.GenerateKeyPairAsync(mechanism, [.. common, .. parameters, Flag(Cka.Verify)], [.. secretOrPrivate, Flag(Cka.Sign)], visit.Cancel);
     }
 
     private static WireAttribute[] Rsa(ulong bits) => [Number(Cka.ModulusBits, bits), new(Cka.PublicExponent, new byte[] { 1, 0, 1 })];

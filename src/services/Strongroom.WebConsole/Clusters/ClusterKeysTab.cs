@@ -57,9 +57,9 @@ internal static class ClusterKeysTab
         // PKCS#11 gives a security officer no read-only session.
         await using var session = await login.Client.OpenSessionAsync(readWrite: login.IsOfficer, visit.Cancel);
         WireQueryTerm[] query = visit.IsSet("text") ? [new((ulong)QueryOperator.Like, Cka.Label, Encoding.UTF8.GetBytes($"*{visit["text"]}*"))] : [];
-        ulong[] types = [Cka.Label, Cka.Class, Cka.KeyType, Cka.Id, Cka.ValueLen, Cka.ModulusBits, .. Flags.Select(flag => flag.Type)];
-        var last = HandleOf(visit["after"]) ?? 0;
-        var found = await session.SearchAsync(query, last, skip: 0, PageSize + 1, count: false, types, visit.Cancel);
+        ulong[] attributeTypes = [Cka.Label, Cka.Class, Cka.KeyType, Cka.Id, Cka.ValueLen, Cka.ModulusBits, .. Flags.Select(flag => flag.Type)];
+        var afterHandle = HandleOf(visit["after"]) ?? 0;
+        var found = await session.SearchAsync(query, afterHandle, skip: 0, PageSize + 1, count: false, attributeTypes, visit.Cancel);
         if (!await session.IsLoggedInAsync(visit.Cancel))
         {
             throw new RefusedException($"Your login to {cluster.Id} has ended. Log out of the cluster, and log in again.");

@@ -92,10 +92,11 @@ internal static class ClusterLoginForm
         }
     }
 
-    public static Task<Reply> DownloadChallengeAsync(Visit visit) =>
-        Task.FromResult<Reply>(
-            new Download("login.token", "application/json", QuorumTokenFile.Format(QuorumTokenFile.Unsigned(RequirePendingLogin(visit).Challenge)))
-        );
+    public static Task<Reply> DownloadChallengeAsync(Visit visit)
+    {
+        var file = QuorumTokenFile.Unsigned(RequirePendingLogin(visit).Challenge);
+        return Task.FromResult<Reply>(new Download("login.token", "application/json", QuorumTokenFile.Format(file)));
+    }
 
     public static async Task<Reply> FinishAsync(Visit visit)
     {
@@ -129,7 +130,7 @@ internal static class ClusterLoginForm
 
     private static async Task ResolveUserAndRoleAsync(Visit visit, ClusterLogin login)
     {
-        // People sometimes type a password into the field for the name, or USER:PASSWORD. So the event gets only the name of a user who exists.
+        // People sometimes type a password, or USER:PASSWORD, as the name. So log only the name of an existing user.
         var name = login.User.Split(':')[0];
         var roles = (await login.Client.ListUsersAsync(visit.Cancel)).Where(user => user.Name == name).Select(user => (Role)user.Role).ToArray();
         if (roles is not [])
@@ -137,7 +138,7 @@ internal static class ClusterLoginForm
             visit.EventDetails["User"] = name;
         }
 
-        // An admin and an auditor log in alike, and can't have the same name. So the name decides, not the chosen role.
+        // Admins and auditors log in the same way, and their names are distinct. So the name determines the role.
         if (login.IsOfficer)
         {
             login.Role = roles.Contains(Role.Auditor) ? Role.Auditor : Role.Admin;

@@ -25,7 +25,7 @@ internal static class ClusterSetup
             { State: "INITIALIZED" } => (2, ShowActivationStep(cluster)),
             _ when cluster.Details["Certificates"]?["ClusterCsr"] is not null => (1, ShowSigningStep(cluster)),
             { Hsms: [] } => (0, ShowFirstHsmStep(cluster)),
-            { Watch: "" } => (0, Hint("The HSM does not serve. Its state is shown below.")),
+            { Watch: "" } => (0, Hint("The HSM does not serve. Its state is shown below.")), // No state is changing.
             _ => (0, Hint("The HSM is starting. This page continues by itself.")),
         };
         var steps = Steps.Select((name, index) => H($"<li{When(index == step, $" aria-current=\"step\"")}>{name}</li>"));

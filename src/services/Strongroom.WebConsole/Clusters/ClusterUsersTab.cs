@@ -37,9 +37,8 @@ internal static class ClusterUsersTab
             Field.Choice("Role", "role", RoleName.Creatable, "crypto-user"),
             Field.NewPassword()
         );
-        var approvals = Services.Zip([quorum.User, quorum.Quorum, quorum.Cluster], (service, value) =>
-            (service.Text, (Html?)(value > 1 ? $"{value} approvals" : "No approval needed"))
-        );
+        ulong[] quorums = [quorum.User, quorum.Quorum, quorum.Cluster]; // in the order of Services
+        var approvals = Services.Zip(quorums, (service, value) => (service.Text, (Html?)(value > 1 ? $"{value} approvals" : "No approval needed")));
         var changeQuorum = Form.Dialog(
             "Change quorum",
             "Change how many admins must approve",
@@ -56,7 +55,8 @@ internal static class ClusterUsersTab
         var quorum = await login.Client.GetQuorumSettingsAsync(visit.Cancel);
         var settings = await login.Client.ListSettingsAsync(visit.Cancel);
 
-        // Named approvals have no token for this. So run the change at once (1), and the HSM's refusal names a request.
+        // With named approvals, there is no token for changing the quorum. A quorum of 1 makes the console try the
+        // change at once. The HSM then refuses it, and names the request that admins must approve.
         var neededForQuorum = settings.Contains(new("named-approvals", "on")) ? 1 : quorum.Quorum;
         var change = visit["do"] == "quorum" ? CreateQuorumChange(visit, login, neededForQuorum) : CreateUserChange(visit, login, quorum.User);
         return await ApprovalsTab.RunOrRequestAsync(visit, cluster, login, change, cluster.Address("users"));
@@ -88,7 +88,7 @@ internal static class ClusterUsersTab
         var user = $"the {RoleName.Of(role)} {name}";
         var password = Encoding.UTF8.GetBytes(visit.NewPassword());
         var isSelf = name == login.User && role == login.Role;
-        var neededForPassword = isSelf && role != Role.Admin ? 1 : needed; // 1 means that nobody else must approve
+        var neededForPassword = isSelf && role != Role.Admin ? 1 : needed; // Non-admins set their own password alone.
         return visit["do"] switch
         {
             "create" => Plan($"create {user}", ApprovedOperation.CreateUser, name, () => client.CreateUserAsync(name, role, password)),

@@ -19,9 +19,13 @@ internal static class LastKeyUses
         var now = visit.Site.Time.GetUtcNow();
         var warning = answers.Contains(null) ? "An HSM did not answer" : "";
         var never = Quiet("Not since the HSMs started");
-        var secondsUnused = keys.Select((_, index) => answers.Min(answer => answer?[index].Unused)); // Min skips nulls.
-        var lastUses = secondsUnused.Select(unused => unused is null ? never : Time(now.AddSeconds(-(double)unused)));
-        return [.. lastUses.Select(lastUse => Below(lastUse, warning))];
+        return [.. Enumerable.Range(0, keys.Length).Select(CellOf)];
+
+        Html CellOf(int keyIndex)
+        {
+            var secondsUnused = answers.Min(answer => answer?[keyIndex].Unused); // Min skips nulls.
+            return Below(secondsUnused is null ? never : Time(now.AddSeconds(-(double)secondsUnused)), warning);
+        }
     }
 
     private static async Task<GetKeyTimesReply[]?> TryReadKeyTimesAsync(HsmClient cluster, WireHsmPlace hsm, ulong[] keys, CancellationToken cancel)

@@ -44,8 +44,8 @@ internal static class RequestChecks
         }
 
         var quorum = await client.GetQuorumSettingsAsync(visit.Cancel);
-        var leastForQuorum = Math.Max(quorum.User, quorum.Cluster);
-        var isUnbalanced = service == QuorumService.Quorum ? value < leastForQuorum : value > quorum.Quorum;
+        var highestOtherQuorum = Math.Max(quorum.User, quorum.Cluster);
+        var isUnbalanced = service == QuorumService.Quorum ? value < highestOtherQuorum : value > quorum.Quorum;
         if (isUnbalanced)
         {
             throw new RefusedException("Changes of the quorum must need at least as many approvals as other changes.");

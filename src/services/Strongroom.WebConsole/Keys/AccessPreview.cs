@@ -26,14 +26,15 @@ internal static class AccessPreview
         );
     }
 
-    /// <summary>A form that sends the present form's values again, and saves them if their effect is still the same.</summary>
+    /// <summary>A form that resubmits the current values, with a hash of the effect that the person saw.</summary>
     public static Html ConfirmationForm(Visit visit, string operation, JsonObject report)
     {
         var address = ShownKey.NamedBy(visit).FormAddress(operation, visit.Http.Request.Query["item"].ToString().OrNull());
         return Form.Confirm(visit, address, EffectHash(report));
     }
 
-    // Asks the KMS for a change's effect. Null if that is denied, or for invalid input, which the change reports later.
+    // Asks the KMS for a change's effect. Returns null if the person may not ask, or if the input is invalid.
+    // Invalid input is reported later, when the change is saved.
     private static async Task<JsonObject?> DescribeAsync(Visit visit, JsonObject change)
     {
         try

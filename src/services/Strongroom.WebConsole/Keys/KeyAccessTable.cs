@@ -14,13 +14,13 @@ internal static class KeyAccessTable
         var report = await key.SearchAsync(visit, "DescribeKeyAccess", page);
         var count = (int)report.Number("Count");
         var rows = report.Items("Access").Select(entry => new[] { NameOf(visit, entry), entry.Text("Through"), Permissions(entry) });
-        var isLong = count > PageSize || text.Length > 0 || page.Number > 1;
-        var empty = isLong ? "No user or role with access was found." : "No user or role of this account has access.";
+        var showsSearch = count > PageSize || text.Length > 0 || page.Number > 1;
+        var empty = showsSearch ? "No user or role with access was found." : "No user or role of this account has access.";
         return Join(
             Warnings(report),
-            When(isLong, key.Filter("policy", Field.Optional("Name of a user or role", "text", text))),
+            When(showsSearch, key.Filter("policy", Field.Optional("Name of a user or role", "text", text))),
             Table(["User or role", "Through", "Permissions"], rows, empty),
-            When(isLong, page.Links(count, "name", number => key.AddressOf("policy", text, number))),
+            When(showsSearch, page.Links(count, "name", number => key.AddressOf("policy", text, number))),
             NotesOf(report)
         );
     }
@@ -29,8 +29,9 @@ internal static class KeyAccessTable
     {
         var gains = report.Items("Gains").ToLookup(entry => NameOf(visit, entry));
         var losses = report.Items("Losses").ToLookup(entry => NameOf(visit, entry));
+        var names = gains.Select(group => group.Key).Union(losses.Select(group => group.Key));
         var rows =
-            from name in gains.Select(entry => entry.Key).Union(losses.Select(entry => entry.Key)).Order(StringComparer.Ordinal)
+            from name in names.Order(StringComparer.Ordinal)
             select new[] { name, Join(gains[name].Select(Permissions)), Join(losses[name].Select(Permissions)) };
         return Join(Table(["User or role", "Gains", "Loses"], rows, "Nobody gains or loses a permission."), NotesOf(report));
     }
@@ -54,7 +55,7 @@ internal static class KeyAccessTable
 
     public static Html Permissions(JsonNode entry)
     {
-        string[] ordered = [.. entry.Texts("Actions").OrderByDescending(Important.Contains)];
+        string[] ordered = [.. entry.Texts("Actions").OrderByDescending(Important.Contains)]; // important ones first
         var rest = H($""" <details class="more"><summary>{ordered.Length - MaxShown} more</summary>{string.Join(", ", ordered.Skip(MaxShown))}</details>""");
         var actions = Join(string.Join(", ", ordered.Take(MaxShown)), When(ordered.Length > MaxShown, rest));
         return $"<div>{Below(actions, entry.Text("Conditions"))}</div>";
@@ -67,13 +68,15 @@ internal static class KeyAccessTable
         var id = principal.Text("UniqueId");
         var name = principal.Text("Arn").ShortName();
         var kind = id.StartsWith("AROA", StringComparison.Ordinal) ? "role" : "user"; // AWS's prefix of role ids
-        return Notice("quiet", $"In the policy, {id} is {(name is "" ? $"a deleted {kind}" : $"the deleted {kind} {name}")}. It matches no caller.");
+        var description = name is "" ? $"a deleted {kind}" : $"the deleted {kind} {name}";
+        return Notice("quiet", $"In the policy, {id} is {description}. It matches no caller.");
     }
 
     private static Html OtherAccountLine(JsonNode other)
     {
         var principal = other.Text("Principal") == "*" ? "Each caller that the policy admits" : other.Text("Principal");
-        var actions = string.Join(", ", other.Texts("Actions").OrderByDescending(Important.Contains));
+        var importantFirst = other.Texts("Actions").OrderByDescending(Important.Contains);
+        var actions = string.Join(", ", importantFirst);
         return $"""<div>{principal}: {actions} {other.Text("Conditions")}</div>""";
     }
 }

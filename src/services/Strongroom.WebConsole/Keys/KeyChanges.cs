@@ -42,7 +42,8 @@ internal static class KeyChanges
             return question;
         }
 
-        change.Input["KeyId"] = operation.EndsWith("Alias", StringComparison.Ordinal) ? null : visit.Id;
+        var takesKeyId = operation is not ("CreateAlias" or "DeleteAlias");
+        change.Input["KeyId"] = takesKeyId ? visit.Id : null;
         await visit.KmsAsync(operation, change.Input);
         return new Done(To("key", ("id", visit.Id), ("tab", change.Tab)), change.Message);
     }

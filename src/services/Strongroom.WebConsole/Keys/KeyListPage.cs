@@ -58,7 +58,7 @@ internal static class KeyListPage
             return new Done(To("key", ("id", text), ("region", visit.Region)));
         }
 
-        var title = $"Keys {(mayList ? "" : "that you can use ")}in {visit.Region}";
+        var title = mayList ? $"Keys in {visit.Region}" : $"Keys that you can use in {visit.Region}";
         return new Page(Section, Section, Card(title, Join(filter, list), When(mayList, LinkButton(Address(visit, "keys/export"), "Export CSV"))))
         {
             Actions = [Form.OnPage("Create key", "keys/new")],

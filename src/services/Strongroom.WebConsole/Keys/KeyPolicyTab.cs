@@ -9,11 +9,12 @@ internal static class KeyPolicyTab
         var editor = await CardAsync("Key policy", async () =>
         {
             policy = await ReadPolicyAsync(visit, key.Name);
+            var text = IndentIfOneLine(policy);
             return Form.Of(
                 key.FormAddress("PutKeyPolicy"),
                 Join(Form.Submit("Preview changes", style: "", To("key/preview", key.Name)), Form.Submit("Save policy")),
                 Field.Hidden("shown", Logins.Secrets.Hash(policy)),
-                Field.Editor("Policy in JSON", "policy", IndentIfOneLine(policy), rows: Math.Clamp(IndentIfOneLine(policy).AsSpan().Count('\n') + 2, 12, 30))
+                Field.Editor("Policy in JSON", "policy", text, rows: Math.Clamp(text.AsSpan().Count('\n') + 2, 12, 30))
             );
         });
         if (policy is null)
@@ -35,7 +36,7 @@ internal static class KeyPolicyTab
         return Join(access, editor);
     }
 
-    /// <summary>Returns the policy that a form of this tab asks for. Refuses to overwrite a change that somebody made meanwhile.</summary>
+    /// <summary>Returns the submitted form's new policy. Refuses if the stored policy has changed meanwhile.</summary>
     public static async Task<string> NewPolicyAsync(Visit visit)
     {
         var current = await ReadPolicyAsync(visit, visit.Id);

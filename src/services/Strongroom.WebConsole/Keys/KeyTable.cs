@@ -18,7 +18,8 @@ internal static class KeyTable
             ("Rotation", "Rotation", "RotationDays", key => Rotation(key.Number("RotationDays"))),
             ("Last used", "LastUsed", "KeyLastUsage", key => key["KeyLastUsage"].Moment("Timestamp") is { } time ? Ago(time, now) : Quiet("Never")),
         ];
-        var columns = Array.FindAll(all, column => keys.Any(key => key[column.Member] is not null));
+        bool AnyKeyHas(string member) => keys.Any(key => key[member] is not null);
+        var columns = Array.FindAll(all, column => AnyKeyHas(column.Member));
         var rows = keys.Select(key => Array.ConvertAll(columns, column => key[column.Member] is null ? null : column.Cell(key)));
         var permissionHint = When(keys.Any(key => key["KeyMetadata"] is null), Hint("To see a key's state and type, you need kms:DescribeKey for it."));
         return $"""<div class="keys">{Table([.. columns.Select(column => column.Heading)], rows, empty, SortableHeader)}</div>{permissionHint}""";
@@ -32,7 +33,8 @@ internal static class KeyTable
 
             var direction = sort.StartsWith('-') ? "descending" : "ascending";
             var isSorted = sort == order || sort == "-" + order;
-            var link = Link(addressOf(sort == order ? "-" + order : order), heading);
+            var sortAfterClick = sort == order ? "-" + order : order;
+            var link = Link(addressOf(sortAfterClick), heading);
             return H($"""<th scope="col" aria-sort="{(isSorted ? direction : "none")}">{link}</th>""");
         }
     }
@@ -58,7 +60,7 @@ internal static class KeyTable
     {
         var id = key.Text("KeyId");
         var description = key["KeyMetadata"].Text("Description");
-        var withoutAlias = key["Aliases"] is null ? id : "No alias";
+        var withoutAlias = key["Aliases"] is null ? id : "No alias"; // Null if the person may not list aliases.
         var aliases = key.Texts("Aliases").Select(alias => alias.ShortName());
         var name = string.Join(", ", aliases.DefaultIfEmpty(withoutAlias));
         var address = key["KeyMetadata"] is null ? To("use", ("text", id)) : To("key", id);

@@ -9,6 +9,7 @@ internal static class KeyTrialTab
 {
     public static Html Show(ShownKey key)
     {
+        // RSA keys have several algorithms. Symmetric keys have only one, but take a context.
         var options = key.Details.Texts("EncryptionAlgorithms") is [_, _, ..] algorithms
             ? Field.Choice("Algorithm", "algorithm", algorithms, algorithms[^1])
             : Field.Area("Encryption context", "context", rows: 2, hint: "Optional. One name=value in each line.");
@@ -42,7 +43,8 @@ internal static class KeyTrialTab
     public static async Task<Reply> DecryptAsync(Visit visit)
     {
         var ciphertext = Base64.IsValid(visit["text"]) ? Convert.FromBase64String(visit["text"]) : throw new RefusedException("The ciphertext is not base64.");
-        var bytes = Aws.Members.Blob(await CallAsync(visit, "Decrypt", "CiphertextBlob", Convert.ToBase64String(ciphertext)), "Plaintext")!;
+        var answer = await CallAsync(visit, "Decrypt", "CiphertextBlob", Convert.ToBase64String(ciphertext));
+        var bytes = Aws.Members.Blob(answer, "Plaintext")!;
         return new Fragment(
             Utf8.IsValid(bytes)
                 ? Code(Encoding.UTF8.GetString(bytes))

@@ -42,7 +42,7 @@ internal static class KeyUsers
 
     public static string[] ReadChosenAndTyped(Visit visit) => [.. visit.All("user").Union(ReadTyped(visit))];
 
-    /// <summary>Asks the person to confirm typed principals of other accounts. Null if none needs confirming.</summary>
+    /// <summary>Asks for confirmation if the person has typed principals of other accounts. Otherwise null.</summary>
     public static Fragment? AskAboutOutsiders(Visit visit, string address, string state)
     {
         var account = visit.Session.Person.Account;
@@ -60,7 +60,8 @@ internal static class KeyUsers
         return new Fragment(Join(warning, Form.Confirm(visit, address, confirmation)));
     }
 
-    /// <summary>Returns a policy with more key users. A statement that somebody has edited may give other rights, so it stays as it is.</summary>
+    /// <summary>Adds key users to a policy. They join the form's own statement, or else get a new one.</summary>
+    /// <remarks>An edited statement is left alone, because it may give other permissions.</remarks>
     public static string Add(string policy, string[] users, string[] actions)
     {
         if (users is [])
@@ -75,7 +76,8 @@ internal static class KeyUsers
             var unedited = statements.Find(statement => IsUnedited(statement, actions));
             if (unedited?["Principal"] is { } principal)
             {
-                principal["AWS"] = ItemsOf(principal["AWS"]).Select(name => name.ToString()).Union(users).ToJson();
+                var existingUsers = ItemsOf(principal["AWS"]).Select(name => name.ToString());
+                principal["AWS"] = existingUsers.Union(users).ToJson();
             }
             else
             {

@@ -93,13 +93,14 @@ internal static class KmipPage
                 : "The client's other certificates continue to work.";
         var revoke = To("kmip/revoke", ("id", name), ("item", fingerprint));
         var expiresSoon = end - now < DatedCertificate.WarningPeriod;
+        var expiryBadge = end < now ? Badge("Expired", "bad") : When(expiresSoon, Badge("Expires soon", "warn"));
         return
         [
             name,
             Below(client.Text("UserName"), client.Flag("UserExists") ? "" : "Deleted, so the client is refused"),
             Link(AddressOfScope(client), client.Text("Scope")),
             ShortId(fingerprint),
-            Join(Time(end), " ", end < now ? Badge("Expired", "bad") : When(expiresSoon, Badge("Expires soon", "warn"))),
+            Join(Time(end), " ", expiryBadge),
             Form.Danger("Revoke", $"Revoke this certificate of {name}?", revoke, Hint(effect), Field.Confirmation(name)),
         ];
     }

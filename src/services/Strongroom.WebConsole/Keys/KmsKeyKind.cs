@@ -24,8 +24,11 @@ internal static class KmsKeyKind
         where spec.Usages.Contains(row.Usage)
         select ($"{spec.Name} {row.Usage}", NameOf(spec.Name, row.Usage));
 
-    public static string NameOf(string spec, string usage) =>
-        $"{Array.Find(Usages, row => row.Usage == usage).Purpose ?? usage} · {(spec == Symmetric ? "symmetric" : spec)}";
+    public static string NameOf(string spec, string usage)
+    {
+        var purpose = Array.Find(Usages, row => row.Usage == usage).Purpose ?? usage;
+        return $"{purpose} · {(spec == Symmetric ? "symmetric" : spec)}";
+    }
 
     public static bool HasPublicKey(string spec) => KmsKeySpec.Find(spec) is { SecretLength: null };
 }

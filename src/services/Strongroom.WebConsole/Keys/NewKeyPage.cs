@@ -71,7 +71,8 @@ internal static class NewKeyPage
             throw new RefusedException($"No key was created. {aliasRefusal.Message}");
         }
 
-        // The KMS previews only keys that exist. A new key has no data yet, so only access from outside needs a question.
+        // The KMS can't preview access to a key that does not exist yet. A new key protects no data, so the person
+        // must confirm only access for other accounts.
         if (KeyUsers.AskAboutOutsiders(visit, "keys/new", "No key is created yet.") is { } question)
         {
             return question;

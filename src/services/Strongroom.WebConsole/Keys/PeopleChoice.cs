@@ -18,8 +18,12 @@ internal sealed class PeopleChoice((string Arn, string Name)[] all)
         ]);
     }
 
-    public static async Task<Reply> FindAsync(Visit visit) =>
-        new Fragment((await ReadAsync(visit)).ShowMatches(visit["field"], visit["type"] == "radio" ? "radio" : "checkbox", visit["text"]));
+    public static async Task<Reply> FindAsync(Visit visit)
+    {
+        var people = await ReadAsync(visit);
+        var inputType = visit["type"] == "radio" ? "radio" : "checkbox";
+        return new Fragment(people.ShowMatches(visit["field"], inputType, visit["text"]));
+    }
 
     /// <param name="name">The field of the form that gets the chosen ARN.</param>
     public Html? SingleChoiceField(string legend, string name) => ChoiceField(legend, name, "radio", hint: "");
@@ -42,7 +46,7 @@ internal sealed class PeopleChoice((string Arn, string Name)[] all)
         );
     }
 
-    // An exact match comes first. Otherwise longer names that contain it could always push it out of the list.
+    // An exact match is listed first. Otherwise longer matching names could fill the list and hide it.
     private Html ShowMatches(string name, string type, string text)
     {
         var found = all.Where(user => user.Name.Contains(text, StringComparison.OrdinalIgnoreCase) || user.Arn == text)

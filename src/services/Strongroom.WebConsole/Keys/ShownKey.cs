@@ -49,7 +49,8 @@ internal sealed record ShownKey(string Name, JsonNode Details)
     public static async Task<ShownKey> ReadAsync(Visit visit)
     {
         var details = (await visit.KmsAsync("DescribeKey", new() { ["KeyId"] = visit.Id }))["KeyMetadata"]!;
-        return new ShownKey(details.Text(details.Text("AWSAccountId") == visit.Session.Person.Account ? "KeyId" : "Arn"), details);
+        var isOwnAccount = details.Text("AWSAccountId") == visit.Session.Person.Account;
+        return new ShownKey(details.Text(isOwnAccount ? "KeyId" : "Arn"), details);
     }
 
     public Html Filter(string tab, Html field) => Form.Filter("key", Field.Hidden("id", Name), Field.Hidden("tab", tab), field);

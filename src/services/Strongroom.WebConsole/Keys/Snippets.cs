@@ -23,9 +23,9 @@ internal sealed class Snippets(string url, string region, SampleCall call)
 
     private static string Kebab(string name) => JsonNamingPolicy.KebabCaseLower.ConvertName(name);
 
-    // blob returns the code that reads a file, or the code for the bytes of "hello" if the file is null.
-    private IEnumerable<(string Name, string Value)> Arguments(Func<string?, string> blob) =>
-        call.Texts.Select(text => (text.Name, $"\"{text.Value}\"")).Concat(call.Blobs.Select(binary => (binary.Name, blob(binary.File))));
+    // codeOfBlob returns the source code for a binary argument: a file's content, or "hello" if the file is null.
+    private IEnumerable<(string Name, string Value)> Arguments(Func<string?, string> codeOfBlob) =>
+        call.Texts.Select(text => (text.Name, $"\"{text.Value}\"")).Concat(call.Blobs.Select(blob => (blob.Name, codeOfBlob(blob.File))));
 
     private string WriteCli()
     {

@@ -29,8 +29,9 @@ internal static class AddressLogin
     }
 
     /// <summary>
-    /// Logs in a script that was written for an earlier release and only fetches the one-time address. Its cookie has
-    /// the code, which its first request that needs a session redeems. The address's page links to no such route.
+    /// Logs in a script that was written for an earlier release. Such a script only fetches the one-time address,
+    /// and gets the login code in a cookie. Its first request that needs a session redeems the code here.
+    /// The page at the one-time address has no link that needs a session.
     /// </summary>
     public static async Task ContinueScriptAsync(Visit visit)
     {

@@ -16,8 +16,8 @@ internal sealed class BrowserSessions(TimeSpan idle, TimeProvider time)
     public async Task<string> BeginAsync(BrowserSession session, string? cookie = null)
     {
         var ofPerson = _all.Values.Where(entry => entry.Session.Person == session.Person);
-        var oldest = ofPerson.OrderBy(entry => entry.Began).SkipLast(MaxPerPerson - 1).ToArray();
-        await EndAsync(other => oldest.Any(entry => entry.Session == other));
+        var surplus = ofPerson.OrderBy(entry => entry.Began).SkipLast(MaxPerPerson - 1);
+        await EndAsync(surplus.Select(entry => entry.Session).ToList().Contains);
         cookie ??= Secrets.New();
         _all[Secrets.Hash(cookie)] = new Entry(session, time.GetTimestamp()) { Used = time.GetTimestamp() };
         return cookie;
@@ -50,7 +50,8 @@ internal sealed class BrowserSessions(TimeSpan idle, TimeProvider time)
     private async Task RemoveAsync(Func<Entry, bool> shouldEnd)
     {
         var removed = _all.Where(pair => shouldEnd(pair.Value) && _all.TryRemove(pair)).Select(pair => pair.Value.Session).ToArray();
-        await Task.WhenAll(removed.SelectMany(session => session.Clusters.Keys.Select(session.LogOutOfClusterAsync)));
+        var logouts = from session in removed from cluster in session.Clusters.Keys select session.LogOutOfClusterAsync(cluster);
+        await Task.WhenAll(logouts);
     }
 
     private sealed record Entry(BrowserSession Session, long Began)

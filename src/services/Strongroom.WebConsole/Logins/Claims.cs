@@ -35,13 +35,15 @@ internal static class Claims
         }
 
         // UserInfo's e-mail address replaces an unverified one. email_verified must come from the same source.
-        if (userInfo.ContainsKey("email") && !(claims.ContainsKey("email") && claims.Flag("email_verified")))
+        var userInfoHasEmail = userInfo.ContainsKey("email");
+        var tokenHasVerifiedEmail = claims.ContainsKey("email") && claims.Flag("email_verified");
+        if (userInfoHasEmail && !tokenHasVerifiedEmail)
         {
             claims.Remove("email");
             claims.Remove("email_verified");
         }
 
-        foreach (var (name, value) in userInfo.Where(claim => claim.Key != "email_verified" || userInfo.ContainsKey("email")))
+        foreach (var (name, value) in userInfo.Where(claim => userInfoHasEmail || claim.Key != "email_verified"))
         {
             claims.TryAdd(name, value?.DeepClone());
         }
@@ -49,18 +51,21 @@ internal static class Claims
 
     public static string? VerifiedEmailOf(JsonObject claims) => claims.Flag("email_verified") ? claims.Text("email").OrNull() : null;
 
-    /// <summary>The name in the trail. People can often choose their claims, so by default only a verified e-mail address replaces the subject.</summary>
-    /// <param name="claim">The claim that the operator trusts for this. Null for the default.</param>
+    /// <summary>Returns the person's name for the trail.</summary>
+    /// <param name="claim">
+    /// The claim with the name. Null means the verified e-mail address, or else the subject, because people can often
+    /// choose their other claims.
+    /// </param>
     public static string NameOf(JsonObject claims, string? claim = null)
     {
         var name = claim is null ? VerifiedEmailOf(claims) ?? claims.Text("sub") : RequireName(claims, claim);
-        var plain = string.Concat(
+        var sanitized = string.Concat(
             name.Select(letter => char.IsAsciiLetterOrDigit(letter) || "_+=,.@-".Contains(letter, StringComparison.Ordinal) ? letter : '-')
         );
 
         // A changed name ends with a dash and 12 characters of its hash, so that two names never become one.
-        var fits = plain == name && name.Length <= MaxNameLength;
-        return fits ? name : $"{plain[..Math.Min(plain.Length, MaxNameLength - 13)]}-{Secrets.Hash(name)[..12]}";
+        var isUnchanged = sanitized == name && name.Length <= MaxNameLength;
+        return isUnchanged ? name : $"{sanitized[..Math.Min(sanitized.Length, MaxNameLength - 13)]}-{Secrets.Hash(name)[..12]}";
     }
 
     private static string RequireName(JsonObject claims, string claim) =>

@@ -51,10 +51,11 @@ internal static class CompanyLogin
         var claims = await ReadClaimsAsync(visit, settings, secret);
         var groups = Claims.Values(claims, settings.GroupsClaim);
         var roles = visit.Site.Identities.Read().Record.AllRoles();
-        var ofGroups = settings.Roles.Where(mapping => groups.Contains(mapping.Group));
-        var grantedRoles = ofGroups.SelectMany(mapping => roles.Where(role => role.Id == mapping.RoleId)).Distinct().ToArray();
+        var roleIds = settings.Roles.Where(mapping => groups.Contains(mapping.Group)).Select(mapping => mapping.RoleId);
+        var grantedRoles = roleIds.SelectMany(id => roles.Where(role => role.Id == id)).Distinct().ToArray();
         if (grantedRoles is not [var firstRole, ..])
         {
+            // _claim_names lists the claims that the provider has left out of the token.
             var areGroupsSent = Claims.Find(claims, "_claim_names." + settings.GroupsClaim) is null;
             var cause = areGroupsSent
                 ? $"None of your groups has a role here. The claim '{settings.GroupsClaim}' lists: {string.Join(", ", groups.DefaultIfEmpty("nothing"))}."
@@ -74,7 +75,7 @@ internal static class CompanyLogin
         return new Done(LoginPages.UrlAfterLogin(visit, next));
     }
 
-    /// <summary>Replaces the session by one with another of the person's roles. Its time counts from the login at the provider.</summary>
+    /// <summary>Switches to another of the person's roles. The lifetime counts from the original login.</summary>
     public static async Task<Reply> SwitchRoleAsync(Visit visit)
     {
         var roles = visit.Session.Roles;
@@ -90,12 +91,13 @@ internal static class CompanyLogin
         return new Done("./");
     }
 
-    // Logs the refusal in the trail, but only a few times for each authenticated person, so that nobody can fill it.
+    // Logs the refusal in the trail. Each person gets only a few such events, so that nobody can fill the trail.
     private static async Task<RefusedException> RefuseAsync(Visit visit, string name, string cause)
     {
         if (visit.Site.Attempts.TryCount($"company {name}", address: ""))
         {
-            var session = LoginPages.NewSession(visit, new Person("", name, Account: "", Arn: "", name), BrowserSession.ByProvider, TimeSpan.Zero);
+            var person = new Person("", name, Account: "", Arn: "", name);
+            var session = LoginPages.NewSession(visit, person, BrowserSession.ByProvider, TimeSpan.Zero);
             await visit.CallsOf(session).LogRefusedLoginAsync(cause);
         }
 

@@ -30,8 +30,8 @@ internal sealed class Cookies(string purpose)
             Path = site.Settings.PublicAddress.AbsolutePath,
         };
 
-    // Browsers send a cookie to all ports of a host, so the name contains the port. With the prefix __Host-, no other host of the domain can set the cookie,
-    // but browsers allow this prefix only for the path /.
+    // Browsers send a cookie to all ports of a host, so the name contains the port.
+    // The prefix __Host- stops other hosts of the domain from setting the cookie. It requires the path /.
     private string NameAt(Site site)
     {
         var address = site.Settings.PublicAddress;

@@ -25,10 +25,10 @@ internal static class IdToken
             ValidAudience = settings.ClientId,
             IssuerSigningKeys = [.. provider.SigningKeys, .. shared],
 
-            // A token without an end is refused, but its beginning is optional. Comparisons with null are false.
-            LifetimeValidator = (begins, ends, _, _) => ends > now.UtcDateTime - skew && !(begins > now.UtcDateTime + skew),
-
-            // The token came directly from the provider. If that publishes no keys, TLS replaces the check of the signature (step 6).
+            // `exp` is required, and `nbf` is optional.
+            LifetimeValidator = (notBefore, expires, _, _) => expires > now.UtcDateTime - skew && (notBefore is null || notBefore <= now.UtcDateTime + skew),
+            // The token came directly from the provider. If the provider publishes no keys, TLS replaces the check of
+            // the signature (OpenID Connect Core 3.1.3.7, step 6).
             SignatureValidator = string.IsNullOrEmpty(provider.JwksUri) ? (text, _) => new JsonWebToken(text) : null,
         };
         var result = await new JsonWebTokenHandler().ValidateTokenAsync(token, rules);

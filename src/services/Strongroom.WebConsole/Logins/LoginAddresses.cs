@@ -19,9 +19,8 @@ public sealed class LoginAddresses(Layout layout, TimeProvider time)
     {
         var code = Secrets.New();
         var now = time.GetUtcNow();
-        _records.Change(all =>
-            all.Without(Addresses, old => (now - old.Created).Duration().TotalDays > 1).With(Addresses, new(Secrets.Hash(code), userId, now))
-        );
+        bool IsOld(Address address) => (now - address.Created).Duration().TotalDays > 1;
+        _records.Change(all => all.Without(Addresses, IsOld).With(Addresses, new(Secrets.Hash(code), userId, now)));
         return new Uri(settings.PublicAddress, $"login/once?code={code}");
     }
 
