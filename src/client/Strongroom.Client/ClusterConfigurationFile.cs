@@ -25,7 +25,7 @@ internal static class ClusterConfigurationFile
         // Prefer the keys and addresses that clients have learned from the cluster since the file was written.
         if (hasLearnedFile && options.ClusterId is { } id && FollowedCluster.Find(path, id) is { } followed)
         {
-            return options with { Trust = followed.Trust, Hsms = Resolve(followed.Read().Hsms) };
+            return options with { Trust = followed.Trust, Hsms = ResolveHsms(followed.Read().Hsms) };
         }
 
         ClusterTrust ReadTrustAgain() => Read(fullPath, options.ClusterId, ReadTrust);
@@ -95,7 +95,7 @@ internal static class ClusterConfigurationFile
         return new()
         {
             ClusterId = ReadText(cluster, "cluster_id"),
-            Hsms = Resolve(ReadAddresses(cluster[hsmsMember]!, hostMember)),
+            Hsms = ResolveHsms(ReadAddresses(cluster[hsmsMember]!, hostMember)),
             Zone = ReadText(cluster, "zone"),
             TriesAgain = cluster["options"] is not JsonObject options || ReadText(options, "retry_mode") != "off",
             Trust = ReadTrust(entry),
@@ -111,7 +111,7 @@ internal static class ClusterConfigurationFile
     }
 
     // Leaves out the HSMs whose names can't be resolved. Throws if that leaves none.
-    private static IPEndPoint[] Resolve(IReadOnlyList<DnsEndPoint> hsms)
+    private static IPEndPoint[] ResolveHsms(IReadOnlyList<DnsEndPoint> hsms)
     {
         var addresses = new List<IPEndPoint>();
         SocketException? lastFailure = null;

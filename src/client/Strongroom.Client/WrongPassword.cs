@@ -9,7 +9,7 @@ namespace Strongroom.Client;
 /// </summary>
 internal sealed class WrongPassword(ulong request, string cause, TimeProvider time)
 {
-    private static readonly TimeSpan RightWithin = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CheckWaitLimit = TimeSpan.FromSeconds(1);
 
     private RetryPause _pause = new(TimeSpan.FromSeconds(5), TimeSpan.FromMinutes(15));
     private long _checkedAt = time.GetTimestamp();
@@ -25,7 +25,7 @@ internal sealed class WrongPassword(ulong request, string cause, TimeProvider ti
         if (_check.IsCompleted && !HasBecomeRight && time.GetElapsedTime(_checkedAt) >= _pause.Length)
         {
             _check = CheckAsync(client, user, password);
-            await _check.WaitAsync(RightWithin, OwnThreads.Time).InContextQuietly();
+            await _check.WaitAsync(CheckWaitLimit, OwnThreads.Time).InContextQuietly();
         }
     }
 

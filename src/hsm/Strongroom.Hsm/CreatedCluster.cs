@@ -25,7 +25,7 @@ public sealed record CreatedCluster(Module Module, string Code)
     {
         string code = GenerateCode();
         byte[] hash = await PasswordHash.CreateAsync(System.Text.Encoding.ASCII.GetBytes(code), cost, mode == ClusterMode.Fips, cancel);
-        var admin = new UserRecord(Accounts.GenerateUserId(), UserNames.FirstAdmin, Role.UnactivatedAdmin, hash, RandomNumber.Draw());
+        var admin = new UserRecord(Accounts.GenerateUserId(), UserNames.FirstAdmin, Role.UnactivatedAdmin, hash, RandomNumber.Generate());
         ClusterSettings fipsSettings = ClusterSettings.Default with { StrictFips = true, RequireFipsProvider = hasFipsProvider };
         Change[] settings = mode == ClusterMode.Fips ? [Change.Put(ClusterSettings.Path, fipsSettings.Write())] : [];
         Change creation = Change.Put(CreationRecord.Path, new CreationRecord(mode, now).Write());

@@ -42,8 +42,8 @@ public sealed partial class Module
             Rotation = new(
                 (ulong)rotation.RecordsLeft,
                 (ulong)rotation.OldKeys,
-                RotationStatus.Seconds(rotation.KeptUntil),
-                RotationStatus.Seconds(rotation.Next),
+                RotationStatus.ToUnixSeconds(rotation.KeptUntil),
+                RotationStatus.ToUnixSeconds(rotation.Next),
                 [.. rotation.Lacking]
             ),
             Fips = Mode == ClusterMode.Fips ? _parts.Fips.ReadReport() : null,

@@ -29,7 +29,7 @@ internal static class CommandRun
 
         try
         {
-            if (TypedCommand.WouldCreateWithoutName(parsed))
+            if (TypedCommand.HasHarmfulEmptyValue(parsed))
             {
                 return RefuseEmptyValues(parsed);
             }

@@ -6,7 +6,7 @@ namespace Strongroom.Aws;
 /// </summary>
 public static class Partitions
 {
-    private const string Default = "arn:aws:";
+    private const string StoredPrefix = "arn:aws:";
 
     public static string Of(string region) =>
         region switch
@@ -24,8 +24,8 @@ public static class Partitions
     /// <summary>Returns an ARN with the partition aws. Other texts are returned unchanged.</summary>
     public static string ToStored(string arn)
     {
-        var partitionEnd = arn.StartsWith("arn:aws-", StringComparison.Ordinal) ? arn.IndexOf(':', Default.Length) : -1;
-        return partitionEnd > 0 ? string.Concat(Default, arn.AsSpan(partitionEnd + 1)) : arn;
+        var partitionEnd = arn.StartsWith("arn:aws-", StringComparison.Ordinal) ? arn.IndexOf(':', StoredPrefix.Length) : -1;
+        return partitionEnd > 0 ? string.Concat(StoredPrefix, arn.AsSpan(partitionEnd + 1)) : arn;
     }
 
     /// <summary>
@@ -38,6 +38,6 @@ public static class Partitions
     public static string ToShown(string arn, string region)
     {
         var partition = Of(region);
-        return partition != "aws" && arn.StartsWith(Default, StringComparison.Ordinal) ? $"arn:{partition}:{arn[Default.Length..]}" : arn;
+        return partition != "aws" && arn.StartsWith(StoredPrefix, StringComparison.Ordinal) ? $"arn:{partition}:{arn[StoredPrefix.Length..]}" : arn;
     }
 }

@@ -3,7 +3,7 @@ namespace Strongroom.CloudHsmApi;
 /// <summary>The ARN of the cluster or backup that a request names. The caller needs permission for it.</summary>
 public static class NamedResources
 {
-    private static readonly string[] Members = ["ResourceArn", "ResourceId", "ClusterId", "BackupId", "SourceBackupId"];
+    private static readonly string[] IdMembers = ["ResourceArn", "ResourceId", "ClusterId", "BackupId", "SourceBackupId"];
 
     public static IReadOnlyList<string> Of(AwsCall call)
     {
@@ -20,5 +20,5 @@ public static class NamedResources
     /// <summary>The id of the cluster or backup that the request names; null if it names none.</summary>
     public static string? IdOf(AwsCall call) => FindIdOrArn(call)?.Split('/')[^1];
 
-    private static string? FindIdOrArn(AwsCall call) => Members.Select(member => call.Input.OptionalText(member)).FirstOrDefault(id => id is not null);
+    private static string? FindIdOrArn(AwsCall call) => IdMembers.Select(member => call.Input.OptionalText(member)).FirstOrDefault(id => id is not null);
 }

@@ -8,7 +8,7 @@ public interface IKmipService : IAwsApi
     Task RequireServingAsync(CancellationToken cancel);
 
     /// <summary>Returns why a certificate is refused, or else null.</summary>
-    string? RefuseCertificate(string fingerprint);
+    string? FindCertificateRefusal(string fingerprint);
 
     /// <returns>The payload of the response.</returns>
     /// <exception cref="AwsException">The request is refused.</exception>

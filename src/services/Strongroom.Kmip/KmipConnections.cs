@@ -35,10 +35,10 @@ internal sealed class KmipConnections(
     );
     private readonly ServedContext _context = new(
         () => certificate.Current,
-        new() { AllowsTls12 = true, RefuseClient = sent => service.RefuseCertificate(KmipPeer.FingerprintOf(sent[0])) },
+        new() { AllowsTls12 = true, RefuseClient = sent => service.FindCertificateRefusal(KmipPeer.FingerprintOf(sent[0])) },
         rsa.Find
     );
-    private readonly LogThrottle _refusals = new();
+    private readonly LogThrottle _refusalLogLimit = new();
 
     /// <summary>Null if no peer can be a load balancer.</summary>
     public ListedProxies? Proxies { get; init; }
@@ -184,7 +184,7 @@ internal sealed class KmipConnections(
         };
         calls.Count(call, isOwnFault: false);
         _ = Calls?.WriteAsync(call); // Not awaited. For a refused call, it never throws.
-        if (_refusals.TryPass())
+        if (_refusalLogLimit.TryPass())
         {
             log.Refused(address, cause);
         }

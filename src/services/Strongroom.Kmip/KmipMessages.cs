@@ -69,7 +69,7 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
                 TimeStamp,
                 BatchCount
             );
-            if (items.Length is 0 or > MaxBatch || fields.Count(BatchCount) != items.Length)
+            if (items.Length is 0 or > MaxBatch || fields.FindNonNegative(BatchCount) != items.Length)
             {
                 throw Refusals.Of(Reason.InvalidMessage, $"A message has 1 to {MaxBatch} items, and its BatchCount is their number.");
             }
@@ -79,7 +79,7 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
                 throw Refusals.Of(Reason.FeatureNotSupported, "Asynchronous responses are not supported.");
             }
 
-            var maxSize = fields.Count(MaximumResponseSize) ?? 0;
+            var maxSize = fields.FindNonNegative(MaximumResponseSize) ?? 0;
             var continues = items.Length > 1 && ContinuesAfterError(fields, items);
             return header with { MaxSize = maxSize is > 0 and < MaxResponseSize ? maxSize : MaxResponseSize, Continues = continues };
         }

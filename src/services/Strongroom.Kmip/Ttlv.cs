@@ -74,7 +74,7 @@ public sealed class Ttlv(KmipTag tag, ItemType type, long number, ReadOnlyMemory
     public bool Flag(KmipTag tag) => Find(tag, ItemType.Boolean)?.Number == 1;
 
     /// <summary>Reads an integer that can't be negative.</summary>
-    public int? Count(KmipTag tag)
+    public int? FindNonNegative(KmipTag tag)
     {
         var count = Find(tag, ItemType.Integer)?.Number;
         return count < 0 ? throw Refusals.Invalid($"{NameOf(tag)} is negative.") : (int?)count;

@@ -13,8 +13,8 @@ public static class Versions
     public static int? Read(Ttlv version)
     {
         version.Only(KmipTag.ProtocolVersionMajor, KmipTag.ProtocolVersionMinor);
-        var major = version.Count(KmipTag.ProtocolVersionMajor);
-        var minor = version.Count(KmipTag.ProtocolVersionMinor);
+        var major = version.FindNonNegative(KmipTag.ProtocolVersionMajor);
+        var minor = version.FindNonNegative(KmipTag.ProtocolVersionMinor);
         var number = major < 10 && minor < 10 ? (major * 10) + minor : null;
         return number is not null && All.Contains(number.Value) ? number : null;
     }

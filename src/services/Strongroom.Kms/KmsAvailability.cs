@@ -15,7 +15,7 @@ internal sealed class KmsAvailability : IDisposable
     private volatile TaskCompletionSource<RunningKms> _serving = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // The last value of _serving for which a call has waited until its time was over.
-    private volatile Task? _awaitedInVain;
+    private volatile Task? _timedOutWait;
     private volatile KmsOutage _outage = KmsOutage.Starting;
     private volatile RecordSync? _sync;
 
@@ -85,10 +85,10 @@ internal sealed class KmsAvailability : IDisposable
             Wake();
 
             // After one call has timed out, later calls wait only briefly if clients can try another server.
-            var isKnownOutage = _awaitedInVain == serving && Records?.Local.Home == RecordHome.SharedKms && !IsStarting;
+            var isKnownOutage = _timedOutWait == serving && Records?.Local.Home == RecordHome.SharedKms && !IsStarting;
             await Task.WhenAny(serving, Task.Delay(isKnownOutage ? BriefWait : MaxCallWait, cancel));
             var hasTimedOut = !serving.IsCompleted && !cancel.IsCancellationRequested;
-            _awaitedInVain = hasTimedOut ? serving : _awaitedInVain;
+            _timedOutWait = hasTimedOut ? serving : _timedOutWait;
         }
 
         return serving.IsCompletedSuccessfully ? (await serving).Api : throw KmsErrors.Unavailable(_outage.Sentence);

@@ -103,7 +103,7 @@ internal sealed class KmsRunner(Func<CancellationToken, Task<KmsSetup?>> setup, 
         catch (StoreException unreadable) when (unreadable.Fatal)
         {
             // The HSMs must keep all domain keys, because the unreadable records may need any of them.
-            await ((Task)fleet.KeepFromAsync(epoch: 1, stop)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await ((Task)fleet.KeepEpochsFromAsync(epoch: 1, stop)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (unreadable.GetBaseException() is UnknownEpochException)
             {
                 throw new KmsObstacleException(KmsObstacle.KeyMissing, KmsServer.KeyMissing, unreadable);

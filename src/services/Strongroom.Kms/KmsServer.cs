@@ -131,7 +131,8 @@ public sealed class KmsServer : IKmipService, IDisposable
 
     public Task RequireServingAsync(CancellationToken cancel) => _availability.WaitAsync(cancel);
 
-    public string? RefuseCertificate(string fingerprint) => Running is { Api: var api } ? api.Kmip.FindRefusal(fingerprint) : _availability.Outage.Sentence;
+    public string? FindCertificateRefusal(string fingerprint) =>
+        Running is { Api: var api } ? api.Kmip.FindRefusal(fingerprint) : _availability.Outage.Sentence;
 
     /// <summary>Returns why a KMIP client can't use its KMS key, or null if all clients can.</summary>
     /// <remarks>Load balancers must not use this check, because the other clients still work.</remarks>

@@ -83,7 +83,7 @@ internal sealed class RunningKms : IAsyncDisposable
         Loops =
         [
             ("scheduled work", Work.RunAsync),
-            ("checking keys on request", Work.AnswerRequestsAsync),
+            ("checking keys on request", Work.PollCheckRequestsAsync),
             ("rotating the metadata key", Rotation.RunAsync),
             ("connecting key stores", _connector.RunAsync),
             ("noting the scopes of KMIP objects", stop => scopesOfObjects.RunAsync(() => missing.Ids, log, stop)),

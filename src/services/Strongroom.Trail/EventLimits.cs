@@ -17,7 +17,7 @@ public sealed class EventLimits(TimeProvider time)
     public const int MaxRefusals = 10_000;
 
     /// <summary>The same limit for all callers without an identity together.</summary>
-    public const int MaxStrangers = 100;
+    public const int MaxAnonymousRefusals = 100;
 
     // After an error with one of these words, a change may be stored.
     private static readonly string[] UncertainErrorWords = ["Internal", "Unavailable", "Timeout", "OutcomeUnknown"];
@@ -137,7 +137,7 @@ public sealed class EventLimits(TimeProvider time)
         {
             if (!_callers.TryGetValue(limitKey, out var refusals))
             {
-                refusals = new(caller is null ? MaxStrangers : MaxRefusals);
+                refusals = new(caller is null ? MaxAnonymousRefusals : MaxRefusals);
                 _callers[limitKey] = refusals;
             }
 

@@ -11,7 +11,7 @@ namespace Strongroom.Trail;
 public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken, Task<MarkSignature?>> sign, TimeProvider time)
 {
     // Each mark is a commit in the cluster's store. So only management events are marked at once.
-    private static readonly TimeSpan MarkDelayOfUses = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan MaxMarkDelay = TimeSpan.FromSeconds(15);
 
     // Parts before this one need no more marks. _read describes its lines that were read, and _marked those that are marked.
     private TrailPart? _part;
@@ -48,10 +48,10 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
                 return;
             }
 
-            var read = TryScan();
+            var read = ScanUnlessDamaged();
             _read = read;
             var mustMarkNow = next is not null || isLast || read.Changes != _marked!.Changes;
-            var isMarkDue = mustMarkNow || time.GetElapsedTime(_markedAt) >= MarkDelayOfUses;
+            var isMarkDue = mustMarkNow || time.GetElapsedTime(_markedAt) >= MaxMarkDelay;
             if (read.Bytes > _marked!.Bytes && isMarkDue)
             {
                 var (machine, server) = Writer();
@@ -118,7 +118,7 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
     }
 
     // Skips a damaged part, because later calls must still be signed. The verification reports the damage.
-    private TrailMark TryScan()
+    private TrailMark ScanUnlessDamaged()
     {
         try
         {

@@ -22,7 +22,7 @@ public sealed record TrailTrust(X509Certificate2Collection Certificates)
     internal DateOnly FirstDay => DateOnly.FromDateTime(Since.UtcDateTime);
 
     /// <summary>Whether this part begins at or before the period's start, so that no earlier part is needed.</summary>
-    internal bool BeginsBy(TrailPart part) => part.Day < FirstDay || (part.Day == FirstDay && part.Number == 1);
+    internal bool BeginsByFirstDay(TrailPart part) => part.Day < FirstDay || (part.Day == FirstDay && part.Number == 1);
 
     /// <summary>Whether a signer is known or chains to a root. Dates are ignored: logs outlive certificates.</summary>
     public bool Accepts(X509Certificate2 signer)

@@ -66,7 +66,7 @@ public sealed class TrailVerifier
         };
 
         bool TryStartChainAt(int index) =>
-            trust.BeginsBy(parts[index].Local) || verifier.TryContinue(parts[index - 1].WithMostMarks, parts[index].WithMostMarks);
+            trust.BeginsByFirstDay(parts[index].Local) || verifier.TryContinue(parts[index - 1].WithMostMarks, parts[index].WithMostMarks);
     }
 
     /// <summary>Whether a form of a part has the lines that its marks describe. It checks no signature.</summary>
@@ -176,7 +176,7 @@ public sealed class TrailVerifier
         using (content)
         {
             var isExpired = lastSigned?.Time < _trust.ExpiredBefore;
-            var lacksEarlierParts = isFirst && !_trust.BeginsBy(part) && marks is [{ Signature.Head.Sequence: > 1 }, ..];
+            var lacksEarlierParts = isFirst && !_trust.BeginsByFirstDay(part) && marks is [{ Signature.Head.Sequence: > 1 }, ..];
             var mustBeKept = !isExpired && _trust.Since < lastSigned?.Time;
             if (mustBeKept && (part.Form == PartForm.Gone || lacksEarlierParts))
             {

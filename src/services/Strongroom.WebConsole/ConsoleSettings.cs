@@ -63,9 +63,9 @@ public sealed record ConsoleSettings(int Format, string Listen, int IdleMinutes,
             return "A console that listens on all addresses needs a public URL.";
         }
 
-        if (PublicUrl is not null && !IsProtected(PublicUrl))
+        if (PublicUrl is not null && !IsSecureUrl(PublicUrl))
         {
-            return NotProtected(PublicUrl);
+            return DescribeInsecureUrl(PublicUrl);
         }
 
         if (Provider is null)
@@ -73,9 +73,9 @@ public sealed record ConsoleSettings(int Format, string Listen, int IdleMinutes,
             return null;
         }
 
-        if (!IsProtected(Provider.Issuer))
+        if (!IsSecureUrl(Provider.Issuer))
         {
-            return NotProtected(Provider.Issuer);
+            return DescribeInsecureUrl(Provider.Issuer);
         }
 
         var isComplete = Provider is { ClientId.Length: > 0, GroupsClaim.Length: > 0, Scopes: not null, Roles.Length: > 0 };
@@ -91,10 +91,10 @@ public sealed record ConsoleSettings(int Format, string Listen, int IdleMinutes,
     }
 
     /// <summary>Whether nobody on the network can read or change what is sent to an address.</summary>
-    internal static bool IsProtected(Uri address) => address.Scheme == Uri.UriSchemeHttps || (address.Scheme == Uri.UriSchemeHttp && address.IsLoopback);
+    internal static bool IsSecureUrl(Uri address) => address.Scheme == Uri.UriSchemeHttps || (address.Scheme == Uri.UriSchemeHttp && address.IsLoopback);
 
-    private static bool IsProtected(string url) =>
-        Uri.TryCreate(url, UriKind.Absolute, out var address) && address is { Query: "", Fragment: "", UserInfo: "" } && IsProtected(address);
+    private static bool IsSecureUrl(string url) =>
+        Uri.TryCreate(url, UriKind.Absolute, out var address) && address is { Query: "", Fragment: "", UserInfo: "" } && IsSecureUrl(address);
 
-    private static string NotProtected(string url) => $"'{url}' must be an https URL without a query. Only loopback addresses can use http.";
+    private static string DescribeInsecureUrl(string url) => $"'{url}' must be an https URL without a query. Only loopback addresses can use http.";
 }

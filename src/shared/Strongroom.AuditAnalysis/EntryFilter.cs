@@ -16,7 +16,7 @@ public sealed record EntryFilter(
     DateTimeOffset? Until = null
 )
 {
-    private readonly string? _namedLabel;
+    private readonly string? _labelInDetail;
 
     /// <summary>Handles of keys. The entry must have used or created at least one of them, as its first or second key.</summary>
     public IReadOnlySet<ulong>? Keys { get; init; }
@@ -28,7 +28,7 @@ public sealed record EntryFilter(
         init
         {
             field = value;
-            _namedLabel = value is null ? null : KeyLabel.Of(System.Text.Encoding.UTF8.GetBytes(value));
+            _labelInDetail = value is null ? null : KeyLabel.Of(System.Text.Encoding.UTF8.GetBytes(value));
         }
     }
 
@@ -38,7 +38,7 @@ public sealed record EntryFilter(
         return (User is null || entry.Subject.User == User || e.Target?.Name == User)
             && (Key is null || e.Key == Key || e.SecondKey == Key)
             && (Keys is null || IsInKeys(e.Key) || IsInKeys(e.SecondKey))
-            && (_namedLabel is null || LosesLabel(e, _namedLabel))
+            && (_labelInDetail is null || ChangesKeyWithLabel(e, _labelInDetail))
             && (Operation is null || e.Operation == Operation)
             && (Result is null || e.Result == Result)
             && (!Failures || e.Result != 0)
@@ -49,6 +49,6 @@ public sealed record EntryFilter(
     private bool IsInKeys(ulong? key) => key is { } handle && Keys!.Contains(handle);
 
     // Whether the event deleted or changed a key with this label. Such an event's detail contains the label.
-    private static bool LosesLabel(EventRecord e, string namedLabel) =>
+    private static bool ChangesKeyWithLabel(EventRecord e, string namedLabel) =>
         e is { Operation: AuditOperation.DestroyObject or AuditOperation.ModifyObject, Result: 0 } && e.Detail.Contains(namedLabel, StringComparison.Ordinal);
 }

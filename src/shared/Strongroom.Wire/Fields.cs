@@ -21,7 +21,7 @@ internal static class Fields
 
     public static ulong UInt(CborReader reader) => reader.ReadUInt64();
 
-    public static ulong? OptionalUInt(CborReader reader) => IsNull(reader) ? null : reader.ReadUInt64();
+    public static ulong? OptionalUInt(CborReader reader) => TryReadNull(reader) ? null : reader.ReadUInt64();
 
     public static ReadOnlyMemory<byte> Bytes(CborReader reader, int max, string place)
     {
@@ -31,7 +31,7 @@ internal static class Fields
 
     // The cast is needed: the compiler would convert a bare null through byte[] into an empty ReadOnlyMemory.
     public static ReadOnlyMemory<byte>? OptionalBytes(CborReader reader, int max, string place) =>
-        IsNull(reader) ? (ReadOnlyMemory<byte>?)null : Bytes(reader, max, place);
+        TryReadNull(reader) ? (ReadOnlyMemory<byte>?)null : Bytes(reader, max, place);
 
     public static string Text(CborReader reader, int max, string place)
     {
@@ -51,7 +51,7 @@ internal static class Fields
         }
     }
 
-    public static string? OptionalText(CborReader reader, int max, string place) => IsNull(reader) ? null : Text(reader, max, place);
+    public static string? OptionalText(CborReader reader, int max, string place) => TryReadNull(reader) ? null : Text(reader, max, place);
 
     public static T[] List<T>(CborReader reader, int max, Func<CborReader, T> readItem, string place)
     {
@@ -73,7 +73,7 @@ internal static class Fields
     }
 
     public static T[]? OptionalList<T>(CborReader reader, int max, Func<CborReader, T> readItem, string place) =>
-        IsNull(reader) ? null : List(reader, max, readItem, place);
+        TryReadNull(reader) ? null : List(reader, max, readItem, place);
 
     public static void Write(CborWriter writer, ulong value) => writer.WriteUInt64(value);
 
@@ -137,7 +137,7 @@ internal static class Fields
     }
 
     // Consumes the next item only if it is null.
-    private static bool IsNull(CborReader reader)
+    private static bool TryReadNull(CborReader reader)
     {
         if (reader.PeekState() != CborReaderState.Null)
         {

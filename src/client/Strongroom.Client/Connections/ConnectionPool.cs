@@ -22,7 +22,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
     private readonly HomeSearch _search;
 
     // The read-write session of all calls at other HSMs than the home.
-    private readonly ulong _awaySession;
+    private readonly ulong _nonHomeSession;
 
     // Ends the search for an HSM and all background work when the pool is disposed.
     private readonly CancellationTokenSource _disposed = new();
@@ -43,7 +43,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         _lagCheck = new LagCheck(options.Patience, Connector, _hsms, _disposed.Token);
         _home = new Home(options.ListInterval, Connector, _hsms, _state, _scouts, _ownsConnector);
         _search = new HomeSearch(options, Connector, _hsms, _state, _home, _watch);
-        _awaySession = (Connector.NextId() * 2) + 1; // Odd ids are read-write sessions.
+        _nonHomeSession = (Connector.NextId() * 2) + 1; // Odd ids are read-write sessions.
         sibling?._state.PinHome();
     }
 
@@ -167,7 +167,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         var isRefused = false;
         try
         {
-            return await away.CallAsync<TRequest, TReply>(id, Spreading.WithSession(request, _awaySession), _options.AnswerWithin, cancel, CallKind.Anywhere)
+            return await away.CallAsync<TRequest, TReply>(id, Spreading.WithSession(request, _nonHomeSession), _options.AnswerWithin, cancel, CallKind.Anywhere)
                 .InContext();
         }
         catch (HsmRefusedException refusal) when (!Spreading.IsAboutData(refusal))
@@ -256,7 +256,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
 
             throw;
         }
-        catch (HsmUnreachableException lost) when (connection is not null && LostReplies.RecognisesRepetition(TRequest.Function, connection))
+        catch (HsmUnreachableException lost) when (connection is not null && LostReplies.HsmDetectsRepeat(TRequest.Function, connection))
         {
             lost.IsRepetitionRecognised = true;
             throw;

@@ -13,7 +13,7 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
 
     // From Environment.TickCount64. _reviewAt is long.MaxValue while a review runs.
     private long _reviewAt;
-    private long _listAt;
+    private long _nextListRefreshAt;
 
     // Written under ChangeGate.
     private volatile HsmVisit? _visit;
@@ -76,7 +76,7 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
     /// <summary>Asks an HSM for the cluster's list, and applies it.</summary>
     public async Task RefreshHsmListAsync(Connection connection, TimeSpan within)
     {
-        Volatile.Write(ref _listAt, Environment.TickCount64 + (long)listInterval.TotalMilliseconds);
+        Volatile.Write(ref _nextListRefreshAt, Environment.TickCount64 + (long)listInterval.TotalMilliseconds);
         try
         {
             var list = await connection.CallAsync<ListHsmsRequest, ListHsmsReply>(connector.NextId(), new(), within, CancellationToken.None).InContext();
@@ -107,7 +107,7 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
     {
         if (failure is not HsmRefusedException)
         {
-            Volatile.Write(ref _listAt, Math.Min(Volatile.Read(ref _listAt), Environment.TickCount64 + RetryMilliseconds));
+            Volatile.Write(ref _nextListRefreshAt, Math.Min(Volatile.Read(ref _nextListRefreshAt), Environment.TickCount64 + RetryMilliseconds));
         }
     }
 
@@ -135,7 +135,7 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
     {
         try
         {
-            if (Environment.TickCount64 >= Volatile.Read(ref _listAt) && hsms.Home?.Connections.Pick() is { } connection)
+            if (Environment.TickCount64 >= Volatile.Read(ref _nextListRefreshAt) && hsms.Home?.Connections.Pick() is { } connection)
             {
                 await RefreshHsmListAsync(connection, ListWithin).InContext();
             }

@@ -10,14 +10,14 @@ internal sealed class HsmPace
 
     // In milliseconds: the shortest round trip, and the smoothed time that each call in flight adds to it.
     private volatile float _roundTrip;
-    private volatile float _service;
+    private volatile float _serviceTime;
 
     // From Environment.TickCount64.
     private long _validUntil;
 
     public bool IsKnown => Environment.TickCount64 < Volatile.Read(ref _validUntil);
 
-    public double EstimateMilliseconds(int inFlight) => _roundTrip + (inFlight * _service);
+    public double EstimateMilliseconds(int inFlight) => _roundTrip + (inFlight * _serviceTime);
 
     /// <summary>Updates the estimate with the time from sending one request to its reply.</summary>
     /// <param name="inFlight">The number of calls at this HSM when it was sent, including itself.</param>
@@ -30,12 +30,12 @@ internal sealed class HsmPace
         if (isKnown)
         {
             var measuredService = (milliseconds - _roundTrip) / inFlight;
-            _service += (measuredService - _service) / Smoothing;
+            _serviceTime += (measuredService - _serviceTime) / Smoothing;
         }
         else
         {
             // One sample can't separate network delay from work. Count it all as work, so that calls don't pile up.
-            _service = milliseconds / inFlight;
+            _serviceTime = milliseconds / inFlight;
         }
 
         Volatile.Write(ref _validUntil, Environment.TickCount64 + ValidMilliseconds);

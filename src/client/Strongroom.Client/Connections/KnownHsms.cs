@@ -8,8 +8,8 @@ namespace Strongroom.Client.Connections;
 /// </summary>
 internal sealed class KnownHsms
 {
-    private static readonly TimeSpan FirstAbsence = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan MaxAbsence = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan FirstAvoidance = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxAvoidance = TimeSpan.FromSeconds(30);
 
     private readonly TimeProvider _clock;
     private readonly long _start;
@@ -108,12 +108,12 @@ internal sealed class KnownHsms
             if (!IsAvoided(lost))
             {
                 // Only time resets the count of losses, because an HSM can accept connections and still fail each call.
-                var isLastLossLongAgo = Now - lost.LostAt > 2 * MaxAbsence;
+                var isLastLossLongAgo = Now - lost.LostAt > 2 * MaxAvoidance;
                 lost.Losses = isLastLossLongAgo ? 1 : lost.Losses + 1;
                 const int MaxDoublings = 5;
-                var avoidFor = FirstAbsence * Math.Pow(2, Math.Min(lost.Losses - 1, MaxDoublings));
+                var avoidFor = FirstAvoidance * Math.Pow(2, Math.Min(lost.Losses - 1, MaxDoublings));
                 lost.LostAt = Now;
-                lost.LostUntil = Now + (avoidFor < MaxAbsence ? avoidFor : MaxAbsence);
+                lost.LostUntil = Now + (avoidFor < MaxAvoidance ? avoidFor : MaxAvoidance);
                 lost.IsDown = true;
             }
 

@@ -8,7 +8,7 @@ internal sealed class LostReplies(Connector connector, TimeSpan answerWithin)
     private static readonly TimeSpan ConnectWithin = TimeSpan.FromSeconds(3);
 
     /// <summary>Whether this HSM detects a repeated request. Older HSMs would run it twice.</summary>
-    public static bool RecognisesRepetition(Function function, Connection connection) =>
+    public static bool HsmDetectsRepeat(Function function, Connection connection) =>
         function switch
         {
             Function.Update or Function.Finish => connection.Version >= 3,
@@ -20,7 +20,7 @@ internal sealed class LostReplies(Connector connector, TimeSpan answerWithin)
     public static bool MustFetchLostReply(Function function, Connection connection)
     {
         var canFetch = connection.Version >= 3 && function != Function.ZeroizeAsAdmin;
-        return canFetch && !ProtocolRepeats.MayRepeat(function) && !RecognisesRepetition(function, connection);
+        return canFetch && !ProtocolRepeats.MayRepeat(function) && !HsmDetectsRepeat(function, connection);
     }
 
     /// <summary>Throws if a key pair lacks its session key. HSMs before 0.10.0 omit it for repeated requests.</summary>

@@ -66,7 +66,7 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
     /// <summary>Sends the requests that were delayed while this caller woke up.</summary>
     public void Awake()
     {
-        if (CountCallerAwake())
+        if (CountDownWakeUp())
         {
             _ = SendAllAsync(onlyFewBytes: true); // A large write could block the caller, which already has its reply.
         }
@@ -76,14 +76,14 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
     /// <remarks>If that loop stopped reading, the HSM could block on its own write.</remarks>
     public void EndDelivery()
     {
-        if (CountCallerAwake())
+        if (CountDownWakeUp())
         {
             StartSending(onThisThread: false);
         }
     }
 
     // Undoes one call of Waking. Returns whether the caller must now send the delayed requests.
-    private bool CountCallerAwake()
+    private bool CountDownWakeUp()
     {
         if (!hasOwnThread)
         {

@@ -11,7 +11,7 @@ internal sealed class Scouts(HsmClientOptions options, Connector connector, Know
 
     // Guards both collections.
     private readonly Lock _lock = new();
-    private readonly Dictionary<KnownHsm, Task<bool>> _reaching = [];
+    private readonly Dictionary<KnownHsm, Task<bool>> _connectAttempts = [];
 
     // One entry for each further connection that is being opened, or has just failed.
     private readonly List<(KnownHsm Hsm, Lane Lane)> _opening = [];
@@ -22,7 +22,7 @@ internal sealed class Scouts(HsmClientOptions options, Connector connector, Know
         lock (_lock)
         {
             // Callers share a running attempt. TryConnectAsync removes its entry when it ends.
-            return _reaching.TryGetValue(hsm, out var running) ? running : _reaching[hsm] = OwnThreads.Start(() => TryConnectAsync(hsm));
+            return _connectAttempts.TryGetValue(hsm, out var running) ? running : _connectAttempts[hsm] = OwnThreads.Start(() => TryConnectAsync(hsm));
         }
     }
 
@@ -106,7 +106,7 @@ internal sealed class Scouts(HsmClientOptions options, Connector connector, Know
         {
             lock (_lock)
             {
-                _reaching.Remove(hsm);
+                _connectAttempts.Remove(hsm);
             }
         }
 

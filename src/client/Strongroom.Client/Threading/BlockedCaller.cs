@@ -17,7 +17,7 @@ internal sealed class BlockedCaller
     private readonly AutoResetEvent _event = _eventOfThread ??= new(false);
 
     // The waker or HasLeft, whichever was written last. The second writer calls Awake.
-    private object? _meeting;
+    private object? _wakerOrHasLeft;
 
     public interface IWaker
     {
@@ -35,7 +35,7 @@ internal sealed class BlockedCaller
     {
         var waker = WakerOfThread;
         waker?.Waking();
-        var hasCallerLeft = Interlocked.Exchange(ref _meeting, waker) == HasLeft;
+        var hasCallerLeft = Interlocked.Exchange(ref _wakerOrHasLeft, waker) == HasLeft;
         if (hasCallerLeft)
         {
             waker?.Awake(); // The caller was interrupted, so its Wait can no longer end the delay.
@@ -66,7 +66,7 @@ internal sealed class BlockedCaller
         }
         finally
         {
-            var waker = Interlocked.Exchange(ref _meeting, HasLeft) as IWaker;
+            var waker = Interlocked.Exchange(ref _wakerOrHasLeft, HasLeft) as IWaker;
             waker?.Awake(); // The connection has delayed its requests while this thread woke up. It can send them now.
         }
     }

@@ -8,7 +8,7 @@ internal sealed class OwnTimers : TimeProvider
     // Guards itself, the two fields below and the times of all timers, and wakes the watching thread. Nearly all timers are disposed long
     // before they are due, so they are not sorted.
     private readonly HashSet<OwnTimer> _running = [];
-    private bool _isWatched;
+    private bool _hasFiringThread;
 
     // All times are from Environment.TickCount64.
     private long _nextDue = Never;
@@ -39,7 +39,7 @@ internal sealed class OwnTimers : TimeProvider
                 Monitor.Wait(_running, millisecondsToNext);
             }
 
-            _isWatched = false;
+            _hasFiringThread = false;
             _nextDue = Never;
         }
     }
@@ -47,9 +47,9 @@ internal sealed class OwnTimers : TimeProvider
     private void Add(OwnTimer timer, long due)
     {
         _running.Add(timer);
-        if (!_isWatched)
+        if (!_hasFiringThread)
         {
-            _isWatched = true;
+            _hasFiringThread = true;
             OwnThreads.Queue(_ => FireTimersUntilNoneLeft(), state: null);
         }
         else if (due < _nextDue)

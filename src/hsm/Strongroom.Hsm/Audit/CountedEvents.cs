@@ -34,7 +34,7 @@ internal sealed class CountedEvents(AuditOptions options, SegmentRoom room)
             return true;
         }
 
-        return isLoggedIn && IsRefusal(e.Result) && TryCountRefusal(e.Subject.User, e.Operation);
+        return isLoggedIn && HadNoEffect(e.Result) && TryCountRefusal(e.Subject.User, e.Operation);
     }
 
     /// <summary>Returns the counts since the last call. Empty if nothing was counted.</summary>
@@ -52,7 +52,7 @@ internal sealed class CountedEvents(AuditOptions options, SegmentRoom room)
 
     // Whether the HSM refused before it did anything. The results below can follow the use of a key or password,
     // or a change.
-    private static bool IsRefusal(Rv result) =>
+    private static bool HadNoEffect(Rv result) =>
         result
             is not (
                 Rv.Ok

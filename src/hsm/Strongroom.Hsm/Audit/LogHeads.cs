@@ -9,12 +9,12 @@ internal sealed class LogHeads(AuditOptions options, IAuditSigner signer, IAudit
 {
     private readonly SemaphoreSlim _signing = new(1);
     private volatile AuditHead? _newest;
-    private volatile AuditHead? _kept = keeper.Newest;
+    private volatile AuditHead? _storedHead = keeper.Newest;
 
     public AuditHead? Newest => _newest;
 
     /// <summary>The newest head in the cluster's store.</summary>
-    public AuditHead? Kept => _kept;
+    public AuditHead? Kept => _storedHead;
 
     /// <summary>Signs a new head if there are new events. Returns the newest head.</summary>
     public async Task<AuditHead?> SignAsync(CancellationToken cancel)
@@ -32,7 +32,7 @@ internal sealed class LogHeads(AuditOptions options, IAuditSigner signer, IAudit
     /// <summary>Stores the newest head in the cluster's store. A failure is only reported as a notice.</summary>
     public async Task StoreNewestAsync(CancellationToken cancel)
     {
-        if (_newest is not { } head || head == _kept)
+        if (_newest is not { } head || head == _storedHead)
         {
             return;
         }
@@ -40,7 +40,7 @@ internal sealed class LogHeads(AuditOptions options, IAuditSigner signer, IAudit
         try
         {
             await keeper.KeepAsync(head, cancel);
-            _kept = head;
+            _storedHead = head;
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {

@@ -6,7 +6,7 @@ namespace Strongroom.Hsm.Audit;
 // The file of a segment, with its reserved space.
 internal sealed partial record LogSegment(uint Number, string Path, SafeFileHandle File, long Room)
 {
-    private const int FromEnd = 2;
+    private const int SeekEnd = 2;
 
     private readonly string? _openedPath = CurrentPathOf(File);
 
@@ -25,7 +25,7 @@ internal sealed partial record LogSegment(uint Number, string Path, SafeFileHand
     }
 
     // Gets the file's size with lseek. With fstat, Linux 6.13 and later would update the timestamp at the next write.
-    public bool IsTruncated(long written) => lseek(File, 0, FromEnd) < written;
+    public bool IsTruncated(long written) => lseek(File, 0, SeekEnd) < written;
 
     // The open file's present path; for a removed file it ends in "(deleted)" (proc(5)).
     private static string? CurrentPathOf(SafeFileHandle file) => new FileInfo($"/proc/self/fd/{file.DangerousGetHandle()}").LinkTarget;

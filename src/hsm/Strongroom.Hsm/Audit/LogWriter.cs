@@ -23,8 +23,8 @@ internal sealed class LogWriter : IDisposable
     private int _unwrittenLength; // not 0 after a failed write: these bytes must be written first
     private long _unwrittenEnd;
     private long _written; // position in the appended data; also read without the lock
-    private volatile bool _lacksNext; // the next segment could not be created
-    private volatile bool _admits = true;
+    private volatile bool _nextSegmentFailed; // the next segment could not be created
+    private volatile bool _admitsOperations = true;
 
     /// <param name="signer">Its key is named in the opening record of each segment.</param>
     /// <param name="recovery">The end of the existing log. The new segment continues there.</param>
@@ -61,7 +61,7 @@ internal sealed class LogWriter : IDisposable
     /// <summary>Number of times that the log has been opened.</summary>
     public uint Reboot { get; }
 
-    public bool AdmitsOperations => _admits;
+    public bool AdmitsOperations => _admitsOperations;
 
     /// <summary>Whether the log's capacity prevents the next segment. False if only the disk lacks the space.</summary>
     public bool IsAtLimit
@@ -70,7 +70,7 @@ internal sealed class LogWriter : IDisposable
         {
             lock (_writing)
             {
-                return _lacksNext && _directory.IsAtLimit(_files.Current.Room);
+                return _nextSegmentFailed && _directory.IsAtLimit(_files.Current.Room);
             }
         }
     }
@@ -102,7 +102,7 @@ internal sealed class LogWriter : IDisposable
                 var ofCapacity = (double)used / _options.Capacity;
 
                 // Without a next segment, the open one can fill up before the capacity is reached.
-                var fraction = _lacksNext ? Math.Max(ofCapacity, _queue.Room.Fraction) : ofCapacity;
+                var fraction = _nextSegmentFailed ? Math.Max(ofCapacity, _queue.Room.Fraction) : ofCapacity;
                 return new LogUsage(
                     _queue.LastSequence,
                     _files.Current.Number,
@@ -130,7 +130,7 @@ internal sealed class LogWriter : IDisposable
             return room;
         }
 
-        if (_lacksNext)
+        if (_nextSegmentFailed)
         {
             return null;
         }
@@ -290,7 +290,7 @@ internal sealed class LogWriter : IDisposable
     public void PrepareNextSegment()
     {
         // Do this before taking the lock, so that other threads can still write to the open segment while the disk is slow.
-        _lacksNext = !_files.PrepareNext();
+        _nextSegmentFailed = !_files.PrepareNext();
         lock (_writing)
         {
             lock (_queue.Gate)
@@ -381,7 +381,7 @@ internal sealed class LogWriter : IDisposable
         catch (AuditFailedException) when (_files.Failure is not null)
         {
             // Refuse operations until a write works again, unless the settings allow unlogged operations.
-            _admits = _options.WhenFull == AuditFull.Continue;
+            _admitsOperations = _options.WhenFull == AuditFull.Continue;
             throw;
         }
 
@@ -440,5 +440,5 @@ internal sealed class LogWriter : IDisposable
     }
 
     // Call it with the queue's gate held.
-    private void UpdateAdmission() => _admits = _options.WhenFull == AuditFull.Continue || (!_queue.Room.IsFull && _files.Failure is null);
+    private void UpdateAdmission() => _admitsOperations = _options.WhenFull == AuditFull.Continue || (!_queue.Room.IsFull && _files.Failure is null);
 }

@@ -16,9 +16,9 @@ internal sealed class RoomAlarms(AuditOptions options, LogWriter writer)
     private long _lastSummary = options.Clock.GetTimestamp();
     private int _raisedAlarms;
     private DateTimeOffset _fullSince; // default while the log is not full
-    private bool _isUnlogged;
-    private long _refusedLogged;
-    private long _unloggedLogged;
+    private bool _isDroppingEvents;
+    private long _refusedReported;
+    private long _unloggedReported;
 
     /// <summary>Raises an alarm for each threshold that is exceeded.</summary>
     public void RaiseDueAlarms()
@@ -38,13 +38,13 @@ internal sealed class RoomAlarms(AuditOptions options, LogWriter writer)
         if (usage.IsFull && _fullSince == default)
         {
             _fullSince = options.Clock.GetUtcNow();
-            _isUnlogged = options.WhenFull == AuditFull.Continue;
-            if (_isUnlogged)
+            _isDroppingEvents = options.WhenFull == AuditFull.Continue;
+            if (_isDroppingEvents)
             {
                 LogAlarm(Unlogged);
             }
 
-            options.Notice(_isUnlogged ? $"audit: {Unlogged}" : "audit: the log is full; operations are refused");
+            options.Notice(_isDroppingEvents ? $"audit: {Unlogged}" : "audit: the log is full; operations are refused");
         }
     }
 
@@ -65,19 +65,19 @@ internal sealed class RoomAlarms(AuditOptions options, LogWriter writer)
             writer.AppendSummary();
         }
 
-        if (_isUnlogged || refused > _refusedLogged || usage.Unlogged > _unloggedLogged)
+        if (_isDroppingEvents || refused > _refusedReported || usage.Unlogged > _unloggedReported)
         {
             string detail = string.Create(
                 CultureInfo.InvariantCulture,
-                $"while the log was full: {refused - _refusedLogged} operations refused, {usage.Unlogged - _unloggedLogged} not logged, since {_fullSince:yyyy-MM-ddTHH:mm:ssZ}"
+                $"while the log was full: {refused - _refusedReported} operations refused, {usage.Unlogged - _unloggedReported} not logged, since {_fullSince:yyyy-MM-ddTHH:mm:ssZ}"
             );
             writer.Append(AuditEvent.OfHsm(AuditOperation.AuditRefusals, detail));
-            _refusedLogged = refused;
-            _unloggedLogged = usage.Unlogged;
+            _refusedReported = refused;
+            _unloggedReported = usage.Unlogged;
         }
 
         _fullSince = default;
-        _isUnlogged = false;
+        _isDroppingEvents = false;
     }
 
     private void LogAlarm(string text) => writer.Append(AuditEvent.OfHsm(AuditOperation.AuditAlarm, text));

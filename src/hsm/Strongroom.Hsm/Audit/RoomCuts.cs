@@ -7,12 +7,12 @@ namespace Strongroom.Hsm.Audit;
 internal sealed class RoomCuts(AuditOptions options, SegmentDirectory directory, LogWriter writer)
 {
     // Lower than the threshold of the first alarm in RoomAlarms and in the rules of monitoring/.
-    private const double MaxTaken = 0.75;
+    private const double MaxUsedFraction = 0.75;
 
     /// <summary>Chooses the next segments to delete. Null if nothing must or may be deleted now.</summary>
     public CutRecord? FindNext()
     {
-        long excess = writer.ReadUsage().Used - (long)(options.Capacity * MaxTaken);
+        long excess = writer.ReadUsage().Used - (long)(options.Capacity * MaxUsedFraction);
         bool isAtLimit = writer.IsAtLimit;
         if (excess <= 0 && !isAtLimit)
         {

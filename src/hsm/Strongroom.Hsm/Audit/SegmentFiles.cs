@@ -11,7 +11,7 @@ internal sealed class SegmentFiles : IDisposable
     private readonly List<LogSegment> _retired = [];
 
     // Guards creating the next segment and switching to it; take it after the lock of the log's writer, or without that lock.
-    private readonly Lock _making = new();
+    private readonly Lock _nextSegmentLock = new();
     private volatile LogSegment? _next;
     private volatile string? _failure;
 
@@ -74,7 +74,7 @@ internal sealed class SegmentFiles : IDisposable
     {
         try
         {
-            lock (_making)
+            lock (_nextSegmentLock)
             {
                 _next ??= _directory.TryCreateSegment(Current.Number + 1, bytesInUse ?? Current.Room);
                 return HasNext;
@@ -92,7 +92,7 @@ internal sealed class SegmentFiles : IDisposable
     {
         _retired.Add(Current);
         _directory.AddFinishedSegment(Current.Number);
-        lock (_making)
+        lock (_nextSegmentLock)
         {
             Current = _next!;
             _next = null;

@@ -8,7 +8,7 @@ internal sealed class SegmentRoom(long segmentBytes)
     private const int ClosingRoom = 64; // a closing record has 28 bytes
 
     // Enough for a text of 4 KiB, which takes about 30 events.
-    private const int RoomOfRequest = 8 << 10;
+    private const int MinRequestBytes = 8 << 10;
 
     private long _reserved; // for the events of running requests
     private long _room; // size of the segment in bytes
@@ -70,7 +70,7 @@ internal sealed class SegmentRoom(long segmentBytes)
     }
 
     // Factor 4: both the request and its refusal can log the text, and the other fields can double each event.
-    private static int EstimateRequestBytes(int textBytes) => Math.Max(RoomOfRequest, 4 * textBytes);
+    private static int EstimateRequestBytes(int textBytes) => Math.Max(MinRequestBytes, 4 * textBytes);
 
     private void SetFullAt(bool hasNext)
     {

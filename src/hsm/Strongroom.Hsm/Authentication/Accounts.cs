@@ -41,7 +41,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
         }
 
         byte[] hash = await HashPasswordAsync(password, cancel);
-        var user = new UserRecord(GenerateUserId(), normalName.Value, role, hash, RandomNumber.Draw());
+        var user = new UserRecord(GenerateUserId(), normalName.Value, role, hash, RandomNumber.Generate());
         Outcome<UserRecord> created = await committer.TryAsync(mandate, view => ProposeNew(view, user), cancel);
         return created.WithoutValue();
     }
@@ -104,7 +104,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
         }
 
         byte[] hash = await HashPasswordAsync(password, cancel);
-        ulong generation = RandomNumber.Draw();
+        ulong generation = RandomNumber.Generate();
         keeps?.AcceptNextGeneration(generation);
         return await committer.TryAsync(mandate, view => ProposeChange(user, current => RefuseReplacement(view, current), Replace), cancel);
 
@@ -158,7 +158,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
         }
 
         byte[] hash = await HashPasswordAsync(password, cancel);
-        var admin = new UserRecord(GenerateUserId(), unactivated.Name, Role.Admin, hash, RandomNumber.Draw());
+        var admin = new UserRecord(GenerateUserId(), unactivated.Name, Role.Admin, hash, RandomNumber.Generate());
         return (await committer.TryAsync(Propose, cancel)).WithoutValue();
 
         // Checks again, because another request may have activated the cluster meanwhile.
@@ -214,7 +214,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
         }
 
         byte[]? hash = password is { } newPassword ? await HashPasswordAsync(newPassword, cancel) : null;
-        ulong generation = RandomNumber.Draw();
+        ulong generation = RandomNumber.Generate();
         keeps?.AcceptNextGeneration(generation);
         return await committer.TryAsync(mandate, Propose, cancel);
 
@@ -298,7 +298,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
         return refuse(current) is { } refusal ? Refuse(refusal) : change(current);
     }
 
-    public static Proposal<Outcome<UserRecord>> EndLogins(UserRecord user) => Write(user with { Generation = RandomNumber.Draw() });
+    public static Proposal<Outcome<UserRecord>> EndLogins(UserRecord user) => Write(user with { Generation = RandomNumber.Generate() });
 
     /// <summary>Returns a refusal if a quorum would have too few approvers without this user. Else null.</summary>
     public Cause? RefuseIfQuorumNeeds(ISealedView view, UserRecord user)
@@ -335,5 +335,5 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
 
     public static Proposal<Outcome<UserRecord>> Write(UserRecord user) => Proposal.Write<Outcome<UserRecord>>(user, Change.Put(user.Path, user.Write()));
 
-    public static UserId GenerateUserId() => new(RandomNumber.Draw() | 1); // Never 0.
+    public static UserId GenerateUserId() => new(RandomNumber.Generate() | 1); // Never 0.
 }

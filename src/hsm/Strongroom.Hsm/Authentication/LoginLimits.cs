@@ -35,11 +35,11 @@ internal static class LoginLimits
     public static readonly TimeSpan AddressForgottenAfter = TimeSpan.FromMinutes(15);
 
     /// <summary>Maximum number of addresses that are remembered. If there are more, the one with the oldest wrong password is forgotten.</summary>
-    public const int Addresses = 4096;
+    public const int MaxAddresses = 4096;
 
     /// <summary>
     /// Maximum number of user names that are counted separately for one address. Clients can invent any number of names, so all further names are
     /// counted together.
     /// </summary>
-    public const int NamesOfAddress = 256;
+    public const int MaxNamesPerAddress = 256;
 }

@@ -102,7 +102,7 @@ internal sealed partial class LoginService(
     {
         await caller.LoginGate.WaitAsync(cancel);
         using var releasedOnExit = new EnteredSemaphore(caller.LoginGate);
-        ulong changeNumber = NumberOfPinChange(caller, request, oldPin, newPin);
+        ulong changeNumber = TagOfPinChange(caller, request, oldPin, newPin);
         if (logins.HasChangedPin(caller, changeNumber))
         {
             return null;
@@ -116,7 +116,7 @@ internal sealed partial class LoginService(
     }
 
     // Identifies a PIN change by its request and both PINs, to recognise a repetition. 0 if the request has no number.
-    private ulong NumberOfPinChange(CallingInstance caller, ulong request, ReadOnlyMemory<byte> oldPin, ReadOnlyMemory<byte> newPin) =>
+    private ulong TagOfPinChange(CallingInstance caller, ulong request, ReadOnlyMemory<byte> oldPin, ReadOnlyMemory<byte> newPin) =>
         attempts.TagOf(caller.Instance, request, "old", oldPin.Span) ^ attempts.TagOf(caller.Instance, request, "new", newPin.Span);
 
     private async ValueTask<Outcome> SetOwnPinAsync(
@@ -146,8 +146,7 @@ internal sealed partial class LoginService(
         }
 
         // These records let HSMs recognise a repetition of this request.
-        DoneRequest[] BuildRecords(ulong generation) =>
-            logins.RecordsOfPinChange(caller, NumberOfPinChange(caller, request, oldPin, newPin), login, generation);
+        DoneRequest[] BuildRecords(ulong generation) => logins.RecordsOfPinChange(caller, TagOfPinChange(caller, request, oldPin, newPin), login, generation);
         Outcome<UserRecord> changed = await gate.RunAsync(
             caller,
             login.Role == Role.Admin ? Permission.ChangePasswords : Permission.ChangeOwnPassword,
@@ -211,7 +210,7 @@ internal sealed partial class LoginService(
             KeyServices.None,
             keeps: null,
             cancel,
-            records: generation => logins.RecordsOfPinChange(caller, NumberOfPinChange(caller, request, oldPin, newPin), login: null, generation)
+            records: generation => logins.RecordsOfPinChange(caller, TagOfPinChange(caller, request, oldPin, newPin), login: null, generation)
         );
         return changed.WithoutValue();
     }

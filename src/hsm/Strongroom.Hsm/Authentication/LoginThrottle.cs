@@ -110,7 +110,7 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
             }
 
             // Clients can invent any number of names, so those beyond a limit share one count under "".
-            string name = source.FailuresByUser.Count < LoginLimits.NamesOfAddress ? user : "";
+            string name = source.FailuresByUser.Count < LoginLimits.MaxNamesPerAddress ? user : "";
             source.LastFailure = now;
             source.FailuresByUser[name] = source.FailuresByUser.GetValueOrDefault(name) + 1;
             int earlierFailures = source.FailuresByUser.Values.Sum() - 1;
@@ -145,7 +145,7 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
 
     private void MakeRoomForAddress(TimeSpan now)
     {
-        if (_sources.Count < LoginLimits.Addresses)
+        if (_sources.Count < LoginLimits.MaxAddresses)
         {
             return;
         }
@@ -156,7 +156,7 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
             _sources.Remove(address);
         }
 
-        if (_sources.Count >= LoginLimits.Addresses)
+        if (_sources.Count >= LoginLimits.MaxAddresses)
         {
             _sources.Remove(_sources.MinBy(pair => pair.Value.LastFailure).Key);
         }

@@ -11,7 +11,7 @@ namespace Strongroom.Hsm.Authentication;
 internal sealed class NewAdmin(byte[] password, byte[] key) : IDisposable
 {
     private const string Purpose = "new admin";
-    private const int HeadLength = sizeof(long) + 1;
+    private const int HeaderLength = sizeof(long) + 1;
     private static readonly TimeSpan ValidFor = TimeSpan.FromDays(7);
     private static readonly Cause Foreign = new(Rv.ArgumentsBad, "the file is damaged, or is for another name or another cluster");
     private static readonly Cause Expired = new(
@@ -26,11 +26,11 @@ internal sealed class NewAdmin(byte[] password, byte[] key) : IDisposable
 
     public static byte[] Seal(ClusterKeys keys, string name, ReadOnlySpan<byte> password, ReadOnlySpan<byte> key, DateTimeOffset now)
     {
-        using SecretBuffer content = SecretBuffer.Allocate(HeadLength + password.Length + key.Length);
+        using SecretBuffer content = SecretBuffer.Allocate(HeaderLength + password.Length + key.Length);
         BinaryPrimitives.WriteInt64BigEndian(content.Span, (now + ValidFor).ToUnixTimeSeconds());
         content.Span[sizeof(long)] = (byte)password.Length;
-        password.CopyTo(content.Span[HeadLength..]);
-        key.CopyTo(content.Span[(HeadLength + password.Length)..]);
+        password.CopyTo(content.Span[HeaderLength..]);
+        key.CopyTo(content.Span[(HeaderLength + password.Length)..]);
         using var sealer = new Sealer(keys, Purpose);
         return sealer.Seal(name, version: 0, content.Span);
     }
@@ -50,8 +50,8 @@ internal sealed class NewAdmin(byte[] password, byte[] key) : IDisposable
 
             int passwordLength = content.Span[sizeof(long)];
             byte[] password = GC.AllocateArray<byte>(passwordLength, pinned: true);
-            content.Span.Slice(HeadLength, password.Length).CopyTo(password);
-            return new NewAdmin(password, content.Span[(HeadLength + password.Length)..].ToArray());
+            content.Span.Slice(HeaderLength, password.Length).CopyTo(password);
+            return new NewAdmin(password, content.Span[(HeaderLength + password.Length)..].ToArray());
         }
         catch (UnknownEpochException)
         {

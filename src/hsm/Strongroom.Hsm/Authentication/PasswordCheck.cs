@@ -14,7 +14,7 @@ namespace Strongroom.Hsm.Authentication;
 /// </summary>
 internal sealed class PasswordCheck(ClusterView state, Committer committer, ClusterMode mode, PasswordCost cost, Clock clock, Journal journal)
 {
-    private static readonly TimeSpan LookWithin = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CatchUpWithin = TimeSpan.FromSeconds(1);
 
     private readonly UserTable _users = state.Users;
     private readonly Lockout _lockout = new(state.Users, clock);
@@ -99,7 +99,7 @@ internal sealed class PasswordCheck(ClusterView state, Committer committer, Clus
         // First read the wrong passwords that other HSMs have counted. Without the store, every password is refused.
         // A client can repeat a tagged attempt at another HSM, so this HSM then waits only briefly.
         bool isTagged = attempt != 0;
-        TimeSpan patience = isTagged ? LookWithin : Timeout.InfiniteTimeSpan;
+        TimeSpan patience = isTagged ? CatchUpWithin : Timeout.InfiniteTimeSpan;
         if (!state.Membership.IsAlone && await committer.TryCatchUpAsync(patience, cancel) is { IsOk: false } storeFailure)
         {
             return storeFailure.Cause;

@@ -12,7 +12,7 @@ internal sealed class KeyHistory(TokenObjects objects, Func<ClusterSettings> set
 {
     /// <summary>Returns why a key can't be marked as trusted in this cluster, or null if it can.</summary>
     /// <param name="item">The object as it would be stored.</param>
-    public Cause? RefuseMark(HsmObject item) => settings().WrapWithTrusted && item.Has(ObjectFlags.Trusted) ? FindFlaw(item) : null;
+    public Cause? RefuseTrustMark(HsmObject item) => settings().WrapWithTrusted && item.Has(ObjectFlags.Trusted) ? FindFlaw(item) : null;
 
     /// <summary>Returns the handles of trusted keys that today's rules would not allow to become trusted.</summary>
     public IEnumerable<string> FindOlderTrustedKeys() =>
@@ -39,7 +39,7 @@ internal sealed class KeyHistory(TokenObjects objects, Func<ClusterSettings> set
 
         // Only pairs that were generated here can be checked. For an imported public key, the approving admins must
         // check who has the private key.
-        if (item.KeyType == KeyType.Rsa && item.Has(ObjectFlags.Local) && !HasHiddenPrivateHalf(item))
+        if (item.KeyType == KeyType.Rsa && item.Has(ObjectFlags.Local) && !HasUnextractableHalf(item))
         {
             return Refusals.TrustNeedsHiddenHalf;
         }
@@ -60,5 +60,5 @@ internal sealed class KeyHistory(TokenObjects objects, Func<ClusterSettings> set
         return onlyWraps ? null : Refusals.TrustNeedsWrappingKey;
     }
 
-    private bool HasHiddenPrivateHalf(HsmObject publicKey) => objects.PrivateHalvesOf(publicKey).Any(half => half.Has(ObjectFlags.NeverExtractable));
+    private bool HasUnextractableHalf(HsmObject publicKey) => objects.PrivateHalvesOf(publicKey).Any(half => half.Has(ObjectFlags.NeverExtractable));
 }

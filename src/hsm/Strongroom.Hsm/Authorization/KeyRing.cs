@@ -79,7 +79,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     }
 
     /// <summary>Returns the time since this HSM last used a key. Null if it was unused since the HSM started.</summary>
-    public TimeSpan? UnusedFor(HsmObject key) => tokenObjects.LastUses.TimeSinceLastUse(key.Handle);
+    public TimeSpan? TimeSinceLastUse(HsmObject key) => tokenObjects.LastUses.TimeSinceLastUse(key.Handle);
 
     /// <summary>Returns a key for its owner to wrap. Get the wrapping key from <see cref="Use"/> first.</summary>
     public Outcome<KeyLease> LeaseForExport(ObjectHandle handle, HsmObject wrapping, CallingInstance caller)
@@ -124,7 +124,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     public Outcome<HsmObject> CheckChange(HsmObject item, HsmObject changed) => trusted.RefuseChange(item, changed) is { } refusal ? refusal : changed;
 
     /// <summary>Checks whether an admin may change an object's mark as trusted in this way.</summary>
-    public Outcome<HsmObject> CheckTrustChange(HsmObject item, HsmObject changed) => trusted.RefuseMark(item, changed) is { } refusal ? refusal : changed;
+    public Outcome<HsmObject> CheckTrustChange(HsmObject item, HsmObject changed) => trusted.RefuseTrustMark(item, changed) is { } refusal ? refusal : changed;
 
     public Outcome<HsmObject> CheckDestruction(HsmObject item) => trusted.RefuseDestruction(item) is { } refusal ? refusal : item;
 
@@ -301,7 +301,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     public Outcome<KeyLease> UseWith(ObjectHandle handle, Use use, CallingInstance caller, in MechanismCall call)
     {
         Outcome<KeyLease> lease = Use(handle, use, caller, call.Number, onlyExtracts: HkdfDerive.OnlyExtracts(call));
-        if (!lease.IsOk || trusted.RefuseTag(lease.Value.Object, call) is not { } cause)
+        if (!lease.IsOk || trusted.RefuseShortTag(lease.Value.Object, call) is not { } cause)
         {
             return lease;
         }

@@ -47,7 +47,7 @@ internal sealed class SealedKeys : IDisposable
 
     /// <summary>Checks that the key of a token object can be decrypted.</summary>
     /// <exception cref="FormatException">See <see cref="Open"/>.</exception>
-    public void Check(HsmObject item) => _tokenObjects.OpenSecret(PathOf(item.Handle), item.Sealed).Dispose();
+    public void CheckDecryptable(HsmObject item) => _tokenObjects.OpenSecret(PathOf(item.Handle), item.Sealed).Dispose();
 
     /// <summary>Whether two secret keys have the same value. Their key types can differ.</summary>
     public bool HaveSameValue(HsmObject one, HsmObject other) => CryptographicOperations.FixedTimeEquals(FingerprintOf(one), FingerprintOf(other));

@@ -47,7 +47,7 @@ internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjec
             return null;
         }
 
-        if (IsPrivateHalf(item))
+        if (IsTrustedPrivateHalf(item))
         {
             return use == Use.Unwrap && mechanism == Pkcs11.Ckm.RsaAesKeyWrap ? null : Refusals.TrustedPairOnlyUnwraps;
         }
@@ -84,11 +84,11 @@ internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjec
     }
 
     /// <summary>Returns why a key can't be marked as trusted, or null. A trusted key is not checked again.</summary>
-    public Cause? RefuseMark(HsmObject item, HsmObject changed) => item.Has(ObjectFlags.Trusted) ? null : History.RefuseMark(changed);
+    public Cause? RefuseTrustMark(HsmObject item, HsmObject changed) => item.Has(ObjectFlags.Trusted) ? null : History.RefuseTrustMark(changed);
 
     /// <summary>Refuses a short GCM tag for a trusted key.</summary>
     /// <remarks>Forging short tags reveals the hash key (SP 800-38D, appendix C).</remarks>
-    public Cause? RefuseTag(HsmObject item, in MechanismCall call) =>
+    public Cause? RefuseShortTag(HsmObject item, in MechanismCall call) =>
         settings() is { WrapWithTrusted: true, ShortWrapTags: false } && call.Number == Pkcs11.Ckm.CloudhsmAesGcm && call.Bits < 128
             ? RefuseTrustedValue(item, Refusals.TrustedKeyNeedsFullTag)
             : null;
@@ -139,7 +139,7 @@ internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjec
     // Whether wrapped keys depend on this key: a trusted AES or RSA key, or the stored private half of a trusted key.
     private bool IsRecoveryKey(HsmObject item)
     {
-        if (item.Has(ObjectFlags.Token) && IsPrivateHalf(item))
+        if (item.Has(ObjectFlags.Token) && IsTrustedPrivateHalf(item))
         {
             return true;
         }
@@ -149,7 +149,7 @@ internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjec
 
     // Whether this is the private key of a trusted RSA key. It must not unwrap with OAEP, because that would
     // reveal the temporary AES key of a CKM_RSA_AES_KEY_WRAP blob.
-    private bool IsPrivateHalf(HsmObject item) => Array.Exists(tokenObjects.TrustedKeys, item.IsPrivateHalfOf);
+    private bool IsTrustedPrivateHalf(HsmObject item) => Array.Exists(tokenObjects.TrustedKeys, item.IsPrivateHalfOf);
 
     // Refuses a trusted secret key, a key with the same value, and the private half of a trusted key. A public key
     // reveals nothing. Values are compared, because copied, unwrapped or imported keys have no link to the original.
@@ -157,7 +157,7 @@ internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjec
     {
         if (item.Class != ObjectClass.SecretKey)
         {
-            return IsPrivateHalf(item) ? Refusals.TrustedPairOnlyUnwraps : null;
+            return IsTrustedPrivateHalf(item) ? Refusals.TrustedPairOnlyUnwraps : null;
         }
 
         try

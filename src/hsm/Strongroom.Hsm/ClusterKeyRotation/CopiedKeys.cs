@@ -19,7 +19,7 @@ public sealed class CopiedKeys(ClusterKeys keys) : IDisposable
         {
             if (path.StartsWith(ObjectRecord.Prefix, StringComparison.Ordinal) && ObjectRecord.Read(path, content) is { Sealed: not null } item)
             {
-                _objects.Check(item);
+                _objects.CheckDecryptable(item);
             }
             else if (path.StartsWith(KmsRecords.Prefix, StringComparison.Ordinal) && KmsRecords.Read(path, content) is KmsSecret secret)
             {

@@ -21,7 +21,7 @@ internal sealed class OldKeys(ClusterView state, ClusterKeys keys, Resealer reco
         state.Membership.Rotation?.Retiring is [.., var last] && last.Before == keys.CurrentEpoch ? DestructionTimeOf(last) : null;
 
     /// <summary>The epoch before which this HSM must destroy its keys now; null if there are no such keys.</summary>
-    public ulong? DueBefore => state.Membership.Rotation?.OldestEpoch is { } oldest && CanDestroyBefore(oldest) ? oldest : null;
+    public ulong? DestructibleBefore => state.Membership.Rotation?.OldestEpoch is { } oldest && CanDestroyBefore(oldest) ? oldest : null;
 
     public IEnumerable<string> ListUnconfirmed(ulong epoch) =>
         state.Membership.Members.Keys.Where(hsm => state.Membership.ConfirmedEpochOf(hsm) < epoch).Order(StringComparer.Ordinal);

@@ -21,14 +21,14 @@ public sealed record RotationStatus(
 )
 {
     /// <summary>Returns seconds since 1970, or 0 for null.</summary>
-    public static ulong Seconds(DateTimeOffset? time) => (ulong)Math.Max(0, time?.ToUnixTimeSeconds() ?? 0);
+    public static ulong ToUnixSeconds(DateTimeOffset? time) => (ulong)Math.Max(0, time?.ToUnixTimeSeconds() ?? 0);
 
     internal IEnumerable<Counter> ToCounters() =>
         [
             new("strongroom_rotation_records_left", (ulong)RecordsLeft, IsGauge: true),
             new("strongroom_rotation_old_keys", (ulong)OldKeys, IsGauge: true),
-            new("strongroom_rotation_destruction_timestamp_seconds", Seconds(KeptUntil), IsGauge: true),
-            new("strongroom_rotation_next_timestamp_seconds", Seconds(Next), IsGauge: true),
+            new("strongroom_rotation_destruction_timestamp_seconds", ToUnixSeconds(KeptUntil), IsGauge: true),
+            new("strongroom_rotation_next_timestamp_seconds", ToUnixSeconds(Next), IsGauge: true),
             .. Lacking.Select(hsm => new Counter($"strongroom_rotation_waits_for{{member=\"{hsm}\"}}", 1, IsGauge: true)),
         ];
 }

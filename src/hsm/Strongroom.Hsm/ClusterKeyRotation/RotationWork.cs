@@ -98,7 +98,7 @@ internal sealed class RotationWork(
     private async Task DestroyOldKeysAsync()
     {
         // keepClusterKeys stores only the keys from that epoch on. If it succeeds, drop the older ones from memory too.
-        if (oldKeys.DueBefore is { } oldest && keepClusterKeys(oldest))
+        if (oldKeys.DestructibleBefore is { } oldest && keepClusterKeys(oldest))
         {
             keys.DropBefore(oldest);
             await journal.RecordAsync(AuditOperation.DestroyClusterKeys, $"before epoch {oldest}");

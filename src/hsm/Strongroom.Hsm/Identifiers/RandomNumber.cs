@@ -2,7 +2,7 @@ namespace Strongroom.Hsm.Identifiers;
 
 internal static class RandomNumber
 {
-    public static ulong Draw()
+    public static ulong Generate()
     {
         Span<byte> bytes = stackalloc byte[sizeof(ulong)];
         RandomSource.Fill(bytes);

@@ -26,7 +26,7 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
         HsmObject key = described.Value;
         string[] shared = [.. key.SharedWith.Select(users.Find).OfType<UserRecord>().Select(user => user.Name).Order(StringComparer.Ordinal)];
         string owner = users.Find(key.Owner)?.Name ?? "";
-        return new KeyInfo(owner, shared, key.HighestQuorum, key.UseQuorum) { Created = key.Created, UnusedFor = ring.UnusedFor(key) };
+        return new KeyInfo(owner, shared, key.HighestQuorum, key.UseQuorum) { Created = key.Created, UnusedFor = ring.TimeSinceLastUse(key) };
     }
 
     /// <summary>Returns the crypto-users with these names, each only once.</summary>

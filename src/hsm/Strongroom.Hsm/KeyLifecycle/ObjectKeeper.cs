@@ -144,7 +144,7 @@ internal sealed class ObjectKeeper(
     )
     {
         var creationId = new CreationId(caller.Instance, creation);
-        if (IsDone(creationId, handle))
+        if (IsAlreadyDone(creationId, handle))
         {
             return Outcome.Ok;
         }
@@ -175,7 +175,7 @@ internal sealed class ObjectKeeper(
         Outcome done = await committer.TryAsync(
             view =>
             {
-                if (IsDone(creationId, handle))
+                if (IsAlreadyDone(creationId, handle))
                 {
                     return Proposal.Refuse(Outcome.Ok);
                 }
@@ -231,7 +231,7 @@ internal sealed class ObjectKeeper(
         }
 
         CreationId? creationId = creation is { } given ? new CreationId(caller.Instance, given) : null;
-        if (IsDone(creationId, handle))
+        if (IsAlreadyDone(creationId, handle))
         {
             return Outcome.Ok;
         }
@@ -253,7 +253,7 @@ internal sealed class ObjectKeeper(
         Outcome done = await committer.TryAsync(
             view =>
             {
-                if (IsDone(creationId, handle))
+                if (IsAlreadyDone(creationId, handle))
                 {
                     return Proposal.Refuse(Outcome.Ok);
                 }
@@ -293,7 +293,7 @@ internal sealed class ObjectKeeper(
     private bool NeedsApprovalsToDestroy(HsmObject item) => settings().NamedApprovals && item.NeedsApprovals;
 
     // Whether an earlier attempt of this change or destruction took effect.
-    private bool IsDone(CreationId? creationId, ObjectHandle handle) =>
+    private bool IsAlreadyDone(CreationId? creationId, ObjectHandle handle) =>
         creationId is { } id && recent.TryGet(id, out RecentCreations.Result done) && done.First == handle;
 
     private Change RecordAsDone(CreationId creationId, ObjectHandle handle)

@@ -21,7 +21,7 @@ internal static class KeyTemplate
 
     /// <summary>Returns a CK_ULONG of the template.</summary>
     /// <returns>CKR_TEMPLATE_INCOMPLETE if missing. CKR_ATTRIBUTE_VALUE_INVALID if not 8 bytes or too large.</returns>
-    public static Outcome<int> FindLength(this ReadOnlySpan<RawAttribute> template, AttributeType type)
+    public static Outcome<int> FindNumber(this ReadOnlySpan<RawAttribute> template, AttributeType type)
     {
         if (!template.TryFind(type, out var value))
         {

@@ -7,7 +7,7 @@ internal static class PostQuantumImport
     /// <summary>Returns the parameter set in CKA_PARAMETER_SET.</summary>
     public static Outcome<PostQuantumParameterSet> FindSet(KeyType type, ReadOnlySpan<RawAttribute> template)
     {
-        var number = template.FindLength(AttributeType.ParameterSet);
+        var number = template.FindNumber(AttributeType.ParameterSet);
         if (!number.IsOk)
         {
             return number.Cause;

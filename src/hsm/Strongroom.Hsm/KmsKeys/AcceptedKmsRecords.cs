@@ -23,7 +23,7 @@ internal static class AcceptedKmsRecords
         DateTimeOffset postponedTo = now + KeyTokenRing.MaxWait;
         await Task.WhenAll([
             .. kms.Epochs.Keys.Select(number => RewriteAsync(KmsRecords.PathOfEpoch(number), () => MarkAsUsed(number))),
-            .. kms.Ends.Keys.Select(key => RewriteAsync(KmsRecords.PathOfEnd(key), () => Postpone(key))),
+            .. kms.DeletionTimes.Keys.Select(key => RewriteAsync(KmsRecords.PathOfDeletion(key), () => Postpone(key))),
         ]);
 
         // These two return the record's new content, or null if it needs no change.

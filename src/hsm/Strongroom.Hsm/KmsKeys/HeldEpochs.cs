@@ -58,7 +58,7 @@ internal sealed class HeldEpochs(KmsView store, KeyTokenKeys keys)
         // may refer to that key, so they are deleted.
         bool replacesOtherKey = Array.Exists(unlisted, store.Epochs.ContainsKey);
         DateTimeOffset? begun = replacesOtherKey || !CanSeal ? now : null;
-        var epochs = unlisted.Select(number => new TokenEpoch(number, keys.CheckOf(number), begun, now));
+        var epochs = unlisted.Select(number => new TokenEpoch(number, keys.CheckValueOf(number), begun, now));
         var puts = epochs.Select(epoch => Change.Put(KmsRecords.PathOfEpoch(epoch.Number), KmsRecords.Write(epoch)));
         var deletes = replacesOtherKey ? store.Holders.Keys.Select(hsm => Change.Delete(KmsRecords.PathOfHolder(hsm))) : [];
         return Proposal.Write(Outcome.Ok, [.. puts, .. deletes]);

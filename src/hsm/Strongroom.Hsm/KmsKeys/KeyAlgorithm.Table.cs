@@ -37,7 +37,7 @@ internal sealed partial record KeyAlgorithm
     private static KeyAlgorithm PssWithAnySalt(string name, DigestAlgorithm hash) =>
         SignatureAlgorithm(name + "_ANY_SALT", hash, SignatureScheme.Pss(hash, hash, -2)) with
         {
-            VerifiesFor = name,
+            VerifyVariantOf = name,
         };
 
     private static KeyAlgorithm SignatureAlgorithm(string name, DigestAlgorithm hash, SignatureScheme scheme) =>

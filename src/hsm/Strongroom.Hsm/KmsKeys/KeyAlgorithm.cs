@@ -21,7 +21,7 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
     public const string Symmetric = KmsKeySpec.Symmetric;
 
     /// <summary>Null for AWS's algorithms. Otherwise this one only verifies, with the keys of the named algorithm.</summary>
-    private string? VerifiesFor { get; init; }
+    private string? VerifyVariantOf { get; init; }
 
     /// <summary>Returns the mechanism for <see cref="FipsRules"/>. Null if this algorithm is always approved.</summary>
     public Mechanisms.MechanismCall? MechanismOf(bool isDigest)
@@ -31,7 +31,7 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
             return new(Pkcs11.Ckm.Eddsa, Bits: 1); // 1: the prehash form
         }
 
-        if (VerifiesFor is not null)
+        if (VerifyVariantOf is not null)
         {
             return new(Pkcs11.Ckm.RsaPkcsPss, Bits: FipsRules.AnySalt);
         }
@@ -47,7 +47,7 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
     {
         KeyAlgorithm? match = Array.Find(All, algorithm => algorithm.Name == name);
         // Key specs don't list the *_ANY_SALT algorithms. Such an algorithm can verify if its base algorithm is listed.
-        string listedName = use == Use.Verify && match?.VerifiesFor is { } baseName ? baseName : name;
+        string listedName = use == Use.Verify && match?.VerifyVariantOf is { } baseName ? baseName : name;
         return match is not null && token.Spec.Row.AlgorithmsFor(token.Usage).Contains(listedName) ? match : null;
     }
 

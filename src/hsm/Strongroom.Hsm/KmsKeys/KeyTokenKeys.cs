@@ -59,10 +59,10 @@ internal sealed class KeyTokenKeys : IDisposable
         _opened.Checks.GetValueOrDefault(epoch) is { } ownCheck && ownCheck.AsSpan().SequenceEqual(check.Span);
 
     /// <summary>Returns the value that identifies this HSM's key of an epoch.</summary>
-    public ReadOnlyMemory<byte> CheckOf(ulong epoch) => _opened.Checks[epoch];
+    public ReadOnlyMemory<byte> CheckValueOf(ulong epoch) => _opened.Checks[epoch];
 
     /// <summary>Returns a value that identifies a key without revealing anything about it.</summary>
-    public static byte[] CheckOf(ReadOnlySpan<byte> key)
+    public static byte[] CheckValueOf(ReadOnlySpan<byte> key)
     {
         using SecretBuffer check = Hkdf.DeriveKey(key, default, "strongroom token epoch check v1"u8, CheckSize);
         return check.Span.ToArray();
@@ -208,7 +208,7 @@ internal sealed class KeyTokenKeys : IDisposable
         public void Add(ulong epoch, ReadOnlySpan<byte> key)
         {
             Keys.Add(epoch, SecretBuffer.CopyOf(key));
-            Checks = Checks.SetItem(epoch, CheckOf(key));
+            Checks = Checks.SetItem(epoch, CheckValueOf(key));
         }
 
         public void Dispose()

@@ -63,7 +63,7 @@ internal sealed class KeyTokenMaker(KeyTokenSecrets secrets, Clock clock, Cluste
             return Import(id, spec, usage, kind => KeyImport.FromUnwrapped(kind.Class, kind.Type, wrapped.Span, mode));
         }
 
-        Outcome<KeyMaterial> opened = OpenImport(id, importToken);
+        Outcome<KeyMaterial> opened = OpenImportToken(id, importToken);
         if (!opened.IsOk)
         {
             return opened.Cause;
@@ -115,7 +115,7 @@ internal sealed class KeyTokenMaker(KeyTokenSecrets secrets, Clock clock, Cluste
         return materialId;
     }
 
-    private Outcome<KeyMaterial> OpenImport(KmsKeyId id, ReadOnlyMemory<byte> importToken)
+    private Outcome<KeyMaterial> OpenImportToken(KmsKeyId id, ReadOnlyMemory<byte> importToken)
     {
         try
         {

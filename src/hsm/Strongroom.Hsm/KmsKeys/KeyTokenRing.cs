@@ -26,7 +26,7 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
 
     /// <summary>Checks that the caller is an enrolled KMS server and that this HSM has the domain key.</summary>
     /// <remarks>Also sets <c>caller.Server</c>.</remarks>
-    public Outcome Admit(CallingInstance caller)
+    public Outcome AdmitKmsServer(CallingInstance caller)
     {
         EnrolledKmsServer? server = state.Kms.FindServerByKey(caller.Instance);
         caller.Server = server;
@@ -73,7 +73,7 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
     /// <param name="usage">The required usage of the key; null: any.</param>
     public Outcome<KeyToken> Use(CallingInstance caller, KmsKeyId id, ReadOnlyMemory<byte> token, string? usage)
     {
-        if (Admit(caller) is { IsOk: false } refusal)
+        if (AdmitKmsServer(caller) is { IsOk: false } refusal)
         {
             return refusal.Cause;
         }
@@ -94,7 +94,7 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
     }
 
     /// <summary>Returns the deletion time of a key that is scheduled for deletion. Returns null for other keys.</summary>
-    public DateTimeOffset? FindDeletionTime(KmsKeyId id) => state.Kms.Ends.TryGetValue(id.ToString(), out DateTimeOffset end) ? end : null;
+    public DateTimeOffset? FindDeletionTime(KmsKeyId id) => state.Kms.DeletionTimes.TryGetValue(id.ToString(), out DateTimeOffset end) ? end : null;
 
     /// <summary>Returns the end of a waiting period that starts now, in whole seconds.</summary>
     public DateTimeOffset DeletionTimeAfter(TimeSpan wait) => DateTimeOffset.FromUnixTimeSeconds((passed.Look().Wall + wait).ToUnixTimeSeconds());

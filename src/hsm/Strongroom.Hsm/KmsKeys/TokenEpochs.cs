@@ -182,7 +182,7 @@ internal sealed class TokenEpochs(
                 secrets.Epochs.SaveToFile(secret.Epoch, key.Span);
             }
 
-            changes.Add(Put(new TokenEpoch(secret.Epoch, KeyTokenKeys.CheckOf(key.Span), LongAgo, clock.Wall)));
+            changes.Add(Put(new TokenEpoch(secret.Epoch, KeyTokenKeys.CheckValueOf(key.Span), LongAgo, clock.Wall)));
         }
 
         if (stored.Length == 0 || exchange.ListMembersLacking(_view.NewestInStore).Any())
@@ -233,7 +233,7 @@ internal sealed class TokenEpochs(
         using SecretBuffer key = SecretBuffer.Random(ClusterKeys.KeyLength);
         secrets.Epochs.SaveToFile(number, key.Span);
         DateTimeOffset? begun = newest is null ? clock.Wall : null;
-        var next = new TokenEpoch(number, KeyTokenKeys.CheckOf(key.Span), begun, clock.Wall);
+        var next = new TokenEpoch(number, KeyTokenKeys.CheckValueOf(key.Span), begun, clock.Wall);
         bool isWritten = await CommitIfDueAsync(
             isDue: () => _view.Epochs.Values.MaxBy(epoch => epoch.Number)?.Number == newest?.Number,
             reliesOn: [KmsRecords.PathOfEpoch(number), KmsRecords.PathOfEpoch((newest?.Number ?? 0) + 1)],
@@ -278,7 +278,7 @@ internal sealed class TokenEpochs(
         }
 
         return age >= MaxEpochAge
-            || _view.Ends.Values.Any(end => end > begun && ring.IsDeleted(end))
+            || _view.DeletionTimes.Values.Any(end => end > begun && ring.IsDeleted(end))
             || state.Membership.Removed.Any(removed => removed.At > begun);
     }
 
@@ -312,14 +312,14 @@ internal sealed class TokenEpochs(
             );
         }
 
-        if (oldest is null || !CanEnd(oldest))
+        if (oldest is null || !CanDestroyKeyOf(oldest))
         {
             return false;
         }
 
         string path = KmsRecords.PathOfEpoch(oldest.Number);
         bool isWritten = await CommitIfDueAsync(
-            isDue: () => _view.Epochs.GetValueOrDefault(oldest.Number) is { } current && CanEnd(current),
+            isDue: () => _view.Epochs.GetValueOrDefault(oldest.Number) is { } current && CanDestroyKeyOf(current),
             reliesOn: [path, .. _view.Servers.Values.Select(server => KmsRecords.PathOfRenewal(server.Name))],
             changes: [Change.Delete(path)],
             cancel
@@ -340,7 +340,7 @@ internal sealed class TokenEpochs(
         return willNotArrive && !state.Membership.Members.Keys.Any(member => _view.HasKey(member, epoch.Number));
     }
 
-    private bool CanEnd(TokenEpoch epoch) =>
+    private bool CanDestroyKeyOf(TokenEpoch epoch) =>
         DestructionTimeOf(epoch) is { } due && passed.IsOver(due, state.Settings.KmsRetention) && _held.IsUnused(epoch.Number);
 
     // Removes two kinds of deletion records that are no longer needed:
@@ -350,10 +350,10 @@ internal sealed class TokenEpochs(
     {
         TimeRecord now = passed.Look();
         DateTimeOffset? oldestEpochStart = _view.Epochs.Values.MinBy(epoch => epoch.Number)?.Begun;
-        var ended = _view.Ends.Where(end => oldestEpochStart is { } begun && IsLongBefore(end.Value, begun));
+        var ended = _view.DeletionTimes.Where(end => oldestEpochStart is { } begun && IsLongBefore(end.Value, begun));
         var cancelled = _view.Deletions.Values.Where(end => end.IsCancelled && now.Since(end.At) > MaxMessageDelay);
         var keyIds = ended.Select(end => end.Key).Concat(cancelled.Select(end => end.Key));
-        Change[] changes = [.. keyIds.Take(Committer.ChangesPerProposal).Select(KmsRecords.PathOfEnd).Select(Change.Delete)];
+        Change[] changes = [.. keyIds.Take(Committer.ChangesPerProposal).Select(KmsRecords.PathOfDeletion).Select(Change.Delete)];
         return changes.Length > 0 && await CommitIfDueAsync(isDue: () => true, reliesOn: [], changes, cancel);
 
         // The gap must exceed MinEpochAge both by the wall clock and by the HSM's own count of elapsed time.

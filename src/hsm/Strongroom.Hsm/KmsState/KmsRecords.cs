@@ -55,7 +55,7 @@ internal static class KmsRecords
 
     public static string PathOfEpoch(ulong epoch) => string.Create(CultureInfo.InvariantCulture, $"{Epochs}{epoch:d20}");
 
-    public static string PathOfEnd(string key) => Ends + key;
+    public static string PathOfDeletion(string key) => Ends + key;
 
     public static string PathOfHolder(string hsm) => Holders + hsm;
 
@@ -68,7 +68,7 @@ internal static class KmsRecords
 
     public static bool IsServer(string path) => path.StartsWith(Servers, StringComparison.Ordinal);
 
-    public static bool IsEnd(string path) => path.StartsWith(Ends, StringComparison.Ordinal);
+    public static bool IsDeletion(string path) => path.StartsWith(Ends, StringComparison.Ordinal);
 
     public static bool IsHolder(string path) => path.StartsWith(Holders, StringComparison.Ordinal);
 
@@ -140,7 +140,7 @@ internal static class KmsRecords
                     ParseEpochNumber(path),
                     Check: reader.ReadByteString(),
                     Begun: TimeIfSet(reader.ReadInt64()),
-                    Used: Time(reader.ReadInt64())
+                    Used: FromUnixSeconds(reader.ReadInt64())
                 ),
                 (4, Format) when IsHolder(path) => new KeyHolder(
                     NameIn(path),
@@ -154,22 +154,22 @@ internal static class KmsRecords
                 (4, FormatOfRotatedServers) when IsServer(path) => new EnrolledKmsServer(NameIn(path), new InstanceKey(reader.ReadByteString()))
                 {
                     NextKey = reader.ReadByteString() is { Length: > 0 } next ? new InstanceKey(next) : null,
-                    Rotated = Time(reader.ReadInt64()),
+                    Rotated = FromUnixSeconds(reader.ReadInt64()),
                 },
                 (5, Format) when path == PathOfRotation => new MetadataRotation(
                     Wanted: reader.ReadUInt64(),
                     Reached: reader.ReadUInt64(),
                     Days: reader.ReadInt32(),
-                    Scheduled: Time(reader.ReadInt64())
+                    Scheduled: FromUnixSeconds(reader.ReadInt64())
                 ),
                 (2, Format) when IsPartner(path) => new KeyPartner(NameIn(path), reader.ReadByteString()),
-                (4, FormatOfOrderedEnds) when IsEnd(path) => new ScheduledDeletion(
+                (4, FormatOfOrderedEnds) when IsDeletion(path) => new ScheduledDeletion(
                     NameIn(path),
-                    At: Time(reader.ReadInt64()),
+                    At: FromUnixSeconds(reader.ReadInt64()),
                     Version: reader.ReadUInt64(),
                     IsCancelled: reader.ReadBoolean()
                 ),
-                (2, Format) when IsEnd(path) => new ScheduledDeletion(NameIn(path), Time(reader.ReadInt64())),
+                (2, Format) when IsDeletion(path) => new ScheduledDeletion(NameIn(path), FromUnixSeconds(reader.ReadInt64())),
                 (2, Format) when IsRenewal(path) => new Renewal(NameIn(path), reader.ReadUInt64()),
                 _ => throw new FormatException($"{path} is a record that this version does not know."),
             };
@@ -177,9 +177,9 @@ internal static class KmsRecords
 
     private static ulong ParseEpochNumber(string path) => ulong.Parse(NameIn(path), CultureInfo.InvariantCulture);
 
-    private static DateTimeOffset Time(long seconds) => DateTimeOffset.FromUnixTimeSeconds(seconds);
+    private static DateTimeOffset FromUnixSeconds(long seconds) => DateTimeOffset.FromUnixTimeSeconds(seconds);
 
-    private static DateTimeOffset? TimeIfSet(long seconds) => seconds > 0 ? Time(seconds) : null;
+    private static DateTimeOffset? TimeIfSet(long seconds) => seconds > 0 ? FromUnixSeconds(seconds) : null;
 
     private static byte[] Write(int format, params Action<CborWriter>[] fieldWriters) =>
         RecordCbor.Write(1 + fieldWriters.Length, format, writer => Array.ForEach(fieldWriters, write => write(writer)));

@@ -32,7 +32,7 @@ internal sealed class KmsView
     public ConcurrentDictionary<string, ulong> Renewals { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The deletion times of keys that are scheduled for deletion, by key id.</summary>
-    public ConcurrentDictionary<string, DateTimeOffset> Ends { get; } = new(StringComparer.Ordinal);
+    public ConcurrentDictionary<string, DateTimeOffset> DeletionTimes { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The newest message about the deletion of each key, even if it was cancelled, by key id.</summary>
     public ConcurrentDictionary<string, ScheduledDeletion> Deletions { get; } = new(StringComparer.Ordinal);
@@ -90,11 +90,11 @@ internal sealed class KmsView
                 Deletions[end.Key] = end;
                 if (end.IsCancelled)
                 {
-                    Ends.TryRemove(end.Key, out _);
+                    DeletionTimes.TryRemove(end.Key, out _);
                 }
                 else
                 {
-                    Ends[end.Key] = end.At;
+                    DeletionTimes[end.Key] = end.At;
                 }
 
                 return true;
@@ -114,9 +114,9 @@ internal sealed class KmsView
             Servers.TryRemove(name, out _);
             IndexServers();
         }
-        else if (KmsRecords.IsEnd(path))
+        else if (KmsRecords.IsDeletion(path))
         {
-            Ends.TryRemove(name, out _);
+            DeletionTimes.TryRemove(name, out _);
             Deletions.TryRemove(name, out _);
         }
         else if (KmsRecords.IsPartner(path))

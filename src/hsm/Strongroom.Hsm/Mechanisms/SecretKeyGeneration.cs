@@ -18,7 +18,7 @@ public sealed class SecretKeyGeneration(ulong number, string name, KeyType type)
 
     protected override Outcome<KeyMaterial> GenerateKeyChecked(in MechanismCall call, ReadOnlySpan<RawAttribute> template, ClusterMode mode)
     {
-        var length = template.FindLength(AttributeType.ValueLen);
+        var length = template.FindNumber(AttributeType.ValueLen);
         if (!length.IsOk)
         {
             return length.Cause;

@@ -15,7 +15,7 @@ internal sealed class HandleSource(LastingKeys keys) : IDisposable
     private readonly SecretBuffer _key = keys.Open(LastingKeys.Handle);
 
     // A session object's handle consists of these 30 random bits and a counter of 32 bits.
-    private readonly ulong _sessionBase = (RandomNumber.Draw() & ((1UL << 30) - 1)) << 32;
+    private readonly ulong _sessionBase = (RandomNumber.Generate() & ((1UL << 30) - 1)) << 32;
     private long _sessions;
 
     /// <summary>Returns the handle of a token object.</summary>

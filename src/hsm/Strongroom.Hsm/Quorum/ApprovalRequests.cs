@@ -106,7 +106,7 @@ public sealed class ApprovalRequests
             return existing;
         }
 
-        string id = $"{RandomNumber.Draw():x16}{RandomNumber.Draw():x16}";
+        string id = $"{RandomNumber.Generate():x16}{RandomNumber.Generate():x16}";
         ulong[] noUses = new ulong[lines.Length];
         var wanted = new RequestRecord(id, Number: 0, Expires: Now + Day, service, question, Answer: "", [.. lines], [.. noUses], Signers: []);
         Outcome<RequestInfo> opened = await _committer.TryAsync(view => ProposeNewRequest(view, wanted), cancel);
@@ -178,7 +178,7 @@ public sealed class ApprovalRequests
         // The commit uses up the approval. Writing NewestRequestPath keeps two uses from sharing a commit.
         Outcome done = await _committer.TryAsync(
             permitted.Value,
-            _ => Proposal.Write(Outcome.Ok, Change.Put(NewestRequestPath, BitConverter.GetBytes(RandomNumber.Draw()))),
+            _ => Proposal.Write(Outcome.Ok, Change.Put(NewestRequestPath, BitConverter.GetBytes(RandomNumber.Generate()))),
             cancel
         );
         if (done.IsOk)
@@ -265,7 +265,7 @@ public sealed class ApprovalRequests
     // The mandate marks the part as used with a random number. If the commit is retried, that mark does not block it.
     private Mandate? PermitPart(string operation, QuorumService service, bool isFinal)
     {
-        ulong mark = RandomNumber.Draw() | 1; // Never 0, which marks an operation as unused.
+        ulong mark = RandomNumber.Generate() | 1; // Never 0, which marks an operation as unused.
         return ValidRequests.FirstOrDefault(Allows) is { } found ? new Mandate(Refuse, use: UseUp) : null;
 
         bool Allows(RequestRecord request)

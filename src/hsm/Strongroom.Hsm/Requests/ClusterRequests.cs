@@ -60,7 +60,7 @@ public sealed class ClusterRequests
         return permitted.IsOk ? _state.Settings : permitted.Cause;
     }
 
-    public IReadOnlyList<(string Name, string Value)> ListOpenSettings() =>
+    public IReadOnlyList<(string Name, string Value)> ListPublicSettings() =>
         [.. OfferedSettings.Where(setting => setting.IsOpen).Select(setting => (setting.Name, setting.Show(_state.Settings)))];
 
     /// <summary>Returns the settings by name: all for logged-in users, only the public ones for others.</summary>

@@ -87,7 +87,7 @@ public sealed class DevelopmentRequests
         if (role == Role.CryptoUser)
         {
             remaining.Add(await FindOrCreateUserAsync(role, split.Value.Name, split.Value.Password, cancel));
-            deletedPaths.AddRange(_state.Kms.Deletions.Keys.Select(KmsRecords.PathOfEnd));
+            deletedPaths.AddRange(_state.Kms.Deletions.Keys.Select(KmsRecords.PathOfDeletion));
         }
 
         deletedPaths.AddRange(_state.Users.All.Select(user => user.Path).Except(remaining.Select(user => user.Path)));
@@ -129,6 +129,6 @@ public sealed class DevelopmentRequests
             }
         }
 
-        return new UserRecord(user?.Id ?? Accounts.GenerateUserId(), name, role, await _accounts.HashPasswordAsync(password, cancel), RandomNumber.Draw());
+        return new UserRecord(user?.Id ?? Accounts.GenerateUserId(), name, role, await _accounts.HashPasswordAsync(password, cancel), RandomNumber.Generate());
     }
 }

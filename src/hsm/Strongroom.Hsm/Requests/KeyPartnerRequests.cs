@@ -109,7 +109,7 @@ public sealed class KeyPartnerRequests
         ReadOnlyMemory<byte> address
     )
     {
-        Outcome permitted = _ring.Admit(caller);
+        Outcome permitted = _ring.AdmitKmsServer(caller);
         Outcome<(ReadOnlyMemory<byte> Parcel, KeyPartner To)> sent = permitted.IsOk ? _post.Send(caller, call.Key, tokens, details, address) : permitted.Cause;
         _journal.LogManagement(caller, Events.SendKeyTokens, sent.IsOk ? $"{call} to {sent.Value.To.Name}" : call.ToString(), sent.Rv);
         return sent.IsOk ? sent.Value.Parcel : sent.Cause;
@@ -118,7 +118,7 @@ public sealed class KeyPartnerRequests
     /// <summary>Receives a key from a partner. For KMS servers.</summary>
     public Outcome<ReceivedKey> Receive(CallingInstance caller, Guid request, ReadOnlyMemory<byte> parcel)
     {
-        Outcome permitted = _ring.Admit(caller);
+        Outcome permitted = _ring.AdmitKmsServer(caller);
         Cause? refusal = permitted.Cause ?? (_isDevelopment ? Refusals.KeyPartnerInDevelopment : null);
         Outcome<(ReceivedKey Key, KeyPartner From)> received = refusal is null ? _post.Receive(parcel) : refusal;
         string detail = received.IsOk ? $"{new KmsCall(request, received.Value.Key.Id)} from {received.Value.From.Name}" : $"request {request:D}";

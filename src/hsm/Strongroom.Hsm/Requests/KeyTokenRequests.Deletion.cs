@@ -23,7 +23,7 @@ public sealed partial class KeyTokenRequests
     public async ValueTask<Outcome> SetDeletionAsync(CallingInstance caller, KmsCall call, int days, ulong? version, CancellationToken cancel)
     {
         bool isValidWait = days is 0 or (>= MinWait and <= MaxWait);
-        Outcome done = isValidWait ? _ring.Admit(caller) : Refusals.KmsWait;
+        Outcome done = isValidWait ? _ring.AdmitKmsServer(caller) : Refusals.KmsWait;
         if (done.IsOk)
         {
             done = await _committer.TryAsync(view => ProposeDeletion(view, call.Key, days, version), cancel);
@@ -51,7 +51,7 @@ public sealed partial class KeyTokenRequests
     /// <param name="after">The last key of the previous page.</param>
     public Outcome<IReadOnlyList<(string Key, bool IsEnding, ulong Version)>> ListDeletions(CallingInstance caller, string after, int most)
     {
-        Outcome permitted = _ring.Admit(caller);
+        Outcome permitted = _ring.AdmitKmsServer(caller);
         if (!permitted.IsOk)
         {
             return permitted.Cause;
@@ -65,7 +65,7 @@ public sealed partial class KeyTokenRequests
     // Schedules a deletion, or cancels it if days is 0. A repeated or outdated message succeeds without a change.
     private Proposal<Outcome> ProposeDeletion(ISealedView view, KmsKeyId key, int days, ulong? version)
     {
-        string path = KmsRecords.PathOfEnd(key.ToString());
+        string path = KmsRecords.PathOfDeletion(key.ToString());
         ScheduledDeletion? scheduled = view.Version(path) is null ? null : _state.Kms.Deletions.GetValueOrDefault(key.ToString());
         bool cancels = days == 0;
         bool isScheduled = scheduled is { IsCancelled: false };

@@ -26,8 +26,8 @@ public sealed partial class KeyTokenRequests
 {
     private const int MaxRandomBytes = 1024;
 
-    private static readonly TokenUse Sealing = new(AuditOperation.SealData, Mechanisms.Use.Encrypt, KeyAlgorithm.Symmetric);
-    private static readonly TokenUse Opening = new(AuditOperation.OpenData, Mechanisms.Use.Decrypt, KeyAlgorithm.Symmetric);
+    private static readonly TokenUse EncryptUse = new(AuditOperation.SealData, Mechanisms.Use.Encrypt, KeyAlgorithm.Symmetric);
+    private static readonly TokenUse DecryptUse = new(AuditOperation.OpenData, Mechanisms.Use.Decrypt, KeyAlgorithm.Symmetric);
 
     private readonly ClusterView _state;
     private readonly Committer _committer;
@@ -131,7 +131,7 @@ public sealed partial class KeyTokenRequests
         ReadOnlyMemory<byte>? data,
         int draw,
         IBufferWriter<byte>? revealed
-    ) => UseToken<ReadOnlyMemory<byte>>(caller, Sealing, call, token, KeySpec.EncryptDecrypt, key =>
+    ) => UseToken<ReadOnlyMemory<byte>>(caller, EncryptUse, call, token, KeySpec.EncryptDecrypt, key =>
         {
             if (!IsSymmetric(key))
             {
@@ -161,7 +161,7 @@ public sealed partial class KeyTokenRequests
         ReadOnlyMemory<byte> context,
         string spec,
         IBufferWriter<byte>? revealed
-    ) => UseToken<(ReadOnlyMemory<byte>, ReadOnlyMemory<byte>)>(caller, Sealing, call, token, KeySpec.EncryptDecrypt, key =>
+    ) => UseToken<(ReadOnlyMemory<byte>, ReadOnlyMemory<byte>)>(caller, EncryptUse, call, token, KeySpec.EncryptDecrypt, key =>
         {
             if (!IsSymmetric(key) || KeySpec.Find(spec) is not { Class: ObjectClass.PrivateKey } pairSpec)
             {
@@ -211,7 +211,7 @@ public sealed partial class KeyTokenRequests
         ReadOnlyMemory<byte> toContext
     ) =>
         UseDecrypted(caller, source, token, context, ciphertext, data =>
-            UseToken<ReadOnlyMemory<byte>>(caller, Sealing, source with { Key = to }, toToken, KeySpec.EncryptDecrypt, target =>
+            UseToken<ReadOnlyMemory<byte>>(caller, EncryptUse, source with { Key = to }, toToken, KeySpec.EncryptDecrypt, target =>
                 IsSymmetric(target)
                     ? (ReadOnlyMemory<byte>)KmsCiphertext.Seal(target, toContext.Span, data.Span)
                     : (Outcome<ReadOnlyMemory<byte>>)Refusals.KmsAlgorithm
@@ -270,7 +270,7 @@ public sealed partial class KeyTokenRequests
     /// <returns>For each token a new one, or why it can't be re-encrypted. A token of the newest epoch is returned unchanged.</returns>
     public Outcome<IReadOnlyList<Outcome<ReadOnlyMemory<byte>>>> Renew(CallingInstance caller, IReadOnlyList<(KmsKeyId Key, ReadOnlyMemory<byte> Token)> tokens)
     {
-        Outcome permitted = _ring.Admit(caller);
+        Outcome permitted = _ring.AdmitKmsServer(caller);
         return permitted.IsOk ? tokens.Select(token => _ring.Renew(token.Key, token.Token)).ToArray() : permitted.Cause;
     }
 
@@ -282,7 +282,7 @@ public sealed partial class KeyTokenRequests
     /// <returns>The newest epoch.</returns>
     public async ValueTask<Outcome<ulong>> ReportOldestEpochAsync(CallingInstance caller, ulong oldest, CancellationToken cancel)
     {
-        Outcome done = _ring.Admit(caller);
+        Outcome done = _ring.AdmitKmsServer(caller);
         string? server = done.IsOk ? caller.Server?.Name : null;
         bool isNewReport = server is not null && oldest > 0 && _state.Kms.Renewals.GetValueOrDefault(server) != oldest;
         if (isNewReport && _state.Membership.WrittenForm >= KmsRecords.FormOfKeptEpochs)
@@ -292,13 +292,13 @@ public sealed partial class KeyTokenRequests
                 return Refusals.KmsEpochUnknown;
             }
 
-            done = await _committer.TryAsync(view => ProposeRenewal(view, server!, oldest), cancel);
+            done = await _committer.TryAsync(view => ProposeOldestEpoch(view, server!, oldest), cancel);
         }
 
         return done.IsOk ? _state.Kms.SealingEpoch : done.Cause;
     }
 
-    private static Proposal<Outcome> ProposeRenewal(ISealedView view, string server, ulong oldest) =>
+    private static Proposal<Outcome> ProposeOldestEpoch(ISealedView view, string server, ulong oldest) =>
         view.Version(KmsRecords.PathOfServer(server)) is null
             ? Proposal.Refuse<Outcome>(Refusals.NotAKmsServer)
             : Proposal.Write(Outcome.Ok, Change.Put(KmsRecords.PathOfRenewal(server), KmsRecords.Write(new Renewal(server, oldest))));
@@ -321,7 +321,7 @@ public sealed partial class KeyTokenRequests
         ReadOnlyMemory<byte> context,
         ReadOnlyMemory<byte> ciphertext,
         Func<SecretBuffer, Outcome<T>> work
-    ) => UseToken<T>(caller, Opening, call, token, KeySpec.EncryptDecrypt, key =>
+    ) => UseToken<T>(caller, DecryptUse, call, token, KeySpec.EncryptDecrypt, key =>
         {
             if (!IsSymmetric(key))
             {
@@ -366,7 +366,7 @@ public sealed partial class KeyTokenRequests
     // Checks that the caller is an enrolled KMS server, runs the work, and logs the result.
     private Outcome<T> RunLogged<T>(CallingInstance caller, DetailEvent kind, KmsCall call, Func<Outcome<T>> work)
     {
-        Outcome permitted = _ring.Admit(caller);
+        Outcome permitted = _ring.AdmitKmsServer(caller);
         Outcome<T> done = permitted.IsOk ? work() : permitted.Cause;
         _journal.LogManagement(caller, kind, call.ToString(), done.Rv);
         return done;
@@ -374,7 +374,7 @@ public sealed partial class KeyTokenRequests
 
     private Outcome RevealMetadataKeys(CallingInstance caller, Action write)
     {
-        Outcome permitted = _ring.Admit(caller);
+        Outcome permitted = _ring.AdmitKmsServer(caller);
         if (permitted.IsOk)
         {
             write();

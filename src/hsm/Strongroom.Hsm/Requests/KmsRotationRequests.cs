@@ -25,7 +25,7 @@ public sealed class KmsRotationRequests
     private readonly Enrolments _enrolments;
     private readonly KeyTokenRing _ring;
     private readonly TokenEpochs _epochs;
-    private readonly PassedTime _passed;
+    private readonly PassedTime _passedTime;
 
     internal KmsRotationRequests(
         ClusterView state,
@@ -45,7 +45,7 @@ public sealed class KmsRotationRequests
         _enrolments = new Enrolments(gate, journal);
         _ring = ring;
         _epochs = epochs;
-        _passed = passed;
+        _passedTime = passed;
     }
 
     /// <summary>The state of the rotation, for this HSM itself.</summary>
@@ -91,14 +91,14 @@ public sealed class KmsRotationRequests
             DependOnRotation(view);
             return Current.Days == (int)days
                 ? Proposal.Refuse(Outcome.Ok) // succeeds without writing
-                : ProposeIfReadable(Put(Current with { Days = (int)days, Scheduled = _passed.Look().Wall }));
+                : ProposeIfReadable(Put(Current with { Days = (int)days, Scheduled = _passedTime.Look().Wall }));
         }
     }
 
     /// <summary>Stores the epoch whose key now encrypts a server's records, and tells it what to rotate next.</summary>
     public async ValueTask<Outcome<RotationOrders>> ReportEpochAsync(CallingInstance caller, ulong reached, CancellationToken cancel)
     {
-        Outcome done = _ring.Admit(caller);
+        Outcome done = _ring.AdmitKmsServer(caller);
 
         // The server's epoch can be ahead of the cluster's, if admins have accepted an older store.
         reached = Math.Min(reached, _state.Kms.SealingEpoch);
@@ -181,14 +181,14 @@ public sealed class KmsRotationRequests
         }
 
         var intervalStart = server.Rotated ?? rotation.Scheduled;
-        return _passed.Look().Since(intervalStart) >= TimeSpan.FromDays(rotation.Days);
+        return _passedTime.Look().Since(intervalStart) >= TimeSpan.FromDays(rotation.Days);
     }
 
     // Stores a server's next identity key. Refuses an enrolled key, unless it already is this server's next key.
     private Proposal<Outcome> ProposeNextIdentity(EnrolledKmsServer server, InstanceKey next) =>
         server.NextKey != next && _state.Kms.FindServerByKey(next) is not null
             ? Proposal.Refuse<Outcome>(Refusals.KmsServerThere)
-            : ProposeIfReadable(Put(server with { NextKey = next, Rotated = _passed.Look().Wall }));
+            : ProposeIfReadable(Put(server with { NextKey = next, Rotated = _passedTime.Look().Wall }));
 
     // Proposes the changes, unless some HSM of the cluster is too old to read rotation records.
     private Proposal<Outcome> ProposeIfReadable(params Change[] changes) =>
@@ -214,7 +214,7 @@ public sealed class KmsRotationRequests
         CancellationToken cancel
     )
     {
-        Outcome admitted = _ring.Admit(caller);
+        Outcome admitted = _ring.AdmitKmsServer(caller);
         Outcome done = admitted.IsOk ? await _committer.TryAsync(Propose, cancel) : admitted;
         _journal.LogManagement(caller, kind, detail, done.Rv);
         return done;

@@ -49,7 +49,7 @@ public sealed partial class MembershipRequests
                 return Proposal.Refuse<Outcome>(refusal);
             }
 
-            staying = [.. MembersThatStay(_options.Hsm).Where(HasTokenKeys)];
+            staying = [.. MembersThatStay(_options.Hsm).Where(HasCurrentDomainKey)];
             return Proposal.Write(Outcome.Ok, MarkAsLeaving(_options.Hsm));
         }
     }
@@ -166,7 +166,7 @@ public sealed partial class MembershipRequests
             return Refusals.LastHsm;
         }
 
-        return MembersThatStay(hsm).Any(HasTokenKeys) ? null : Refusals.LastHolder;
+        return MembersThatStay(hsm).Any(HasCurrentDomainKey) ? null : Refusals.LastHolder;
     }
 
     // The other members that are not leaving. This HSM always counts, because it stays if it lets another one leave.
@@ -174,7 +174,7 @@ public sealed partial class MembershipRequests
         MembersExcept(without).Where(member => member.Hsm == _options.Hsm || !_membership.IsLeaving(member));
 
     // Whether a member has the KMS's current domain key, or there is no such key.
-    private bool HasTokenKeys(Member member) => _state.Kms.Epochs.IsEmpty || _state.Kms.HasKey(member.Hsm, _state.Kms.SealingEpoch);
+    private bool HasCurrentDomainKey(Member member) => _state.Kms.Epochs.IsEmpty || _state.Kms.HasKey(member.Hsm, _state.Kms.SealingEpoch);
 
     // A member counts as leaving if it also has a WithdrawnRecord. That needs no new record type, so older HSMs can read it.
     private Change MarkAsLeaving(string hsm)

@@ -139,7 +139,10 @@ public sealed class ReplicaRequests
         {
             // A new Generation keeps old logins invalid, in case this cluster once had the user and deleted it.
             UserRecord user = UserRecord.Read(sent.Path, content.Span.ToArray());
-            return new Import(_names.Describe(user), ObjectHandle.None, [], () => RefuseImport(user)) { User = user with { Generation = RandomNumber.Draw() } };
+            return new Import(_names.Describe(user), ObjectHandle.None, [], () => RefuseImport(user))
+            {
+                User = user with { Generation = RandomNumber.Generate() },
+            };
         }
 
         HsmObject item = ObjectRecord.Read(sent.Path, content.Span.ToArray());
@@ -167,7 +170,7 @@ public sealed class ReplicaRequests
         }
 
         bool lacksUser = item.SharedWith.Append(item.Owner).Any(user => _state.Users.Find(user) is null);
-        return lacksUser ? Refusals.ReplicaUserMissing : _history.RefuseMark(item);
+        return lacksUser ? Refusals.ReplicaUserMissing : _history.RefuseTrustMark(item);
     }
 
     private async ValueTask<Outcome<ObjectHandle>> ApproveAndStoreAsync(CallingInstance caller, string path, Import import, CancellationToken cancel)

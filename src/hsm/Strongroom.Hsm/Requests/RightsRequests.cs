@@ -24,7 +24,7 @@ public sealed class RightsRequests
     /// <returns>Whether the setting approve-rights is on. A missing approval is a refusal.</returns>
     public async ValueTask<Outcome<bool>> PermitAsync(CallingInstance caller, string operation, CancellationToken cancel)
     {
-        if (_ring.Admit(caller) is { IsOk: false } refusal)
+        if (_ring.AdmitKmsServer(caller) is { IsOk: false } refusal)
         {
             return refusal.Cause;
         }

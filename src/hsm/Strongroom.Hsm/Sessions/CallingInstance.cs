@@ -13,7 +13,7 @@ public sealed class CallingInstance
 
     // Written by login and logout, which hold LoginGate. Read by every request.
     private volatile Login? _login;
-    private int _contextLogins;
+    private int _contextGrant;
     private volatile string _address = "";
     private volatile CachedSubject? _cachedSubject; // if two threads create it at the same time, the only effect is an additional line in the log
     private long _mustBeDurable;
@@ -123,7 +123,7 @@ public sealed class CallingInstance
     /// <summary>Permits one use of a CKA_ALWAYS_AUTHENTICATE key, after a login that named no operation.</summary>
     /// <param name="ofAnyKind">False permits only a single call, such as C_UnwrapKey. True also permits an operation with
     /// C_…Init. Clients of earlier releases need that, because they never name the operation.</param>
-    internal void GrantContextLogin(bool ofAnyKind) => Volatile.Write(ref _contextLogins, ofAnyKind ? ForAnyUse : ForSingleCall);
+    internal void GrantContextLogin(bool ofAnyKind) => Volatile.Write(ref _contextGrant, ofAnyKind ? ForAnyUse : ForSingleCall);
 
     /// <summary>Consumes a context-specific login: the session's if it has one, else the instance's.</summary>
     internal bool TakeContextLogin(SessionId session, Use use, ObjectHandle key)
@@ -136,11 +136,11 @@ public sealed class CallingInstance
         // A single call accepts either kind of the instance's login. An operation with C_…Init accepts only ForAnyUse.
         bool isSingleCall = use is Use.Wrap or Use.Unwrap or Use.Derive or Use.Encapsulate or Use.Decapsulate;
         return isSingleCall
-            ? Interlocked.Exchange(ref _contextLogins, NotGranted) != NotGranted
-            : Interlocked.CompareExchange(ref _contextLogins, NotGranted, ForAnyUse) == ForAnyUse;
+            ? Interlocked.Exchange(ref _contextGrant, NotGranted) != NotGranted
+            : Interlocked.CompareExchange(ref _contextGrant, NotGranted, ForAnyUse) == ForAnyUse;
     }
 
-    internal void EndContextLogin() => Volatile.Write(ref _contextLogins, NotGranted);
+    internal void EndContextLogin() => Volatile.Write(ref _contextGrant, NotGranted);
 
     private sealed record CachedSubject(Login? Login, string Address, EnrolledKmsServer? Server, AuditSubject Subject);
 

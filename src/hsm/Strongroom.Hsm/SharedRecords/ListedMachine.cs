@@ -71,5 +71,5 @@ internal sealed record ListedMachine(
         string Text(string member) => (string?)json[member] ?? throw new FormatException($"it lacks {member}");
     }
 
-    public bool IsSameAs(ListedMachine other) => (Zone, Address, Certificate, Store) == (other.Zone, other.Address, other.Certificate, other.Store);
+    public bool HasSameIdentity(ListedMachine other) => (Zone, Address, Certificate, Store) == (other.Zone, other.Address, other.Certificate, other.Store);
 }

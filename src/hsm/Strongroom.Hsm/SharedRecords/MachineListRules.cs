@@ -27,10 +27,10 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
         bool finishesRemoval = after is { Stage: ListedMachine.Leaving, Store: ListedMachine.Removed };
         if (before?.Stage == ListedMachine.Leaving && finishesRemoval)
         {
-            return before.IsSameAs(after with { Store = before.Store }) ? Requirement.None : Refused;
+            return before.HasSameIdentity(after with { Store = before.Store }) ? Requirement.None : Refused;
         }
 
-        if (before is not null && before.IsSameAs(after))
+        if (before is not null && before.HasSameIdentity(after))
         {
             return CheckUpdate(before, after);
         }

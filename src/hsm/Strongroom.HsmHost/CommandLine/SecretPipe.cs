@@ -5,12 +5,12 @@ namespace Strongroom.HsmHost.CommandLine;
 /// </summary>
 internal sealed class SecretPipe : Stream
 {
-    private const int MaxKept = 512 * 1024;
+    private const int MaxRecorded = 512 * 1024;
 
     private readonly Stream _input = Console.OpenStandardInput();
 
     // The recorded input. _next is the next byte to return. If the input ends at _wrapAroundAt, it begins again.
-    private SecretBuffer? _kept;
+    private SecretBuffer? _recorded;
     private int _length;
     private int _next;
     private int _wrapAroundAt = -1;
@@ -36,14 +36,14 @@ internal sealed class SecretPipe : Stream
     /// <param name="orFromStart">Whether to replay from the start instead if no input follows that offset.</param>
     public void RecordAndRewind(int from, bool orFromStart = false)
     {
-        _kept ??= SecretBuffer.Allocate(MaxKept);
+        _recorded ??= SecretBuffer.Allocate(MaxRecorded);
         _next = from;
         _wrapAroundAt = orFromStart ? _next : -1;
     }
 
     public override int ReadByte()
     {
-        if (_kept is null)
+        if (_recorded is null)
         {
             return _input.ReadByte();
         }
@@ -52,18 +52,18 @@ internal sealed class SecretPipe : Stream
         var newByte = _next == _length ? _input.ReadByte() : -1;
         if (newByte >= 0)
         {
-            if (_length == MaxKept)
+            if (_length == MaxRecorded)
             {
                 throw new PassphraseException("standard input is too long for passphrases and shares");
             }
 
-            _kept.Span[_length++] = (byte)newByte;
+            _recorded.Span[_length++] = (byte)newByte;
         }
 
         var mustWrapAround = _next == _length && _next == _wrapAroundAt;
         _next = mustWrapAround ? 0 : _next;
         _wrapAroundAt = -1; // Only the first read after a rewind can wrap around to the start.
-        return _next < _length ? _kept.Span[_next++] : -1;
+        return _next < _length ? _recorded.Span[_next++] : -1;
     }
 
     public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
@@ -78,7 +78,7 @@ internal sealed class SecretPipe : Stream
 
     protected override void Dispose(bool disposing)
     {
-        _kept?.Dispose();
+        _recorded?.Dispose();
         _input.Dispose();
         base.Dispose(disposing);
     }

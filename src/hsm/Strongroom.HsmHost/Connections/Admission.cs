@@ -32,7 +32,7 @@ internal sealed class Admission(ConnectionLimits limits, ListenerCounters counte
             {
                 // Each limit can evict a slow handshake. Only the limit on connections can evict an idle connection.
                 var idleBefore = Environment.TickCount64 - (long)limits.IdleAfter.TotalMilliseconds;
-                evicted = FindSlowHandshake(idleBefore) ?? (reachedLimit == counters.ConnectionLimit ? FindIdle(idleBefore) : null);
+                evicted = FindSlowHandshake(idleBefore) ?? (reachedLimit == counters.ConnectionLimit ? FindLongestIdle(idleBefore) : null);
                 reachedLimit.Count(isEvicted: evicted is not null);
             }
 
@@ -73,7 +73,7 @@ internal sealed class Admission(ConnectionLimits limits, ListenerCounters counte
     }
 
     // Returns the connection that has been idle for longest and is safe to close, or null.
-    private Place? FindIdle(long idleBefore)
+    private Place? FindLongestIdle(long idleBefore)
     {
         Place? longestIdle = null;
         foreach (var place in _open)

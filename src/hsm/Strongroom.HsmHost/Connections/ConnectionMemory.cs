@@ -57,7 +57,7 @@ internal sealed class ConnectionMemory(ServingHsm hsm, string host, ClientSocket
     {
         if (bytes > 0)
         {
-            hsm.FrameMemoryQuota.Give(host, bytes);
+            hsm.FrameMemoryQuota.Release(host, bytes);
         }
     }
 }

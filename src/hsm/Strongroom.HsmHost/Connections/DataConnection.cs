@@ -59,7 +59,7 @@ internal sealed class DataConnection : IAsyncDisposable
 
     public Hsm.Sessions.CallingInstance? Caller => _peer.Caller;
 
-    public bool HasMoved => _peer.HasMoved;
+    public bool UsesLocalSocket => _peer.HasMoved;
 
     /// <summary>Whether requests run outside the reading loop. Any thread can ask.</summary>
     public bool HasRunningRequests => !_deferred.WaitForAnyAsync().IsCompleted;
@@ -277,7 +277,7 @@ internal sealed class DataConnection : IAsyncDisposable
         }
 
         var isCurrent = isSetup || _hsm.Module.IsCurrent(new Position(head.Epoch, head.Sequence));
-        var replyBytes = function.ReplyBytes(_exchange);
+        var replyBytes = function.GetMaxReplyBytes(_exchange);
         if (function.IsDeferred || !isCurrent || replyBytes > _hsm.Limits.SmallFrame)
         {
             return _deferred.TryStart(function, frame.Span, replyBytes);

@@ -47,7 +47,7 @@ internal sealed class FrameMemoryQuota(ConnectionLimits limits)
     }
 
     /// <summary>Releases quota, and grants it to each waiting request that now fits.</summary>
-    public void Give(string source, int bytes)
+    public void Release(string source, int bytes)
     {
         lock (_lock)
         {

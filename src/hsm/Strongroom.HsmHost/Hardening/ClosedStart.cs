@@ -62,7 +62,7 @@ public static partial class ClosedStart
     public static IEnumerable<string> ListCleanVariables() => CleanEnvironment().Select(pair => $"{pair.Key}={pair.Value}");
 
     /// <summary>Returns why this environment can't come from the launcher, or null if it can.</summary>
-    public static string? Refuse(IDictionary environment)
+    public static string? FindFault(IDictionary environment)
     {
         foreach (var name in environment.Keys.Cast<string>().Order(StringComparer.Ordinal))
         {
@@ -91,7 +91,7 @@ public static partial class ClosedStart
     /// <exception cref="StartRefusedException">The process can't be protected. The message says why.</exception>
     public static void Require()
     {
-        var cause = Refuse(Environment.GetEnvironmentVariables()) ?? Refuse(ParseFirstEnvironment());
+        var cause = FindFault(Environment.GetEnvironmentVariables()) ?? FindFault(ParseExecEnvironment());
         if (cause is not null)
         {
             throw new StartRefusedException(cause);
@@ -110,14 +110,14 @@ public static partial class ClosedStart
     }
 
     // Reads the environment that execve passed, because a preloaded library may have removed its own variable from the C library's copy.
-    private static Dictionary<string, string> ParseFirstEnvironment() =>
-        ReadFirstEnvironment()
+    private static Dictionary<string, string> ParseExecEnvironment() =>
+        ReadExecEnvironment()
             .Split('\0', StringSplitOptions.RemoveEmptyEntries)
             .Select(text => text.Split('=', 2))
             .DistinctBy(pair => pair[0]) // If a name occurs twice, its first value counts.
             .ToDictionary(pair => pair[0], pair => pair is [_, var value] ? value : "");
 
-    private static unsafe string ReadFirstEnvironment()
+    private static unsafe string ReadExecEnvironment()
     {
         try
         {

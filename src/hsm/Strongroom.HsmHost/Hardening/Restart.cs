@@ -13,7 +13,7 @@ internal static class Restart
     /// <exception cref="StartRefusedException">execve failed.</exception>
     public static void WithCleanEnvironment()
     {
-        if (ClosedStart.Refuse(Environment.GetEnvironmentVariables()) is null)
+        if (ClosedStart.FindFault(Environment.GetEnvironmentVariables()) is null)
         {
             return;
         }

@@ -27,7 +27,7 @@ internal sealed class HeadCounting(RunningHsm running, TrustInUse trust, StepRun
 
     /// <summary>Advances the TPM's rollback counter after a new commit. Returns whether the TPM was used.</summary>
     /// <remarks>A failing TPM does not stop the HSM, but the next start will need recovery shares.</remarks>
-    public bool CountNewHead()
+    public bool AdvanceTpmCounter()
     {
         if (trust.IsRecovered || running.Cluster?.Module.Newest is not { } head || head.Position == _countedPosition)
         {
@@ -59,7 +59,7 @@ internal sealed class HeadCounting(RunningHsm running, TrustInUse trust, StepRun
     // Pauses longer after a use of the TPM, to spare its flash memory.
     private async Task CountAndRepeatAsync()
     {
-        var hasUsedTpm = CountNewHead();
+        var hasUsedTpm = AdvanceTpmCounter();
         ScheduleNextCount(hasUsedTpm ? CountAtMostEvery : HeadCheckInterval);
     }
 }

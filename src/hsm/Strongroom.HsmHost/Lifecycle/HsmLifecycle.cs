@@ -194,7 +194,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
         {
             if (!Failed.IsCompleted)
             {
-                _counting.CountNewHead();
+                _counting.AdvanceTpmCounter();
             }
 
             await cluster.DisposeAsync();

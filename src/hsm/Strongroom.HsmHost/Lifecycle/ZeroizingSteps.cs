@@ -11,7 +11,7 @@ internal sealed class ZeroizingSteps(StateDirectory state, RunningHsm running, S
     /// <summary>If no other process destroys the files, this one must wait for a slow disk. Otherwise the root key could survive.</summary>
     public static readonly TimeSpan SlowDiskTimeLimit = TimeSpan.FromSeconds(45);
 
-    private static readonly TimeSpan ZeroizeWithin = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ShortTimeLimit = TimeSpan.FromSeconds(1);
 
     private readonly TaskCompletionSource _zeroized = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -36,7 +36,7 @@ internal sealed class ZeroizingSteps(StateDirectory state, RunningHsm running, S
         }
 
         // The command `strongroom-hsm zeroize` destroys the files too, so this process can remove its keys from memory without waiting for the disk.
-        _ = await DestroyAsync(reason, ZeroizeWithin);
+        _ = await DestroyAsync(reason, ShortTimeLimit);
     }
 
     /// <summary>Leaves the cluster and destroys this HSM's keys at an admin's request.</summary>
@@ -75,8 +75,8 @@ internal sealed class ZeroizingSteps(StateDirectory state, RunningHsm running, S
         var eventText = $"{state.Hsm.Hsm} zeroized {reason}";
         var logging = Task.Run(() => running.RecordAsync(AuditOperation.EraseHsm, eventText));
         var destroyedAndLogged = Task.WhenAll(destruction, logging);
-        await WaitAtMostAsync(destruction, timeLimit - ZeroizeWithin);
-        await WaitAtMostAsync(destroyedAndLogged, ZeroizeWithin);
+        await WaitAtMostAsync(destruction, timeLimit - ShortTimeLimit);
+        await WaitAtMostAsync(destroyedAndLogged, ShortTimeLimit);
         _zeroized.TrySetResult();
         return destruction.IsCompletedSuccessfully && await destruction is null; // A text would describe a failure.
     }

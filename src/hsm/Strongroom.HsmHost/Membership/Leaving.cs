@@ -17,7 +17,7 @@ internal sealed class Leaving(string hsm, HardwareIdentity identity, ClusterIden
         }
 
         // An HSM on a busy machine may not answer in time, so ask again before refusing.
-        if (await DoesAnyAnswerAsync(remaining.Value, cancel) || await DoesAnyAnswerAsync(remaining.Value, cancel))
+        if (await AnyHasLastCommitAsync(remaining.Value, cancel) || await AnyHasLastCommitAsync(remaining.Value, cancel))
         {
             return Outcome.Ok;
         }
@@ -26,7 +26,7 @@ internal sealed class Leaving(string hsm, HardwareIdentity identity, ClusterIden
         return undone.IsOk ? Refusals.NoHsmAnswers : undone;
     }
 
-    private async Task<bool> DoesAnyAnswerAsync(IReadOnlyList<Member> staying, CancellationToken cancel)
+    private async Task<bool> AnyHasLastCommitAsync(IReadOnlyList<Member> staying, CancellationToken cancel)
     {
         if (module.Membership.Certificate is not { Certificate.Length: > 0 } certificate)
         {

@@ -145,7 +145,7 @@ internal sealed class ClientTrust : IDisposable
     private void EndIfRefused(DataConnection connection)
     {
         var anchor = connection.ClientAnchor;
-        if (connection.HasMoved && !_module.Cluster.AllowsLocalSocket)
+        if (connection.UsesLocalSocket && !_module.Cluster.AllowsLocalSocket)
         {
             connection.End(LocalSockets.Forbidden.Text);
         }

@@ -28,10 +28,10 @@ internal static class ClusterRotation
             status.Epoch,
             (ulong)status.RecordsLeft,
             (ulong)status.OldKeys,
-            RotationStatus.Seconds(status.KeptUntil),
+            RotationStatus.ToUnixSeconds(status.KeptUntil),
             string.Join(", ", status.Lacking),
             status.WaitsForTokenEpoch,
-            RotationStatus.Seconds(status.Next)
+            RotationStatus.ToUnixSeconds(status.Next)
         );
     }
 }

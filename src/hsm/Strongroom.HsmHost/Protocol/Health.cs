@@ -113,7 +113,7 @@ internal static class Health
         return new GetClusterHealthReply(
             isAway,
             [.. exchange.Module.Membership.Unerased.TakeLast(MaxUnerased).Select(lost => new WireRemovedHsm(lost.Hsm, (ulong)lost.At.ToUnixTimeSeconds()))],
-            [.. exchange.Module.Cluster.ListOpenSettings().Select(setting => new WireSetting(setting.Name, setting.Value))],
+            [.. exchange.Module.Cluster.ListPublicSettings().Select(setting => new WireSetting(setting.Name, setting.Value))],
             (ulong)Member.NewestForm,
             (ulong)exchange.Module.Membership.WrittenForm
         );

@@ -23,7 +23,7 @@ internal abstract class ServedFunction
     /// <summary>Returns the maximum length of the reply, or 0 if this function's replies are always short.</summary>
     /// <remarks>After any other result, call <see cref="Exchange.Start"/> again: the fields were consumed.</remarks>
     /// <exception cref="WireFormatException">The fields do not belong to this function.</exception>
-    public virtual int ReplyBytes(Exchange request) => 0;
+    public virtual int GetMaxReplyBytes(Exchange request) => 0;
 
     /// <summary>Whether the request generates an RSA key pair. The caller must start the exchange again before it serves the request.</summary>
     public virtual bool GeneratesRsa(Exchange request) => false;
@@ -165,7 +165,7 @@ internal abstract class ServedFunction
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>
     {
-        public override int ReplyBytes(Exchange request) => replyBytes(request.Reader.Fields<TRequest>());
+        public override int GetMaxReplyBytes(Exchange request) => replyBytes(request.Reader.Fields<TRequest>());
     }
 
     private sealed class DeferredFunction<TRequest, TReply>(

@@ -9,12 +9,12 @@ internal static class CleanBlocks
     private const int MinBits = 12;
     private const int MaxBits = 21;
     private const int SizeCount = MaxBits - MinBits + 1;
-    private const int KeptBytes = 8 << 20; // The maximum size of the free blocks, for each block size.
+    private const int MaxPooledBytes = 8 << 20; // The maximum size of the free blocks, for each block size.
 
     private static readonly int CoreGroups = Math.Min(Environment.ProcessorCount, 4);
 
     // Stacks for each group of cores, because the block that a core used last is still in its cache. Each stack is its own lock.
-    private static readonly Stack<byte[]>[] Free = [.. Enumerable.Range(0, CoreGroups * SizeCount).Select(_ => new Stack<byte[]>())];
+    private static readonly Stack<byte[]>[] FreeBlocks = [.. Enumerable.Range(0, CoreGroups * SizeCount).Select(_ => new Stack<byte[]>())];
 
     public static byte[] Rent(int size)
     {
@@ -38,7 +38,7 @@ internal static class CleanBlocks
         var free = FreeBlocksOf(BitOperations.Log2((uint)block.Length));
         lock (free)
         {
-            if (free.Count * block.Length < KeptBytes / CoreGroups)
+            if (free.Count * block.Length < MaxPooledBytes / CoreGroups)
             {
                 free.Push(block);
             }
@@ -48,6 +48,6 @@ internal static class CleanBlocks
     private static Stack<byte[]> FreeBlocksOf(int bits)
     {
         var coreGroup = Thread.GetCurrentProcessorId() % CoreGroups;
-        return Free[(coreGroup * SizeCount) + bits - MinBits];
+        return FreeBlocks[(coreGroup * SizeCount) + bits - MinBits];
     }
 }

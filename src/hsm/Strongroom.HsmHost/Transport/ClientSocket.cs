@@ -114,7 +114,7 @@ internal sealed class ClientSocket : IDisposable
             var room = buffer.GetSpan();
             room = room[..Math.Min(room.Length, limit - buffer.Length)];
             var length = IsLocal ? _local!.Read(room) : _tls.Read(room);
-            hasMore = IsLocal ? length == room.Length : MayHaveRecords(length ?? 0);
+            hasMore = IsLocal ? length == room.Length : MayHaveMoreRecords(length ?? 0);
             buffer.Advance(length ?? 0);
             if (length == 0) // 0 is the end of the connection. Null means that nothing has arrived.
             {
@@ -204,7 +204,7 @@ internal sealed class ClientSocket : IDisposable
 
     // Whether more TLS records are likely to follow a read of this length. libssl often reads only one record at a time.
     // Only the last record of a batch is short, so a full record suggests that the batch continues.
-    private bool MayHaveRecords(int length)
+    private bool MayHaveMoreRecords(int length)
     {
         var partialLength = (_partialRecordLength + length) % RecordSize;
         var hasReadAhead = _tls.HasReadAhead;

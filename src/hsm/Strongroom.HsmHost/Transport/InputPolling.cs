@@ -7,14 +7,14 @@ namespace Strongroom.HsmHost.Transport;
 internal sealed class InputPolling(TimeProvider time, Predicate<int> hasInput)
 {
     private const int MaxMisses = 10;
-    private const int RestFactor = 100;
+    private const int PauseFactor = 100;
 
     private static readonly TimeSpan MaxPollTime = TimeSpan.FromMicroseconds(40);
     private static readonly TimeSpan PreemptionThreshold = TimeSpan.FromMilliseconds(1);
 
     private int _misses;
     private int _waitsToSkip;
-    private long _restsUntil;
+    private long _pausedUntil;
 
     public bool PollForInput(int socket)
     {
@@ -25,7 +25,7 @@ internal sealed class InputPolling(TimeProvider time, Predicate<int> hasInput)
         }
 
         var began = time.GetTimestamp();
-        if (began < _restsUntil)
+        if (began < _pausedUntil)
         {
             return false;
         }
@@ -40,7 +40,7 @@ internal sealed class InputPolling(TimeProvider time, Predicate<int> hasInput)
 
         if (time.GetElapsedTime(began, now) >= PreemptionThreshold)
         {
-            _restsUntil = now + ((now - began) * RestFactor); // The thread was preempted, so others need the core.
+            _pausedUntil = now + ((now - began) * PauseFactor); // The thread was preempted, so others need the core.
         }
 
         _misses = isFound ? 0 : Math.Min(_misses + 1, MaxMisses);

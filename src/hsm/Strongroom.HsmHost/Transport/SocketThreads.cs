@@ -10,7 +10,7 @@ internal static class SocketThreads
 {
     private const int MaxThreads = 64;
 
-    private static readonly Epoll Idle = new();
+    private static readonly Epoll IdleSockets = new();
     private static readonly ConcurrentDictionary<long, SocketWait> Sockets = new();
     private static long _lastId;
     private static int _threads;
@@ -42,7 +42,7 @@ internal static class SocketThreads
 
     public static void Remove(long id) => Sockets.TryRemove(id, out _);
 
-    public static void Arm(int socket, long id, uint events, bool isKnown) => Idle.Arm(socket, id, events, isKnown);
+    public static void Arm(int socket, long id, uint events, bool isKnown) => IdleSockets.Arm(socket, id, events, isKnown);
 
     private static void StartThread()
     {
@@ -67,7 +67,7 @@ internal static class SocketThreads
         while (true)
         {
             Interlocked.Increment(ref _freeThreads);
-            var (id, events) = Idle.Wait();
+            var (id, events) = IdleSockets.Wait();
             if (Interlocked.Decrement(ref _freeThreads) == 0)
             {
                 StartThread(); // This was the last free thread, and the idle sockets need one.

@@ -11,8 +11,8 @@ internal sealed class SocketWait : IDisposable
 
     // Guards the fields below.
     private readonly Lock _gate = new();
-    private TaskCompletionSource? _input;
-    private TaskCompletionSource? _room;
+    private TaskCompletionSource? _readable;
+    private TaskCompletionSource? _writable;
     private int _socket;
     private bool _isInEpoll;
     private volatile bool _isInputEnded;
@@ -43,8 +43,8 @@ internal sealed class SocketWait : IDisposable
                 return Task.CompletedTask;
             }
 
-            _input ??= new();
-            return Arm(_input);
+            _readable ??= new();
+            return Arm(_readable);
         }
     }
 
@@ -52,8 +52,8 @@ internal sealed class SocketWait : IDisposable
     {
         lock (_gate)
         {
-            _room ??= new(TaskCreationOptions.RunContinuationsAsynchronously);
-            return Arm(_room);
+            _writable ??= new(TaskCreationOptions.RunContinuationsAsynchronously);
+            return Arm(_writable);
         }
     }
 
@@ -73,7 +73,7 @@ internal sealed class SocketWait : IDisposable
         lock (_gate)
         {
             _isInputEnded = true;
-            if (Interlocked.Exchange(ref _input, null) is { } input)
+            if (Interlocked.Exchange(ref _readable, null) is { } input)
             {
                 _ = Task.Run(input.SetResult);
             }
@@ -87,13 +87,13 @@ internal sealed class SocketWait : IDisposable
         lock (_gate)
         {
             var endsInputWait = (events & (Epoll.Readable | Epoll.Broken)) != 0;
-            input = endsInputWait ? Interlocked.Exchange(ref _input, null) : null;
+            input = endsInputWait ? Interlocked.Exchange(ref _readable, null) : null;
             if ((events & (Epoll.Writable | Epoll.Broken)) != 0)
             {
-                Interlocked.Exchange(ref _room, null)?.SetResult();
+                Interlocked.Exchange(ref _writable, null)?.SetResult();
             }
 
-            if ((_input ?? _room) is { } remainingWait)
+            if ((_readable ?? _writable) is { } remainingWait)
             {
                 _ = Arm(remainingWait); // epoll reports a socket only once, so the remaining wait must be armed again.
             }
@@ -108,8 +108,8 @@ internal sealed class SocketWait : IDisposable
         SocketThreads.Remove(_id);
         lock (_gate)
         {
-            _input = null;
-            _room = null;
+            _readable = null;
+            _writable = null;
         }
     }
 
@@ -121,7 +121,7 @@ internal sealed class SocketWait : IDisposable
 
     private Task Arm(TaskCompletionSource waiting)
     {
-        var events = (_input is null ? 0 : Epoll.Readable) | (_room is null ? 0 : Epoll.Writable);
+        var events = (_readable is null ? 0 : Epoll.Readable) | (_writable is null ? 0 : Epoll.Writable);
         SocketThreads.Arm(_socket, _id, events, _isInEpoll);
         _isInEpoll = true;
         return waiting.Task;

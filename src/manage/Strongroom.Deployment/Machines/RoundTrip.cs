@@ -13,9 +13,9 @@ internal sealed record RoundTrip(TimeSpan? Time)
 
     // IPPROTO_TCP and TCP_INFO, and the offsets of tcpi_rtt and tcpi_total_retrans in struct tcp_info.
     private const int Tcp = 6;
-    private const int Info = 11;
-    private const int MicrosecondsAt = 68;
-    private const int RepetitionsAt = 100;
+    private const int TcpInfo = 11;
+    private const int RoundTripOffset = 68;
+    private const int RetransmitsOffset = 100;
 
     public static string WhenTooFar => $"Up to {FormatTime(MaxTested)} are tested. Expect slow changes, or move the machines closer together.";
 
@@ -29,10 +29,10 @@ internal sealed record RoundTrip(TimeSpan? Time)
             return null;
         }
 
-        var info = new byte[RepetitionsAt + sizeof(uint)];
-        socket.GetRawSocketOption(Tcp, Info, info);
-        var hasLostPacket = BitConverter.ToUInt32(info, RepetitionsAt) > 0;
-        return new(hasLostPacket ? null : TimeSpan.FromMicroseconds(BitConverter.ToUInt32(info, MicrosecondsAt)));
+        var info = new byte[RetransmitsOffset + sizeof(uint)];
+        socket.GetRawSocketOption(Tcp, TcpInfo, info);
+        var hasLostPacket = BitConverter.ToUInt32(info, RetransmitsOffset) > 0;
+        return new(hasLostPacket ? null : TimeSpan.FromMicroseconds(BitConverter.ToUInt32(info, RoundTripOffset)));
     }
 
     /// <summary>Returns a clause with the distance to each of these machines that answers, or null if none does.</summary>

@@ -22,5 +22,5 @@ public sealed record JournalEntry(string Command, string Cluster, string[] Optio
 
     internal bool IsInterrupted => !IsPaused && !ProcessMark.IsRunning(Process);
 
-    internal string CommandToContinue(Layout layout) => OwnCommand.Stored(layout.Root, Command, Options);
+    internal string CommandToContinue(Layout layout) => OwnCommand.FromJournal(layout.Root, Command, Options);
 }

@@ -43,7 +43,7 @@ public sealed record ChildProgram(string Name, string File, IReadOnlyList<string
         (Socket is null ? null : ProcessHandle.FindListeningOn(Socket)) ?? FindStandIn() ?? ProcessHandle.FindByCommandLine(Path.GetFileName(File), Identity);
 
     /// <summary>Whether a process is etcd's <see cref="StandIn"/> and not etcd. Not valid for other programs.</summary>
-    internal static bool IsStandIn(ProcessHandle process) => process.CommandLine.Contains("--part");
+    internal static bool IsEtcdStandIn(ProcessHandle process) => process.CommandLine.Contains("--part");
 
     // A stand-in is the supervisor's proxy for a program of another Unix user. Commands don't know whether the service
     // uses one, so this searches whenever one is possible: for every program that stops by SIGKILL.

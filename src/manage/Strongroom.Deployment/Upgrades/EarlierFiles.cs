@@ -18,23 +18,23 @@ internal sealed class EarlierFiles(Layout layout)
     public const string ConsoleLogins = "console-logins";
 
     private const string Identities = "endpoint/identities.sealed";
-    private const string Common = "endpoint/identities-common.sealed";
-    private const string Frozen = "endpoint/identities.frozen";
-    private const string Sessions = "endpoint/sessions.key";
+    private const string CommonIdentitiesFile = "endpoint/identities-common.sealed";
+    private const string WithdrawnMarkerFile = "endpoint/identities.frozen";
+    private const string SessionKeyFile = "endpoint/sessions.key";
     private const string Logins = "endpoint/console-logins.sealed";
     private const string Authority = "endpoint/authority.crt";
     private const string AuthorityKey = "endpoint/authority.key";
     private const string Vault = "vault/vault.sealed";
     private const string Kmip = "kmip/kmip.sealed";
     private const string Xks = "xks/xks.sealed";
-    private const string Root = "endpoint/root.key";
+    private const string RootKeyFile = "endpoint/root.key";
 
     // Identities is last, because Exist checks for that file. The XKS proxy's file stays in use, for its settings.
     private static readonly string[] FilesToRetire =
     [
-        Common,
-        Frozen,
-        Sessions,
+        CommonIdentitiesFile,
+        WithdrawnMarkerFile,
+        SessionKeyFile,
         Logins,
         Authority,
         AuthorityKey,
@@ -58,8 +58,8 @@ internal sealed class EarlierFiles(Layout layout)
             return null;
         }
 
-        Directory.CreateDirectory(Path.GetDirectoryName(PathOf(Root))!, PrivateFile.OwnerOnlyDirectory);
-        using var root = Exist ? ServerRoot.Open(PathOf(Root)) : ServerRoot.OpenOrCreate(PathOf(Root));
+        Directory.CreateDirectory(Path.GetDirectoryName(PathOf(RootKeyFile))!, PrivateFile.OwnerOnlyDirectory);
+        using var root = Exist ? ServerRoot.Open(PathOf(RootKeyFile)) : ServerRoot.OpenOrCreate(PathOf(RootKeyFile));
         var records = AddItems(RecordSet.Empty, XksStore.Kind, xks, root.Id);
         if (!Exist)
         {
@@ -67,7 +67,7 @@ internal sealed class EarlierFiles(Layout layout)
         }
 
         records = WithServices(WithEndpoint(records), root.Id);
-        return new(records, HasFile(Common) ? RecordHome.SharedKms : RecordHome.File) { IsWithdrawn = HasFile(Frozen) };
+        return new(records, HasFile(CommonIdentitiesFile) ? RecordHome.SharedKms : RecordHome.File) { IsWithdrawn = HasFile(WithdrawnMarkerFile) };
     }
 
     /// <summary>
@@ -112,10 +112,10 @@ internal sealed class EarlierFiles(Layout layout)
     private RecordSet WithEndpoint(RecordSet records)
     {
         // A withdrawn server uses the common identities instead of its own. Changes that it has not shared are lost.
-        var common = ReadDecrypted(Common, "common identities");
-        var identities = HasFile(Frozen) && common is not null ? common : ReadDecrypted(Identities, "identities");
+        var common = ReadDecrypted(CommonIdentitiesFile, "common identities");
+        var identities = HasFile(WithdrawnMarkerFile) && common is not null ? common : ReadDecrypted(Identities, "identities");
         records = records.WithIdentities(EarlierIdentities.Read(identities));
-        var sessionKeyFile = PathOf(HasFile(Sessions) ? Sessions : Root);
+        var sessionKeyFile = PathOf(HasFile(SessionKeyFile) ? SessionKeyFile : RootKeyFile);
         records = records.With(SessionKey.Kind, new SessionKey(SessionKey.Current, File.ReadAllBytes(sessionKeyFile)));
         var endpoint = new EndpointFiles(layout).Read();
         var authority = EndpointFiles.ReadPair(PathOf(Authority), PathOf(AuthorityKey)) ?? new EndpointFiles(layout).ReadCustomerAuthority();

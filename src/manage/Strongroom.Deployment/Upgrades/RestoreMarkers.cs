@@ -6,16 +6,16 @@ namespace Strongroom.Deployment.Upgrades;
 /// <summary>Reads the files in which releases up to 0.9.0 recorded a restore, as entries of the journal.</summary>
 internal static class RestoreMarkers
 {
-    private const string Options = "restore-options";
-    private const string Fingerprint = "restore-fingerprint";
+    private const string OptionsFileName = "restore-options";
+    private const string FingerprintFileName = "restore-fingerprint";
 
     public static IEnumerable<JournalEntry> Read(Layout layout)
     {
         foreach (var folder in ListMarkedFolders(layout))
         {
             var cluster = Path.GetFileName(folder);
-            var fingerprintFile = Path.Combine(folder, Fingerprint);
-            var options = File.ReadAllText(Path.Combine(folder, Options)).Split('\0');
+            var fingerprintFile = Path.Combine(folder, FingerprintFileName);
+            var options = File.ReadAllText(Path.Combine(folder, OptionsFileName)).Split('\0');
             var isLoaded = ClusterRestore.HasLoaded(layout, cluster);
             var entry = new JournalEntry(LoadedBackup.Command, cluster, options, "load the backup") { IsPaused = isLoaded };
 
@@ -39,11 +39,11 @@ internal static class RestoreMarkers
     {
         foreach (var folder in ListMarkedFolders(layout))
         {
-            File.Delete(Path.Combine(folder, Options));
-            File.Delete(Path.Combine(folder, Fingerprint));
+            File.Delete(Path.Combine(folder, OptionsFileName));
+            File.Delete(Path.Combine(folder, FingerprintFileName));
         }
     }
 
     private static IEnumerable<string> ListMarkedFolders(Layout layout) =>
-        IfPresent.ListFolders(layout.Clusters).Where(folder => File.Exists(Path.Combine(folder, Options)));
+        IfPresent.ListFolders(layout.Clusters).Where(folder => File.Exists(Path.Combine(folder, OptionsFileName)));
 }

@@ -12,7 +12,7 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
     private const ulong SerialReadWriteSession = Ckf.SerialSession | Ckf.RwSession;
     private const ulong NormalUser = 1;
     private readonly ulong _functions;
-    private readonly ulong _lastCause; // SR_LastCause; 0 in the modules of other vendors
+    private readonly ulong _lastCauseFunction; // SR_LastCause; 0 in the modules of other vendors
     private ulong _session;
 
     /// <summary>Loads a module. Call <see cref="OpenSession"/> next.</summary>
@@ -44,7 +44,7 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
         {
             var vendorInterface = NativeArguments.ReadWord(outPointer);
             var vendorFunctions = NativeArguments.ReadWord(vendorInterface, 1); // CK_INTERFACE.pFunctionList
-            _lastCause = NativeArguments.ReadWord(vendorFunctions, 2); // the address of SR_LastCause
+            _lastCauseFunction = NativeArguments.ReadWord(vendorFunctions, 2); // the address of SR_LastCause
         }
 
         var initializeArguments = memory.AllocateWords(0, 0, 0, 0, Ckf.OsLockingOk, 0); // No mutex callbacks.
@@ -167,7 +167,7 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
         using var memory = new NativeArguments();
         var text = memory.Allocate(MaxCauseLength);
         var length = memory.AllocateWords(MaxCauseLength);
-        var hasCause = _lastCause != 0 && Invoke(_lastCause, text, length) == 0 && NativeArguments.ReadWord(length) > 0;
+        var hasCause = _lastCauseFunction != 0 && Invoke(_lastCauseFunction, text, length) == 0 && NativeArguments.ReadWord(length) > 0;
         return hasCause ? $" ({Encoding.UTF8.GetString(NativeArguments.Read(text, NativeArguments.ReadWord(length)))})" : "";
     }
 }

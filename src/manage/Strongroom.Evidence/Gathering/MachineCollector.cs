@@ -56,7 +56,7 @@ internal sealed class MachineCollector(Layout layout, string cluster, HealthRead
             verified.Add((log, logs.Verify(log, since, now)));
         }
 
-        var trail = CollectedTrail.Read(kms, [.. verified], period, logs.NotingCounted, MaxChanges);
+        var trail = CollectedTrail.Read(kms, [.. verified], period, logs.WithCountedPeriods, MaxChanges);
         foreach (var (number, intact) in verified.Where(log => log.Verdict.Break is null).Index())
         {
             TrailExcerpt.Write(intact.Source, Path.Combine(folder, "trails", $"{number + 1}"), period.Since, period.Until);

@@ -21,7 +21,7 @@ internal static class KeyAccessStatements
     {
         var ownAccount = report["Access"]!.AsArray();
         var others = report["OtherAccounts"]!.AsArray();
-        var remarks = others.Count == 0 ? "" : $" Other accounts can get at most: {Describe(others)}.";
+        var remarks = others.Count == 0 ? "" : $" Other accounts can get at most: {DescribeAccessList(others)}.";
         var missingPermissions = report.Texts("MissingPermissions");
         remarks += missingPermissions is []
             ? ""
@@ -30,7 +30,7 @@ internal static class KeyAccessStatements
         remarks += state == "Enabled" ? "" : $" The key's state is {state}, so it can't be used now.";
         remarks += string.Concat(report.Texts("Notes").Select(note => $" {note}"));
         return new(
-            $"Access to the KMS key {key}: {(ownAccount.Count == 0 ? "nobody in its account" : Describe(ownAccount))}.{remarks}",
+            $"Access to the KMS key {key}: {(ownAccount.Count == 0 ? "nobody in its account" : DescribeAccessList(ownAccount))}.{remarks}",
             EvidenceStatement.Observed,
             new JsonObject
             {
@@ -54,7 +54,7 @@ internal static class KeyAccessStatements
             new JsonObject { ["key"] = key }
         );
 
-    private static string Describe(JsonArray entries) => string.Join(". ", entries.OfType<JsonObject>().Select(DescribeAccess));
+    private static string DescribeAccessList(JsonArray entries) => string.Join(". ", entries.OfType<JsonObject>().Select(DescribeAccess));
 
     private static string DescribeAccess(JsonObject access)
     {

@@ -14,7 +14,7 @@ internal sealed class Counterparts
     public const int MaxTags = 50;
 
     // This mark counts only on a key with 50 tags. So a user who may not set tags can't create a key that has a valid one.
-    private const string Mark = $" [{OriginTag} ";
+    private const string DescriptionMarkStart = $" [{OriginTag} ";
 
     // By the ARN of the original.
     private readonly Dictionary<string, JsonObject> _current = [];
@@ -28,7 +28,7 @@ internal sealed class Counterparts
     public static bool IsPendingDeletion(JsonObject key) => key.Field("KeyState").EndsWith("Deletion", StringComparison.Ordinal);
 
     /// <summary>Returns the suffix for the description of a copy that has no room for the origin tag.</summary>
-    public static string MarkOf(string originalArn) => $"{Mark}{originalArn}]";
+    public static string DescriptionMarkOf(string originalArn) => $"{DescriptionMarkStart}{originalArn}]";
 
     public static async Task<Counterparts> FindAsync(MigrationKms target, MigrationReport report)
     {
@@ -48,7 +48,7 @@ internal sealed class Counterparts
                 {
                     var key = await target.DescribeAsync(arn);
                     // A copy without room for the origin tag has a description that ends with " [migrated-from ARN]".
-                    if (key.Field("Description").Split(Mark) is [_, .., [.. var original, ']']])
+                    if (key.Field("Description").Split(DescriptionMarkStart) is [_, .., [.. var original, ']']])
                     {
                         counterparts.Add(original, key);
                     }

@@ -73,7 +73,7 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
     private async Task<Change?> CompareDescriptionAsync()
     {
         var actual = await ReadCopyAsync("Description");
-        var mark = Counterparts.MarkOf(Arn);
+        var mark = Counterparts.DescriptionMarkOf(Arn);
         var markToKeep = actual.EndsWith(mark, StringComparison.Ordinal) ? mark : "";
         var wanted = key.Field("Description") + markToKeep;
         var request = new JsonObject { ["Description"] = wanted };
@@ -94,8 +94,8 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
     {
         var wanted = await source.GetPolicyAsync(Arn);
         var actual = await target.GetPolicyAsync(copyId);
-        var canLoosen = !PolicyOrder.IsWithin(wanted, actual);
-        var areEquivalent = !canLoosen && PolicyOrder.IsWithin(actual, wanted);
+        var canLoosen = !PolicyOrder.AllowsNoMoreThan(wanted, actual);
+        var areEquivalent = !canLoosen && PolicyOrder.AllowsNoMoreThan(actual, wanted);
         if (areEquivalent)
         {
             return null;

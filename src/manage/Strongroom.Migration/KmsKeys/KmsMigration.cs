@@ -142,7 +142,7 @@ internal sealed class KmsMigration(MigrationKms source, MigrationKms target, Mig
         string[] fittingMarks = options.KeepsIds ? marks : [.. marks.Take(Counterparts.MaxTags - tags.Count)];
         if (fittingMarks is [])
         {
-            request["Description"] = key.Field("Description") + Counterparts.MarkOf(arn);
+            request["Description"] = key.Field("Description") + Counterparts.DescriptionMarkOf(arn);
         }
 
         var ownTags = fittingMarks.Select(mark => new JsonObject { ["TagKey"] = mark, ["TagValue"] = arn });

@@ -6,7 +6,7 @@ namespace Strongroom.Migration.KmsKeys;
 internal static class PolicyOrder
 {
     /// <summary>Whether <paramref name="policy"/> certainly allows nothing that <paramref name="limit"/> does not allow.</summary>
-    public static bool IsWithin(string policy, string limit)
+    public static bool AllowsNoMoreThan(string policy, string limit)
     {
         try
         {
@@ -15,7 +15,7 @@ internal static class PolicyOrder
                 return true;
             }
 
-            return JsonNode.Parse(policy) is JsonObject inner && JsonNode.Parse(limit) is JsonObject outer && IsWithin(inner, outer);
+            return JsonNode.Parse(policy) is JsonObject inner && JsonNode.Parse(limit) is JsonObject outer && AllowsNoMoreThan(inner, outer);
         }
         catch (Exception unreadable) when (unreadable is JsonException or ArgumentException)
         {
@@ -25,7 +25,7 @@ internal static class PolicyOrder
 
     // The limit must allow all that the policy allows. The policy must deny all that the limit denies.
     // The versions must match, because they decide whether policy variables are replaced.
-    private static bool IsWithin(JsonObject policy, JsonObject limit) =>
+    private static bool AllowsNoMoreThan(JsonObject policy, JsonObject limit) =>
         policy.Field("Version") == limit.Field("Version")
         && Statements(policy, denies: false).All(allow => Statements(limit, denies: false).Any(wider => Covers(wider, allow)))
         && Statements(limit, denies: true).All(deny => Statements(policy, denies: true).Any(wider => Covers(wider, deny)));

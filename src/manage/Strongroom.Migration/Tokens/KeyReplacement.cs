@@ -25,7 +25,7 @@ internal static class KeyReplacement
     public static ulong Generate(TokenObject old, Pkcs11Token target)
     {
         var key = old.Attributes;
-        var template = old.CopyTemplate();
+        var template = old.TemplateForCopy();
         var generator = GeneratorOf(key.KeyType)!.Value;
         if (key.Class == Ck.Class.SecretKey)
         {

@@ -14,7 +14,7 @@ internal sealed class TokenChannel
         Ck.Mechanism.LunaAesKwp,
     ];
     private readonly ImportKeyPair _pair;
-    private readonly ulong _recipient; // the public half of _pair, in the source
+    private readonly ulong _targetPublicKey; // the public half of _pair, in the source
     private readonly Pkcs11Mechanism _oaep;
     private readonly Side _source;
     private readonly Side _target;
@@ -22,7 +22,7 @@ internal sealed class TokenChannel
     public TokenChannel(Pkcs11Token source, Pkcs11Token target)
     {
         _pair = new ImportKeyPair(target);
-        _recipient = source.Create(
+        _targetPublicKey = source.Create(
             ObjectAttributes
                 .Of(Ck.Class.PublicKey, Ck.KeyType.Rsa)
                 .Set(Token, false)
@@ -33,7 +33,7 @@ internal sealed class TokenChannel
 
         // SoftHSM 2.6 has OAEP only with SHA-1.
         (_oaep, var keyInTarget) = FirstAccepted([Pkcs11Mechanism.OaepSha256, Pkcs11Mechanism.OaepSha1], oaep =>
-            (oaep, _pair.UnwrapTransportKey(oaep, source.Wrap(oaep, _recipient, keyInSource)))
+            (oaep, _pair.UnwrapTransportKey(oaep, source.Wrap(oaep, _targetPublicKey, keyInSource)))
         );
 
         // Tokens number the AES key wrap variants differently. So try each pair of mechanisms with a probe key.
@@ -57,7 +57,7 @@ internal sealed class TokenChannel
         key is { Class: Ck.Class.SecretKey, KeyType: not (Ck.KeyType.Aes or Ck.KeyType.Des3) }
         && (key.Number(ValueLength) == 0 || key.Number(ValueLength) % 8 != 0);
 
-    public byte[] Wrap(TokenObject key) => NeedsRsa(key.Attributes) ? _source.Token.Wrap(_oaep, _recipient, key.Handle) : _source.Wrap(key.Handle);
+    public byte[] Wrap(TokenObject key) => NeedsRsa(key.Attributes) ? _source.Token.Wrap(_oaep, _targetPublicKey, key.Handle) : _source.Wrap(key.Handle);
 
     /// <summary>Unwraps the key. If the target refuses a key that is not sensitive, retries as sensitive.</summary>
     /// <remarks>A cluster with the setting wrap-with-trusted refuses such keys.</remarks>

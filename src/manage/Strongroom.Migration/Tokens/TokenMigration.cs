@@ -171,7 +171,7 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
     private MoveResult Copy(TokenObject item, byte[] wrapped, out TokenObject? copy)
     {
         copy = null;
-        var template = report.IsDryRun ? item.ProbeTemplate() : item.CopyTemplate();
+        var template = report.IsDryRun ? item.TemplateForDryRun() : item.TemplateForCopy();
         ulong handle;
         try
         {

@@ -86,7 +86,7 @@ internal sealed record TokenObject(Pkcs11Token Owner, ulong Handle, ObjectAttrib
     }
 
     /// <summary>The template for the object's copy. It lacks CKA_TRUSTED, which needs a security officer.</summary>
-    public ObjectAttributes CopyTemplate()
+    public ObjectAttributes TemplateForCopy()
     {
         var names = Attributes.Values.Keys.Where(name => name is not (Trusted or ValueLength) && !IsInWrappedKey(name) && !HasDefault(name));
         return new ObjectAttributes().SetTrue(Token).CopyFrom(Attributes, names);
@@ -97,9 +97,9 @@ internal sealed record TokenObject(Pkcs11Token Owner, ulong Handle, ObjectAttrib
     }
 
     /// <summary>The template for a dry run's copy: a session object that can be destroyed.</summary>
-    public ObjectAttributes ProbeTemplate()
+    public ObjectAttributes TemplateForDryRun()
     {
-        var template = CopyTemplate().Set(Token, false);
+        var template = TemplateForCopy().Set(Token, false);
         return template.Values.ContainsKey(Destroyable) ? template.SetTrue(Destroyable) : template;
     }
 

@@ -7,8 +7,8 @@ namespace Strongroom.Migration.Tokens;
 internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, MigrationReport report)
 {
     // Vault wraps only under its own keys, so the HSM's public key becomes a transit key with this name for a moment.
-    private const string RecipientPrefix = "strongroom-migrate-";
-    private readonly string _recipient = RecipientPrefix + RandomNumberGenerator.GetHexString(8, lowercase: true);
+    private const string TemporaryKeyPrefix = "strongroom-migrate-";
+    private readonly string _temporaryKeyName = TemporaryKeyPrefix + RandomNumberGenerator.GetHexString(8, lowercase: true);
     private ImportKeyPair? _importKeyPair;
 
     /// <summary>Moves all keys, and then deletes the run's temporary key in Vault.</summary>
@@ -17,7 +17,7 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
         var names = (await vault.CallAsync(HttpMethod.Get, "keys?list=true"))["keys"] as JsonArray ?? [];
         try
         {
-            foreach (var name in report.Track(names.Select(name => $"{name}").Where(name => !IsRecipient(name))))
+            foreach (var name in report.Track(names.Select(name => $"{name}").Where(name => !IsTemporaryKey(name))))
             {
                 try
                 {
@@ -35,20 +35,20 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
             if (_importKeyPair is not null)
             {
                 var config = new JsonObject { ["deletion_allowed"] = true };
-                await vault.CallDespiteCancelAsync(HttpMethod.Post, $"keys/{_recipient}/config", config);
-                await vault.CallDespiteCancelAsync(HttpMethod.Delete, $"keys/{_recipient}");
+                await vault.CallDespiteCancelAsync(HttpMethod.Post, $"keys/{_temporaryKeyName}/config", config);
+                await vault.CallDespiteCancelAsync(HttpMethod.Delete, $"keys/{_temporaryKeyName}");
             }
         }
     }
 
     // Whether a transit key is the temporary wrapping key of this migration or of an earlier one.
-    private bool IsRecipient(string name) =>
-        name.StartsWith(RecipientPrefix, StringComparison.Ordinal)
-        && name.Length == _recipient.Length
-        && name[RecipientPrefix.Length..].All(char.IsAsciiHexDigitLower);
+    private bool IsTemporaryKey(string name) =>
+        name.StartsWith(TemporaryKeyPrefix, StringComparison.Ordinal)
+        && name.Length == _temporaryKeyName.Length
+        && name[TemporaryKeyPrefix.Length..].All(char.IsAsciiHexDigitLower);
 
     // Returns the operation that Vault forbids for versions below min_encryption_version.
-    private static Ck.Attribute WritingUseOf(ObjectAttributes key) => key.KeyType == Ck.KeyType.Aes ? Encrypt : Sign;
+    private static Ck.Attribute EncryptOrSignUseOf(ObjectAttributes key) => key.KeyType == Ck.KeyType.Aes ? Encrypt : Sign;
 
     private static ObjectAttributes? TemplateOf(string type) =>
         type switch
@@ -131,7 +131,7 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
     private async Task<MoveResult> MoveAsync(string name, int version, ObjectAttributes template, bool isRetired)
     {
         var existing = FindByLabel(template);
-        var encryptOrSign = WritingUseOf(template);
+        var encryptOrSign = EncryptOrSignUseOf(template);
         if (existing is [] && report.IsDryRun)
         {
             return new(MoveOutcome.Moved, Detail: "");
@@ -174,7 +174,7 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
     // that has this permission. Vault checks the probe, and the HSM then compares the probe with the key.
     private async Task<bool> CompareThroughCopyAsync(string name, int version, ObjectAttributes template, ulong key)
     {
-        var probe = await ImportAsync(name, version, template.Set(Token, false).SetTrue(WritingUseOf(template)));
+        var probe = await ImportAsync(name, version, template.Set(Token, false).SetTrue(EncryptOrSignUseOf(template)));
         try
         {
             var challenge = Challenge.Create();
@@ -203,11 +203,11 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
             var recipient = new JsonObject { ["type"] = $"rsa-{ImportKeyPair.Bits}", ["public_key"] = rsa.ExportSubjectPublicKeyInfoPem() };
 
             // Don't cancel this call, because RunAsync must know whether Vault has a temporary key to delete.
-            await vault.CallDespiteCancelAsync(HttpMethod.Post, $"keys/{_recipient}/import", recipient);
+            await vault.CallDespiteCancelAsync(HttpMethod.Post, $"keys/{_temporaryKeyName}/import", recipient);
             _importKeyPair = pair;
         }
 
-        var exported = await vault.CallAsync(HttpMethod.Get, $"byok-export/{_recipient}/{name}/{version}?hash=SHA256");
+        var exported = await vault.CallAsync(HttpMethod.Get, $"byok-export/{_temporaryKeyName}/{name}/{version}?hash=SHA256");
         var wrappedKey = (exported["keys"] as JsonObject)?[$"{version}"];
         return _importKeyPair.Import(Convert.FromBase64String($"{wrappedKey}"), template);
     }

@@ -10,7 +10,7 @@ namespace Strongroom.AdminCli.Approvals;
 /// </summary>
 internal static class RightsCommands
 {
-    private static readonly string[] Guarded =
+    private static readonly string[] GuardedCommands =
     [
         "console login",
         "console enable",
@@ -39,7 +39,7 @@ internal static class RightsCommands
 
     public static void AddApprovals(Command root)
     {
-        foreach (var path in Guarded)
+        foreach (var path in GuardedCommands)
         {
             var command = path.Split(' ').Aggregate(root, SubcommandOf);
             var action = (AsynchronousCommandLineAction)command.Action!;

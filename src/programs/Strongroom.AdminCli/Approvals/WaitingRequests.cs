@@ -49,7 +49,7 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
             var isSuccess = false;
             async Task AskInClusterAsync(HsmClient client) => isSuccess = await ReviewRequestsAsync(client, bundle.Cluster, cancel);
             var currentBundle = await connection.UseAsync(updated, AskInClusterAsync, cancel);
-            var withApprovedMachines = _approved.Aggregate(currentBundle, RequestApproval.WithMachineOf);
+            var withApprovedMachines = _approved.Aggregate(currentBundle, RequestApproval.WithJoiningMachine);
             BundleOptions.Update(parsed, file, bundle, withApprovedMachines);
             return isSuccess ? 0 : 1;
         }

@@ -64,7 +64,7 @@ internal static class HostCommands
         var hosts = new PoolHosts(parsed.Layout(), TimeProvider.System);
         await hosts.AddAsync(host, cancel);
         Screen.Done($"HSMs in zone {host.Zone} are made on {host.Address}");
-        foreach (var cluster in hosts.Attended)
+        foreach (var cluster in hosts.PassphraseClusters)
         {
             Screen.Warning($"This does not apply to {cluster.Cluster}, whose HSMs wait for a passphrase. Create them there with `strongroom hsm enroll`.");
         }

@@ -82,7 +82,7 @@ internal static class ProviderCommands
 
         // Only warn if the keys can't be fetched: the issuer may start later, or the servers may use another proxy.
         var stored = Array.Find(IamCommand.ReadRecord(parsed).AllProviders(), provider => provider.Arn == output["Arn"]);
-        if (stored is not null && await IssuerKeys.TestAsync(stored).WaitAsync(cancel) is { } fault)
+        if (stored is not null && await IssuerKeys.FindFetchFaultAsync(stored).WaitAsync(cancel) is { } fault)
         {
             Screen.Warning($"The issuer's keys can't be fetched: {Printable.Text(fault).TrimEnd('.')}. Check the issuer's URL and --ca, or use --keys.");
         }

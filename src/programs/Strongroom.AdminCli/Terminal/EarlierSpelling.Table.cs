@@ -150,7 +150,7 @@ internal sealed partial record EarlierSpelling
         """;
 
     // These apply to each command that has the option on the right.
-    private const string OfAllCommands = "--token>--token-file --listen>--address --name>--user --username>--user";
+    private const string GeneralRenamings = "--token>--token-file --listen>--address --name>--user --username>--user";
 
     /// <summary>Second names of commands and groups. The table above then applies to the name on the right.</summary>
     public static IReadOnlyDictionary<string, string> Synonyms { get; } =

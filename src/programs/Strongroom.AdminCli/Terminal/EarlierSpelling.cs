@@ -15,7 +15,7 @@ internal sealed partial record EarlierSpelling(string Earlier, string Present, D
     /// <param name="words">The words after the name.</param>
     public static string[] Rewrite(Command root, string path, string[] words)
     {
-        var rows = RowsOf(path);
+        var rows = FindRowsOfCommand(path);
         var knownOptions = rows.SelectMany(row => FindCommand(root, row.Present)!.Options).ToArray();
         var changes = ChangesOf(rows, knownOptions);
         Option[] withDir = [.. knownOptions, CommandLineOptions.Directory]; // A group has no options, but allows --dir.
@@ -95,7 +95,7 @@ internal sealed partial record EarlierSpelling(string Earlier, string Present, D
     {
         // If an earlier name such as `endpoint origins` no longer exists, its default successor lists its options.
         var renamed = All.FirstOrDefault(row => row.Present == path && row.Choosers is [] && FindCommand(root, row.Earlier) is null);
-        var rows = RowsOf(renamed?.Earlier ?? path);
+        var rows = FindRowsOfCommand(renamed?.Earlier ?? path);
         var knownOptions = rows.SelectMany(row => FindCommand(root, row.Present)!.Options);
         var lines = ChangesOf(rows, [.. knownOptions]).Select(change => $"  {change.Key}  now {change.Value}\n").ToList();
         foreach (var row in rows.Where(row => row.Present != path))
@@ -109,7 +109,7 @@ internal sealed partial record EarlierSpelling(string Earlier, string Present, D
 
     // Returns the table's rows for an earlier command name. For a present name, returns one row that accepts the
     // earlier options too, so that a script can be changed step by step.
-    private static EarlierSpelling[] RowsOf(string path)
+    private static EarlierSpelling[] FindRowsOfCommand(string path)
     {
         var changes = All.FirstOrDefault(row => row.Present == path)?.Changes ?? [];
         var rowForPresentName = new EarlierSpelling(Earlier: path, Present: path, changes, Choosers: []);
@@ -121,7 +121,7 @@ internal sealed partial record EarlierSpelling(string Earlier, string Present, D
     {
         var presentNames = knownOptions.Select(option => option.Name).ToArray();
         bool HasOnlyNewName(string old, string now) => presentNames.Contains(now) && !presentNames.Contains(old);
-        var general = ParseChanges(OfAllCommands).Where(change => HasOnlyNewName(change.Key, change.Value));
+        var general = ParseChanges(GeneralRenamings).Where(change => HasOnlyNewName(change.Key, change.Value));
         return rows.SelectMany(row => row.Changes).Concat(general).DistinctBy(change => change.Key).ToDictionary();
     }
 

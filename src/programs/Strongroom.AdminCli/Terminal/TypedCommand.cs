@@ -86,7 +86,7 @@ internal static class TypedCommand
         var path = CalledCommand.NameOf(parsed.CommandResult);
         var seeHelp = $"See: {OwnCommand.Of(Join(path, "--help"))}";
         var unknownWords = command.Subcommands.Count > 0 ? SkipDirectory(unmatched) : unmatched;
-        if (HasUselessDirectory(parsed))
+        if (HasUnsupportedDir(parsed))
         {
             Screen.Error($"{path} takes no --dir", $"Repeat the command without it. {seeHelp}");
         }
@@ -115,7 +115,7 @@ internal static class TypedCommand
         ];
 
     /// <summary>Whether an empty value would create files in the working directory, or a thing without a name.</summary>
-    public static bool WouldCreateWithoutName(ParseResult parsed)
+    public static bool HasHarmfulEmptyValue(ParseResult parsed)
     {
         var emptyNames = ListNamesOfEmptyValues(parsed);
         var isCreation = parsed.CommandResult.Command.Name == "create";
@@ -135,7 +135,7 @@ internal static class TypedCommand
 
     // Whether the user gave --dir to a command that has no such option.
     // The parser then sees an ordinary word, so the search covers the tokens that are not options.
-    private static bool HasUselessDirectory(ParseResult parsed) =>
+    private static bool HasUnsupportedDir(ParseResult parsed) =>
         parsed.CommandResult.Command is { Subcommands.Count: 0 } command
         && !command.Options.Contains(CommandLineOptions.Directory)
         && parsed.Tokens.Any(word => word.Type != TokenType.Option && IsDirOption(word.Value));

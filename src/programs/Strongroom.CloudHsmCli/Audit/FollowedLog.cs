@@ -13,7 +13,7 @@ internal sealed class FollowedLog(HsmLog log, DateTimeOffset? since, string? tro
     private readonly Queue<(AuditEntry Entry, int Round)> _waiting = new();
     private AuditFollower? _follower;
     private Task<IReadOnlyList<FollowedItem>>? _reading;
-    private DateTimeOffset _readingSince;
+    private DateTimeOffset _readStartedAt;
 
     public string Hsm => log.Hsm;
 
@@ -37,7 +37,7 @@ internal sealed class FollowedLog(HsmLog log, DateTimeOffset? since, string? tro
     {
         if (_reading is null && _waiting.Count < BatchSize)
         {
-            _readingSince = DateTimeOffset.UtcNow;
+            _readStartedAt = DateTimeOffset.UtcNow;
             _reading = ReadAsync(cancel);
         }
     }
@@ -66,7 +66,7 @@ internal sealed class FollowedLog(HsmLog log, DateTimeOffset? since, string? tro
             IsAtEnd = items.Count < BatchSize;
             var events = items.Select(item => item.Entry).OfType<AuditEntry>().ToList();
             var newestEventTime = events.Count > 0 ? events[^1].Event.Time : ReadUpTo;
-            ReadUpTo = IsAtEnd ? _readingSince : newestEventTime;
+            ReadUpTo = IsAtEnd ? _readStartedAt : newestEventTime;
             var wanted = events.Where(entry => filter.Matches(entry) && (since is null || entry.Event.Time >= since));
             foreach (var entry in wanted)
             {

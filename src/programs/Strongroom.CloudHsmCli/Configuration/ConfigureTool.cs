@@ -71,7 +71,7 @@ internal static class ConfigureTool
 
         if (entry is null && file.Clusters is [var only])
         {
-            if (probed.CanBe(only))
+            if (probed.MayMatch(only))
             {
                 entry = only; // Keeps the settings of an entry that only lacked the cluster's id.
             }

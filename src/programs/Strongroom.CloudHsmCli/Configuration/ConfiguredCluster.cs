@@ -43,7 +43,7 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
     }
 
     /// <summary>Whether an entry in the file may be this cluster: it has no id, and it accepts this key.</summary>
-    public bool CanBe(JsonObject cluster) => ConfigurationFile.IdOf(cluster) is null && ConfiguredKeys.Of(cluster).Accepts(KeySha256);
+    public bool MayMatch(JsonObject cluster) => ConfigurationFile.IdOf(cluster) is null && ConfiguredKeys.Of(cluster).Accepts(KeySha256);
 
     public void WriteTo(JsonObject cluster, Component component, ParseResult parsed)
     {

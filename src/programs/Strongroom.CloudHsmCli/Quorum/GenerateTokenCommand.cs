@@ -40,7 +40,7 @@ internal static class GenerateTokenCommand
     private static async Task<JsonObject> GenerateTokenAsync(Call call, ClusterLink cluster, Service service)
     {
         ulong? key = null;
-        if (service.IsOfKeys)
+        if (service.AppliesToOneKey)
         {
             var filter = call.Get(Filter) is { Length: > 0 } terms
                 ? KeyFilter.Parse(terms)

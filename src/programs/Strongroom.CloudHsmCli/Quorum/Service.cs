@@ -17,9 +17,9 @@ internal sealed record Service(string Name, string InFile, QuorumService Number)
         new("key-management", "key-management", QuorumService.KeyManagement),
     ];
 
-    public static IEnumerable<Service> OfAdmins => All.Where(service => !service.IsOfKeys);
+    public static IEnumerable<Service> OfAdmins => All.Where(service => !service.AppliesToOneKey);
 
-    public bool IsOfKeys => Number is QuorumService.KeyUsage or QuorumService.KeyManagement;
+    public bool AppliesToOneKey => Number is QuorumService.KeyUsage or QuorumService.KeyManagement;
 
     public static Service Named(string name) =>
         All.FirstOrDefault(service => service.Name == name) ?? throw new CommandRefusedException($"There is no service {name}");

@@ -10,11 +10,11 @@ internal sealed class Condition
     private readonly Quantifier _quantifier;
     private readonly bool _holdsWithoutValue;
     private readonly bool _isNamedByClient;
-    private readonly bool _needsMatch;
+    private readonly bool _isPositiveTextMatch;
     private readonly (string Name, string Key, string[] Wanted) _given;
 
     // The same condition without normalising; null if that changes none of its texts.
-    private readonly Condition? _exact;
+    private readonly Condition? _asWritten;
 
     private enum Quantifier
     {
@@ -28,7 +28,7 @@ internal sealed class Condition
         : this(name, key, wanted, TypedText.Normalize)
     {
         var isNormalized = wanted.Append(key).All(text => TypedText.Normalize(text) == text);
-        _exact = isNormalized ? null : new Condition(name, key, wanted, normalize: text => text);
+        _asWritten = isNormalized ? null : new Condition(name, key, wanted, normalize: text => text);
     }
 
     private Condition(string name, string key, string[] wanted, Converter<string, string> normalize)
@@ -55,7 +55,7 @@ internal sealed class Condition
         _holdsWithoutValue = comparison.EndsWith(IfExists, StringComparison.Ordinal);
         comparison = _holdsWithoutValue ? comparison[..^IfExists.Length] : comparison;
         Comparison = comparison;
-        _needsMatch = comparison is "StringEquals" or "StringEqualsIgnoreCase" or "StringLike" or "ArnEquals" or "ArnLike";
+        _isPositiveTextMatch = comparison is "StringEquals" or "StringEqualsIgnoreCase" or "StringLike" or "ArnEquals" or "ArnLike";
         var isNullOperator = comparison == "Null" && !_holdsWithoutValue; // NullIfExists is refused as unknown.
         if (!isNullOperator)
         {
@@ -86,7 +86,7 @@ internal sealed class Condition
     private bool IsPlainNegation => IsNegated && _quantifier == Quantifier.OneValue;
 
     /// <summary>The request's value must match one of these. Empty for negated operators, and for those that don't compare texts.</summary>
-    public string[] RequiredPatterns => _needsMatch ? Wanted : [];
+    public string[] RequiredPatterns => _isPositiveTextMatch ? Wanted : [];
 
     /// <summary>The condition as a part of a sentence.</summary>
     public string Words => ConditionWords.Describe(_given.Name, _given.Key, _given.Wanted);
@@ -107,7 +107,7 @@ internal sealed class Condition
 
     /// <summary>Whether the condition is certainly false for the callers of all other accounts.</summary>
     public bool AdmitsOnly(string account) =>
-        _needsMatch
+        _isPositiveTextMatch
         && Key.ToUpperInvariant() switch
         {
             "KMS:CALLERACCOUNT" or "AWS:PRINCIPALACCOUNT" => Array.TrueForAll(Wanted, wanted => wanted == account),
@@ -127,7 +127,7 @@ internal sealed class Condition
         // Since 0.10, an Allow matches only the Unicode form in which it is written. That is harmless for the usual
         // form, NFC. Encryption contexts were always compared exactly.
         var wasExact = Key.StartsWith("kms:EncryptionContext", StringComparison.OrdinalIgnoreCase);
-        var isComposed = _exact is null;
+        var isComposed = _asWritten is null;
         return wasExact || isComposed || IsNegated
             ? null
             : $"its condition on {Key} matches only the unusual Unicode form in which it is written. Write it in the composed form (NFC)";
@@ -150,8 +150,8 @@ internal sealed class Condition
         }
 
         // That compared normalised texts. An Allow must also hold for the original texts, if they are different.
-        var asWritten = _exact ?? this;
-        var hasOneForm = _exact is null && request.Context == request.ExactContext;
+        var asWritten = _asWritten ?? this;
+        var hasOneForm = _asWritten is null && request.Context == request.ExactContext;
         return hasOneForm || asWritten.Holds(request.ExactContext, isDenial: false);
     }
 

@@ -47,7 +47,7 @@ public sealed class ResourcePolicy
     {
         PolicyText.RequireUnicode(_document);
         StatementCheck.RequireValidAsNew(_statements);
-        StatementCheck.RequireDenialsAbout(service, _statements);
+        StatementCheck.RequireDenialsCover(service, _statements);
         var allowsByNotPrincipal = _statements.Any(statement => statement is { IsDenial: false, Principals.Except: true });
         return allowsByNotPrincipal
             ? throw new PolicyException("NotPrincipal can be used only with Effect Deny. With Allow, it would allow access to everybody else.")
@@ -78,7 +78,7 @@ public sealed class ResourcePolicy
 
         PolicyText.RequireUnicode(document);
         StatementCheck.RequireValidAsNew(trust._statements, admitsProviders: true);
-        StatementCheck.RequireDenialsAbout("sts", trust._statements);
+        StatementCheck.RequireDenialsCover("sts", trust._statements);
         return WebTrust.ValidateNewPolicy(trust);
     }
 

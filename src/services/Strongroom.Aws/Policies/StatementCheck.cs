@@ -40,7 +40,7 @@ internal static class StatementCheck
     }
 
     /// <summary>Requires each Deny to cover an action of this service. The policy applies to no others.</summary>
-    public static void RequireDenialsAbout(string service, Statement[] statements)
+    public static void RequireDenialsCover(string service, Statement[] statements)
     {
         var index = Array.FindIndex(statements, statement => statement.IsDenial && !CanNameActionOf(statement, service));
         if (index >= 0)

@@ -13,7 +13,7 @@ internal static class WebTrust
     {
         foreach (var (at, statement) in trust.Statements.Index())
         {
-            if (statement.IsDenial && !CanApply(statement))
+            if (statement.IsDenial && !CanDenialApply(statement))
             {
                 throw new PolicyException(
                     $"Statement {at + 1}: it would deny nothing, because its principals never call its actions. "
@@ -21,7 +21,7 @@ internal static class WebTrust
                 );
             }
 
-            if (FindForeignClaim(statement, trust) is { } key)
+            if (FindUnknownIssuerKey(statement, trust) is { } key)
             {
                 throw new PolicyException($"Statement {at + 1}: no token has a value for {key}. Begin the key with the provider's URL, without https://.");
             }
@@ -72,7 +72,7 @@ internal static class WebTrust
         statement.Principals!.Federated.Contains(providerArn) || (statement.IsDenial && statement.Principals.Names.Contains("*"));
 
     // Whether the principals of a Deny ever call its actions. Also true if the Deny would have an effect only in AWS.
-    private static bool CanApply(Statement denial)
+    private static bool CanDenialApply(Statement denial)
     {
         var names = denial.Principals!.Names;
         var providers = denial.Principals.Federated;
@@ -84,7 +84,7 @@ internal static class WebTrust
     }
 
     // Finds a condition key that begins with an unknown issuer, probably a typo. No token has a value for that key.
-    private static string? FindForeignClaim(Statement statement, ResourcePolicy trust)
+    private static string? FindUnknownIssuerKey(Statement statement, ResourcePolicy trust)
     {
         var namesOnlyProviders = statement.Principals is { Names: [], Federated: not [] };
         bool TrustsOnlyProviders() => !trust.Principals.Any() && trust.Providers.Any();

@@ -88,7 +88,7 @@ internal sealed class RecordFile(string folder)
         static long FirstFrameLength(byte[] firstBytes) => BinaryPrimitives.ReadInt32BigEndian(firstBytes);
         if (_last is (var mark, var end, var before) && end > SmallFile && end < 2 * FirstFrameLength(mark))
         {
-            var change = WithLength(root.Seal(PurposeOf(mark, end), RecordFrame.Write(before, records)));
+            var change = WithLengthPrefix(root.Seal(PurposeOf(mark, end), RecordFrame.Write(before, records)));
             using var file = File.OpenHandle(FullName, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
             RandomAccess.SetLength(file, end); // An interrupted write may have left a part of a frame.
             RandomAccess.Write(file, change, end);
@@ -97,7 +97,7 @@ internal sealed class RecordFile(string folder)
             return;
         }
 
-        var all = WithLength(root.Seal(PurposeOf([], 0), RecordFrame.Write(LocalRecords.Empty, records)));
+        var all = WithLengthPrefix(root.Seal(PurposeOf([], 0), RecordFrame.Write(LocalRecords.Empty, records)));
         DurableFile.Replace(FullName, all, OwnerOnly);
         _last = (all[..MarkSize], all.Length, records);
     }
@@ -108,7 +108,7 @@ internal sealed class RecordFile(string folder)
     // A frame is encrypted for its file and offset, so it can't be moved to another place or file.
     private static string PurposeOf(byte[] mark, long offset) => offset == 0 ? "records" : $"records {Convert.ToHexString(mark)} {offset}";
 
-    private static byte[] WithLength(byte[] content)
+    private static byte[] WithLengthPrefix(byte[] content)
     {
         var frame = new byte[sizeof(int) + content.Length];
         BinaryPrimitives.WriteInt32BigEndian(frame, content.Length);

@@ -13,8 +13,8 @@ internal sealed class WebConnections(ListenerLoad load, ILogger log)
     // The Helm chart creates this file some seconds before it stops a pod. Busy clients then reconnect to other pods between two calls.
     private static readonly string? DrainFile = Environment.GetEnvironmentVariable("STRONGROOM_DRAIN_FILE");
 
-    private readonly LogThrottle _refusals = new();
-    private readonly LogThrottle _handshakes = new();
+    private readonly LogThrottle _refusalLogLimit = new();
+    private readonly LogThrottle _handshakeLogLimit = new();
 
     public async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
     {
@@ -22,7 +22,7 @@ internal sealed class WebConnections(ListenerLoad load, ILogger log)
         using var admitted = load.Connections.Admit(served.Close);
         if (admitted is null)
         {
-            if (_refusals.TryPass())
+            if (_refusalLogLimit.TryPass())
             {
                 log.ConnectionRefused(load.Max);
             }
@@ -38,7 +38,7 @@ internal sealed class WebConnections(ListenerLoad load, ILogger log)
     public void NoteFailedHandshake(ConnectionContext connection, string cause)
     {
         load.CountFailedHandshake();
-        if (_handshakes.TryPass())
+        if (_handshakeLogLimit.TryPass())
         {
             log.HandshakeFailed(load.Name, connection.RemoteEndPoint, cause);
         }

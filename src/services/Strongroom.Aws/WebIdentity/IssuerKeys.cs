@@ -25,7 +25,7 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
     private readonly Dictionary<string, Entry> _entries = [];
 
     /// <summary>Asks an issuer once. Returns why its keys can't be used, or null.</summary>
-    public static async Task<string?> TestAsync(OidcProvider provider) =>
+    public static async Task<string?> FindFetchFaultAsync(OidcProvider provider) =>
         provider.Keys is null ? (await FetchAsync(provider, earlier: null, TimeProvider.System)).Fault : null;
 
     /// <summary>Describes each provider whose last fetch on this server has failed.</summary>
@@ -58,7 +58,7 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
             cancel =>
             {
                 _ = StartDueFetches(onlyUsed);
-                return canShare() ? Task.Run(Share, cancel) : Task.CompletedTask;
+                return canShare() ? Task.Run(ShareFetchedKeys, cancel) : Task.CompletedTask;
             },
             // Failures of the records are ignored here, because health checks report them.
             failed => failed is IdentityException or IOException or UnauthorizedAccessException,
@@ -74,7 +74,7 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
     }
 
     /// <summary>Writes fetched keys to the shared records if they are new, or if the stored copy is aging.</summary>
-    internal void Share()
+    internal void ShareFetchedKeys()
     {
         PublishedKeys[] fetched;
         lock (_entries)

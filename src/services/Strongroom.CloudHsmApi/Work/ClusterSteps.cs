@@ -13,7 +13,7 @@ internal sealed class ClusterSteps(ApiFile records, IHsmFleet fleet, ClusterWatc
     public Func<CancellationToken, Task>? FindNextStep(ClusterEntry cluster) =>
         cluster switch
         {
-            { Deleted: { } at } => CanForget(cluster, at) ? _ => ForgetAsync(cluster) : null,
+            { Deleted: { } at } => CanForget(cluster, at) ? _ => RemoveEntryAsync(cluster) : null,
             { IsDeleting: true } => cancel => DeleteClusterAsync(cluster, cancel),
             { Tasks: [var task, ..] } => cancel => RunTaskAsync(cluster, task, cancel),
             { IsDeployed: true, Stage: not ClusterStage.Active } when watch.IsDue(cluster) => cancel => watch.RefreshAsync(cluster, cancel),
@@ -25,7 +25,7 @@ internal sealed class ClusterSteps(ApiFile records, IHsmFleet fleet, ClusterWatc
     private bool CanForget(ClusterEntry cluster, DateTimeOffset deleted) =>
         backups.Now - deleted >= ClusterEntry.ListedAfterDeletion && records.Current.Backups.All(backup => backup.Content != cluster.Cluster);
 
-    private Task ForgetAsync(ClusterEntry cluster)
+    private Task RemoveEntryAsync(ClusterEntry cluster)
     {
         records.Change(record => record with { Clusters = [.. record.Clusters.Where(entry => entry != cluster)] });
         return Task.CompletedTask;

@@ -38,7 +38,7 @@ internal static class AesCipher
         if (mode != BlockMode.Gcm)
         {
             payload.Only(UniqueIdentifier, CryptographicParameters, Data, IvCounterNonce, InitIndicator, FinalIndicator);
-            if (parameters.Count(TagLength) > 0)
+            if (parameters.FindNonNegative(TagLength) > 0)
             {
                 throw Refusals.Invalid("Only GCM has a TagLength.");
             }
@@ -55,7 +55,7 @@ internal static class AesCipher
         var payload = request.Payload;
         var associated = payload.Find(AuthenticatedEncryptionAdditionalData, ItemType.ByteString)?.Bytes ?? default;
         var tag = payload.Find(AuthenticatedEncryptionTag, ItemType.ByteString)?.Bytes;
-        var tagSize = parameters.Count(TagLength) ?? tag?.Length ?? Aead.TagSize;
+        var tagSize = parameters.FindNonNegative(TagLength) ?? tag?.Length ?? Aead.TagSize;
         if (tagSize is < MinTagSize or > Aead.TagSize)
         {
             // OASIS's test cases expect this reason.
@@ -89,7 +89,7 @@ internal static class AesCipher
     {
         var given = payload.Find(IvCounterNonce, ItemType.ByteString)?.Bytes;
         bool? randomIv = parameters.Find(RandomIv, ItemType.Boolean) is { } flag ? flag.Number == 1 : null;
-        var ivBits = parameters.Count(IvLength);
+        var ivBits = parameters.FindNonNegative(IvLength);
         var size = given?.Length ?? (ivBits / 8) ?? algorithm.IvSize;
         var minGcmSize = given is null ? Aead.NonceSize : 1;
         var fitsMode = algorithm == CipherAlgorithm.AesGcm ? size >= minGcmSize && size <= Aead.MaxNonceSize : size == algorithm.IvSize;

@@ -23,7 +23,7 @@ public static class AsymmetricKeys
             attributes.SetOrRequireSame(Ttlv.Of(KmipTag.CryptographicLength, curveBits));
         }
 
-        if (domain?.Count(KmipTag.Qlength) is { } length)
+        if (domain?.FindNonNegative(KmipTag.Qlength) is { } length)
         {
             attributes.SetOrRequireSame(Ttlv.Of(KmipTag.CryptographicLength, length));
         }

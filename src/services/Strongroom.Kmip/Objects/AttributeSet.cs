@@ -14,14 +14,14 @@ public sealed class AttributeSet
     /// <summary>The first value of a standard attribute.</summary>
     public Ttlv? this[KmipTag tag] => _all.Find(attribute => attribute.Value.Tag == tag)?.Value;
 
-    public static AttributeSet Read(byte[] stored)
+    public static AttributeSet Deserialize(byte[] stored)
     {
         var set = new AttributeSet();
         set._all.AddRange(TtlvCodec.Read(stored).Items.Select(KmipAttribute.Read));
         return set;
     }
 
-    public byte[] Write() => TtlvCodec.Write(Ttlv.Of(KmipTag.Attributes, _all.Select(attribute => attribute.ToStoredForm())));
+    public byte[] Serialize() => TtlvCodec.Write(Ttlv.Of(KmipTag.Attributes, _all.Select(attribute => attribute.ToStoredForm())));
 
     public IEnumerable<Ttlv> Values(KmipTag tag) => _all.Select(entry => entry.Value).Where(value => value.Tag == tag);
 

@@ -85,7 +85,7 @@ public static class ClientAttributes
         var referenceTag = isV1 ? AttributeName : AttributeReference;
         var reference = current is null ? payload.Require(referenceTag) : payload.Find(referenceTag);
         var name = reference is null ? current!.Name : KmipAttribute.ReadName(reference);
-        int? index = isV1 ? payload.Count(AttributeIndex) ?? 0 : null;
+        int? index = isV1 ? payload.FindNonNegative(AttributeIndex) ?? 0 : null;
         var deleted = Find(set, name, index, current);
         set.Remove(deleted.Contains);
         if (deleted is [])

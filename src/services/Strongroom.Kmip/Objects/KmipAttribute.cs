@@ -30,7 +30,7 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
         }
 
         item.Only(VendorIdentification, AttributeName, AttributeIndex, AttributeValue);
-        return Of(ReadFullName(item), item.Require(AttributeValue), item.Count(AttributeIndex) ?? 0);
+        return Of(ReadFullName(item), item.Require(AttributeValue), item.FindNonNegative(AttributeIndex) ?? 0);
     }
 
     /// <summary>Reads an AttributeName or an AttributeReference.</summary>

@@ -125,7 +125,7 @@ public static class Lifecycle
     /// <param name="offset">Seconds until the replacement becomes active. Its other dates move equally. Null keeps all dates.</param>
     public static AttributeSet CopyForReplacement(this AttributeSet old, long? offset, DateTimeOffset now)
     {
-        var copy = AttributeSet.Read(old.Write());
+        var copy = AttributeSet.Deserialize(old.Serialize());
         var isRevoked = old[RevocationReason] is not null;
         copy.Remove(attribute => attribute.IsSetByServer || attribute.Value.Tag is Link or Fresh);
         copy.Remove(attribute => isRevoked && attribute.Value.Tag == DeactivationDate);

@@ -21,7 +21,7 @@ public sealed class LocateFilter
         Ttlv[] onlyFresh = request.Choice<GroupMember>(ObjectGroupMember) is null ? [] : [Ttlv.Of(Fresh, flag: true)];
         Ttlv[] conditions = [.. direct, .. inTemplate, .. inAttributes, .. onlyFresh];
         _conditions = conditions.Select(KmipAttribute.Read).ToLookup(entry => entry.Name, entry => entry.Value);
-        var mask = request.Count(StorageStatusMask) ?? 0;
+        var mask = request.FindNonNegative(StorageStatusMask) ?? 0;
         _storageMask = mask > 0 ? mask : Online;
         var hasUnknownStorage = _storageMask >= 2 * Destroyed; // Destroyed is the mask's highest bit.
         if (conditions.Length > MaxConditions || hasUnknownStorage || _conditions.Contains("Usage Limits"))
@@ -90,9 +90,10 @@ public sealed class LocateFilter
             return Array.Exists(values, value => value.Type == ItemType.DateTime && value.Number >= since && value.Number <= until);
         }
 
-        return Array.TrueForAll(wanted, condition => Array.Exists(values, value => Meets(value, condition)));
+        return Array.TrueForAll(wanted, condition => Array.Exists(values, value => MeetsCondition(value, condition)));
     }
 
     // A usage mask matches if it has at least the wanted bits.
-    private static bool Meets(Ttlv value, Ttlv wanted) => wanted.Tag == CryptographicUsageMask ? (wanted.Number & ~value.Number) == 0 : value.Includes(wanted);
+    private static bool MeetsCondition(Ttlv value, Ttlv wanted) =>
+        wanted.Tag == CryptographicUsageMask ? (wanted.Number & ~value.Number) == 0 : value.Includes(wanted);
 }

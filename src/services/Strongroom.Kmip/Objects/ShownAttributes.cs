@@ -10,7 +10,7 @@ public sealed class ShownAttributes
 
     public ShownAttributes(byte[] stored, DateTimeOffset now)
     {
-        _set = AttributeSet.Read(stored);
+        _set = AttributeSet.Deserialize(stored);
         _usesNewerAttributes = _set.All.Any(entry => entry.Rule?.Settable == Settable.Always && !entry.ExistsInVersion(11)); // KMIP 1.1
         _set.Set(Ttlv.Of(State, _set.StateAt(now)));
         _set.Set(Ttlv.Of(LeaseTime, ItemType.Interval, Usage.LeaseSeconds));

@@ -101,7 +101,7 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
     private static KeyPermission[] OnlyInFirst(KeyPermission[] first, KeyPermission[] second)
     {
         var inSecond = second.Select(entry => (entry.Principal, entry.Operation, entry.Basis)).ToHashSet();
-        return WithoutSessionsLikeRoles([.. first.Where(IsNew)]);
+        return OmitRedundantSessions([.. first.Where(IsNew)]);
 
         bool IsNew(KeyPermission permission) =>
             !inSecond.Contains((permission.Principal, permission.Operation, ""))
@@ -109,7 +109,7 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
     }
 
     /// <summary>Omits a named session's permission if its role has the same one, with the same conditions.</summary>
-    public static KeyPermission[] WithoutSessionsLikeRoles(KeyPermission[] permissions)
+    public static KeyPermission[] OmitRedundantSessions(KeyPermission[] permissions)
     {
         var granted = permissions.Select(entry => (entry.Principal, entry.Operation, entry.Basis)).ToHashSet();
         return Array.FindAll(permissions, entry => entry.Role is null || !granted.Contains((entry.Role, entry.Operation, entry.Basis)));
@@ -155,7 +155,7 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
         {
             ["KeyArn"] = current.Key.Arn,
             ["KeyState"] = state.StateOf(current.Key.Record).ToString(),
-            ["Access"] = Show(WithoutSessionsLikeRoles(ownAccount).Concat(FindDeniedToSessions(ownAccount, sessions, call.Region))),
+            ["Access"] = Show(OmitRedundantSessions(ownAccount).Concat(FindDeniedToSessions(ownAccount, sessions, call.Region))),
             ["OtherAccounts"] = Show(otherAccounts),
             ["DeletedPrincipals"] = Members.Array(DeletedPrincipal.AllIn(call, next.Key.Record).Select(entry => entry.Show(call.Region))),
             ["IsPublic"] = next.Key.Policy.IsPublic,

@@ -30,7 +30,7 @@ internal sealed class KeyPermissions(AwsCall asking, KeyAccess access, KeyView v
             cancel.ThrowIfCancellationRequested();
             var name = ArnInPartition(isAnySession ? caller.RoleArn! : caller.Arn);
             var role = isAnySession || caller.RoleArn is null ? null : ArnInPartition(caller.RoleArn);
-            var found = FindAll(caller, _rules, KnownRequestParts(isAnySession));
+            var found = FindPermissions(caller, _rules, KnownRequestParts(isAnySession));
             permissions.AddRange(found.Select(permission => permission with { Principal = name, Role = role }));
         }
 
@@ -52,9 +52,10 @@ internal sealed class KeyPermissions(AwsCall asking, KeyAccess access, KeyView v
     }
 
     public IEnumerable<KeyPermission> FindCryptoPermissions(Caller caller, bool isAnySession) =>
-        FindAll(caller, Array.FindAll(_rules, rule => rule.Usage is not null), KnownRequestParts(isAnySession));
+        FindPermissions(caller, Array.FindAll(_rules, rule => rule.Usage is not null), KnownRequestParts(isAnySession));
 
-    public bool Administers(Caller caller, bool isAnySession) => Find(caller, OperationRule.Of("PutKeyPolicy"), KnownRequestParts(isAnySession)) is not null;
+    public bool CanChangePolicy(Caller caller, bool isAnySession) =>
+        FindPermission(caller, OperationRule.Of("PutKeyPolicy"), KnownRequestParts(isAnySession)) is not null;
 
     /// <summary>Lists the most that callers of other accounts could get. Their own policies decide the rest, and are not shown.</summary>
     public IEnumerable<KeyPermission> ListForOtherAccounts()
@@ -125,7 +126,7 @@ internal sealed class KeyPermissions(AwsCall asking, KeyAccess access, KeyView v
                 return ["Decrypt", "GenerateDataKey"];
             }
 
-            return scopes.Contains(client.Place) ? ["Decrypt"] : [];
+            return scopes.Contains(client.FullScope) ? ["Decrypt"] : [];
         }
     }
 
@@ -133,14 +134,14 @@ internal sealed class KeyPermissions(AwsCall asking, KeyAccess access, KeyView v
 
     private static Known KnownRequestParts(bool isAnySession) => isAnySession ? KnownKeyFacts : KnownKeyFacts | Known.Session;
 
-    private IEnumerable<KeyPermission> FindAll(Caller caller, OperationRule[] rules, Known known)
+    private IEnumerable<KeyPermission> FindPermissions(Caller caller, OperationRule[] rules, Known known)
     {
         var possible = access.FindPossibleOperations(SimulateCall(caller), rules, _view, known);
-        return possible.Select(rule => Find(caller, rule, known)).OfType<KeyPermission>();
+        return possible.Select(rule => FindPermission(caller, rule, known)).OfType<KeyPermission>();
     }
 
     // A call can name the key by its id or by an alias. Describes which names are allowed. Null if none is.
-    private KeyPermission? Find(Caller caller, OperationRule rule, Known known)
+    private KeyPermission? FindPermission(Caller caller, OperationRule rule, Known known)
     {
         // Each operation needs a new call, because evaluating it stores the values of condition keys in the call.
         var call = SimulateCall(caller);

@@ -38,7 +38,7 @@ internal static class KeyPolicies
     }
 
     /// <summary>Describes the first few statements that can never apply. A shared policy is listed once.</summary>
-    public static string[] FindIdleStatements(KmsState state) =>
+    public static string[] FindIneffective(KmsState state) =>
         [.. DescribeFindings(state, key => key.Policy.FindIneffective()), .. FindMisdirectedDenials(state).Take(100)];
 
     /// <summary>Lists the first few stored policies that are no longer accepted, or whose meaning has changed.</summary>

@@ -14,8 +14,8 @@ internal sealed record KmsKeyReference(string Account, string? Id, string? Alias
     private const string AliasPrefix = "alias/";
     private const string MultiRegionPrefix = "mrk-";
 
-    private static readonly SearchValues<char> Digits = SearchValues.Create("0123456789abcdef");
-    private static readonly SearchValues<char> DigitsAndDash = SearchValues.Create("0123456789abcdef-");
+    private static readonly SearchValues<char> HexDigits = SearchValues.Create("0123456789abcdef");
+    private static readonly SearchValues<char> HexDigitsAndDash = SearchValues.Create("0123456789abcdef-");
 
     /// <param name="seeded">The keys that can also be found by <see cref="IdOfName"/>. Null in production.</param>
     /// <exception cref="AwsException">The text names a key of another region, is not the name of a key, or is an alias that the operation
@@ -86,6 +86,6 @@ internal sealed record KmsKeyReference(string Account, string? Id, string? Alias
 
     private static bool IsId(string text) =>
         text.StartsWith(MultiRegionPrefix, StringComparison.Ordinal)
-            ? text.Length == MultiRegionPrefix.Length + 32 && !text.AsSpan(MultiRegionPrefix.Length).ContainsAnyExcept(Digits)
-            : !text.AsSpan().ContainsAnyExcept(DigitsAndDash) && Guid.TryParseExact(text, "D", out _);
+            ? text.Length == MultiRegionPrefix.Length + 32 && !text.AsSpan(MultiRegionPrefix.Length).ContainsAnyExcept(HexDigits)
+            : !text.AsSpan().ContainsAnyExcept(HexDigitsAndDash) && Guid.TryParseExact(text, "D", out _);
 }

@@ -77,7 +77,7 @@ internal sealed class PrincipalAccessReport(KmsState state, KeyAccess access)
             var permissions = new KeyPermissions(call, access, view);
             var callers = isNamed ? call.Rights.CallersOf(account, permissions.NamedPrincipals).Where(IsPrincipal) : [principal];
             var ofClients = hasClients && seesClients ? permissions.ListForKmipClients(state.Kmip) : [];
-            return KeyAccessReport.WithoutSessionsLikeRoles([
+            return KeyAccessReport.OmitRedundantSessions([
                 .. permissions.ListForCallers(callers, cancel),
                 .. ofClients.Where(entry => entry.Principal == Partitions.ToShown(caller.Arn, call.Region)),
             ]);

@@ -45,7 +45,7 @@ internal sealed class KeyTokenRenewal(
     /// <param name="isAsked">Whether a command waits for a check of all keys.</param>
     public async Task RunAsync(bool isAsked, CancellationToken cancel)
     {
-        var newestEpoch = await fleet.KeepFromAsync(0, cancel); // 0 only asks for the newest epoch.
+        var newestEpoch = await fleet.KeepEpochsFromAsync(0, cancel); // 0 only asks for the newest epoch.
         if (newestEpoch == 0) // The HSMs are of a release without epochs.
         {
             check.Answer([], isAsked);
@@ -82,7 +82,7 @@ internal sealed class KeyTokenRenewal(
     private async Task<ulong> ReportOldestEpochAsync(ulong newest, CancellationToken cancel)
     {
         var keys = KeysWithTokens().Where(key => !KeyDeletion.IsWaitOver(key, passed));
-        var materials = keys.SelectMany(key => key.Materials).Where(material => material.IsThere);
+        var materials = keys.SelectMany(key => key.Materials).Where(material => material.HasToken);
         var oldestOfKeys = materials.Select(material => Sealer.EpochOf(material.Token)).Append(newest).Min();
         var oldest = Math.Min(oldestOfKeys, rotation.OldestNeeded);
 
@@ -90,7 +90,7 @@ internal sealed class KeyTokenRenewal(
         // So skip the report in that case. The HSMs then keep all epochs that the previous report needed.
         if (!setAside.HasKeyRecord(() => state.Deployment.Records))
         {
-            await fleet.KeepFromAsync(oldest, cancel);
+            await fleet.KeepEpochsFromAsync(oldest, cancel);
         }
 
         return oldest;
@@ -110,7 +110,7 @@ internal sealed class KeyTokenRenewal(
     private IEnumerable<KeyRecord> KeysWithTokens() => state.Keys.Select(key => key.Record).Where(HasTokens);
 
     // A key in a customer's cluster has no token. Its label is stored instead.
-    private static bool HasTokens(KeyRecord key) => key.Origin != KeyRecord.InCluster && Array.Exists(key.Materials, material => material.IsThere);
+    private static bool HasTokens(KeyRecord key) => key.Origin != KeyRecord.InCluster && Array.Exists(key.Materials, material => material.HasToken);
 
     private static IEnumerable<List<KeyRecord>> SplitIntoBatches(IEnumerable<KeyRecord> keys)
     {
@@ -143,7 +143,7 @@ internal sealed class KeyTokenRenewal(
     // Asks the HSMs to seal the tokens in the newest epoch, and stores the results. A refused token comes back empty.
     private async Task RenewAsync(List<KeyRecord> keys, List<Refused> refused, CancellationToken cancel)
     {
-        var withTokens = keys.SelectMany(key => key.Materials, (key, material) => (Key: key, Material: material)).Where(entry => entry.Material.IsThere);
+        var withTokens = keys.SelectMany(key => key.Materials, (key, material) => (Key: key, Material: material)).Where(entry => entry.Material.HasToken);
         var newTokens = new Dictionary<(KeyName, string), byte[]>();
         foreach (var batch in withTokens.Chunk(MaxBatchTokens))
         {

@@ -36,7 +36,7 @@ internal sealed class KmsWork(
     private static readonly TimeSpan RequestRetryPause = TimeSpan.FromSeconds(5);
 
     // A server that shares its records needs an HSM to write them, and the HSMs may have stopped first.
-    private static readonly TimeSpan MaxLastWrite = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ShutdownWriteLimit = TimeSpan.FromSeconds(3);
 
     private readonly Lock _starting = new();
     private Task _newestRun = Task.CompletedTask;
@@ -49,12 +49,12 @@ internal sealed class KmsWork(
     public async Task RunAsync(CancellationToken stop)
     {
         await Background.RepeatAsync(Interval, time, DoDueAsync, stop);
-        using var deadline = new CancellationTokenSource(records.IsShared ? MaxLastWrite : Timeout.InfiniteTimeSpan);
+        using var deadline = new CancellationTokenSource(records.IsShared ? ShutdownWriteLimit : Timeout.InfiniteTimeSpan);
         await RunOrLogFailureAsync("last uses", () => uses.WriteAsync(records, deadline.Token));
     }
 
-    public Task AnswerRequestsAsync(CancellationToken stop) =>
-        Background.RepeatAfterPauseAsync(RequestPollInterval, TimeProvider.System, AnswerRequestAsync, stop);
+    public Task PollCheckRequestsAsync(CancellationToken stop) =>
+        Background.RepeatAfterPauseAsync(RequestPollInterval, TimeProvider.System, RunRequestedCheckAsync, stop);
 
     /// <summary>Queues a run of the due work. Parallel runs could both compress the same trail file.</summary>
     public Task DoDueAsync(CancellationToken cancel)
@@ -66,12 +66,12 @@ internal sealed class KmsWork(
         }
     }
 
-    private async Task AnswerRequestAsync(CancellationToken cancel)
+    private async Task RunRequestedCheckAsync(CancellationToken cancel)
     {
-        if (check.IsAsked)
+        if (check.IsRequested)
         {
             await DoDueAsync(cancel);
-            var pause = check.IsAsked ? RequestRetryPause : TimeSpan.Zero; // A request that is still open is retried later.
+            var pause = check.IsRequested ? RequestRetryPause : TimeSpan.Zero; // A request that is still open is retried later.
             await Background.PauseAsync(pause, TimeProvider.System, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -80,7 +80,7 @@ internal sealed class KmsWork(
     {
         await earlier.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         passed.Look(); // Updates the record of how much time has really passed.
-        var isAsked = check.IsAsked;
+        var isAsked = check.IsRequested;
         await RunOrLogFailureAsync("deletions that the HSMs know of", () => deletions.CompareAsync(isAsked, cancel));
         var now = time.GetUtcNow();
         foreach (var key in state.Keys.Select(known => known.Record))
@@ -166,7 +166,7 @@ internal sealed class KmsWork(
             var keyStore = await connections.GetOrOpenAsync(key, cancel);
             await keyStore.DeleteKeyAsync(key, cancel);
         }
-        else if (key.IsUnmade && state.Store(key.StorePlace) is not null)
+        else if (key.IsBeingCreated && state.Store(key.StorePlace) is not null)
         {
             // The key was never finished, but may be in the cluster. It is deleted once the key store reconnects.
             return;

@@ -92,7 +92,7 @@ internal sealed record Decryption(KnownKey Key, Material? Material, string Algor
 
         // Material ids differ between clusters. So for a ciphertext from another deployment, try all usable materials.
         var mayBeFromOtherDeployment = header is not null && key.Record.Store is null && (key.Record.Origin == KeyRecord.Imported || access.IsForTests);
-        var candidates = mayBeFromOtherDeployment ? Array.FindAll(key.Record.Materials, material => material is { IsThere: true, IsPending: false }) : [];
+        var candidates = mayBeFromOtherDeployment ? Array.FindAll(key.Record.Materials, material => material is { HasToken: true, IsPending: false }) : [];
         return candidates is [var first, .. var others]
             ? new Decryption(key, first, algorithm, context, ciphertext) { OtherMaterials = others }
             : throw KmsErrors.InvalidCiphertext;

@@ -7,7 +7,7 @@ namespace Strongroom.Kms.CryptoOperations;
 internal static class PssSalt
 {
     /// <summary>Unmasks the data block (RFC 8017, 9.1.1: zeros, a 1, the salt) to measure the salt.</summary>
-    public static bool HasOtherLength(byte[] publicKey, string algorithm, ReadOnlySpan<byte> signature)
+    public static bool DiffersFromHashLength(byte[] publicKey, string algorithm, ReadOnlySpan<byte> signature)
     {
         using var rsa = RSA.Create();
         rsa.ImportSubjectPublicKeyInfo(publicKey, out _);

@@ -14,12 +14,12 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
     private const int ZonesForNewKeys = 2;
 
     // The time that calls have to finish if they began before a store was disconnected or changed.
-    private static readonly TimeSpan CallsEndWithin = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxCallDuration = TimeSpan.FromSeconds(1);
     private readonly ConcurrentDictionary<KeyName, Connection> _connections = new();
     private readonly ConcurrentDictionary<Task, bool> _closing = new();
 
     // Never disposed, because calls may still use it. It has no handle and no timer.
-    private readonly CancellationTokenSource _ending = new();
+    private readonly CancellationTokenSource _disposing = new();
 
     private sealed record Connection(KeyStoreRecord Record, Lazy<Task<IKeyStore>> Store)
     {
@@ -95,7 +95,7 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
 
     public async ValueTask DisposeAsync()
     {
-        await _ending.CancelAsync();
+        await _disposing.CancelAsync();
         foreach (var (store, connection) in _connections)
         {
             Close(store, connection);
@@ -120,7 +120,7 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
 
     private async Task DisposeLaterAsync(Task<IKeyStore> opening)
     {
-        await Task.Delay(CallsEndWithin, _ending.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.Delay(MaxCallDuration, _disposing.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await ((Task)opening).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (opening.IsCompletedSuccessfully)
         {
@@ -154,7 +154,7 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
             throw ClusterKeyStore.LoginRefused("the cluster has refused its password");
         }
 
-        var cluster = await FindClusterAsync(settings.Id, _ending.Token)
+        var cluster = await FindClusterAsync(settings.Id, _disposing.Token)
             ?? throw KmsErrors.InvalidState(
                 $"{record.Id} can't be used: CloudHSM cluster {settings.Id} is not found. Restore it from a backup, disconnect the key store, give it the id of the new cluster, and connect it again."
             );
@@ -169,7 +169,7 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
         }
 
         // Ignores a failed write. The connection doesn't resend the password, and its next refusal writes again.
-        async Task NoteRefusalAsync() => await records.ChangeAsync(MarkRefused, _ending.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        async Task NoteRefusalAsync() => await records.ChangeAsync(MarkRefused, _disposing.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         void MarkRefused(ChangeSet set)
         {

@@ -20,7 +20,7 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
     // shows whether kmsuser has got another password.
     private static readonly TimeSpan HealthCheckInterval = TimeSpan.FromMinutes(2);
 
-    private readonly ConcurrentDictionary<KeyName, bool> _asked = new();
+    private readonly ConcurrentDictionary<KeyName, bool> _requested = new();
 
     // Failed attempts whose result could not be written yet.
     private readonly ConcurrentDictionary<KeyName, (ClusterStoreSettings? Settings, Exception Failure)> _unwrittenFailures = new();
@@ -30,7 +30,7 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
     public void RequestConnection(KeyName store)
     {
         _unwrittenFailures.TryRemove(store, out _);
-        _asked[store] = true;
+        _requested[store] = true;
         _wake.Release();
     }
 
@@ -47,7 +47,7 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
             StartDueRuns(
                 connecting,
                 KeyStoreRecord.Connecting,
-                takeRequest: store => _asked.TryRemove(store.Place, out _),
+                takeRequest: store => _requested.TryRemove(store.Place, out _),
                 firstDelay: records.IsShared ? TakeOverAfter : TimeSpan.Zero,
                 interval: records.IsShared ? TakeOverAfter : RetryAfter,
                 (store, isAsked) => ConnectAsync(store, isOwnRequest: isAsked || !records.IsShared, stop)

@@ -14,7 +14,7 @@ internal sealed class DatabaseHealth(KmsState state, KeyAccess access, MissingOb
     /// <param name="users">Null if the server has no users. Permissions are then not checked.</param>
     public Trouble? FindTroubleOfClients(UserCalls? users)
     {
-        var scopes = state.Kmip.Clients.GroupBy(client => client.Place);
+        var scopes = state.Kmip.Clients.GroupBy(client => client.FullScope);
         var cause = missing.Cause ?? scopes.SelectMany(scope => FindScopeFaults(scope, users)).FirstOrDefault();
         return cause is null ? null : new Trouble("a KMIP client can't use its objects", cause);
     }
@@ -110,7 +110,7 @@ internal sealed class DatabaseHealth(KmsState state, KeyAccess access, MissingOb
     private bool MayRead(KmipClient client, KnownKey key, UserCalls users)
     {
         var call = BeginDecrypt(users, new Caller(client.Account, client.UserArn, client.UserId), client.Region);
-        return client.HasUser(call) && state.Kmip.ObjectsIn(client.Place).Where(NeedsKey).Take(MaxTriedObjects).Any(IsReadable);
+        return client.HasUser(call) && state.Kmip.ObjectsIn(client.FullScope).Where(NeedsKey).Take(MaxTriedObjects).Any(IsReadable);
 
         bool NeedsKey(KmipObject stored) => stored.Deletion is null && stored.Key == key.Record.Id;
 

@@ -35,12 +35,12 @@ internal sealed class NeededKeys(MissingObjects missing)
         var remainingIds = UsableMaterials(after).Select(material => material.Id);
         var losesMaterial = UsableMaterials(before).Any(material => !remainingIds.Contains(material.Id));
         var activeBefore = before.Materials.Where(material => !material.IsPending);
-        var hadNoExpiry = activeBefore.Any() && activeBefore.All(material => material is { IsThere: true, ValidTo: null });
+        var hadNoExpiry = activeBefore.Any() && activeBefore.All(material => material is { HasToken: true, ValidTo: null });
         var getsExpiry = hadNoExpiry && UsableMaterials(after).Any(material => material.ValidTo is not null);
         return isScheduled || losesMaterial || getsExpiry;
     }
 
-    private static IEnumerable<Material> UsableMaterials(KeyRecord key) => key.Materials.Where(material => material is { IsThere: true, IsPending: false });
+    private static IEnumerable<Material> UsableMaterials(KeyRecord key) => key.Materials.Where(material => material is { HasToken: true, IsPending: false });
 
     // Returns who needs the key and what to do instead, for an error message. Returns null if nothing needs the key.
     private string? ExplainNeed(ChangeSet set, KeyRecord key)

@@ -58,7 +58,7 @@ internal sealed class KeyDeletion(KmsState kmsState, KeyAccess access, KeyChange
     public async Task<JsonObject> CancelAsync(AwsCall call, CancellationToken cancel)
     {
         var key = access.Require(call).Record;
-        if (key.DeletionWait is null || key.IsUnmade)
+        if (key.DeletionWait is null || key.IsBeingCreated)
         {
             throw KmsErrors.KeyInState(key.Arn, "not pending deletion");
         }
@@ -90,7 +90,7 @@ internal sealed class KeyDeletion(KmsState kmsState, KeyAccess access, KeyChange
     /// <summary>Whether a key's waiting period is over. Then its deletion can no longer be cancelled.</summary>
     public static bool IsWaitOver(KeyRecord key, PassedTime passed) =>
         key is { Deletion: { } end, DeletionWait: { } days }
-        && passed.IsOver(end, key.IsUnmade ? KeyStoreKeyCreation.MaxCreationTime : TimeSpan.FromDays(days));
+        && passed.IsOver(end, key.IsBeingCreated ? KeyStoreKeyCreation.MaxCreationTime : TimeSpan.FromDays(days));
 
     /// <summary>Whether this record is the last one of a key in the KMS's own HSMs. A multi-Region key has one record for each region.</summary>
     public static bool IsLastRegion(KeyRecord key, KmsState state)

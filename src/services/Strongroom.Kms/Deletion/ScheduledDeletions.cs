@@ -19,7 +19,7 @@ internal sealed class ScheduledDeletions(KmsState state, KeyChange changes, KeyF
     public async Task InformHsmsAsync(KeyRecord key, CancellationToken cancel)
     {
         var isConfirmed = _confirmed.TryGetValue(key.Name, out var decision) && decision == key.Decisions;
-        if (IsEnding(key) && !isConfirmed)
+        if (MustHsmsDelete(key) && !isConfirmed)
         {
             await fleet.SetDeletionAsync(Guid.NewGuid().ToString(), key.Id, key.DeletionWait!.Value, key.Decisions, cancel);
             _confirmed[key.Name] = key.Decisions;
@@ -41,7 +41,7 @@ internal sealed class ScheduledDeletions(KmsState state, KeyChange changes, KeyF
         foreach (var key in state.Keys.Select(entry => entry.Record).Where(key => key.Store is null))
         {
             var isEndingInHsms = endsInHsms.TryGetValue(key.Id, out var end) && end.IsEnding;
-            if (IsEnding(key) == isEndingInHsms || KeyDeletion.IsWaitOver(key, passed))
+            if (MustHsmsDelete(key) == isEndingInHsms || KeyDeletion.IsWaitOver(key, passed))
             {
                 continue;
             }
@@ -52,9 +52,9 @@ internal sealed class ScheduledDeletions(KmsState state, KeyChange changes, KeyF
             var renumbered = await changes.ChangeAsync(key.Name, KeyNeed.None, Renumber, cancel);
             try
             {
-                if (IsEnding(renumbered) == IsEnding(key)) // Otherwise, somebody has just made a newer decision.
+                if (MustHsmsDelete(renumbered) == MustHsmsDelete(key)) // Otherwise, somebody has just made a newer decision.
                 {
-                    var wait = IsEnding(renumbered) ? renumbered.DeletionWait!.Value : 0; // 0 cancels the deletion.
+                    var wait = MustHsmsDelete(renumbered) ? renumbered.DeletionWait!.Value : 0; // 0 cancels the deletion.
                     await fleet.SetDeletionAsync(Guid.NewGuid().ToString(), key.Id, wait, renumbered.Decisions, cancel);
                 }
             }
@@ -68,5 +68,5 @@ internal sealed class ScheduledDeletions(KmsState state, KeyChange changes, KeyF
     }
 
     // Whether the HSMs must count down to this key's deletion. They do so only for a key's last region.
-    private bool IsEnding(KeyRecord key) => key is { DeletionWait: not null, IsUnmade: false } && KeyDeletion.IsLastRegion(key, state);
+    private bool MustHsmsDelete(KeyRecord key) => key is { DeletionWait: not null, IsBeingCreated: false } && KeyDeletion.IsLastRegion(key, state);
 }

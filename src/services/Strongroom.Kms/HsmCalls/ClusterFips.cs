@@ -6,10 +6,10 @@ namespace Strongroom.Kms.HsmCalls;
 internal sealed class ClusterFips(KeyFleet fleet)
 {
     // A cluster's mode never changes.
-    private volatile bool _isOtherMode;
+    private volatile bool _isKnownNonFips;
 
     /// <summary>Whether the cluster is known not to be in FIPS mode.</summary>
-    public bool IsOtherMode => _isOtherMode;
+    public bool IsKnownNonFips => _isKnownNonFips;
 
     public Task<bool> IsStrictAsync(CancellationToken cancel) => IsOnAsync("strict-fips", cancel);
 
@@ -17,8 +17,8 @@ internal sealed class ClusterFips(KeyFleet fleet)
 
     private async Task<bool> IsOnAsync(string setting, CancellationToken cancel)
     {
-        _isOtherMode = _isOtherMode || (await fleet.AskAsync<GetClusterInfoRequest, GetClusterInfoReply>(new(), cancel)).Mode != "FIPS";
-        if (_isOtherMode)
+        _isKnownNonFips = _isKnownNonFips || (await fleet.AskAsync<GetClusterInfoRequest, GetClusterInfoReply>(new(), cancel)).Mode != "FIPS";
+        if (_isKnownNonFips)
         {
             return false;
         }

@@ -106,7 +106,7 @@ internal sealed partial class KeyFleet
     // Signals the KMS to restart with the cluster's current HSMs if `hasLostHsms` says so. One check runs at a time.
     private async Task RestartKmsIfAsync(Func<Task<bool>>? hasLostHsms)
     {
-        if (hasLostHsms is null || Interlocked.Exchange(ref _searching, 1) == 1)
+        if (hasLostHsms is null || Interlocked.Exchange(ref _isCheckingHsms, 1) == 1)
         {
             return;
         }
@@ -124,7 +124,7 @@ internal sealed partial class KeyFleet
         }
         finally
         {
-            Volatile.Write(ref _searching, 0);
+            Volatile.Write(ref _isCheckingHsms, 0);
         }
     }
 

@@ -21,7 +21,7 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
     private readonly TaskCompletionSource _hsmsChanged = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // 1 while this object checks whether the cluster has other HSMs.
-    private int _searching;
+    private int _isCheckingHsms;
 
     /// <summary>Completes when the HSMs are not trusted (as after a new TLS key), or a restore replaced all.</summary>
     public Task HsmsChanged => _hsmsChanged.Task;
@@ -37,7 +37,7 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
     {
         try
         {
-            await KeepFromAsync(epoch: 0, cancel); // Changes nothing, but fails unless this server is enrolled.
+            await KeepEpochsFromAsync(epoch: 0, cancel); // Changes nothing, but fails unless this server is enrolled.
             if (await Hsms.CallAsync<ProbeRequest, ProbeReply>(new(), cancel) is { Failure: "" })
             {
                 return null;
@@ -225,7 +225,7 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
             // FIPS mode and HSMs before 0.8.0 accept only a salt that is as long as the hash.
             var fixedSalt = algorithm[..^AnySalt.Length];
             var isValid = await VerifyAsync(key, fixedSalt, isDigest, data, signature, cancel);
-            if (!isValid && CryptoOperations.PssSalt.HasOtherLength(key.Material.PublicKey, fixedSalt, signature.Span))
+            if (!isValid && CryptoOperations.PssSalt.DiffersFromHashLength(key.Material.PublicKey, fixedSalt, signature.Span))
             {
                 throw KmsErrors.Unsupported(
                     "The signature's salt is not as long as the hash. FIPS mode and HSMs before 0.8.0 can't verify it. Verify it with the public key."

@@ -7,7 +7,7 @@ internal sealed class RotationOperations(KmsState state, KeyAccess access, KeyCh
 {
     private const int DefaultDays = 365;
     private const int MaxOnDemand = 25;
-    private static readonly TimeSpan BeforeSchedule = TimeSpan.FromMinutes(20);
+    private static readonly TimeSpan MinTimeToScheduled = TimeSpan.FromMinutes(20);
 
     public Task<JsonObject> EnableAsync(AwsCall call, CancellationToken cancel)
     {
@@ -56,9 +56,9 @@ internal sealed class RotationOperations(KmsState state, KeyAccess access, KeyCh
             throw KmsErrors.NothingToRotateTo(key.Arn);
         }
 
-        if (key.NextRotation - time.GetUtcNow() < BeforeSchedule)
+        if (key.NextRotation - time.GetUtcNow() < MinTimeToScheduled)
         {
-            throw new AwsException("ConflictException", $"An automatic rotation of {key.Arn} begins within {BeforeSchedule.TotalMinutes:0} minutes.");
+            throw new AwsException("ConflictException", $"An automatic rotation of {key.Arn} begins within {MinTimeToScheduled.TotalMinutes:0} minutes.");
         }
 
         await rotating.RotateAsync(key, call.RequestId, isOnDemand: true, cancel);
@@ -82,7 +82,7 @@ internal sealed class RotationOperations(KmsState state, KeyAccess access, KeyCh
         var copies = regions.Select(region => state.Key(key.Name with { Region = region })).OfType<KnownKey>();
         return copies.All(HasMaterial);
 
-        bool HasMaterial(KnownKey copy) => copy.Record.Materials.Any(other => other.Id == material.Id && other.IsThere);
+        bool HasMaterial(KnownKey copy) => copy.Record.Materials.Any(other => other.Id == material.Id && other.HasToken);
     }
 
     // The origin is checked before the state. So an imported key without material gets the error about its origin.
@@ -95,7 +95,7 @@ internal sealed class RotationOperations(KmsState state, KeyAccess access, KeyCh
     private JsonObject DescribeMaterial(KeyRecord key, Material material)
     {
         var isImported = key.Origin == KeyRecord.Imported;
-        var importState = material.IsThere ? "IMPORTED" : "PENDING_IMPORT";
+        var importState = material.HasToken ? "IMPORTED" : "PENDING_IMPORT";
         var expiration = material.ValidTo is null ? "KEY_MATERIAL_DOES_NOT_EXPIRE" : "KEY_MATERIAL_EXPIRES";
         var rotationType = material.IsOnDemand ? "ON_DEMAND" : "AUTOMATIC";
         var shown = new JsonObject

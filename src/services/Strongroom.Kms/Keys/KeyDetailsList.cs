@@ -46,7 +46,9 @@ internal sealed class KeyDetailsList(KmsState state, KeyAccess access, LastUses 
             return Task.FromResult(new JsonObject { ["Keys"] = Members.Array(page.Select(visible.Show)), ["Count"] = matches.Length });
         }
 
-        var keys = shortList is null ? InOrder(call, ReadMarker(call), visible.SeesAliases, cancel) : SortAfterMarker(shortList, ReadMarker(call), visible);
+        var keys = shortList is null
+            ? ListAfterMarker(call, ReadMarker(call), visible.SeesAliases, cancel)
+            : SortAfterMarker(shortList, ReadMarker(call), visible);
         var entries = keys.Where(entry => visible.Matches(filter, entry.Key)).Take(limit + 1).ToArray();
         var answer = new JsonObject
         {
@@ -84,7 +86,7 @@ internal sealed class KeyDetailsList(KmsState state, KeyAccess access, LastUses 
             .OrderBy(entry => entry.Marker, StringComparer.Ordinal);
 
     // Lists each key once: first those with an alias, by their first alias, and then the others by id.
-    private IEnumerable<(string Marker, KnownKey Key)> InOrder(AwsCall call, string marker, bool seesAliases, CancellationToken cancel)
+    private IEnumerable<(string Marker, KnownKey Key)> ListAfterMarker(AwsCall call, string marker, bool seesAliases, CancellationToken cancel)
     {
         var region = call.Region;
         var account = call.Caller.AccountId;

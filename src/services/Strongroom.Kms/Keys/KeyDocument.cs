@@ -30,7 +30,7 @@ internal static class KeyDocument
             ["CloudHsmClusterId"] = key.Store is null ? null : state.Store(key.StorePlace)?.Cluster?.Id,
             ["XksKeyConfiguration"] = key.ExternalKey is null ? null : new JsonObject { ["Id"] = key.ExternalKey },
         };
-        if (key.Origin == KeyRecord.Imported && key.Current is { IsThere: true })
+        if (key.Origin == KeyRecord.Imported && key.Current is { HasToken: true })
         {
             var firstExpiry = key.Materials.Min(material => material.ValidTo);
             document["ExpirationModel"] = firstExpiry is null ? "KEY_MATERIAL_DOES_NOT_EXPIRE" : "KEY_MATERIAL_EXPIRES";

@@ -38,7 +38,7 @@ internal static class KeyStates
     /// <param name="isAvailable">Whether the key store that has the key is connected.</param>
     public static KeyState Of(KeyRecord key, bool isAvailable = true)
     {
-        if (key.IsUnmade)
+        if (key.IsBeingCreated)
         {
             return KeyState.Creating;
         }
@@ -48,7 +48,7 @@ internal static class KeyStates
             return key is { IsPrimary: true, ReplicaRegions.Length: > 0 } ? KeyState.PendingReplicaDeletion : KeyState.PendingDeletion;
         }
 
-        if (key.Current is null || Array.Exists(key.Materials, material => material is { IsThere: false, IsPending: false }))
+        if (key.Current is null || Array.Exists(key.Materials, material => material is { HasToken: false, IsPending: false }))
         {
             return KeyState.PendingImport;
         }

@@ -154,7 +154,7 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
     public static KmipClient RequireClient(AwsCall call, Func<string, KmipClient?> byPath)
     {
         var client = byPath(KmipClient.PathOf(call.Caller.AccountId, call.Region, call.Input.Text("ClientName")));
-        KmipAccess.RequireOperator(call, client?.Place);
+        KmipAccess.RequireOperator(call, client?.FullScope);
         return client ?? throw KmsErrors.NotFound($"There is no KMIP client {call.Input.Text("ClientName")} in {call.Region}.");
     }
 
@@ -237,7 +237,7 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
     // Whether the scope may belong to an earlier user with the same name: all its objects are older than this user,
     // and this user has no client in it yet.
     private bool IsOfEarlierUser(KmipClient wanted, DateTimeOffset userCreated) =>
-        records.State.Kmip.ObjectsIn(wanted.Place).FirstOrDefault() is { } newest
+        records.State.Kmip.ObjectsIn(wanted.FullScope).FirstOrDefault() is { } newest
         && newest.Created < userCreated
-        && !records.State.Kmip.Clients.Any(other => (other.Place, other.UserId) == (wanted.Place, wanted.UserId));
+        && !records.State.Kmip.Clients.Any(other => (other.FullScope, other.UserId) == (wanted.FullScope, wanted.UserId));
 }

@@ -39,12 +39,12 @@ internal static class KmipAccess
             case Operation.Query or Operation.DiscoverVersions:
                 return authorised;
             case Operation.Create or Operation.CreateKeyPair or Operation.Register or Operation.Locate:
-                call.Rights.Require($"kmip:{request.Operation}", client!.Place.ArnOf("*"));
+                call.Rights.Require($"kmip:{request.Operation}", client!.FullScope.ArnOf("*"));
                 return authorised;
             case Operation.Import:
                 var identifier = Refusals.Shorten(request.Payload.Require(KmipTag.UniqueIdentifier, ItemType.TextString).Text);
                 call.Input["uniqueIdentifier"] = identifier;
-                call.Rights.Require("kmip:Import", client!.Place.ArnOf(identifier));
+                call.Rights.Require("kmip:Import", client!.FullScope.ArnOf(identifier));
                 return authorised;
             default:
                 return AuthoriseTarget(authorised, index, missing);
@@ -57,10 +57,10 @@ internal static class KmipAccess
         var (call, request, client, _, _) = authorised;
         var id = Refusals.Shorten(request.Id);
         call.Input["uniqueIdentifier"] = id;
-        var stored = index.Object(client.Place, id);
+        var stored = index.Object(client.FullScope, id);
         if (stored is null)
         {
-            missing.RequireNotMissing(client.Place, id);
+            missing.RequireNotMissing(client.FullScope, id);
         }
 
         authorised = authorised with { Target = RequireObject(authorised, request.Operation, id, stored) };
@@ -70,7 +70,7 @@ internal static class KmipAccess
         {
             var refusesWildcards = authorised.ReadAttributes()[KmipTag.AlwaysSensitive]?.Number == 1;
             Action<string, string> require = refusesWildcards ? call.Rights.RequireByName : call.Rights.Require;
-            require("kmip:GetSensitive", client.Place.ArnOf(id));
+            require("kmip:GetSensitive", client.FullScope.ArnOf(id));
         }
 
         return authorised;
@@ -83,13 +83,13 @@ internal static class KmipAccess
     /// <summary>Returns an object, if the caller may use it for an operation.</summary>
     public static KmipObject RequireObject(KmipCall call, Operation operation, string id, KmipObject? stored)
     {
-        stored = stored?.Scope == call.Client.Place ? stored : null; // Other scopes' objects count as missing.
+        stored = stored?.Scope == call.Client.FullScope ? stored : null; // Other scopes' objects count as missing.
         if (stored is not null)
         {
             call.Call.AddResource(stored.Arn);
         }
 
-        call.Call.Rights.Require($"kmip:{operation}", call.Client.Place.ArnOf(id));
+        call.Call.Rights.Require($"kmip:{operation}", call.Client.FullScope.ArnOf(id));
         if (stored is null)
         {
             throw Refusals.Of(Reason.ItemNotFound, $"The scope {call.Client.Scope} has no object {id}.");

@@ -11,5 +11,5 @@ internal sealed record KmipCall(AwsCall Call, KmipRequest Request, KmipClient Cl
 
     public Ttlv Id => Ttlv.Of(KmipTag.UniqueIdentifier, Target!.Identifier);
 
-    public AttributeSet ReadAttributes() => AttributeSet.Read(Target!.Attributes);
+    public AttributeSet ReadAttributes() => AttributeSet.Deserialize(Target!.Attributes);
 }

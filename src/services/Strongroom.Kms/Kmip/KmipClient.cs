@@ -19,7 +19,7 @@ public sealed record KmipClient(
 
     internal string Path => PathOf(Account, Region, Name);
 
-    internal KmipScope Place => new(Account, Region, Scope);
+    internal KmipScope FullScope => new(Account, Region, Scope);
 
     internal string UserName => UserArn[(UserArn.LastIndexOf('/') + 1)..];
 

@@ -19,7 +19,7 @@ internal sealed class KmipFips(ClusterFips cluster)
 
     public Task RequireUseAsync(KmipRequest request, AttributeSet attributes, Ttlv content, CancellationToken cancel)
     {
-        if (!cluster.IsOtherMode && KmipCipher.HasSmallExponent(request, attributes, content))
+        if (!cluster.IsKnownNonFips && KmipCipher.HasSmallExponent(request, attributes, content))
         {
             return RefuseIfStrictAsync("In FIPS mode, the exponent of an RSA key must be at least 65537.", cancel);
         }

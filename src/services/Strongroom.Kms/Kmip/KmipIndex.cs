@@ -18,7 +18,7 @@ internal sealed class KmipIndex
     private readonly ConcurrentDictionary<(string Account, string Region), OrderedNames> _positions = new();
     private readonly ConcurrentDictionary<KmipScope, ImmutableDictionary<(string Key, bool IsDestroyed), int>> _counts = new();
     private readonly TextIndex _texts = new(); // guarded by Applying
-    private readonly Dictionary<(KmipScope, string Name), string[]> _named = []; // guarded by Applying
+    private readonly Dictionary<(KmipScope, string Name), string[]> _idsByName = []; // guarded by Applying
     private long _additions;
 
     /// <summary>Counts the objects that were added since the start, including those that were read from the store.</summary>
@@ -33,7 +33,7 @@ internal sealed class KmipIndex
 
     /// <summary>A scope exists while it has a client or an object.</summary>
     public IEnumerable<KmipScope> Scopes =>
-        Clients.Select(client => client.Place).Union(_counts.Where(entry => !entry.Value.IsEmpty).Select(entry => entry.Key));
+        Clients.Select(client => client.FullScope).Union(_counts.Where(entry => !entry.Value.IsEmpty).Select(entry => entry.Key));
 
     /// <summary>Whether a name must be unique. PyKMIP's default names need not be, and are not indexed.</summary>
     public static bool IsUnique(string name) => !CommonNames.Contains(name);
@@ -56,7 +56,7 @@ internal sealed class KmipIndex
     public ImmutableDictionary<(string Key, bool IsDestroyed), int> CountsIn(KmipScope scope) => _counts.GetValueOrDefault(scope, []);
 
     public IEnumerable<KmipClient> ClientsOf(KmipScope scope) =>
-        Clients.Where(client => client.Place == scope).OrderBy(client => client.Name, StringComparer.Ordinal);
+        Clients.Where(client => client.FullScope == scope).OrderBy(client => client.Name, StringComparer.Ordinal);
 
     /// <summary>Returns the KMS key of a scope. It has several during a move, or if an earlier release gave its clients different ones.</summary>
     public string[] KeysOf(KmipScope scope)
@@ -85,7 +85,7 @@ internal sealed class KmipIndex
     {
         lock (Applying)
         {
-            return [.. _named.GetValueOrDefault((scope, name), []).Select(id => _objects[id]).OrderByDescending(stored => stored.Created)];
+            return [.. _idsByName.GetValueOrDefault((scope, name), []).Select(id => _objects[id]).OrderByDescending(stored => stored.Created)];
         }
     }
 
@@ -179,7 +179,7 @@ internal sealed class KmipIndex
         _positions.GetOrAdd((added.Scope.Account, added.Scope.Region), _ => new OrderedNames()).Add(added.Position);
         foreach (var name in added.Names.Where(IsUnique))
         {
-            _named[(added.Scope, name)] = [.. _named.GetValueOrDefault((added.Scope, name), []), added.Id];
+            _idsByName[(added.Scope, name)] = [.. _idsByName.GetValueOrDefault((added.Scope, name), []), added.Id];
         }
     }
 
@@ -207,9 +207,9 @@ internal sealed class KmipIndex
         foreach (var name in old.Names)
         {
             // Removes the name's entry, and puts it back without this object if others have the name too.
-            if (_named.Remove((old.Scope, name), out var ids) && ids.Length > 1)
+            if (_idsByName.Remove((old.Scope, name), out var ids) && ids.Length > 1)
             {
-                _named[(old.Scope, name)] = Array.FindAll(ids, id => id != old.Id);
+                _idsByName[(old.Scope, name)] = Array.FindAll(ids, id => id != old.Id);
             }
         }
     }

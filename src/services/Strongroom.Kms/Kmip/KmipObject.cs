@@ -19,7 +19,7 @@ internal sealed record KmipObject(KmipScope Scope, string Id, DateTimeOffset Cre
 
     public int Format { get; init; } = RecordJson.Format;
 
-    /// <summary>See <see cref="AttributeSet.Write"/>.</summary>
+    /// <summary>See <see cref="AttributeSet.Serialize"/>.</summary>
     public byte[] Attributes { get; init; } = [];
 
     /// <summary>A copy of the attribute Name, for the index.</summary>
@@ -31,7 +31,7 @@ internal sealed record KmipObject(KmipScope Scope, string Id, DateTimeOffset Cre
     internal string Path => PathOf(Id);
 
     /// <summary>The identifier that clients use. See <see cref="KmipScope.SubstituteFor"/>.</summary>
-    internal string Identifier => KmipScope.IsSubstitute(Id) ? AttributeSet.Read(Attributes)[KmipTag.UniqueIdentifier]!.Text : Id;
+    internal string Identifier => KmipScope.IsSubstitute(Id) ? AttributeSet.Deserialize(Attributes)[KmipTag.UniqueIdentifier]!.Text : Id;
 
     internal string Arn => Scope.ArnOf(Id);
 
@@ -43,8 +43,8 @@ internal sealed record KmipObject(KmipScope Scope, string Id, DateTimeOffset Cre
     /// <summary>Whether the two objects are the public and the private key of one pair.</summary>
     public bool IsOtherHalfOf(KmipObject other)
     {
-        var attributes = AttributeSet.Read(Attributes);
-        var types = (attributes.Type, AttributeSet.Read(other.Attributes).Type);
+        var attributes = AttributeSet.Deserialize(Attributes);
+        var types = (attributes.Type, AttributeSet.Deserialize(other.Attributes).Type);
         var links = attributes.Values(KmipTag.Link).Select(link => link.Find(KmipTag.LinkedObjectIdentifier));
         return types is (ObjectType.PublicKey, ObjectType.PrivateKey) or (ObjectType.PrivateKey, ObjectType.PublicKey)
             && (Created == other.Created || links.Any(link => link?.Text == other.Identifier));
@@ -52,9 +52,9 @@ internal sealed record KmipObject(KmipScope Scope, string Id, DateTimeOffset Cre
 
     public KmipObject WithoutNames(string[] names)
     {
-        var attributes = AttributeSet.Read(Attributes);
+        var attributes = AttributeSet.Deserialize(Attributes);
         attributes.RemoveNames(names);
-        return this with { Attributes = attributes.Write(), Names = attributes.Names };
+        return this with { Attributes = attributes.Serialize(), Names = attributes.Names };
     }
 
     /// <summary>Returns the object with these attributes. A new DestroyDate begins its waiting period.</summary>
@@ -67,7 +67,7 @@ internal sealed record KmipObject(KmipScope Scope, string Id, DateTimeOffset Cre
             || attributes.Values(KmipTag.CryptographicParameters).Any(parameters => parameters.All(KmipTag.SaltLength) is not []);
         return this with
         {
-            Attributes = attributes.Write(),
+            Attributes = attributes.Serialize(),
             Names = attributes.Names,
             Format = needsNewerFormat ? NewerFormat : Format,
             Deletion = isDestroyed ? Deletion ?? (now + WaitingPeriod) : null,

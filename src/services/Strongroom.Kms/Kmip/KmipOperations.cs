@@ -56,13 +56,13 @@ internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryptio
     private Ttlv[] Locate(KmipCall call, CancellationToken cancel)
     {
         var filter = new LocateFilter(call.Payload);
-        var scope = call.Client.Place;
+        var scope = call.Client.FullScope;
         call.Call.Input["filter"] = filter.Summary;
         var directMatches = FindNamed(scope, filter);
         var ids = (directMatches ?? index.FindCandidates(scope, filter.Texts))
             .Where(stored => call.Request.Batch.CountSearched(cancel) && filter.Matches(stored.Attributes, stored.Deletion is not null, call.Now))
-            .Skip(call.Payload.Count(KmipTag.OffsetItems) ?? 0)
-            .Take(call.Payload.Count(KmipTag.MaximumItems) ?? int.MaxValue)
+            .Skip(call.Payload.FindNonNegative(KmipTag.OffsetItems) ?? 0)
+            .Take(call.Payload.FindNonNegative(KmipTag.MaximumItems) ?? int.MaxValue)
             .Take((call.Request.Room / MinSizeOfId) + 1) // One id too many makes Respond refuse the response.
             .Select(stored => Ttlv.Of(KmipTag.UniqueIdentifier, stored.Identifier))
             .ToArray();

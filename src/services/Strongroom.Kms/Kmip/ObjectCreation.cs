@@ -43,9 +43,9 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
         var attributes = new AttributeSet();
         attributes.Include(given.Where(attribute => !attribute.IsSetByServer));
         var isFree = index.Object(identifier) is null && !missing.Ids.Contains(identifier);
-        var id = isFree && FitsIntoPath(identifier) ? identifier : call.Client.Place.SubstituteFor(identifier);
+        var id = isFree && FitsIntoPath(identifier) ? identifier : call.Client.FullScope.SubstituteFor(identifier);
         var content = ObjectContent.RequireInPayload(payload, attributes.Require(KmipTag.ObjectType).Choice<ObjectType>());
-        call.Call.AddResource(call.Client.Place.ArnOf(id));
+        call.Call.AddResource(call.Client.FullScope.ArnOf(id));
         if (payload.Choice<WrapType>(KeyWrapType) != WrapType.AsRegistered && ObjectContent.IsWrapped(content))
         {
             payload.Require(KeyWrapType); // Throws if the field is missing: unwrapping must be requested explicitly.
@@ -105,7 +105,7 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
         // The old key may have changed meanwhile, so its attributes are inherited again from its newest version.
         KmipObject[] Rotate(KmipObject old)
         {
-            var attributes = Inherit(AttributeSet.Read(old.Attributes));
+            var attributes = Inherit(AttributeSet.Deserialize(old.Attributes));
             attributes.Set(planned[Digest]!);
             attributes.LinkTo(LinkType.Replaced, old.Identifier);
             attributes.AddInitialAttributes(id, isGenerated: true, call.Now);
@@ -168,8 +168,8 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
             }
 
             var name = named.Require(NameValue, ItemType.TextString).Text;
-            var match = Array.Find(index.FindByName(call.Client.Place, name), stored =>
-                stored.Deletion is null && AttributeSet.Read(stored.Attributes).Type == ObjectType.Template
+            var match = Array.Find(index.FindByName(call.Client.FullScope, name), stored =>
+                stored.Deletion is null && AttributeSet.Deserialize(stored.Attributes).Type == ObjectType.Template
             );
             var allowed = KmipAccess.RequireObject(call, Operation.Get, match?.Identifier ?? Refusals.Shorten(name), match);
             var template = await encryption.OpenAsync(call, allowed, cancel);

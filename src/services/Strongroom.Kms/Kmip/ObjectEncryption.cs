@@ -20,7 +20,7 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
 
     public async Task<ReadOnlyMemory<byte>> GenerateAsync(KmipCall call, string id, int length, CancellationToken cancel)
     {
-        var (key, context) = RequireKey(call.Call, call.Client.Place, "GenerateDataKey", call.Client.Key, id);
+        var (key, context) = RequireKey(call.Call, call.Client.FullScope, "GenerateDataKey", call.Client.Key, id);
         var (_, plaintext) = await symmetric.GenerateDataKeyAsync(key, context, length, reveal: true, cancel);
         return call.Request.Batch.ClearAfterResponse(plaintext); // The batch wipes it.
     }
@@ -33,7 +33,7 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
         CancellationToken cancel
     )
     {
-        var (key, context) = RequireKey(call.Call, call.Client.Place, "GenerateDataKeyPair", call.Client.Key, id);
+        var (key, context) = RequireKey(call.Call, call.Client.FullScope, "GenerateDataKeyPair", call.Client.Key, id);
         if (key.Key.Store is not null)
         {
             // Custom key stores can't generate pairs. The KMS's own HSMs do it, and need a key to encrypt the result.
@@ -48,7 +48,13 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
 
     /// <summary>Returns the record of a new object, without attributes.</summary>
     public Task<KmipObject> SealAsync(KmipCall call, string id, Ttlv content, CancellationToken cancel) =>
-        SealAsync(call.Call, new KmipObject(call.Client.Place, id, call.Now, call.Client.Key, DataKey: [], Content: []), content, call.Request.Batch, cancel);
+        SealAsync(
+            call.Call,
+            new KmipObject(call.Client.FullScope, id, call.Now, call.Client.Key, DataKey: [], Content: []),
+            content,
+            call.Request.Batch,
+            cancel
+        );
 
     public Task<Ttlv> OpenAsync(KmipCall call, KmipObject stored, CancellationToken cancel) => OpenAsync(call.Call, stored, call.Request.Batch, cancel);
 
@@ -57,8 +63,8 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
     {
         var wraps = call.Request.Operation == Operation.Get;
         call.Call.Input["wrappingKey"] = id;
-        var key = KmipAccess.RequireObject(call, wraps ? Operation.Encrypt : Operation.Decrypt, id, index.Object(call.Client.Place, id));
-        var attributes = AttributeSet.Read(key.Attributes);
+        var key = KmipAccess.RequireObject(call, wraps ? Operation.Encrypt : Operation.Decrypt, id, index.Object(call.Client.FullScope, id));
+        var attributes = AttributeSet.Deserialize(key.Attributes);
         attributes.RequireUse(wraps ? Usage.WrapKey : Usage.UnwrapKey, call.Now);
         return (attributes, await OpenAsync(call, key, cancel));
     }

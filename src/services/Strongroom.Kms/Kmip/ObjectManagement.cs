@@ -18,7 +18,7 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
             throw KmsErrors.Invalid($"{name} is one of PyKMIP's default names, which are not unique. Choose another one.");
         }
 
-        RequireNoDestroyedOwner(client.Place, name);
+        RequireNoDestroyedOwner(client.FullScope, name);
         var objectType = Ttlv.Of(KmipTag.ObjectType, ObjectType.SymmetricKey);
         Ttlv[] aes256 = [objectType, Ttlv.Of(KmipTag.CryptographicAlgorithm, Algorithm.Aes), Ttlv.Of(KmipTag.CryptographicLength, 256)];
         var usage = Ttlv.Of(KmipTag.CryptographicUsageMask, Usage.Encrypt | Usage.Decrypt | Usage.WrapKey | Usage.UnwrapKey);
@@ -39,8 +39,8 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
             }
         }
 
-        var key = Array.Find(index.FindByName(client.Place, name), stored => stored.Deletion is null);
-        return key is not null && IsActiveAes256(AttributeSet.Read(key.Attributes))
+        var key = Array.Find(index.FindByName(client.FullScope, name), stored => stored.Deletion is null);
+        return key is not null && IsActiveAes256(AttributeSet.Deserialize(key.Attributes))
             ? Show(key)
             : throw KmsErrors.AlreadyExists($"The scope {client.Scope} has an object with this name that is not an active AES-256 key.");
 
@@ -216,7 +216,7 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
 
     private JsonObject Show(KmipObject stored)
     {
-        var attributes = AttributeSet.Read(stored.Attributes);
+        var attributes = AttributeSet.Deserialize(stored.Attributes);
         var shown = new JsonObject
         {
             ["ObjectId"] = stored.Id,

@@ -26,7 +26,7 @@ internal sealed class ObjectWrites(RecordStore records, MissingObjects missing, 
             return objects;
         }
 
-        foreach (var written in await WriteAsync(call.Client.Place, Write, cancel))
+        foreach (var written in await WriteAsync(call.Client.FullScope, Write, cancel))
         {
             call.Call.AddResource(written.Arn);
         }
@@ -52,7 +52,7 @@ internal sealed class ObjectWrites(RecordStore records, MissingObjects missing, 
 
     public static KmipObject Change(KmipObject old, Action<AttributeSet> change, DateTimeOffset now)
     {
-        var attributes = AttributeSet.Read(old.Attributes);
+        var attributes = AttributeSet.Deserialize(old.Attributes);
         change(attributes);
         attributes.Set(Ttlv.Of(KmipTag.LastChangeDate, now));
         return old.WithAttributes(attributes, now);

@@ -15,7 +15,7 @@ internal sealed class ScopeFile(string folder, KmipIndex index)
 {
     // The pause between two writes grows by one round for this many objects, which limits the load on the disk.
     private const int ObjectsPerRound = 2000;
-    private static readonly TimeSpan Round = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     private readonly string _path = Path.Combine(folder, "kmip-scopes");
     private readonly ConcurrentDictionary<string, KmipScope?> _cachedScopes = new();
@@ -32,7 +32,7 @@ internal sealed class ScopeFile(string folder, KmipIndex index)
     /// <param name="missing">Returns the objects that are set aside as damaged. They stay listed in the file.</param>
     public async Task RunAsync(Func<IEnumerable<string>> missing, ILogger log, CancellationToken stop)
     {
-        await Background.RepeatAsync(Round, TimeProvider.System, _ => SkipOrUpdateAsync(), stop);
+        await Background.RepeatAsync(Interval, TimeProvider.System, _ => SkipOrUpdateAsync(), stop);
         await UpdateAsync();
 
         Task SkipOrUpdateAsync() => _roundsToSkip-- > 0 ? Task.CompletedTask : UpdateAsync();

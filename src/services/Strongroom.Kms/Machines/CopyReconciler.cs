@@ -75,7 +75,7 @@ internal sealed class CopyReconciler(
         var withSecrets = isSameDeployment ? machine?.KeepSecrets(stored.Records, local.Committed) : null;
         if (withSecrets is not null && withSecrets != stored.Records)
         {
-            await BringForwardAsync(stored, stored.Records.WritesTo(VaultSecret.AssumeRead(withSecrets)), cancel);
+            await CatchUpStoreAsync(stored, stored.Records.WritesTo(VaultSecret.AssumeRead(withSecrets)), cancel);
             return null;
         }
 
@@ -91,7 +91,7 @@ internal sealed class CopyReconciler(
 
         if (withdrawals.PlanRepeatedDeletions(stored.Records) is [_, ..] deletions)
         {
-            await BringForwardAsync(stored, deletions, cancel);
+            await CatchUpStoreAsync(stored, deletions, cancel);
             return null;
         }
 
@@ -134,7 +134,7 @@ internal sealed class CopyReconciler(
             Queue = local.Queue is [] ? local.Queue : [],
         };
 
-    private async Task BringForwardAsync(StoredDeployment stored, RecordWrite[] writes, CancellationToken cancel)
+    private async Task CatchUpStoreAsync(StoredDeployment stored, RecordWrite[] writes, CancellationToken cancel)
     {
         if (await _writer.CommitAsync(stored, writes, cancel))
         {

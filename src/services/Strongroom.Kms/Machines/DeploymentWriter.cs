@@ -11,12 +11,12 @@ internal sealed class DeploymentWriter(RecordStore store)
     private const int MaxBytes = StoreLimits.TransactionBytes - 100_000;
 
     // A server with shared records needs an HSM to write them. Without this limit, one waiting write would hold up all calls.
-    private static readonly TimeSpan WriteWithin = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(10);
 
     public static async Task<bool> WithTimeLimitAsync(Func<CancellationToken, Task<bool>> write, CancellationToken cancel)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        limit.CancelAfter(WriteWithin);
+        limit.CancelAfter(WriteTimeout);
         try
         {
             return await write(limit.Token);
@@ -43,8 +43,8 @@ internal sealed class DeploymentWriter(RecordStore store)
         var portions = SplitIntoPortions(writes);
         foreach (var portion in portions)
         {
-            var getsLastHead = portion == portions[^1] || HasOnlyNotes(expected, writes, interimStage);
-            var head = getsLastHead ? LastHead(expected, writes, interimStage, copied) : DeploymentHead.New(expected?.Revision ?? 0, interimStage);
+            var getsLastHead = portion == portions[^1] || HasOnlyObservations(expected, writes, interimStage);
+            var head = getsLastHead ? FinalHead(expected, writes, interimStage, copied) : DeploymentHead.New(expected?.Revision ?? 0, interimStage);
             try
             {
                 if (!await store.ChangeAsync(set => TryPut(set, basis, expected, head, portion), cancel))
@@ -64,7 +64,7 @@ internal sealed class DeploymentWriter(RecordStore store)
     }
 
     // Returns the head for a change's last commit. After a rollback, the store adopts the newer copy's revision.
-    private static DeploymentHead LastHead(DeploymentHead? before, RecordWrite[] writes, DeploymentStage interimStage, long copyRevision)
+    private static DeploymentHead FinalHead(DeploymentHead? before, RecordWrite[] writes, DeploymentStage interimStage, long copyRevision)
     {
         var revision = before?.Revision ?? 0;
         if (interimStage == DeploymentStage.WentBack)
@@ -72,14 +72,14 @@ internal sealed class DeploymentWriter(RecordStore store)
             return DeploymentHead.New(Math.Max(revision, copyRevision), DeploymentStage.Recovered);
         }
 
-        return HasOnlyNotes(before, writes, interimStage)
+        return HasOnlyObservations(before, writes, interimStage)
             ? DeploymentHead.New(revision, before!.Stage)
             : DeploymentHead.New(revision + 1, DeploymentStage.Complete);
     }
 
     // Whether the writes are only the servers' own notes, such as last uses. These don't raise the revision.
     // Otherwise restored records could look as new as a machine's copy.
-    private static bool HasOnlyNotes(DeploymentHead? before, RecordWrite[] writes, DeploymentStage interimStage) =>
+    private static bool HasOnlyObservations(DeploymentHead? before, RecordWrite[] writes, DeploymentStage interimStage) =>
         interimStage != DeploymentStage.WentBack
         && before is { Stage: DeploymentStage.Complete or DeploymentStage.Recovered }
         && writes is not []

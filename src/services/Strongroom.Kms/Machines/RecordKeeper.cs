@@ -8,7 +8,7 @@ namespace Strongroom.Kms.Machines;
 /// <summary>The one place that decides whether this machine's copy of the deployment's records may authenticate a caller. It outlives restarts of the KMS.</summary>
 internal sealed class RecordKeeper(KmsAvailability kms, DeploymentRecords records) : IRecordKeeper
 {
-    private static readonly TimeSpan StartWithin = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(20);
 
     // In case the file can't be written. Cleared when the KMS serves again.
     private volatile bool _isWithdrawn;
@@ -105,7 +105,7 @@ internal sealed class RecordKeeper(KmsAvailability kms, DeploymentRecords record
     // A command may follow `strongroom up` at once, and the KMS must first read all its records.
     private async Task<RecordSync> AwaitStartAsync(CancellationToken cancel)
     {
-        var poll = new PollTimer(StartWithin);
+        var poll = new PollTimer(StartTimeout);
         while (kms.IsStarting && !poll.IsOver)
         {
             await poll.PauseAsync(cancel);

@@ -96,7 +96,7 @@ internal sealed class RecordSync(
         var before = stored.Head is null ? local.WithQueue() : stored.Records;
         servers.RequireReadable(before, writes);
         Func<Task<bool>> write = stored.Head is null
-            ? () => SendToEarlierAsync(stored, local, writes, cancel)
+            ? () => SendToOldServersAsync(stored, local, writes, cancel)
             : () => _writer.CommitAsync(stored, writes, cancel);
         var isCommitted = await rights.WriteApprovedAsync(RightsGain.Describe(before, writes), write, cancel);
         await UpdateAfterCommitAsync();
@@ -166,11 +166,11 @@ internal sealed class RecordSync(
         var (stored, local, _) = await UpdateAsync(cancel);
         if (stored.Head is null)
         {
-            await SendToEarlierAsync(stored, local, [], cancel);
+            await SendToOldServersAsync(stored, local, [], cancel);
         }
     }
 
-    private Task<bool> SendToEarlierAsync(StoredDeployment stored, LocalRecords local, RecordWrite[] writes, CancellationToken cancel) =>
+    private Task<bool> SendToOldServersAsync(StoredDeployment stored, LocalRecords local, RecordWrite[] writes, CancellationToken cancel) =>
         DeploymentWriter.WithTimeLimitAsync(limit => earlier.SendAsync(stored, local, writes, limit), cancel);
 
     // Runs a background step, and logs each new failure once. It does not rethrow, because API calls

@@ -62,7 +62,8 @@ internal sealed class Withdrawals(RecordStore store, string folder)
         ];
 
     // The rights whose deletion is not in the store's history.
-    private HashSet<string> Undone => _undone ??= [.. RecordedDeletions.Where(deletion => store.Excludes(deletion.Head)).Select(deletion => deletion.Right)];
+    private HashSet<string> UndoneRevocations =>
+        _undone ??= [.. RecordedDeletions.Where(deletion => store.Excludes(deletion.Head)).Select(deletion => deletion.Right)];
 
     /// <summary>Records the rights that a change of the records has revoked. The writes of <see cref="PlanRepeatedDeletions"/> must be committed by then.</summary>
     public void RecordRevokedRights(RecordSet before, RecordSet after)
@@ -86,7 +87,7 @@ internal sealed class Withdrawals(RecordStore store, string folder)
         var stillReported = unedited.Select(policy => policy.Right).ToHashSet();
         _undonePolicies = [.. unedited.Select(policy => policy.Holder).Distinct()];
 
-        var revoked = rightsBefore.Except(rightsAfter).Concat(Undone.Except(stillReported)).ToHashSet();
+        var revoked = rightsBefore.Except(rightsAfter).Concat(UndoneRevocations.Except(stillReported)).ToHashSet();
         var entriesToDrop = rightsAfter.Concat(revoked).Except(stillReported).ToHashSet();
         var keptEntries = Array.FindAll(RecordedDeletions, deletion => !entriesToDrop.Contains(deletion.Right));
         if (revoked.Count == 0 && keptEntries.Length == RecordedDeletions.Length)
@@ -110,13 +111,13 @@ internal sealed class Withdrawals(RecordStore store, string folder)
     /// <summary>Returns the writes that revoke rights again after a rollback of the store has restored them.</summary>
     public RecordWrite[] PlanRepeatedDeletions(RecordSet records)
     {
-        if (Undone.Count == 0)
+        if (UndoneRevocations.Count == 0)
         {
             return [];
         }
 
         var writes = new List<RecordWrite>();
-        if (SessionKeysIn(records).Any(Undone.Contains))
+        if (SessionKeysIn(records).Any(UndoneRevocations.Contains))
         {
             writes.AddRange(records.WritesTo(SessionKey.EndAll(records)));
         }
@@ -154,12 +155,12 @@ internal sealed class Withdrawals(RecordStore store, string folder)
     // Finds the policy changes that a rollback has undone: a replaced text is back, or an added policy is missing.
     private UndonePolicy[] FindUndonePolicies(RecordSet records)
     {
-        if (Undone.Count == 0)
+        if (UndoneRevocations.Count == 0)
         {
             return [];
         }
 
-        var addedPolicies = Undone.Where(right => right.Contains(OwnerSeparator, StringComparison.Ordinal));
+        var addedPolicies = UndoneRevocations.Where(right => right.Contains(OwnerSeparator, StringComparison.Ordinal));
         var addedByOwner = addedPolicies.ToLookup(right => right.Split(OwnerSeparator)[0]);
         var undone = new List<UndonePolicy>();
         foreach (var stored in RecordSet.Empty.WritesTo(records).Where(HasRights))
@@ -170,7 +171,7 @@ internal sealed class Withdrawals(RecordStore store, string folder)
             var missing = addedByOwner[Hash(OwnerOf(stored.Path, record))].Except(policies);
             var holder = $"{FolderOf(stored.Path)}/{record["Account"]}/{record["Name"]}";
             var hashes = string.Join(' ', texts.Concat(policies));
-            var rights = texts.Where(Undone.Contains).Concat(missing);
+            var rights = texts.Where(UndoneRevocations.Contains).Concat(missing);
             undone.AddRange(rights.Select(right => new UndonePolicy(right, holder, hashes)));
         }
 
@@ -178,7 +179,7 @@ internal sealed class Withdrawals(RecordStore store, string folder)
     }
 
     private List<JsonNode> SelectUndone(IEnumerable<(string Right, JsonNode Node)> parts) =>
-        [.. parts.Where(part => Undone.Contains(part.Right)).Select(part => part.Node)];
+        [.. parts.Where(part => UndoneRevocations.Contains(part.Right)).Select(part => part.Node)];
 
     private static void Remove(string path, JsonObject record, JsonNode entry)
     {

@@ -13,7 +13,7 @@ public sealed class KeyCheck(string folder)
     /// <summary>The file that lists the unusable keys. It exists only if there are any.</summary>
     public string ResultFile { get; } = Path.Combine(folder, "unusable-keys");
 
-    public bool IsAsked => File.Exists(_request);
+    public bool IsRequested => File.Exists(_request);
 
     /// <summary>The result of the last check: a line with the ARN and the cause for each unusable key.</summary>
     public IReadOnlyList<string> Unusable => File.Exists(ResultFile) ? File.ReadAllLines(ResultFile) : [];

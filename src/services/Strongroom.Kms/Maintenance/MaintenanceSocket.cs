@@ -96,7 +96,7 @@ public static class MaintenanceSocket
 
             // The KMS writes a check's result before it deletes the request file. So read that file before the result.
             var damage = damaged.Found;
-            var isChecking = older.IsUndecided || check.IsAsked;
+            var isChecking = older.IsUndecided || check.IsRequested;
             var checkedState = request.ChecksPolicies ? kms.State : null;
             return new MaintenanceReport(older.Found?.Encode(), damage, setAside.Read(), isChecking, [.. check.Unusable], kms.Rotation)
             {
@@ -108,7 +108,7 @@ public static class MaintenanceSocket
                 MissingHeads = Array.ConvertAll(fork.Missing, head => head.ToString()),
                 AbandonedHead = fork.Abandoned?.ToString(),
                 SeededKeys = checkedState?.Keys.Where(key => key.Record.IsSeeded).Select(key => key.Arn).Order(StringComparer.Ordinal).Take(100).ToArray(),
-                IdleStatements = checkedState is null ? null : KeyPolicies.FindIdleStatements(checkedState),
+                IdleStatements = checkedState is null ? null : KeyPolicies.FindIneffective(checkedState),
                 OutdatedPolicies = checkedState is null ? null : KeyPolicies.FindOutdated(checkedState),
             };
         }

@@ -22,14 +22,14 @@ public sealed class SetAsideRecords(string folder, DeploymentRecords? records)
     /// <summary>The file with the entries that are not committed yet. Backups contain it.</summary>
     public string PendingFile { get; } = Path.Combine(folder, "records", "set-aside");
 
-    private string[] Pending => DamagedRecords.ReadIfPresent(PendingFile)?.Split('\n', StringSplitOptions.RemoveEmptyEntries) ?? [];
+    private string[] PathsInFile => DamagedRecords.ReadIfPresent(PendingFile)?.Split('\n', StringSplitOptions.RemoveEmptyEntries) ?? [];
 
     // Until the import, servers of release 0.1 may use the store, and each machine keeps its file.
     private bool IsShared => records?.Local.Revision > 0;
 
     public string[] Read()
     {
-        var pending = Pending; // Entries move from the file to the store. Reading the file first misses none.
+        var pending = PathsInFile; // Entries move from the file to the store. Reading the file first misses none.
         try
         {
             return [.. pending.Union(IsShared ? PathsIn(records!.Read()) : [])];
@@ -44,7 +44,7 @@ public sealed class SetAsideRecords(string folder, DeploymentRecords? records)
     public void Forget(string[] paths)
     {
         using var held = Lock();
-        WritePending([.. Pending.Except(paths)]);
+        WritePending([.. PathsInFile.Except(paths)]);
         if (IsShared)
         {
             records!.Change(all => all.Without(Kind, entry => paths.Contains(entry.Path)));
@@ -52,7 +52,7 @@ public sealed class SetAsideRecords(string folder, DeploymentRecords? records)
     }
 
     /// <param name="stored">Reads the store. Entries move from the local file to the store, so it runs last.</param>
-    internal IEnumerable<string> Read(Func<RecordSet> stored) => Pending.Concat(PathsIn(stored()));
+    internal IEnumerable<string> Read(Func<RecordSet> stored) => PathsInFile.Concat(PathsIn(stored()));
 
     internal bool HasKeyRecord(Func<RecordSet> stored) => Read(stored).Any(path => path.StartsWith("keys/", StringComparison.Ordinal));
 
@@ -61,7 +61,7 @@ public sealed class SetAsideRecords(string folder, DeploymentRecords? records)
         if (paths.Count > 0)
         {
             using var held = Lock();
-            WritePending([.. Pending.Union(paths)]);
+            WritePending([.. PathsInFile.Union(paths)]);
         }
     }
 
@@ -71,7 +71,7 @@ public sealed class SetAsideRecords(string folder, DeploymentRecords? records)
         if (File.Exists(PendingFile) && IsShared)
         {
             using var held = Lock();
-            var pending = Pending;
+            var pending = PathsInFile;
             RecordSet AddEntry(RecordSet all, string path) => all.With(Kind, new Entry(path));
             records!.Change(all => pending.Aggregate(all, AddEntry));
             WritePending([]);

@@ -52,7 +52,7 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
     private UserReport ListKeys(UserRequest request, Caller caller, KmipClient[] clients, UserCalls users, CancellationToken cancel)
     {
         var state = records.State;
-        var keysOfClients = clients.SelectMany(client => state.Kmip.KeysOf(client.Place).Append(client.Key)).ToHashSet();
+        var keysOfClients = clients.SelectMany(client => state.Kmip.KeysOf(client.FullScope).Append(client.Key)).ToHashSet();
         var usable = new List<UsableKey>();
         var hiddenCount = 0;
         foreach (var region in state.Keys.GroupBy(key => key.Record.Region))
@@ -123,6 +123,6 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
                 .Any(other => IsNonAdminUser(other.Caller, other.IsAnySession));
 
         bool IsNonAdminUser(Caller other, bool isAnySession) =>
-            permissions.FindCryptoPermissions(other, isAnySession).Any() && !permissions.Administers(other, isAnySession);
+            permissions.FindCryptoPermissions(other, isAnySession).Any() && !permissions.CanChangePolicy(other, isAnySession);
     }
 }

@@ -66,7 +66,7 @@ internal sealed class ChangeSet(KmsState state, ISealedView view, ulong oldestEp
 
         Put(key.Name.Path, JsonSerializer.SerializeToUtf8Bytes(key, RecordJson.Compact.KeyRecord));
 
-        bool IsNewButOfOldEpoch(Material material) => material.IsThere && Sealer.EpochOf(material.Token) < oldestEpoch && !IsStored(material.Token);
+        bool IsNewButOfOldEpoch(Material material) => material.HasToken && Sealer.EpochOf(material.Token) < oldestEpoch && !IsStored(material.Token);
 
         bool IsStored(byte[] token) => state.StoredKey(key.Name) is { } stored && stored.Materials.Any(old => old.Token.AsSpan().SequenceEqual(token));
     }

@@ -100,7 +100,7 @@ internal sealed record KeyRecord
 
     /// <summary>Whether the key is still being created in a customer's cluster.</summary>
     [JsonIgnore]
-    public bool IsUnmade => DeletionWait == 0;
+    public bool IsBeingCreated => DeletionWait == 0;
 
     [JsonIgnore]
     public bool IsMultiRegion => PrimaryRegion is not null;

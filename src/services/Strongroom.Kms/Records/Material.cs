@@ -25,5 +25,5 @@ internal sealed record Material(string Id, byte[] Token, byte[] PublicKey)
     public string? Description { get; init; }
 
     [JsonIgnore]
-    public bool IsThere => Token.Length > 0;
+    public bool HasToken => Token.Length > 0;
 }

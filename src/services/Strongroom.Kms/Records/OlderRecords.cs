@@ -87,13 +87,13 @@ public sealed class OlderRecords(string folder)
     public void NoteGoingBack() => DurableFile.Replace(_wentBackFile, [], OwnerOnly);
 
     /// <summary>Undoes <see cref="NoteGoingBack"/> if the HSM has refused the admins' approval.</summary>
-    public void NoteStaying() => File.Delete(_wentBackFile);
+    public void UndoGoingBack() => File.Delete(_wentBackFile);
 
     /// <summary>Makes the KMS wait until admins accept its records, even if it knows of no newer ones.</summary>
     public void RequireDecision() => DurableFile.Replace(_undecidedFile, [], OwnerOnly);
 
     /// <summary>Undoes <see cref="RequireDecision"/>.</summary>
-    public void RequireNoDecision() => File.Delete(_undecidedFile);
+    public void MarkDecided() => File.Delete(_undecidedFile);
 
     internal void SaveFound(Acceptance asked) => DurableFile.Replace(_foundFile, asked.Encode(), OwnerOnly);
 

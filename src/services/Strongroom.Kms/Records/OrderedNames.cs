@@ -4,12 +4,12 @@ namespace Strongroom.Kms.Records;
 internal sealed class OrderedNames
 {
     // A name is added again with each change of its record, so the collection needs a limit.
-    private const int MaxCollected = 200_000;
+    private const int MaxUnsorted = 200_000;
 
     private readonly Lock _lock = new();
 
     // Until the names are first read, they are only collected. Sorting them at once is many times faster.
-    private List<string>? _collected = [];
+    private List<string>? _unsorted = [];
 
     public int Count
     {
@@ -27,8 +27,8 @@ internal sealed class OrderedNames
     {
         get
         {
-            field ??= new(_collected!, StringComparer.Ordinal);
-            _collected = null;
+            field ??= new(_unsorted!, StringComparer.Ordinal);
+            _unsorted = null;
             return field;
         }
     }
@@ -37,7 +37,7 @@ internal sealed class OrderedNames
     {
         lock (_lock)
         {
-            ICollection<string> unsortedOrSorted = _collected is { Count: < MaxCollected } ? _collected : Names;
+            ICollection<string> unsortedOrSorted = _unsorted is { Count: < MaxUnsorted } ? _unsorted : Names;
             unsortedOrSorted.Add(name);
         }
     }

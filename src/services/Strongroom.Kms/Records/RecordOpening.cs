@@ -63,7 +63,7 @@ internal sealed class RecordOpening(
             _damaged.BeginRepair([.. opened.Damaged.Where(MissingObjects.IsObjectPath)]);
 
             // Undecided records always need this commit, even if other servers have written since the approval.
-            if (accepted is not null && (isUndecided || IsStillToApply(accepted, opened)))
+            if (accepted is not null && (isUndecided || NeedsAcceptanceCommit(accepted, opened)))
             {
                 opened.SkipPast(accepted.IsOfBackup ? default : accepted.Anchor);
                 await CommitAsync(opened, state, set => ContinueWithout(set, opened.Damaged, isOlder: true), cancel);
@@ -83,7 +83,7 @@ internal sealed class RecordOpening(
             _fork.RecordOpened(opened);
             if (isUndecided)
             {
-                _older.RequireNoDecision();
+                _older.MarkDecided();
             }
 
             _older.EndAcceptance();
@@ -125,7 +125,7 @@ internal sealed class RecordOpening(
     }
 
     // An acceptance needs a commit while the store is still at the accepted head.
-    private bool IsStillToApply(Acceptance accepted, SealedStore opened)
+    private bool NeedsAcceptanceCommit(Acceptance accepted, SealedStore opened)
     {
         var isBackupOfCurrentEpoch = accepted.IsOfBackup && accepted.Head.Epoch >= reachedEpoch;
         return !isBackupOfCurrentEpoch && opened.Newest == (accepted.Head, accepted.HeadHash);
@@ -211,7 +211,7 @@ internal sealed class RecordOpening(
     // The HSMs restart their own period only if the counter Decisions grows.
     private void RestartWaitingPeriod(ChangeSet set, KeyName name)
     {
-        if (set.Key(name) is { Deletion: not null, DeletionWait: { } days, IsUnmade: false } key)
+        if (set.Key(name) is { Deletion: not null, DeletionWait: { } days, IsBeingCreated: false } key)
         {
             set.Put(key with { Deletion = time.GetUtcNow().AddDays(days), Decisions = key.Decisions + 1 });
         }

@@ -86,14 +86,14 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
     // Seals the key's material with the newest domain key. This also shows whether the HSMs can and may open it.
     private async Task<KeyRecord> RenewAsync(KeyRecord key, CancellationToken cancel)
     {
-        if (key.Origin == KeyRecord.InCluster || !Array.Exists(key.Materials, material => material.IsThere))
+        if (key.Origin == KeyRecord.InCluster || !Array.Exists(key.Materials, material => material.HasToken))
         {
             return key;
         }
 
         // Only the materials that are present have a token to renew.
         Material[] materials = [.. key.Materials];
-        int[] tokenPositions = [.. Enumerable.Range(0, materials.Length).Where(position => materials[position].IsThere)];
+        int[] tokenPositions = [.. Enumerable.Range(0, materials.Length).Where(position => materials[position].HasToken)];
         var renewed = await fleet.RenewAsync([.. tokenPositions.Select(position => new WireKeyToken(key.Id, materials[position].Token))], cancel);
         foreach (var (answerIndex, position) in tokenPositions.Index())
         {

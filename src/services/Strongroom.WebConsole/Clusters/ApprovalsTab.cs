@@ -113,7 +113,7 @@ internal static class ApprovalsTab
 
         if (!visit.Site.Waiting.TryRemove(entry))
         {
-            throw NoLongerWaits();
+            throw NoLongerWaitingError();
         }
 
         visit.EventDetails["State"] = "approved";
@@ -210,17 +210,17 @@ internal static class ApprovalsTab
     {
         var (cluster, login) = await ClusterLogin.RequireAsync(visit);
         var entry = Array.Find(visit.Site.Waiting.ListFor(cluster.Id), entry => entry.Id == visit["item"] && entry.Login.Role == login.Role)
-            ?? throw NoLongerWaits();
+            ?? throw NoLongerWaitingError();
         visit.EventDetails["Change"] = entry.Change.Text;
         visit.EventDetails["Requester"] = entry.Session.Person.Name;
 
         // The change runs with the requester's rights. If those were withdrawn, this check ends the change.
         await Withdrawals.CheckAsync(visit.Site, entry.Session, calls: null, visit.Cancel);
         var stillWaits = visit.Site.Waiting.ListFor(cluster.Id).Contains(entry);
-        return stillWaits ? (login, entry) : throw NoLongerWaits();
+        return stillWaits ? (login, entry) : throw NoLongerWaitingError();
     }
 
-    private static RefusedException NoLongerWaits() =>
+    private static RefusedException NoLongerWaitingError() =>
         new("This change no longer waits. It was made or withdrawn, it has expired, or its requester's login has ended.");
 
     private static Html Show(ShownCluster cluster, ClusterLogin login, WaitingChanges.Entry entry) =>

@@ -12,7 +12,7 @@ internal static class LoginPages
 
     // Strangers can make the console hash passwords. So it hashes one at a time, and only a few requests may wait.
     private static readonly SemaphoreSlim Hashing = new(1);
-    private static readonly SemaphoreSlim Queue = new(MaxWaiting);
+    private static readonly SemaphoreSlim WaitingSlots = new(MaxWaiting);
 
     public static string WrongLogin =>
         $"The user, the password or the code is wrong. Each code works once. After {PasswordLogins.MaxFailures} failures, wait {PasswordLogins.PauseMinutes} minutes.";
@@ -114,12 +114,12 @@ internal static class LoginPages
 
     public static async Task<bool> CheckPasswordAsync(Visit visit, string? userId, string password, string code)
     {
-        if (!await Queue.WaitAsync(millisecondsTimeout: 0))
+        if (!await WaitingSlots.WaitAsync(millisecondsTimeout: 0))
         {
             throw new RefusedException("Too many people are logging in. Try again in a moment.");
         }
 
-        using var queued = new EnteredSemaphore(Queue);
+        using var queued = new EnteredSemaphore(WaitingSlots);
         await Hashing.WaitAsync();
         using var hashing = new EnteredSemaphore(Hashing);
         return visit.Site.Passwords.Check(userId, password, code);

@@ -17,7 +17,7 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
     internal const int PauseMinutes = 5;
 
     // The longest password still fits into the login form, which has a few kilobytes.
-    private const int MaxPassword = 512;
+    private const int MaxPasswordLength = 512;
 
     private const int MinUnpredictable = 7;
 
@@ -73,9 +73,9 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
     /// <summary>Refuses repetitions and sequences, as SP 800-63B 5.1.1.2 asks.</summary>
     internal static void RequireStrong(string password)
     {
-        if (password.Length is < MinPasswordLength or > MaxPassword)
+        if (password.Length is < MinPasswordLength or > MaxPasswordLength)
         {
-            throw new RefusedException($"The password must have {MinPasswordLength} to {MaxPassword} characters.");
+            throw new RefusedException($"The password must have {MinPasswordLength} to {MaxPasswordLength} characters.");
         }
 
         // A character is predictable if it and the two before it also occur in Sequences, or earlier in the password.

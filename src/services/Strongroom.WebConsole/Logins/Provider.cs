@@ -43,7 +43,7 @@ internal sealed class Provider(ProviderSettings settings) : IDocumentRetriever, 
     }
 
     public static Uri RequireHttps(string? endpoint) =>
-        Uri.TryCreate(endpoint, UriKind.Absolute, out var address) && ConsoleSettings.IsProtected(address)
+        Uri.TryCreate(endpoint, UriKind.Absolute, out var address) && ConsoleSettings.IsSecureUrl(address)
             ? address
             : throw new RefusedException($"The identity provider's endpoint '{endpoint}' is not an https URL.");
 

@@ -9,7 +9,7 @@ internal static unsafe partial class FipsContext
 {
     private const string Library = "libcrypto.so.3";
 
-    private static bool _isTaken;
+    private static bool _isContextInUse;
     private static nint _context;
 
     public static FipsModule? Module { get; private set; }
@@ -17,13 +17,13 @@ internal static unsafe partial class FipsContext
     /// <summary>Returns the FIPS context, or 0 without a module. From now on, <see cref="Load"/> refuses.</summary>
     public static nint Take()
     {
-        _isTaken = true;
+        _isContextInUse = true;
         return _context;
     }
 
     public static void Load(string module, string configuration)
     {
-        if (_isTaken)
+        if (_isContextInUse)
         {
             throw new InvalidOperationException("The FIPS module must be loaded before any other cryptography.");
         }

@@ -10,7 +10,7 @@ public static unsafe class Ed25519
     public const int SignatureSize = 64;
 
     // Clients prove their identity with Ed25519. The FIPS module 3.1.2 computes it, but does not mark it as approved.
-    private const string AnyApproval = "-fips";
+    private const string AllowUnapproved = "-fips";
 
     /// <summary>Computes the 32-byte public key of a seed, which is 32 secret random bytes.</summary>
     public static void DerivePublicKey(ReadOnlySpan<byte> seed, Span<byte> publicKey)
@@ -32,7 +32,7 @@ public static unsafe class Ed25519
         ArgumentOutOfRangeException.ThrowIfNotEqual(signature.Length, SignatureSize);
         var key = OpenPrivate(seed);
         using var keyOwner = new NativeOwner(key, LibCrypto.EVP_PKEY_free);
-        SignWith(key, AnyApproval, data, signature);
+        SignWith(key, AllowUnapproved, data, signature);
     }
 
     internal static void SignWith(nint key, string? properties, ReadOnlySpan<byte> data, Span<byte> signature)
@@ -58,9 +58,9 @@ public static unsafe class Ed25519
 
         fixed (byte* point = publicKey)
         {
-            var key = LibCrypto.EVP_PKEY_new_raw_public_key_ex(LibCrypto.Context, "ED25519", AnyApproval, point, KeySize);
+            var key = LibCrypto.EVP_PKEY_new_raw_public_key_ex(LibCrypto.Context, "ED25519", AllowUnapproved, point, KeySize);
             using var keyOwner = new NativeOwner(key, LibCrypto.EVP_PKEY_free);
-            return VerifyWith(key, AnyApproval, data, signature);
+            return VerifyWith(key, AllowUnapproved, data, signature);
         }
     }
 
@@ -84,7 +84,7 @@ public static unsafe class Ed25519
         ArgumentOutOfRangeException.ThrowIfNotEqual(seed.Length, KeySize);
         fixed (byte* start = seed)
         {
-            var key = LibCrypto.EVP_PKEY_new_raw_private_key_ex(LibCrypto.Context, "ED25519", AnyApproval, start, KeySize);
+            var key = LibCrypto.EVP_PKEY_new_raw_private_key_ex(LibCrypto.Context, "ED25519", AllowUnapproved, start, KeySize);
             return LibCrypto.Must(key, "EVP_PKEY_new_raw_private_key_ex");
         }
     }

@@ -45,7 +45,7 @@ public sealed unsafe partial class EvpKey : SafeHandle
     public byte[] ReadPoint()
     {
         var curve = Curve ?? throw new InvalidOperationException("Only EC keys have a point.");
-        var point = ReadSavedPoint(curve);
+        var point = ReadImportedPoint(curve);
         if (point.Length == curve.PointSize)
         {
             return point;
@@ -59,10 +59,10 @@ public sealed unsafe partial class EvpKey : SafeHandle
         return [4, .. x.Span, .. y.Span];
     }
 
-    private bool HasCompressedPoint() => ReadSavedPoint(Curve!).Length < Curve!.PointSize;
+    private bool HasCompressedPoint() => ReadImportedPoint(Curve!).Length < Curve!.PointSize;
 
     // Returns the public point as it was imported: compressed or uncompressed.
-    private byte[] ReadSavedPoint(EcCurve curve)
+    private byte[] ReadImportedPoint(EcCurve curve)
     {
         using var lease = new Lease(this);
         var point = new byte[curve.PointSize];

@@ -74,7 +74,7 @@ internal sealed class CommitQueue(Task<StoreException> stopped)
     public void PutBack(List<PendingChange> members) => _postponed.InsertRange(0, members);
 
     /// <summary>Puts the changes of a failed batch back at the start of the queue, and commits each of them separately.</summary>
-    public void PutBackSingly(List<PendingChange> members)
+    public void PutBackUnbatched(List<PendingChange> members)
     {
         PutBack(members);
         _singleBatchesLeft = members.Count;

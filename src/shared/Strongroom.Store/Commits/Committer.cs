@@ -240,7 +240,7 @@ public sealed class Committer : IAsyncDisposable
         catch (StoreFullException) when (builder?.Members.Count > 1)
         {
             // Changes that need no space, such as logins, must not fail because another one in the batch does.
-            _queue.PutBackSingly(builder.Members);
+            _queue.PutBackUnbatched(builder.Members);
         }
         catch (StoreException refusal) when (!refusal.Fatal && builder is not null)
         {

@@ -23,7 +23,7 @@ internal sealed record VerifiedHead(Head Head, HeadHash Hash, Revision Modified)
     }
 
     /// <summary>Whether this history may lack a head. If terms are unknown, any head before an acceptance counts.</summary>
-    public bool MayHaveAbandoned(HeadId other)
+    public bool MayLack(HeadId other)
     {
         var areTermsKnown = other.Term != 0 && Head.Lineage.TermAt(other.Position.Sequence) != 0;
         var predatesAcceptance = Head.Lineage.IsAccepted && Head.Lineage.Overrules(other.Position);

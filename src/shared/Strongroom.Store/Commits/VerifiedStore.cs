@@ -93,7 +93,7 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
             throw new DamagedRecordsException(neededAcceptance with { Damaged = scan.Damaged });
         }
         Damaged = [.. Acceptance.OfDamage(scan.Damaged).DamagedPaths];
-        Abandoned = scan.Head.MayHaveAbandoned(anchorHead) ? anchorHead : null;
+        Abandoned = scan.Head.MayLack(anchorHead) ? anchorHead : null;
         _index = scan.Index;
         SetCurrent(scan.Head);
         AdvanceAnchor();

@@ -14,7 +14,7 @@ namespace Strongroom.Hsm.Mechanisms.Aes;
 internal sealed class GcmDecryption(SecretKey key, ReadOnlyMemory<byte>? iv, ReadOnlyMemory<byte> associated, int tagSize, HeldBackOperation.Work whole)
     : Operation
 {
-    private const int MaxLength = 1 << 20;
+    private const int MaxBufferedLength = 1 << 20;
 
     // The parameter is in the request's memory, which is freed before the operation ends.
     private readonly byte[]? _iv = iv?.ToArray();
@@ -27,7 +27,7 @@ internal sealed class GcmDecryption(SecretKey key, ReadOnlyMemory<byte>? iv, Rea
 
     public override Outcome Update(ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {
-        if (_pass is null && data.Length <= MaxLength - _held.WrittenCount)
+        if (_pass is null && data.Length <= MaxBufferedLength - _held.WrittenCount)
         {
             _held.Write(data);
             return Outcome.Ok;

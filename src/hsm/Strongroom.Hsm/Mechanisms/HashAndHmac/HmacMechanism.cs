@@ -21,10 +21,10 @@ public sealed class HmacMechanism(ulong number, string name, DigestAlgorithm has
     protected override MacStream Start(SecretKey key) => MacStream.Hmac(hash, key.Value);
 
     protected override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) =>
-        objectClass == ObjectClass.SecretKey && (type is KeyType.GenericSecret or KeyType.Aes || type == ownKeyType || type == EarlierKeyType);
+        objectClass == ObjectClass.SecretKey && (type is KeyType.GenericSecret or KeyType.Aes || type == ownKeyType || type == DraftKeyType);
 
     // The PKCS#11 draft's number for this mechanism's own key type. Stored keys and older programs still use it.
-    private KeyType? EarlierKeyType =>
+    private KeyType? DraftKeyType =>
         ownKeyType switch
         {
             KeyType.Sha3_224Hmac => KeyType.DraftSha3_224Hmac,

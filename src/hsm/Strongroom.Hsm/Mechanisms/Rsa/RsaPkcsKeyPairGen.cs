@@ -16,7 +16,7 @@ public sealed class RsaPkcsKeyPairGen(ulong number, string name) : Mechanism(num
 
     protected override Outcome<KeyPair> GenerateKeyPairChecked(ReadOnlySpan<RawAttribute> publicTemplate, ClusterMode mode)
     {
-        var bits = publicTemplate.FindLength(AttributeType.ModulusBits);
+        var bits = publicTemplate.FindNumber(AttributeType.ModulusBits);
         if (!bits.IsOk)
         {
             return bits.Cause;

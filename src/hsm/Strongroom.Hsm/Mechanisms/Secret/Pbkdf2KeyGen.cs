@@ -40,14 +40,14 @@ public sealed class Pbkdf2KeyGen() : Mechanism(Ckm.Pkcs5Pbkd2, "CKM_PKCS5_PBKD2"
             return MechanismRefusals.Pbkdf2Weak;
         }
 
-        var keyType = template.FindLength(AttributeType.KeyType);
+        var keyType = template.FindNumber(AttributeType.KeyType);
         if (!keyType.IsOk)
         {
             return keyType.Cause;
         }
 
         var type = (KeyType)keyType.Value;
-        var length = type == KeyType.Des3 ? Des3Length : template.FindLength(AttributeType.ValueLen);
+        var length = type == KeyType.Des3 ? Des3Length : template.FindNumber(AttributeType.ValueLen);
         if (!length.IsOk)
         {
             return length.Cause;

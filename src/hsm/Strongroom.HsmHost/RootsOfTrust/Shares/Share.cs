@@ -19,7 +19,7 @@ internal sealed class Share(string set, int number, SecretBuffer value) : IDispo
     public const int SetSize = 8;
 
     private const int ChecksumSize = 4;
-    private const int CheckedSize = SetSize + 1 + Size;
+    private const int PayloadSize = SetSize + 1 + Size;
     private const int GroupSize = 4;
 
     public string Set => set;
@@ -37,7 +37,7 @@ internal sealed class Share(string set, int number, SecretBuffer value) : IDispo
     public static bool IsUnfinished(ReadOnlySpan<byte> text)
     {
         using var digits = SecretBuffer.Allocate(text.Length + 1);
-        return ReadDigits(text, digits.Span) is { } count && count < 2 * (CheckedSize + ChecksumSize);
+        return ReadDigits(text, digits.Span) is { } count && count < 2 * (PayloadSize + ChecksumSize);
     }
 
     /// <summary>Reads a share's text. Case, spaces and hyphens do not matter. O is read as 0, and l and I are read as 1.</summary>
@@ -51,7 +51,7 @@ internal sealed class Share(string set, int number, SecretBuffer value) : IDispo
                     ? "this share is encrypted. Decrypt it into a pipe: age --decrypt FILE | strongroom unseal"
                     : "this is not a share: a share begins with share1-"
             );
-        using var bytes = SecretBuffer.Allocate(CheckedSize + ChecksumSize);
+        using var bytes = SecretBuffer.Allocate(PayloadSize + ChecksumSize);
         if (count != 2 * bytes.Length)
         {
             throw new ShareException($"this share has {count} digits after share1, not {2 * bytes.Length}. Enter the whole share");
@@ -74,7 +74,7 @@ internal sealed class Share(string set, int number, SecretBuffer value) : IDispo
     public byte[] Fingerprint()
     {
         using var bytes = ToBytes();
-        return Hash(bytes.Span);
+        return HashPayload(bytes.Span);
     }
 
     /// <summary>Returns the share's text in ASCII, with a line feed. The caller must dispose it.</summary>
@@ -137,7 +137,7 @@ internal sealed class Share(string set, int number, SecretBuffer value) : IDispo
 
     private static bool TryDecode(ReadOnlySpan<byte> digits, Span<byte> bytes) =>
         Convert.FromHexString(digits, bytes, out _, out _) == OperationStatus.Done
-        && CryptographicOperations.FixedTimeEquals(Hash(bytes).AsSpan(0, ChecksumSize), bytes[CheckedSize..]);
+        && CryptographicOperations.FixedTimeEquals(HashPayload(bytes).AsSpan(0, ChecksumSize), bytes[PayloadSize..]);
 
     // Tries to make the checksum valid by replacing a single digit, and returns that digit's group, counted from 1.
     // Returns null if no single replacement helps.
@@ -162,20 +162,20 @@ internal sealed class Share(string set, int number, SecretBuffer value) : IDispo
         return null;
     }
 
-    private static byte[] Hash(ReadOnlySpan<byte> bytes)
+    private static byte[] HashPayload(ReadOnlySpan<byte> bytes)
     {
         var hash = new byte[DigestAlgorithm.Sha256.Size];
-        Digest.Compute(DigestAlgorithm.Sha256, bytes[..CheckedSize], hash);
+        Digest.Compute(DigestAlgorithm.Sha256, bytes[..PayloadSize], hash);
         return hash;
     }
 
     private SecretBuffer ToBytes()
     {
-        using var bytes = SecretBuffer.Allocate(CheckedSize + ChecksumSize);
+        using var bytes = SecretBuffer.Allocate(PayloadSize + ChecksumSize);
         Convert.FromHexString(set).CopyTo(bytes.Span);
         bytes.Span[SetSize] = (byte)((number / 10 << 4) | (number % 10)); // BCD, so that the hex text reads as decimal.
         value.Span.CopyTo(bytes.Span[(SetSize + 1)..]);
-        Hash(bytes.Span).AsSpan(0, ChecksumSize).CopyTo(bytes.Span[CheckedSize..]);
+        HashPayload(bytes.Span).AsSpan(0, ChecksumSize).CopyTo(bytes.Span[PayloadSize..]);
         return bytes.Move();
     }
 }

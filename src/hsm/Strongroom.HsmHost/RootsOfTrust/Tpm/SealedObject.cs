@@ -20,7 +20,7 @@ internal static unsafe class SealedObject
 
         using var sensitive = TpmStructures.Sensitive(secret);
         var template = TpmStructures.SealedData(TpmStructures.Take(digest));
-        var empty = TpmStructures.Empty;
+        var empty = TpmStructures.NewEmpty;
         var session = tpm.StartSession(isPolicy: false, Encrypts.Command);
         var code = Esys_Create(tpm.Context, tpm.StorageKey, session, None, None, sensitive.Span, template, empty, empty, out var priv, out var pub, 0, 0, 0);
         tpm.Check(code);
@@ -84,7 +84,7 @@ internal static unsafe class SealedObject
     private static uint StartPolicy(TpmConnection tpm, IEnumerable<int> pcrs, Encrypts encrypts)
     {
         var session = tpm.StartSession(isPolicy: true, encrypts);
-        tpm.Check(Esys_PolicyPCR(tpm.Context, session, None, None, None, TpmStructures.Empty, TpmStructures.Pcrs(pcrs)));
+        tpm.Check(Esys_PolicyPCR(tpm.Context, session, None, None, None, TpmStructures.NewEmpty, TpmStructures.Pcrs(pcrs)));
         return session;
     }
 }

@@ -177,7 +177,7 @@ internal sealed unsafe partial class TpmConnection : IDisposable
 
     private uint CreateStorageKey()
     {
-        var empty = TpmStructures.Empty;
+        var empty = TpmStructures.NewEmpty;
         Check(Esys_CreatePrimary(_context, Owner, Password, None, None, empty, TpmStructures.StorageKey(), empty, empty, out var key, null, 0, 0, 0));
         return UnloadOnDispose(key);
     }

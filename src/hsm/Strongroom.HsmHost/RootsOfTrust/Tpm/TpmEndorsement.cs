@@ -50,7 +50,7 @@ internal static unsafe class TpmEndorsement
     // A hardware TPM can need many seconds for this.
     private static uint DeriveEndorsementKey(TpmConnection tpm)
     {
-        var empty = TpmStructures.Empty;
+        var empty = TpmStructures.NewEmpty;
         var template = TpmStructures.EndorsementKey();
         tpm.Check(Esys_CreatePrimary(tpm.Context, Endorsement, Password, None, None, empty, template, empty, empty, out var key, null, 0, 0, 0));
         return tpm.UnloadOnDispose(key);

@@ -47,7 +47,7 @@ internal static unsafe class TpmIdentity
 
     private static (uint Handle, byte[] PublicKey) DeriveKey(TpmConnection tpm, string hsm)
     {
-        var empty = TpmStructures.Empty;
+        var empty = TpmStructures.NewEmpty;
         var template = TpmStructures.AttestationKey(SHA256.HashData(Encoding.UTF8.GetBytes(hsm)));
         byte* publicPart;
         tpm.Check(Esys_CreatePrimary(tpm.Context, Owner, Password, None, None, empty, template, empty, empty, out var handle, &publicPart, 0, 0, 0));

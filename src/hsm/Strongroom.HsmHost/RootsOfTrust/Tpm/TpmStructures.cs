@@ -11,7 +11,7 @@ internal static unsafe class TpmStructures
     private const int StructureSize = 1024;
 
     /// <summary>An empty TPM2B or TPML of any type.</summary>
-    public static byte[] Empty => new byte[StructureSize];
+    public static byte[] NewEmpty => new byte[StructureSize];
 
     /// <summary>
     /// A storage key: ECC P-256, SHA-256, AES-128-CFB; fixedTPM, fixedParent, sensitiveDataOrigin, userWithAuth, noDA, restricted, decrypt.
@@ -36,7 +36,7 @@ internal static unsafe class TpmStructures
     public static (byte[] X, byte[] Y) TakePoint(byte* publicPart)
     {
         const int PointAt = 22; // After the size and the template's fixed fields.
-        var wire = Empty;
+        var wire = NewEmpty;
         var code = Tss.Tss2_MU_TPM2B_PUBLIC_Marshal(publicPart, wire, (nuint)wire.Length, 0);
         Tss.Esys_Free(publicPart);
         Check(code);
@@ -47,7 +47,7 @@ internal static unsafe class TpmStructures
     public static (byte[] R, byte[] S) TakeSignature(byte* signature)
     {
         const int NumbersAt = 4; // After the ids of the signature and hash algorithms.
-        var wire = Empty;
+        var wire = NewEmpty;
         var code = Tss.Tss2_MU_TPMT_SIGNATURE_Marshal(signature, wire, (nuint)wire.Length, 0);
         Tss.Esys_Free(signature);
         Check(code);
@@ -64,7 +64,7 @@ internal static unsafe class TpmStructures
     {
         // Size, index, SHA-256, attributes, no policy, size of the data.
         var wire = Convert.FromHexString($"000E{index:X8}" + "000B" + "02040014" + "0000" + "0008");
-        var structure = Empty;
+        var structure = NewEmpty;
         Check(Tss.Tss2_MU_TPM2B_NV_PUBLIC_Unmarshal(wire, (nuint)wire.Length, 0, structure));
         return structure;
     }
@@ -76,7 +76,7 @@ internal static unsafe class TpmStructures
 
         // TPML_PCR_SELECTION: one selection, SHA-256 (0x000B), a bitmap of 3 bytes.
         byte[] wire = [0, 0, 0, 1, 0, 0x0B, 3, (byte)bits, (byte)(bits >> 8), (byte)(bits >> 16)];
-        var structure = Empty;
+        var structure = NewEmpty;
         Check(Tss.Tss2_MU_TPML_PCR_SELECTION_Unmarshal(wire, (nuint)wire.Length, 0, structure));
         return structure;
     }
@@ -142,7 +142,7 @@ internal static unsafe class TpmStructures
     private static byte[] ParsePublicArea(string hex)
     {
         var wire = Convert.FromHexString($"{hex.Length / 2:X4}{hex}"); // A TPM2B: its size in bytes, then the bytes.
-        var structure = Empty;
+        var structure = NewEmpty;
         Check(Tss.Tss2_MU_TPM2B_PUBLIC_Unmarshal(wire, (nuint)wire.Length, 0, structure));
         return structure;
     }

@@ -103,7 +103,7 @@ public sealed class BackupCheck
             var text = lastMade is null
                 ? "has no complete backup here"
                 : string.Create(CultureInfo.InvariantCulture, $"was last backed up on {lastMade.Value.UtcDateTime:yyyy-MM-dd}");
-            var isFault = IsGraceOver(DateTimeOffset.MinValue);
+            var isFault = IsGracePeriodOver(DateTimeOffset.MinValue);
             problems = [.. problems, new(BackupProblemKind.Overdue, $"{_cluster.Cluster} {text}", isFault)];
         }
 
@@ -154,7 +154,7 @@ public sealed class BackupCheck
             yield break;
         }
 
-        if (_restorable.FirstOrDefault(backup => _regions.AwaitsUpload(backup) && IsGraceOver(backup.Restored ?? backup.Created)) is { } overdue)
+        if (_restorable.FirstOrDefault(backup => _regions.AwaitsUpload(backup) && IsGracePeriodOver(backup.Restored ?? backup.Created)) is { } overdue)
         {
             var text = $"{overdue.Backup} of {_cluster.Cluster} has not reached the repository {_repository} for over an hour";
             yield return new(BackupProblemKind.NotStored, text, IsFault: true);
@@ -292,7 +292,7 @@ public sealed class BackupCheck
 
     // Whether the servers have had enough time to make or store a backup. The grace period restarts when the servers
     // start, get a repository, or get a KMS. These times are file dates. A missing file counts as long ago (year 1601).
-    private bool IsGraceOver(DateTimeOffset since)
+    private bool IsGracePeriodOver(DateTimeOffset since)
     {
         if (_now - since <= Grace)
         {

@@ -10,7 +10,7 @@ namespace Strongroom.Deployment.Backups.Checks;
 /// <summary>Adds the next step to each result of <see cref="BackupCheck"/>.</summary>
 public static class BackupFindings
 {
-    internal const string ToRepairKeys =
+    internal const string KeyRepairAdvice =
         "`strongroom logs` names the unusable keys. To keep them, take them from a backup in which they work: docs/operate/repair.md. Otherwise, delete them or schedule their deletion.";
 
     public static IEnumerable<Finding> Of(string directory, IEnumerable<BackupStatus> backups) => backups.SelectMany(status => FindingsOf(directory, status));
@@ -95,7 +95,7 @@ public static class BackupFindings
             BackupProblemKind.Outranked =>
                 "If a disk or a snapshot was put back, that backup has keys that the cluster lacks. Start and unseal all machines, and follow docs/operate/old-disks.md.\n"
                     + $"Only if you want to give that backup up, stop any trial that writes to the repository. Run `strongroom cluster key rotate` until the cluster has a higher epoch, and then:\n{create}",
-            BackupProblemKind.UnusableKeys => $"{ToRepairKeys} Then run:\n{create}",
+            BackupProblemKind.UnusableKeys => $"{KeyRepairAdvice} Then run:\n{create}",
             BackupProblemKind.Scheduled => "If nobody wanted that, cancel it on any machine: aws cloudhsmv2 restore-backup --backup-id BACKUP",
             BackupProblemKind.KmsNotRestored => ExplainContinuingRestore(layout, status.Cluster) ?? ExplainUsingKms(layout),
             _ => $"This command makes a complete backup, or says what is wrong:\n{create}",

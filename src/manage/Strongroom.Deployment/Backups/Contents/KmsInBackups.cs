@@ -152,7 +152,7 @@ public sealed class KmsInBackups(Layout layout)
         // rotation creates first-identity.sealed. Each happens only once, so the loop ends.
         while (true)
         {
-            WireBackupFile[] files = [.. hasServer ? _servers.FindForBackup(IsNeedlessCopy) : [], .. FindSettings(cluster)];
+            WireBackupFile[] files = [.. hasServer ? _servers.FindForBackup(IsOmittableCopy) : [], .. PrepareSettingsFiles(cluster)];
             var hasParts = store is not null || files is not [];
             var written = await write(hasParts ? (store ?? "", files) : null);
             if (!hasServer || !_servers.HasLateFile(files))
@@ -213,7 +213,7 @@ public sealed class KmsInBackups(Layout layout)
     }
 
     // Lists the settings files for a backup. The identity CA's files are added only if there are other settings.
-    private WireBackupFile[] FindSettings(DeployedCluster cluster)
+    private WireBackupFile[] PrepareSettingsFiles(DeployedCluster cluster)
     {
         WireBackupFile[] settings =
         [
@@ -249,7 +249,7 @@ public sealed class KmsInBackups(Layout layout)
 
     // Whether the file is this machine's copy of the shared IAM users and settings, and a backup can omit it.
     // A copy is omitted if it is too large, or outdated because its server was withdrawn. The restored KMS rebuilds it.
-    private bool IsNeedlessCopy(string file)
+    private bool IsOmittableCopy(string file)
     {
         try
         {

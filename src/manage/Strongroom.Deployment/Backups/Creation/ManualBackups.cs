@@ -53,7 +53,7 @@ public sealed class ManualBackups(Layout layout)
             : await progress.StepAsync(time, "backing up", () => RunAsync(progress.Working), made => made.Backup.Describe());
         if (result.Backup.UnusableKeys > 0)
         {
-            progress?.Warning($"The backup can restore only the other keys, so keep the earlier backups. {BackupFindings.ToRepairKeys}");
+            progress?.Warning($"The backup can restore only the other keys, so keep the earlier backups. {BackupFindings.KeyRepairAdvice}");
         }
 
         return result;

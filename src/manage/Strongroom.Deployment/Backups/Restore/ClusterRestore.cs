@@ -36,7 +36,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
     private readonly Journal _journal = new(layout);
     private readonly RestoreOptions _options = input.Options;
     private readonly ReadableCopies _copies = new(DownloadFolder.OfRestore(layout), input.Options);
-    private readonly string _continueCommand = OwnCommand.Stored(layout.Root, LoadedBackup.Command, input.OptionsToContinue);
+    private readonly string _continueCommand = OwnCommand.FromJournal(layout.Root, LoadedBackup.Command, input.OptionsToContinue);
 
     // Earlier steps set these for later ones.
     private NewHsm _newHsm = input.Hsm;
@@ -267,7 +267,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
         }
         else if (!_options.WithoutKms && input.Backup.LacksKms)
         {
-            _parts.AddMissingKms();
+            _parts.NoteMissingKms();
         }
     }
 

@@ -113,7 +113,7 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         }
     }
 
-    public void AddMissingKms() =>
+    public void NoteMissingKms() =>
         Missing.Add(
             new(
                 "The backup was made without the cluster's KMS, so no KMS key is restored.",

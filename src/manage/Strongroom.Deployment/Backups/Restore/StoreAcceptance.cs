@@ -250,8 +250,8 @@ public sealed class StoreAcceptance(
         }
         catch (HsmUnreachableException unsent) when (!unsent.MayHaveTakenEffect)
         {
-            markedRecords?.RequireNoDecision();
-            announcement?.NoteStaying();
+            markedRecords?.MarkDecided();
+            announcement?.UndoGoingBack();
             throw;
         }
         catch (HsmRefusedException)
@@ -259,8 +259,8 @@ public sealed class StoreAcceptance(
             var description = await _clusters.DescribeHsmAsync(hsm, cancel);
             if ((HsmState)description.State is not (HsmState.Active or HsmState.Initialized))
             {
-                markedRecords?.RequireNoDecision();
-                announcement?.NoteStaying();
+                markedRecords?.MarkDecided();
+                announcement?.UndoGoingBack();
                 throw;
             }
 

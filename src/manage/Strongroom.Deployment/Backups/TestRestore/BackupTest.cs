@@ -85,7 +85,7 @@ public sealed class BackupTest(
         await FailedBackupTest.RecordAsync(layout, cluster.Cluster, time, () => NewestBackup.FindAsync(layout, cluster, time, cancel));
         var status = await new StatusReader(layout, time).ReadHsmsAsync(cancel);
         var hasKeys = status.Hsms.Any(hsm => hsm.Cluster == cluster.Cluster && hsm.Report.Module.Keys > 0);
-        RequireUser(hasKeys);
+        RequireUserForKeys(hasKeys);
     }
 
     /// <summary>Restores the backup into a temporary HSM, and uses its keys. Throws if that fails.</summary>
@@ -173,7 +173,7 @@ public sealed class BackupTest(
             var unusable = await ClusterBackup.CountUnusableKeysAsync(control, cancel);
             if (unusable > 0)
             {
-                throw new RefusalException($"The temporary HSM can't decrypt {unusable} of the backup's keys.", BackupFindings.ToRepairKeys);
+                throw new RefusalException($"The temporary HSM can't decrypt {unusable} of the backup's keys.", BackupFindings.KeyRepairAdvice);
             }
 
             progress.Done("the temporary HSM has opened every key");
@@ -195,7 +195,7 @@ public sealed class BackupTest(
         await using var control = new ControlClient(_hsm.Socket);
         var restored = (await ClusterControl.ReadReportAsync(control, cancel)).Module;
         RequireKms(Backup, restored.HasKmsServers);
-        RequireUser(restored.Keys > 0);
+        RequireUserForKeys(restored.Keys > 0);
         if (user is null)
         {
             progress.Line("The cluster in the backup has no keys of its own.");
@@ -258,7 +258,7 @@ public sealed class BackupTest(
         }
     }
 
-    private void RequireUser(bool hasKeys)
+    private void RequireUserForKeys(bool hasKeys)
     {
         if (hasKeys && user is null)
         {

@@ -84,7 +84,7 @@ internal sealed class FormerRepositories(Layout layout, string region)
             }
 
             DateTimeOffset? failed = cause is null ? null : now;
-            FormerRepositoryFiles.Write(file, new FormerRepositoryFiles.Originals(originals.Store, [.. remaining], failed, cause));
+            FormerRepositoryFiles.WriteOriginals(file, new FormerRepositoryFiles.Originals(originals.Store, [.. remaining], failed, cause));
         }
     }
 

@@ -15,7 +15,7 @@ internal sealed class RepositoryRound(Layout layout, ApiFile records, string nam
     private const int MaxForeign = 5000;
     private const int MaxEntryBytes = 8 << 10;
 
-    private static readonly TimeSpan ReadDamagedEvery = TimeSpan.FromHours(1);
+    private static readonly TimeSpan DamagedReadInterval = TimeSpan.FromHours(1);
     private static readonly TimeSpan DeleteAgainAfter = TimeSpan.FromDays(1);
 
     private readonly RegionFiles _regions = new(layout);
@@ -124,7 +124,7 @@ internal sealed class RepositoryRound(Layout layout, ApiFile records, string nam
 
         bool IsDue(BackupEntry backup)
         {
-            var interval = backup.Damage is null ? ReadBack.Interval : ReadDamagedEvery;
+            var interval = backup.Damage is null ? ReadBack.Interval : DamagedReadInterval;
             var isCheckedRecently = backup.Checked is { } lastCheck && (now - lastCheck).Duration() < interval;
             return _regions.FindRepositoryRegion(backup) == name && backup.Damage != WrongSize && !isCheckedRecently;
         }

@@ -28,7 +28,7 @@ public static class RequestApproval
     }
 
     /// <summary>If the request lets a machine join, adds its address, so that the admin's bundle knows it.</summary>
-    public static Bundle WithMachineOf(Bundle bundle, WirePendingRequest request)
+    public static Bundle WithJoiningMachine(Bundle bundle, WirePendingRequest request)
     {
         if (Machines.Joining.JoinRequest.FindAddress(request.Acts) is not { } address || bundle.Hsms.Length >= ClusterLimits.MaxHsms)
         {

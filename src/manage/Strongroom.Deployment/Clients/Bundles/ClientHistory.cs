@@ -34,7 +34,7 @@ internal static class ClientHistory
             FormerClusterKeys = ListFormer(installed?.FormerClusterKeys, bundle => bundle.ClusterKey),
             FormerEndpoints = ListFormer(installed?.FormerEndpoints, bundle => bundle.Endpoint),
             FormerEndpointCas = ListFormer(installed?.FormerEndpointCas, bundle => bundle.EndpointCa),
-            FormerHsms = mayBeDrill ? null : [.. given.Hsms.Union(FollowedHsms(given, installed)).Except(present.Hsms)],
+            FormerHsms = mayBeDrill ? null : [.. given.Hsms.Union(ListKnownHsms(given, installed)).Except(present.Hsms)],
         };
 
         string[] ListFormer(IReadOnlyList<string>? earlier, Func<Bundle, string?> valueOf)
@@ -59,7 +59,7 @@ internal static class ClientHistory
         var givenNextKey = isOfSameKey ? given.NextClusterKey : null;
         var withKeys = given with { ClusterKey = facts.Key, NextClusterKey = facts.NextKey ?? givenNextKey };
 
-        if (FollowedHsms(given, installed) is [])
+        if (ListKnownHsms(given, installed) is [])
         {
             return withKeys;
         }
@@ -70,7 +70,7 @@ internal static class ClientHistory
 
     // Returns all HSM addresses that this client uses or has used. Returns none if the given bundle has none of them,
     // because the client may then be set up for a drill's copy of the cluster.
-    private static string[] FollowedHsms(Bundle given, Bundle? installed)
+    private static string[] ListKnownHsms(Bundle given, Bundle? installed)
     {
         string[] all = installed is null ? [] : [.. installed.Hsms, .. installed.FormerHsms ?? []];
         return all.Intersect(given.Hsms).Any() ? all : [];

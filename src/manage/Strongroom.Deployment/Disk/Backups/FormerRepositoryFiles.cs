@@ -38,7 +38,7 @@ internal sealed class FormerRepositoryFiles(Layout layout, string region)
     {
         var listFile = FileOf(CopiedPrefix, former);
         var alreadyListed = File.Exists(listFile) ? ReadOriginals(listFile).Backups : [];
-        Write(listFile, new Originals(former, [.. originals.Union(alreadyListed)]));
+        WriteOriginals(listFile, new Originals(former, [.. originals.Union(alreadyListed)]));
         File.Delete(pendingFile);
     }
 
@@ -48,7 +48,7 @@ internal sealed class FormerRepositoryFiles(Layout layout, string region)
     public void DeleteDownloads() => Array.ForEach(Directory.GetFiles(_folder, "*" + DownloadEnding), File.Delete);
 
     /// <summary>Saves the list of backups that remain in a former repository. Deletes the file if none remain.</summary>
-    public static void Write(string file, Originals left)
+    public static void WriteOriginals(string file, Originals left)
     {
         if (left.Backups is [])
         {

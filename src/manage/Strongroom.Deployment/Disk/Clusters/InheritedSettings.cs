@@ -47,7 +47,7 @@ public sealed record InheritedSettings(string Json, Dictionary<string, string> R
         foreach (var (index, receiver) in Receivers(inherited).Index())
         {
             // Give the HSM its own copy of each receiver's CA that it could not otherwise rely on.
-            if ((string?)receiver["ca"] is { } path && ReceiverAuthorities.TryGetValue(path, out var pem) && !StaysAvailable(layout, path, pem))
+            if ((string?)receiver["ca"] is { } path && ReceiverAuthorities.TryGetValue(path, out var pem) && !HasLastingCopy(layout, path, pem))
             {
                 var copy = Path.Combine(layout.Hsm(hsm), $"receiver-{index + 1}-ca.crt");
                 PrivateFile.Write(copy, pem);
@@ -68,7 +68,7 @@ public sealed record InheritedSettings(string Json, Dictionary<string, string> R
 
     // Whether this machine has the same file at this path. A file in an HSM's folder does not count, because it is
     // deleted with that HSM.
-    private static bool StaysAvailable(Layout layout, string path, string pem) =>
+    private static bool HasLastingCopy(Layout layout, string path, string pem) =>
         !path.StartsWith(layout.Hsms + "/", StringComparison.Ordinal) && File.Exists(path) && SavedText.ReadPemFile(path) == pem;
 
     // Copies the members that are customized only in the source. Returns whether there were any.

@@ -67,12 +67,12 @@ internal sealed class MergeFiles(Layout layout, string folder, string restoreFol
     }
 
     /// <summary>Returns the message about the pending approval of this value, or null if there is none.</summary>
-    public string? FindRequest(SharedSetting setting, string? json) =>
+    public string? FindPendingRequest(SharedSetting setting, string? json) =>
         ReadCommon().GetValueOrDefault(RefusalKeyOf(setting)) is { } refused && refused.Hash == SharedValue.HashOf(json) ? refused.Request : null;
 
     public void RememberRequest(SharedSetting setting, string? json, string request)
     {
-        if (FindRequest(setting, json) != request)
+        if (FindPendingRequest(setting, json) != request)
         {
             var lastMerged = ReadCommon();
             lastMerged[RefusalKeyOf(setting)] = new(SharedValue.HashOf(json), Revision: 0, Written: null) { Request = request };

@@ -132,7 +132,7 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
         return FileLock.Take(Path.Combine(Folder, "identity.lock"));
     }
 
-    public bool IsAmong(IEnumerable<WireKmsServer> enrolled)
+    public bool IsServerEnrolledIn(IEnumerable<WireKmsServer> enrolled)
     {
         var publicKey = ReadPublicKey(IdentityFile);
         return enrolled.Any(server => server.PublicKey.Span.SequenceEqual(publicKey));

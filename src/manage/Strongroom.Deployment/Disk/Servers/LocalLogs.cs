@@ -51,7 +51,7 @@ internal static class LocalLogs
     /// <summary>Returns a time that is later than all records in a log file.</summary>
     public static DateTimeOffset EndOf(string path)
     {
-        var trailPart = TrailPart.Parse($"{LogPiece.StemOf(Path.GetFileName(path))}.marks");
+        var trailPart = TrailPart.Parse($"{LogPiece.PartNameOf(Path.GetFileName(path))}.marks");
         return trailPart?.EndOfDay ?? File.GetLastWriteTimeUtc(path);
     }
 

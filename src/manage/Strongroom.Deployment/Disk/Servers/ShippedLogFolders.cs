@@ -17,5 +17,5 @@ internal sealed class ShippedLogFolders(string repository, string cluster)
         }
     }
 
-    public void DeleteGrowing(string source, string growing) => IfPresent.DeleteFolder(Path.Combine(repository, "logs", cluster, source, growing));
+    public void DeletePiecesFolder(string source, string growing) => IfPresent.DeleteFolder(Path.Combine(repository, "logs", cluster, source, growing));
 }

@@ -10,7 +10,7 @@ internal sealed class AdminKeysFolder(string folder)
     public bool HasKey(string admin) => File.Exists(KeyFileOf(admin));
 
     /// <summary>Writes the admins' bundle. Does nothing if it exists, or if the folder was moved away.</summary>
-    public void WriteMissing(Bundle bundle)
+    public void WriteBundleIfMissing(Bundle bundle)
     {
         var file = Path.Combine(folder, Bundle.AdminsFileName);
         if (Directory.Exists(folder) && !File.Exists(file))

@@ -51,14 +51,14 @@ public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumera
     public async Task<HealthFacts> ReadOwnAsync(CancellationToken cancel)
     {
         var status = await _status.ReadThisMachineAsync(cancel);
-        return AddOwnFiles(status) with { Probes = await ProbeAsync(status, cancel) };
+        return ReadLocalFacts(status) with { Probes = await ProbeAsync(status, cancel) };
     }
 
     public Task<DeploymentStatus> ReadStatusAsync(CancellationToken cancel) => _status.ReadAsync(cancel);
 
     /// <summary>Completes a status that a command has already read. It asks no process.</summary>
     public HealthFacts AddFiles(DeploymentStatus status) =>
-        AddOwnFiles(status) with
+        ReadLocalFacts(status) with
         {
             Roots = status.Hsms.DistinctBy(hsm => hsm.Hsm).ToDictionary(hsm => hsm.Hsm, hsm => RootFacts.Read(layout, hsm)),
             Checked = FileChecks.Run(layout, status, time),
@@ -81,7 +81,7 @@ public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumera
 
     internal Task<HealthFacts> ReadWithoutTrialsAsync(CancellationToken cancel) => ReadAsync((_, _) => Task.FromResult(NoTrials), TimeBudget.Unlimited, cancel);
 
-    internal HealthFacts AddOwnFiles(DeploymentStatus status) =>
+    internal HealthFacts ReadLocalFacts(DeploymentStatus status) =>
         new(status, time.GetUtcNow()) { Host = HostFacts.Read(layout, status), Certificates = _certificates.ReadFiles(status.Hsms) };
 
     private StartTrialRunner CreateTrialRunner(bool isUnattended) => (hsms, cancel) => StartTrial.RunAsync(layout, hsms, isUnattended, cancel);
@@ -99,7 +99,7 @@ public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumera
         var trials = budget.WaitOrFallBackAsync(tryStarts(ownStatus.Hsms, cancel), NoTrials, "external keys and FIPS modules");
         var status = await statusTask;
         var readFiles = Task.Run<HealthFacts?>(() => AddFiles(status), cancel);
-        var facts = await budget.WaitOrFallBackAsync(readFiles, fallback: null, "the files and the jobs") ?? AddOwnFiles(status);
+        var facts = await budget.WaitOrFallBackAsync(readFiles, fallback: null, "the files and the jobs") ?? ReadLocalFacts(status);
         facts = facts with
         {
             Probes = await probes,

@@ -69,7 +69,7 @@ public sealed class HealthWatch(Layout layout, HealthReader reader, SpeedWatch s
     /// <summary>Returns this machine's own findings for a status that was just read.</summary>
     public FindingList Diagnose(DeploymentStatus own)
     {
-        var facts = reader.AddOwnFiles(own) with { Trials = _trials, Checked = FileChecks.FindLostFiles(layout, own) };
+        var facts = reader.ReadLocalFacts(own) with { Trials = _trials, Checked = FileChecks.FindLostFiles(layout, own) };
         return facts.Diagnose();
     }
 

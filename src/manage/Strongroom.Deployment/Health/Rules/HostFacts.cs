@@ -48,13 +48,13 @@ public sealed record HostFacts
             FreeBytes = disk.FreeBytes,
             IsDiskFull = disk.IsFull,
             WriteFault = DeploymentFile.FindWriteFault(layout),
-            LostAddress = addresses.FirstOrDefault(IsLost),
+            LostAddress = addresses.FirstOrDefault(IsForeignAddress),
             IsMember = machines is not null,
             ToMoveEndpoint =
-                needsBalancer && StoreMove.ToMoveEndpoint(layout, machines!.Member.Address) is [_, ..] commands ? string.Join('\n', commands) : null,
+                needsBalancer && StoreMove.CommandsToMoveEndpoint(layout, machines!.Member.Address) is [_, ..] commands ? string.Join('\n', commands) : null,
             IsServersUnitStopped = status.AreServersSilent && hasServersUnit && UnixUser.FindListeningOn(LauncherUnit.OfServers(layout).SocketPath) is null,
         };
     }
 
-    private static bool IsLost(string? address) => IPAddress.TryParse(address, out var parsed) && !ListenAddress.IsOwn(parsed);
+    private static bool IsForeignAddress(string? address) => IPAddress.TryParse(address, out var parsed) && !ListenAddress.IsOwn(parsed);
 }

@@ -15,7 +15,7 @@ public sealed record MissingStart(string? Service, bool HasPackages)
     {
         var service = ServiceUnit.FindInstalled(layout) is { } installed && ServiceUnit.FindUser(installed) is not null ? installed : null;
         bool IsEnabled() => service is not null && ServiceUnit.FindEnabled(layout) is not null;
-        if (!SystemdFiles.IsBooted || IsEnabled() || IsProvisional(layout))
+        if (!SystemdFiles.IsBooted || IsEnabled() || NeedsNoServiceNow(layout))
         {
             return null;
         }
@@ -27,7 +27,7 @@ public sealed record MissingStart(string? Service, bool HasPackages)
 
     // Whether DIR needs no enabled service now. That is so while a procedure runs, because a set-up enables the service
     // in its last step. It is also so for the deployment of a restore drill.
-    internal static bool IsProvisional(Layout layout)
+    internal static bool NeedsNoServiceNow(Layout layout)
     {
         try
         {

@@ -16,8 +16,8 @@ public static class NextCommand
         hsm.State switch
         {
             HsmRunState.Sealed => FormatCommand(directory, "unseal"),
-            _ when IsNotSetUp(hsm) && FindProcedure(directory, hsm) is { } entry => ToRepeat(directory, entry),
-            HsmRunState.Unaccepted when FindProcedure(directory, hsm) is { Backup: not null } restore => ToRepeat(directory, restore),
+            _ when IsNotSetUp(hsm) && FindProcedure(directory, hsm) is { } entry => CommandToRepeat(directory, entry),
+            HsmRunState.Unaccepted when FindProcedure(directory, hsm) is { Backup: not null } restore => CommandToRepeat(directory, restore),
             HsmRunState.Blank when hsm.JoinsFromElsewhere => FormatCommand(directory, "hsm enroll", "--cluster", hsm.Cluster),
             HsmRunState.Blank when hsm.JoinsHere => FormatCommand(directory, "hsm create", ["--cluster", hsm.Cluster, .. CeremonyOption(hsm), "--as", "admin"]),
             HsmRunState.Blank => FormatCommand(directory, "cluster create", ["--cluster", hsm.Cluster, .. CeremonyOption(hsm)]),
@@ -38,7 +38,7 @@ public static class NextCommand
     {
         if (ListUnfinished(directory) is [.., var entry])
         {
-            return ToRepeat(directory, entry);
+            return CommandToRepeat(directory, entry);
         }
 
         return FormatCommand(directory, InitAnswers.AreStored(new Layout(directory)) ? "init" : "quickstart");
@@ -58,11 +58,11 @@ public static class NextCommand
 
     /// <summary>Returns the command line that continues a command, with its options from the journal.</summary>
     internal static string ToContinue(string directory, string command) =>
-        OwnCommand.Stored(directory, command, Array.Find(ListUnfinished(directory), entry => entry.Command == command)?.Options ?? []);
+        OwnCommand.FromJournal(directory, command, Array.Find(ListUnfinished(directory), entry => entry.Command == command)?.Options ?? []);
 
     private static bool IsNotSetUp(HsmStatus hsm) => hsm.State is HsmRunState.Blank or HsmRunState.Uninitialized or HsmRunState.Initialized;
 
-    private static string ToRepeat(string directory, JournalEntry entry) => OwnCommand.Stored(directory, entry.Command, entry.Options);
+    private static string CommandToRepeat(string directory, JournalEntry entry) => OwnCommand.FromJournal(directory, entry.Command, entry.Options);
 
     // Finds the unfinished procedure of the HSM's cluster. An entry without a cluster id sets up the first cluster.
     private static JournalEntry? FindProcedure(string directory, HsmStatus hsm)

@@ -125,7 +125,7 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
     }
 
     /// <summary>Clusters in etcd whose HSMs wait for a passphrase. The API can't type a passphrase, so it creates no HSMs for these clusters.</summary>
-    public DeployedCluster[] Attended => [.. ClustersInEtcd.Where(NeedsPassphrase)];
+    public DeployedCluster[] PassphraseClusters => [.. ClustersInEtcd.Where(NeedsPassphrase)];
 
     private IEnumerable<DeployedCluster> ClustersInEtcd => DeploymentFile.Read(layout).Clusters.Where(cluster => new ClusterStore(layout, cluster).IsEtcd);
 
@@ -134,7 +134,7 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
     // Refuses a new machine if all clusters in etcd need a passphrase, because the API could create no HSM on it.
     private void RequireUsableCluster(PoolHost host)
     {
-        if (Attended is [var cluster, ..] && ClustersInEtcd.All(NeedsPassphrase))
+        if (PassphraseClusters is [var cluster, ..] && ClustersInEtcd.All(NeedsPassphrase))
         {
             throw new RefusalException(
                 $"The HSMs of {cluster.Cluster} wait for a passphrase after every start, which the CloudHSM API can't type on {host.Address}.",

@@ -34,7 +34,7 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
     public (string Name, Func<CancellationToken, Task> Run)[] Loops =>
         [
             CreateLoop("comparing the store with the backups", StartsEvery, CheckRepositoryAsync),
-            CreateLoop("keeping the sides of a fork", Interval, KeepSidesAsync),
+            CreateLoop("keeping the sides of a fork", Interval, BackUpSidesAsync),
             CreateLoop("repairing the member of etcd", Interval, RepairMemberAsync),
         ];
 
@@ -116,7 +116,7 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
 
     // During a fork, each round reads both sides completely. So each round is followed by a pause that is four times as
     // long, up to MaxPause.
-    private async Task KeepSidesAsync(CancellationToken cancel)
+    private async Task BackUpSidesAsync(CancellationToken cancel)
     {
         if (_pause is { IsOver: false })
         {
@@ -126,7 +126,7 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
         var began = Time.GetTimestamp();
         try
         {
-            await KeepSidesOnceAsync(cancel);
+            await BackUpSidesOnceAsync(cancel);
         }
         finally
         {
@@ -137,7 +137,7 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
 
     // During a fork, backs up the cluster's store. If this machine has commits that the store lacks, it also backs up
     // this machine's side. When the fork is over, it cleans up.
-    internal async Task KeepSidesOnceAsync(CancellationToken cancel)
+    internal async Task BackUpSidesOnceAsync(CancellationToken cancel)
     {
         foreach (var cluster in DeploymentFile.Read(layout).Clusters.Where(cluster => cluster.Member is not { IsRecovering: true }))
         {
@@ -146,7 +146,7 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
             PublishMissingKmsHead(cluster, facts);
             if (list is not null && facts.Own is not [])
             {
-                await KeepBothAsync(list, facts, cancel);
+                await BackUpBothSidesAsync(list, facts, cancel);
             }
             else if (facts.Missing.Any(head => !head.IsOwn))
             {
@@ -164,11 +164,11 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
     }
 
     // Backs up both sides. A failure is also written to the fork's report, which the other machines show.
-    private async Task KeepBothAsync(MachineList list, ForkFacts facts, CancellationToken cancel)
+    private async Task BackUpBothSidesAsync(MachineList list, ForkFacts facts, CancellationToken cancel)
     {
         try
         {
-            await new ForkSides(layout, list, Time).KeepBothAsync(facts, cancel);
+            await new ForkSides(layout, list, Time).BackUpBothSidesAsync(facts, cancel);
         }
         catch (Exception failed) when (IsExpected(failed) && ForkReport.FindOpen(list) is { } report)
         {

@@ -23,7 +23,7 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
         && (facts.Abandoned is [] || list.Notes.ReadFork()?.Head == IdOf(facts.Abandoned));
 
     /// <summary>Backs up both sides of an undecided fork, and saves the report after each step.</summary>
-    public async Task KeepBothAsync(ForkFacts facts, CancellationToken cancel)
+    public async Task BackUpBothSidesAsync(ForkFacts facts, CancellationToken cancel)
     {
         var report = ForkReport.FindOpen(list) ?? new ForkReport(IdOf(facts.Own)).Write(list);
         var store = FindMajorityStores();

@@ -71,7 +71,7 @@ internal sealed class MemberRepair(Layout layout, MachineList list, TimeProvider
             _lastMajority = time.GetTimestamp();
             _lastDoubt = _lastMajority;
         }
-        else if (list.Data.HasCopyAtStart && await ContainsAnchorsAsync(TrustedAfter + view.CopyTime, cancel))
+        else if (list.Data.HasCopyAtStart && await HasAllSeenCommitsAsync(TrustedAfter + view.CopyTime, cancel))
         {
             list.Data.DeleteCopyAtStart();
         }
@@ -113,7 +113,7 @@ internal sealed class MemberRepair(Layout layout, MachineList list, TimeProvider
             _lastDoubt = time.GetTimestamp();
         }
 
-        if (await ContainsAnchorsAsync(CheckedAfter, cancel))
+        if (await HasAllSeenCommitsAsync(CheckedAfter, cancel))
         {
             var oldData = list.Data.SetAside(time.GetUtcNow());
             log.MachineStep($"the majority's store contains this machine's anchors, so the member's old data is now in {oldData}");
@@ -133,7 +133,7 @@ internal sealed class MemberRepair(Layout layout, MachineList list, TimeProvider
 
     // Whether the majority's store has every commit that this machine has seen.
     // list.TryRead succeeds only if a local HSM has checked that store.
-    private async Task<bool> ContainsAnchorsAsync(TimeSpan timeWithoutDoubt, CancellationToken cancel) =>
+    private async Task<bool> HasAllSeenCommitsAsync(TimeSpan timeWithoutDoubt, CancellationToken cancel) =>
         time.GetElapsedTime(_lastDoubt) >= timeWithoutDoubt
         && list.TryRead() is not null
         && ForkSides.AreSettled(list, await ForkFacts.ReadAsync(layout, list.Cluster, cancel));

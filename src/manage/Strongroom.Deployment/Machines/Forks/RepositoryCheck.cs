@@ -81,7 +81,7 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
     // Returns the signature of each HSM's newest backup. One HSM's signature is not enough: an HSM that starts from
     // an old disk accepts signatures only from the HSMs that it knew then.
     private static IEnumerable<WireBackupProof> SignaturesOf(ListedBackup[] newestFirst) =>
-        from backup in newestFirst.Where(backup => IsProof(backup.Entry!.Position!.Signature)).DistinctBy(backup => backup.Entry!.Hsm)
+        from backup in newestFirst.Where(backup => IsWellFormed(backup.Entry!.Position!.Signature)).DistinctBy(backup => backup.Entry!.Hsm)
         select new WireBackupProof(backup.Id, Convert.FromBase64String(backup.Entry!.Position!.Signature!));
 
     // Returns the backups' proofs: first the newest of each epoch, then the second newest of each, and so on.
@@ -91,11 +91,11 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
         from backupsOfEpoch in newestFirst.GroupBy(backup => backup.Entry!.Position!.Epoch)
         from ranked in backupsOfEpoch.Index()
         let proof = ranked.Item.Entry!.Position!.Proof
-        where IsProof(proof)
+        where IsWellFormed(proof)
         orderby ranked.Index
         select new WireBackupProof(ranked.Item.Id, Convert.FromBase64String(proof));
 
-    private static bool IsProof(string? base64) => Base64.IsValid(base64, out var length) && length is > 0 and <= MaxProofBytes;
+    private static bool IsWellFormed(string? base64) => Base64.IsValid(base64, out var length) && length is > 0 and <= MaxProofBytes;
 
     // Lists the cluster's backups, and collects their proofs. After a failure, writes a warning and plans a retry.
     private async Task ListBackupsAsync(Func<RegionRecord> readRepository, CancellationToken cancel)

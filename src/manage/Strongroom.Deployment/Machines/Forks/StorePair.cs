@@ -31,7 +31,7 @@ internal sealed record StorePair(string Cluster, string Kms)
     /// copy's last commit. So it can miss a fork if all those records have been replaced since.
     /// </summary>
     public async Task<bool> HasCommitsMissingInAsync(StorePair other, CancellationToken cancel) =>
-        await DiffersAsync(Cluster, other.Cluster, cancel) || await DiffersAsync(Kms, other.Kms, cancel);
+        await HasDivergedAsync(Cluster, other.Cluster, cancel) || await HasDivergedAsync(Kms, other.Kms, cancel);
 
     public async Task<BackupPosition> ReadPositionAsync(CancellationToken cancel)
     {
@@ -63,7 +63,7 @@ internal sealed record StorePair(string Cluster, string Kms)
     }
 
     // Checks the records that the other store wrote up to this store's last commit. True if one is not the same here.
-    private static async Task<bool> DiffersAsync(string location, string other, CancellationToken cancel)
+    private static async Task<bool> HasDivergedAsync(string location, string other, CancellationToken cancel)
     {
         var own = await ListAsync(location, cancel);
         var lastSequence = own.GetValueOrDefault(Head.Path).Sequence;

@@ -33,7 +33,8 @@ public sealed class StoreMove(Layout layout, string? clusterId, string name, IHs
                 Ensure("make a backup", cancel => new ManualBackups(layout).MakeAsync(Cluster, new BackupOptions(), progress, time, cancel)).Unless(HasBegun),
                 Change("stop the HSMs and the servers", PauseAsync, id: "stop").Unless(IsCopied),
                 Change("copy the records into etcd", CopyAsync, id: "copy").Unless(IsCopied).Reporting(() => $"the records of {Cluster.Cluster} are in etcd"),
-                Change("take the endpoint off loopback", MoveEndpoint, id: "move-endpoint").Unless(() => ToMoveEndpoint(layout, Cluster.Member!.Address) is []),
+                Change("take the endpoint off loopback", MoveEndpoint, id: "move-endpoint")
+                    .Unless(() => CommandsToMoveEndpoint(layout, Cluster.Member!.Address) is []),
                 Ensure("start and unseal the HSMs", StartAsync, id: "start"),
                 Change("delete the SQLite files", DeleteOldFiles, id: "delete-sqlite"),
             ]
@@ -65,7 +66,7 @@ public sealed class StoreMove(Layout layout, string? clusterId, string name, IHs
     }
 
     /// <summary>Returns the commands that take the endpoint off loopback. Empty if it is not there.</summary>
-    internal static string[] ToMoveEndpoint(Layout layout, string address)
+    internal static string[] CommandsToMoveEndpoint(Layout layout, string address)
     {
         var files = new EndpointFiles(layout);
         if (files.Read() is not { } endpoint || !IPAddress.IsLoopback(endpoint.Listens.Address))
@@ -142,7 +143,7 @@ public sealed class StoreMove(Layout layout, string? clusterId, string name, IHs
         }
 
         progress.Warning($"A load balancer can't reach {endpoint.Url}. To move the endpoint with its users and keys, run this, and update the bundles:");
-        Array.ForEach(ToMoveEndpoint(layout, Cluster.Member.Address), progress.Command);
+        Array.ForEach(CommandsToMoveEndpoint(layout, Cluster.Member.Address), progress.Command);
         if (hasOwnCertificate)
         {
             progress.Warning("That replaces your own certificate. Install one for the new address with `strongroom endpoint certificate install`.");

@@ -65,9 +65,9 @@ public sealed class MachineRecovery(
                 Change("copy the records into a new etcd", CopyIntoNewEtcdAsync, id: "copy")
                     .Unless(IsRebuilt)
                     .Reporting(() => "the records are in a new etcd, which trusts only this machine"),
-                Change("let the admins accept the records", AcceptStoreAsync, id: "accept").Unless(IsFinished),
-                Change("withdraw the lost KMS servers, and replace their keys", ReplaceKmsKeysAsync, id: "replace-kms-keys").Unless(IsFinished),
-                Change("delete the old etcd", DeleteOldEtcd, id: "delete-etcd").Unless(IsFinished),
+                Change("let the admins accept the records", AcceptStoreAsync, id: "accept").Unless(IsOnlyBackupLeft),
+                Change("withdraw the lost KMS servers, and replace their keys", ReplaceKmsKeysAsync, id: "replace-kms-keys").Unless(IsOnlyBackupLeft),
+                Change("delete the old etcd", DeleteOldEtcd, id: "delete-etcd").Unless(IsOnlyBackupLeft),
                 Ensure("start and unseal the HSM again", RestartAsync, id: "restart").Unless(() => _hasAccepted),
                 Ensure("make a backup", BackUpAsync, id: "backup"),
                 Ensure("confirm that the HSM serves", RequireServiceAsync, id: "confirm"),
@@ -106,13 +106,13 @@ public sealed class MachineRecovery(
     }
 
     // A recovery is marked in strongroom.json, not the journal, so that the supervisor starts no HSM during the copy.
-    private bool HasBegun() => Machines.Member.IsRecovering || IsFinished();
+    private bool HasBegun() => Machines.Member.IsRecovering || IsOnlyBackupLeft();
 
     private bool IsRebuilt() => HasBegun() && Machines.Member.Transfer is null;
 
     // Whether an interrupted run has done everything except its final backup.
     // False if machines have joined since, because this run is then a new recovery.
-    private bool IsFinished() =>
+    private bool IsOnlyBackupLeft() =>
         Machines is { Member.IsRecovering: false, Known.Length: <= 1 } && new Journal(layout).Find(Command, Machines.Cluster.Cluster) is not null;
 
     private async Task RequireOthersOffAsync(CancellationToken cancel)

@@ -4,7 +4,7 @@ namespace Strongroom.Deployment.Machines.Speed;
 internal sealed class DiskHistory
 {
     private const int SlowRounds = 4;
-    private const int QuickRounds = 15;
+    private const int KeptRounds = 15;
 
     private static readonly TimeSpan Slow = TimeSpan.FromMilliseconds(150);
     public static readonly TimeSpan Quick = TimeSpan.FromMilliseconds(100);
@@ -19,7 +19,7 @@ internal sealed class DiskHistory
     public void Add(TimeSpan time)
     {
         _times.Enqueue(time);
-        if (_times.Count > QuickRounds)
+        if (_times.Count > KeptRounds)
         {
             _times.Dequeue();
         }

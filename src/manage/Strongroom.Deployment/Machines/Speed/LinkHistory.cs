@@ -8,7 +8,7 @@ internal sealed class LinkHistory
 {
     private const int SlowRounds = 4;
     private const int LossyRounds = 3;
-    private const int QuickRounds = 15;
+    private const int KeptRounds = 15;
     private const int NewRounds = 5;
 
     private static readonly TimeSpan Slow = TimeSpan.FromMilliseconds(150);
@@ -42,7 +42,7 @@ internal sealed class LinkHistory
         var lostTrips = trips.Count(trip => trip is { Time: null });
         var answeredTrips = trips.Count(trip => trip is not null);
         _rounds.Enqueue((trips.Min(trip => trip?.Time), lostTrips, answeredTrips));
-        if (_rounds.Count > QuickRounds)
+        if (_rounds.Count > KeptRounds)
         {
             _rounds.Dequeue();
         }

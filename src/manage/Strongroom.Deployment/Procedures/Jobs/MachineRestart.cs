@@ -95,7 +95,7 @@ public sealed class MachineRestart(Layout layout, IHsmCommands commands, IProgre
 
         // After the previous machine's restart, etcd's majority may briefly depend on this machine's member.
         var poll = new PollTimer(ServesWithin, Time);
-        await poll.WaitUntilAsync(async () => !await _processes.IsOutdatedMemberNeededAsync(cancel), cancel);
+        await poll.WaitUntilAsync(async () => !await _processes.MustEtcdWaitAsync(cancel), cancel);
 
         await _processes.RestartAsync(cancel, alsoCurrentServers: RestartsAll);
     }

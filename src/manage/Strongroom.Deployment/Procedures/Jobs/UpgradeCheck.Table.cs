@@ -30,12 +30,12 @@ public static class UpgradeCheck
             )
         ),
         ("0.11.0", facts =>
-            StepIfAny(facts.TagTesters, names =>
+            StepIfAny(facts.PoliciesTestingTags, names =>
                 $"The tags of a new KMS key will no longer count as aws:ResourceTag. Check whether the policies of {names} rely on that: {Steps}"
             )
         ),
         ("0.10.0", facts =>
-            StepIfAny(facts.WithoutRoom, hsms =>
+            StepIfAny(facts.HsmsWithoutLogSpace, hsms =>
                 $"The disk of {hsms} has no room for the whole audit log, and a full disk will stop the use of keys. Free some space, or lower capacityMiB."
             )
         ),
@@ -87,9 +87,9 @@ public static class UpgradeCheck
 
         // Refuses settings that earlier releases accepted, such as 0 for trail_gigabytes.
         _ = new KmsFiles(layout).Read();
-        if (facts.Away is not "")
+        if (facts.NonServingMembers is not "")
         {
-            throw new RefusalException($"The upgrade would wait, because {facts.Away} does not serve.", OwnCommand.In(layout, "status"));
+            throw new RefusalException($"The upgrade would wait, because {facts.NonServingMembers} does not serve.", OwnCommand.In(layout, "status"));
         }
 
         if (facts.MissingVoters is not "")

@@ -19,7 +19,7 @@ internal sealed record UpgradeFacts(Version Oldest)
     public Version Newest { get; init; } = Oldest;
 
     /// <summary>The names of the machines that don't serve.</summary>
-    public string Away { get; init; } = "";
+    public string NonServingMembers { get; init; } = "";
 
     /// <summary>The names of the machines that must vote in etcd again before the others can restart.</summary>
     public string MissingVoters { get; init; } = "";
@@ -34,13 +34,13 @@ internal sealed record UpgradeFacts(Version Oldest)
     public string[] SyslogReceivers { get; init; } = [];
 
     /// <summary>The HSMs whose disk has no room for their whole audit log.</summary>
-    public string[] WithoutRoom { get; init; } = [];
+    public string[] HsmsWithoutLogSpace { get; init; } = [];
 
     /// <summary>The cluster's public settings that are on.</summary>
     public string[] Settings { get; init; } = [];
 
     /// <summary>The users, groups, roles and managed policies whose policy tests the tags of keys.</summary>
-    public string[] TagTesters { get; init; } = [];
+    public string[] PoliciesTestingTags { get; init; } = [];
 
     /// <summary>The paths of the KMIP objects that are set aside.</summary>
     public string[] SetAsideObjects { get; init; } = [];
@@ -73,15 +73,15 @@ internal sealed record UpgradeFacts(Version Oldest)
         var facts = new UpgradeFacts(members.Min(member => member.Version)!)
         {
             Newest = members.Max(member => member.Version)!,
-            Away = JobProgress.JoinTitles(members.Where(member => !member.Serves)),
+            NonServingMembers = JobProgress.JoinTitles(members.Where(member => !member.Serves)),
             MissingVoters = members.Any(member => member.IsNeededByEtcd) ? JobProgress.JoinTitles(members.Where(member => member.IsOutsideEtcd)) : "",
             NeedsPerson = ownHsms.Any(hsm => RootsOfTrust.NeedsPerson(hsm.RootOfTrust)),
             IsInFipsMode = cluster.Mode == "FIPS",
             HasRepository = new RegionFiles(layout).RegionsWithRepository is not [],
             SyslogReceivers = [.. receivers.Where(receiver => receiver.Kind == ForwardKind.Syslog).Select(receiver => receiver.Name).Distinct()],
-            TagTesters = endpoint.Exist && endpoint.Records.Read().Identities() is { } iam ? FindPoliciesTestingTags(iam) : [],
+            PoliciesTestingTags = endpoint.Exist && endpoint.Records.Read().Identities() is { } iam ? FindPoliciesTestingTags(iam) : [],
             SetAsideObjects = [.. setAside.Read().Where(KmsRepair.IsKmipObject)],
-            WithoutRoom = [.. ownHsms.Where(hsm => !HsmSettings.HasRoomForLog(layout, hsm.Id)).Select(hsm => hsm.Hsm)],
+            HsmsWithoutLogSpace = [.. ownHsms.Where(hsm => !HsmSettings.HasRoomForLog(layout, hsm.Id)).Select(hsm => hsm.Hsm)],
             Settings = [.. (await client.ListSettingsAsync(cancel)).Where(setting => setting.Value == "on").Select(setting => setting.Name)],
         };
         return ServiceUnit.FindInstalled(layout) is { } service ? facts.WithUnitOverrides(new UnitOverrides(service)) : facts;
@@ -104,12 +104,12 @@ internal sealed record UpgradeFacts(Version Oldest)
         {
             CopiedUnits = units.Copies,
             UnusedCredential = units.Credential is { } file && !IsUsed(file) ? file : null,
-            FragileDropIns = [.. settings.Where(setting => IsFragile(setting.Name, setting.Value)).Select(setting => setting.File).Distinct()],
+            FragileDropIns = [.. settings.Where(setting => FailsIfUndecryptable(setting.Name, setting.Value)).Select(setting => setting.File).Distinct()],
         };
     }
 
     // Whether this setting of a drop-in makes the service fail if systemd can't decrypt the passphrase.
-    private static bool IsFragile(string name, string value) =>
+    private static bool FailsIfUndecryptable(string name, string value) =>
         name switch
         {
             "SetCredentialEncrypted" => value != "",

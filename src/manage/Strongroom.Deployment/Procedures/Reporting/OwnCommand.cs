@@ -14,7 +14,7 @@ public static class OwnCommand
     public static Func<string[], string[]> Respell { get; set; } = words => words;
 
     /// <summary>Returns a command from the journal in its current spelling. The journal uses that of 0.10.0.</summary>
-    public static string Stored(string directory, string command, string[] options)
+    public static string FromJournal(string directory, string command, string[] options)
     {
         var words = Respell([.. command.Split(' '), "--dir", directory, .. options]);
         return string.Join(' ', words.Prepend(Program).Select(ShellWord.Quote));

@@ -77,7 +77,7 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
     internal static async Task EndAsync(ChildProgram program, ProcessHandle process, TimeProvider time, ILogger log)
     {
         // A stand-in always gets SIGTERM. It makes the launcher kill the real program, and exits after that program.
-        if (!program.StopsByKill || ChildProgram.IsStandIn(process))
+        if (!program.StopsByKill || ChildProgram.IsEtcdStandIn(process))
         {
             process.AskToEnd();
             using var deadline = new CancellationTokenSource(StopWithin, time);
@@ -116,7 +116,7 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
         }
 
         // A command or an earlier release may have started the program without its stand-in, so as the wrong user.
-        var lacksStandIn = !program.IsReplaceable && program.StandIn is not null && !ChildProgram.IsStandIn(running);
+        var lacksStandIn = !program.IsReplaceable && program.StandIn is not null && !ChildProgram.IsEtcdStandIn(running);
         if (program.IsReplaceable || lacksStandIn)
         {
             await EndAsync(program, running, time, log);

@@ -150,7 +150,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
     public async Task<bool> YieldToServiceAsync(CancellationToken cancel)
     {
         using var supervisor = ProcessHandle.FindListeningOn(layout.SupervisorSocket);
-        if (supervisor is null || ServiceUnit.FindByMainProcess(supervisor.Id) is not null || !await DoHsmsOutliveItAsync(cancel))
+        if (supervisor is null || ServiceUnit.FindByMainProcess(supervisor.Id) is not null || !await DoHsmsSurviveAsync(cancel))
         {
             return false;
         }
@@ -352,12 +352,12 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
             return "Use the programs in that folder.";
         }
 
-        return await DoHsmsOutliveItAsync(cancel) ? null : $"Stop it first: {Procedures.Reporting.OwnCommand.In(layout, "stop")}";
+        return await DoHsmsSurviveAsync(cancel) ? null : $"Stop it first: {Procedures.Reporting.OwnCommand.In(layout, "stop")}";
     }
 
     // Whether the HSMs keep running when the supervisor ends. That is true since the release that introduced the
     // servers' process, so this looks for that child.
-    private async Task<bool> DoHsmsOutliveItAsync(CancellationToken cancel) =>
+    private async Task<bool> DoHsmsSurviveAsync(CancellationToken cancel) =>
         await AskForReportAsync(cancel) is { } children && children.Any(child => child.Name == ServersProgram.Name);
 
     // Asks the supervisor and then the servers to reload. The servers need not answer: if they don't, they are still

@@ -70,7 +70,7 @@ public static class LaunchedEtcd
             return [];
         }
 
-        if (!ChildProgram.IsStandIn(process))
+        if (!ChildProgram.IsEtcdStandIn(process))
         {
             var step = EtcdFolders.FindObstacle(layout) ?? $"Use the units of the packages, which set {EtcdUser.Variable}";
             const string Text = "etcd runs as the HSMs' user, so a fault in etcd can expose the HSMs' files";

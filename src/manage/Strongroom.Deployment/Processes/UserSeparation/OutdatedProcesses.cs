@@ -56,8 +56,7 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
     }
 
     /// <summary>Whether this machine's member of etcd must restart, but can't now.</summary>
-    public async Task<bool> IsOutdatedMemberNeededAsync(CancellationToken cancel) =>
-        (await FindAsync(cancel)).Any(BelongsToEtcd) && await IsMemberNeededAsync(cancel);
+    public async Task<bool> MustEtcdWaitAsync(CancellationToken cancel) => (await FindAsync(cancel)).Any(BelongsToEtcd) && await IsMemberNeededAsync(cancel);
 
     /// <summary>Whether a restart of this machine's member must wait, because etcd would lose its majority. Always
     /// false with fewer than three machines, because such a cluster never has a spare member.</summary>

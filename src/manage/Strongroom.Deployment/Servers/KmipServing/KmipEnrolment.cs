@@ -100,7 +100,7 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
             : X509CertificateLoader.LoadCertificate(RepeatedInput.Read("certificate", OwnCertificate, ReadCertificate));
         if (OwnCertificate is null && !folder.IsPending)
         {
-            RequireRepetition(folder, certificate, ListFingerprints(await FindClientAsync(cancel)), isRenewal);
+            RequireRepeatedRun(folder, certificate, ListFingerprints(await FindClientAsync(cancel)), isRenewal);
         }
 
         var fingerprint = KmipPeer.FingerprintOf(certificate.RawData);
@@ -168,7 +168,7 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
     private static int LifetimeInDays(X509Certificate2 certificate) => (certificate.NotAfter.ToUniversalTime() - KmipClientFolder.CreationOf(certificate)).Days;
 
     // Refuses a folder whose certificate was registered earlier, unless this run only repeats that registration.
-    private void RequireRepetition(KmipClientFolder folder, X509Certificate2 certificate, string[] registered, bool isRenewal)
+    private void RequireRepeatedRun(KmipClientFolder folder, X509Certificate2 certificate, string[] registered, bool isRenewal)
     {
         var index = Array.IndexOf(registered, KmipPeer.FingerprintOf(certificate.RawData));
         if (index < 0)

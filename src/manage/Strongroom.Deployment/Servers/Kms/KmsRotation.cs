@@ -51,7 +51,7 @@ public sealed class KmsRotation(
         await new ProcedureRunner(layout, progress, time).RunAsync(Procedure, cancel);
         progress.Done($"{_files.Require().Server} has a new identity, and the HSMs refuse the old one");
         var enrolled = await admin.ListKmsServersAsync(cancel);
-        var others = enrolled.Where(server => !_files.IsAmong([server])).Select(server => server.Name).ToArray();
+        var others = enrolled.Where(server => !_files.IsServerEnrolledIn([server])).Select(server => server.Name).ToArray();
         if (others is not [])
         {
             progress.Line($"These servers keep their identities, and also get the new key: {string.Join(", ", others)}.");
@@ -93,7 +93,7 @@ public sealed class KmsRotation(
     /// <summary>Describes what the rotation waits for. Returns null if it is finished.</summary>
     public async Task<string?> FindRemainingAsync(CancellationToken cancel)
     {
-        if (!_files.IsAmong(await admin.ListKmsServersAsync(cancel)))
+        if (!_files.IsServerEnrolledIn(await admin.ListKmsServersAsync(cancel)))
         {
             return "the KMS server to confirm its new identity";
         }

@@ -15,14 +15,14 @@ namespace Strongroom.Deployment.Servers.Kms;
 /// <param name="approve">Runs a change with the approvals that the cluster's quorum requires.</param>
 public sealed class KmsServerWithdrawal(Layout layout, HsmClient admin, Func<ApprovedChange, Func<Task>, Task> approve, IProgress<ProgressReport> progress)
 {
-    private const ulong NoOrder = 0;
+    private const ulong NoWantedEpoch = 0;
 
     public async Task RunAsync(string server, CancellationToken cancel)
     {
-        var epochBefore = NoOrder;
+        var epochBefore = NoWantedEpoch;
         await approve(new(ApprovedOperation.WithdrawKmsServer, server), async () =>
         {
-            epochBefore = await ReadOrderedEpochAsync(cancel);
+            epochBefore = await ReadWantedEpochAsync(cancel);
             await admin.WithdrawKmsServerAsync(server, cancel);
         });
         progress.Done($"{server} may no longer use keys");
@@ -32,7 +32,7 @@ public sealed class KmsServerWithdrawal(Layout layout, HsmClient admin, Func<App
             progress.Command(OwnCommand.In(layout, "kms enable", "--cluster", localKms.Cluster));
         }
 
-        if (await ReadOrderedEpochAsync(cancel) > epochBefore)
+        if (await ReadWantedEpochAsync(cancel) > epochBefore)
         {
             progress.Line("The other servers replace the key of the KMS's records as soon as all HSMs serve.");
             return;
@@ -43,7 +43,7 @@ public sealed class KmsServerWithdrawal(Layout layout, HsmClient admin, Func<App
     }
 
     // Returns the epoch of the newest metadata key that the HSMs have requested. Earlier releases request none.
-    private async Task<ulong> ReadOrderedEpochAsync(CancellationToken cancel)
+    private async Task<ulong> ReadWantedEpochAsync(CancellationToken cancel)
     {
         try
         {
@@ -51,7 +51,7 @@ public sealed class KmsServerWithdrawal(Layout layout, HsmClient admin, Func<App
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
         {
-            return NoOrder;
+            return NoWantedEpoch;
         }
     }
 }

@@ -355,7 +355,7 @@ public sealed class ProductionSetup(
         var bundle = await Bundle.CreateAsync(Layout, DeploymentFile.Read(Layout).Clusters[0], cancel);
         if (answers.AdminKeys is not null)
         {
-            new AdminKeysFolder(answers.AdminKeys).WriteMissing(bundle);
+            new AdminKeysFolder(answers.AdminKeys).WriteBundleIfMissing(bundle);
         }
 
         foreach (var application in answers.Applications!)

@@ -127,7 +127,7 @@ public sealed class TrustedWrappingTests
     public void Tag_length_is_checked_only_for_GCM()
     {
         using var world = new PolicyWorld { Settings = ClusterSettings.Default with { WrapWithTrusted = true } };
-        Assert.Null(world.Wrapping.RefuseTag(AddPrivateHalf(world, Untrusted), new MechanismCall(RsaAesWrap, ParameterShape.RsaAesWrap, Bits: 64)));
+        Assert.Null(world.Wrapping.RefuseShortTag(AddPrivateHalf(world, Untrusted), new MechanismCall(RsaAesWrap, ParameterShape.RsaAesWrap, Bits: 64)));
     }
 
     [Theory]

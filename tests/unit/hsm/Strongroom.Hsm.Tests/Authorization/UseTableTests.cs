@@ -110,7 +110,7 @@ public sealed class UseTableTests
         using var world = new PolicyWorld();
         HsmObject key = world.AddKey(ObjectClass.SecretKey, ObjectFlags.Sign);
         _ = Release(world.Ring.Use(key.Handle, Use.Sign, world[caller], 1, judgeOnly));
-        Assert.Equal(isUsed, world.Ring.UnusedFor(key) is not null);
+        Assert.Equal(isUsed, world.Ring.TimeSinceLastUse(key) is not null);
     }
 
     [Fact]

@@ -128,7 +128,7 @@ public sealed class ClusterSettingsTests
     public async Task HSM_without_a_provider_notices_that_another_HSM_has_required_one()
     {
         await using TestHsm hsm = await TestHsm.CreateClusterAsync(ClusterMode.Fips);
-        Assert.Equal([("strict-fips", "on"), ("require-fips-provider", "off")], hsm.Module.Cluster.ListOpenSettings().TakeLast(2));
+        Assert.Equal([("strict-fips", "on"), ("require-fips-provider", "off")], hsm.Module.Cluster.ListPublicSettings().TakeLast(2));
         bool hasNoticed = false;
         hsm.Module.Cluster.SettingsChanged += () => hasNoticed = hsm.Module.Cluster.LacksFipsProvider;
 

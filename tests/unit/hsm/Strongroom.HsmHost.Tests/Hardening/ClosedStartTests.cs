@@ -6,7 +6,7 @@ namespace Strongroom.HsmHost.Hardening;
 public sealed class ClosedStartTests
 {
     [Fact]
-    public void Environment_of_the_launcher_is_accepted() => Assert.Null(ClosedStart.Refuse(Clean()));
+    public void Environment_of_the_launcher_is_accepted() => Assert.Null(ClosedStart.FindFault(Clean()));
 
     [Theory]
     [InlineData("LD_PRELOAD", "/tmp/evil.so")]
@@ -30,7 +30,7 @@ public sealed class ClosedStartTests
     {
         var environment = Clean();
         environment[name] = value;
-        Assert.Contains(name, ClosedStart.Refuse(environment), StringComparison.Ordinal);
+        Assert.Contains(name, ClosedStart.FindFault(environment), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -40,8 +40,8 @@ public sealed class ClosedStartTests
     {
         var environment = Clean();
         environment.Remove(name);
-        Assert.Contains(name, ClosedStart.Refuse(environment), StringComparison.Ordinal);
-        Assert.Contains(reason, ClosedStart.Refuse(environment), StringComparison.Ordinal);
+        Assert.Contains(name, ClosedStart.FindFault(environment), StringComparison.Ordinal);
+        Assert.Contains(reason, ClosedStart.FindFault(environment), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -76,7 +76,7 @@ public sealed class ClosedStartTests
     [InlineData("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1")]
     [InlineData("DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT", "64")]
     public void Variables_of_earlier_launchers_are_accepted(string name, string value) =>
-        Assert.Null(ClosedStart.Refuse(new Hashtable(Clean()) { [name] = value }));
+        Assert.Null(ClosedStart.FindFault(new Hashtable(Clean()) { [name] = value }));
 
     private static Hashtable Clean() => new(ClosedStart.CleanEnvironment().ToDictionary(pair => pair.Key, pair => (object)pair.Value));
 }

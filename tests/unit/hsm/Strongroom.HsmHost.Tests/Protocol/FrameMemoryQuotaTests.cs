@@ -18,9 +18,9 @@ public sealed class FrameMemoryQuotaTests
         var waiting = _reception.TakeAsync("a", Megabyte, Cancel);
         await _reception.TakeAsync("b", Megabyte, Cancel);
         Assert.False(waiting.IsCompleted);
-        _reception.Give("b", Megabyte);
+        _reception.Release("b", Megabyte);
         Assert.False(waiting.IsCompleted);
-        _reception.Give("a", Megabyte);
+        _reception.Release("a", Megabyte);
         await waiting;
     }
 
@@ -34,7 +34,7 @@ public sealed class FrameMemoryQuotaTests
 
         var waiting = _reception.TakeAsync("another", Megabyte, Cancel);
         Assert.False(waiting.IsCompleted);
-        _reception.Give("source 0", Megabyte);
+        _reception.Release("source 0", Megabyte);
         await waiting;
     }
 
@@ -50,7 +50,7 @@ public sealed class FrameMemoryQuotaTests
         var waiting = _reception.TakeAsync("a", Megabyte, giveUp.Token);
         await giveUp.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting);
-        _reception.Give("a", Megabyte);
+        _reception.Release("a", Megabyte);
         await _reception.TakeAsync("a", Megabyte, Cancel);
     }
 

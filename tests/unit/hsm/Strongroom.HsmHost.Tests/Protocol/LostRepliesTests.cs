@@ -30,7 +30,7 @@ public sealed class LostRepliesTests
         Function[] common = [Function.Echo, Function.Update, Function.Finish, Function.ZeroizeAsAdmin, Function.DeleteUser];
         Function[] all = [.. common, Function.SetPin, Function.InitPin];
 
-        Assert.Equal(repeated, string.Join(' ', all.Where(function => LostReplies.RecognisesRepetition(function, open))));
+        Assert.Equal(repeated, string.Join(' ', all.Where(function => LostReplies.HsmDetectsRepeat(function, open))));
         Assert.Equal(fetched, string.Join(' ', common.Where(function => LostReplies.MustFetchLostReply(function, open))));
     }
 }

@@ -141,7 +141,7 @@ public sealed class YearOfAuditTests : IDisposable, IAuditSigner, IAuditHeadKeep
     private async Task SendAsync(LogArchive archive)
     {
         await archive.SendAsync(LocalLogs.ListAuditFiles(Local), new(TimeSpan.MaxValue, Capacity / 2), Cancel);
-        var receipt = StoredReceipt.Describe(Local, path => archive.Confirmed.Contains(LogPiece.StemOf(Path.GetFileName(path))));
+        var receipt = StoredReceipt.Describe(Local, path => archive.Confirmed.Contains(LogPiece.PartNameOf(Path.GetFileName(path))));
         await File.WriteAllTextAsync(Path.Combine(Local, StoredReceipt.FileName), receipt, Cancel);
     }
 }

@@ -40,6 +40,6 @@ public sealed class PolicyOrderTests
     private static (bool, bool) Compare(string one, string other)
     {
         static string Policy(string statements) => $"{{'Version': '2012-10-17', 'Statement': [{statements}]}}".Replace('\'', '"');
-        return (PolicyOrder.IsWithin(Policy(one), Policy(other)), PolicyOrder.IsWithin(Policy(other), Policy(one)));
+        return (PolicyOrder.AllowsNoMoreThan(Policy(one), Policy(other)), PolicyOrder.AllowsNoMoreThan(Policy(other), Policy(one)));
     }
 }

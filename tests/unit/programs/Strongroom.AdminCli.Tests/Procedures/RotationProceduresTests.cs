@@ -61,7 +61,7 @@ public sealed class RotationProceduresTests
                 Assert.Equal(0, after.Left);
             });
 
-            Assert.True(files.IsAmong([Assert.Single(await admin.ListKmsServersAsync(Cancel))]));
+            Assert.True(files.IsServerEnrolledIn([Assert.Single(await admin.ListKmsServersAsync(Cancel))]));
             await machine.AssertDecryptsAsync(ciphertext);
 
             Task ApproveAsync(ApprovedChange change, Func<Task> operation) => site.Admins.ApproveAsync(machine, change, operation);

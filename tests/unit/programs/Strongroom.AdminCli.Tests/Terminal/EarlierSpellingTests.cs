@@ -223,7 +223,7 @@ public sealed class EarlierSpellingTests
         OwnCommand.Respell = words => TypedCommand.Normalize(RealCommands.Root, words);
         try
         {
-            var shown = OwnCommand.Stored("/srv", "restore", ["--from", "/my backups", "--key", "/k", "--without-region-store"]);
+            var shown = OwnCommand.FromJournal("/srv", "restore", ["--from", "/my backups", "--key", "/k", "--without-region-store"]);
 
             Assert.Equal("strongroom restore --dir /srv --repository '/my backups' --region-key /k --drill", shown);
         }

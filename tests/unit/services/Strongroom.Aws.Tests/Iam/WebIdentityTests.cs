@@ -228,7 +228,7 @@ public sealed class WebIdentityTests(IamWorld world) : IClassFixture<IamWorld>
             clock.Advance(after);
             var before = identities.Records.Read();
             await first.StartDueFetches(onlyUsed: true);
-            first.Share();
+            first.ShareFetchedKeys();
             var writes = before.WritesTo(identities.Records.Read());
             Assert.Null(RightsGain.Describe(before, writes));
             return writes.Length;

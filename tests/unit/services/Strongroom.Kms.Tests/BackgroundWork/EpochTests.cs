@@ -86,7 +86,7 @@ public sealed class EpochTests : IAsyncLifetime
         // The KMS names these keys, and reports that its records need the old epoch.
         var check = new KeyCheck(Path.Combine(_world.Folder, "kms"));
         check.Ask();
-        await Waiting.UntilAsync(() => !check.IsAsked);
+        await Waiting.UntilAsync(() => !check.IsRequested);
         Assert.Equal(((string[])[deleted, kept, signer]).Select(key => _world.Arn(key)).Order(), check.Unusable.Select(line => line.Split(": ")[0]).Order());
         Assert.NotNull(_world.Kms.TroubleOfKeys);
         Assert.Equal("kms-test", (await EpochsAsync())[0].WaitsFor);

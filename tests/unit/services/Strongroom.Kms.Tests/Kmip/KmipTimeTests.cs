@@ -83,7 +83,7 @@ public sealed class KmipTimeTests : IAsyncLifetime
             Assert.Equal(result, (await _world.CallAsync("RenewKmipClient", request)).Result);
         }
 
-        Assert.Null(_world.Kms.RefuseCertificate(KmipPeer.FingerprintOf(renewed.RawData)));
+        Assert.Null(_world.Kms.FindCertificateRefusal(KmipPeer.FingerprintOf(renewed.RawData)));
 
         _world.Clock.Jump(TimeSpan.FromDays(-400));
         Assert.Equal((ObjectState.Active, ObjectState.Destroyed), (await user.StateAsync(ending), await user.StateAsync(destroyed)));

@@ -74,8 +74,8 @@ public sealed class KmipVersionTests(KmsWorld world)
     {
         var attributes = new AttributeSet();
         attributes.Add(X509);
-        Assert.Equal("Strongroom", TtlvCodec.Read(attributes.Write()).One(VendorIdentification).Text);
-        Assert.True(AttributeSet.Read(attributes.Write()).Require(CertificateType).IsSameAs(X509));
+        Assert.Equal("Strongroom", TtlvCodec.Read(attributes.Serialize()).One(VendorIdentification).Text);
+        Assert.True(AttributeSet.Deserialize(attributes.Serialize()).Require(CertificateType).IsSameAs(X509));
     }
 
     private static Task<Ttlv> RegisterAsync(KmipUser user, params Ttlv[] attributes) =>

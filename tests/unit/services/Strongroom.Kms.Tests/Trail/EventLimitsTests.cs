@@ -72,7 +72,7 @@ public sealed class EventLimitsTests : IDisposable
         bool isCounted
     )
     {
-        const int Calls = EventLimits.MaxStrangers + 1;
+        const int Calls = EventLimits.MaxAnonymousRefusals + 1;
         var call = Call([], error);
         (call["eventType"], call["readOnly"]) = (type, isReadOnly);
         call["requestParameters"]!["policy"] = new string('x', EventLimits.MaxBytes);
@@ -120,7 +120,7 @@ public sealed class EventLimitsTests : IDisposable
     [InlineData(CountedRefusals.MaxKinds + 5)]
     public async Task Search_for_a_key_learns_of_its_refusals_during_a_flood_on_other_keys(int others)
     {
-        var flood = Enumerable.Range(0, 3 * EventLimits.MaxStrangers).Select(at => $"other{at % others}").ToArray();
+        var flood = Enumerable.Range(0, 3 * EventLimits.MaxAnonymousRefusals).Select(at => $"other{at % others}").ToArray();
         foreach (var key in flood.Concat(["wanted", "wanted"]).Concat(flood))
         {
             var call = Call([], "AccessDeniedException");
@@ -140,7 +140,7 @@ public sealed class EventLimitsTests : IDisposable
 
         Assert.Equal(others == 1 ? 1 : 0, search.WithCountedPeriods(periods).Read(_folder.Path).Count());
         Assert.Single(periods);
-        Assert.InRange(Logged.Length, 1, EventLimits.MaxStrangers + CountedRefusals.MaxKinds + 1);
+        Assert.InRange(Logged.Length, 1, EventLimits.MaxAnonymousRefusals + CountedRefusals.MaxKinds + 1);
     }
 
     [Theory]

@@ -186,7 +186,7 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
                     setting.ConflictRemedy
                 ),
                 MergeStep.Commit when setting.PendingCheck is { } command => Pending($"the edit of {setting.Title} is not in effect yet", $"Run: {command}"),
-                MergeStep.Commit when store.Files.FindRequest(setting, ownJson) is { } request => new Finding(
+                MergeStep.Commit when store.Files.FindPendingRequest(setting, ownJson) is { } request => new Finding(
                     FindingKind.SettingUnapproved,
                     setting.Name,
                     $"the edit of {setting.Title} is not approved. {request.TrimEnd('.')}",

@@ -21,7 +21,7 @@ public static class MachinesReader
     {
         using var etcd = MemberView.Connect(list.Files);
         var first = await ReadOnceAsync(list, etcd, budget, cancel);
-        var needsSecondTry = first.Observed.Any(IsLate) || first is { HasLeader: false, IsMajorityRunning: true };
+        var needsSecondTry = first.Observed.Any(MayHaveMissedDeadline) || first is { HasLeader: false, IsMajorityRunning: true };
         return needsSecondTry ? await budget.WaitOrFallBackAsync(ReadOnceAsync(list, etcd, budget, cancel), first) : first;
     }
 
@@ -39,7 +39,7 @@ public static class MachinesReader
         );
 
     // Whether a running machine's fault could be just a missed deadline, so that asking again may help.
-    private static bool IsLate(ObservedMachine observed) =>
+    private static bool MayHaveMissedDeadline(ObservedMachine observed) =>
         observed is { Ports: PortState.Open, State: null or { Hsm: MachineState.WithoutStore } }
         || observed is { Ports: PortState.Open, State: { Hsm: MachineState.Active, Apis: MachineState.Failing } }
         || observed is { IsMemberRunning: true, Store: MachineStatus.Silent };

@@ -63,7 +63,7 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
         string[] away = [.. unreachable.Select(peer => peer.Machine.Name)];
         return new MachinesStatus([], spare, observed.Max(peer => peer.State?.OffSiteBackup), alarm)
         {
-            Observed = Array.ConvertAll(observed, peer => peer with { Away = away }),
+            Observed = Array.ConvertAll(observed, peer => peer with { UnreachableMachines = away }),
             SpareVoters = spareVoters,
             HasLeader = observed is [] || spareVoters >= 0,
         }.WithRemovalAdvice(mayRemove: spare >= 0);

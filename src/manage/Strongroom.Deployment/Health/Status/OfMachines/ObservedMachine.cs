@@ -12,7 +12,7 @@ internal sealed record ObservedMachine(Machine Machine, MachineState? State, str
     public bool IsOwn { get; init; }
 
     /// <summary>The names of all machines that nobody reaches. The removal of one can't finish while another is away.</summary>
-    public string[] Away { get; init; } = [];
+    public string[] UnreachableMachines { get; init; } = [];
 
     /// <summary>A third machine that reaches it, although this one does not. Otherwise null.</summary>
     public string? ReachedBy { get; init; }
@@ -52,8 +52,8 @@ internal sealed record ObservedMachine(Machine Machine, MachineState? State, str
             return [Fault(FindingKind.LinkCut, $"this machine can't reach it, although {ReachedBy} can")];
         }
 
-        var ifLost = Away is { Length: > 1 }
-            ? $"If {string.Join(" and ", Away)} are lost for good, run: strongroom machine delete {string.Join(' ', Away)}"
+        var ifLost = UnreachableMachines is { Length: > 1 }
+            ? $"If {string.Join(" and ", UnreachableMachines)} are lost for good, run: strongroom machine delete {string.Join(' ', UnreachableMachines)}"
             : $"If it is lost for good, run: {removeCommand}";
         if (!mayRemove)
         {

@@ -98,7 +98,7 @@ public sealed class KmsEnrolment(
     private async Task RequireWithdrawnAsync(HsmClient admin, KmsRecord kms, CancellationToken cancel)
     {
         var enrolled = await admin.ListKmsServersAsync(cancel);
-        if (_files.IsAmong(enrolled))
+        if (_files.IsServerEnrolledIn(enrolled))
         {
             throw new RefusalException($"{DescribeExistingKms(kms)} To give its server a new identity, run:", OwnCommand.In(layout, "kms rotate"));
         }

@@ -5,8 +5,8 @@ namespace Strongroom.Deployment.Servers.Trail.Archiving;
 /// <summary>One listed source of the repository, whose oldest parts can be deleted. This needs no key.</summary>
 internal sealed class ExpiringSource(LogRepository repository, string source, List<LogPiece> pieces, string[] growing)
 {
-    private readonly ILookup<string, LogPiece> _finished = pieces.ToLookup(piece => LogPiece.StemOf(piece.File));
-    private readonly ILookup<string, string> _growing = growing.ToLookup(LogPiece.StemOf);
+    private readonly ILookup<string, LogPiece> _finished = pieces.ToLookup(piece => LogPiece.PartNameOf(piece.File));
+    private readonly ILookup<string, string> _growing = growing.ToLookup(LogPiece.PartNameOf);
     private readonly string[] _parts = ListParts(pieces.Select(piece => piece.File).Concat(growing));
 
     /// <summary>The dates and sizes of the finished records.</summary>
@@ -72,7 +72,7 @@ internal sealed class ExpiringSource(LogRepository repository, string source, Li
     }
 
     private static string[] ListParts(IEnumerable<string> files) =>
-        [.. files.Where(name => !LogPiece.IsCertificate(name)).Select(LogPiece.StemOf).Distinct().Order(StringComparer.Ordinal)];
+        [.. files.Where(name => !LogPiece.IsCertificate(name)).Select(LogPiece.PartNameOf).Distinct().Order(StringComparer.Ordinal)];
 
     private static string MarksFileOf(string part) => $"{part}.marks";
 
@@ -99,11 +99,11 @@ internal sealed class ExpiringSource(LogRepository repository, string source, Li
 
     private async Task DeleteFileAsync(string name, CancellationToken cancel)
     {
-        if (_growing[LogPiece.StemOf(name)].Contains(name))
+        if (_growing[LogPiece.PartNameOf(name)].Contains(name))
         {
             await repository.DeleteFolderAsync(source, name, cancel);
         }
 
-        await repository.DeleteAsync(source, _finished[LogPiece.StemOf(name)].Where(piece => piece.File == name), cancel);
+        await repository.DeleteAsync(source, _finished[LogPiece.PartNameOf(name)].Where(piece => piece.File == name), cancel);
     }
 }

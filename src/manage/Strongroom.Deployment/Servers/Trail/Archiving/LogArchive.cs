@@ -88,7 +88,7 @@ internal sealed class LogArchive(LogRepository repository, string log, TimeProvi
         IsFailing = false;
     }
 
-    private static string PartOf(string path) => LogPiece.StemOf(Path.GetFileName(path));
+    private static string PartOf(string path) => LogPiece.PartNameOf(Path.GetFileName(path));
 
     // Returns the last run's shipper if it is recent, or a new one. Only a run that succeeds puts its shipper back.
     private LogShipper TakeShipper()
@@ -103,7 +103,7 @@ internal sealed class LogArchive(LogRepository repository, string log, TimeProvi
         }
 
         _lastListing = now;
-        return new(repository, log) { OnMissingFile = name => _readBack.Remove(LogPiece.StemOf(name)) };
+        return new(repository, log) { OnMissingFile = name => _readBack.Remove(LogPiece.PartNameOf(name)) };
     }
 
     // Verifies the repository's copies of the parts, oldest first, and skips the newest ones. A part is therefore

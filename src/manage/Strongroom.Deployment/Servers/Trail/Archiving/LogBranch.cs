@@ -63,7 +63,7 @@ internal readonly record struct LogBranch(string Log, int Number)
             pieces.AddRange(await repository.ListPiecesAsync(Source, name, cancel));
         }
 
-        var parts = pieces.Where(piece => HasRecords(piece.File)).GroupBy(piece => LogPiece.StemOf(piece.File));
+        var parts = pieces.Where(piece => HasRecords(piece.File)).GroupBy(piece => LogPiece.PartNameOf(piece.File));
         var newestPart = parts.MaxBy(part => part.Key, StringComparer.Ordinal);
         var files = newestPart?.GroupBy(piece => piece.File) ?? [];
         return [.. files.Select(file => file.MaxBy(piece => piece.Offset + piece.Length)!)];

@@ -63,8 +63,8 @@ internal sealed record LogPiece(string File, long Offset, int Length, long Total
     /// <summary>Returns the names that a local file can get later. Any file can be compressed. A part of the trail
     /// (.jsonl) can also be reduced to the events that changed something.</summary>
     public static string[] LaterForms(string file) =>
-        file.Contains(".jsonl", StringComparison.Ordinal) ? [$"{file}.gz", $"{StemOf(file)}.changes.gz"] : [$"{file}.gz"];
+        file.Contains(".jsonl", StringComparison.Ordinal) ? [$"{file}.gz", $"{PartNameOf(file)}.changes.gz"] : [$"{file}.gz"];
 
     /// <summary>Returns the name of the part to which a file belongs: its name up to the second dot.</summary>
-    public static string StemOf(string file) => string.Join('.', file.Split('.').Take(2));
+    public static string PartNameOf(string file) => string.Join('.', file.Split('.').Take(2));
 }

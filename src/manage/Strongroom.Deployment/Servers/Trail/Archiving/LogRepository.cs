@@ -27,7 +27,7 @@ internal sealed class LogRepository(RegionRecord record, byte[] regionKey, strin
     public FormerLogFiles[] Former { get; init; } = [];
 
     /// <summary>A clause that says why older logs can be missing here, or null.</summary>
-    public string? Uncopied =>
+    public string? IncompleteReason =>
         Former is [] ? null : "the logs from before the change of the repository or its key are not copied yet. Wait, or run `strongroom status`";
 
     /// <summary>Null for a bucket.</summary>
@@ -102,7 +102,7 @@ internal sealed class LogRepository(RegionRecord record, byte[] regionKey, strin
         await repository.DeleteAsync(growing + FolderEnding, cancel);
         if (record.Bucket is null)
         {
-            Folders.DeleteGrowing(source, growing);
+            Folders.DeletePiecesFolder(source, growing);
         }
     }
 

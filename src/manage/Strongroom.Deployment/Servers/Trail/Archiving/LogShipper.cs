@@ -62,7 +62,7 @@ internal sealed class LogShipper(LogRepository repository, string log)
     public async Task<bool> ReadBackAsync(string path, CancellationToken cancel)
     {
         var name = Path.GetFileName(path);
-        if (_differing.Contains(name) || FindWhole(name) is not { } pieces)
+        if (_differing.Contains(name) || FindCompletePieces(name) is not { } pieces)
         {
             return false;
         }
@@ -97,9 +97,9 @@ internal sealed class LogShipper(LogRepository repository, string log)
 
     public bool Differs(string path) => _differing.Contains(Path.GetFileName(path));
 
-    private static string GrowingFormOf(string name) => name.EndsWith(".gz", StringComparison.Ordinal) ? name[..^".gz".Length] : name;
+    private static string UncompressedName(string name) => name.EndsWith(".gz", StringComparison.Ordinal) ? name[..^".gz".Length] : name;
 
-    private LogPiece[]? FindWhole(string name) => _finished.TryGetValue(name, out var pieces) ? LogPiece.FindCompleteChain(pieces) : null;
+    private LogPiece[]? FindCompletePieces(string name) => _finished.TryGetValue(name, out var pieces) ? LogPiece.FindCompleteChain(pieces) : null;
 
     private async Task LoadStoredStateAsync(IEnumerable<string> files, CancellationToken cancel)
     {
@@ -110,7 +110,7 @@ internal sealed class LogShipper(LogRepository repository, string log)
         _finished = pieces.GroupBy(piece => piece.File).ToDictionary(same => same.Key, same => same.ToList());
         _growing = growing.ToDictionary(name => name, _ => (long?)null);
         var partFiles = _finished.Keys.Concat(growing).Where(name => !LogPiece.IsCertificate(name));
-        _oldestStoredPart = partFiles.Select(LogPiece.StemOf).Min(StringComparer.Ordinal) ?? "";
+        _oldestStoredPart = partFiles.Select(LogPiece.PartNameOf).Min(StringComparer.Ordinal) ?? "";
     }
 
     private bool NeedsSending(string path, Func<DateTimeOffset, bool> isExpired)
@@ -121,16 +121,16 @@ internal sealed class LogShipper(LogRepository repository, string log)
             return true;
         }
 
-        var part = LogPiece.StemOf(name);
+        var part = LogPiece.PartNameOf(name);
         var fullForm = $"{part}.jsonl.gz";
-        var isRedundant = name.Contains(".changes.", StringComparison.Ordinal) && FindWhole(fullForm) is not null;
-        if (isRedundant || _differing.Contains(fullForm) || FindWhole(name) is not null)
+        var isRedundant = name.Contains(".changes.", StringComparison.Ordinal) && FindCompletePieces(fullForm) is not null;
+        if (isRedundant || _differing.Contains(fullForm) || FindCompletePieces(name) is not null)
         {
             return false;
         }
 
         // Another machine may have deleted an expired part from the repository. Don't send such a part again.
-        var mayBeExpired = string.CompareOrdinal(part, _oldestStoredPart) <= 0 && !_growing.ContainsKey(GrowingFormOf(name));
+        var mayBeExpired = string.CompareOrdinal(part, _oldestStoredPart) <= 0 && !_growing.ContainsKey(UncompressedName(name));
         return !mayBeExpired || !isExpired(LocalLogs.EndOf(path));
     }
 
@@ -161,7 +161,7 @@ internal sealed class LogShipper(LogRepository repository, string log)
     // have rewritten it. The lines form a hash chain, so comparing the last stored piece is enough.
     private async Task<bool> ContradictsStoredLinesAsync(string path, CancellationToken cancel)
     {
-        var growing = GrowingFormOf(Path.GetFileName(path));
+        var growing = UncompressedName(Path.GetFileName(path));
         if (TrailPart.Parse(path) is not { Form: PartForm.Compressed } part || !_growing.ContainsKey(growing))
         {
             return false;
@@ -222,7 +222,7 @@ internal sealed class LogShipper(LogRepository repository, string log)
 
     private async Task DeleteGrowingFormAsync(string finished, CancellationToken cancel)
     {
-        var growing = GrowingFormOf(Path.GetFileName(finished));
+        var growing = UncompressedName(Path.GetFileName(finished));
         if (_growing.ContainsKey(growing) && await ReadBackAsync(finished, cancel))
         {
             await repository.DeleteFolderAsync(_source, growing, cancel);

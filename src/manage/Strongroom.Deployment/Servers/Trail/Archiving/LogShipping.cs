@@ -97,7 +97,7 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
         finally
         {
             var confirmed = archive.Confirmed.ToHashSet();
-            receipt.Write(path => confirmed.Contains(LogPiece.StemOf(Path.GetFileName(path))));
+            receipt.Write(path => confirmed.Contains(LogPiece.PartNameOf(Path.GetFileName(path))));
         }
     }
 

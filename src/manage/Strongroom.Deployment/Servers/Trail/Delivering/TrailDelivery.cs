@@ -175,7 +175,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
     // Caches the other machines' logs in advance. That keeps commands quick, and gives each log more copies.
     private async Task CacheOtherLogsAsync(CancellationToken cancel)
     {
-        if (DeploymentLogs.FindSigned(_folders.LocalLog) is { Mark.Log: var ownLog })
+        if (DeploymentLogs.FindSignedMark(_folders.LocalLog) is { Mark.Log: var ownLog })
         {
             await DeploymentLogs.TryFetchAsync(layout, ownLog, cancel);
             await _jobs.TryAsync("deleting old copies of logs", _ => Task.Run(() => LogCopy.Expire(_folders.Copies, IsExpired), cancel), cancel);

@@ -72,7 +72,7 @@ public sealed class TrailService(Layout layout, CallLog calls, ControlPlaneClien
             }
 
             var now = time.GetUtcNow();
-            var since = commandsMovedAt ?? DeploymentLogs.FindSigned(_folders.LocalLog)?.Signature!.Head.Time;
+            var since = commandsMovedAt ?? DeploymentLogs.FindSignedMark(_folders.LocalLog)?.Signature!.Head.Time;
             commands.MoveTo(calls, since ?? DateTimeOffset.MinValue, now);
             commandsMovedAt = now;
             await marker.RunAsync(isLast, cancel);

@@ -41,7 +41,7 @@ public static class ArchivedAuditLogs
 
     internal static async Task AddRepositoryCopiesAsync(AuditArchive archive, LogRepository store, CancellationToken cancel)
     {
-        if (store.Uncopied is { } uncopied)
+        if (store.IncompleteReason is { } uncopied)
         {
             archive.Unreachable = $"The backup repository is incomplete: {uncopied}.";
         }

@@ -117,7 +117,7 @@ public sealed class DeploymentLogs
 
     /// <summary>Returns a search that also records the periods in which refused calls were only counted, not logged.
     /// <see cref="GapsIn"/> reports these periods.</summary>
-    public TrailSearch NotingCounted(TrailSearch search) => search.WithCountedPeriods(_countedPeriods);
+    public TrailSearch WithCountedPeriods(TrailSearch search) => search.WithCountedPeriods(_countedPeriods);
 
     /// <summary>Returns the gaps that overlap a period, oldest first. Call this after the search, so that the result
     /// includes the files that the search could not read.</summary>
@@ -186,7 +186,7 @@ public sealed class DeploymentLogs
         }
     }
 
-    internal static SignedMark? FindSigned(string folder)
+    internal static SignedMark? FindSignedMark(string folder)
     {
         try
         {
@@ -201,7 +201,7 @@ public sealed class DeploymentLogs
     private static string? FindOwnLogId(Layout layout)
     {
         var folder = new TrailFolders(layout).LocalLog;
-        return FindSigned(folder)?.Mark.Log ?? TrailPart.ListIn(folder).Select(LocalLogs.ReadLogId).FirstOrDefault();
+        return FindSignedMark(folder)?.Mark.Log ?? TrailPart.ListIn(folder).Select(LocalLogs.ReadLogId).FirstOrDefault();
     }
 
     private static Task<TrailListing> ListAsync(Layout layout, string? own, CancellationToken cancel) =>
@@ -249,14 +249,14 @@ public sealed class DeploymentLogs
             yield return new(Log: "", GapCause.Unreachable, text);
         }
 
-        if (Listing.Uncopied is { } uncopied)
+        if (Listing.IncompleteReason is { } uncopied)
         {
             yield return new(Log: "", GapCause.Unreachable, $"Calls may be missing: {uncopied}.");
         }
 
         // An outage of the repository matters even with one machine: only it lists the logs from before a restore.
         var cause = HasOtherMachines ? _ends.Failure ?? Unanchored : Listing.Outage;
-        var isOnlyOwnAnchored = _ends.Anchors is [var only] && only.Log == Listing.Own;
+        var isOnlyOwnAnchored = _ends.Anchors is [var only] && only.Log == Listing.OwnLogId;
         var mayHaveOtherLogs = HasOtherMachines || Logs.Length > 1 || !isOnlyOwnAnchored;
         if (cause is not null && mayHaveOtherLogs)
         {

@@ -37,7 +37,7 @@ internal sealed class LogFetcher(LogRepository store, string copies)
     {
         var lastExpiredPart = copy.FindLastExpired();
         bool IsThinned(string part) => stored.Finished.ContainsKey($"{part}.changes.gz");
-        var growingParts = stored.Growing.Select(LogPiece.StemOf).Where(part => !IsThinned(part));
+        var growingParts = stored.Growing.Select(LogPiece.PartNameOf).Where(part => !IsThinned(part));
         var partsToCache = growingParts.Concat(copy.ListUnthinnedParts()).ToHashSet();
         return [.. stored.Finished.Keys.Concat(stored.Growing).Where(IsNeeded)];
 
@@ -48,7 +48,7 @@ internal sealed class LogFetcher(LogRepository store, string copies)
                 return true;
             }
 
-            var part = LogPiece.StemOf(name);
+            var part = LogPiece.PartNameOf(name);
             var isExpired = string.CompareOrdinal(part, lastExpiredPart) <= 0;
             if (isExpired || (IsCache && !partsToCache.Contains(part)))
             {
@@ -75,8 +75,8 @@ internal sealed class LogFetcher(LogRepository store, string copies)
         // List again to notice a file that was replaced meanwhile. Listings are large, so do it only if the log grew.
         var hasGrown = growingPieces.Any(file => LogPiece.FindContiguousLength(file.Value) > copy.LengthOf(file.Key));
         var relisted = hasGrown ? await ArchivedLog.ListAsync(store, source, cancel) : stored;
-        var newlyFinished = relisted.Finished.Keys.Except(stored.Finished.Keys).Select(LogPiece.StemOf);
-        var growingParts = growingPieces.Keys.Select(LogPiece.StemOf);
+        var newlyFinished = relisted.Finished.Keys.Except(stored.Finished.Keys).Select(LogPiece.PartNameOf);
+        var growingParts = growingPieces.Keys.Select(LogPiece.PartNameOf);
         if (newlyFinished.Intersect(growingParts).FirstOrDefault() is { } finished)
         {
             throw new FileNotFoundException($"{source}/{finished} was replaced in the repository while it was listed. Try again.");

@@ -32,7 +32,7 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
     /// <summary>Whether signed calls of a present machine are still on their way to the repository.</summary>
     public bool IsWorthWaiting =>
         (anchors ?? []).Any(anchor =>
-            anchor.Log != listing.Own && anchor.IsMember && !down.Contains(anchor.Hsm) && FailureOf(anchor.Log) is null && IsBehind(anchor)
+            anchor.Log != listing.OwnLogId && anchor.IsMember && !down.Contains(anchor.Hsm) && FailureOf(anchor.Log) is null && IsBehind(anchor)
         );
 
     public WireTrailAnchor? AnchorOf(string id) => anchors?.Where(anchor => anchor.Log == id).Cast<WireTrailAnchor?>().FirstOrDefault();
@@ -50,7 +50,7 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
     public bool IsBehind(WireTrailAnchor anchor)
     {
         var marks = FindNewestMark(anchor.Log)?.Signature!.Head.Sequence ?? 0;
-        var toleratedLag = anchor.Log == listing.Own ? 1UL : 0;
+        var toleratedLag = anchor.Log == listing.OwnLogId ? 1UL : 0;
         return marks + toleratedLag < anchor.Sequence;
     }
 
@@ -75,7 +75,7 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
             return DescribeMissingEnd(signedEnd, expiredBefore);
         }
 
-        if (id == listing.Own || FindNewestMark(id) is not { Signature.Head.Time: var end, Mark.Machine: var machine })
+        if (id == listing.OwnLogId || FindNewestMark(id) is not { Signature.Head.Time: var end, Mark.Machine: var machine })
         {
             return null;
         }
@@ -118,7 +118,7 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
             return Gap(GapCause.Expired, "their retention has ended");
         }
 
-        if (anchor.Log == listing.Own)
+        if (anchor.Log == listing.OwnLogId)
         {
             return Gap(GapCause.Deleted, "this machine's log was shortened. Run `strongroom trail verify`");
         }
@@ -160,7 +160,7 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
         static DateTimeOffset? LatestOf(WireFormerHsm[] hsms) => hsms.Max(former => (DateTimeOffset?)AuditTime.FromMicroseconds((long)former.Left));
     }
 
-    private bool IsPresent(string id) => id == listing.Own || AnchorOf(id) is { IsMember: true };
+    private bool IsPresent(string id) => id == listing.OwnLogId || AnchorOf(id) is { IsMember: true };
 
     private string? FailureOf(string id) => listing.FindFailure(id) ?? Failure;
 

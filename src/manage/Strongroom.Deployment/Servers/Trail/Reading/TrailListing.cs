@@ -13,7 +13,7 @@ internal sealed class TrailListing(TrailFolders folders, string? own)
     private string? _ownSource;
 
     /// <summary>The id of this machine's log. Null before its first mark.</summary>
-    public string? Own { get; } = own;
+    public string? OwnLogId { get; } = own;
 
     public bool HasRepository { get; private set; } = true;
 
@@ -21,7 +21,7 @@ internal sealed class TrailListing(TrailFolders folders, string? own)
     public string? Outage { get; private set; }
 
     /// <summary>Why the repository can still lack older logs, or null.</summary>
-    public string? Uncopied { get; private set; }
+    public string? IncompleteReason { get; private set; }
 
     /// <summary>This machine's log is first.</summary>
     public TrailSource[] Logs { get; private set; } = [];
@@ -69,14 +69,14 @@ internal sealed class TrailListing(TrailFolders folders, string? own)
             return;
         }
 
-        Uncopied = store.Uncopied;
+        IncompleteReason = store.IncompleteReason;
         var sources = await store.ListSourcesAsync(cancel);
         if (sources is [])
         {
             await store.ReadClockAsync(cancel); // Fails if the folder is only an empty mount point.
         }
 
-        _ownSource = Own is null ? null : LogBranch.Newest(Own, sources).Source;
+        _ownSource = OwnLogId is null ? null : LogBranch.Newest(OwnLogId, sources).Source;
         foreach (var source in sources.Where(source => TrailLink.IsLogId(LogBranch.Parse(source).Log)))
         {
             var cached = source == _ownSource ? null : await TryCacheAsync(store, source, cancel);
@@ -110,7 +110,7 @@ internal sealed class TrailListing(TrailFolders folders, string? own)
         {
             var sourceName = folder == folders.LocalLog ? _ownSource ?? "" : Path.GetFileName(folder);
             var archive = _archives.GetValueOrDefault(sourceName);
-            var outage = archive is null ? Outage ?? Uncopied : Uncopied;
+            var outage = archive is null ? Outage ?? IncompleteReason : IncompleteReason;
             var earlier = logs.Where(log => IdOf(log) == BranchOf(folder).Log);
             logs.Add(new(folder, archive) { Outage = outage, EarlierBranches = [.. earlier] });
         }
@@ -119,5 +119,5 @@ internal sealed class TrailListing(TrailFolders folders, string? own)
     }
 
     // This machine's own folder is always the newest branch of its log.
-    private LogBranch BranchOf(string folder) => folder == folders.LocalLog ? new(Own ?? "", int.MaxValue) : LogBranch.Parse(Path.GetFileName(folder));
+    private LogBranch BranchOf(string folder) => folder == folders.LocalLog ? new(OwnLogId ?? "", int.MaxValue) : LogBranch.Parse(Path.GetFileName(folder));
 }

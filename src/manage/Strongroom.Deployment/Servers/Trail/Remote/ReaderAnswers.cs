@@ -49,7 +49,7 @@ public sealed class ReaderAnswers
         var cause = "this machine has no HSM of the cluster";
         foreach (var hsm in DeploymentFile.Read(_layout).Hsms.Where(hsm => hsm.Cluster == cluster))
         {
-            cause = await AskAsync(hsm.Id, request, cancel);
+            cause = await FindRefusalAsync(hsm.Id, request, cancel);
             if (cause is "") // The HSM has permitted the question.
             {
                 return;
@@ -60,7 +60,7 @@ public sealed class ReaderAnswers
     }
 
     // Returns why the HSM refuses, or "" if it permits the reading.
-    private async Task<string> AskAsync(HsmId hsm, PermitReadingRequest request, CancellationToken cancel)
+    private async Task<string> FindRefusalAsync(HsmId hsm, PermitReadingRequest request, CancellationToken cancel)
     {
         try
         {

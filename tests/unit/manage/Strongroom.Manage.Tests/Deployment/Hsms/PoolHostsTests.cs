@@ -189,7 +189,7 @@ public sealed class PoolHostsTests : IDisposable
         await hosts.AddAsync(Host("true") with { Address = "127.0.0.2" }, TestContext.Current.CancellationToken);
 
         Assert.Equal("127.0.0.1 127.0.0.2", string.Join(' ', hosts.Read().Hosts.Select(host => host.Address)));
-        Assert.Empty(hosts.Attended);
+        Assert.Empty(hosts.PassphraseClusters);
     }
 
     [Fact]

@@ -18,8 +18,8 @@ public sealed class UpgradeCheckTests : IDisposable
         (UpgradeFacts Facts, string Step)[] cases =
         [
             (plain with { NeedsPerson = true }, "have the passphrase or shares ready"),
-            (plain with { TagTesters = ["ann", "ben"] }, "the policies of ann, ben rely"),
-            (plain with { WithoutRoom = ["hsm-a"] }, "The disk of hsm-a"),
+            (plain with { PoliciesTestingTags = ["ann", "ben"] }, "the policies of ann, ben rely"),
+            (plain with { HsmsWithoutLogSpace = ["hsm-a"] }, "The disk of hsm-a"),
             (plain with { SyslogReceivers = ["siem"] }, "If siem needs"),
             (plain with { Settings = ["wrap-with-trusted"] }, "will refuse AES-GCM"),
             (plain with { Settings = ["require-fips-provider"] }, "strongroom fips enable"),
@@ -66,8 +66,8 @@ public sealed class UpgradeCheckTests : IDisposable
             NeedsPerson = true,
             HasRepository = true,
             SyslogReceivers = ["siem"],
-            WithoutRoom = ["hsm-a"],
-            TagTesters = ["deployer"],
+            HsmsWithoutLogSpace = ["hsm-a"],
+            PoliciesTestingTags = ["deployer"],
             Settings = ["wrap-with-trusted"],
         };
 

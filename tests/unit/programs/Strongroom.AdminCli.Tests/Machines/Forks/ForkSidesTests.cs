@@ -61,7 +61,7 @@ public sealed class ForkSidesTests : IDisposable
         await WhileOtherRunsAsync(async () =>
         {
             fork.SaveMissing([anchor, new("backup-new", new(new(2, 7), default))]);
-            await Assert.ThrowsAsync<HsmUnreachableException>(() => service.KeepSidesOnceAsync(Cancel));
+            await Assert.ThrowsAsync<HsmUnreachableException>(() => service.BackUpSidesOnceAsync(Cancel));
             var failed = new ForkReport("2/6")
             {
                 HasHistory = true,
@@ -82,7 +82,7 @@ public sealed class ForkSidesTests : IDisposable
             fork.SaveMissing([anchor, new("backup-old", new(new(2, 6), default))]);
             for (var round = 0; round < 2; round++)
             {
-                await service.KeepSidesOnceAsync(Cancel);
+                await service.BackUpSidesOnceAsync(Cancel);
                 Assert.Equal(failed with { NewerBackup = null, OwnBackup = ownBackup, StoreBackup = storeBackup, HasFailed = false }, _list.Notes.ReadFork());
                 Assert.Equal((true, false), (_backups.Has(storeBackup), _backups.Has(outdated)));
             }
@@ -94,7 +94,7 @@ public sealed class ForkSidesTests : IDisposable
 
             fork.SaveMissing([]);
             await File.WriteAllTextAsync(Path.Combine(state, "abandoned-head"), $"{anchor}\n", Cancel);
-            await service.KeepSidesOnceAsync(Cancel);
+            await service.BackUpSidesOnceAsync(Cancel);
             Assert.Equal(new ForkReport("2/6") { IsAbandoned = true, OwnBackup = ownBackup }, _list.Notes.ReadFork());
             Assert.False(File.Exists(Sides.OwnSide.Cluster));
             Assert.EndsWith($"It is in {_backups.PathOf(ownBackup)}", log.Last, StringComparison.Ordinal);
@@ -118,7 +118,7 @@ public sealed class ForkSidesTests : IDisposable
 
         var storeBackup = await PretendBackupAsync(await WriteStoreAsync(), "store");
 
-        await WhileOtherRunsAsync(() => Sides.KeepBothAsync(new([new(WitnessedHead.Own, anchor)], []), Cancel));
+        await WhileOtherRunsAsync(() => Sides.BackUpBothSidesAsync(new([new(WitnessedHead.Own, anchor)], []), Cancel));
 
         var report = _list.Notes.ReadFork()!;
         Assert.Equal(((ulong)sequence, storeBackup), (report.Commits, report.StoreBackup!));
@@ -171,7 +171,7 @@ public sealed class ForkSidesTests : IDisposable
         await PretendBackupAsync(await WriteStoreAsync(), "store");
         var facts = new ForkFacts([new(WitnessedHead.Own, (await copy.ReadHeadsAsync(Cancel)).Cluster)], []);
 
-        await WhileOtherRunsAsync(() => Sides.KeepBothAsync(facts, Cancel));
+        await WhileOtherRunsAsync(() => Sides.BackUpBothSidesAsync(facts, Cancel));
 
         Assert.Equal(backup, _list.Notes.ReadFork()?.OwnBackup);
     }

@@ -102,7 +102,7 @@ public sealed class ClusterRestoreRunTests : IAsyncDisposable
 
         var refusal = await Assert.ThrowsAsync<RefusalException>(() => RunAsync(input));
 
-        var twoCommands = $"{OwnCommand.In(_site.Layout, "unseal")}\n{OwnCommand.Stored(_site.Layout.Root, "restore", ["--zone", "a"])}";
+        var twoCommands = $"{OwnCommand.In(_site.Layout, "unseal")}\n{OwnCommand.FromJournal(_site.Layout.Root, "restore", ["--zone", "a"])}";
         Assert.StartsWith($"{hsm.Name} did not restore the backup", refusal.Message, StringComparison.Ordinal);
         Assert.Equal(remedy ?? twoCommands, refusal.Remedy);
         Assert.Equal(remedy is null ? 2 : 0, _site.Reloads - reloads);
@@ -314,7 +314,7 @@ public sealed class ClusterRestoreRunTests : IAsyncDisposable
 
         var refusal = await Assert.ThrowsAsync<RefusalException>(() => RunAsync(input));
 
-        var again = OwnCommand.Stored(_site.Layout.Root, "restore", ["--zone", "a"]);
+        var again = OwnCommand.FromJournal(_site.Layout.Root, "restore", ["--zone", "a"]);
         Assert.Equal($"{OwnCommand.In(_site.Layout, "unseal")}\n{again}", refusal.Remedy);
     }
 

@@ -244,7 +244,7 @@ public sealed class RestoreChecksTests : IDisposable
         var other = new JournalEntry("restore", Cluster, ["--zone", "b"], "") { Backup = new("other", false, false) };
         var fetched = ChecksOf(Plain with { AtLeast = new(0, 0) });
 
-        Assert.Equal(OwnCommand.Stored(_site.Layout.Root, "restore", ["--zone", "b"]), RemedyAfter(other));
+        Assert.Equal(OwnCommand.FromJournal(_site.Layout.Root, "restore", ["--zone", "b"]), RemedyAfter(other));
         Assert.Equal(OwnCommand.In(_site.Layout, "store accept", "--cluster", Cluster), RemedyAfter(null));
         Assert.Equal(
             $"Restore it into an empty --dir, with --backup {IdOf('a')}.",

@@ -383,7 +383,7 @@ public sealed class RestoredPartsTests : IDisposable
     [Fact]
     public void Backup_without_the_KMS_is_a_missing_part_with_advice()
     {
-        _parts.AddMissingKms();
+        _parts.NoteMissingKms();
 
         Assert.Contains("`strongroom-backup 3`", Assert.Single(_parts.Missing).Remedy, StringComparison.Ordinal);
     }

@@ -216,7 +216,7 @@ public sealed class FormerRepositoriesTests : IDisposable
     {
         foreach (var name in new[] { "copied-1.json", "copied-2.json" })
         {
-            FormerRepositoryFiles.Write(Path.Combine(_site.Layout.Regions, Region, name), new(_site.Settings, [IdOf('a'), IdOf('b')]));
+            FormerRepositoryFiles.WriteOriginals(Path.Combine(_site.Layout.Regions, Region, name), new(_site.Settings, [IdOf('a'), IdOf('b')]));
         }
 
         var former = new FormerRepositories(_site.Layout, Region) { Open = record => new RefusingRepository(record.Store) { Kept = IdOf('a') } };

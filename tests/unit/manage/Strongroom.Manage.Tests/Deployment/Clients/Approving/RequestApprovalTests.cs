@@ -36,7 +36,7 @@ public sealed class RequestApprovalTests
     public void Bundle_gets_the_address_of_a_machine_that_joins(string operations, string hsms)
     {
         var bundle = new Bundle(1, ClusterName, "", "", ["192.0.2.1:2223"]);
-        Assert.Equal(hsms, string.Join(' ', RequestApproval.WithMachineOf(bundle, Request(operations)).Hsms));
+        Assert.Equal(hsms, string.Join(' ', RequestApproval.WithJoiningMachine(bundle, Request(operations)).Hsms));
     }
 
     [Theory]
@@ -46,7 +46,7 @@ public sealed class RequestApprovalTests
     {
         var bundle = new Bundle(1, ClusterName, "", "", [.. Enumerable.Range(10, ClusterLimits.MaxHsms - room).Select(number => $"192.0.2.{number}:2223")]);
 
-        var grown = RequestApproval.WithMachineOf(bundle, Request("add the machine b at 192.0.2.2 in zone b"));
+        var grown = RequestApproval.WithJoiningMachine(bundle, Request("add the machine b at 192.0.2.2 in zone b"));
 
         Assert.Equal(room, grown.Hsms.Length - bundle.Hsms.Length);
     }

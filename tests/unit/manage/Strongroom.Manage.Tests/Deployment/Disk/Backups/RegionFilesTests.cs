@@ -67,7 +67,7 @@ public sealed class RegionFilesTests : EmptyDeployment
         Assert.Empty(Regions.ListUncopied("r"));
         var (file, left) = Assert.Single(former.WithOriginals);
         Assert.Equal(["two", "one"], left.Backups);
-        FormerRepositoryFiles.Write(file, left with { Backups = [] });
+        FormerRepositoryFiles.WriteOriginals(file, left with { Backups = [] });
         Assert.Empty(former.WithOriginals);
     }
 

@@ -34,13 +34,13 @@ public sealed class MergeFilesTests : EmptyDeployment
         Merge.RememberRequest(setting, "1", "first");
         Merge.RememberRequest(setting, "1", "second");
 
-        Assert.Equal("second", Merge.FindRequest(setting, "1"));
-        Assert.Null(Merge.FindRequest(setting, "2") ?? Merge.FindRequest(other, "1"));
+        Assert.Equal("second", Merge.FindPendingRequest(setting, "1"));
+        Assert.Null(Merge.FindPendingRequest(setting, "2") ?? Merge.FindPendingRequest(other, "1"));
         Assert.Null(Merge.FindLastMerged(setting));
 
         Merge.SaveLastMerged(setting, new("name", "1", 7), Now.UtcDateTime);
 
-        Assert.Null(Merge.FindRequest(setting, "1"));
+        Assert.Null(Merge.FindPendingRequest(setting, "1"));
         var expected = new CommonValue(SharedValue.HashOf("1"), 7, Now.UtcDateTime) { Json = "1" };
         Assert.Equal(expected, Merge.FindLastMerged(setting));
         Assert.Equal(new CommonValue(null, 0, null), Merge.FindLastMerged(other));

@@ -139,8 +139,8 @@ public sealed class KmsFilesTests : EmptyDeployment
         var own = $"kms-{Convert.ToHexStringLower(key, 0, 4)}";
         Assert.Equal(new KmsRecord(1, ClusterA, own), Server.Require());
         Assert.Equal($"{own}.{HsmA}", name);
-        Assert.True(Server.IsAmong([new("other", new byte[32]), new("renamed", key)]));
-        Assert.False(Server.IsAmong([new(name, new byte[32])]));
+        Assert.True(Server.IsServerEnrolledIn([new("other", new byte[32]), new("renamed", key)]));
+        Assert.False(Server.IsServerEnrolledIn([new(name, new byte[32])]));
         Assert.False(Has(Server.Anchor));
         Assert.Throws<StoreDamagedException>(() => Server.CheckCanStart(ClusterA));
         Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(Server.Folder));

@@ -16,7 +16,7 @@ public sealed class ShippedLogFoldersTests : EmptyDeployment
 
         foreach (var source in new[] { "a", "b", "missing" })
         {
-            folders.DeleteGrowing(source, "growing");
+            folders.DeletePiecesFolder(source, "growing");
             folders.DeleteIfEmpty(source);
         }
 

@@ -10,12 +10,12 @@ public sealed class AdminKeysFolderTests : EmptyDeployment
     {
         var folder = new AdminKeysFolder(At("keys"));
         var bundle = new Bundle(1, ClusterA, "key", "CA", []);
-        folder.WriteMissing(bundle);
+        folder.WriteBundleIfMissing(bundle);
         Assert.False(Has("keys"));
         Put("keys/alice.key");
 
-        folder.WriteMissing(bundle);
-        folder.WriteMissing(bundle with { Cluster = ClusterB });
+        folder.WriteBundleIfMissing(bundle);
+        folder.WriteBundleIfMissing(bundle with { Cluster = ClusterB });
 
         Assert.Contains(ClusterA, Text("keys/cluster.bundle"), StringComparison.Ordinal);
         Assert.Equal((true, false), (folder.HasKey("alice"), folder.HasKey("bob")));

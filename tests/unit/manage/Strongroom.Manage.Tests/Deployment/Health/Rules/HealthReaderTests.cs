@@ -111,7 +111,7 @@ public sealed class HealthReaderTests : EmptyDeployment
     {
         var hsm = Healthy.Hsm with { Report = new() { TrustAnchors = new() { ["anchor"] = Now } } };
 
-        var facts = NoConsoleSetting.ReaderOf(Layout).AddOwnFiles(new(Layout.Root, 1, [hsm]));
+        var facts = NoConsoleSetting.ReaderOf(Layout).ReadLocalFacts(new(Layout.Root, 1, [hsm]));
 
         Assert.Equal("anchor", Assert.Single(facts.Certificates).Source);
     }

@@ -20,7 +20,7 @@ public sealed class MissingStartTests : EmptyDeployment
         var entry = new JournalEntry("init", "", [], "a step") { Process = isRunning ? ProcessMark.Current : "killed", IsPaused = isPaused };
         new Journal(Layout).Change(entry.Command, entry.Cluster, _ => entry);
 
-        Assert.Equal(isProvisional, MissingStart.IsProvisional(Layout));
+        Assert.Equal(isProvisional, MissingStart.NeedsNoServiceNow(Layout));
         Assert.Equal(isProvisional || !SystemdFiles.IsBooted, MissingStart.Read(Layout) is null);
     }
 
@@ -29,12 +29,12 @@ public sealed class MissingStartTests : EmptyDeployment
     {
         new EndpointSetup(Layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
         var files = new EndpointFiles(Layout);
-        Assert.False(MissingStart.IsProvisional(Layout));
+        Assert.False(MissingStart.NeedsNoServiceNow(Layout));
 
         files.Write(files.Read()! with { IsOfDrill = true });
-        Assert.True(MissingStart.IsProvisional(Layout));
+        Assert.True(MissingStart.NeedsNoServiceNow(Layout));
 
         Put("journal.json", "{");
-        Assert.False(MissingStart.IsProvisional(Layout));
+        Assert.False(MissingStart.NeedsNoServiceNow(Layout));
     }
 }

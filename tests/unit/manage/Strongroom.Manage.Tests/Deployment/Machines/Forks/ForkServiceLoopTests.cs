@@ -52,7 +52,7 @@ public sealed class ForkServiceLoopTests : IAsyncDisposable
         foreach (var witnesses in new[] { WitnessedHead.Own, $"{WitnessedHead.Own} hsm-b", "hsm-b", WitnessedHead.Own, "hsm-b", "", "backup-c" })
         {
             fork.SaveMissing(witnesses.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(witness => new WitnessedHead(witness, Lost)));
-            await _service.KeepSidesOnceAsync(Cancel);
+            await _service.BackUpSidesOnceAsync(Cancel);
             counts.Add(requests.Count);
         }
 
@@ -82,7 +82,7 @@ public sealed class ForkServiceLoopTests : IAsyncDisposable
         // A round ignores a KMS that answers late.
         await Waiting.UntilAsync(async () =>
         {
-            await _service.KeepSidesOnceAsync(Cancel);
+            await _service.BackUpSidesOnceAsync(Cancel);
             return !tells || _hsms.Stored.All(MissingKmsHead.Kind).SingleOrDefault() is not null;
         });
         await stop.CancelAsync();
@@ -151,7 +151,7 @@ public sealed class ForkServiceLoopTests : IAsyncDisposable
             paths.Add(request.Path);
             return new();
         });
-        await _service.KeepSidesOnceAsync(Cancel);
+        await _service.BackUpSidesOnceAsync(Cancel);
         Assert.Single(paths);
     }
 
@@ -170,7 +170,7 @@ public sealed class ForkServiceLoopTests : IAsyncDisposable
         await StoredSide.WriteAsync(Path.GetDirectoryName(store)!, "", "head=3a");
         new ForkFiles(_hsms.Layout.Hsm(hsm.Deployed.Id)).SaveMissing([new("hsm-b", Lost)]);
 
-        await _service.KeepSidesOnceAsync(Cancel);
+        await _service.BackUpSidesOnceAsync(Cancel);
 
         Assert.Equal(store, Assert.Single(stores));
     }

@@ -24,7 +24,7 @@ public sealed class ForkServiceTests(TestHsm hsm)
         WriteKms(machine.Layout, hasKms ? MachineFolder.ClusterName : "cluster-zzzzzzzzzzz", isShared: true);
         using var service = new ForkService(machine.Layout, NullLogger.Instance);
 
-        await service.KeepSidesOnceAsync(TestContext.Current.CancellationToken);
+        await service.BackUpSidesOnceAsync(TestContext.Current.CancellationToken);
 
         Assert.Equal(stays, machine.List.Notes.ReadFork() is not null);
     }

@@ -72,14 +72,14 @@ public sealed class StoreMoveTests : IDisposable
         var endpoint = new EndpointRecord(EndpointRecord.CurrentFormat, "192.0.2.1", 4443, "xx-west-1", PlainHttp: false) { Names = "a.test,b.test" };
         files.CreateFolder();
         files.Write(endpoint);
-        Assert.Empty(StoreMove.ToMoveEndpoint(_machine.Layout, "192.0.2.2"));
+        Assert.Empty(StoreMove.CommandsToMoveEndpoint(_machine.Layout, "192.0.2.2"));
 
         files.Write(endpoint with { Address = "127.0.0.100" });
 
         var create = OwnCommand.In(_machine.Layout, "endpoint enable");
         Assert.Equal(
             $"rm {files.Folder}/endpoint.json\n{create} --address 192.0.2.2 --port 4443 --region xx-west-1 --host-name a.test --host-name b.test",
-            string.Join('\n', StoreMove.ToMoveEndpoint(_machine.Layout, "192.0.2.2"))
+            string.Join('\n', StoreMove.CommandsToMoveEndpoint(_machine.Layout, "192.0.2.2"))
         );
     }
 

@@ -27,7 +27,7 @@ public sealed class UpgradeFactsTests(TestHsm hsm)
         var installed = InstalledPrograms.Version;
 
         var facts = await UpgradeFacts.ReadAsync(own.Layout, own.Folder.Cluster, cancel);
-        Assert.Equal((true, false, false, "", ""), (facts.IsInFipsMode, facts.HasRepository, facts.NeedsPerson, facts.Away, facts.MissingVoters));
+        Assert.Equal((true, false, false, "", ""), (facts.IsInFipsMode, facts.HasRepository, facts.NeedsPerson, facts.NonServingMembers, facts.MissingVoters));
 
         var earlier = await CheckAsync("0.9.0");
         Assert.Contains("Warning: FIPS mode will refuse", earlier);
@@ -119,10 +119,10 @@ public sealed class UpgradeFactsTests(TestHsm hsm)
 
         var facts = await UpgradeFacts.ReadAsync(own.Layout, own.Folder.Cluster with { Mode = "NON_FIPS" }, TestContext.Current.CancellationToken);
 
-        Assert.Equal("ann team deployer managed", string.Join(' ', facts.TagTesters));
+        Assert.Equal("ann team deployer managed", string.Join(' ', facts.PoliciesTestingTags));
         Assert.Equal("kmip-objects/b", Assert.Single(facts.SetAsideObjects));
         Assert.Equal("siem", Assert.Single(facts.SyslogReceivers));
-        Assert.Equal(own.Control.Name, Assert.Single(facts.WithoutRoom));
+        Assert.Equal(own.Control.Name, Assert.Single(facts.HsmsWithoutLogSpace));
         Assert.Equal((false, true, true), (facts.IsInFipsMode, facts.HasRepository, facts.NeedsPerson));
         Assert.DoesNotContain("require-fips-provider", facts.Settings);
     }

@@ -85,7 +85,7 @@ public sealed class OutdatedProcessesTests : IDisposable
             File.Delete(program);
             var found = Assert.Single(await processes.FindAsync(cancel));
             Assert.Equal((name, "sleep"), (found.Name, Assert.Single(found.Files)));
-            Assert.False(await processes.IsOutdatedMemberNeededAsync(cancel));
+            Assert.False(await processes.MustEtcdWaitAsync(cancel));
             Assert.Equal(name, Assert.Single((await NoConsoleSetting.ReaderOf(_machine.Layout).ReadAsync(cancel)).Outdated).Name);
             await processes.RestartAsync(cancel).WaitAsync(Waiting.Limit, cancel);
 
@@ -163,9 +163,9 @@ public sealed class OutdatedProcessesTests : IDisposable
             var processes = new OutdatedProcesses(_machine.Layout, TimeProvider.System);
             SystemPrograms.SearchPath = Path.GetDirectoryName(program)!;
 
-            Assert.False(await processes.IsOutdatedMemberNeededAsync(cancel));
+            Assert.False(await processes.MustEtcdWaitAsync(cancel));
             File.Delete(program);
-            Assert.True(await processes.IsOutdatedMemberNeededAsync(cancel));
+            Assert.True(await processes.MustEtcdWaitAsync(cancel));
             var refusal = await Assert.ThrowsAsync<RefusalException>(() => processes.RestartAsync(cancel));
             Assert.Equal("etcd is not installed.", refusal.Message);
             File.CreateSymbolicLink(program, "/bin/sleep");

@@ -62,7 +62,7 @@ public sealed class KmsRotationTests
         Assert.Equal(expected, kms.Lines);
         Assert.Equal("approve RotateKmsKey kms-a; rotate kms-a", kms.Site.Calls);
         Assert.Equal(kms.ApprovedKey, kms.Enrolled[0].PublicKey.ToArray());
-        Assert.Equal((false, true), (kms.Files.IsAmong([first]), kms.Files.IsAmong(kms.Enrolled)));
+        Assert.Equal((false, true), (kms.Files.IsServerEnrolledIn([first]), kms.Files.IsServerEnrolledIn(kms.Enrolled)));
     }
 
     [Fact]
@@ -143,7 +143,7 @@ public sealed class KmsRotationTests
 
         await kms.Rotation.BeginAsync(Cancel);
 
-        Assert.Equal(isKept, kms.Files.IsAmong([new("kms-a", earlier)]));
+        Assert.Equal(isKept, kms.Files.IsServerEnrolledIn([new("kms-a", earlier)]));
     }
 
     [Fact]
@@ -154,7 +154,7 @@ public sealed class KmsRotationTests
 
         await Assert.ThrowsAnyAsync<HsmRefusedException>(() => kms.Rotation.BeginAsync(Cancel));
 
-        Assert.True(kms.Files.IsAmong(kms.Enrolled));
+        Assert.True(kms.Files.IsServerEnrolledIn(kms.Enrolled));
     }
 
     [Theory]
@@ -191,7 +191,7 @@ public sealed class KmsRotationTests
         await kms.Rotation.RunAsync(Cancel);
 
         Assert.Equal("approve RotateKmsKey kms-a; free; locked", kms.Site.Calls);
-        Assert.True(kms.Files.IsAmong(kms.Enrolled));
+        Assert.True(kms.Files.IsServerEnrolledIn(kms.Enrolled));
 
         string DescribeLock() => kms.Machine.IsIdentityLocked ? "locked" : "free";
     }

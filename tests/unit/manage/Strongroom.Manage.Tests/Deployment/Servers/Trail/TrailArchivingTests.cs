@@ -62,7 +62,7 @@ public sealed class TrailArchivingTests : WrittenTrail
         var next = Change(place, key);
         await new LogShipper(next(), Id).RunAsync(LocalLogs.ListCallFiles(Own), _ => false, CancellationToken.None);
         var waiting = await TrailListing.FetchAsync(new(new Layout(Folder["a"])), next, Id, CancellationToken.None);
-        Assert.NotNull(waiting.Uncopied);
+        Assert.NotNull(waiting.IncompleteReason);
         Assert.DoesNotContain(GapsOf(waiting.Logs[0]), gap => gap.Cause == GapCause.UsesDeleted);
 
         var former = new FormerLogs(new Layout(Folder["a"]), () => [next()]);

@@ -48,7 +48,7 @@ public sealed class KmsEnrolmentTests
         var name = KmsFiles.NameOf(kms.Files.PrepareIdentity());
         Assert.Equal($"approve EnrolKmsServer {name}; enrol {name}", kms.Site.Calls);
         Assert.Equal(kms.ApprovedKey, Assert.Single(kms.Enrolled).PublicKey.ToArray());
-        Assert.True(kms.Files.IsAmong(kms.Enrolled));
+        Assert.True(kms.Files.IsServerEnrolledIn(kms.Enrolled));
         Assert.Equal(new KmsRecord(KmsRecord.CurrentFormat, TestHsm.Cluster, name), kms.Files.Read());
         Assert.Equal((1, false), (kms.Machine.Reloads, kms.Machine.Files.Read()!.AwaitsCertificate));
         Assert.Equal(
@@ -121,7 +121,7 @@ public sealed class KmsEnrolmentTests
         Assert.Equal($"approve EnrolKmsServer {name}; enrol {name}", kms.Site.Calls);
         Assert.Equal($"The admins of {TestHsm.Cluster} now know this server as {name}.\n{others}", kms.Machine.Printed);
         Assert.Equal(new KmsRecord(KmsRecord.CurrentFormat, TestHsm.Cluster, name) { TrailDays = 9 }, kms.Files.Read());
-        Assert.Equal((false, true), (kms.Files.IsAmong([first]), kms.Files.IsAmong(kms.Enrolled)));
+        Assert.Equal((false, true), (kms.Files.IsServerEnrolledIn([first]), kms.Files.IsServerEnrolledIn(kms.Enrolled)));
     }
 
     [Fact]
@@ -141,7 +141,7 @@ public sealed class KmsEnrolmentTests
         Assert.Equal(OwnCommand.In(kms.Machine.Layout, "kms rotate"), enrolled.Remedy);
         Assert.Equal(enrolled.Message, meanwhile.Message);
         Assert.Equal($"approve EnrolKmsServer {KmsFiles.NameOf(kms.ApprovedKey)}", kms.Site.Calls);
-        Assert.True(kms.Files.IsAmong([own]));
+        Assert.True(kms.Files.IsServerEnrolledIn([own]));
     }
 
     [Fact]

@@ -459,7 +459,7 @@ public sealed class LogShippingTests : IAsyncDisposable
 
             await _shipping.SendCallsAsync(Cancel);
 
-            Assert.Contains(DeploymentLogs.FindSigned(trail)!.Mark.Log, await Store.ListSourcesAsync(Cancel));
+            Assert.Contains(DeploymentLogs.FindSignedMark(trail)!.Mark.Log, await Store.ListSourcesAsync(Cancel));
             Directory.Delete(trail, recursive: true);
         }
     }

@@ -74,12 +74,12 @@ public sealed class TrailServiceTests
 
         var signing = service.Loops.Single(loop => loop.Name == "signing the trail").Run(stop.Token);
         await Waiting.UntilAsync(() =>
-            closes ? TrailClosure.IsClosed(new TrailSource(folders.LocalLog)) : DeploymentLogs.FindSigned(folders.LocalLog) is not null
+            closes ? TrailClosure.IsClosed(new TrailSource(folders.LocalLog)) : DeploymentLogs.FindSignedMark(folders.LocalLog) is not null
         );
         await stop.CancelAsync();
         await signing;
 
-        var mark = DeploymentLogs.FindSigned(folders.LocalLog)!.Mark;
+        var mark = DeploymentLogs.FindSignedMark(folders.LocalLog)!.Mark;
         Assert.Equal(("machine", "kms-a", closes, true), (mark.Machine, mark.Server, service.IsClosed, hasEnded));
         Assert.Equal(["Call", closes ? "CloseTrail" : "Typed"], TrailSearch.All.Read(folders.LocalLog).Select(line => LoggedCall.Parse(line).Operation));
         Assert.Empty(service.Findings);

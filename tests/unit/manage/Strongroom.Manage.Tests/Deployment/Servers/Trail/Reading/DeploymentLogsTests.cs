@@ -127,7 +127,7 @@ public sealed class DeploymentLogsTests : IAsyncDisposable
         WritePart("jsonl", Counted(1, 2), Counted(3, 4));
         var logs = await FetchAsync();
 
-        var lines = readsNewest ? logs.ReadNewest(TrailSearch.All, _ => true, 10, Cancel) : logs.Read(logs.NotingCounted(TrailSearch.All)).ToList();
+        var lines = readsNewest ? logs.ReadNewest(TrailSearch.All, _ => true, 10, Cancel) : logs.Read(logs.WithCountedPeriods(TrailSearch.All)).ToList();
 
         var gaps = logs.GapsIn(DateTimeOffset.MinValue, DateTimeOffset.MaxValue, Retention);
         var gap = Assert.Single(gaps, found => found.Text.StartsWith("Some refused calls", StringComparison.Ordinal));
@@ -148,7 +148,7 @@ public sealed class DeploymentLogsTests : IAsyncDisposable
         WritePart("jsonl", "damaged");
         WritePart("marks", "damaged");
 
-        Assert.Null(DeploymentLogs.FindSigned(new TrailFolders(_machine.Layout).LocalLog));
+        Assert.Null(DeploymentLogs.FindSignedMark(new TrailFolders(_machine.Layout).LocalLog));
     }
 
     [Fact]
