@@ -285,7 +285,7 @@ internal sealed class DataConnection : IAsyncDisposable
 
         if (replyBytes > 0)
         {
-            _exchange.Start(frame); // ReplyBytes has read the fields, so start again.
+            _exchange.Start(frame); // GetMaxReplyBytes has read the fields, so start again.
         }
 
         // The thread's audit mark changes if this request logs an event, and only then must its reply wait for the

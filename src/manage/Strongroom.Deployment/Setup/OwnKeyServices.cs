@@ -20,12 +20,11 @@ public static class OwnKeyServices
 
         var joins = DeploymentFile.Read(layout).Clusters.Select(cluster => new JoinFiles(layout, cluster.Id));
         var offers = joins.Where(joined => joined.HasOffer).Select(joined => joined.ReadOffer());
-        var host = endpoint.IdnHost;
         return offers.Any(offer =>
         {
-            var hasName = offer.Endpoint?.AllNames.Contains(host, StringComparer.OrdinalIgnoreCase) == true;
+            var hasName = offer.Endpoint?.AllNames.Contains(endpoint.IdnHost, StringComparer.OrdinalIgnoreCase) == true;
             var hasPort = offer.Endpoint?.Port == endpoint.Port;
-            return hasName || (hasPort && offer.Machines.Any(machine => machine.Address == host));
+            return hasName || (hasPort && offer.Machines.Any(machine => machine.Address == endpoint.IdnHost));
         });
     }
 }

@@ -38,7 +38,7 @@ internal static class Authorizer
             throw new RefusedException($"'{region}' is not the name of a region, such as {visit.Site.Region}.");
         }
 
-        var changesRegionalData = access.IsRegional && !HttpMethods.IsGet(visit.Http.Request.Method);
+        var changesRegionalData = !HttpMethods.IsGet(visit.Http.Request.Method) && access.IsRegional;
         if (changesRegionalData && visit.NamedRegion is null && visit.Session.HasChangedRegion)
         {
             throw new RefusedException("Nothing was changed, because this form does not name its region. Load the page again.");

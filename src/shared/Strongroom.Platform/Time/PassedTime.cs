@@ -16,7 +16,7 @@ public sealed class PassedTime
     private readonly BootClock _boot;
     private readonly Lock _lock = new();
 
-    // Guarded by _looking.
+    // Guarded by _lock.
     private TimeRecord _record;
     private TimeRecord? _written;
 

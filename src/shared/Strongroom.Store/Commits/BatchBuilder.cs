@@ -62,8 +62,7 @@ internal sealed class BatchBuilder(VerifiedStore state) : ISealedView
         var bytes = effective.Sum(SealedBatch.Size);
         var readsFromBatch = _writtenPaths.Overlaps(_readPaths);
         var isHeadDue = Position.Sequence < state.MinSequence;
-        var overwritesBatch = pending.Changes.Any(change => _writtenPaths.Contains(change.Path));
-        if (readsFromBatch || overwritesBatch)
+        if (readsFromBatch || pending.Changes.Any(change => _writtenPaths.Contains(change.Path)))
         {
             Postponed.Add(pending);
             IsClosed = Postponed.Count >= MaxPostponed;

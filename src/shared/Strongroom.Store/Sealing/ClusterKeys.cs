@@ -15,7 +15,7 @@ public sealed class ClusterKeys(StoreClusterId cluster) : IDisposable
     /// <summary>Length of a cluster key and of every subkey, in bytes.</summary>
     public const int KeyLength = 32;
 
-    // Every thread may read or add an epoch. _dropping keeps a key from being wiped during a derivation.
+    // Every thread may read or add an epoch. _dropLock keeps a key from being wiped during a derivation.
     private readonly ConcurrentDictionary<ulong, SecretBuffer> _epochs = new();
     private readonly Lock _dropLock = new();
     private ulong _currentEpoch;
