@@ -1,7 +1,6 @@
 using System.Buffers;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.KmsState;
-using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Store.Commits;
 

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Hsm.Audit;
-using Strongroom.Hsm.Mechanisms;
 using Strongroom.HsmHost.Backups;
 using Strongroom.HsmHost.Clusters;
 using Strongroom.HsmHost.Connections;

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Strongroom.AdminCli.Certificates;
 using Strongroom.Deployment.Clusters.Certificates;
 using Strongroom.Deployment.Disk.Clusters;

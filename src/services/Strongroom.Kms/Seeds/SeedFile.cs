@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.Json.Serialization;
 using Strongroom.Aws.Policies;
-using Strongroom.Kms.Access;
 
 namespace Strongroom.Kms.Seeds;
 
