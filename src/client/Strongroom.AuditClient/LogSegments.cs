@@ -64,12 +64,13 @@ internal sealed class LogSegments(IEnumerable<SegmentCopy> copies)
     /// <summary>Returns the number of a segment's first event, and when it was opened. Null if no copy can be read.</summary>
     public async Task<(ulong Sequence, DateTimeOffset Time)?> GetStartAsync(int index, CancellationToken cancel)
     {
-        if (!_starts.ContainsKey(index))
+        if (!_starts.TryGetValue(index, out var start))
         {
-            _starts[index] = ListedStart(index) ?? await ReadStartAsync(index, cancel);
+            start = ListedStart(index) ?? await ReadStartAsync(index, cancel);
+            _starts[index] = start;
         }
 
-        return _starts[index];
+        return start;
     }
 
     /// <summary>Downloads a copy. After an error, <see cref="Failure"/> is set and the copy is incomplete.</summary>
