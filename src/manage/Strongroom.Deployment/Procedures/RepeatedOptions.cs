@@ -11,6 +11,7 @@ internal sealed class RepeatedOptions(Procedure procedure, JournalEntry earlier)
     private readonly string[] _given = procedure.OptionsToContinue ?? [];
 
     /// <summary>Refuses this run if it omits an option that the earlier run has not applied yet.</summary>
+    /// <remarks>It only warns if the earlier run failed, and all omitted options may be dropped.</remarks>
     public void RequireComplete(Layout layout, IProgress<ProgressReport> progress)
     {
         var omitted = Array.FindAll(procedure.KeptOptions, option =>

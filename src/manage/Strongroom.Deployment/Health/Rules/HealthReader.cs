@@ -31,8 +31,8 @@ public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumera
     /// <summary>Reads the status of all machines, and tests whether this machine's HSMs could start again.</summary>
     public Task<HealthFacts> ReadAsync(CancellationToken cancel) => ReadAsync(CreateTrialRunner(isUnattended: true), TimeBudget.Unlimited, cancel);
 
-    /// <summary>Like <see cref="ReadAsync(CancellationToken)"/>, but always ends within five seconds.</summary>
-    /// <remarks>Unfinished checks are cancelled, and a finding lists them.</remarks>
+    /// <summary>Like <see cref="ReadAsync(CancellationToken)"/>, but ends within five seconds.</summary>
+    /// <remarks>Overload extends that limit. Unfinished checks are cancelled, and a finding lists them.</remarks>
     public async Task<HealthFacts> ReadQuicklyAsync(CancellationToken cancel)
     {
         using var deadline = new AnswerDeadline(QuickReadTimeout, CancellationToken.None);

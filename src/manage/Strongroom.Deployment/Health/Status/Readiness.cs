@@ -26,7 +26,7 @@ public sealed class Readiness(Layout layout, TimeProvider? time = null)
 
     public async Task<DeploymentStatus> StartAsync(CancellationToken cancel)
     {
-        // Link DIR to this release's programs, unless a newer supervisor runs. This release will then be deleted.
+        // If a newer supervisor runs, this release's folder will be deleted, so DIR must not be linked to it.
         if (!await new SupervisorControl(layout, _time).IsNewerAsync(cancel))
         {
             InstalledPrograms.Link(layout);
@@ -58,7 +58,8 @@ public sealed class Readiness(Layout layout, TimeProvider? time = null)
         return (await WaitForHsmsAsync(new StatusReader(layout, _time), hsm, cancel)).Hsms.Single();
     }
 
-    // Waits until the HSM `only` has started or keeps failing. If `only` is null, it waits for all HSMs.
+    // Waits up to MaxWait until the HSM `only` has started, or all HSMs if `only` is null.
+    // It stops waiting for an HSM that keeps failing. For a single HSM, it does so only with GivesUp.
     // It skips a cluster that is paused while its records are copied to a new etcd.
     private async Task<DeploymentStatus> WaitForHsmsAsync(StatusReader reader, string? only, CancellationToken cancel)
     {

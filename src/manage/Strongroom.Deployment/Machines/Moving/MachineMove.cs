@@ -310,7 +310,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
 
     private async Task CommitAsync(CancellationToken cancel)
     {
-        // The local etcd member has just stopped. Wait until the HSM reads the list through another member.
+        // The local etcd member has just stopped, or restarted if it is the only one. Wait until the list is readable.
         await new PollTimer(ServesWithin, Time).WaitUntilAsync(() => List.TryRead() is not null, cancel);
 
         Machine Move(Machine own) => own with { Address = address.ToString(), Certificate = _next.Certificate };

@@ -29,6 +29,7 @@ internal sealed class KmsKeyChange(Layout layout, DeployedCluster cluster, IProg
     }
 
     /// <summary>Withdraws the servers, waits for the KMS's new metadata key, and ends all sessions.</summary>
+    /// <remarks>The last two steps run only if a server was withdrawn and this machine has a KMS server.</remarks>
     public async Task RunAsync(IEnumerable<string?> servers, WireAdminWord[] credentials, CancellationToken cancel)
     {
         if (await WithdrawAsync(servers, credentials, cancel) is not { } epoch)

@@ -350,7 +350,8 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         return [.. (await client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel)).Hsms.Select(hsm => hsm.Hsm)];
     }
 
-    // Removes the machines' etcd members, and only then marks the machines as leaving. That mark restarts the others.
+    // Removes the machines' etcd members, and only then marks the machines as leaving.
+    // That mark makes the other etcd members restart.
     private async Task RemoveMembersAsync(CancellationToken cancel)
     {
         using var etcd = MemberView.Connect(_list.Files);
