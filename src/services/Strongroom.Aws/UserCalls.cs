@@ -21,7 +21,7 @@ public sealed class UserCalls(IdentityStore identities, IAwsApi api, TimeProvide
         return CheckedCall.AnswerAsync(api, operationModel, parsed, signer, origin, RequestId.Next(), time.GetUtcNow(), cancel);
     }
 
-    /// <summary>Brings the records of users up to date. Call this before a client is authenticated.</summary>
+    /// <summary>Ensures that the users' records are new enough. Call this before a client is authenticated.</summary>
     public ValueTask FollowAsync(CancellationToken cancel) => identities.Records.FollowAsync(needsKms: true, cancel);
 
     /// <summary>Builds a call with the caller's rights, for another protocol. Authorises nothing.</summary>

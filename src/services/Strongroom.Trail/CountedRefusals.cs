@@ -4,7 +4,10 @@ using System.Text.Json.Nodes;
 namespace Strongroom.Trail;
 
 /// <summary>The refusals of one caller that wait to be logged. Not thread-safe.</summary>
-/// <remarks>One event counts only refusals with the same keys, operation and error, so searches find it.</remarks>
+/// <remarks>
+/// One event counts refusals with the same keys, operation and error, so searches find it. If too many kinds wait,
+/// further kinds share one mixed event.
+/// </remarks>
 public sealed class CountedRefusals
 {
     /// <summary>Refusals of further kinds share one event, which every search reports.</summary>

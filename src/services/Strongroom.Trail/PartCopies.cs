@@ -38,7 +38,7 @@ internal sealed class PartCopies(TrailPart local, ITrailArchive? archive)
 
     public SignedMark? LastSigned => field ??= ReadMark(MarkFile.ReadLastSigned);
 
-    /// <summary>The first error that kept a reader from a listed file; null if there was none.</summary>
+    /// <summary>The first error that made a reader get less than the listed files have; null if none did.</summary>
     public Exception? Failure { get; private set; }
 
     /// <summary>The time of its newest event in seconds since 1970, if a search has read its index.</summary>

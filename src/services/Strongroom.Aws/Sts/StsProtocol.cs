@@ -197,7 +197,7 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
     private static bool IsForWebIdentity(Dictionary<string, string> parameters) =>
         (parameters.GetValueOrDefault("Action"), parameters.GetValueOrDefault("Version")) is (WebSessions.Operation, Version);
 
-    // Returns the caller and the parameters. The caller is null for AssumeRoleWithWebIdentity, which may be unsigned.
+    // Returns the caller and the parameters. The caller is null for an unsigned AssumeRoleWithWebIdentity.
     private async Task<(Authentication.Authenticated?, Dictionary<string, string>)> ReadRequestAsync(HttpContext http, ServedCall call)
     {
         var request = http.Request;

@@ -237,7 +237,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
         await new ClusterDeletion(layout, time).RunAsync(cluster.DeployedIn(layout), cancel);
     }
 
-    // Removes an HSM, or what is left of it. Also deletes the cluster if it has no other HSM on this machine.
+    // Removes an HSM, or what is left of it. Removing the cluster's last local HSM also deletes the cluster.
     private async Task RemoveUnderLockAsync(ClusterEntry cluster, string hsm, CancellationToken cancel)
     {
         if (_pool.HostOf(hsm) is { } host)

@@ -37,7 +37,8 @@ internal static class KeyPolicies
         };
     }
 
-    /// <summary>Describes the first few statements that can never apply. A shared policy is listed once.</summary>
+    /// <summary>Describes the first few statements that can never apply.</summary>
+    /// <remarks>A shared policy is listed once, but a misdirected Deny is listed for each key.</remarks>
     public static string[] FindIneffective(KmsState state) =>
         [.. DescribeFindings(state, key => key.Policy.FindIneffective()), .. FindMisdirectedDenials(state).Take(100)];
 

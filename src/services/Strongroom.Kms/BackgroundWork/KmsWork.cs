@@ -140,8 +140,8 @@ internal sealed class KmsWork(
         }
     }
 
-    // Cancels a scheduled deletion if a database still needs the key. Otherwise, tells the HSMs of the deletion,
-    // and deletes the key once its waiting period is over.
+    // Cancels a deletion during its waiting period if a database still needs the key. Otherwise, tells the HSMs of
+    // the deletion, and deletes the key once its waiting period is over.
     private async Task AdvanceDeletionAsync(KeyRecord key, CancellationToken cancel)
     {
         if (NeededKeys.IsEndingTooEarly(state, key) && !KeyDeletion.IsWaitOver(key, passed))

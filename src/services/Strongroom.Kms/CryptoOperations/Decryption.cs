@@ -90,7 +90,8 @@ internal sealed record Decryption(KnownKey Key, Material? Material, string Algor
             return new Decryption(key, namedMaterial, algorithm, context, ciphertext);
         }
 
-        // Material ids differ between clusters. So for a ciphertext from another deployment, try all usable materials.
+        // Material ids differ between clusters. An imported or test key may get another deployment's ciphertext,
+        // so try all its usable materials.
         var mayBeFromOtherDeployment = header is not null && key.Record.Store is null && (key.Record.Origin == KeyRecord.Imported || access.IsForTests);
         var candidates = mayBeFromOtherDeployment ? Array.FindAll(key.Record.Materials, material => material is { HasToken: true, IsPending: false }) : [];
         return candidates is [var first, .. var others]

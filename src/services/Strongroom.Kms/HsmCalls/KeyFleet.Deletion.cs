@@ -5,7 +5,7 @@ namespace Strongroom.Kms.HsmCalls;
 // Deleting keys, and ending the epochs in which deleted keys were sealed.
 internal sealed partial class KeyFleet
 {
-    /// <summary>Schedules or cancels a deletion. The HSMs refuse the key at once, and later permanently.</summary>
+    /// <summary>Schedules or cancels a deletion. A scheduled key is refused at once, and later permanently.</summary>
     /// <param name="days">The waiting period in days; 0 if the key will not be deleted.</param>
     /// <param name="version"><see cref="KeyRecord.Decisions"/>. The HSMs ignore a number that has not grown.</param>
     public async Task SetDeletionAsync(string request, string key, int days, int version, CancellationToken cancel)

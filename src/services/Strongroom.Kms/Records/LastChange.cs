@@ -20,7 +20,7 @@ internal sealed class LastChange
         foreach (var change in changes)
         {
             // Changes that only record a use don't count. The deployment's head is rewritten with each deployment
-            // record, so it doesn't count either if it comes with such a record.
+            // record, so it doesn't count either if it comes with a record that only notes a use.
             var isHeadOfObserved = change.Path == DeploymentHead.Path && changes.Any(IsOnlyObservation);
             var isOnlyUse = change.Prepared is LastUse || IsOnlyObservation(change) || isHeadOfObserved;
             _clients.Remove(change.Path, out var clientBefore);
