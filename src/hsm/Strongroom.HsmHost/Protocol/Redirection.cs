@@ -63,7 +63,7 @@ internal sealed class Redirection(Func<bool> hasOtherHsms, Func<bool> mayOthersL
     }
 
     /// <summary>Returns a refusal that sends a client's Echo to another HSM, for use when the log is full.</summary>
-    /// <returns>Null if no other HSM has space in its log.</returns>
+    /// <returns>Null if no other HSM has space in its log, or if the client uses protocol version 1.</returns>
     public Cause? RedirectEcho(ulong version)
     {
         var answer = Apply(Refusals.AuditFull, Function.Echo, version);

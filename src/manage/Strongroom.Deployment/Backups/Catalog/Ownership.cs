@@ -11,8 +11,8 @@ public static class Ownership
 
     /// <summary>
     /// Gives this account all clusters and backups that have no account. Can be repeated after an interruption.
-    /// Clusters that commands created also move to it. They belong to the first account, which changes when the KMS
-    /// joins other servers.
+    /// Clusters that commands created also move to it, unless the shared records name their owner. They belong to the
+    /// first account, which changes when the KMS joins other servers.
     /// </summary>
     public static void AssignToAccount(ApiFile records, Layout layout, string account, string region)
     {

@@ -193,7 +193,8 @@ public sealed class BackupCheck
     }
 
     // Reports a fault if a restore would prefer another backup to this machine's newest. This needs no clock, because
-    // the record lists backups in the order in which this machine learned of them. Automatic ones are listed at start.
+    // the record lists backups in the order in which this machine learned of them. An automatic backup is listed
+    // before it begins.
     private IEnumerable<BackupProblem> FindOutranked()
     {
         var stored = Array.FindAll(_record.Backups, backup =>

@@ -59,7 +59,8 @@ internal readonly record struct BackupGap(bool Exists, ulong Keys = 0)
             return new(isChanged || servers.ReadDatesOfSettings().Any(written => WasWrittenSince(written, began)), report?.NewKeys ?? 0);
         }
 
-        // A server that does not answer counts as unchanged. The schedule asks again in a minute, and `status` names it.
+        // An HSM that does not answer counts as unchanged. If the KMS does not answer, the dates of its files decide.
+        // The schedule asks again in a minute, and `status` names the server.
         async Task<T?> OrDefaultAsync<T>(Func<Task<T>> ask)
         {
             try

@@ -8,10 +8,12 @@ using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.Deployment.Backups.Uploads;
 
-/// <summary>The file beside a stored backup that lets any deployment list and open that backup.</summary>
+/// <summary>The file beside a stored backup that lets any deployment list that backup.</summary>
 /// <param name="Backup">The backup's record in the deployment that made it.</param>
-/// <param name="RootKey">The root key that opens the backup, encrypted under the region's key with AES-256-GCM: nonce, ciphertext, tag. Null if a passphrase
-/// opens the backup.</param>
+/// <param name="RootKey">
+/// The root key that opens the backup, encrypted under the region's key with AES-256-GCM: nonce, ciphertext, tag.
+/// Null if a passphrase or shares open the backup.
+/// </param>
 internal sealed record BackupManifest(int Format, BackupEntry Backup, byte[]? RootKey)
 {
     public const int CurrentFormat = 1;

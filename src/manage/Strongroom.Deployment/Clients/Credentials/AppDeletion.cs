@@ -20,7 +20,7 @@ public sealed class AppDeletion(Layout layout, DeployedCluster cluster, IProgres
     /// <summary>The crypto-user who gets the application's keys and other objects in the HSMs. Null if the application must have none.</summary>
     public string? NewOwner { get; init; }
 
-    /// <summary>Gets the KMS keys that would lose their only user, and the KMIP scopes and roles that may.</summary>
+    /// <summary>Receives the KMS keys that would lose their only user, and KMIP scopes and roles that may.</summary>
     /// <remarks>It is called before anything is deleted, and throws to stop the deletion.</remarks>
     public required Action<UsableKey[], string[]> Confirm { get; init; }
 

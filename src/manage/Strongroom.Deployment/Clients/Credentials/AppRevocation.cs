@@ -183,8 +183,8 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
         }
     }
 
-    // Sets a random password that nobody learns. It also removes the user's approval key and second factor, because a
-    // thief may have registered them.
+    // Sets a random password that nobody learns. It also removes the approval key and second factor if `user` shows
+    // them, because a thief may have registered them.
     private static Task ChangePasswordAsync(AppAdmin admin, WireUser user, CancellationToken cancel)
     {
         var target = OperationTexts.PasswordTarget(user.Name, user.Approves, user.MultiFactor);

@@ -30,6 +30,7 @@ public sealed class ReplacedKeys(Layout layout, TimeProvider time)
         long.TryParse(Setting.Read(records, Prefix + id), CultureInfo.InvariantCulture, out var end) ? DateTimeOffset.FromUnixTimeSeconds(end) : null;
 
     /// <summary>Returns the replaced keys that were used on this machine after the given time.</summary>
+    /// <remarks>A use before the user's last rotation does not count.</remarks>
     internal (string Key, string User, DateTimeOffset Used)[] ListUsedSince(DateTimeOffset since)
     {
         if (!_files.Exist)

@@ -55,7 +55,7 @@ internal sealed class ClientFolder(Layout layout)
     }
 
     /// <summary>Reads a cluster's keys and addresses, as local programs know them.</summary>
-    /// <returns>Null if the configuration is damaged, or does not follow the cluster's planned changes.</returns>
+    /// <returns>Null if the configuration is missing or damaged, or names no learned file for this cluster.</returns>
     public ClusterFacts? ReadFacts(string cluster)
     {
         try

@@ -132,7 +132,10 @@ public static class EndpointEnvironment
     }
 
     /// <summary>Returns the address and credentials for this deployment's KMS.</summary>
-    /// <remarks>Uses the shell's credentials if they are for this deployment. Otherwise uses those of DIR/env.</remarks>
+    /// <remarks>
+    /// Uses the shell's credentials if they are for this deployment, or if there is no administrator's key.
+    /// Otherwise uses those of DIR/env.
+    /// </remarks>
     /// <param name="shell">Returns the value of an environment variable.</param>
     public static KmsAccess KmsAccessOf(Layout layout, Func<string, string?> shell)
     {
