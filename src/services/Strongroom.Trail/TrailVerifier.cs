@@ -24,7 +24,8 @@ public sealed class TrailVerifier
 
     public static TrailVerdict Run(string folder, TrailTrust trust) => Run(new TrailSource(folder), trust);
 
-    /// <summary>Verifies the parts in order. It starts after any parts that have expired or are unreachable.</summary>
+    /// <summary>Verifies the parts in order, from about the first day of the period.</summary>
+    /// <remarks>If parts are missing because they have expired or are unreachable, it starts after them.</remarks>
     public static TrailVerdict Run(TrailSource log, TrailTrust trust)
     {
         var folder = log.Folder;

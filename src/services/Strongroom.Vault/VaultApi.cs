@@ -10,7 +10,7 @@ using Strongroom.Aws.Serving;
 
 namespace Strongroom.Vault;
 
-/// <summary>Answers Vault's clients. Each request calls the KMS as the token's user, and the KMS authorises it.</summary>
+/// <summary>Answers Vault's clients. It calls the KMS as the token's user, and the KMS authorises each call.</summary>
 internal sealed class VaultApi(DeploymentRecords records, string region, UserCalls kms, IKeyVersions versions, CachedCheck<Trouble?> health, ILogger log)
 {
     // Ceph sends this header twice, and a proxy may combine both in one line. A token contains no comma.

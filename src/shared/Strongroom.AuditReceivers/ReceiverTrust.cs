@@ -4,7 +4,8 @@ using Strongroom.Files;
 
 namespace Strongroom.AuditReceivers;
 
-/// <summary>Requires TLS 1.2 or later, and a certificate for the receiver's name from its CA or the host's.</summary>
+/// <summary>Requires TLS 1.2 or later, and a certificate for the receiver's name.</summary>
+/// <remarks>It trusts only the configured CA. Without one, it trusts the host's CAs.</remarks>
 internal static class ReceiverTrust
 {
     public static SslClientAuthenticationOptions Options(string? caFile) =>

@@ -26,7 +26,7 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan quickLockTime) : IDi
     // A write needs about four answers of etcd. A writer that is skipped too early must write again, which makes all writes slower.
     private TimeSpan MaxLockTime => quickLockTime + (6 * store.Etcd.AverageWriteTime);
 
-    /// <summary>Waits until all earlier writers have left the queue.</summary>
+    /// <summary>Waits until all earlier writers have left the queue. Returns early if the watch breaks.</summary>
     /// <param name="queue">The queue, as it was read when this writer entered it.</param>
     public async Task WaitAsync(ByteString ownPlace, RangeResponse queue, CancellationToken cancel)
     {
@@ -99,7 +99,7 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan quickLockTime) : IDi
         _nextAnswer = _stream.ResponseStream.MoveNext(CancellationToken.None);
     }
 
-    // Waits until each writer ahead has left the queue, and removes those that exceed MaxLockTime.
+    // Waits until each writer ahead has left the queue, or the watch ends. Removes writers that exceed MaxLockTime.
     private async Task WaitUntilGoneAsync(List<ByteString> ahead, long readAt, CancellationToken cancel)
     {
         var timeout = Task.Delay(MaxLockTime, cancel);

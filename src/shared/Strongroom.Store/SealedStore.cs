@@ -49,8 +49,8 @@ public sealed class SealedStore : IAsyncDisposable
     /// <summary>The anchor's head at the start, if admins have given it up.</summary>
     public HeadId? Abandoned => _state.Abandoned;
 
-    /// <summary>Whether the history lacks a witness's head. Call <see cref="CatchUpAsync"/> after getting that head,
-    /// so that lag does not look like a fork.</summary>
+    /// <summary>Whether the history lacks a witness's head, and admins have not accepted that loss.
+    /// Call <see cref="CatchUpAsync"/> after getting that head, so that lag does not look like a fork.</summary>
     public bool Lacks(WitnessedHead seen) => _state.Current.Lacks(seen, _state.Recent.Find(seen.Head.Position));
 
     /// <summary>Whether a head is certainly not in the history. Admins' acceptances make no difference here.</summary>

@@ -123,7 +123,8 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
         return false;
     }
 
-    // Returns whether password and code are right. It never short-circuits, so timing does not show which is wrong.
+    // Returns whether password and code are right, and false while the user must pause.
+    // It checks both together, so timing does not show which is wrong.
     private bool CheckAndRecordAttempt(Login stored, byte[] hash, string code)
     {
         var now = time.GetUtcNow();

@@ -81,7 +81,8 @@ internal sealed class AnchorCheck(IReadOnlyList<X509Certificate2> certificates, 
         return Invariant($"the anchor (event {anchor.Sequence}, signed at {anchor.Time:yyyy-MM-ddTHH:mm:ss.ffffffZ}) matches this log");
     }
 
-    // Whether the anchor's event is older than the log's first one. LogVerifier.Finish checks why those are missing.
+    // Whether the anchor is older than the last event that is missing from the log's start.
+    // LogVerifier.Finish checks why those events are missing.
     private static bool WasRemoved(AuditHead anchor, VerifierState state) => state.RequiredCut is not null && anchor.Sequence < state.RequiredCut.Through;
 
     private static bool WasLost(AuditHead anchor, VerifierState state) => state.Lost.Any(range => anchor.Sequence >= range.From && anchor.Sequence <= range.To);

@@ -34,7 +34,7 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
     /// <exception cref="KeyFileException">The stored private key lacks a required attribute.</exception>
     public Task<ulong?> FindAsync(ImportTemplate wanted) => key.PublicKey is null ? FindSecretKeyAsync(wanted) : FindAsync(key.Class, wanted);
 
-    /// <summary>Stores the key and its public key. Skips each that the HSM already has.</summary>
+    /// <summary>Stores the key and its public key. Skips an asymmetric token key that the HSM already has.</summary>
     /// <param name="ofPublicKey">The public key's template, or null for no public key. Label and id default to the private key's.</param>
     /// <exception cref="KeyFileException">A stored key lacks a required attribute.</exception>
     public async Task<(ulong Key, ulong? PublicKey, bool IsNew)> StoreAsync(ImportTemplate wanted, ImportTemplate? ofPublicKey)

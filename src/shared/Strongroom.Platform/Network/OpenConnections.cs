@@ -47,7 +47,8 @@ public sealed class OpenConnections(int max, int maxFromOneAddress = int.MaxValu
             }
         };
 
-    /// <summary>Adds a connection as idle. If a limit is reached, closes the oldest idle connection to make room.</summary>
+    /// <summary>Adds a connection as idle. If a limit is reached, closes the oldest idle connection to make room.
+    /// At the limit for one address, it closes only a connection from that address.</summary>
     /// <returns>Null if a limit is reached, and closing an idle connection can't make room.</returns>
     /// <param name="close">Closes this connection. Called at most once, possibly after the connection has ended. Must not throw.</param>
     public Connection? Admit(Action close, string address = "")

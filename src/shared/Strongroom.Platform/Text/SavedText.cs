@@ -89,7 +89,8 @@ public static class SavedText
     /// <summary>Returns why a text is neither UTF-8 nor UTF-16, or null if it is one of them.</summary>
     public static string? FaultOf(ReadOnlySpan<byte> saved) => TextFault.Find(saved);
 
-    // Mark is the byte-order mark's length. Without a mark, a zero byte means UTF-16, because no text contains U+0000.
+    // Mark is the byte-order mark's length. Without a mark, a zero in one of the first two bytes means UTF-16,
+    // because no text contains U+0000.
     internal static (Encoding Encoding, int Mark) EncodingOf(ReadOnlySpan<byte> saved) =>
         saved switch
         {

@@ -2,7 +2,7 @@ namespace Strongroom.Store.Sqlite;
 
 public sealed record SqliteStoreOptions
 {
-    /// <summary>How often an idle HSM checks its files and looks for commits. A busy one does so on demand.</summary>
+    /// <summary>How often an HSM checks its files and looks for commits. Requests also do so on demand.</summary>
     public TimeSpan PollInterval { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>How long a writer waits for the write lock.</summary>
