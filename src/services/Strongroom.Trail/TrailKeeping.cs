@@ -4,7 +4,7 @@ using Strongroom.Files;
 namespace Strongroom.Trail;
 
 /// <summary>Compresses and indexes a log's finished parts. Events of changes are deleted only by age.</summary>
-/// <remarks>To make room, it deletes other events from the oldest parts, first those that the repository has.</remarks>
+/// <remarks>To make room, it deletes other events from the oldest parts, first those in the repository.</remarks>
 /// <param name="isExpired">Whether the retention of management events is over for a part that was last marked at this time.</param>
 /// <param name="report">Gets each part from which events were deleted, in its new form.</param>
 public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExpired, Action<TrailPart> report)
