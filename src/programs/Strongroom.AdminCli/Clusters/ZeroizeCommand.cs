@@ -60,8 +60,8 @@ internal static class ZeroizeCommand
         Screen.Command(OwnCommand.In(layout, "hsm delete", "--cluster", hsm.Cluster, id.Value));
     }
 
-    // Returns a warning if the KMS's keys may be lost, otherwise "".
-    // The query has a timeout and its errors are ignored, because nothing may block the zeroization.
+    // Returns a warning if the cluster's other HSMs on this machine report that they lack the KMS's keys, or "".
+    // A timeout or an error also gives a warning instead of an exception, because nothing may block the zeroization.
     private static async Task<string> DescribeKmsLossAsync(Layout layout, HsmRecord hsm, CancellationToken cancel)
     {
         var query = Task.Run(() => new KmsKeyArrival(layout, TimeProvider.System).FindOthersLackingAsync(hsm, cancel), cancel);

@@ -41,6 +41,7 @@ internal sealed class ServiceHandOver(Layout layout, string service)
     }
 
     /// <summary>Creates DIR if needed. If root owns it, as on a new disk, gives it to the service's user.</summary>
+    /// <remarks>Does nothing if DIR already has a deployment, or if that user does not exist.</remarks>
     public async Task PrepareFolderAsync()
     {
         if (DeploymentFile.Exists(layout) || ServiceUnit.FindUser(service) is not { } user)

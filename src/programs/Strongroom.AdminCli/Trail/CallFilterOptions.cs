@@ -60,7 +60,7 @@ internal static class CallFilterOptions
         return filter with { Key = key with { KeysOfAlias = [.. matchingAliases.Select(alias => alias.KeyArn)] } };
     }
 
-    /// <summary>If the filter's key is an alias, adds every key to which the alias has ever pointed.</summary>
+    /// <summary>If the filter's key is an alias, adds every key that the trail shows for this alias.</summary>
     public static CallFilter WithAliasHistory(CallFilter filter, Func<TrailSearch, IEnumerable<string>> searchTrail)
     {
         if (filter.Key is null || !KeySelection.IsAlias(filter.Key.Name))

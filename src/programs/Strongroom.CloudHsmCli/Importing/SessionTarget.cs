@@ -21,7 +21,8 @@ internal sealed class SessionTarget(HsmSession session, string user, Cancellatio
     public async Task<byte[]> ReadAsync(ulong handle, ulong type) =>
         (await session.GetAttributesAsync(handle, [type], cancel))[0].Value.GetValueOrDefault().ToArray();
 
-    /// <summary>Returns the MAC of a fixed text, to compare secret keys. Null if the key may not sign.</summary>
+    /// <summary>Returns the MAC of a fixed text, to compare secret keys.</summary>
+    /// <returns>Null if the key may not sign, or if signing needs approval.</returns>
     public async Task<byte[]?> TryMacAsync(ulong handle, ulong mechanism)
     {
         // The signature would use up an approval.

@@ -13,7 +13,7 @@ public static class RightsGain
     /// <summary>The <see cref="Setting"/> in which the KMS repeats the cluster's setting, for commands that run while it is stopped.</summary>
     public const string SettingName = "approve-rights";
 
-    // Writes to all folders but these need an approval. These give nobody the use of a key, or are checked otherwise:
+    // Only writes to other folders can need an approval. These give nobody the use of a key, or are checked otherwise:
     // identities are compared separately, and a console login is set up only through an approved address.
     private static readonly string[] FoldersWithoutRights =
     [

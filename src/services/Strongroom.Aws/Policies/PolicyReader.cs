@@ -68,7 +68,7 @@ internal sealed class PolicyReader(int maxLength, bool isOfResource)
         };
     }
 
-    // Only "*" and {"AWS": …} name callers of this server. Other kinds, such as Service, are just recorded.
+    // Only "*", AWS and Federated can name callers of this server. Other kinds, such as Service, are just recorded.
     private static Principals ReadPrincipals(Dictionary<string, JsonElement> members)
     {
         var isNotPrincipal = members.ContainsKey("NotPrincipal");

@@ -178,8 +178,8 @@ public sealed class DeploymentRecords(string folder)
         }
     }
 
-    // Sends an empty commit, so that the KMS updates this machine's copy. Returns false if the KMS does not serve.
-    // Throws if the KMS reports a fault and other machines share the records, because the copy may then be stale.
+    // Sends an empty commit, so that the KMS updates this machine's copy. Returns whether the commit succeeded.
+    // If other machines share the records, a failure with a cause throws instead, because the copy may be stale.
     private bool TryRefreshFromKms()
     {
         var answer = Reread().Local.Home == RecordHome.File ? new CommitAnswer(CommitOutcome.Away) : CommitThroughKms(version: 0, writes: []);

@@ -124,6 +124,7 @@ internal sealed class RecordFile(string folder)
     }
 
     // Returns null if the last frame is incomplete. Another process is writing it, or that write was interrupted.
+    // An incomplete first frame throws instead.
     private (byte[] Content, long End)? ReadFrame(SafeFileHandle file, byte[] mark, long offset, long fileLength)
     {
         var length = ReadAt(file, offset, sizeof(int)) is { Length: sizeof(int) } head ? BinaryPrimitives.ReadInt32BigEndian(head) : 0;

@@ -16,7 +16,8 @@ public sealed class UnknownCallers(string user, string region)
     // Scripts easily leave quotes or blanks around an access key.
     private static string KeepLettersAndDigits(string id) => string.Concat(id.Where(char.IsAsciiLetterOrDigit));
 
-    /// <summary>Admits a caller as the default user. Returns null if this server issued its key or token.</summary>
+    /// <summary>Admits a caller as the default user.</summary>
+    /// <returns>Null if this server issued the caller's key or token, or the default user has no access key.</returns>
     internal (Credential Credential, string Region)? Admit(HttpRequest http, bool mayBePresigned, KnownIdentities identities, SessionTokens sessions)
     {
         // Unsigned requests need X-Amz-Target. Any web page can post a form to STS, but can't set this header.
