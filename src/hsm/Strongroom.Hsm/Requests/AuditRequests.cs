@@ -37,7 +37,7 @@ public sealed class AuditRequests
 
     /// <summary>
     /// Call this before sending any reply. It waits until the reply's events are written, which usually takes no time.
-    /// It also waits for their fsync, except for events that record the use of a key.
+    /// It also waits for their fsync. For events that record the use of a key, it does so only in the mode Durable.
     /// </summary>
     /// <param name="caller">The instance that gets the reply. Null if there is none yet, or if only keys were used.</param>
     /// <exception cref="AuditFailedException">The log can't be written. The connection must end without the reply.</exception>

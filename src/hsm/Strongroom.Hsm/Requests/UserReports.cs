@@ -22,7 +22,7 @@ public sealed class UserReports
         _time = time;
     }
 
-    /// <summary>Returns a crypto-user's last login, and one page of the keys that it owns or shares. For admins.</summary>
+    /// <summary>For admins: a crypto-user's last login, and a page of keys owned by or shared with it.</summary>
     /// <param name="after">None, or the last handle of the previous page.</param>
     /// <param name="newOwner">A crypto-user who would get the user's objects; or empty.</param>
     public Outcome<UserDetails> Describe(CallingInstance caller, string name, ObjectHandle after, string newOwner = "")
@@ -77,7 +77,7 @@ public sealed class UserReports
 
     private UserRecord? FindCryptoUser(string name) => _state.Users.FindByRawName(Role.CryptoUser, name);
 
-    // Returns the user's objects that have the same label or id as an object that the heir owns or shares.
+    // Returns the user's objects that have the same label or id as an object owned by or shared with the heir.
     // Once the heir owns them, the heir's programs could find the wrong object, because a search prefers own objects.
     private UserKey[] FindNamesakes(UserRecord user, UserRecord heir)
     {

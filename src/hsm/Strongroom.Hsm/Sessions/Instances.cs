@@ -77,8 +77,8 @@ internal sealed class Instances(BootClock clock, Budget budget, Action<CallingIn
         return node.Value;
     }
 
-    /// <param name="isCutOff">True if the HSM closed the connection. The instance's state is then kept for longer,
-    /// because an idle program reconnects only at its next call.</param>
+    /// <param name="isCutOff">True if the HSM closed the connection. An instance with session objects or operations is
+    /// then kept for longer, because an idle program reconnects only at its next call.</param>
     public void Detach(CallingInstance caller, bool isCutOff = false)
     {
         lock (_lock)

@@ -54,8 +54,8 @@ internal sealed class JobRules(ClusterView state, string hsm)
     }
 
     /// <summary>
-    /// Returns the approval that writing or deleting a job's record needs, or its refusal. Opening a job also stores its
-    /// hash as a mark of approval. Deleting or finishing the job removes that mark.
+    /// Returns the approval that writing or deleting a job's record needs, or its refusal. Opening a job other than a
+    /// restart also stores its hash as a mark of approval. Deleting or finishing the job removes that mark.
     /// </summary>
     public Requirement FindRequirement(ISealedView view, SharedRecord record)
     {

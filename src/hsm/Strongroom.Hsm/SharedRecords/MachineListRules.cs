@@ -76,8 +76,8 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
             return Refused;
         }
 
-        // A machine's HSMs must be withdrawn before it reaches the stage Leaving, because that replaces the cluster key.
-        // A removal that resumes at this stage would skip them.
+        // A machine's HSMs must be withdrawn before it reaches the stage Leaving. A removal that resumes at this stage
+        // would skip them, and only their withdrawal replaces the cluster key.
         if (after.Stage == ListedMachine.Leaving && before.Stage != ListedMachine.Leaving && HasHsm(before))
         {
             return Refused;

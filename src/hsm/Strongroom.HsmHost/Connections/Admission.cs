@@ -19,7 +19,7 @@ internal sealed class Admission(ConnectionLimits limits, ListenerCounters counte
     private readonly LinkedList<Place> _open = [];
     private readonly LinkedList<Place> _closing = [];
 
-    /// <summary>Counts a new connection. At a limit, it evicts an idle one, or returns null if there is none.</summary>
+    /// <summary>Counts a new connection. At a limit, evicts a slow or idle one. Null if it can't.</summary>
     public Place? Admit(Socket connection)
     {
         Place? admitted = null;

@@ -288,8 +288,8 @@ internal sealed class DataConnection : IAsyncDisposable
             _exchange.Start(frame); // GetMaxReplyBytes has read the fields, so start again.
         }
 
-        // The thread's audit mark changes if this request logs an event, and only then must its reply wait for the
-        // disk. The client's other requests log on other threads, and must not delay this one.
+        // The thread's audit mark changes if this request logs an event that needs an fsync before the reply.
+        // The client's other requests log on other threads, and must not delay this one.
         var auditMarkBefore = AuditRequests.MarkOfThread;
         try
         {

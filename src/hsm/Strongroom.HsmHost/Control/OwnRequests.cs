@@ -5,7 +5,7 @@ using Strongroom.Files;
 
 namespace Strongroom.HsmHost.Control;
 
-/// <summary>Sends strongroom-hsm's own requests, which contain a passphrase or shares, to a running HSM.</summary>
+/// <summary>Sends strongroom-hsm's own requests, such as those with a passphrase, to a running HSM.</summary>
 internal static class OwnRequests
 {
     /// <summary>Sends a request to the HSM that runs on a state directory, and waits for the answer.</summary>

@@ -225,7 +225,7 @@ internal sealed class RunningHsm(
         }
     }
 
-    /// <summary>Reads the store once, if there is a cluster. The first read of a new store is slower.</summary>
+    /// <summary>Reads the store once, if there is a cluster. The first read after a store's start is slower.</summary>
     public async Task ProbeStoreAsync(CancellationToken cancel)
     {
         if (ClusterIdentity.Exists(state))

@@ -113,7 +113,7 @@ internal sealed class UnsealingSteps(
     }
 
     /// <summary>Unseals the HSM after a planned restart, with the root key that it handed to itself.</summary>
-    /// <remarks>HandedAnchor makes the HSM refuse another cluster, and a store that was rolled back.</remarks>
+    /// <remarks>HandedAnchor makes the HSM refuse a state that was rolled back during the restart.</remarks>
     public async Task OpenHandedAsync(HandedKey handed, CancellationToken cancel)
     {
         if (!ClusterIdentity.Exists(state) || handed.Take(trust.Current, state.Hsm.Hsm) is not { } root)

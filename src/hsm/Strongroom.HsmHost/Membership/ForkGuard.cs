@@ -13,7 +13,7 @@ internal sealed class ForkGuard(StateDirectory state, Module module, Action<Exce
     /// </summary>
     public static bool CanStopCluster(WitnessedHead witnessed, ulong epoch) => witnessed.Head.Position.Epoch >= epoch;
 
-    /// <summary>Stops the HSM if its store lacks a commit that another HSM or a backup has.</summary>
+    /// <summary>Stops the HSM if its store lacks a witnessed commit of the current or a later epoch.</summary>
     /// <remarks>Read the store first. Otherwise an HSM that is only behind would stop too.</remarks>
     public void StopIfHeadIsMissing(WitnessedHead witnessed)
     {

@@ -56,7 +56,7 @@ internal sealed class HeadComparison(
         }
     }
 
-    /// <summary>Returns this HSM's last commit (head). Stops this HSM if its store lacks the asker's head.</summary>
+    /// <summary>Returns this HSM's last commit (head). Can stop this HSM if its store lacks a member's head.</summary>
     /// <exception cref="IdentityException">The question does not come from an HSM of the cluster, or the store can't be read now.</exception>
     public async ValueTask<byte[]> AnswerAsync(ReadOnlyMemory<byte> question, CancellationToken cancel)
     {
