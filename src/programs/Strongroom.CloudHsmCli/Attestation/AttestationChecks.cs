@@ -20,7 +20,7 @@ internal static class AttestationChecks
             "the identity's certificates are for different keys"
         );
 
-    // One valid certificate is enough, because the owner's and the manufacturer's certificates have the same key.
+    // One valid certificate is enough. A caller that passes several must first check them with RequireSameKey.
     public static void RequireTrustedChain(X509Certificate2[] certificates, X509Certificate2[] roots, string what, string rootFile)
     {
         foreach (var certificate in certificates)
