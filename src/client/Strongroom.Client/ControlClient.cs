@@ -254,7 +254,7 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     }
 
     /// <summary>Checks admins' passwords before a procedure changes anything. Permits nothing.</summary>
-    /// <param name="words">The admins' credentials.</param>
+    /// <param name="words">The admins' credentials. Admins with a second factor are skipped.</param>
     /// <param name="copy">Path of a SQLite copy of the store, or empty. Used only if the HSM does not serve.</param>
     public Task CheckAdminsAsync(WireAdminWord[] words, string copy, CancellationToken cancel = default) =>
         CallAsync<CheckAdminsRequest, CheckAdminsReply>(new(words, copy), cancel);

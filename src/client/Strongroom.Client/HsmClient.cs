@@ -87,7 +87,8 @@ public sealed partial class HsmClient : IAsyncDisposable
             }
             catch (HsmUnreachableException e) when (e.MayHaveTakenEffect && !isRepeated && _options.TriesAgain && MayRepeat(e))
             {
-                // The reply was lost, perhaps after a long wait. So restart the time limit, but only once.
+                // The reply was lost, perhaps after a long wait. So restart the time limit once, unless all HSMs
+                // have stopped answering.
                 // Repeating the creation of a key is safe, because the HSM recognises the creation's number.
                 giveUp = e.InnerException is OutageException ? giveUp : new Deadline(_options.ReachWithin);
                 isRepeated = true;

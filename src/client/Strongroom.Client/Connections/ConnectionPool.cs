@@ -159,7 +159,8 @@ internal sealed class ConnectionPool : IAsyncDisposable
         return connected is null ? null : _scouts.Pick(connected, lane);
     }
 
-    // Sends a call to an HSM other than the home. If it fails there, sends it to the home instead.
+    // Sends a call to an HSM other than the home. If it fails there, sends it to the home instead, unless the call's
+    // data was refused or no HSM answers.
     private async Task<TReply> CallOtherHsmAsync<TRequest, TReply>(Connection away, ulong id, TRequest request, CancellationToken cancel)
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>

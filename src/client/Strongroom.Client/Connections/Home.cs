@@ -46,7 +46,7 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
         }
     }
 
-    /// <summary>Ends the login because the home has refused its ticket, or the ticket's renewal.</summary>
+    /// <summary>Ends the login, if this client owns it. The home has refused the ticket or its renewal.</summary>
     public void EndLogin(LoginTicket ticket)
     {
         if (ownsLogin)

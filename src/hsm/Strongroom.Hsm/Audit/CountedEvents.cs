@@ -85,7 +85,7 @@ internal sealed class CountedEvents(AuditOptions options, SegmentRoom room)
         return true;
     }
 
-    // Whether to only count an event that has no login. Such events are logged until a daily allowance is used up.
+    // Whether to only count an event that has no login. Most are logged only while room and a daily allowance last.
     private bool ShouldCountAnonymous(in AuditEvent e)
     {
         bool needsNoKey =

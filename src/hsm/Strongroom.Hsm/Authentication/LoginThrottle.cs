@@ -15,7 +15,8 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
     private readonly Dictionary<string, Source> _sources = [];
     private readonly Dictionary<(string Address, string User), LoginLock> _locks = [];
 
-    /// <summary>Checks a password when earlier attempts have ended. Delays the answer if it is wrong.</summary>
+    /// <summary>Checks a password when earlier attempts have ended.</summary>
+    /// <remarks>From an address's second wrong password on, the refusal is delayed.</remarks>
     /// <param name="address">The address of the client. Empty if there is none; then the attempt is not delayed.</param>
     /// <param name="tag">From <see cref="LoginAttempts"/>, or 0. A repeated tag causes no delay.</param>
     public async ValueTask<Outcome<UserRecord>> RunAttemptAsync(

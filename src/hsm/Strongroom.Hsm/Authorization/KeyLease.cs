@@ -15,7 +15,7 @@ internal readonly struct KeyLease(HsmObject item, KeyMaterial? material, TakenAp
 
     public KeyMaterial Material => material ?? throw new InvalidOperationException("The object is not a key.");
 
-    /// <summary>Reports success (null), which uses up the approval, or a refusal, which does not.</summary>
+    /// <summary>Reports success (null) or a refusal. Only success and CommitUnknown use up the approval.</summary>
     public void ReportResult(Cause? cause) => approval?.End(cause);
 
     /// <summary>The approval of the operation, for code that reports the result later; null if none was needed.</summary>

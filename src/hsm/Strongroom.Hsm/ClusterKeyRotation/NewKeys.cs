@@ -71,7 +71,7 @@ internal sealed class NewKeys(
         return [RotationRecord.Put(rotation with { Holders = rotation.Holders.RemoveRange(removed).SetItem(hsm, epoch) })];
     }
 
-    /// <summary>Ends old login tickets soon after an admin's rotation, because a leaked key could forge them.</summary>
+    /// <summary>Ends old login tickets soon after an ordered rotation, as a leaked key could forge them.</summary>
     public Change[] EndOldTickets()
     {
         if (_membership.Rotation is not { } rotation || rotation.TicketEpoch >= rotation.OrderedEpoch)
