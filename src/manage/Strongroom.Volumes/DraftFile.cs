@@ -63,7 +63,8 @@ internal sealed class DraftFile : IDisposable
 
     public string Path { get; }
 
-    /// <summary>Whether the whole volume fits on the disk, and is reserved. If not, a full disk causes data loss.</summary>
+    /// <summary>Whether the whole volume fits on the disk. If so, <see cref="Finish"/> reserves the space. If not, a
+    /// full disk causes data loss.</summary>
     public bool HasRoom { get; }
 
     /// <summary>Writes the header, makes the whole file durable, and gives it its final name.</summary>

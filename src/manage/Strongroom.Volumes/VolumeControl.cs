@@ -5,7 +5,7 @@ namespace Strongroom.Volumes;
 
 /// <summary>
 /// Manages volumes: files or block devices with a data key that only a KMS can decrypt. Another machine needs only the
-/// volume and the KMS's permission to mount it. Only the kernel that mounts it has the data key's plaintext.
+/// volume and the KMS's permission to mount it. Only the kernel that mounts it keeps the data key's plaintext.
 /// </summary>
 /// <param name="kms">the KMS, which is called as the user who runs the command</param>
 public sealed class VolumeControl(VolumeKeys kms)
@@ -15,7 +15,7 @@ public sealed class VolumeControl(VolumeKeys kms)
     /// <summary>The smallest volume. LUKS2 itself needs 16 MiB.</summary>
     public const long MinSize = 64L << 20;
 
-    /// <summary>The kind of volume that this machine can mount.</summary>
+    /// <summary>The default kind of a new volume: LUKS2 if this machine has a device mapper, or else ext4.</summary>
     public static VolumeKind DefaultKind => HasDeviceMapper ? VolumeKind.Luks2 : VolumeKind.Ext4;
 
     // The device mapper is either built into the kernel, or a module that is loaded on demand.

@@ -14,7 +14,7 @@ internal sealed record CopiedLog(string Hsm, string Folder, bool IsRestoreTest, 
     public bool IsCurrent { get; init; }
 
     /// <param name="beginsInArchive">
-    /// Whether the first segment is from the backup repository. Expiry there is not logged, so any one may be first.
+    /// Whether the first segment is from the archive. Expiry there is not logged, so any segment may be first.
     /// </param>
     /// <exception cref="RefusalException">The HSM's certificates can't be read.</exception>
     public static CopiedLog Verify(string hsm, string folder, bool isRestoreTest, IReadOnlyList<AuditHead> anchors, bool beginsInArchive = false)

@@ -54,7 +54,7 @@ internal static class KmsStatements
         return Array.Find(arns, arn => arn.Contains(":kmip:", StringComparison.Ordinal)) ?? arns.FirstOrDefault();
     }
 
-    // Looks for a key generation that is in the HSMs' logs, but not in any trail. Describes the first, or returns null.
+    // Describes the first key generation in the HSMs' logs whose time no trail covers. Returns null if there is none.
     // This reveals a trail that was emptied or cut before trails were signed.
     private static string? FindUnloggedKeyGap(CollectedTrail trail, LogHistory history)
     {

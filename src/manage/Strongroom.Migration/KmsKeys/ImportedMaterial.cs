@@ -134,7 +134,8 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
         }
     }
 
-    // Returns whether the material is the same. If not, disables the copy, which may have the original's aliases.
+    // Returns whether the material is the same. If not, a real run disables the copy, because it may already have the
+    // original's aliases.
     private async Task<bool> VerifyAsync(JsonObject copy, bool isDryRun)
     {
         var expected = await GetFingerprintAsync(source, key);

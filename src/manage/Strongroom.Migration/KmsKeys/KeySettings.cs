@@ -36,7 +36,7 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
         await SyncSettingAsync("policy", () => ComparePolicyAsync(bypassesLockoutCheck));
     }
 
-    // Applies and reports the change that `compare` finds, if there is one.
+    // Applies the change that `compare` finds, except in a dry run. A change that can loosen access needs mayLoosen.
     private async Task SyncSettingAsync(string name, Func<Task<Change?>> compare)
     {
         try

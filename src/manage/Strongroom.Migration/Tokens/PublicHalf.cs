@@ -5,7 +5,7 @@ namespace Strongroom.Migration.Tokens;
 /// <summary>The public key object that applications expect next to a private key.</summary>
 internal static class PublicHalf
 {
-    /// <summary>Returns a public key's template, with the private key's label and id, and the opposite uses.</summary>
+    /// <summary>Returns a public key's template, with the private key's label and id, and the matching uses.</summary>
     public static ObjectAttributes Template(ObjectAttributes privateKey) =>
         ObjectAttributes
             .Of(Ck.Class.PublicKey, privateKey.KeyType)

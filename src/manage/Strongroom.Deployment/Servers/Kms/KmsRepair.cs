@@ -146,7 +146,8 @@ public sealed class KmsRepair(
 
     private async Task PutBackAsync(KmsRecord kmsRecord, List<StoredRecord> records, CancellationToken cancel)
     {
-        // Restore all KMIP objects or none. Re-key moves a name to a new object, but the old record still has it.
+        // By default, restore KMIP objects only if no other one stays set aside.
+        // Re-key moves a name to a new object, but the old record still has it.
         string[] paths = [.. records.Select(record => record.Path)];
         var checksNames = !WithoutTakenNames && paths.Any(IsKmipObject);
         if (checksNames && (await _kms.ReadAsync(cancel)).SetAside.Except(paths).FirstOrDefault(IsKmipObject) is { } other)

@@ -27,7 +27,7 @@ public static class KmsSeeding
     }
 
     /// <summary>Records the labels of seeded HSM keys in a file, because only a key's owner can see it in the HSM.
-    /// Call this before the keys are created.</summary>
+    /// Call this before the keys are created. Does nothing in development mode.</summary>
     public static void RecordSeededHsmKeys(Layout layout, IEnumerable<string> labels)
     {
         var added = labels.Select(Printable.Text).ToArray();

@@ -30,7 +30,7 @@ internal static class ReturnedKmsServers
         var withdrawn = new SeenKmsServers(layout, cluster.Id).ReadWithdrawn();
         foreach (var name in withdrawn.Intersect(ListEnrolledServers(hsms.Where(HasReliableServerList))))
         {
-            // The admin must decide, because a rollback can have removed the enrolment as well as a withdrawal.
+            // The admin must decide, because an earlier rollback, not a withdrawal, may have removed the enrolment.
             output.Warning($"The KMS server {name} had lost its enrolment, but can use all KMS keys again.");
             output.Line("If it was withdrawn, withdraw it again:");
             output.Command(OwnCommand.In(layout, "kms server delete", "--cluster", cluster.Cluster, name));

@@ -204,7 +204,8 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
 
     private string[] ReadSharedNames() => Setting.Read(_files.Records.Read(), Setting.EndpointNames)?.Split(',', StringSplitOptions.RemoveEmptyEntries) ?? [];
 
-    // Sets the names, and issues a certificate for them. Returns null if the present certificate is from another CA.
+    // Sets the names, and issues a certificate if they change, unless the endpoint still awaits one.
+    // Returns null if a new certificate is needed, but the present one is from another CA.
     private EndpointRecord? TryUseNames(EndpointRecord record, string[] names)
     {
         if (record.AllNames.ToHashSet().SetEquals(names))

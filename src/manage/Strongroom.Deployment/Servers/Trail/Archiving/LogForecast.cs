@@ -10,8 +10,8 @@ internal static class LogForecast
 
     /// <summary>Predicts when the size limit deletes records of a log that does not reach a repository.</summary>
     /// <param name="parts">The local parts that have all their records, oldest first.</param>
-    /// <returns>The days until the first record is deleted. Null if that day is far away, or if the record's retention
-    /// has ended by then.</returns>
+    /// <returns>The days until the first record is lost. Null if no record is at risk, if that day is far away, or if
+    /// the record's retention has ended by then.</returns>
     public static int? FindDaysUntilLoss(IReadOnlyList<(DateTimeOffset End, long Bytes, bool IsStored)> parts, LogLimits limits, DateTimeOffset now)
     {
         var onlyHere = parts.Where(part => !part.IsStored).ToArray();

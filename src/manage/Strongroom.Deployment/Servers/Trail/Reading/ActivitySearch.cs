@@ -44,8 +44,8 @@ public sealed class ActivitySearch(string account, string firstAccount)
     // Texts that every matching line contains. They reject most other lines without parsing them.
     private string[] RequiredTexts => field ??= ListRequiredTexts();
 
-    /// <summary>Builds the search, with index terms where possible. The index has only whole names of callers, keys
-    /// and requests, so a search for any other text reads all events.</summary>
+    /// <summary>Builds the search, with index terms where possible. The index finds callers, keys and requests by
+    /// their names or ids, but not by arbitrary text. A search without terms reads all events.</summary>
     public TrailSearch ToSearch()
     {
         var isWholeArn = Target.Split(':') is ["arn", _, "kms" or "kmip", _, _, [.., not '/']];

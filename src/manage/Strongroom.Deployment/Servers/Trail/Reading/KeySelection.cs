@@ -42,8 +42,8 @@ public sealed record KeySelection(string Name)
         return namesInCall.Any(named => wantedNames.Any(wanted => NamesSameKey(wanted, named, call)));
     }
 
-    /// <summary>Adds every key to which the alias has ever pointed. Reads the whole trail, because the alias may have
-    /// been set before the searched period.</summary>
+    /// <summary>Adds every key that the trail shows as a target of the alias. Searches the whole trail, because the
+    /// alias may have been set before the searched period.</summary>
     /// <param name="read">Returns the events of all machines that match a search.</param>
     public KeySelection WithHistory(Func<TrailSearch, IEnumerable<string>> read)
     {
