@@ -20,8 +20,8 @@ internal static class AttestationChecks
             "the identity's certificates are for different keys"
         );
 
-    // One valid certificate is enough. A caller that passes several must first check them with RequireSameKey.
-    public static void RequireTrustedChain(X509Certificate2[] certificates, X509Certificate2[] roots, string what, string rootFile)
+    /// <summary>Returns the first certificate that is valid under the roots. Take keys and names only from that one.</summary>
+    public static X509Certificate2 RequireTrustedChain(X509Certificate2[] certificates, X509Certificate2[] roots, string what, string rootFile)
     {
         foreach (var certificate in certificates)
         {
@@ -38,7 +38,7 @@ internal static class AttestationChecks
 
             if (chain.Build(certificate))
             {
-                return;
+                return certificate;
             }
         }
 

@@ -37,15 +37,15 @@ internal sealed class QuoteFiles(string folder)
     /// <exception cref="CommandRefusedException">A check has failed.</exception>
     public JsonObject Verify(string rootFile, byte[]? nonce)
     {
-        var identity = LogCertificates.Read(Certificates);
-        RequireSameKey(identity);
-        Require(identity.All(certificate => certificate.Subject == identity[0].Subject), "the identity's certificates have different subjects");
-        RequireTrustedChain(identity, LogCertificates.Read(rootFile), "the HSM's identity", rootFile);
+        var certificates = LogCertificates.Read(Certificates);
+        RequireSameKey(certificates);
+        Require(certificates.All(certificate => certificate.Subject == certificates[0].Subject), "the identity's certificates have different subjects");
+        var identity = RequireTrustedChain(certificates, LogCertificates.Read(rootFile), "the HSM's identity", rootFile);
 
         using var key = ReadKey();
         var keySha256 = Convert.ToHexStringLower(SHA256.HashData(key.ExportSubjectPublicKeyInfo()));
-        var hsm = identity[0].GetNameInfo(X509NameType.SimpleName, forIssuer: false);
-        var certifiesKey = identity[0]
+        var hsm = identity.GetNameInfo(X509NameType.SimpleName, forIssuer: false);
+        var certifiesKey = identity
             .SubjectName.EnumerateRelativeDistinguishedNames()
             .Any(part => !part.HasMultipleElements && part.GetSingleElementValue() == $"TPM key SHA-256 {keySha256}");
         Require(

@@ -38,18 +38,18 @@ internal static class VerifyAttestationCommand
         var statementBytes = AttestationFiles.Read(files.Statement);
         var statement = Parse(files.Statement, statementBytes);
 
-        var identity = LogCertificates.Read(files.HsmCertificates);
-        RequireSameKey(identity);
-        RequireTrustedChain(identity, LogCertificates.Read(call.Need(Root)), "the HSM's identity", call.Need(Root));
-        RequireSigned(identity[0], HashAlgorithmName.SHA384, statementBytes, files.HsmSignature, "the HSM's identity");
+        var hsmCertificates = LogCertificates.Read(files.HsmCertificates);
+        RequireSameKey(hsmCertificates);
+        var identity = RequireTrustedChain(hsmCertificates, LogCertificates.Read(call.Need(Root)), "the HSM's identity", call.Need(Root));
+        RequireSigned(identity, HashAlgorithmName.SHA384, statementBytes, files.HsmSignature, "the HSM's identity");
         Require(
-            identity[0].GetNameInfo(X509NameType.SimpleName, forIssuer: false) == $"HSM:{Text(statement, "hsm")}",
-            $"the identity's certificate is for {identity[0].Subject}, but the statement is from {Text(statement, "hsm")}"
+            identity.GetNameInfo(X509NameType.SimpleName, forIssuer: false) == $"HSM:{Text(statement, "hsm")}",
+            $"the identity's certificate is for {identity.Subject}, but the statement is from {Text(statement, "hsm")}"
         );
 
         var clusterCertificates = LogCertificates.Read(files.ClusterCertificate);
-        RequireTrustedChain(clusterCertificates, LogCertificates.Read(call.Need(Ca)), "the cluster's certificate", call.Need(Ca));
-        RequireSigned(clusterCertificates[0], HashAlgorithmName.SHA256, statementBytes, files.ClusterSignature, "the cluster");
+        var cluster = RequireTrustedChain(clusterCertificates, LogCertificates.Read(call.Need(Ca)), "the cluster's certificate", call.Need(Ca));
+        RequireSigned(cluster, HashAlgorithmName.SHA256, statementBytes, files.ClusterSignature, "the cluster");
 
         if (call.Get(Nonce) is { } nonce)
         {

@@ -50,7 +50,7 @@ internal static class VerifyLogCommand
             throw new CommandRefusedException(report.ToString());
         }
 
-        return (Describe(report, ClusterTrust.KeySha256(certificates[0])), report.Gaps);
+        return (Describe(report), report.Gaps);
     }
 
     private static async Task<JsonNode> RunAsync(Call call)
@@ -194,7 +194,7 @@ internal static class VerifyLogCommand
         }
     }
 
-    private static JsonObject Describe(VerificationReport report, string keySha256) =>
+    private static JsonObject Describe(VerificationReport report) =>
         new()
         {
             ["intact"] = true,
@@ -202,7 +202,7 @@ internal static class VerifyLogCommand
             ["signed_at"] = report.CompleteUpTo?.Time.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ss.ffffffZ", CultureInfo.InvariantCulture),
             ["cluster"] = report.CompleteUpTo?.Cluster,
             ["hsm"] = report.CompleteUpTo?.Hsm,
-            ["hsm_key_sha256"] = keySha256,
+            ["hsm_key_sha256"] = report.Signer is { } signer ? ClusterTrust.KeySha256(signer) : null,
             ["last_event"] = report.LastSequence,
             ["notes"] = new JsonArray([.. report.Notes.Select(note => JsonValue.Create(note))]),
         };

@@ -1,10 +1,9 @@
-using System.Security.Cryptography.X509Certificates;
 using static Strongroom.Audit.Verification.FindingText;
 
 namespace Strongroom.Audit.Verification;
 
 /// <summary>Compares the signed heads, and the mark records before them, with the hash chain.</summary>
-internal sealed class HeadCheck(VerifierState state, IReadOnlyList<X509Certificate2> certificates)
+internal sealed class HeadCheck(VerifierState state)
 {
     /// <summary>Checks a mark. After an error, resumes from its chain value, which its head must confirm.</summary>
     public void Check(MarkRecord mark, AuditDigest before, byte[] record)
@@ -28,7 +27,7 @@ internal sealed class HeadCheck(VerifierState state, IReadOnlyList<X509Certifica
     public void Check(HeadRecord record)
     {
         var head = new AuditHead(state.Opening!.Cluster, state.Opening.Hsm, state.Opening.Reboot, record.Sequence, record.Chain, record.Time, record.Signature);
-        if (!certificates.Any(head.IsSignedBy))
+        if (state.Signer is null || !head.IsSignedBy(state.Signer))
         {
             state.AddFinding(Invariant($"the head for event {record.Sequence} was not signed by this HSM"));
         }

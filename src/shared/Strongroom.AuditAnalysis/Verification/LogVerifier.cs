@@ -25,12 +25,12 @@ public sealed class LogVerifier
     {
         _gaps = new GapCheck(_state);
         _order = new SegmentOrder(_state, certificates, _gaps);
-        _heads = new HeadCheck(_state, certificates);
+        _heads = new HeadCheck(_state);
         _anchors = new AnchorCheck(certificates, anchors);
     }
 
     /// <summary>Verifies the segments of an HSM's log.</summary>
-    /// <param name="certificates">The HSM's identity certificates. A head is valid if one of them has signed it.</param>
+    /// <param name="certificates">Identity certificates. One must have the key that the log names, and that key must sign all heads.</param>
     /// <param name="anchors">Heads from other places. Each must itself be signed.</param>
     public static VerificationReport Verify(string directory, IReadOnlyList<X509Certificate2> certificates, params IReadOnlyList<AuditHead> anchors)
     {
@@ -247,6 +247,7 @@ public sealed class LogVerifier
         return new VerificationReport(_state.LastGoodHead, _state.NextSequence - 1, _state.Findings, _state.Notes)
         {
             HasLostEvents = _state.Lost.Count > 0,
+            Signer = _state.Signer,
             Holes = _state.Holes,
             Gaps = [.. missingParts.Select(hole => hole.ToGap())],
         };

@@ -35,8 +35,9 @@ internal sealed class SegmentOrder(VerifierState state, IReadOnlyList<X509Certif
 
     private void BeginLog(OpeningRecord opening)
     {
-        var keyHashes = certificates.Select(certificate => SHA256.HashData(certificate.PublicKey.ExportSubjectPublicKeyInfo()));
-        if (!keyHashes.Select(hash => AuditDigest.From(hash)).Contains(opening.SignerSha256))
+        static AuditDigest KeyHashOf(X509Certificate2 certificate) => AuditDigest.From(SHA256.HashData(certificate.PublicKey.ExportSubjectPublicKeyInfo()));
+        state.Signer = certificates.FirstOrDefault(certificate => KeyHashOf(certificate) == opening.SignerSha256);
+        if (state.Signer is null)
         {
             state.AddFinding("the log names a signing key that is not in the HSM's certificates");
         }

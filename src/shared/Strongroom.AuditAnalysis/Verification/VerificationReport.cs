@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 
 namespace Strongroom.Audit.Verification;
@@ -11,6 +12,9 @@ public sealed record VerificationReport(AuditHead? CompleteUpTo, ulong LastSeque
 {
     /// <summary>Whether the HSM itself has logged that events were lost.</summary>
     public bool HasLostEvents { get; init; }
+
+    /// <summary>The given certificate whose key the log names as its signer. Null if there is none.</summary>
+    public X509Certificate2? Signer { get; init; }
 
     /// <summary>The events before <see cref="CompleteUpTo"/> that this copy lacks without a fault. The caller must show them.</summary>
     public IReadOnlyList<LogHole> Holes { get; init; } = [];

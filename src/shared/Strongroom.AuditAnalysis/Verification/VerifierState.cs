@@ -1,3 +1,5 @@
+using System.Security.Cryptography.X509Certificates;
+
 namespace Strongroom.Audit.Verification;
 
 /// <summary>The state of a verification after the records that were read so far.</summary>
@@ -15,6 +17,9 @@ internal sealed class VerifierState
 
     /// <summary>The opening record of the segment that is being read; null before the first one.</summary>
     public OpeningRecord? Opening { get; set; }
+
+    /// <summary>The certificate of the key that the log names as its signer. Null if it is not among the given ones.</summary>
+    public X509Certificate2? Signer { get; set; }
 
     public uint Segment { get; set; }
 

@@ -172,6 +172,32 @@ public sealed class LogVerifierTests : IAsyncLifetime
         Assert.Equal("the anchor was not signed by this HSM", _test.Verify(forged).Findings[0].Text);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Report_names_the_signer_among_several_certificates(bool isSignerFirst)
+    {
+        using var other = KeySigner.Create();
+        var own = _test.Signer.Certificate;
+        var report = LogVerifier.Verify(_test.Options.Directory, isSignerFirst ? [own, other.Certificate] : [other.Certificate, own]);
+        Assert.True(report.IsIntact, report.ToString());
+        Assert.Equal(own, report.Signer);
+    }
+
+    [Fact]
+    public async Task Another_given_key_cannot_continue_the_log()
+    {
+        using var first = _test.Signer;
+        _test.Signer = KeySigner.Create();
+        _test.Newest = null;
+        await _test.OpenAsync();
+        _test.Sign(5000);
+        await _test.Log.DisposeAsync();
+
+        var report = LogVerifier.Verify(_test.Options.Directory, [first.Certificate, _test.Signer.Certificate]);
+        Assert.Contains(report.Findings, finding => finding.Text.EndsWith("was not signed by this HSM", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void Certificate_of_another_HSM_verifies_nothing()
     {
