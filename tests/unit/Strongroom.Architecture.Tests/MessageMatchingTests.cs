@@ -19,6 +19,7 @@ public sealed partial class MessageMatchingTests
         ["EtcdErrors.cs"] = "etcd and gRPC",
         ["JoinDialogue.cs"] = "etcd",
         ["S3Repository.cs"] = "Amazon S3 and MinIO, which have no code for an object lock",
+        ["SshKeyFile.cs"] = "SSH.NET, which has no exception type for a wrong passphrase",
         ["SqliteErrors.cs"] = "SQLite",
         ["KmsMigration.cs"] = "AWS KMS, which has one code for all faults of a policy",
         ["MigrationKms.cs"] = "local-kms, and targets of earlier releases",
