@@ -64,7 +64,7 @@ internal sealed class LagCheck(TimeSpan patience, Connector connector, KnownHsms
         return false;
     }
 
-    // Returns null if the HSM answers a ping. A refused login ticket is no failure, as the program can log in again.
+    // Returns null if the HSM answers a ping. A refused login ticket is not a failure, as the program can log in again.
     private async Task<Exception?> FindPingFailureAsync(KnownHsm hsm)
     {
         Connection? opened = null;

@@ -41,7 +41,7 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
         return exists ? [wanted, .. withLabel.Where(other => other != wanted)] : [.. withLabel];
     }
 
-    // Throws if the label is in use. The search only avoids generating a key in vain: the HSM checks the label again.
+    // Throws if the label is in use. The search only avoids generating a needless key: the HSM checks the label again.
     public async Task<ulong> CreateAsync(KeyTemplate template, CancellationToken cancel)
     {
         var existing = await login.FindOwnAsync(template.Name.SearchTemplate, cancel).InContext();

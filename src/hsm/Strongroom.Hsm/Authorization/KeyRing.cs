@@ -21,7 +21,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     /// <param name="mechanism">The mechanism's number; null for digesting a key's value.</param>
     /// <param name="judgeOnly">Only check: no approval is taken, and no context-specific login is required.</param>
     /// <param name="session">The session of the operation; none for a single call.</param>
-    /// <param name="onlyExtracts">Whether the call is HKDF-Extract alone, which can need an export's approvals.</param>
+    /// <param name="onlyExtracts">Whether the call is only HKDF-Extract, which can need an export's approvals.</param>
     public Outcome<KeyLease> Use(
         ObjectHandle handle,
         Use use,

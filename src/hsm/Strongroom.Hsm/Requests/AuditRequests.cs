@@ -97,7 +97,7 @@ public sealed class AuditRequests
 
     /// <summary>Checks that an admin or auditor may query audit logs that the servers keep outside this HSM.</summary>
     /// <param name="ticket">The ticket of the instance's login, at any HSM.</param>
-    /// <param name="signature">The instance's signature of the question. A ticket is not secret, so it is no proof.</param>
+    /// <param name="signature">The instance's signature of the question. A ticket is not secret, so it proves nothing.</param>
     /// <param name="answer">The digest to log. Empty if there is no answer yet.</param>
     public async ValueTask<Outcome> PermitReadingAsync(
         InstanceKey instance,

@@ -37,7 +37,7 @@ internal sealed class RecordStore(ClusterKeys keys, SealedStore store, KmsState 
 
     public HeadId NewestHead => store.NewestId;
 
-    /// <summary>New material of earlier epochs is refused, as the HSMs may destroy their keys. 0 is no limit.</summary>
+    /// <summary>New material of earlier epochs is refused, as the HSMs may destroy their keys. 0 means no limit.</summary>
     public ulong OldestEpoch
     {
         get => Volatile.Read(ref field);

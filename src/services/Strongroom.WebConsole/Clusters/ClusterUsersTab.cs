@@ -88,7 +88,7 @@ internal static class ClusterUsersTab
         var user = $"the {RoleName.Of(role)} {name}";
         var password = Encoding.UTF8.GetBytes(visit.NewPassword());
         var isSelf = name == login.User && role == login.Role;
-        var neededForPassword = isSelf && role != Role.Admin ? 1 : needed; // Non-admins set their own password alone.
+        var neededForPassword = isSelf && role != Role.Admin ? 1 : needed; // A non-admin's own password needs no quorum.
         return visit["do"] switch
         {
             "create" => Plan($"create {user}", ApprovedOperation.CreateUser, name, () => client.CreateUserAsync(name, role, password)),

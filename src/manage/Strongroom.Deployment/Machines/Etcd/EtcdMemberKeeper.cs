@@ -61,7 +61,7 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
     private static bool IsNearQuota(MemberStatus status) => status.Bytes > MemberProgram.QuotaBytes * 0.9;
 
     // Proves contact with a majority, by a read that needs one. Returns when the read began, or null if it failed.
-    // A member's status is no proof, because a member can still report a leader that it has lost.
+    // A member's status proves nothing, because a member can still report a leader that it has lost.
     private static async Task<DateTimeOffset?> ProveContactAsync(MachineList list, IEtcdAdministrator etcd, bool isLearner, CancellationToken cancel)
     {
         var began = Time.GetUtcNow();
