@@ -105,6 +105,16 @@ def check_event(hsm, record, subjects, is_restore_test):
     return name
 
 
+def extract_certified_key(certificate, hsm, work):
+    """Writes the certificate's key to hsm.pub, after it has checked that the root has certified the key for this HSM."""
+    if not openssl("verify", "-no_check_time", "-no-CApath", "-no-CAstore", "-CAfile", root, certificate):
+        fail(f"the root has not certified {hsm}")
+    openssl("x509", "-in", certificate, "-noout", "-subject", "-nameopt", "sep_multiline", "-out", work / "subject")
+    if f"CN=HSM:{hsm}" not in map(str.strip, (work / "subject").read_text().splitlines()):
+        fail(f"the certificate of {hsm} names another HSM")
+    openssl("x509", "-in", certificate, "-noout", "-pubkey", "-out", work / "hsm.pub")
+
+
 def check_signature(log, head, work):
     (work / "head").write_bytes(head[0])
     (work / "head.sig").write_bytes(head[1])
@@ -114,9 +124,7 @@ def check_signature(log, head, work):
 
 def check_log(log, work):
     """Returns the names of the signed entries that evidence.json has. The last head signs the hash chain over all records before it."""
-    if not openssl("verify", "-no_check_time", "-no-CApath", "-no-CAstore", "-CAfile", root, log / "hsm.crt"):
-        fail(f"the root has not certified {log.name}")
-    openssl("x509", "-in", log / "hsm.crt", "-noout", "-pubkey", "-out", work / "hsm.pub")
+    extract_certified_key(log / "hsm.crt", log.name, work)
     chain, head, mark, found, signed, last = None, None, None, [], [], 0
     signed_left_out = len(left_out)
     for record in records(log):
@@ -174,9 +182,7 @@ def signed_changes(marks, work):
     line, signature = marks.read_bytes().splitlines()
     mark, signature = json.loads(line), json.loads(signature)
     head, signer = signature["head"], marks.parent / (signature["by"] + ".crt")
-    if not openssl("verify", "-no_check_time", "-no-CApath", "-no-CAstore", "-CAfile", root, signer):
-        fail(f"the root has not certified {signer.stem}")
-    openssl("x509", "-in", signer, "-noout", "-pubkey", "-out", work / "hsm.pub")
+    extract_certified_key(signer, signer.stem, work)
     chain = hashlib.sha256(bytes.fromhex(signature["previous"]) + hashlib.sha256(line).digest()).digest()
     text = f"strongroom audit head v1\0{head['cluster']}\0{mark['log']}\0".encode()
     check_signature(signer.with_suffix(""), (text + struct.pack(">IQq", head["reboot"], head["sequence"], head["time"]) + chain, base64.b64decode(head["signature"])), work)

@@ -20,6 +20,7 @@ hsm=$(seal .head.hsm) cluster=$(seal .head.cluster)
 
 # 1. The root has certified the HSM's key. Evidence is read for years, so the certificate may have expired since.
 openssl verify -no_check_time -no-CApath -no-CAstore -CAfile "$work/root.crt" "logs/$hsm/hsm.crt" >/dev/null || fail "the root has not certified $hsm"
+openssl x509 -in "logs/$hsm/hsm.crt" -noout -subject -nameopt sep_multiline | grep -x " *CN=HSM:$hsm" >/dev/null || fail "the certificate of $hsm names another HSM"
 openssl x509 -in "logs/$hsm/hsm.crt" -noout -pubkey >"$work/hsm.pub"
 
 # 2. The HSM has signed the hash chain of its log over the records in seal.json.

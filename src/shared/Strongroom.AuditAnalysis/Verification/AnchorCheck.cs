@@ -38,14 +38,16 @@ internal sealed class AnchorCheck(IReadOnlyList<X509Certificate2> certificates, 
 
     private string? FindFault(AuditHead anchor, VerifierState state)
     {
-        if (!certificates.Any(anchor.IsSignedBy))
-        {
-            return "the anchor was not signed by this HSM";
-        }
-
         if (state.Opening is not null && (anchor.Hsm != state.Opening.Hsm || anchor.Cluster != state.Opening.Cluster))
         {
             return Invariant($"the anchor is from {anchor.Hsm}, but this log is from {state.Opening.Hsm}");
+        }
+
+        // An empty log names no signer.
+        var isSigned = state.Signer is { } signer ? anchor.IsSignedBy(signer) : certificates.Any(anchor.IsSignedBy);
+        if (!isSigned)
+        {
+            return "the anchor was not signed by this HSM";
         }
 
         if (anchor.Sequence >= state.NextSequence)

@@ -42,6 +42,12 @@ internal sealed class SegmentOrder(VerifierState state, IReadOnlyList<X509Certif
             state.AddFinding("the log names a signing key that is not in the HSM's certificates");
         }
 
+        var certifiedName = state.Signer?.GetNameInfo(X509NameType.SimpleName, forIssuer: false) ?? "";
+        if (certifiedName.StartsWith("HSM:", StringComparison.Ordinal) && certifiedName != $"HSM:{opening.Hsm}")
+        {
+            state.AddFinding($"the log of {opening.Hsm} is signed with the key of {certifiedName}");
+        }
+
         if (opening.Segment > 1)
         {
             // Earlier segments are missing. LogVerifier.Finish reports that, unless the HSM has logged their deletion.

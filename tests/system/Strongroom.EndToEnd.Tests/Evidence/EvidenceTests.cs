@@ -138,6 +138,7 @@ public sealed class EvidenceTests(AuditedDeployment deployment) : IClassFixture<
     [InlineData("echo >>evidence.json; openssl dgst -sha256 -r evidence.json >SHA256SUMS", "SHA256SUMS was changed")]
     [InlineData("edit seal.json '.records[0] |= sub(\"61646d696e\"; \"6361726f6c\")'", "has not signed the records")]
     [InlineData("cp \"$DIR/ceremony/manufacturer-root.crt\" owner-root.crt", "the root has not certified")]
+    [InlineData("set -- logs/*/hsm.crt; cp \"$1\" first; cp \"$2\" \"$1\"; cp first \"$2\"", "names another HSM")]
     public void Verify_script_finds_a_change(string change, string message) => Changed(change, "bash verify.sh").MustFail(message);
 
     [Theory]
@@ -152,7 +153,11 @@ public sealed class EvidenceTests(AuditedDeployment deployment) : IClassFixture<
     [InlineData("edit evidence.json '.sections.failed_logins = []'", "no statement names these entries")]
     [InlineData("edit evidence.json '.sections.key_exports[0].entries += [\"hsm-invented:1\"]'", "no signed log has these entries")]
     [InlineData("gzip -df logs/*/*.gz || true; sed -i s/carol/karol/ logs/*/*.log", "was changed after entry")]
-    [InlineData("set -- logs/*/hsm.crt; cp \"$2\" \"$1\"", "has not signed its log")]
+    [InlineData("set -- logs/*/hsm.crt; cp \"$2\" \"$1\"", "names another HSM")]
+    [InlineData(
+        "set -- logs/hsm-*; openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-384 -nodes -keyout /dev/null -subj /CN=HSM:${1#logs/} -out $1/hsm.crt; cat $1/hsm.crt >>owner-root.crt",
+        "has not signed its log"
+    )]
     public void Log_script_finds_a_change(string change, string message) => Changed(change, "python3 verify-logs.py").MustFail(message);
 
     [Fact]

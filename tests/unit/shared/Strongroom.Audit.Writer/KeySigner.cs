@@ -9,11 +9,11 @@ public sealed class KeySigner : IAuditSigner, IDisposable
 {
     private readonly ECDsa _key;
 
-    private KeySigner(ECDsa key)
+    private KeySigner(ECDsa key, string name = "hsm-identity")
     {
         _key = key;
         var now = DateTimeOffset.UtcNow;
-        Certificate = new CertificateRequest("CN=hsm-identity", key, HashAlgorithmName.SHA384).CreateSelfSigned(now.AddDays(-1), now.AddDays(1));
+        Certificate = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA384).CreateSelfSigned(now.AddDays(-1), now.AddDays(1));
         PublicKeySha256 = AuditDigest.From(SHA256.HashData(key.ExportSubjectPublicKeyInfo()));
     }
 
@@ -21,7 +21,7 @@ public sealed class KeySigner : IAuditSigner, IDisposable
 
     public AuditDigest PublicKeySha256 { get; }
 
-    public static KeySigner Create() => new(ECDsa.Create(ECCurve.NamedCurves.nistP384));
+    public static KeySigner Create(string name = "hsm-identity") => new(ECDsa.Create(ECCurve.NamedCurves.nistP384), name);
 
     /// <summary>The key in a file, made if missing.</summary>
     public static KeySigner InFile(string path)

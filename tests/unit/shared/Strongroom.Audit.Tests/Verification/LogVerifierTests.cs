@@ -170,6 +170,8 @@ public sealed class LogVerifierTests : IAsyncLifetime
             Signature = other.Sign(AuditHead.SignedBytes(_middle.Cluster, _middle.Hsm, _middle.Reboot, _middle.Sequence, _middle.Chain, _middle.Time)),
         };
         Assert.Equal("the anchor was not signed by this HSM", _test.Verify(forged).Findings[0].Text);
+        var withBoth = LogVerifier.Verify(_test.Options.Directory, [_test.Signer.Certificate, other.Certificate], forged);
+        Assert.Equal("the anchor was not signed by this HSM", withBoth.Findings[0].Text);
     }
 
     [Theory]
@@ -182,6 +184,18 @@ public sealed class LogVerifierTests : IAsyncLifetime
         var report = LogVerifier.Verify(_test.Options.Directory, isSignerFirst ? [own, other.Certificate] : [other.Certificate, own]);
         Assert.True(report.IsIntact, report.ToString());
         Assert.Equal(own, report.Signer);
+    }
+
+    [Theory]
+    [InlineData("HSM:hsm-test", true)]
+    [InlineData("HSM:hsm-other", false)]
+    public async Task Key_that_is_certified_for_an_HSM_signs_only_its_log(string certifiedName, bool isIntact)
+    {
+        await using var test = new TestLog { Signer = KeySigner.Create(certifiedName) };
+        await test.OpenAsync();
+        await test.Log.DisposeAsync();
+
+        Assert.Equal(isIntact, test.Verify().IsIntact);
     }
 
     [Fact]
