@@ -574,6 +574,13 @@ public sealed partial record FindingKind
         );
     public static FindingKind OlderTrustedKey { get; } =
         Warning("older-trusted-key", "A trusted key might be unsafe for wrapping other keys.", "Replace the key: docs/operate/settings.md", isShared: true);
+    public static FindingKind ProtectionsUndecided { get; } =
+        Warning(
+            "protections-undecided",
+            "A production cluster lacks protections that its admins have neither accepted nor declined.",
+            "Run `strongroom cluster protect`: docs/operate/settings.md",
+            isShared: true
+        );
     public static FindingKind UnnamedApprovals { get; } =
         Advice(
             "unnamed-approvals",
