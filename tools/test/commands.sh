@@ -99,9 +99,9 @@ lint_scripts() {
 # Debian has no type information for boto3 and PyKCS11.
 check_lab_types() {
     local folder
-    for folder in tests/system/{lab,options}; do
+    for folder in tests/system/{lab,options,released}; do
         pyflakes3 "$folder" || return
-        /usr/bin/python3 -m mypy --strict --ignore-missing-imports --cache-dir artifacts/mypy "$folder" || return
+        MYPYPATH=tests/system/lab:tests/system/options /usr/bin/python3 -m mypy --strict --ignore-missing-imports --cache-dir artifacts/mypy "$folder" || return
     done
 }
 

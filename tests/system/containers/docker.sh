@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the lines of the manual in Docker and Compose. Run it with: ./test docker
-# docker.sh upgrade FILE: creates the volumes with the image of 0.9.0 in FILE, and then uses them with the current image.
+# docker.sh upgrade FILE: creates the volumes with the image of 0.11.0 in FILE, and then uses them with the current image.
 # shellcheck disable=SC2016 # the containers' shells expand the variables
 set -uo pipefail
 root=$(readlink -f "$(dirname "$0")/../../..")
@@ -62,10 +62,8 @@ composes() { copy_compose_example && docker compose --project-name example --fil
 
 first=$VERSION
 if [ "${1:-}" = upgrade ]; then
-    first=0.9.0
+    first=0.11.0
     docker load --quiet --input "$released" || exit 1
-    # That image lacks these folders, so its users had to change the volumes' owner.
-    docker run --rm --user 0 --volume vault:/a --volume backups:/b --volume kms:/c "${IMAGE%:*}:$first" chown 999:999 /a /b /c || exit 1
 else
     for folder in /media/vault /media/offsite /mnt/backups /backups; do
         check "a new volume at $folder is writable" creates_cas $folder --volume "new${folder//\//-}:$folder"

@@ -3,15 +3,12 @@
 import subprocess
 from pathlib import Path
 
-from machines.machine import ROOT, Machine
+from machines.machine import RELEASED, ROOT, Machine
 from machines.network import system
 from machines.waiting import wait_for
 
 PACKAGES = ROOT / "artifacts/packages"
-
-
-def released_packages(version: str) -> Path:
-    return ROOT / f"artifacts/release-{version}-packages/artifacts/packages"
+RELEASED_PACKAGES = RELEASED / "artifacts/packages"
 
 
 def later_packages(folder: Path) -> Path:

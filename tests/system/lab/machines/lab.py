@@ -30,12 +30,6 @@ ANSWERS = "--answers /srv/answers.json --yes"
 STATUS = "strongroom status"
 PAGE = ROOT / "docs/operate/machines.md"
 RESTORE_PAGE = ROOT / "docs/operate/restore.md"
-RELEASED_NAMES = {
-    "shares create": "ceremony shares",
-    "backup create": "backup",
-    "endpoint proxy-protocol set": "endpoint proxies --allow",
-    "machine delete": "machine remove",
-}
 
 
 def find(pattern: str, text: str) -> str:
@@ -51,13 +45,6 @@ def read_pages() -> str:
 def page(name: str, beginning: str, token: str = "") -> str:
     """Returns the first command of the two pages that runs on this machine, and has this beginning."""
     return find(rf"^{name}\$ (strongroom {re.escape(beginning)}.*)", read_pages()).replace("TOKEN", token)
-
-
-def as_released(command: str) -> str:
-    """Returns a page's command in the spelling that earlier releases know too."""
-    for present, released in RELEASED_NAMES.items():
-        command = command.replace(f"strongroom {present}", f"strongroom {released}")
-    return command.replace(" --host-name ", " --name ")
 
 
 def token_in(text: str) -> str:
@@ -106,7 +93,7 @@ class Lab:
 
         # The lab also plays the holders, so it keeps their shares where its snapshots include them.
         ceremony = page("offline", "shares create").replace("/dev/shm", VAULT)
-        self.assert_as_shown("offline", "shares create", self[offline].run(ceremony if self[offline].programs == PROGRAMS else as_released(ceremony)))
+        self.assert_as_shown("offline", "shares create", self[offline].run(ceremony))
         self._write_answers(answers)
 
     def create(self, init: str) -> str:

@@ -18,6 +18,8 @@ from machines.waiting import wait_for
 
 ROOT = Path(__file__).resolve().parents[4]
 PROGRAMS = Path(os.environ.get("STRONGROOM_PROGRAMS", ROOT / "artifacts/strongroom"))
+RELEASED = ROOT / "artifacts/released"  # the last release's sources, built by ../build-release
+RELEASED_PROGRAMS = RELEASED / "artifacts/strongroom"
 DISK_SIZE = "4g"
 COMMAND_SECONDS = 400
 

@@ -17,22 +17,23 @@ from cryptography.hazmat.primitives.asymmetric import ec, utils
 from cryptography.hazmat.primitives.hashes import SHA256
 
 from machines.lab import Lab
-from machines.machine import ROOT
+from machines.machine import RELEASED, RELEASED_PROGRAMS, ROOT
 from probe.outcomes import Denied, Unavailable
 
-BUILT = ROOT / "artifacts/lab"
-COMMANDS = {
-    "C": ["/usr/bin/python3", "-B", str(Path(__file__).parents[1] / "clients/signer.py")],
-    "Java": ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-Djava.io.tmpdir=/srv", "-cp", f"{BUILT}/*:{BUILT}", "Signer"],
-    ".NET": [
-        "env",
-        "DOTNET_EnableDiagnostics=0",
-        "DOTNET_EnableWriteXorExecute=0",
-        "dotnet",
-        str(ROOT / "artifacts/bin/Strongroom.Lab.Client/release/Strongroom.Lab.Client.dll"),
-    ],
-}
 CONFIGURATION = "client/strongroom-pkcs11.json"
+
+
+def commands_of(checkout: Path) -> dict[str, list[str]]:
+    """The C library is the one among the client's programs."""
+    java, dotnet = checkout / "artifacts/lab", checkout / "artifacts/bin/Strongroom.Lab.Client/release/Strongroom.Lab.Client.dll"
+    return {
+        "C": ["/usr/bin/python3", "-B", str(Path(__file__).parents[1] / "clients/signer.py")],
+        "Java": ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-Djava.io.tmpdir=/srv", "-cp", f"{java}/*:{java}", "Signer"],
+        ".NET": ["env", "DOTNET_EnableDiagnostics=0", "DOTNET_EnableWriteXorExecute=0", "dotnet", str(dotnet)],
+    }
+
+
+COMMANDS = commands_of(ROOT)
 
 
 class Signer:
@@ -66,7 +67,8 @@ class Application(Signer):
     """A program on the client, with the configuration that `connect` has written and all defaults."""
 
     def __init__(self, lab: Lab, kind: str) -> None:
-        super().__init__(lab.client.command(f"exec {shlex.join(COMMANDS[kind])}"))
+        commands = commands_of(RELEASED) if lab.client.programs == RELEASED_PROGRAMS else COMMANDS
+        super().__init__(lab.client.command(f"exec {shlex.join(commands[kind])}"))
         self._configuration = f"{lab.client.dir}/{CONFIGURATION}"
 
     def log_in(self, pin: str) -> None:

@@ -4,8 +4,8 @@ import re
 from pathlib import Path
 
 from machines.admins import REQUEST
-from machines.host import PACKAGES, Host
-from machines.lab import ANSWERS, STATUS, Lab, as_released, page, token_in
+from machines.host import Host
+from machines.lab import ANSWERS, STATUS, Lab, page, token_in
 from machines.manual import blocks, quoted
 from machines.waiting import wait_for
 from probe.promises import Promises
@@ -38,8 +38,7 @@ def create(lab: Lab, packages: Path, **answers: object) -> str:
     lab.prepare(offline="client", **answers)
     install(a, packages)
     a.run(quoted(MACHINES, "Before you begin", "chown"))
-    init = page("a", "init") if packages == PACKAGES else as_released(page("a", "init"))
-    token = token_in(a.run(f"{init} {ANSWERS}"))
+    token = token_in(a.run(f"{page('a', 'init')} {ANSWERS}"))
     lab.members = "a"
     lab.weaken_passphrases()
     connect_client(lab)
@@ -61,23 +60,14 @@ def join(lab: Lab, name: str, command: str) -> None:
     lab.members += name
 
 
-def restart_service(lab: Lab, name: str) -> None:
-    """Releases before 0.11.0 start their HSMs outside the sandbox."""
-    lab[name].run("systemctl restart strongroom")
-    lab.unseal(name)
-    lab.wait_until_healthy()
-
-
 def build(lab: Lab, snapshots: Snapshots, packages: Path) -> Scene:
     """Follows the page "Three machines" from the installation to the first application."""
     token = create(lab, packages)
     for name in "bc":
         install(host(lab, name), packages)
         join(lab, name, page(name, "join", token))
-    for name in lab.members if packages != PACKAGES else "":
-        restart_service(lab, name)
     for command in (quoted(MACHINES, "Build", "strongroom backup create"), page("a", "endpoint proxy-protocol set")):
-        lab["a"].run(command if packages == PACKAGES else as_released(command))
+        lab["a"].run(command)
     lab.balance()
     connect_client(lab)
 
@@ -116,7 +106,7 @@ def go_back(lab: Lab, name: str, packages: Path) -> None:
 
 
 def remove(lab: Lab, name: str, member: str) -> None:
-    lab.admins.run(lab[member], f"{as_released(page('b', 'machine delete')).removesuffix(' a')} {name} --no-wait")
+    lab.admins.run(lab[member], f"{page('b', 'machine delete').removesuffix(' a')} {name} --no-wait")
     lab.members = lab.members.replace(name, "")
 
 

@@ -8,13 +8,13 @@ import pytest
 from checks.load import no_call_fails
 from commands.examples import shown_status
 from machines.container import Container
-from machines.host import PACKAGES, later_packages, released_packages
+from machines.host import PACKAGES, RELEASED_PACKAGES, later_packages
 from machines.lab import STATUS, Lab, page, token_in
+from machines.machine import RELEASED_PROGRAMS
 from machines.manual import blocks, quoted
 from snapshots import Scene, Snapshots
 from stories.servers import HOSTS, MACHINES, UPGRADING, add_keys, build, create, findings_on, follow, go_back, host, install_version, join, outdated_on, remove
 
-PREVIOUS = released_packages("0.10.0")
 DOWNGRADE = blocks(UPGRADING, "Going back")[0].splitlines(keepends=True)[0]
 
 
@@ -22,18 +22,6 @@ DOWNGRADE = blocks(UPGRADING, "Going back")[0].splitlines(keepends=True)[0]
 def lab(snapshots: Snapshots) -> Iterator[Lab]:
     with closing(Lab(a=Container, b=Container, c=Container)) as empty:
         yield empty
-
-
-def upgrade_with_shares(scene: Scene) -> None:
-    """An earlier release can neither restart by itself nor stay unsealed, so the command runs on each machine."""
-    lab = scene.lab
-    for name in lab.members:
-        assert "can't hand their keys over" in install_version(lab, name, PACKAGES)
-    for name, following in zip(lab.members, [*lab.members[1:], ""]):
-        result = lab[name].attempt("strongroom upgrade", lab.shares)
-        assert (result.code, f"continues on {following}" in result.text) == ((1, True) if following else (0, False)), result.text
-        assert ("verified" in result.text) == (name == lab.members[0]) and not outdated_on(host(lab, name))
-        add_keys(scene, name, f"key-{len(scene.promises.hsm_keys)}")
 
 
 def upgrade_alone(lab: Lab) -> None:
@@ -47,10 +35,24 @@ def upgrade_alone(lab: Lab) -> None:
         assert not outdated_on(host(lab, name)) and "older-program" not in findings_on(lab, name)
 
 
+def build_released(lab: Lab, snapshots: Snapshots) -> Scene:
+    """The clients keep the released libraries to the end, and the admins approve with the released command."""
+    lab.client.programs = RELEASED_PROGRAMS
+    return build(lab, snapshots, RELEASED_PACKAGES)
+
+
+def upgrade(scene: Scene) -> None:
+    for name in scene.lab.members:
+        assert "can be upgraded from 0.11.0" in install_version(scene.lab, name, PACKAGES)
+    upgrade_alone(scene.lab)
+    for name in scene.lab.members:
+        add_keys(scene, name, f"key-{len(scene.promises.hsm_keys)}")
+
+
 def return_to_previous(scene: Scene, names: str) -> None:
     for name in names:
-        go_back(scene.lab, name, PREVIOUS)
-        assert "0.10.0" in scene.lab[name].run("strongroom version")
+        go_back(scene.lab, name, RELEASED_PACKAGES)
+        assert "0.11.0" in scene.lab[name].run("strongroom version")
         add_keys(scene, name, f"key-{len(scene.promises.hsm_keys)}")
 
 
@@ -135,20 +137,20 @@ def move(lab: Lab, name: str) -> None:
 
 
 def test_short_story(lab: Lab, snapshots: Snapshots) -> None:
-    scene = build(lab, snapshots, PREVIOUS)
+    scene = build_released(lab, snapshots)
     with no_call_fails(scene):
-        upgrade_with_shares(scene)
+        upgrade(scene)
         patch(lab)
         return_to_previous(scene, "b")
     scene.settle()
 
 
 def test_whole_story(lab: Lab, snapshots: Snapshots) -> None:
-    scene = build(lab, snapshots, PREVIOUS)
+    scene = build_released(lab, snapshots)
     with no_call_fails(scene):
-        upgrade_with_shares(scene)
+        upgrade(scene)
         return_to_previous(scene, "abc")
-        upgrade_with_shares(scene)
+        upgrade(scene)
         patch(lab)
         reload(lab, "b")
         keep_majority(lab)
@@ -182,7 +184,7 @@ def test_new_cluster_is_upgraded_to_a_later_version_without_shares(lab: Lab, sna
 
 
 def test_each_way_to_store_a_passphrase_survives_failures_and_going_back(lab: Lab) -> None:
-    """The machine is new, so it has none of the drop-ins that 0.10.0 needs. Its folder is a link."""
+    """The machine's folder is a link."""
     a, secret = host(lab, "a"), "correct horse battery staple"
     (a.disk / "secret").write_text(secret)
     create(lab, PACKAGES, root_of_trust="passphrase", hsm_passphrase_file="/srv/secret", share_set=None)
@@ -200,16 +202,15 @@ def test_each_way_to_store_a_passphrase_survives_failures_and_going_back(lab: La
     ]
     for change, warning, is_unattended in cases:
         a.run(change)
-        for packages in (PACKAGES, PREVIOUS):
+        for packages in (PACKAGES, RELEASED_PACKAGES):
             a.offer(packages)
             a.run(f"cd /srv/packages; {DOWNGRADE}systemctl daemon-reload; systemctl restart strongroom strongroom-etcd")
             if not is_unattended:
                 a.wait_until_shows(STATUS, "hsm-sealed")
                 a.wait_until_succeeds("strongroom unseal </srv/secret")
             a.wait_until_succeeds("strongroom backup --region xx-central-1")
-            if packages == PACKAGES:
-                assert ("stored-passphrase-failing" in findings_on(lab, "a")) == bool(warning)
-                a.wait_until_shows(STATUS, warning or "active")
+            assert ("stored-passphrase-failing" in findings_on(lab, "a")) == bool(warning)
+            a.wait_until_shows(STATUS, warning or "active")
         a.offer(PACKAGES)
         a.run("apt-get install /srv/packages/*.deb; sed -i 's/^# Load/Load/' /etc/systemd/system/strongroom.service.d/*.conf || :")
 
@@ -219,26 +220,9 @@ def test_removal_is_a_way_back_with_a_stored_passphrase(lab: Lab) -> None:
     (a.disk / "secret").write_text("correct horse battery staple")
     create(lab, PACKAGES, root_of_trust="passphrase", hsm_passphrase_file="/srv/secret", share_set=None)
     a.run(blocks("start/installing", "Start without a person")[0].replace("systemd-ask-password -n", "cat /srv/secret"))
-    a.offer(PREVIOUS)
+    a.offer(RELEASED_PACKAGES)
     a.run("apt-get remove strongroom; apt-get install --allow-downgrades /srv/packages/*.deb; systemctl enable --now strongroom")
     a.wait_until_succeeds("strongroom backup --region xx-central-1")
 
     a.run("rm /etc/strongroom.cred; systemctl restart strongroom")
     a.wait_until_succeeds("strongroom unseal </srv/secret")
-
-
-def test_release_0_9_is_upgraded_and_comes_back(lab: Lab, snapshots: Snapshots) -> None:
-    """0.9.0 runs etcd as the HSMs' user, and has the program `strongroom` in the server's package."""
-    older = released_packages("0.9.0")
-    scene = build(lab, snapshots, older)
-    with no_call_fails(scene):
-        upgrade_with_shares(scene)
-        lab["a"].run("pgrep -x -u sr-etcd etcd && dpkg --search /usr/lib/strongroom/strongroom | grep ^strongroom-client:")
-
-        lab["a"].run(quoted("reference/upgrade-steps", "Going back", "systemctl stop"))
-        host(lab, "a").offer(older)
-        follow(lab, "a", f"{DOWNGRADE}systemctl start strongroom")
-        lab.unseal("a")
-        lab.wait_until_healthy()
-        assert "0.9.0" in lab["a"].run("strongroom version")
-    scene.settle()

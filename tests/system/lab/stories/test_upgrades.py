@@ -2,21 +2,20 @@
 
 from checks.load import no_call_fails
 from machines import etcd
-from machines.lab import BACK_UP, STATUS, Lab, as_released, page, token_in
-from machines.machine import PROGRAMS, ROOT
+from machines.lab import BACK_UP, STATUS, Lab, page, token_in
+from machines.machine import PROGRAMS, RELEASED_PROGRAMS, ROOT
 from probe.promises import Promises
 from snapshots import Scene, Snapshots
 from stories.servers import add_keys
 
-RELEASED = ROOT / "artifacts/release-0.9.0/artifacts/strongroom"
 NEWER_ETCD = ROOT / "artifacts/trixie-etcd/bin"
 
 
-def test_release_0_9_is_upgraded_under_load(lab: Lab, snapshots: Snapshots) -> None:
+def test_release_in_another_folder_is_upgraded_under_load(lab: Lab, snapshots: Snapshots) -> None:
     for name in ("a", "b", "c", "client"):
-        lab[name].programs = RELEASED
+        lab[name].programs = RELEASED_PROGRAMS
     lab.prepare()
-    token = token_in(lab.create(as_released(page("a", "init"))))
+    token = token_in(lab.create(page("a", "init")))
     scene = Scene(lab, Promises.after_init(lab), snapshots)
     lab.grow(token)
     add_keys(scene, "a", "old")
@@ -31,7 +30,7 @@ def test_release_0_9_is_upgraded_under_load(lab: Lab, snapshots: Snapshots) -> N
 
     lab["a"].run(BACK_UP)
     scene.settle()
-    assert "0.9.0" not in lab["a"].run(STATUS)
+    assert "0.11.0" not in lab["a"].run(STATUS)
 
     # The upgraded cluster can still change its machines, with approvals from a client of the old release.
     lab["d"].boot()
