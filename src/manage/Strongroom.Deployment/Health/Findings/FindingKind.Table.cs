@@ -30,6 +30,12 @@ public sealed partial record FindingKind
             "Free some space. When the disk is full, changes fail first. Later, keys can't be used either.",
             "HsmDiskNearlyFull"
         );
+    public static FindingKind OldDataKept { get; } =
+        Note(
+            "old-data-kept",
+            "A folder with replaced records is kept. It still contains deleted keys, and may have the only copy of a key.",
+            "Check that no key is missing. Then delete the folder: docs/operate/old-disks.md"
+        );
     public static FindingKind FolderReadOnly { get; } =
         Fault("folder-read-only", "The deployment's folder can't be written.", "Run strongroom as the user who owns it. If the disk is read-only, repair it.");
     public static FindingKind ClockWrong { get; } =
@@ -580,6 +586,12 @@ public sealed partial record FindingKind
             "A production cluster lacks protections that its admins have neither accepted nor declined.",
             "Run `strongroom cluster protect`: docs/operate/settings.md",
             isShared: true
+        );
+    public static FindingKind KeysWithoutId { get; } =
+        Advice(
+            "keys-without-id",
+            "Several key pairs of one user have an empty id, so a program can sign with the wrong key.",
+            "Give each pair its own id: docs/use/keys.md"
         );
     public static FindingKind UnnamedApprovals { get; } =
         Advice(
