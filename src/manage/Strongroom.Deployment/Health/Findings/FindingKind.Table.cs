@@ -60,6 +60,12 @@ public sealed partial record FindingKind
             "A process runs an older version than the others, or still runs code that an update has replaced.",
             "Install the newest version on each machine, and run `strongroom upgrade`."
         );
+    public static FindingKind OlderUnit { get; } =
+        Warning(
+            "older-unit",
+            "A process lacks a change of its systemd unit, or runs outside the service's sandbox.",
+            "Run `strongroom machine restart`. An HSM that needs a passphrase or shares needs `systemctl restart`."
+        );
     public static FindingKind NoStartAtBoot { get; } =
         Fault("no-start-at-boot", "Strongroom would not start after a reboot.", "Run it as a service: docs/operate/hosts.md");
 
