@@ -230,6 +230,8 @@ class Lab:
             "applications": ["web"],
             "kms": self["a"].address,
             "backups": "/media/offsite",
+            # Tests turn this protection on themselves. Otherwise each of their access keys would wait for two admins.
+            "approve_rights": False,
             "password_files": {name: f"{VAULT}/{name}.password" for name in admins},
         }
         (self["a"].disk / "answers.json").write_text(json.dumps({**answers, **others}))
