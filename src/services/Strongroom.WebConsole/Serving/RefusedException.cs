@@ -12,4 +12,17 @@ internal sealed class RefusedException(string message, string code = "", string 
 
     /// <summary>True if the person lacks a permission. False for an outage or wrong input.</summary>
     public bool IsDenial => Code == "AccessDeniedException";
+
+    /// <summary>True if the question got no answer. A missing permission, a missing thing and wrong input are answers.</summary>
+    public bool IsOutage =>
+        !IsDenial
+        && Code
+            is not (
+                "NotFoundException"
+                or "ValidationException"
+                or "InvalidArnException"
+                or "UnknownOperationException"
+                or "UnsupportedOperationException"
+                or "KMSInvalidStateException"
+            );
 }
