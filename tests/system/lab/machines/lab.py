@@ -169,8 +169,9 @@ class Lab:
         self.start(names)
 
     def unseal(self, name: str) -> None:
-        """Unsealing is refused until etcd has elected a leader."""
-        wait_for(f"the unsealing of {name}", lambda: self[name].succeeds("strongroom unseal", self.shares))
+        """Unsealing is refused until etcd has elected a leader. An old disk also needs a confirmation, for which 0.11.0 has no option."""
+        lines = ("strongroom unseal", "strongroom unseal --yes")
+        wait_for(f"the unsealing of {name}", lambda: any(self[name].succeeds(line, self.shares) for line in lines))
 
     def invite(self, new: Machine, member: Machine) -> str:
         return f"strongroom join {member.address} --zone {new.name} --token {token_in(member.run(page('b', 'machine invite')))}"
