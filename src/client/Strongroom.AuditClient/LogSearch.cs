@@ -6,6 +6,7 @@ using Strongroom.Audit.Records;
 namespace Strongroom.AuditClient;
 
 /// <summary>One search in the log of one HSM. It takes each event from the first copy that has it, and notes the events that no copy has.</summary>
+/// <remarks>An <see cref="AuditOperation.AuditKept"/> event is returned with the operation and time of its original, unless that was returned.</remarks>
 /// <param name="first">The number of the first event to return.</param>
 internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryFilter filter, ulong first)
 {
@@ -18,6 +19,9 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
     private readonly LogOutline _outline = new();
     private readonly List<LogGap> _gaps = [];
 
+    // The changes that were returned, by their original number and time. Numbers can repeat after a rollback.
+    private readonly HashSet<(ulong Sequence, DateTimeOffset Time)> _changes = [];
+
     /// <summary>Can include gaps outside the filter's period.</summary>
     public IEnumerable<LogGap> Gaps => _gaps.Concat(_outline.FindLosses(history.Left));
 
@@ -27,13 +31,33 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
         {
             await foreach (var entry in ReadSegmentAsync(index, cancel))
             {
-                yield return entry;
+                if (ShowOnce(entry) is { } shown)
+                {
+                    yield return shown;
+                }
             }
         }
     }
 
-    public async Task<IReadOnlyList<AuditEntry>> ReadNewestAsync(int count, Func<AuditEntry, bool> takes, CancellationToken cancel) =>
-        await NewestEntries.FindAsync(await PlanAsync(cancel), index => ReadSegmentAsync(index, cancel), takes, count);
+    public async Task<IReadOnlyList<AuditEntry>> ReadNewestAsync(int count, Func<AuditEntry, bool> takes, CancellationToken cancel)
+    {
+        // Kept changes are older than the other events of their segment, so they only fill up the result.
+        List<AuditEntry> kept = [];
+        var newest = await NewestEntries.FindAsync(await PlanAsync(cancel), index => ReadSegmentAsync(index, cancel), TakesNow, count);
+        var older = kept.Select(ShowOnce).OfType<AuditEntry>().Where(takes).OrderBy(entry => entry.Event.Time).TakeLast(count - newest.Count);
+        return [.. older, .. newest];
+
+        bool TakesNow(AuditEntry entry)
+        {
+            if (entry.Event.Operation == AuditOperation.AuditKept)
+            {
+                kept.Add(entry);
+                return false;
+            }
+
+            return takes(ShowOnce(entry)!);
+        }
+    }
 
     /// <summary>Returns the indexes of the segments to read. Adds a gap if the log or its start is missing.</summary>
     public async Task<int[]> PlanAsync(CancellationToken cancel)
@@ -55,9 +79,40 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
             {
                 AddAbsentGap(since: null, start?.Time, "the HSM no longer has them");
             }
+
+            // Any later segment can have the kept changes of the missing period.
+            if (filter.Until is not null && !(filter.From >= start?.Time))
+            {
+                return await _segments.SelectAsync(first, filter.From, until: null, history.Left, cancel);
+            }
         }
 
         return wanted;
+    }
+
+    // A kept change keeps the number of its repetition, because readers continue a search by that number.
+    private static AuditEntry Restore(AuditEntry entry) =>
+        ChangeEvents.FindOriginal(entry.Event) is { } original
+            ? entry with
+            {
+                Event = original with { Sequence = entry.Event.Sequence, Detail = $"{original.Detail} (kept from event {original.Sequence})".TrimStart() },
+            }
+            : entry;
+
+    // Returns null for the repetition of a change that was already returned.
+    private AuditEntry? ShowOnce(AuditEntry entry)
+    {
+        if (ChangeEvents.FindOriginal(entry.Event) is { } original)
+        {
+            return _changes.Add((original.Sequence, original.Time)) ? Restore(entry) : null;
+        }
+
+        if (ChangeEvents.IsChange(entry.Event))
+        {
+            _changes.Add((entry.Event.Sequence, entry.Event.Time));
+        }
+
+        return entry;
     }
 
     // Reads one segment from its copies until a copy is whole, and then notes any gap that follows it.
@@ -77,7 +132,7 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
             {
                 last = entry.Event;
                 _outline.Add(entry);
-                if (entry.Event.Sequence >= first && filter.Matches(entry))
+                if (entry.Event.Sequence >= first && filter.Matches(Restore(entry)))
                 {
                     yield return entry;
                 }

@@ -87,6 +87,7 @@ public enum AuditOperation
     AuditRecovery = 115,
     AuditRead = 116,
     AuditSummary = 117, // how many events were only counted, for each operation
+    AuditKept = 118, // repeats a change whose segment is deleted; see ChangeEvents
 
     // ---- clones ----
     SendReplica = 120,

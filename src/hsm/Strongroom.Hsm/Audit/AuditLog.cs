@@ -21,6 +21,7 @@ public sealed class AuditLog : IAsyncDisposable
     private readonly LogReader _reader;
     private readonly RoomAlarms _alarms;
     private readonly RoomCuts _cuts;
+    private readonly KeptChanges _keptChanges;
     private readonly GroupSync _sync;
     private readonly PassedTime _passed;
     private readonly SemaphoreSlim _wake = new(0);
@@ -49,6 +50,7 @@ public sealed class AuditLog : IAsyncDisposable
         _reader = new LogReader(options.Directory, _writer);
         _alarms = new RoomAlarms(options, _writer);
         _cuts = new RoomCuts(options, directory, _writer);
+        _keptChanges = new KeptChanges(options, signer, _writer);
         _sync = new GroupSync(_writer.MakeDurable);
         _earlierGcmKeys = new(() => Task.Run(() => EarlierGcmKeys.Read(options.Directory, _stop.Token)));
         LogUncleanStop(recovery, storedHead);
@@ -293,18 +295,19 @@ public sealed class AuditLog : IAsyncDisposable
         _alarms.RaiseDueAlarms();
         _alarms.LogRefusals(Interlocked.Read(ref _refused));
         await CutExpiredAsync();
+        Compress();
+    }
+
+    private void Compress()
+    {
         while (_options.Compress && !_stop.IsCancellationRequested && _directory.TryCompressOldest()) { }
     }
 
+    private bool IsExpired(DateTimeOffset eventTime) => _options.Keep is { } keep && _passed.IsOver(eventTime + keep, keep);
+
     private async Task CutExpiredAsync()
     {
-        if (_options.Keep is not { } keep)
-        {
-            return;
-        }
-
-        bool IsExpired(DateTimeOffset newestEvent) => _passed.IsOver(newestEvent + keep, keep);
-        if (_directory.PlanCutOfExpired(IsExpired, _options.Clock.GetUtcNow()) is { } cut)
+        if (_options.Keep is not null && _directory.PlanCutOfExpired(IsExpired, _options.Clock.GetUtcNow()) is { } cut)
         {
             await CutAsync(cut);
         }
@@ -314,8 +317,19 @@ public sealed class AuditLog : IAsyncDisposable
     {
         while (_cuts.FindNext() is { } cut)
         {
+            bool isOnlyCopy = cut.Reason != StoredReceipt.CutReason;
+            if (isOnlyCopy)
+            {
+                await SignHeadAsync(_stop.Token);
+                _keptChanges.Append(cut, IsExpired);
+            }
+
             await CutAsync(cut);
             _writer.PrepareNextSegment();
+            if (isOnlyCopy)
+            {
+                Compress(); // Uncompressed, the kept changes need more space than their segment did.
+            }
         }
     }
 

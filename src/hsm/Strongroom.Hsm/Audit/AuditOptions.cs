@@ -21,7 +21,7 @@ public enum AuditFull
     /// <summary>Operations continue without being logged. Their number is logged when there is space again.</summary>
     Continue,
 
-    /// <summary>The oldest events are deleted, and a signed record says so.</summary>
+    /// <summary>The oldest uses of keys are deleted, and a signed record says so. Changes are kept. If they fill the log, operations are refused.</summary>
     RemoveOldest,
 }
 

@@ -10,4 +10,7 @@ public interface IAuditSigner
 
     /// <summary>Signs with ECDSA and SHA-384; the result is DER. Called about once a second.</summary>
     byte[] Sign(ReadOnlySpan<byte> data);
+
+    /// <summary>Whether <see cref="Sign"/> has returned this signature for the data.</summary>
+    bool Verify(ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature);
 }

@@ -301,6 +301,23 @@ internal sealed class LogWriter : IDisposable
         }
     }
 
+    /// <summary>If the log is full, adds a segment that exceeds its capacity. Only for events whose old segment is deleted next.</summary>
+    /// <exception cref="AuditFailedException">The disk is full.</exception>
+    public void RequireRoomBeyondCapacity()
+    {
+        if (!ReadUsage().IsFull)
+        {
+            return;
+        }
+
+        if (!_files.PrepareNext(bytesInUse: -_directory.ClosedBytes)) // as if the log were empty
+        {
+            throw new AuditFailedException("the disk has no space to keep the changes of the oldest segment") { LacksRoom = true };
+        }
+
+        PrepareNextSegment();
+    }
+
     /// <summary>Reports damage if the open file was moved or truncated.</summary>
     public void CheckFile()
     {

@@ -12,8 +12,9 @@ internal sealed class RoomCuts(AuditOptions options, SegmentDirectory directory,
     /// <summary>Chooses the next segments to delete. Null if nothing must or may be deleted now.</summary>
     public CutRecord? FindNext()
     {
-        long excess = writer.ReadUsage().Used - (long)(options.Capacity * MaxUsedFraction);
-        bool isAtLimit = writer.IsAtLimit;
+        long used = writer.ReadUsage().Used;
+        long excess = used - (long)(options.Capacity * MaxUsedFraction);
+        bool isAtLimit = writer.IsAtLimit || used > options.Capacity;
         if (excess <= 0 && !isAtLimit)
         {
             return null;
@@ -29,7 +30,7 @@ internal sealed class RoomCuts(AuditOptions options, SegmentDirectory directory,
     }
 
     // Plans to delete the oldest segments. Prefers those with a copy in the backup repository.
-    // Segments without a copy are deleted only if mayLose is true.
+    // Segments without a copy are deleted only if mayLose is true, and one at a time, because their changes are logged again first.
     private CutRecord? FindOldest(long bytes, ulong lastEvent, uint? lastInRepository, bool mayLose)
     {
         DateTimeOffset now = options.Clock.GetUtcNow();
@@ -39,6 +40,7 @@ internal sealed class RoomCuts(AuditOptions options, SegmentDirectory directory,
         }
 
         const uint AnySegment = uint.MaxValue;
-        return mayLose && options.RemovesOldest ? directory.PlanCutOfOldest(bytes, lastEvent, AnySegment, now) : null;
+        bool mayDelete = mayLose && options.RemovesOldest && bytes > 0 && directory.HasUsesToDelete();
+        return mayDelete ? directory.PlanCutOfOldest(bytesToFree: 1, lastEvent, AnySegment, now) : null;
     }
 }

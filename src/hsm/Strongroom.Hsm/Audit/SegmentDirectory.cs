@@ -37,6 +37,9 @@ internal sealed class SegmentDirectory : IDisposable
     {
         /// <summary>The time of its newest event. It is read from the file when it is first needed.</summary>
         public DateTimeOffset? Newest { get; set; }
+
+        /// <summary>It is read from the file when it is first needed.</summary>
+        public bool? IsMostlyChanges { get; set; }
     }
 
     /// <summary>Size of all finished segments, in bytes.</summary>
@@ -109,7 +112,7 @@ internal sealed class SegmentDirectory : IDisposable
         {
             var oldEntry = _closed.GetValueOrDefault(number);
             _closedBytes += bytes - (oldEntry?.Bytes ?? 0);
-            _closed[number] = new Closed(file, bytes) { Newest = oldEntry?.Newest };
+            _closed[number] = new Closed(file, bytes) { Newest = oldEntry?.Newest, IsMostlyChanges = oldEntry?.IsMostlyChanges };
         }
     }
 
@@ -232,6 +235,24 @@ internal sealed class SegmentDirectory : IDisposable
         }
 
         return cut;
+    }
+
+    /// <summary>Whether the oldest half of the capacity has a segment whose deletion frees space, although its changes are kept.</summary>
+    public bool HasUsesToDelete()
+    {
+        long bytesOfChanges = 0;
+        foreach (var closed in ListClosed().TakeWhile(_ => bytesOfChanges <= _options.Capacity / 2))
+        {
+            closed.IsMostlyChanges ??= KeptChanges.IsMostlyChanges(closed.File);
+            if (!closed.IsMostlyChanges.Value)
+            {
+                return true;
+            }
+
+            bytesOfChanges += closed.Bytes;
+        }
+
+        return false;
     }
 
     /// <summary>Deletes the finished segments up to a number.</summary>

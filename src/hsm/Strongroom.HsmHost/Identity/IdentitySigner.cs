@@ -12,4 +12,11 @@ internal sealed class IdentitySigner(EvpKey key) : IAuditSigner
     public AuditDigest PublicKeySha256 { get; } = AuditDigest.From(SHA256.HashData(key.SubjectPublicKeyInfo()));
 
     public byte[] Sign(ReadOnlySpan<byte> data) => _signatures.SignData(data.ToArray(), _signatures.Hash);
+
+    public bool Verify(ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature)
+    {
+        using var publicKey = ECDsa.Create();
+        publicKey.ImportSubjectPublicKeyInfo(key.SubjectPublicKeyInfo(), out _);
+        return publicKey.VerifyData(data, signature, _signatures.Hash, DSASignatureFormat.Rfc3279DerSequence);
+    }
 }

@@ -18,7 +18,7 @@ internal sealed record AuditSettings
 
     /// <summary>
     /// What happens when the log is full. refuse: keys can't be used. continue: keys can be used without log events, and these uses are
-    /// counted. removeOldest: the oldest events are removed. Null: removeOldest if the cluster creates keys for a KMS, otherwise refuse.
+    /// counted. removeOldest: the oldest uses of keys are removed. Null: removeOldest if the cluster creates keys for a KMS, otherwise refuse.
     /// </summary>
     [JsonPropertyName("whenFull")]
     public AuditFull? WhenFull { get; set; }

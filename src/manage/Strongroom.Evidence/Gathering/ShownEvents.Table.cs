@@ -39,6 +39,7 @@ internal static class ShownEvents
         [AuditOperation.AuditRefusals] = (Topic.Logs, "Count of operations that were refused or not logged while the log was full"),
         [AuditOperation.AuditSummary] = (Topic.Logs, "Count of sessions, logins and calls that have no event of their own"),
         [AuditOperation.AuditCut] = (Topic.Logs, "Deletion of old segments"),
+        [AuditOperation.AuditKept] = (Topic.Logs, "Repetition of a change, before its segment was deleted"),
         [AuditOperation.AuditRecovery] = (Topic.Logs, "Recovery of the log of {hsm}"),
         [AuditOperation.Activate] = (Topic.Users, "Activation of the first admin"),
         [AuditOperation.CreateUser] = (Topic.Users, "Creation of {user}"),

@@ -36,7 +36,7 @@ public static class JsonLines
         var subject = entry.Subject;
         var log = entry.Log;
         json.WriteStartObject();
-        json.WriteString("time", e.Time.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ss.ffffffZ", CultureInfo.InvariantCulture));
+        json.WriteString("time", TextOf(e.Time));
         json.WriteString("cluster", log.Cluster);
         json.WriteString("hsm", log.Hsm);
         json.WriteNumber("sequence", e.Sequence);
@@ -51,7 +51,17 @@ public static class JsonLines
         WriteIfNotEmpty(json, "mechanism", e.Mechanism is { } mechanism ? StandardNames.OfMechanism(mechanism) : null);
         WriteKey(json, "key", e.Key);
         WriteKey(json, "secondKey", e.SecondKey);
-        WriteIfNotEmpty(json, "sha256", e.Digest?.ToString());
+        if (ChangeEvents.FindOriginal(e) is { } original)
+        {
+            json.WriteString("keptOperation", original.Operation.ToString());
+            json.WriteNumber("keptSequence", original.Sequence);
+            json.WriteString("keptTime", TextOf(original.Time));
+        }
+        else
+        {
+            WriteIfNotEmpty(json, "sha256", e.Digest?.ToString());
+        }
+
         if (e.Target is { } target)
         {
             json.WriteString("targetUser", target.Name);
@@ -61,6 +71,8 @@ public static class JsonLines
         WriteIfNotEmpty(json, "detail", e.Detail);
         json.WriteEndObject();
     }
+
+    private static string TextOf(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ss.ffffffZ", CultureInfo.InvariantCulture);
 
     private static void WriteIfNotEmpty(Utf8JsonWriter json, string name, string? value)
     {

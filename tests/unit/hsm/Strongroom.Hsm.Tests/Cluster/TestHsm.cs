@@ -238,6 +238,9 @@ internal sealed class TestHsm : IAsyncDisposable
 
         public byte[] Sign(ReadOnlySpan<byte> data) => _key.Value.SignData(data, HashAlgorithmName.SHA384, DSASignatureFormat.Rfc3279DerSequence);
 
+        public bool Verify(ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature) =>
+            _key.Value.VerifyData(data, signature, HashAlgorithmName.SHA384, DSASignatureFormat.Rfc3279DerSequence);
+
         public void Dispose()
         {
             if (_key.IsValueCreated)

@@ -72,6 +72,31 @@ public sealed class AuditReaderTests : IDisposable
     }
 
     [Theory]
+    [InlineData("5 6 7", 99)]
+    [InlineData("6 7", 99)]
+    [InlineData("7", 99)]
+    [InlineData("7 8 9", 55)]
+    public async Task Kept_change_is_found_once_with_its_own_operation_and_time(string inHsm, int until)
+    {
+        _log.NextSegment(50);
+        _log.Add(51, AuditOperation.DeleteUser, detail: "the event");
+        var change = SegmentEntries.Of(_log.Folder).Last().Event;
+        for (var day = 60; day < 100; day += 10)
+        {
+            _log.NextSegment(day);
+            _log.Add(day, AuditOperation.Sign, detail: "the event");
+            _log.Keep(day, change);
+        }
+
+        await using var reader = new AuditReader([History(inHsm)], new());
+        var filter = new EntryFilter(Operation: AuditOperation.DeleteUser, From: Day(50), Until: Day(until));
+
+        Assert.Equal(Day(51), Assert.Single(await reader.ReadAsync(filter, null, Cancel).ToListAsync(Cancel)).Event.Time);
+        Assert.Equal(Day(51), Assert.Single(await reader.ReadNewestAsync(filter, _ => true, 10, null, Cancel)).Event.Time);
+        Assert.Equal(AuditOperation.Sign, Assert.Single(await reader.ReadNewestAsync(new(), _ => true, 1, null, Cancel)).Event.Operation);
+    }
+
+    [Theory]
     [InlineData("")]
     [InlineData("3 4")]
     public async Task Client_names_the_command_that_fills_a_gap(string inHsm)

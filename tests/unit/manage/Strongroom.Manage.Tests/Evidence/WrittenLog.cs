@@ -52,6 +52,20 @@ internal sealed class WrittenLog : IDisposable
         Append(RecordWriter.Event(_record, fields));
     }
 
+    /// <summary>Repeats a change, as an HSM does before it deletes that segment.</summary>
+    public void Keep(double day, EventRecord change)
+    {
+        var origin = ChangeEvents.DescribeOriginal(change);
+        var fields = new EventFields
+        {
+            Sequence = ++_sequence,
+            Time = AuditTime.ToMicroseconds(Day(day)),
+            Operation = AuditOperation.AuditKept,
+            Digest = origin,
+        };
+        Append(RecordWriter.Event(_record, fields));
+    }
+
     public void NextSegment(double day = 0)
     {
         Append(RecordWriter.Closing(_record, new ClosingRecord(false, Day(day))));

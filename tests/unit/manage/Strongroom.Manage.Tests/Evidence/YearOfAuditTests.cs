@@ -35,6 +35,9 @@ public sealed class YearOfAuditTests : IDisposable, IAuditSigner, IAuditHeadKeep
 
     byte[] IAuditSigner.Sign(ReadOnlySpan<byte> data) => _key.SignData(data, HashAlgorithmName.SHA384, DSASignatureFormat.Rfc3279DerSequence);
 
+    bool IAuditSigner.Verify(ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature) =>
+        _key.VerifyData(data, signature, HashAlgorithmName.SHA384, DSASignatureFormat.Rfc3279DerSequence);
+
     Task IAuditHeadKeeper.KeepAsync(AuditHead head, CancellationToken cancel) => Task.CompletedTask;
 
     public void Dispose()

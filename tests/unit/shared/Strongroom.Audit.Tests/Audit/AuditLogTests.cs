@@ -289,5 +289,7 @@ public sealed class AuditLogTests
         public AuditDigest PublicKeySha256 => inner.PublicKeySha256;
 
         public byte[] Sign(ReadOnlySpan<byte> data) => Fails ? throw new InvalidOperationException("no signature") : inner.Sign(data);
+
+        public bool Verify(ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature) => inner.Verify(data, signature);
     }
 }

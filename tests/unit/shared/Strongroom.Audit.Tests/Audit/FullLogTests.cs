@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Security.Cryptography;
+using Strongroom.Audit.Records;
 using Strongroom.Faults;
 using Strongroom.Files;
 using Strongroom.Hsm.Audit;
@@ -176,6 +178,80 @@ public sealed class FullLogTests
     }
 
     [Theory]
+    [InlineData(3, false)]
+    [InlineData(1500, false)] // whole segments of changes
+    [InlineData(1500, true)]
+    public async Task Uses_of_ten_times_the_capacity_push_out_no_change(int changes, bool hasFailingRepository)
+    {
+        const int Capacity = 512 << 10;
+        await using var test = Small(null, servesKms: true, capacity: Capacity);
+        await test.OpenAsync();
+        if (hasFailingRepository)
+        {
+            await File.WriteAllTextAsync(Path.Combine(test.Options.Directory, StoredReceipt.FileName), "", TestContext.Current.CancellationToken);
+        }
+
+        await ExportAsync(test, changes);
+        var exports = ExportsIn(test);
+        while (test.Segments()[0].Number < 10 * Capacity / test.Options.SegmentBytes)
+        {
+            await Waiting.UntilAsync(() => test.Log.AdmitsOperations);
+            await SignSlowly(test, AtOnce);
+        }
+
+        await test.Log.DisposeAsync();
+        Assert.Equal(changes, exports.Length);
+        Assert.Equal(exports, ExportsIn(test));
+        Assert.True(test.Verify(test.Newest!).IsIntact, test.Verify().ToString());
+        Assert.InRange(test.Segments().Sum(file => new FileInfo(file.Path).Length), 0, Capacity + test.Options.SegmentBytes);
+    }
+
+    [Fact]
+    public async Task Log_that_is_full_of_changes_refuses_operations()
+    {
+        await using var test = Small(null, servesKms: true);
+        await test.OpenAsync();
+        var changes = 0;
+        for (; test.Log.AdmitsOperations; changes += 10)
+        {
+            await ExportAsync(test, 10);
+        }
+
+        await Waiting.UntilAsync(() => test.Notices.Any(n => n.Contains("operations are refused", StringComparison.Ordinal)));
+        Assert.Equal(changes, ExportsIn(test).Length);
+    }
+
+    [Fact]
+    public async Task Edited_segment_is_not_signed_again()
+    {
+        await using var test = Small(null, servesKms: true);
+        await test.OpenAsync();
+        await ExportAsync(test, 1);
+        await test.Log.DisposeAsync();
+
+        // The attacker changes the label, and repairs the hash chain of the segment.
+        var bytes = await File.ReadAllBytesAsync(test.Segments()[0].Path, TestContext.Current.CancellationToken);
+        "forged"u8.CopyTo(bytes.AsSpan(bytes.AsSpan().IndexOf("secret"u8)));
+        var chain = new byte[AuditDigest.Size];
+        for (int start = RecordLayout.Magic.Length, end; start < bytes.Length; start = end)
+        {
+            end = start + BitConverter.ToUInt16(bytes, start);
+            chain = SHA256.HashData([.. chain, .. bytes[start..(end - RecordLayout.TagSize)]]);
+            Array.Copy(chain, 0, bytes, end - RecordLayout.TagSize, RecordLayout.TagSize);
+        }
+
+        await File.WriteAllBytesAsync(test.Segments()[0].Path, bytes, TestContext.Current.CancellationToken);
+        await test.OpenAsync();
+        while (test.Segments()[0].Number == 1)
+        {
+            await SignSlowly(test, AtOnce);
+        }
+
+        Assert.Empty(ExportsIn(test));
+        Assert.Contains(test.Entries(), e => e.Event.Detail.StartsWith("segment 1 was damaged or edited", StringComparison.Ordinal));
+    }
+
+    [Theory]
     [SystemTest(Needs.Root)]
     [InlineData(null)]
     [InlineData(AuditFull.RemoveOldest)]
@@ -245,6 +321,36 @@ public sealed class FullLogTests
                 Passed = clock is TestClock fake ? new PassedTime(null, fake, fake.Boot) : null,
             }
         );
+
+    private static async Task ExportAsync(TestLog test, int count)
+    {
+        for (var i = 0; i < count; i++)
+        {
+            test.Log.Append(
+                new AuditEvent
+                {
+                    Operation = AuditOperation.WrapKey,
+                    Subject = test.Alice,
+                    Mechanism = 0x2109,
+                    Key = new(1),
+                    SecondKey = new(2),
+                    Detail = "label \"secret\"",
+                }
+            );
+        }
+
+        await test.Log.SettleAsync();
+    }
+
+    // The number of a subject differs between segments.
+    private static (EventRecord, string, string)[] ExportsIn(TestLog test) =>
+        [
+            .. from entry in test.Entries()
+            let original = ChangeEvents.FindOriginal(entry.Event) ?? entry.Event
+            where original.Operation == AuditOperation.WrapKey
+            orderby original.Sequence
+            select (original with { Subject = 0 }, entry.Subject.User, entry.Subject.Address),
+        ];
 
     private static async Task Fill(TestLog test)
     {
