@@ -243,6 +243,13 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     public Outcome<Mandate> AdmitChange(HsmObject item, CallingInstance caller) =>
         logins.Current(caller) is { } login ? gate.Admit(caller, login, item) : Refusals.NotLoggedIn;
 
+    /// <inheritdoc cref="TrustedWrapping.NeedsAdminsToShare"/>
+    public bool NeedsAdminsToShare(HsmObject item) => trusted.NeedsAdminsToShare(item);
+
+    /// <summary>Takes the admins' approval to share such a key with a user, or opens a request for it.</summary>
+    public ValueTask<Outcome<Mandate>> AdmitTrustedShareAsync(HsmObject item, string user, CallingInstance caller, CancellationToken cancel) =>
+        gate.AskAdminsAsync(caller, $"share the trusted key 0x{item.Handle.Value:x16} with {user}, who can then unwrap all keys that it has wrapped", cancel);
+
     /// <summary>Returns a key to request approvals for. The caller must own it or have a share in it.</summary>
     public Outcome<HsmObject> FindForApproval(ObjectHandle handle, CallingInstance caller)
     {

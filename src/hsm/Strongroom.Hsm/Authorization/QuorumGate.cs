@@ -131,6 +131,20 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
             : passed.Cause;
     }
 
+    /// <summary>Takes the admins' approval of a crypto user's operation, or opens a request. Even without a quorum, one admin must approve.</summary>
+    /// <param name="operationText">Completes the sentence "USER may".</param>
+    public async ValueTask<Outcome<Mandate>> AskAdminsAsync(CallingInstance caller, string operationText, CancellationToken cancel)
+    {
+        if (logins.Current(caller) is not { } login)
+        {
+            return Refusals.NotLoggedIn;
+        }
+
+        string text = $"the crypto-user {login.Name} may {operationText}";
+        Outcome<Mandate> requested = await requests.PermitOrOpenAsync(text, QuorumService.Cluster, isFinal: true, cancel, caller.Subject);
+        return !requested.IsOk && requested.Rv == Rv.FunctionRejected ? AdminRefusals.Requested(requested.Cause) : requested;
+    }
+
     /// <summary>
     /// Returns the permission to change the user's own credentials, which needs no approvals. A login with a <see cref="FormerPassword"/> is refused.
     /// Otherwise the holder of a replaced password could keep the account, and lock out the holder of the new one.

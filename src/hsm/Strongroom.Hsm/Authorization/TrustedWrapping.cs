@@ -96,6 +96,9 @@ internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjec
     /// <summary>Returns why a key can't be copied or read, or null if it can.</summary>
     public Cause? RefuseCopy(HsmObject item) => settings().WrapWithTrusted ? RefuseTrustedValue(item, Refusals.TrustedKeyOnlyWraps) : null;
 
+    /// <summary>Whether admins must approve a new user of this key, because that user could unwrap all keys that a trusted key has wrapped.</summary>
+    public bool NeedsAdminsToShare(HsmObject item) => RefuseCopy(item) is not null;
+
     /// <summary>Returns why a key can't be unwrapped with these flags, or null if it can.</summary>
     public Cause? RefuseUnwrapped(ObjectFlags flags) =>
         settings().WrapWithTrusted && (flags & ObjectFlags.Sensitive) == 0 ? Refusals.UnwrappedIsSensitive : null;

@@ -1,5 +1,6 @@
 using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Sessions;
+using Strongroom.Hsm.Settings;
 using Strongroom.Hsm.Users;
 using Strongroom.Store.Commits;
 
@@ -8,11 +9,40 @@ namespace Strongroom.Hsm.KeyLifecycle;
 /// <summary>Shares keys with other users. Unsharing acts at once, as each use reads the current version.</summary>
 internal sealed class KeySharing(KeyRing ring, UserTable users, Committer committer)
 {
-    public ValueTask<Outcome> ShareAsync(CallingInstance caller, ObjectHandle handle, string name, CancellationToken cancel) =>
-        ChangeAsync(caller, handle, name, Share, cancel);
+    /// <summary>Shares a key. A trusted key also needs the admins' approval, which is asked first, because it may take days.</summary>
+    public async ValueTask<Outcome> ShareAsync(CallingInstance caller, ObjectHandle handle, string name, CancellationToken cancel)
+    {
+        Mandate? byAdmins = null;
+        Outcome<HsmObject> preview = ApplyChange(caller, handle, name, Share, view: null);
+        if (preview.IsOk && ring.NeedsAdminsToShare(preview.Value) && users.Find(preview.Value.SharedWith[^1]) is { } user)
+        {
+            Outcome<Mandate> approved = await ring.AdmitTrustedShareAsync(preview.Value, user.Name, caller, cancel);
+            if (!approved.IsOk)
+            {
+                return approved.Cause;
+            }
+
+            byAdmins = approved.Value;
+        }
+
+        return await ChangeAsync(caller, handle, name, Share, UseApproval, cancel);
+
+        // The key, or its public half, may have become trusted since the preview.
+        Outcome<Change[]> UseApproval(ISealedView view, HsmObject item)
+        {
+            view.Version(ClusterSettings.Path);
+            view.DependOnAll(ObjectRecord.Prefix);
+            if (byAdmins is null)
+            {
+                return ring.NeedsAdminsToShare(item) ? Refusals.QuorumNeeded : Array.Empty<Change>();
+            }
+
+            return byAdmins.FindRefusal(view) is { } refusal ? refusal : byAdmins.UseUp(view);
+        }
+    }
 
     public ValueTask<Outcome> UnshareAsync(CallingInstance caller, ObjectHandle handle, string name, CancellationToken cancel) =>
-        ChangeAsync(caller, handle, name, Unshare, cancel);
+        ChangeAsync(caller, handle, name, Unshare, (_, _) => Array.Empty<Change>(), cancel);
 
     public Outcome<KeyInfo> Describe(CallingInstance caller, ObjectHandle handle)
     {
@@ -59,6 +89,7 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
         ObjectHandle handle,
         string name,
         Func<HsmObject, UserRecord, Outcome<HsmObject>> change,
+        Func<ISealedView, HsmObject, Outcome<Change[]>> useAdminsApproval,
         CancellationToken cancel
     )
     {
@@ -75,9 +106,10 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
             view =>
             {
                 Outcome<HsmObject> changed = ApplyChange(caller, handle, name, change, view);
-                return changed.IsOk
-                    ? Proposal.Write(Outcome.Ok, Change.Put(ObjectRecord.PathOf(handle), ObjectRecord.Write(changed.Value)))
-                    : Proposal.Refuse(changed.WithoutValue());
+                Outcome<Change[]> used = changed.IsOk ? useAdminsApproval(view, changed.Value) : changed.Cause;
+                return used.IsOk
+                    ? Proposal.Write(Outcome.Ok, [Change.Put(ObjectRecord.PathOf(handle), ObjectRecord.Write(changed.Value)), .. used.Value])
+                    : Proposal.Refuse(used.WithoutValue());
             },
             cancel
         );

@@ -1,10 +1,13 @@
+using Strongroom.Files;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.KeyLifecycle;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Settings;
 using Strongroom.Hsm.Tests.Cluster;
+using Strongroom.Hsm.Tests.Quorum;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Tests.Authorization;
@@ -67,6 +70,34 @@ public sealed class EscrowTests : IAsyncLifetime
         KeyPairHandles pair = await GenerateAsync(_hsm, _alice, isRsa);
         Assert.Equal(Outcome.Ok, await _hsm.SetAsync(_alice, pair.Private, AttributeType.Unwrap.Is(false), AttributeType.Modifiable.Is(false)));
         Assert.Equal(isRsa ? Refusals.TrustNeedsUnwrapping : Refusals.NotModifiable, await MarkAsync(pair, true));
+    }
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, true)]
+    public async Task Trusted_key_is_shared_once_with_the_user_whom_admins_have_approved(bool isRsa, bool hasQuorum)
+    {
+        await using QuorumWorld world = await QuorumWorld.StartAsync();
+        await world.SetAsync("wrap-with-trusted", "on");
+        KeyPairHandles pair = await GenerateAsync(world.Hsm, world.Alice, isRsa);
+        Assert.Equal(Outcome.Ok, await world.Hsm.SetAsync(world.Admin, pair.Public, AttributeType.Trusted.Is(true)));
+        await (hasQuorum ? world.TurnOnAsync() : Task.CompletedTask);
+
+        QuorumWorld.AssertNeedsApprovals(await ShareAsync("bob"));
+        await (hasQuorum ? world.ApproveNewestAsync() : ApproveAloneAsync(world.Module.Approvals.Waiting.Last()));
+        QuorumWorld.AssertNeedsApprovals(await ShareAsync("carol"));
+        Assert.Equal(Outcome.Ok, await ShareAsync("bob"));
+        Assert.Equal(Outcome.Ok, await world.Module.Keys.UnshareAsync(world.Alice.Caller, pair.Private, "bob", TestHsm.Cancel));
+        QuorumWorld.AssertNeedsApprovals(await ShareAsync("bob"));
+
+        ValueTask<Outcome> ShareAsync(string user) => world.Module.Keys.ShareAsync(world.Alice.Caller, pair.Private, user, TestHsm.Cancel);
+
+        async Task ApproveAloneAsync(RequestInfo request)
+        {
+            byte[] signature = world.Signer("admin2").Sign(OperationTexts.Digest(TestHsm.ClusterName, request.Id, request.Expires, request.Operations));
+            Assert.Null((await world.Module.Approvals.ApproveAsync(request.Id, "admin2", signature, "", TestHsm.Cancel)).Cause);
+        }
     }
 
     [Fact]

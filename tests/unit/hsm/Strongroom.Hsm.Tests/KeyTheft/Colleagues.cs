@@ -93,6 +93,7 @@ internal sealed class Colleagues(QuorumWorld world, Round round, Stage stage)
             return false;
         }
 
+        await world.Module.Keys.ShareAsync(world.Alice.Caller, key.Handle, "bob", TestHsm.Cancel);
         await ApproveAsync();
         if (!(await world.Hsm.SetAsync(world.OtherAdmin, key.Handle, AttributeType.Trusted.Is(true))).IsOk)
         {
@@ -100,7 +101,6 @@ internal sealed class Colleagues(QuorumWorld world, Round round, Stage stage)
         }
 
         round.Protect("a trusted key", key);
-        await world.Module.Keys.ShareAsync(world.Alice.Caller, key.Handle, "bob", TestHsm.Cancel);
         round.Wrap(world.Bob, TestKeys.Call(MechanismCatalog.Find(key.Item.KeyType == KeyType.Rsa ? Ckm.RsaAesKeyWrap : Ckm.AesKeyWrap)!), key, _ofBob);
         return true;
     }
