@@ -46,12 +46,6 @@ internal sealed class KeyTokenRenewal(
     public async Task RunAsync(bool isAsked, CancellationToken cancel)
     {
         var newestEpoch = await fleet.KeepEpochsFromAsync(0, cancel); // 0 only asks for the newest epoch.
-        if (newestEpoch == 0) // The HSMs are of a release without epochs.
-        {
-            check.Answer([], isAsked);
-            return;
-        }
-
         await rotation.DoDueAsync(cancel);
 
         // Refuse material of older epochs from now on. Then read all material that was written until now.

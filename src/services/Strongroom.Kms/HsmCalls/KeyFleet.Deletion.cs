@@ -51,9 +51,9 @@ internal sealed partial class KeyFleet
 
     /// <summary>Tells the HSMs that the KMS no longer has keys sealed under the domain keys before an epoch.</summary>
     /// <param name="epoch">The epoch. 0 changes nothing and only returns the newest epoch.</param>
-    /// <returns>The newest epoch; 0 if the HSMs are of a release without epochs.</returns>
+    /// <returns>The newest epoch.</returns>
     public async Task<ulong> KeepEpochsFromAsync(ulong epoch, CancellationToken cancel) =>
-        (await AskIfSupportedAsync<KeepTokensFromRequest, KeepTokensFromReply>(new(epoch), cancel))?.Epoch ?? 0;
+        (await AskAsync<KeepTokensFromRequest, KeepTokensFromReply>(new(epoch), cancel)).Epoch;
 
     /// <summary>Has the HSMs seal keys again, with the newest domain key.</summary>
     public async Task<IReadOnlyList<WireRenewedToken>> RenewAsync(WireKeyToken[] tokens, CancellationToken cancel) =>

@@ -72,10 +72,9 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
             await Hsms.CallAsync<KeepTokensFromRequest, KeepTokensFromReply>(new(Epoch: 0), cancel); // Changes nothing.
             return true;
         }
-        catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.UserNotLoggedIn or Ckr.FunctionNotSupported)
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.UserNotLoggedIn)
         {
-            // HSMs of a release without epochs can't be asked, so the server counts as enrolled.
-            return refusal.Rv == Ckr.FunctionNotSupported;
+            return false;
         }
         catch (Exception failed) when (ToAwsError(failed) is { } error)
         {
