@@ -28,6 +28,7 @@ public sealed partial class Module
             HasKmsServers = !state.Kms.Servers.IsEmpty,
             KmsLagSeconds = state.Kms.Servers.Keys.ToDictionary(server => server, LagSecondsOf),
             OlderTrustedKeys = [.. _parts.History.FindOlderTrustedKeys().Take(MaxNamedKeys)],
+            UndecidedProtections = DeclinedProtections.ListUndecided(state),
             StoreMembers = [.. ReadStoreMembers()],
             Audit = new(
                 (ulong)(log?.Used ?? 0),

@@ -24,6 +24,12 @@ public sealed record ModuleReport
 
     /// <summary>The references of trusted keys that could not become trusted now.</summary>
     public string[] OlderTrustedKeys { get; init; } = [];
+
+    /// <summary>For each user who has several private keys with an empty id, the references of the first of these keys.</summary>
+    public Dictionary<string, string[]> KeysWithoutId { get; init; } = [];
+
+    /// <summary>The <see cref="Protections"/> that are off, and that admins have not declined.</summary>
+    public string[]? UndecidedProtections { get; init; }
     public StoreMemberReport[] StoreMembers { get; init; } = [];
     public AuditReport Audit { get; init; } = new(0, 0, IsSkipping: false, IsRefusing: false);
     public ApprovalReport Approvals { get; init; } = new(0, Approvers: null, AreNamed: null, []);

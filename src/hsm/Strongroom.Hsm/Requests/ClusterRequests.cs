@@ -168,7 +168,9 @@ public sealed class ClusterRequests
         }
 
         Change[] unwrap = changesUnwrap ? [GcmUnwrapRecord.Put(settings.TrustedGcmUnwrap)] : [];
-        Change[] changes = [Change.Put(ClusterSettings.Path, settings.Write()), .. formatUpgrade, .. unwrap];
+        bool canStoreDeclined = _state.Membership.WrittenForm >= SharedRecord.Form;
+        var declined = canStoreDeclined ? DeclinedProtections.Record(view, requested.Select(change => change.Name), settings) : [];
+        Change[] changes = [Change.Put(ClusterSettings.Path, settings.Write()), .. formatUpgrade, .. unwrap, .. declined];
         return RefuseSettings(wanted) is { } refusal ? Proposal.Refuse<Outcome>(refusal) : Proposal.Write(Outcome.Ok, changes);
     }
 

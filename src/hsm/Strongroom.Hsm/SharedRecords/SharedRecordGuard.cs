@@ -31,7 +31,7 @@ internal sealed class SharedRecordGuard(ClusterView state, ApprovalRequests requ
     public Requirement FindRequirement(ISealedView view, SharedRecord record)
     {
         view.Version(QuorumRecord.Path); // Makes the commit depend on the quorum settings.
-        if (record.Name == QuorumMark.Name)
+        if (record.Name == QuorumMark.Name || record.Name.StartsWith(DeclinedProtections.Prefix, StringComparison.Ordinal))
         {
             return new(Refusal: Malformed);
         }

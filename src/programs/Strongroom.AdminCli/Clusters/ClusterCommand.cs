@@ -77,6 +77,7 @@ internal static class ClusterCommand
                 CodeFile,
                 PasswordFile
             ),
+            ProtectCommand.Create(),
             DeleteClusterCommand.Create(),
             DeploymentCommand.Create(
                 "list",

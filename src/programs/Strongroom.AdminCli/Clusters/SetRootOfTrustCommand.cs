@@ -40,5 +40,6 @@ internal static class SetRootOfTrustCommand
         string[] options = [.. kind, .. RootOfTrustOptions.ToHsmArguments(parsed), .. shares];
         var change = new RootOfTrustChange(parsed.Layout(), new TerminalHsmCommands(), Screen.Progress, TimeProvider.System);
         await change.RunAsync(parsed.GetValue(ClusterCommand.Cluster), parsed.GetValue(Hsm), options, cancel);
+        await ProtectCommand.OfferAsync(parsed.Layout(), parsed.FindCluster(), cancel);
     }
 }

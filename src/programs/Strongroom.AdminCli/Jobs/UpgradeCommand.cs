@@ -42,5 +42,11 @@ internal static class UpgradeCommand
                 await RestartJob.RunAsync(JobCommands.CreateRun(parsed, cluster), cancel);
             }
         }
+
+        // The offers come last, so that no cluster's upgrade waits for an answer.
+        foreach (var cluster in parsed.GetValue(Check) ? [] : clusters)
+        {
+            await ProtectCommand.OfferAsync(layout, cluster, cancel);
+        }
     }
 }

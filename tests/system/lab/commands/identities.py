@@ -136,6 +136,13 @@ CONTROL = Chain(
             needs_approval=True,
             before=lambda scene: scene.lab.admins.run(scene.lab["a"], f"strongroom setting set named-approvals off {ALICE}"),
         ),
+        Row(
+            f"cluster protect named-approvals --yes {ALICE}",
+            shows(f"setting list {ALICE}", "named-approvals +on"),
+            "named",
+            needs_approval=True,
+            before=lambda scene: scene.lab.admins.run(scene.lab["a"], f"strongroom setting set named-approvals off {ALICE}"),
+        ),
         Row(f"key trust escrow {ALICE}", escrow_is("true"), "other", needs_approval=True, before=generate_escrow),
         Row(f"key untrust escrow {ALICE}", escrow_is("false"), "other", needs_approval=True, on="b"),
         Row(f"quorum set 1 --service user {ALICE}", shows("quorum show", "user +1"), "4", needs_approval=True, on="c"),

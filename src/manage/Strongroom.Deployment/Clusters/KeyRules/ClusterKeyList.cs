@@ -40,8 +40,7 @@ public static class ClusterKeyList
         var all = await SearchAsync(session, [], [Cka.Class, Cka.KeyType, Cka.Label], cancel);
 
         // Admins can search by CKA_EXTRACTABLE, but they can't read it.
-        WireQueryTerm[] query = [new((ulong)QueryOperator.Equal, Cka.Extractable, new byte[] { 1 })];
-        var extractable = (await SearchAsync(session, query, [], cancel)).Select(key => key.Handle).ToHashSet();
+        var extractable = await FindByFlagAsync(admin, Cka.Extractable, true, cancel);
 
         var keys = new List<KeyFacts>();
         var nonPublic = all.Where(key => ReadNumber(key.Attributes[ClassIndex]) is Cko.PrivateKey or Cko.SecretKey);
@@ -82,6 +81,14 @@ public static class ClusterKeyList
         WireQueryTerm[] query = [new((ulong)QueryOperator.Equal, Cka.Label, Encoding.UTF8.GetBytes(label))];
         var keys = await SearchAsync(session, query, [Cka.Class], cancel);
         return [.. keys.Where(key => withPrivateKeys || ReadNumber(key.Attributes[0]) != Cko.PrivateKey).Select(key => key.Handle)];
+    }
+
+    /// <summary>Returns the handles of the keys whose Boolean attribute has this value, whoever owns them.</summary>
+    public static async Task<HashSet<ulong>> FindByFlagAsync(HsmClient admin, ulong attribute, bool value, CancellationToken cancel)
+    {
+        await using var session = await admin.OpenSessionAsync(readWrite: true, cancel);
+        WireQueryTerm[] query = [new((ulong)QueryOperator.Equal, attribute, new[] { Convert.ToByte(value) })];
+        return [.. (await SearchAsync(session, query, [], cancel)).Select(key => key.Handle)];
     }
 
     private static ulong ReadNumber(WireAttributeResult attribute) => BinaryPrimitives.ReadUInt64LittleEndian(attribute.Value.GetValueOrDefault().Span);

@@ -1,9 +1,11 @@
+using Strongroom.Deployment.Clusters.Settings;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Health.Rules;
 
-/// <summary>Names what makes a cluster's quorum weaker than it looks.</summary>
+/// <summary>Names what makes a cluster's quorum and custody weaker than they look.</summary>
 internal static class ApprovalRules
 {
     public static IEnumerable<Finding> Find(DeploymentStatus status)
@@ -21,13 +23,19 @@ internal static class ApprovalRules
                 );
             }
 
-            // AreNamed is null on an HSM that is too old to have this setting.
-            if (approvals.Any(approval => approval is { Needed: > 1, AreNamed: false }))
+            string[] undecided =
+            [
+                .. hsms.Where(hsm => hsm.IsServing && ProtectionOffer.IsForProduction(hsm.Cluster, hsm.RootOfTrust))
+                    .SelectMany(hsm => hsm.Report.Module.UndecidedProtections ?? [])
+                    .Distinct(),
+            ];
+            if (undecided is not [])
             {
                 yield return new(
-                    FindingKind.UnnamedApprovals,
+                    FindingKind.ProtectionsUndecided,
                     hsms.Key,
-                    $"{hsms.Key} accepts quorum tokens that don't name their act, so a requester can use them for another change"
+                    $"{hsms.Key} lacks protections that its admins have neither accepted nor declined: {string.Join(", ", undecided)}",
+                    OwnCommand.Of(ProtectionOffer.Command, "--dir", status.Directory, "--cluster", hsms.Key)
                 );
             }
         }

@@ -8,19 +8,29 @@ public sealed class ApprovalRulesTests
     [Fact]
     public void Reports_of_all_hsms_of_a_cluster_make_one_finding()
     {
-        var status = Found.With(Reporting("c", null, "bob", "carol"), Reporting("c", false, "bob", "alice"), Reporting("k", null));
+        var status = Found.With(Reporting("c", null, "bob", "carol"), Reporting("c", ["approve-rights"], "bob", "alice"), Reporting("k", []));
 
         Found.AssertAre(
             ApprovalRules.Find(status),
             "shared-approval-key [c] these users of c have an approval key that another user has too: alice, bob, carol",
-            "unnamed-approvals [c] c accepts quorum tokens that don't name their act, so a requester can use them for another change"
+            "protections-undecided [c] c lacks protections that its admins have neither accepted nor declined: approve-rights > strongroom cluster protect --dir /d --cluster c"
         );
     }
 
-    private static HsmStatus Reporting(string cluster, bool? areNamed, params string[] sharing) =>
+    [Theory]
+    [InlineData(RootsOfTrust.Tpm, HsmRunState.Active, 1)]
+    [InlineData(RootsOfTrust.InFile, HsmRunState.Active, 0)]
+    [InlineData(RootsOfTrust.Tpm, HsmRunState.Initialized, 0)]
+    public void Only_an_active_production_cluster_must_decide_its_protections(string root, HsmRunState state, int findings) =>
+        Assert.Equal(findings, ApprovalRules.Find(Found.With(Reporting("c", ["approve-rights"]) with { RootOfTrust = root, State = state })).Count());
+
+    private static HsmStatus Reporting(string cluster, string[]? undecided, params string[] sharing) =>
         Found.Hsm with
         {
             Cluster = cluster,
-            Report = new() { Module = new() { Approvals = new(2, 3, areNamed, sharing) } },
+            Report = new()
+            {
+                Module = new() { Approvals = new(2, 3, true, sharing), UndecidedProtections = undecided },
+            },
         };
 }
