@@ -39,6 +39,7 @@ internal static class CommandRun
                 return codeOfRunAsOwner;
             }
 
+            DeploymentOwner.RequireReadableForReport(parsed);
             using var commandLog = CommandLog.Begin(parsed);
             var code = 1;
             try
@@ -56,6 +57,10 @@ internal static class CommandRun
         catch (RefusalException refusal)
         {
             Screen.Error(refusal.Message, refusal.Remedy ?? NextStep.After(refusal, parsed) ?? DeploymentOwner.NextStepAfter(refusal));
+            if (!parsed.CommandResult.Command.Hidden && DeploymentOwner.FindUnreadable(parsed) is { } unreadable && unreadable.Message != refusal.Message)
+            {
+                Screen.Error($"{unreadable.Message} That may be the real cause.", unreadable.Remedy);
+            }
         }
         catch (VolumeException refusal)
         {

@@ -136,7 +136,7 @@ logged '.eventName == "ClusterRotateKey" and .errorCode == "CommandFailed"'
 logged '.eventName == "GiveRights" and (.requestParameters.rights | test("create an access key for .*/web"))'
 logged '.errorCode == "InvalidSignatureException"'
 logged '.eventSource == "vault.strongroom" and .errorCode'
-strongroom trail list --json --lines 9999 >log
+calls >log
 jq -r '"\(.eventSource) \(.eventName)"' log | sort -u | comm -23 <(sort called) - >said
 [ ! -s said ]
 if grep -F -e "$(jq -r .secret_access_key access)" -e "$(cat alice.secret)" -e swapped0secret log; then false; fi

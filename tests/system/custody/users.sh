@@ -107,7 +107,7 @@ every_call() { # of the XKS proxy, Vault's API and KMIP. persons.sh tries the ot
     for path in transit/{encrypt,decrypt,rewrap,sign,verify,datakey,keys,export}/a auth/token/lookup-self sys/mounts/a/tune a/data/1; do
         curl -sSk --noproxy '*' -H "X-Vault-Token: $token" -o /dev/null "https://$address:8200/v1/$path" || return
     done
-    sent=$(/usr/bin/python3 "$here/call_kmip.py" "$address" node) && strongroom trail list --json --lines 9999 >log || return
+    sent=$(/usr/bin/python3 "$here/call_kmip.py" "$address" node) && strongroom trail list --json >log || return
     jq -es --argjson sent "$sent" 'def names($source): map(select(.eventSource == $source).eventName) | unique | length;
         [names("xks.strongroom"), names("vault.strongroom"), (map(select(.eventType == "AwsApiCall" and (.eventName | startswith("Kmip")))) | length)] | debug == [4, 11, $sent]' log && ! grep -F "$token" log
 }

@@ -113,7 +113,7 @@ def test_many_keys(scene: Scene, record_property: Record) -> None:
     search = "curl -fsS -b cookies 'http://127.0.0.1:2280/keys?text=nothing' | grep -c 'No key matches'"
     with closing(Caller(scene, "a")) as caller:
         caller.report_beside(record_property, "a backup of 20,000 keys", lambda: a.run(BACK_UP))
-        caller.report_beside(record_property, "searches in a trail of 20,000 events", lambda: a.run("strongroom trail list --failures"))
+        caller.report_beside(record_property, "searches in a trail of 20,000 events", lambda: a.run("strongroom trail list --failures || [ $? = 2 ]"))
         caller.report_beside(record_property, "console searches among 20,000 keys", lambda: a.run(search))
 
 

@@ -48,7 +48,7 @@ def test_renewal_changes_only_the_given_hsm(pair: Folder) -> None:
     assert [hsm for hsm in before if read_certificates(hsm) != before[hsm]] == [second]
 
 
-def test_sealed_hsm_fails_only_the_strict_forms_of_ready_and_unseal(pair: Folder) -> None:
+def test_sealed_hsm_fails_unseal_and_the_strict_form_of_ready(pair: Folder) -> None:
     pair.run("stop")
     pair.run("up", code=None)
     wait_for("one sealed HSM", lambda: sorted(hsm["state"] for hsm in pair.status()["hsms"]) == ["active", "sealed"])
@@ -56,8 +56,8 @@ def test_sealed_hsm_fails_only_the_strict_forms_of_ready_and_unseal(pair: Folder
     wait_for("the servers", lambda: pair.run("ready --container", code=None) == "ready\n")
     assert "sealed" in pair.run("ready", code=1)
 
-    pair.run("unseal", stdin=share_of("ana", pair))
-    assert "STILL SEALED" in pair.run("unseal --require-unsealed", stdin=share_of("ana", pair), code=1)
+    pair.run("unseal", stdin=share_of("ana", pair), code=2)
+    assert "STILL SEALED" in pair.run("unseal --require-unsealed", stdin=share_of("ana", pair), code=2)
     pair.run("unseal --require-unsealed", stdin=share_of("ben", pair))
 
 

@@ -29,7 +29,7 @@ verify() {
 }
 check "OpenSSL verifies the signature" "Verified OK" verify
 check "Linux reads the label" $'"label": "\xe9\x8d\xb5"' cloudhsm-cli key list
-check "Linux verifies the exported audit log" '"intact": true' cloudhsm-cli audit verify --path export
+check "Linux verifies the exported audit log" '"intact": true' as_admin cloudhsm-cli audit verify --path export
 
 cat results
 echo "$(grep -c '^ok' results) passed, $(grep -c '^FAILED' results) failed"

@@ -141,21 +141,41 @@ public sealed class ClusterControl(Layout layout)
             hsms.Add(new HsmDescription(hsm.Hsm, ToApiState(state), cause, hsm.Address, hsm.Zone));
         }
 
-        if (states.Any(state => state is HsmState.Active) && new ClusterStore(layout, cluster).IsEtcd)
+        var isCutOff = IsCutOff(cluster, [.. states.Zip(hsms.Select(hsm => hsm.Cause))]);
+        if (!isCutOff && states.Any(state => state is HsmState.Active) && new ClusterStore(layout, cluster).IsEtcd)
         {
             var remote = new RemoteHsms(await ClientOptionsAsync(cluster, cancel));
             var localIds = hsms.Select(hsm => hsm.Hsm).ToHashSet();
             hsms.AddRange(await remote.DescribeAsync(localIds, cancel));
         }
 
-        return new ClusterDescription(cluster.Cluster, ToApiState(states), cluster.Mode, cluster.Created, [.. hsms]) { IsCutOff = IsCutOff(cluster, states) };
+        return new ClusterDescription(cluster.Cluster, ToApiState(states), cluster.Mode, cluster.Created, [.. hsms]) { IsCutOff = isCutOff };
     }
 
     /// <inheritdoc cref="ClusterDescription.IsCutOff"/>
     public async Task<bool> IsCutOffAsync(DeployedCluster cluster, CancellationToken cancel)
     {
         var answers = await Task.WhenAll(BeginStateQueries(Hsms(cluster), cancel).Select(query => query.Asked));
-        return IsCutOff(cluster, [.. answers.Select(answer => answer.State)]);
+        return IsCutOff(cluster, answers);
+    }
+
+    /// <summary>Refuses if this machine's HSMs have lost their store, and no other HSM serves. A client would wait for half a minute.</summary>
+    public async Task RequireStoreAsync(DeployedCluster cluster, CancellationToken cancel)
+    {
+        var own = await Task.WhenAll(BeginStateQueries(Hsms(cluster), cancel).Select(query => query.Asked));
+        if (own is [] || !Array.TrueForAll(own, LacksStore))
+        {
+            return;
+        }
+
+        var others = await DescribeRemoteHsmsAsync(cluster, cancel);
+        if (others is not [] && !others.Any(hsm => hsm.State == CloudHsmState.Active))
+        {
+            throw new RefusalException(
+                $"No HSM of {cluster.Cluster} that this machine reaches can read the cluster's store: {own[0].Cause.TrimEnd('.')}.",
+                "The store needs a majority of the machines. Run `strongroom status`."
+            );
+        }
     }
 
     /// <summary>Returns a client for the cluster that is not connected yet. It accepts no other server than the cluster itself.</summary>
@@ -298,10 +318,12 @@ public sealed class ClusterControl(Layout layout)
     private HsmRecord FirstHsm(DeployedCluster cluster) =>
         Hsms(cluster) is [var first, ..] ? first : throw new RefusalException($"{cluster.Cluster} has no HSM.", Problem.NoHsm, cluster.Cluster);
 
-    private bool IsCutOff(DeployedCluster cluster, List<HsmState> ownStates) =>
-        ownStates is not []
-        && ownStates.TrueForAll(state => state is HsmState.Sealed or HsmState.Failed or HsmState.Unaccepted)
+    private bool IsCutOff(DeployedCluster cluster, (HsmState State, string Cause)[] own) =>
+        own is not []
+        && Array.TrueForAll(own, hsm => hsm.State is HsmState.Sealed or HsmState.Failed or HsmState.Unaccepted || LacksStore(hsm))
         && new ClusterStore(layout, cluster).IsEtcd;
+
+    private static bool LacksStore((HsmState State, string Cause) hsm) => hsm is (HsmState.Active, not "");
 
     // All HSMs are asked at the same time, because each one that hangs takes several seconds.
     private (HsmRecord Hsm, Task<(HsmState State, string Cause)> Asked)[] BeginStateQueries(HsmRecord[] hsms, CancellationToken cancel) =>

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Strongroom.Deployment.Clusters.Usage;
 
 namespace Strongroom.Deployment.Machines;
 
@@ -11,6 +12,7 @@ namespace Strongroom.Deployment.Machines;
 )]
 [JsonSerializable(typeof(Machine[]))]
 [JsonSerializable(typeof(MachineState))]
+[JsonSerializable(typeof(UsageMonth[]))]
 [JsonSerializable(typeof(byte[]))]
 [JsonSerializable(typeof(string))]
 [JsonSerializable(typeof(int[]))]

@@ -8,6 +8,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
+using Strongroom.Deployment.Clusters.Usage;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Deployment.Servers.Endpoint;
@@ -50,6 +51,10 @@ public sealed class MachinePort(IPAddress address, byte[] pin)
         var text = await TryGetAsync(machine, "time", MachineJson.Default.String, cancel);
         return DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out var time) ? time : null;
     }
+
+    /// <inheritdoc cref="FindStateAsync"/>
+    internal static Task<UsageMonth[]?> FindUsageAsync(Machine machine, CancellationToken cancel) =>
+        TryGetAsync(machine, "usage", MachineJson.Default.UsageMonthArray, cancel);
 
     /// <summary>Asks again if there is no answer, because a busy machine can miss one deadline.</summary>
     /// <remarks>Use it for checks that let a silent machine pass.</remarks>

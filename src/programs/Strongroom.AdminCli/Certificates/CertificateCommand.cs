@@ -6,6 +6,7 @@ using Strongroom.Deployment.Clusters.Certificates;
 using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Health.Rules;
 using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Hsms;
 using Strongroom.WebConsole;
 using Strongroom.Wire;
 
@@ -114,6 +115,16 @@ internal static class CertificateCommand
         var now = DateTimeOffset.UtcNow;
         var status = await new StatusReader(layout).ReadHsmsAsync(cancel);
         var certificates = await new CertificateTable(layout, new ConsoleFiles(layout).Certificates).ReadAsync(status.Hsms, cancel);
+        foreach (var unread in certificates.Where(certificate => certificate.Expires is null))
+        {
+            Answer.Lacks($"The end of the {unread.Kind.Name} certificate of {unread.Of} is unknown, because {unread.Source} can't be read.");
+        }
+
+        foreach (var cluster in status.Hsms.GroupBy(hsm => hsm.Cluster).Where(hsms => !hsms.Any(hsm => hsm.State.IsUnsealed())))
+        {
+            Answer.Lacks($"The client CAs of {cluster.Key} are missing, because no HSM of this machine is unsealed. Run `strongroom status`.");
+        }
+
         string[] headings = ["certificate", "of", "expires", "days left"];
         if (parsed.WantsJson())
         {

@@ -117,7 +117,7 @@ internal static class HsmMembersCommand
 
         if (cluster.IsCutOff)
         {
-            Results.WarnOfCutOffMachine(cluster.Cluster);
+            LocalCopies.ReportCutOff(cluster.Cluster);
         }
     }
 

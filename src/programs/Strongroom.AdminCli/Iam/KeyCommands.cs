@@ -78,8 +78,8 @@ internal static class KeyCommands
         }
         else
         {
-            Screen.Line($"export AWS_ACCESS_KEY_ID={ShellWord.Quote(Printable.Text(key.AccessKeyId))}");
-            Screen.Line($"export AWS_SECRET_ACCESS_KEY={ShellWord.Quote(Printable.Text(key.SecretAccessKey))}");
+            Screen.Line($"export AWS_ACCESS_KEY_ID={ShellWord.Quote(key.AccessKeyId)}");
+            Screen.Line($"export AWS_SECRET_ACCESS_KEY={ShellWord.Quote(key.SecretAccessKey)}");
         }
     }
 

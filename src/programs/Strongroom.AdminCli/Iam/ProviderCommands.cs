@@ -84,7 +84,7 @@ internal static class ProviderCommands
         var stored = Array.Find(IamCommand.ReadRecord(parsed).AllProviders(), provider => provider.Arn == output["Arn"]);
         if (stored is not null && await IssuerKeys.FindFetchFaultAsync(stored).WaitAsync(cancel) is { } fault)
         {
-            Screen.Warning($"The issuer's keys can't be fetched: {Printable.Text(fault).TrimEnd('.')}. Check the issuer's URL and --ca, or use --keys.");
+            Screen.Warning($"The issuer's keys can't be fetched: {fault.TrimEnd('.')}. Check the issuer's URL and --ca, or use --keys.");
         }
     }
 

@@ -32,7 +32,7 @@ internal static class AddReceiverCommand
                 "list",
                 "List the receivers to which this machine's HSMs send their audit logs.",
                 "strongroom audit receiver list",
-                ListAsync,
+                List,
                 Clusters.ClusterCommand.Cluster,
                 CommandLineOptions.Json
             ),
@@ -45,17 +45,12 @@ internal static class AddReceiverCommand
             )
         );
 
-    private static async Task ListAsync(ParseResult parsed, CancellationToken cancel)
+    private static void List(ParseResult parsed)
     {
-        var cluster = parsed.FindCluster();
-        var receivers = ReceiverDescription.ReadAll(parsed.Layout(), cluster);
+        var receivers = ReceiverDescription.ReadAll(parsed.Layout(), parsed.FindCluster());
         Results.Print(parsed, ["receiver", "kind", "server", "calls"], receivers, receiver =>
             [receiver.Name, receiver.Kind, receiver.Server, Cell.Flag(receiver.Calls)]
         );
-        if (await new ClusterControl(parsed.Layout()).IsCutOffAsync(cluster, cancel))
-        {
-            Results.WarnOfCutOffMachine(cluster.Cluster);
-        }
     }
 
     private static Task DeleteAsync(ParseResult parsed, CancellationToken cancel)

@@ -155,7 +155,7 @@ internal static class KmipClientCommands
         {
             Screen.Done($"the client {client.Name} has the scope {client.Scope}, and its certificate is valid until {expires.Text}");
             Screen.Line($"Copy the files to the client's machine. Then enter this in {KmipConfiguration.PlaceFor(product)}:");
-            Screen.Line($"\n{settings.LinesFor(product)}\n");
+            Screen.Lines($"\n{settings.LinesFor(product)}\n");
             foreach (var older in client.OlderFingerprints)
             {
                 Screen.Line("When the client uses the new certificate, revoke the older one:");

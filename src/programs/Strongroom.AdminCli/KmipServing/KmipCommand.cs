@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
-using Strongroom.AdminCli.Kms;
 using Strongroom.Aws;
 using Strongroom.Aws.Clients;
+using Strongroom.Deployment.Disk.Clients;
 using Strongroom.Deployment.Servers.KmipServing;
 
 namespace Strongroom.AdminCli.KmipServing;
@@ -116,7 +116,7 @@ internal static class KmipCommand
             $"strongroom kmip {name} {example}".TrimEnd(),
             async (parsed, cancel) =>
             {
-                using var kms = new KmsConnection(OwnKms.ChooseAccess(parsed.Layout()));
+                using var kms = new KmsConnection(EndpointEnvironment.KmsAccessOf(parsed.Layout(), Environment.GetEnvironmentVariable));
                 await run(parsed, kms, cancel);
             },
             [CommandLineOptions.Directory, .. options]
@@ -150,7 +150,7 @@ internal static class KmipCommand
         [
             item.Text("ObjectId"),
             item.Text("Scope"),
-            NamesCell(item, "Names"),
+            Cell.List(item.Texts("Names")),
             item.Text("ObjectType"),
             $"{item["Algorithm"]}",
             item.Text("State"),
@@ -158,13 +158,6 @@ internal static class KmipCommand
             TimeCell(item["DeletionDate"]),
             item.OptionalText("UniqueIdentifier") is { } importedId && importedId != item.Text("ObjectId") ? importedId : "",
         ];
-
-    // Makes the names printable, because clients can put control characters into them.
-    private static Cell NamesCell(JsonObject item, string member)
-    {
-        var names = Cell.List(item.Texts(member));
-        return names with { Text = Printable.Text(names.Text) };
-    }
 
     private static Task DisableAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel)
     {
@@ -180,7 +173,7 @@ internal static class KmipCommand
         var request = ObjectRequest(parsed);
         request["Names"] = Members.Array(parsed.GetValue(NewNames)!.Select(name => (JsonNode)name));
         var renamed = await kms.CallJsonAsync("RenameKmipObject", request, cancel);
-        Screen.Done($"{renamed["ObjectId"]} of the scope {renamed["Scope"]} has these names: {NamesCell(renamed, "Names").Text}");
+        Screen.Done($"{renamed["ObjectId"]} of the scope {renamed["Scope"]} has these names: {string.Join(", ", renamed.Texts("Names"))}");
     }
 
     private static async Task RevokeAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel)
@@ -236,7 +229,7 @@ internal static class KmipCommand
 
         if (restored.Texts("LostNames") is not [])
         {
-            Screen.Warning($"It has lost these names, because other objects have them now: {NamesCell(restored, "LostNames").Text}");
+            Screen.Warning($"It has lost these names, because other objects have them now: {string.Join(", ", restored.Texts("LostNames"))}");
         }
 
         if (restored.Text("State") is "Deactivated")

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Aws.Clients;
 using Strongroom.Aws.SigV4;
+using Strongroom.Deployment.Disk.Clients;
 
 namespace Strongroom.AdminCli.Kms;
 
@@ -27,7 +28,7 @@ internal static class KmsAccessCommand
 
     private static async Task RunAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var access = OwnKms.ChooseAccess(parsed.Layout());
+        var access = EndpointEnvironment.KmsAccessOf(parsed.Layout(), Environment.GetEnvironmentVariable);
         var keyParts = parsed.GetValue(Key)!.Split(':');
         var region = keyParts is ["arn", _, "kms", var arnRegion, ..] && RegionName.IsValid(arnRegion) ? arnRegion : access.Region;
         using var kms = new KmsConnection(access with { Region = region });

@@ -109,6 +109,10 @@ internal static class MachineCommand
         var status = await MachinesReader.ReadAsync(MachineList.Require(parsed.Layout()), cancel);
         static Cell[] RowOf(MachineStatus machine) => [.. MachineTable.RowOf(machine), new(machine.Trouble ?? "", Tone.Bad)];
         Results.Print(parsed, [.. MachineTable.Headings, "fault"], status.Machines, RowOf);
+        foreach (var silent in status.Machines.Where(machine => machine.Hsm == MachineStatus.Silent))
+        {
+            Answer.Lacks($"The state of {silent.Name} is unknown, because it has not answered. Run `strongroom status`.");
+        }
     }
 
     private static async Task RestartAsync(ParseResult parsed, CancellationToken cancel)

@@ -61,7 +61,7 @@ internal static class MigrateCommand
     private static void Print(ParseResult parsed, MigrationReport report, bool isComplete)
     {
         Results.Print(parsed, ["object", "name", "result", "detail"], report.Lines, line =>
-            [PrintableCell(line.Kind), PrintableCell(line.Name), CellOf(line.Result, report.IsDryRun), PrintableCell(line.Result.Detail)]
+            [line.Kind, line.Name, CellOf(line.Result, report.IsDryRun), line.Result.Detail]
         );
         var counts = report
             .Lines.CountBy(line => line.Result.Outcome)
@@ -89,9 +89,6 @@ internal static class MigrateCommand
             Screen.Note("Each listed object has a verified copy. You can delete its original when your programs use the copy.");
         }
     }
-
-    // Names come from the other system. Control characters in them must not reach the terminal.
-    private static Cell PrintableCell(string text) => new(string.Concat(text.Select(letter => char.IsControl(letter) ? '?' : letter)), Data: text);
 
     private static Cell CellOf(MoveResult result, bool isDryRun) => new(WordOf(result.Outcome, isDryRun), ToneOf(result));
 

@@ -12,9 +12,6 @@ namespace Strongroom.AdminCli.Status;
 /// <summary><c>strongroom evidence create</c> writes a folder that answers an auditor's questions about one cluster. docs/security/evidence.md describes it.</summary>
 internal static class EvidenceCommand
 {
-    // As in `cloudhsm-cli audit`.
-    private const int IncompleteExitCode = 2;
-
     private static readonly Option<string> Out = NewOption.Required("--out", "the folder to create", "FOLDER");
     private static readonly Option<string?> Since = new("--since")
     {
@@ -57,26 +54,25 @@ internal static class EvidenceCommand
             )
         );
 
-    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         // Check all input before the command asks for a password.
         _ = Period.Parse(parsed.GetValue(Since), parsed.GetValue(Until), DateTimeOffset.UtcNow);
         if (parsed.GetValue(BundleFile) is null && !BundleOptions.AreGiven(parsed))
         {
             var localCluster = parsed.FindCluster().Cluster;
-            return await WriteAsync(parsed, parsed.Layout(), localCluster, () => Actor.LoginAdminAsync(parsed, cancel), cancel);
+            await WriteAsync(parsed, parsed.Layout(), localCluster, () => Actor.LoginAdminAsync(parsed, cancel), cancel);
+            return;
         }
 
-        var exitCode = 1;
         await BundleOptions.UseClusterAsync(parsed, parsed.GetValue(BundleFile), WriteRemoteAsync, cancel);
-        return exitCode;
 
-        async Task WriteRemoteAsync(HsmClient client, string cluster) =>
-            exitCode = await WriteAsync(parsed, layout: null, cluster, () => Actor.LoginAsync(parsed, client, cancel), cancel);
+        Task WriteRemoteAsync(HsmClient client, string cluster) =>
+            WriteAsync(parsed, layout: null, cluster, () => Actor.LoginAsync(parsed, client, cancel), cancel);
     }
 
-    // Writes the evidence folder and returns the exit code. The layout is null if a bundle names the cluster.
-    private static async Task<int> WriteAsync(ParseResult parsed, Layout? layout, string cluster, Func<Task<HsmClient>> logIn, CancellationToken cancel)
+    // Writes the evidence folder. The layout is null if a bundle names the cluster.
+    private static async Task WriteAsync(ParseResult parsed, Layout? layout, string cluster, Func<Task<HsmClient>> logIn, CancellationToken cancel)
     {
         var rulesFile = parsed.GetValue(Rules);
         var defaultRules = layout is not null && rulesFile is null ? KeyRuleFile.Read(layout) : null;
@@ -98,18 +94,17 @@ internal static class EvidenceCommand
             Screen.Note("The KMS's keys were not examined. That needs --kms, and an access key in the AWS_* variables.");
         }
 
-        return Show(report, folder);
+        Show(report, folder);
     }
 
-    internal static int Show(EvidenceReport report, string folder)
+    internal static void Show(EvidenceReport report, string folder)
     {
         Screen.Table(["section", "statements", "need attention"], report.Sections, section =>
             [section.Title, $"{section.Statements.Count}", $"{section.Statements.Count(statement => statement.NeedsAttention)}"]
         );
         foreach (var gap in report.Gaps)
         {
-            // Some of these texts come from other machines.
-            Screen.Warning($"Incomplete: {ShowCommands.WithoutControls(gap)}");
+            Answer.Lacks($"Incomplete: {gap}");
         }
 
         var written = $"wrote the evidence of {report.Cluster} from {report.Period} to {folder}";
@@ -126,6 +121,5 @@ internal static class EvidenceCommand
         Screen.Line($"Read {Path.Combine(folder, "evidence.html")}. To verify the folder offline:");
         Screen.Command($"bash {ShellWord.Quote(Path.Combine(folder, "verify.sh"))}{rootArgument}");
         Screen.Command($"python3 {ShellWord.Quote(Path.Combine(folder, "verify-logs.py"))}{rootArgument}");
-        return report.Gaps.Count == 0 ? 0 : IncompleteExitCode;
     }
 }

@@ -14,14 +14,14 @@ internal static class FindingText
         foreach (var (kind, text) in Format(findings))
         {
             Action<string> print = kind.Severity == Severity.Fault || Outages.Contains(kind) ? printFault : Screen.Warning;
-            print(text);
+            Array.ForEach(text.Split('\n'), print);
         }
     }
 
     /// <summary>Groups the findings by kind and remedy. A group's text has one line each, then the remedy.</summary>
     public static IEnumerable<(FindingKind Kind, string Text)> Format(IEnumerable<Finding> findings) =>
         from finding in findings
-        let line = $"{finding.Kind.SeverityName} [{finding.Kind.Code}] {WithFullStop(finding.Text.TrimEnd('.'))}"
+        let line = $"{finding.Kind.SeverityName} [{finding.Kind.Code}] {WithFullStop(TerminalText.Message(finding.Text).TrimEnd('.'))}"
         group line by (finding.Kind, finding.Remedy) into causes
         let remedyLines = causes.Key.Remedy!.Split('\n').Select(IndentRemedyLine)
         select (causes.Key.Kind, string.Join('\n', causes.Concat(remedyLines)));

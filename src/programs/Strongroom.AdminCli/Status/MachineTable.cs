@@ -14,11 +14,7 @@ internal static class MachineTable
         {
             Screen.Line();
             Screen.Table(Headings, overview.Machines, RowOf);
-            Screen.Line(
-                overview.OffSiteBackup is { } backupTime
-                    ? $"The newest off-site backup is {StatusTables.FormatDuration((DateTimeOffset.UtcNow - backupTime).Duration())} old."
-                    : "No machine knows of an off-site backup."
-            );
+            Screen.Line(DescribeOffSiteBackup(overview));
             if (status.Forks is [])
             {
                 Screen.Line(overview.Summary);
@@ -28,4 +24,15 @@ internal static class MachineTable
 
     public static Cell[] RowOf(MachineStatus machine) =>
         [new(machine.Name, machine.Trouble is null ? Tone.Good : Tone.Bad), machine.Zone, machine.Address, machine.Store, machine.Hsm, machine.Apis];
+
+    private static string DescribeOffSiteBackup(MachinesStatus overview)
+    {
+        if (overview.OffSiteBackup is { } time)
+        {
+            return $"The newest off-site backup is {StatusTables.FormatDuration((DateTimeOffset.UtcNow - time).Duration())} old.";
+        }
+
+        var hasSilentMachine = overview.Machines.Any(machine => machine.Hsm == MachineStatus.Silent);
+        return hasSilentMachine ? "The newest off-site backup is unknown." : "No machine knows of an off-site backup.";
+    }
 }

@@ -10,6 +10,8 @@ namespace Strongroom.AdminCli.Status;
 /// <summary>The part of <c>strongroom status</c> that shows facts. The findings follow it.</summary>
 internal static class StatusTables
 {
+    private const string Unknown = "unknown";
+
     // The columns are divided between two tables, so that each fits into a terminal with 80 columns.
     private static readonly string[] ServiceHeadings = ["HSM", "cluster", "state", "address", "up"];
     private static readonly string[] EtcdHeadings = ["etcd", "state", "address", "starts"];
@@ -96,10 +98,10 @@ internal static class StatusTables
 
     private static Cell[] ServiceRow(HsmStatus hsm) => [hsm.Hsm, hsm.Cluster, StateOf(hsm), hsm.Address, UptimeOf(hsm)];
 
-    private static string UptimeOf(HsmStatus hsm) => DashIfUnanswered(hsm, FormatDuration(TimeSpan.FromSeconds(hsm.UptimeSeconds)));
+    private static string UptimeOf(HsmStatus hsm) => UnknownIfUnanswered(hsm, FormatDuration(TimeSpan.FromSeconds(hsm.UptimeSeconds)));
 
     // An HSM that has not answered has no version, and its values are zeros that must not be shown.
-    private static string DashIfUnanswered(HsmStatus hsm, string value) => hsm.Report.Version is null ? "-" : value;
+    private static string UnknownIfUnanswered(HsmStatus hsm, string value) => hsm.Report.Version is null ? Unknown : value;
 
     private static Cell[] EtcdRow(EtcdStatus member) =>
         [
@@ -114,16 +116,18 @@ internal static class StatusTables
     private static Cell[] ContentRow(HsmStatus hsm) =>
         [
             hsm.Hsm,
-            FormatNumber(hsm.Report.Module.Users),
-            FormatNumber(hsm.Report.Module.Keys),
-            FormatNumber(hsm.Report.Module.Sessions),
-            DashIfUnanswered(hsm, FormatNumber(hsm.Report.Module.Signatures)),
-            DashIfUnanswered(hsm, $"{hsm.Epoch}/{hsm.Sequence}"),
+            FormatCount(hsm.Report.Module.Users),
+            FormatCount(hsm.Report.Module.Keys),
+            FormatCount(hsm.Report.Module.Sessions),
+            UnknownIfUnanswered(hsm, FormatCount(hsm.Report.Module.Signatures)),
+            UnknownIfUnanswered(hsm, $"{hsm.Epoch}/{hsm.Sequence}"),
             hsm.Starts.ToString(CultureInfo.InvariantCulture),
         ];
 
     private static Cell[] LimitRow(LimitStatus limit) =>
         [limit.Name, limit.Of, FormatNumber(limit.Used), FormatNumber(limit.Max), FormatNumber(limit.Evicted), FormatNumber(limit.Refused)];
+
+    private static string FormatCount(ulong? value) => value is null ? Unknown : FormatNumber(value);
 
     private static string FormatNumber(ulong? value) => value?.ToString(CultureInfo.InvariantCulture) ?? "-";
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Strongroom.Deployment.Clusters.Usage.Metering;
 using Strongroom.Deployment.Disk.Clusters;
 
 namespace Strongroom.AdminCli.Status;
@@ -33,9 +34,9 @@ internal static class UsageCommand
             "Show what the clusters have used.",
             DeploymentCommand.Create(
                 "show",
-                "Show what each cluster used in each month: HSM-hours, operations, backups. Times when the supervisor did not run are added afterwards.",
+                "Show what each cluster used in each month, on all machines: HSM-hours, operations, backups. Times when the supervisor did not run are added afterwards.",
                 "strongroom usage show --month 2026-12 --prices prices.json",
-                Run,
+                RunAsync,
                 Month,
                 Prices,
                 Csv,
@@ -43,7 +44,7 @@ internal static class UsageCommand
             )
         );
 
-    private static void Run(ParseResult parsed)
+    private static async Task RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var month = parsed.GetValue(Month);
         if (month is not null && !DateOnly.TryParseExact(month, "yyyy-MM", CultureInfo.InvariantCulture, DateTimeStyles.None, out _))
@@ -53,7 +54,9 @@ internal static class UsageCommand
 
         var layout = parsed.Layout();
         var prices = parsed.GetValue(Prices) is { } file ? PriceList.Read(file) : PriceList.ReadOwn(layout);
-        var months = UsageFile.Read(layout).Months.Where(usage => month is null || usage.Month == month);
+        var total = await UsageOfMachines.ReadAsync(layout, cancel);
+        Array.ForEach(total.Lacks, Answer.Lacks);
+        var months = total.Months.Where(usage => month is null || usage.Month == month);
         PrintedUsage[] rows =
         [
             .. months.Select(usage => new PrintedUsage(
@@ -77,7 +80,7 @@ internal static class UsageCommand
         string[][] lines = [.. rows.Select(FormatRow)];
         if (parsed.GetValue(Csv))
         {
-            Screen.Line(string.Join('\n', lines.Prepend(headings).Select(line => string.Join(',', line))));
+            Array.ForEach([headings, .. lines], line => Screen.Line(string.Join(',', line)));
         }
         else
         {

@@ -14,19 +14,23 @@ internal static class UnsealCommand
         Description = "use the recovery shares, because the TPM, the external key or the passphrase is not available",
     };
 
-    private static readonly Option<bool> RequireUnsealed = new("--require-unsealed") { Description = "exit with 1 if an HSM still waits for more shares" };
+    private static readonly Option<bool> Yes = new("--yes") { Description = "do not ask if the cluster may have been restored on other machines" };
+
+    // Scripts for 0.11.0 pass it. It changes nothing.
+    private static readonly Option<bool> RequireUnsealed = new("--require-unsealed") { Hidden = true };
 
     public static Command Create() =>
         DeploymentCommand.Create(
             "unseal",
-            "Unseal the HSMs of DIR, which wait for their passphrase or shares. The HSM's own program asks for them, or reads them from a pipe. Each share counts for all HSMs of its set, and holders can run the command one after the other.",
+            "Unseal the HSMs of DIR, which wait for their passphrase or shares. The HSM's own program asks for them, or reads them from a pipe. Each share counts for all HSMs of its set, and holders can run the command one after the other. Exits with 2 while an HSM waits for more shares.",
             "strongroom unseal --dir /srv/strongroom",
             RunAsync,
             Shares,
+            Yes,
             RequireUnsealed
         );
 
-    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
         var reader = new StatusReader(layout) { WaitsForBusyHsms = true };
@@ -47,7 +51,7 @@ internal static class UnsealCommand
         var sealedHsms = Array.FindAll(intact, hsm => hsm.State == HsmRunState.Sealed);
         if (sealedHsms is not [])
         {
-            await WarnOfRestoreAsync(layout, sealedHsms.Select(hsm => hsm.Id), cancel);
+            await ConfirmIfRestoredAsync(parsed, sealedHsms.Select(hsm => hsm.Id), cancel);
         }
 
         var refused = new List<string>();
@@ -96,22 +100,19 @@ internal static class UnsealCommand
 
         StatusCommand.Show(after);
 
-        // Share holders may run the command one by one. So a sealed HSM is a failure only with --require-unsealed.
         var intactAfter = after.Hsms.ExceptBy(zeroized.Select(hsm => hsm.Hsm), hsm => hsm.Hsm);
-        var stillSealed = intactAfter.Where(hsm => hsm.State == HsmRunState.Sealed).ToArray();
-        foreach (var hsm in stillSealed)
+        foreach (var hsm in intactAfter.Where(hsm => hsm.State == HsmRunState.Sealed))
         {
-            Screen.Warning($"{hsm.Hsm} is STILL SEALED: {hsm.Cause}");
+            Answer.Lacks($"{hsm.Hsm} is STILL SEALED: {hsm.Cause}");
         }
-
-        return stillSealed is not [] && parsed.GetValue(RequireUnsealed) ? 1 : 0;
     }
 
-    private static async Task WarnOfRestoreAsync(Layout layout, IEnumerable<HsmId> sealedHsms, CancellationToken cancel)
+    private static async Task ConfirmIfRestoredAsync(ParseResult parsed, IEnumerable<HsmId> sealedHsms, CancellationToken cancel)
     {
-        var findings = await RestoredElsewhere.AwaitAsync(layout, sealedHsms, Screen.Progress, cancel);
+        var findings = await RestoredElsewhere.AwaitAsync(parsed.Layout(), sealedHsms, Screen.Progress, cancel);
         FindingText.Show(findings, Screen.Warning);
-        if (findings is not [] && !Console.IsInputRedirected && !Question.Confirm("Unseal anyway?", noTerminal: ""))
+        const string NoTerminal = "Nothing was unsealed: there is no terminal to confirm it on. Add --yes.";
+        if (findings is not [] && !parsed.GetValue(Yes) && !Question.Confirm("Unseal anyway?", NoTerminal))
         {
             throw new RefusalException("Nothing was unsealed.");
         }

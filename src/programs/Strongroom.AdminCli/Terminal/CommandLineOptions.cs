@@ -44,11 +44,11 @@ internal static class CommandLineOptions
         var command = ExampleHelp.Add(new Command(name, purpose), example);
         Array.ForEach([.. options.OfType<Option>()], command.Add);
         Array.ForEach([.. options.OfType<Argument>()], command.Add);
-        command.SetAction(run);
+        command.SetAction((parsed, cancel) => Answer.RunAsync(() => name == "list" ? LocalCopies.ListAsync(parsed, run, cancel) : run(parsed, cancel)));
         return command;
     }
 
-    /// <summary>Creates a command that exits with 0 unless it throws.</summary>
+    /// <summary>Creates a command that exits with 0 unless it throws, or its <see cref="Answer"/> lacks something.</summary>
     public static Command Command(string name, string purpose, string example, Func<ParseResult, CancellationToken, Task> run, params Symbol[] options)
     {
         return Command(name, purpose, example, RunWithExitCodeAsync, options);
@@ -60,7 +60,7 @@ internal static class CommandLineOptions
         }
     }
 
-    /// <summary>Creates a synchronous command that exits with 0 unless it throws.</summary>
+    /// <summary>Creates a synchronous command that exits with 0 unless it throws, or its <see cref="Answer"/> lacks something.</summary>
     public static Command Command(string name, string purpose, string example, Action<ParseResult> run, params Symbol[] options)
     {
         return Command(name, purpose, example, RunWithExitCodeAsync, options);

@@ -13,7 +13,11 @@ namespace Strongroom.AdminCli.Terminal;
 internal static partial class DeploymentOwner
 {
     private const int AccessDenied = 13; // EACCES
+    private const int ReadAndEnter = 5; // R_OK and X_OK
     private const string RunsAsOwnerVariable = "STRONGROOM_RUNS_AS_OWNER";
+
+    // Options or variables can name the repository or the KMS that these commands ask. Otherwise they refuse.
+    private static readonly string[] WorkWithoutDeployment = ["backup list", "backup show", "kmip ", "kms access ", "volume "];
 
     /// <summary>Whether root has started this command, which now runs as the owner.</summary>
     public static bool WasStartedByRoot => Environment.GetEnvironmentVariable(RunsAsOwnerVariable) is not null;
@@ -75,6 +79,27 @@ internal static partial class DeploymentOwner
         return handOver is null ? 0 : await handOver.RunAsync(CancellationToken.None);
     }
 
+    /// <summary>Refuses a command that reports on a deployment that this user can't read. To .NET, the files would look as if they were missing.</summary>
+    public static void RequireReadableForReport(ParseResult parsed)
+    {
+        var command = CalledCommand.NameOf(parsed.CommandResult);
+        var isReport = parsed.CommandResult.Command.Name is "list" or "show" or "status" or "doctor";
+        var mayUseOnlyOptions = WorkWithoutDeployment.Any(start => command.StartsWith(start, StringComparison.Ordinal));
+        if (isReport && !mayUseOnlyOptions && FindUnreadable(parsed) is { } refusal)
+        {
+            throw refusal;
+        }
+    }
+
+    /// <summary>Returns a refusal if the command has --dir, and this user can't read that folder.</summary>
+    public static RefusalException? FindUnreadable(ParseResult parsed)
+    {
+        var usesDirectory = parsed.CommandResult.Command.Options.Contains(CommandLineOptions.Directory);
+        return usesDirectory && access(parsed.Layout().Root, ReadAndEnter) != 0 && Marshal.GetLastPInvokeError() == AccessDenied
+            ? new($"The user id {UnixUser.Own} can't read {parsed.Layout().Root}.", "Run the command as root, or as the owner of this folder.")
+            : null;
+    }
+
     /// <summary>Says which user was denied access to a file. Returns null for other failures.</summary>
     public static string? NextStepAfter(Exception failure)
     {
@@ -93,6 +118,9 @@ internal static partial class DeploymentOwner
     }
 
     private static bool IsParentInaccessible(string folder) => FileOwner.Find(folder) is null && Marshal.GetLastPInvokeError() == AccessDenied;
+
+    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int access(string path, int mode);
 
     [LibraryImport("libc")]
     private static partial nint getpwuid(uint user);

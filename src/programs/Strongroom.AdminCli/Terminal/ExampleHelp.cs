@@ -51,7 +51,7 @@ internal sealed class ExampleHelp(HelpAction usual) : SynchronousCommandLineActi
 
         if (Examples.TryGetValue(command, out var example))
         {
-            Screen.Line($"Example:\n  {example}\n");
+            Screen.Lines($"Example:\n  {example}\n");
         }
 
         return exitCode;

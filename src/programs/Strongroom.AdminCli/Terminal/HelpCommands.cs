@@ -21,7 +21,7 @@ internal static class HelpCommands
         );
         foreach (var (shell, example, script) in ShellCompletion.Of("strongroom"))
         {
-            completion.Add(CommandLineOptions.Command(shell, $"Completion for {shell}.", example, _ => Screen.Line(script)));
+            completion.Add(CommandLineOptions.Command(shell, $"Completion for {shell}.", example, _ => Screen.Lines(script)));
         }
 
         yield return completion;

@@ -50,7 +50,7 @@ internal static class Results
 
     public static void Print<T>(T value, JsonTypeInfo<T> type) => Print(JsonSerializer.SerializeToNode(value, type)!);
 
-    /// <summary>Prints a single value: alone in a line, or with <c>--json</c> as the member <paramref name="name"/> of an object.</summary>
+    /// <summary>Prints a single value: alone, or with <c>--json</c> as the member <paramref name="name"/> of an object.</summary>
     public static void Print(ParseResult parsed, string name, string value)
     {
         if (parsed.WantsJson())
@@ -59,7 +59,7 @@ internal static class Results
         }
         else
         {
-            Screen.Line(value);
+            Screen.Lines(value);
         }
     }
 
@@ -98,22 +98,11 @@ internal static class Results
         }
         else
         {
-            Screen.Line(document.ToJsonString(Indented));
+            Screen.Json(document.ToJsonString(Indented));
         }
     }
 
-    /// <summary>
-    /// Warns that a list may be outdated, because no HSM of this machine serves. A <c>list</c> command still succeeds,
-    /// because scripts use it on stopped machines. A <c>show</c> command fails, because it could miss an entry.
-    /// </summary>
-    public static void WarnOfCutOffMachine(string cluster)
-    {
-        Screen.Warning($"This list may be incomplete or outdated, because no HSM of {cluster} serves on this machine.");
-        if (IsRedirected) // only `show` redirects the result of `list`
-        {
-            throw new RefusalException("This machine can't tell whether the entry exists.", "Run the command on another machine, or run `strongroom status`.");
-        }
-    }
+    public static void WarnOfCutOffMachine(string cluster) => LocalCopies.ReportCutOff(cluster);
 
     /// <summary>Converts the rows to objects. The heading <c>KMS key</c> becomes the name <c>kms_key</c>.</summary>
     public static JsonArray ToJson(IReadOnlyList<string> headings, IReadOnlyList<IReadOnlyList<Cell>> rows)

@@ -1,14 +1,17 @@
+using System.Globalization;
 using Spectre.Console;
 
 namespace Strongroom.AdminCli.Terminal;
 
 /// <summary>
 /// Prints text for people: with colours on a terminal, and as plain aligned text in a pipe. Results go to standard output.
-/// Notes, warnings and errors go to standard error.
+/// Notes, warnings and errors go to standard error. All text passes <see cref="TerminalText"/>, so commands need not clean it.
 /// </summary>
 internal static class Screen
 {
     private const int Gap = 2; // between the columns of a table
+    private const string DoneFormat = "[green]✓[/] {0}";
+    private const string DonePrefix = "ok  ";
 
     internal static readonly IAnsiConsole Results = CreateUnwrappedConsole(Console.Out);
     internal static readonly IAnsiConsole Errors = CreateUnwrappedConsole(Console.Error);
@@ -21,34 +24,40 @@ internal static class Screen
     /// <summary>Prints what a library reports.</summary>
     public static IProgress<ProgressReport> Progress { get; } = new ScreenProgress();
 
-    public static void Line(string text = "") => PrintUnlessHidden(text, coloured: null);
+    public static void Line(string text = "") => PrintUnlessHidden(TerminalText.Line(text), format: null);
 
-    public static void Heading(string text) => PrintUnlessHidden(text, $"[bold]{text}[/]");
+    /// <summary>Prints a text whose lines the program has made, such as a script.</summary>
+    public static void Lines(string text) => PrintUnlessHidden(TerminalText.Lines(text), format: null);
+
+    public static void Json(string json) => PrintUnlessHidden(TerminalText.Json(json), format: null);
+
+    public static void Heading(string text) => PrintUnlessHidden(TerminalText.Message(text), "[bold]{0}[/]");
 
     /// <summary>Prints a command as a person would type it.</summary>
-    public static void Command(string text) => PrintUnlessHidden($"  $ {text}", $"  [dim]$[/] [cyan]{text}[/]");
+    public static void Command(string text) => PrintUnlessHidden(TerminalText.Lines(text), "  [dim]$[/] [cyan]{0}[/]", plainPrefix: "  $ ");
 
-    public static void Done(string text) => PrintUnlessHidden($"ok  {text}", $"[green]✓[/] {text}");
+    public static void Done(string text) => PrintUnlessHidden(TerminalText.Message(text), DoneFormat, DonePrefix);
 
     /// <summary>Does the same as <see cref="Done"/>, but a <see cref="Transcript"/> does not hide the line.</summary>
     public static void StepResult(string text)
     {
-        Transcript.Current?.AppendStep($"ok  {text}");
-        Print($"ok  {text}", $"[green]✓[/] {text}");
+        var harmless = TerminalText.Message(text);
+        Transcript.Current?.AppendStep(DonePrefix + harmless);
+        Print(harmless, DoneFormat, DonePrefix);
     }
 
     /// <summary>Prints what a person at the terminal should know before typing. It is not part of the result.</summary>
-    public static void Note(string text) => Console.Error.WriteLine(text);
+    public static void Note(string text) => Console.Error.WriteLine(TerminalText.Message(text));
 
     /// <summary>Prints something that the user must not overlook, for example that this is a development deployment.</summary>
-    public static void Warning(string text) => PrintToStandardError(text, "yellow");
+    public static void Warning(string text) => PrintToStandardError(TerminalText.Message(text), "yellow");
 
     public static void Error(string text, string? remedy)
     {
-        PrintToStandardError($"strongroom: {text}", "red");
+        PrintToStandardError(TerminalText.Message($"strongroom: {text}"), "red");
         if (remedy is not null)
         {
-            Console.Error.WriteLine(remedy);
+            Console.Error.WriteLine(TerminalText.Lines(remedy));
         }
     }
 
@@ -65,6 +74,8 @@ internal static class Screen
     /// <summary>Prints rows under headings. No text is cut off. If the table is wider than the terminal, each row becomes a block of lines.</summary>
     public static void Table(IReadOnlyList<string> headings, IReadOnlyList<IReadOnlyList<Cell>> rows)
     {
+        headings = [.. headings.Select(TerminalText.Line)];
+        rows = [.. rows.Select(row => row.Select(cell => cell with { Text = TerminalText.Line(cell.Text) }).ToArray())];
         if (!IsTerminal)
         {
             PrintPlainTable(headings, rows);
@@ -94,24 +105,25 @@ internal static class Screen
 
     public static void Table<T>(string[] headings, IEnumerable<T> items, Func<T, Cell[]> rowOf) => Table(headings, [.. items.Select(rowOf)]);
 
-    private static void PrintUnlessHidden(string plain, FormattableString? coloured)
+    private static void PrintUnlessHidden(string harmless, string? format, string plainPrefix = "")
     {
-        var isOnlyForTranscript = Transcript.Current?.AppendAndCheckHidden(plain) ?? false;
+        var isOnlyForTranscript = Transcript.Current?.AppendAndCheckHidden(plainPrefix + harmless) ?? false;
         if (!isOnlyForTranscript)
         {
-            Print(plain, coloured);
+            Print(harmless, format, plainPrefix);
         }
     }
 
-    private static void Print(string plain, FormattableString? coloured)
+    // A terminal gets the text in the format, which is markup. A pipe gets it after the prefix.
+    private static void Print(string harmless, string? format, string plainPrefix)
     {
-        if (IsTerminal && coloured is not null)
+        if (IsTerminal && format is not null)
         {
-            Results.MarkupLineInterpolated(coloured);
+            Results.MarkupLine(CultureInfo.InvariantCulture, format, Markup.Escape(harmless));
         }
         else
         {
-            Console.Out.WriteLine(plain);
+            Console.Out.WriteLine(plainPrefix + harmless);
         }
     }
 

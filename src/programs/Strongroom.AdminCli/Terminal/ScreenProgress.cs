@@ -13,7 +13,7 @@ internal sealed class ScreenProgress : IProgress<ProgressReport>
     {
         if (value.Kind == ProgressKind.Counted)
         {
-            _bar.Show(value.Text, value.Count, value.Total);
+            _bar.Show(TerminalText.Line(value.Text), value.Count, value.Total);
             return;
         }
 
@@ -29,7 +29,7 @@ internal sealed class ScreenProgress : IProgress<ProgressReport>
             ProgressKind.Working => text => _spinner?.Show(text),
             ProgressKind.StepEnded => EndStep,
             _ when HasOnlyNotes => Screen.Note,
-            _ => Screen.Line,
+            _ => Screen.Lines,
         };
         show(value.Text);
     }

@@ -58,14 +58,14 @@ internal static class ShowCommands
         var example = $"strongroom {noun.Path} show {noun.Example}";
         return CommandLineOptions.Command("show", $"Show one {noun.Title}.", example, ShowAsync, [name, .. options]);
 
-        async Task ShowAsync(ParseResult parsed, CancellationToken cancel) =>
-            Print(parsed, await FindEntriesAsync(parsed, noun, list, parsed.GetValue(name)!, cancel));
+        Task<int> ShowAsync(ParseResult parsed, CancellationToken cancel) => RunAsync(parsed, noun, list, parsed.GetValue(name)!, cancel);
     }
 
-    // Runs `list`, and returns its entries with this name. There can be several, for example in two accounts.
-    private static async Task<JsonObject[]> FindEntriesAsync(ParseResult parsed, Noun noun, Command list, string name, CancellationToken cancel)
+    // Runs `list`, and prints its entries with this name. There can be several, for example in two accounts.
+    private static async Task<int> RunAsync(ParseResult parsed, Noun noun, Command list, string name, CancellationToken cancel)
     {
         JsonObject[] entries = [];
+        var code = 0;
         try
         {
             await Results.RedirectAsync(KeepMatches, RunListAsync);
@@ -75,6 +75,11 @@ internal static class ShowCommands
             // KeepMatches has found the entry, so `list` failed for another one, such as an unreadable backup.
         }
 
+        if (entries is [] && code == Completeness.IncompleteExitCode)
+        {
+            throw new RefusalException("This machine can't tell whether the entry exists.");
+        }
+
         if (entries is [])
         {
             var given = parsed.CommandResult.Children.OfType<OptionResult>().Where(result => result.Option != CommandLineOptions.Directory);
@@ -82,9 +87,10 @@ internal static class ShowCommands
             throw new RefusalException($"There is no {noun.Title} {name}.", listCommand);
         }
 
-        return entries;
+        Print(parsed, entries);
+        return code;
 
-        Task RunListAsync() => ((AsynchronousCommandLineAction)list.Action!).InvokeAsync(parsed, cancel);
+        async Task RunListAsync() => code = await ((AsynchronousCommandLineAction)list.Action!).InvokeAsync(parsed, cancel);
         void KeepMatches(JsonNode document) => entries = [.. noun.EntriesOf(document).Where(HasName)];
         bool HasName(JsonObject entry) => noun.Matches($"{entry[noun.Member]}", name) || (string?)entry["arn"] == name;
     }
@@ -97,7 +103,7 @@ internal static class ShowCommands
             return;
         }
 
-        Screen.Line(string.Join("\n\n", entries.Select(Describe)));
+        Screen.Lines(string.Join("\n\n", entries.Select(Describe)));
     }
 
     // Formats an entry in two columns: each member's name, and the lines of its value.
@@ -108,7 +114,7 @@ internal static class ShowCommands
             from member in entry
             from line in LinesOf(member.Value).DefaultIfEmpty("").Index()
             let heading = line.Index == 0 ? member.Key.Replace('_', ' ') : ""
-            select (heading.PadRight(width) + WithoutControls(line.Item)).TrimEnd();
+            select (heading.PadRight(width) + line.Item).TrimEnd();
         return string.Join('\n', lines);
     }
 
@@ -122,9 +128,6 @@ internal static class ShowCommands
             JsonValueKind.Object => [string.Join("  ", value.AsObject().SelectMany(member => LinesOf(member.Value)))],
             _ => $"{value}".TrimEnd().ReplaceLineEndings("\n").Split('\n'),
         };
-
-    /// <summary>Replaces control characters by spaces, because they could hide text on a terminal.</summary>
-    public static string WithoutControls(string text) => string.Concat(text.Select(letter => char.IsControl(letter) ? ' ' : letter));
 
     private static IEnumerable<JsonObject> SettingsOf(JsonNode document) =>
         document.AsObject().Select(setting => new JsonObject { ["setting"] = setting.Key, ["value"] = $"{setting.Value}" });

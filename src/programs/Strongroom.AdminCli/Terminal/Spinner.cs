@@ -15,13 +15,13 @@ internal sealed class Spinner : IDisposable
     public Spinner(string text) =>
         _shown = AnsiConsole
             .Status()
-            .StartAsync(Markup.Escape(text), status =>
+            .StartAsync(ToMarkup(text), status =>
             {
                 _status = status;
                 return _end.Task;
             });
 
-    public void Show(string text) => _status?.Status(Markup.Escape(text));
+    public void Show(string text) => _status?.Status(ToMarkup(text));
 
     public void Dispose()
     {
@@ -31,4 +31,6 @@ internal sealed class Spinner : IDisposable
         _shown.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing).GetAwaiter().GetResult();
         _interrupt.Dispose();
     }
+
+    private static string ToMarkup(string text) => Markup.Escape(TerminalText.Line(text));
 }

@@ -12,9 +12,6 @@ namespace Strongroom.AdminCli.Trail;
 /// <summary><c>strongroom audit list</c> searches the audit logs, also in the places that a client can't read.</summary>
 internal static class AuditCommand
 {
-    // As in `cloudhsm-cli audit`.
-    private const int IncompleteExitCode = 2;
-
     private const string Example = "strongroom audit list --operation sign --hsm-key web --since 365d";
 
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(12);
@@ -46,7 +43,7 @@ internal static class AuditCommand
             )
         );
 
-    private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task ListAsync(ParseResult parsed, CancellationToken cancel)
     {
         var filter = ParseFilter(parsed);
         var isJson = parsed.GetValue(CommandLineOptions.JsonLines);
@@ -60,24 +57,13 @@ internal static class AuditCommand
             filter = filter with { Keys = keys };
         }
 
+        Action<AuditEntry> print = isJson ? entry => Screen.Json(JsonLines.ToText(entry)) : entry => Screen.Line(Describe(entry));
         await foreach (var entry in reader.ReadAsync(filter, firstOf: null, cancel))
         {
-            Screen.Line(isJson ? JsonLines.ToText(entry) : Describe(entry));
+            print(entry);
         }
 
-        foreach (var gap in reader.Gaps)
-        {
-            if (isJson)
-            {
-                await Console.Error.WriteLineAsync(gap.ToJsonLine(), CancellationToken.None);
-            }
-            else
-            {
-                Screen.Warning(gap.Text);
-            }
-        }
-
-        return reader.Gaps.Count == 0 ? 0 : IncompleteExitCode;
+        Answer.Lacks(reader.Gaps, isJson);
     }
 
     private static EntryFilter ParseFilter(ParseResult parsed)
@@ -109,7 +95,7 @@ internal static class AuditCommand
         handles.UnionWith(await reader.FindFormerKeysAsync(label, since, cancel));
         if (handles.Count == 0)
         {
-            throw new RefusalException($"--hsm-key: no key has the label {Printable.Text(label)}, or had it in this period.", FilterText.UnknownLabelStep);
+            throw new RefusalException($"--hsm-key: no key has the label {label}, or had it in this period.", FilterText.UnknownLabelStep);
         }
 
         var note = FilterText.DescribeLabel(handles);
@@ -123,8 +109,6 @@ internal static class AuditCommand
         var logged = entry.Event;
         var user = entry.Subject.User is "" ? "-" : entry.Subject.User;
         var target = logged.Key is { } key ? ClusterKeyList.Reference(key) : logged.Target?.Name ?? "-";
-        return Printable.Text(
-            $"{logged.Time:u}  {entry.Log.Hsm}  {user, -12}  {logged.Operation, -16}  {target, -18}  {StandardNames.OfResult(logged.Result)}  {logged.Detail}".TrimEnd()
-        );
+        return $"{logged.Time:u}  {entry.Log.Hsm}  {user, -12}  {logged.Operation, -16}  {target, -18}  {StandardNames.OfResult(logged.Result)}  {logged.Detail}".TrimEnd();
     }
 }

@@ -18,7 +18,7 @@ internal static class CallFilterOptions
     private static readonly Option<string?> Request = new("--request-id") { Description = "only the call with this request id", HelpName = "ID" };
     private static readonly Option<bool> Failures = new("--failures") { Description = "only calls that were refused" };
     public static readonly Option<string?> Since = new("--since") { Description = $"from this time on: {TypedTime.Forms}", HelpName = "TIME" };
-    private static readonly Option<string?> Until = new("--until") { Description = TypedTime.EndHelp, HelpName = "TIME" };
+    public static readonly Option<string?> Until = new("--until") { Description = TypedTime.EndHelp, HelpName = "TIME" };
 
     public static Option[] WithoutTimes => [User, Key, Operation, Result, Request, Failures];
 
@@ -71,11 +71,11 @@ internal static class CallFilterOptions
         var key = filter.Key.WithHistory(searchTrail);
         if (key.KeysOfAlias.Count == 0)
         {
-            Screen.Warning($"The key of {key.Name} was not found, so only calls that name this alias are shown. To see all calls, give the key's id.");
+            Answer.Lacks($"The key of {key.Name} was not found, so only calls that name this alias are shown. To see all calls, give the key's id.");
         }
         else if (key.KeysOfAlias.Count > 1)
         {
-            Screen.Warning($"{key.Name} has named several keys. The calls of all of them are shown: {Printable.Text(string.Join(", ", key.KeysOfAlias))}");
+            Screen.Warning($"{key.Name} has named several keys. The calls of all of them are shown: {string.Join(", ", key.KeysOfAlias)}");
         }
 
         return filter with
@@ -90,9 +90,7 @@ internal static class CallFilterOptions
         bool IsInTrail(KeySelection wanted) => searchTrail(new CallFilter { Key = wanted }.ToSearch()).Any();
         if (filter.Key is { } key && !KeySelection.IsAlias(key.Name) && !IsInTrail(key))
         {
-            Screen.Warning(
-                $"No call in the trail names the key {Printable.Text(key.Name)}. Check the id. For an alias with this name, write {LoggedCall.AliasPrefix}NAME."
-            );
+            Screen.Warning($"No call in the trail names the key {key.Name}. Check the id. For an alias with this name, write {LoggedCall.AliasPrefix}NAME.");
         }
     }
 

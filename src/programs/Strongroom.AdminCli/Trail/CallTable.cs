@@ -40,26 +40,20 @@ internal static class CallTable
         Cell[] RowForPipe(LoggedCall call) =>
             [
                 FormatTime(call, "yyyy-MM-ddTHH:mm:ss.fffZ"),
-                Printable.Text(call.Caller),
+                call.Caller,
                 call.Operation,
                 KeyOf(call),
                 ResultCell(call),
                 call.Request,
                 Alias(call) ?? (call.AssumedBy is "" ? "" : "-"), // An empty cell would shift the next one for awk.
-                Printable.Text(call.AssumedBy),
+                call.AssumedBy,
             ];
 
         // The alias that the call has used, or else a present alias of its key.
-        string? Alias(LoggedCall call) =>
-            call.NamedAlias is { } named ? Printable.Text(named) : aliases.FirstOrDefault(alias => alias.KeyId == LoggedCall.NameIn(KeyOf(call)))?.Name;
+        string? Alias(LoggedCall call) => call.NamedAlias ?? aliases.FirstOrDefault(alias => alias.KeyId == LoggedCall.NameIn(KeyOf(call)))?.Name;
 
         Cell[] FirstCells(LoggedCall call, string timeFormat, int idLength) =>
-            [
-                FormatTime(call, timeFormat),
-                Printable.Text(FormatCaller(call)),
-                call.Operation,
-                Alias(call) ?? string.Concat(LoggedCall.IdIn(KeyOf(call)).Take(idLength)),
-            ];
+            [FormatTime(call, timeFormat), FormatCaller(call), call.Operation, Alias(call) ?? string.Concat(LoggedCall.IdIn(KeyOf(call)).Take(idLength))];
     }
 
     // Returns the caller's name. It includes the caller's account only if the key belongs to another account.
@@ -70,8 +64,8 @@ internal static class CallTable
         return new TrueCaller(call.Caller, call.AssumedBy).NameFor(account);
     }
 
-    // Returns the call's first key. If it has none, returns the key name that the caller sent, made safe to print.
-    private static string KeyOf(LoggedCall call) => call.Keys is [var first, ..] ? first : Printable.Text(call.NamedKey);
+    // Returns the call's first key. If it has none, returns the key name that the caller sent.
+    private static string KeyOf(LoggedCall call) => call.Keys is [var first, ..] ? first : call.NamedKey;
 
     private static string FormatTime(LoggedCall call, string format) => call.Time.UtcDateTime.ToString(format, CultureInfo.InvariantCulture);
 

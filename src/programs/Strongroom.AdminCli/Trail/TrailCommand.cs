@@ -9,11 +9,12 @@ namespace Strongroom.AdminCli.Trail;
 /// <summary><c>strongroom trail</c> shows and checks the log of all calls and commands.</summary>
 internal static class TrailCommand
 {
-    private static readonly Option<int> Lines = new("--lines", "-n")
+    private const int DefaultLines = 50;
+
+    private static readonly Option<int?> Lines = new("--lines", "-n")
     {
-        Description = "how many of the newest calls that match",
+        Description = $"at most this many of the newest calls (default: all with --since or --json, otherwise {DefaultLines})",
         HelpName = "N",
-        DefaultValueFactory = _ => 50,
     };
 
     public static Command Create() =>
@@ -23,7 +24,7 @@ internal static class TrailCommand
             "strongroom trail list",
             DeploymentCommand.Create(
                 "list",
-                "Show the newest calls of all machines. --json prints them in CloudTrail's format.",
+                "Show the calls of all machines. --json prints them in CloudTrail's format. Exits with 2 if the list is cut or has gaps.",
                 "strongroom trail list --user app --kms-key alias/orders --since 24h",
                 ListAsync,
                 [.. CallFilterOptions.All, Lines, CommandLineOptions.JsonLines]
@@ -38,53 +39,91 @@ internal static class TrailCommand
             VerifyTrailCommand.Create()
         );
 
-    private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task ListAsync(ParseResult parsed, CancellationToken cancel)
     {
         RequireDeployment(parsed.Layout());
+        var isJson = parsed.GetValue(CommandLineOptions.JsonLines);
+        var limit = ReadLimit(parsed);
         var aliases = new KeyAliases(parsed.Layout());
         var filter = await CallFilterOptions.ReadAsync(parsed, aliases, cancel);
         var requestTime = TimeProvider.System.GetUtcNow();
         var logs = await DeploymentLogs.FetchAsync(parsed.Layout(), patience: TimeSpan.FromSeconds(3), cancel);
         filter = CallFilterOptions.WithAliasHistory(filter, logs.Read);
-        var newestCalls = logs.ReadNewest(filter.ToSearch(), filter.Matches, parsed.GetValue(Lines), cancel);
 
-        // If --lines has cut the list, gaps before its oldest call don't matter.
-        var hasReachedLimit = newestCalls.Count == parsed.GetValue(Lines);
-        var since = hasReachedLimit && newestCalls.Count > 0 ? DeploymentLogs.TimeOf(newestCalls[0]) : filter.Since;
-        var gapsInPeriod = logs.GapsIn(since, filter.Until);
-        var gaps = gapsInPeriod.Union(filter.Key?.GapsInHistory(logs) ?? []).ToArray();
-        var exitCode = gaps.Any(gap => gap.Cause == GapCause.Damaged) ? 1 : 0;
-        foreach (var gap in gaps.Concat(logs.PendingIn(since, filter.Until, requestTime)))
-        {
-            Screen.Warning(parsed.GetValue(CommandLineOptions.JsonLines) ? gap.ToJsonLine() : gap.Text);
-        }
-
-        if (hasReachedLimit && !parsed.IsGiven(Lines))
-        {
-            Screen.Warning($"Only the newest {newestCalls.Count} matching calls are shown. For more, add --lines N.");
-        }
-
-        if (newestCalls is [])
+        // One more call than the limit shows whether the list is cut.
+        var newest = limit is { } count ? logs.ReadNewest(filter.ToSearch(), filter.Matches, count + 1, cancel) : null;
+        var isCut = newest?.Count > limit;
+        var lines = newest?.Skip(isCut ? 1 : 0) ?? logs.ReadAll(filter.ToSearch(), filter.Matches);
+        var printedCount = isJson ? PrintJson(lines) : await PrintTableAsync(lines, aliases, cancel);
+        if (printedCount == 0)
         {
             CallFilterOptions.WarnOfMisspelling(filter);
             CallFilterOptions.WarnOfUnknownKey(filter, logs.Read);
         }
 
-        if (parsed.GetValue(CommandLineOptions.JsonLines))
+        // If the list is cut, gaps before its oldest call don't matter.
+        var since = isCut ? DeploymentLogs.TimeOf(newest![1]) : filter.Since;
+        var gaps = logs.GapsIn(since, filter.Until).Union(filter.Key?.GapsInHistory(logs) ?? []);
+        ReportGaps(parsed, gaps.Concat(logs.PendingIn(since, filter.Until, requestTime)), isJson);
+        if (isCut)
         {
-            foreach (var line in newestCalls)
-            {
-                Screen.Line(line);
-            }
+            Answer.Lacks($"Only the newest {limit} matching calls are shown. For more, give --since without --lines, or raise --lines.");
+        }
+    }
 
-            return exitCode;
+    /// <summary>
+    /// Prints the gaps. Without --since, the period begins where the retention ends. Without --until, it ends with the calls that have arrived. The answer
+    /// does not lack the calls outside that period.
+    /// </summary>
+    public static void ReportGaps(ParseResult parsed, IEnumerable<LogGap> gaps, bool asJson)
+    {
+        foreach (var gap in gaps)
+        {
+            var isOutsidePeriod =
+                (gap.Cause == GapCause.Expired && !parsed.IsGiven(CallFilterOptions.Since))
+                || (gap.Cause == GapCause.Pending && !parsed.IsGiven(CallFilterOptions.Until));
+            if (isOutsidePeriod)
+            {
+                Screen.Note(asJson ? gap.ToJsonLine() : gap.Text);
+            }
+            else
+            {
+                Answer.Lacks([gap], asJson);
+            }
+        }
+    }
+
+    // Returns null if the list has no limit.
+    private static int? ReadLimit(ParseResult parsed) =>
+        parsed.GetValue(Lines) switch
+        {
+            < 1 => throw new RefusalException("--lines must be at least 1."),
+            int.MaxValue => null,
+            { } given => given,
+            null when parsed.GetValue(CommandLineOptions.JsonLines) || parsed.IsGiven(CallFilterOptions.Since) => null,
+            null => DefaultLines,
+        };
+
+    // Prints each call at once, because all calls may not fit into memory. Returns their number.
+    private static long PrintJson(IEnumerable<string> lines)
+    {
+        var count = 0L;
+        foreach (var line in lines)
+        {
+            Screen.Json(line);
+            count++;
         }
 
-        LoggedCall[] calls = [.. newestCalls.Select(LoggedCall.Parse)];
+        return count;
+    }
+
+    private static async Task<long> PrintTableAsync(IEnumerable<string> lines, KeyAliases aliases, CancellationToken cancel)
+    {
+        LoggedCall[] calls = [.. lines.Select(LoggedCall.Parse)];
         var needsAliases = calls.Any(call => call.Keys.Count > 0 && call.NamedAlias is null);
         var (headings, rows) = CallTable.Build(calls, needsAliases ? await aliases.ReadAsync(cancel) : [], Screen.Width);
         Screen.Table(headings, rows);
-        return exitCode;
+        return calls.Length;
     }
 
     public static void RequireDeployment(Layout layout)
@@ -108,10 +147,7 @@ internal static class TrailCommand
         {
             var logs = await DeploymentLogs.FetchAsync(parsed.Layout(), patience: TimeSpan.Zero, cancel);
             filter = CallFilterOptions.WithAliasHistory(filter, logs.Read);
-            foreach (var gap in key.GapsInHistory(logs))
-            {
-                Screen.Warning(gap.ToJsonLine());
-            }
+            ReportGaps(parsed, key.GapsInHistory(logs), asJson: true);
         }
 
         string NewestFile() => TrailPart.ListIn(folders.LocalLog)[^1].File;
@@ -127,7 +163,7 @@ internal static class TrailCommand
 
             if (TrailLines.IsEvent(System.Text.Encoding.UTF8.GetBytes(line)) && filter.Matches(line))
             {
-                Screen.Line(line);
+                Screen.Json(line);
             }
         }
     }

@@ -35,7 +35,7 @@ internal static class VerifyTrailCommand
     public static Command Create() =>
         DeploymentCommand.Create(
             "verify",
-            "Check that no call in the logs of all machines was changed or removed, by the HSMs' signatures and the cluster's anchors.",
+            "Check that no call in the logs of all machines was changed or removed, by the HSMs' signatures and the cluster's anchors. Exits with 2 if some calls could not be checked.",
             "strongroom trail verify",
             RunAsync,
             CallFilterOptions.Since,
@@ -127,16 +127,14 @@ internal static class VerifyTrailCommand
                 ]),
             };
             Results.Print(document);
+            TrailCommand.ReportGaps(parsed, gaps, asJson: true);
+            ReportUnanchored(parsed, unanchored);
             return fault is null ? 0 : 1;
         }
 
         // If a gap is the fault, the error below reports it, so it gets no warning.
         bool IsReportedAsError(LogGap gap) => broken is null && gap.Text == faultOfGap;
-        foreach (var gap in gaps.Where(gap => !IsReportedAsError(gap)))
-        {
-            Screen.Warning(gap.Text);
-        }
-
+        TrailCommand.ReportGaps(parsed, gaps.Where(gap => !IsReportedAsError(gap)), asJson: false);
         if (fault is not null)
         {
             var mayStillExist = broken is null && gaps.Any(gap => gap.Cause == GapCause.Unreachable);
@@ -151,7 +149,7 @@ internal static class VerifyTrailCommand
 
         foreach (var (folder, verdict) in logs)
         {
-            var machine = verdict.Newest is { } newest ? $" of {Printable.Text(newest.Mark.Machine)}" : "";
+            var machine = verdict.Newest is { } newest ? $" of {newest.Mark.Machine}" : "";
             var newestAre = Plural.Of(verdict.Unsigned, "is", "are");
             var unsigned = verdict.Unsigned > 0 ? $". The newest {newestAre} not signed yet" : "";
             var deleted = verdict switch
@@ -163,11 +161,17 @@ internal static class VerifyTrailCommand
             Screen.Done($"{verdict.Calls} calls{machine} in {folder} are as they were written{unsigned}{deleted}");
         }
 
-        if (unanchored is not null)
-        {
-            Screen.Warning($"A log that has lost its end together with the signatures would look the same, because {unanchored}.");
-        }
-
+        ReportUnanchored(parsed, unanchored);
         return 0;
+    }
+
+    // A copy without --head is verified as far as the user has asked. A deployment's logs must reach the cluster's anchors.
+    private static void ReportUnanchored(ParseResult parsed, string? cause)
+    {
+        if (cause is not null)
+        {
+            Action<string> report = parsed.IsGiven(Folder) ? Screen.Note : Answer.Lacks;
+            report($"A log that has lost its end together with the signatures would look the same, because {cause}.");
+        }
     }
 }

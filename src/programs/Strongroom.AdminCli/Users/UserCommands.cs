@@ -16,6 +16,7 @@ internal static class UserCommands
     private static readonly Argument<string> Name = new("NAME") { Description = "the user" };
     private static readonly Option<string> UserRole = CreateRoleOption("--role", "the user's role", "crypto-user");
     private static readonly Option<string> AsRole = CreateRoleOption("--as-role", "the role of the acting user", "admin");
+    private static readonly Option<bool> Yes = new("--yes") { Description = "do not ask if the new owner has objects with the same labels or ids" };
     private static readonly Option<string?> NewOwner = new("--new-owner")
     {
         Description = "crypto-user who gets the deleted user's keys and other objects",
@@ -53,7 +54,7 @@ internal static class UserCommands
                 "Delete a user. A user who owns keys needs --new-owner. Needs an admin.",
                 "strongroom user delete app --role crypto-user",
                 DeleteAsync,
-                [.. ActorOptions, Name, UserRole, NewOwner]
+                [.. ActorOptions, Name, UserRole, NewOwner, Yes]
             ),
             CommandLineOptions.Command(
                 "change-password",
@@ -119,6 +120,12 @@ internal static class UserCommands
             if (await users.FindConflictAsync(name, newOwner, cancel) is { } conflict && conflict != shownConflict)
             {
                 Screen.Warning(conflict);
+                const string NoTerminal = "Nothing was deleted: there is no terminal to confirm it on. Choose another new owner, or add --yes.";
+                if (!parsed.GetValue(Yes) && !Question.Confirm($"Give them to {newOwner} anyway?", NoTerminal))
+                {
+                    throw new RefusalException("Nothing was deleted.");
+                }
+
                 shownConflict = conflict;
             }
         }
@@ -157,7 +164,9 @@ internal static class UserCommands
 
     public static async Task ListAsync(ParseResult parsed, Role? onlyRole, CancellationToken cancel)
     {
-        await using var users = await ClusterUsers.ConnectAnonymouslyAsync(new(parsed.Layout()), parsed.FindCluster(), cancel);
+        var clusters = new ClusterControl(parsed.Layout());
+        await clusters.RequireStoreAsync(parsed.FindCluster(), cancel);
+        await using var users = await ClusterUsers.ConnectAnonymouslyAsync(clusters, parsed.FindCluster(), cancel);
         var all = await users.ListAsync(cancel);
         var list = onlyRole is { } role ? Array.FindAll(all, user => user.Role == RoleName.Of(role)) : all;
         Results.Print(parsed, list, PrintedJson.Default.UserDescriptionArray, ["user", "role", "locked"], user =>

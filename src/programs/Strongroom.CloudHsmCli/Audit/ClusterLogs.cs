@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Security.Cryptography.X509Certificates;
 using Strongroom.Audit;
 using Strongroom.Audit.Reading;
 using Strongroom.AuditClient;
@@ -9,7 +10,7 @@ namespace Strongroom.CloudHsmCli.Audit;
 
 /// <summary>
 /// Reads the audit logs of the cluster's HSMs with one login of an admin: the logs of all HSMs, or only of the HSM in --hsm. If an HSM does
-/// not answer, the command's answer names it and the exit status is 2.
+/// not answer, or a log has a gap, the command's answer is incomplete.
 /// </summary>
 internal sealed class ClusterLogs(Call call, ClusterLink link) : IAsyncDisposable
 {
@@ -63,18 +64,24 @@ internal sealed class ClusterLogs(Call call, ClusterLink link) : IAsyncDisposabl
     }
 
     /// <summary>Records that the events of an HSM are missing from the answer.</summary>
-    public void MarkMissing(string hsm, string cause)
-    {
-        _missing[hsm] = cause;
-        call.IsIncomplete = true;
-    }
+    public void MarkMissing(string hsm, string cause) => _missing[hsm] = cause;
 
-    /// <summary>Adds the gaps and the missing HSMs to an answer, if there are any.</summary>
+    /// <summary>Adds the gaps and the missing HSMs to an answer, and reports them as its lacks.</summary>
     public JsonObject AddGapsAndMissingHsms(JsonObject answer, params IReadOnlyList<LogGap> gaps)
     {
         foreach (var silent in _histories.Where(history => history.UnreachableReason is not null))
         {
             MarkMissing(silent.Hsm, silent.UnreachableReason!);
+        }
+
+        foreach (var gap in gaps)
+        {
+            call.Answer.Lacks(gap.Text);
+        }
+
+        foreach (var (hsm, cause) in _missing.Where(missing => gaps.All(gap => gap.Log != missing.Key)))
+        {
+            call.Answer.Lacks($"The events of {hsm} are missing: {cause}");
         }
 
         if (gaps.Count > 0)
@@ -109,6 +116,27 @@ internal sealed class ClusterLogs(Call call, ClusterLink link) : IAsyncDisposabl
         }
 
         return new(_histories, AuditArchive.OfClient());
+    }
+
+    /// <summary>Returns the identity certificates of the HSMs that answer. The cluster's pinned connection vouches for them.</summary>
+    public async Task<Dictionary<string, X509Certificate2[]>> AskForCertificatesAsync()
+    {
+        Dictionary<string, X509Certificate2[]> certificates = [];
+        foreach (var log in Reachable.ToArray())
+        {
+            try
+            {
+                var parsed = new X509Certificate2Collection();
+                parsed.ImportFromPem((await log.Source.ListAsync(call.Cancel)).Certificates);
+                certificates[log.Hsm] = [.. parsed];
+            }
+            catch (HsmUnreachableException e) when (_logs.Count > 1)
+            {
+                MarkMissing(log.Hsm, e.Message);
+            }
+        }
+
+        return certificates;
     }
 
     /// <summary>Adds and returns the logs of newly joined HSMs. Empty with --hsm, or if the request fails.</summary>

@@ -1,5 +1,6 @@
 using Strongroom.Audit;
 using Strongroom.Audit.Exports;
+using Strongroom.Files;
 
 namespace Strongroom.CloudHsmCli.Audit;
 
@@ -9,7 +10,7 @@ internal static class EventFormat
     public const string AwsName = "aws";
 
     public static Action<TextWriter, AuditEntry> ChooseWriter(string name) =>
-        name == AwsName ? AwsText.Write : static (to, entry) => to.WriteLine(JsonLines.ToText(entry));
+        name == AwsName ? AwsText.Write : static (to, entry) => to.WriteLine(TerminalText.Json(JsonLines.ToText(entry)));
 
     public static Option<string> Option(string description) =>
         new Option<string>("--format")

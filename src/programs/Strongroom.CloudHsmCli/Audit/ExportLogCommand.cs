@@ -93,7 +93,7 @@ internal static class ExportLogCommand
         {
             Unreachable = "To copy logs from the backup repository too, run `strongroom evidence create` on a machine of the cluster.",
         };
-        foreach (var log in ExportedLog.Find(directory, hsm: null, certificateFile: null))
+        foreach (var log in ExportedLog.Find(directory, hsm: null))
         {
             archive.Segments.AddRange(LogFiles.Segments(log.Directory).Select(file => SegmentCopy.Of(log.Hsm ?? "", file)));
         }

@@ -6,12 +6,11 @@ namespace Strongroom.CloudHsmCli.Audit;
 /// <summary>The log of one HSM in an export, or a copy of a log.</summary>
 /// <param name="Hsm">The id of the HSM whose log this must be. Null if nothing in the folder names the HSM.</param>
 /// <param name="End">The signed end of the log at the time of the export. Null in a copy of a log.</param>
-/// <param name="CertificateFile">Has HSMs' identity certificates. Null: use those in the log's folder.</param>
-internal sealed record ExportedLog(string Directory, string? Hsm, AuditHead? End, string? CertificateFile)
+internal sealed record ExportedLog(string Directory, string? Hsm, AuditHead? End)
 {
     /// <param name="hsm">The id of an HSM, to return only its log. Null: return all logs.</param>
     /// <exception cref="CommandRefusedException">The folder does not contain a log of this HSM.</exception>
-    public static IReadOnlyList<ExportedLog> Find(string directory, string? hsm, string? certificateFile)
+    public static IReadOnlyList<ExportedLog> Find(string directory, string? hsm)
     {
         ExportedLog[] all = [.. ExportFolders.ListLogFolders(directory).Select(ReadLog)];
         ExportedLog[] wanted = [.. all.Where(log => hsm is null || log.Hsm == hsm)];
@@ -25,15 +24,13 @@ internal sealed record ExportedLog(string Directory, string? Hsm, AuditHead? End
         {
             var isTopFolder = folder == directory;
             var end = ExportFolders.ReadSignedEnd(folder);
-            return new ExportedLog(folder, isTopFolder ? end?.Hsm : Path.GetFileName(folder), end, certificateFile);
+            return new ExportedLog(folder, isTopFolder ? end?.Hsm : Path.GetFileName(folder), end);
         }
     }
 
-    /// <summary>Returns the certificates that name this HSM, or all in the file if none does.</summary>
-    /// <exception cref="CommandRefusedException">The file does not contain a certificate.</exception>
-    public X509Certificate2[] ReadCertificates()
+    /// <summary>Returns the certificates that name this HSM, or all if none does.</summary>
+    public X509Certificate2[] ChooseCertificates(X509Certificate2[] all)
     {
-        var all = LogCertificates.Read(CertificateFile ?? Path.Combine(Directory, LogFiles.Certificates));
         X509Certificate2[] ofThisHsm = [.. all.Where(certificate => certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false) == $"HSM:{Hsm}")];
         return ofThisHsm.Length > 0 ? ofThisHsm : all;
     }

@@ -1,6 +1,7 @@
 using Strongroom.Audit;
 using Strongroom.AuditClient;
 using Strongroom.CloudHsmCli.Keys;
+using Strongroom.CloudHsmCli.Terminal;
 using Strongroom.Files;
 
 namespace Strongroom.CloudHsmCli.Audit;
@@ -98,7 +99,7 @@ internal static class FilterOptions
         return handles;
     }
 
-    private static void PrintNote(string note) => Console.Error.WriteLine(Console.IsErrorRedirected ? note : BreakIntoLines(note));
+    private static void PrintNote(string note) => StandardError.Print(Console.IsErrorRedirected ? note : BreakIntoLines(note));
 
     // A terminal would break the line inside a word or a key reference.
     private static string BreakIntoLines(string text)

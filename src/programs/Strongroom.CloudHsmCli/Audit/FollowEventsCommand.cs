@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Strongroom.Audit;
+using Strongroom.CloudHsmCli.Terminal;
 
 namespace Strongroom.CloudHsmCli.Audit;
 
@@ -29,7 +30,7 @@ internal static class FollowEventsCommand
         var write = EventFormat.ChooseWriter(call.Need(Format));
         var started = DateTimeOffset.UtcNow;
         await using var logs = await ClusterLogs.OpenAsync(call);
-        await WarnOfGapsAsync(logs, filter, call.Cancel);
+        await ReportGapsAsync(call, logs, filter);
 
         // Without --since, a log normally starts at its end. If an HSM is down now, start at this command's start,
         // so that the events until it answers are printed too.
@@ -46,7 +47,11 @@ internal static class FollowEventsCommand
         }
         finally
         {
-            call.IsIncomplete = followed.Exists(log => log.OutageCause is not null);
+            foreach (var silent in followed.Where(log => log.OutageCause is not null))
+            {
+                call.Answer.Lacks($"The newest events of {silent.Hsm} are missing: {silent.OutageCause}");
+            }
+
             followed.ForEach(log => log.Dispose());
         }
     }
@@ -112,17 +117,17 @@ internal static class FollowEventsCommand
     {
         if (log.OutageCause is { } cause && earlierTrouble is null)
         {
-            Console.Error.WriteLine($"{log.Hsm} does not answer; its events follow when it is back: {cause}");
+            StandardError.Print($"{log.Hsm} does not answer; its events follow when it is back: {cause}");
         }
         else if (log.OutageCause is null && earlierTrouble is not null)
         {
-            Console.Error.WriteLine($"{log.Hsm} answers again");
+            StandardError.Print($"{log.Hsm} answers again");
         }
     }
 
-    // Warns of events that are missing after --since.
+    // Reports events that are missing after --since.
     // A gap without an end is not reported: that HSM does not answer now, and its events will come later.
-    private static async Task WarnOfGapsAsync(ClusterLogs logs, EntryFilter filter, CancellationToken cancel)
+    private static async Task ReportGapsAsync(Call call, ClusterLogs logs, EntryFilter filter)
     {
         if (filter.From is null)
         {
@@ -130,9 +135,9 @@ internal static class FollowEventsCommand
         }
 
         await using var reader = await logs.OpenReaderAsync();
-        foreach (var gap in (await reader.FindAbsentAsync(filter, cancel)).Where(gap => gap.Until < DateTimeOffset.MaxValue))
+        foreach (var gap in (await reader.FindAbsentAsync(filter, call.Cancel)).Where(gap => gap.Until < DateTimeOffset.MaxValue))
         {
-            await Console.Error.WriteLineAsync(gap.Text, CancellationToken.None);
+            call.Answer.Lacks(gap.Text);
         }
     }
 }

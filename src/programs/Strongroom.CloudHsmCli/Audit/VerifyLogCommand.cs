@@ -2,13 +2,14 @@ using System.Globalization;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Audit;
 using Strongroom.Audit.Verification;
+using Strongroom.CloudHsmCli.Terminal;
 using Strongroom.Files;
 
 namespace Strongroom.CloudHsmCli.Audit;
 
 /// <summary>
-/// audit verify: checks an export or a copy of a log offline. An export contains the logs of several HSMs, and all are checked. If a log
-/// was changed, the command fails and lists the findings.
+/// audit verify: checks an export or a copy of a log. An export contains the logs of several HSMs, and all are checked. If a log
+/// was changed, the command fails and lists the findings. The certificates in the export are never trusted, because a forger could replace them.
 /// </summary>
 internal static class VerifyLogCommand
 {
@@ -17,7 +18,7 @@ internal static class VerifyLogCommand
     private static readonly Option<string> Directory = CommonOptions.Path("the folder of the export, or of a log");
     private static readonly Option<string?> Certificate = new("--certificate")
     {
-        Description = "the HSMs' identity certificates, PEM (default: hsm.crt beside each log). Pass your own copy to be sure which HSMs wrote the logs",
+        Description = "the HSMs' identity certificates that you trust, PEM (default: ask the configured cluster, with an admin's or auditor's login)",
         HelpName = "FILE",
     };
     private static readonly Option<string[]> Anchor = CommonOptions.Several(
@@ -30,7 +31,7 @@ internal static class VerifyLogCommand
     public static Command Create(CommandShell shell) =>
         shell.Define(
             "verify",
-            "Verify an export of the log offline. Example: audit verify --path export --anchor earlier/end.json",
+            "Verify an export of the log. With --certificate, this works offline. Example: audit verify --path export --certificate hsms.crt --anchor earlier/end.json",
             RunAsync,
             Directory,
             ClusterLogs.Hsm,
@@ -40,17 +41,12 @@ internal static class VerifyLogCommand
 
     /// <summary>Verifies the log of one HSM. Returns the result, or throws an exception with the findings.</summary>
     public static JsonObject Verify(string directory, string certificateFile, IReadOnlyList<AuditHead> anchors) =>
-        Verify(directory, LogCertificates.Read(certificateFile), anchors).Answer;
+        Describe(RequireIntact(directory, LogCertificates.Read(certificateFile), anchors));
 
-    private static (JsonObject Answer, IReadOnlyList<LogGap> Gaps) Verify(string directory, X509Certificate2[] certificates, IReadOnlyList<AuditHead> anchors)
+    private static VerificationReport RequireIntact(string directory, X509Certificate2[] certificates, IReadOnlyList<AuditHead> anchors)
     {
         var report = LogVerifier.Verify(directory, certificates, anchors);
-        if (!report.IsIntact)
-        {
-            throw new CommandRefusedException(report.ToString());
-        }
-
-        return (Describe(report), report.Gaps);
+        return report.IsIntact ? report : throw new CommandRefusedException(report.ToString());
     }
 
     private static async Task<JsonNode> RunAsync(Call call)
@@ -63,25 +59,73 @@ internal static class VerifyLogCommand
 
         var anchorNames = call.Get(Anchor) ?? [];
         var anchors = anchorNames.Where(anchor => anchor != LiveAnchor).Select(ReadAnchor).ToList();
-        var copies = ExportedLog.Find(directory, call.Get(ClusterLogs.Hsm), call.Get(Certificate));
+        var copies = ExportedLog.Find(directory, call.Get(ClusterLogs.Hsm));
         bool HasCopy(AuditHead anchor) => copies.Any(log => log.Hsm == anchor.Hsm);
         if (copies.Count > 1 && anchors.Find(anchor => !HasCopy(anchor)) is { } strayAnchor)
         {
             throw new CommandRefusedException($"--anchor: the head belongs to {strayAnchor.Hsm}, whose log is not in {directory}");
         }
 
-        var answers = VerifyAll(copies, anchors);
-        var gapsOfEachLog = answers.Select(answer => answer[Uncovered]).OfType<JsonArray>();
-        foreach (var gap in gapsOfEachLog.SelectMany(gaps => gaps))
+        var trusted = call.Get(Certificate) is { } file ? LogCertificates.Read(file) : null;
+        var comparesWithLive = anchorNames.Contains(LiveAnchor);
+        await using var logs = trusted is null || comparesWithLive ? await OpenClusterAsync(call, needsCertificates: trusted is null) : null;
+        trusted ??= await AskForCertificatesAsync(logs!, copies, directory);
+        var answers = VerifyAll(call, copies, trusted, anchors);
+        if (comparesWithLive)
         {
-            await Console.Error.WriteLineAsync($"INCOMPLETE: {gap!["text"]}");
+            await CompareWithLiveAsync(call, logs!, copies, trusted, answers, anchors);
         }
 
-        return anchorNames.Contains(LiveAnchor) ? await CompareWithLiveAsync(call, copies, answers, anchors) : MergeAnswers(answers);
+        return logs?.AddGapsAndMissingHsms(MergeAnswers(answers)) ?? MergeAnswers(answers);
     }
 
+    private static async Task<ClusterLogs> OpenClusterAsync(Call call, bool needsCertificates)
+    {
+        try
+        {
+            return await ClusterLogs.OpenAsync(call);
+        }
+        catch (Exception e) when (needsCertificates && e is CommandRefusedException or HsmUnreachableException)
+        {
+            throw NoCertificate($"The configured cluster can't be asked for its HSMs' certificates: {e.Message}");
+        }
+    }
+
+    private static async Task<X509Certificate2[]> AskForCertificatesAsync(ClusterLogs logs, IReadOnlyList<ExportedLog> copies, string directory)
+    {
+        Dictionary<string, X509Certificate2[]> certificates;
+        try
+        {
+            certificates = await logs.AskForCertificatesAsync();
+        }
+        catch (HsmRefusedException refused)
+        {
+            throw NoCertificate($"The configured cluster does not give its HSMs' certificates to this user: {RefusalText.Of(refused)}");
+        }
+
+        if (copies.FirstOrDefault(copy => copy.Hsm is not null && !certificates.ContainsKey(copy.Hsm)) is { } unknown)
+        {
+            var isSilent = logs.All.Any(log => log.Hsm == unknown.Hsm);
+            throw NoCertificate(
+                $"{unknown.Directory} has the log of {unknown.Hsm}, which {(isSilent ? "does not answer" : "is not an HSM of the configured cluster")}"
+            );
+        }
+
+        // An export with a folder for each HSM stands for the whole cluster.
+        var absent = copies.Any(copy => copy.Directory != directory) ? logs.All.Where(log => copies.All(copy => copy.Hsm != log.Hsm)) : [];
+        foreach (var log in absent)
+        {
+            logs.MarkMissing(log.Hsm, $"its log is not in {directory}");
+        }
+
+        return [.. certificates.Values.SelectMany(ofHsm => ofHsm)];
+    }
+
+    private static CommandRefusedException NoCertificate(string cause) =>
+        new($"Nothing was verified. {cause.TrimEnd('.')}. Name a file with the HSM certificates that you trust: --certificate FILE");
+
     // Verifies all logs, even after one has failed, so that every change is reported.
-    private static List<JsonObject> VerifyAll(IReadOnlyList<ExportedLog> logs, IReadOnlyList<AuditHead> anchors)
+    private static List<JsonObject> VerifyAll(Call call, IReadOnlyList<ExportedLog> logs, X509Certificate2[] trusted, IReadOnlyList<AuditHead> anchors)
     {
         var answers = new List<JsonObject>();
         var faults = new List<string>();
@@ -90,7 +134,7 @@ internal static class VerifyLogCommand
             try
             {
                 var ownAnchors = logs.Count == 1 ? anchors : [.. anchors.Where(anchor => anchor.Hsm == log.Hsm)];
-                answers.Add(Verify(log, ownAnchors));
+                answers.Add(Verify(call, log, trusted, ownAnchors));
             }
             catch (CommandRefusedException fault) when (logs.Count > 1)
             {
@@ -101,13 +145,24 @@ internal static class VerifyLogCommand
         return faults.Count == 0 ? answers : throw new CommandRefusedException(string.Join('\n', faults));
     }
 
-    private static JsonObject Verify(ExportedLog log, IReadOnlyList<AuditHead> anchors)
+    private static JsonObject Verify(Call call, ExportedLog log, X509Certificate2[] trusted, IReadOnlyList<AuditHead> anchors)
     {
         var anchorsWithEnd = log.End is { } end ? [.. anchors, end] : anchors;
-        var (answer, gaps) = Verify(log.Directory, log.ReadCertificates(), anchorsWithEnd);
-        if (gaps.Count > 0)
+        var report = RequireIntact(log.Directory, log.ChooseCertificates(trusted), anchorsWithEnd);
+        var answer = Describe(report);
+        if (report.Gaps.Count > 0)
         {
-            answer.Insert(1, Uncovered, new JsonArray([.. gaps.Select(gap => gap.ToJson())])); // After "intact".
+            answer.Insert(1, Uncovered, new JsonArray([.. report.Gaps.Select(gap => gap.ToJson())])); // After "intact".
+        }
+
+        foreach (var gap in report.Gaps)
+        {
+            call.Answer.Lacks($"INCOMPLETE: {gap.Text}");
+        }
+
+        if (report.HasLostEvents)
+        {
+            call.Answer.Lacks($"INCOMPLETE: the log in {log.Directory} has lost events. Its notes say which.");
         }
 
         answer["path"] = log.Directory;
@@ -138,14 +193,15 @@ internal static class VerifyLogCommand
     }
 
     // Adds to each answer how many events its copy is behind the live log.
-    private static async Task<JsonObject> CompareWithLiveAsync(
+    private static async Task CompareWithLiveAsync(
         Call call,
+        ClusterLogs logs,
         IReadOnlyList<ExportedLog> copies,
+        X509Certificate2[] trusted,
         List<JsonObject> answers,
         IReadOnlyList<AuditHead> anchors
     )
     {
-        await using var logs = await ClusterLogs.OpenAsync(call);
         foreach (var log in logs.Reachable.ToArray())
         {
             // If there is only one copy and one HSM, the verifier checks whether they belong together.
@@ -168,7 +224,7 @@ internal static class VerifyLogCommand
                 if (!isBehindSameLog)
                 {
                     var anchorsOfHsm = anchors.Where(anchor => copies.Count == 1 || anchor.Hsm == liveHead.Hsm);
-                    answers[index] = Verify(copies[index], [.. anchorsOfHsm, liveHead]);
+                    answers[index] = Verify(call, copies[index], trusted, [.. anchorsOfHsm, liveHead]);
                 }
 
                 answers[index]["behind_live"] = liveHead.Sequence - Math.Min(lastCopied, liveHead.Sequence);
@@ -178,8 +234,6 @@ internal static class VerifyLogCommand
                 logs.MarkMissing(log.Hsm, e.Message);
             }
         }
-
-        return logs.AddGapsAndMissingHsms(MergeAnswers(answers));
     }
 
     private static AuditHead ReadAnchor(string path)

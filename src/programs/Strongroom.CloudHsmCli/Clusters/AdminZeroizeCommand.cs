@@ -35,7 +35,11 @@ internal static class AdminZeroizeCommand
         }
 
         var reply = await SendAsync(client, hsm.Name, call.Cancel);
-        call.IsIncomplete = !reply.Complete;
+        if (!reply.Complete)
+        {
+            call.Answer.Lacks($"The zeroization of {hsm.Name} is not confirmed.");
+        }
+
         return Call.Message(
             reply.Complete
                 ? $"{hsm.Name} is zeroized. Remove it from the cluster with strongroom hsm delete"

@@ -13,6 +13,11 @@ internal static class HsmInfoCommand
     private static async Task<JsonNode> RunAsync(Call call)
     {
         var hsms = await EveryHsm.AskAsync(call.Cluster(), AskAsync, EveryHsm.AnswerTimeout, call.Cancel);
+        foreach (var silent in hsms.Where(hsm => hsm.Value is null))
+        {
+            call.Answer.Lacks($"{silent.Name} does not answer: {silent.Cause}");
+        }
+
         var allHealth = hsms.Select(hsm => hsm.Value?.Health);
         var described = hsms.Select(hsm => Describe(hsm, HsmHealth.CountCommitsBehind(hsm.Value?.Health, allHealth)));
         return new JsonObject { ["hsms"] = new JsonArray([.. described]) };

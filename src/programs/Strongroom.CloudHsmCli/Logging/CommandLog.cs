@@ -1,7 +1,7 @@
 using System.CommandLine.Parsing;
 using System.Globalization;
 using Strongroom.CloudHsmCli.Configuration;
-using Strongroom.CloudHsmCli.Terminal;
+using Strongroom.Files;
 
 namespace Strongroom.CloudHsmCli.Logging;
 
@@ -16,7 +16,7 @@ internal static class CommandLog
         var (level, result) = status switch
         {
             0 => (LogLevel.Info, "done"),
-            Envelope.Incomplete => (LogLevel.Warn, "incomplete, because an HSM did not answer"),
+            Completeness.IncompleteExitCode => (LogLevel.Warn, "incomplete"),
             _ => (LogLevel.Error, $"failed: {refusal}"),
         };
         if (level > settings.Level)
@@ -32,8 +32,7 @@ internal static class CommandLog
             CultureInfo.InvariantCulture,
             $"{now:yyyy-MM-ddTHH:mm:ss.fffZ} cloudhsm-cli[{Environment.ProcessId}] {level.ToString().ToLowerInvariant()} {NameOf(command.CommandResult)}{options}: {result}{time}"
         );
-        var printable = string.Concat(line.Select(letter => char.IsControl(letter) ? ' ' : letter));
-        Write(settings, printable, now);
+        Write(settings, TerminalText.Line(line.ReplaceLineEndings(" ")), now);
     }
 
     private static void Write(LogSettings settings, string line, DateTime now)

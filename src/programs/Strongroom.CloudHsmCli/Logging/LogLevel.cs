@@ -8,7 +8,7 @@ internal enum LogLevel
     /// <summary>Commands that failed.</summary>
     Error,
 
-    /// <summary>Commands whose answer was incomplete, because an HSM did not answer.</summary>
+    /// <summary>Commands whose answer was incomplete.</summary>
     Warn,
 
     /// <summary>All commands.</summary>

@@ -1,4 +1,5 @@
 using Strongroom.CloudHsmCli.Terminal;
+using Strongroom.Files;
 
 namespace Strongroom.CloudHsmCli.Shell;
 
@@ -9,8 +10,8 @@ internal sealed class Call(CommandShell shell, ParseResult parsed, CancellationT
 
     public CancellationToken Cancel { get; } = cancel;
 
-    /// <summary>Whether something is missing in the answer because an HSM did not answer. Then the exit status is 2.</summary>
-    public bool IsIncomplete { get; set; }
+    /// <summary>Is told what the answer lacks.</summary>
+    public Completeness Answer { get; } = new(StandardError.Print);
 
     public Prompt Prompt => Shell.Prompt;
 

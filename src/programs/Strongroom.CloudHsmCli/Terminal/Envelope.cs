@@ -1,17 +1,16 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using Strongroom.Files;
 using Strongroom.KeyFiles;
 
 namespace Strongroom.CloudHsmCli.Terminal;
 
 /// <summary>
 /// The answer of every command: {"error_code": 0, "data": …} with exit status 0, or {"error_code": 1, "data": "why"} with exit status 1. If
-/// an HSM did not answer and its part is missing, both are 2.
+/// the answer lacks something, both are 2: see <see cref="Completeness"/>.
 /// </summary>
 internal static class Envelope
 {
-    public const int Incomplete = 2;
-
     // The output is for terminals and scripts, not for HTML, so "+" and non-ASCII letters are not escaped.
     private static readonly JsonSerializerOptions Pretty = new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
@@ -19,7 +18,7 @@ internal static class Envelope
     public static Task<int> RunAsync(Call call, Func<Call, Task<JsonNode>> command) => StreamAsync(call, async _ =>
         {
             var data = await command(call);
-            Print(call.Shell, call.Get(CommonOptions.Output) == CommonOptions.Table, ExitStatusOf(call), data);
+            Print(call.Shell, call.Get(CommonOptions.Output) == CommonOptions.Table, call.Answer.ExitCode, data);
         });
 
     /// <summary>Runs a command that prints while it runs. Only a refusal is printed as an answer.</summary>
@@ -28,7 +27,7 @@ internal static class Envelope
         try
         {
             await command(call);
-            return ExitStatusOf(call);
+            return call.Answer.ExitCode;
         }
         catch (Exception e)
         {
@@ -41,7 +40,7 @@ internal static class Envelope
     {
         if (Explain(e) is not { } cause)
         {
-            Console.Error.WriteLine(e.ToString());
+            StandardError.Print(e.ToString());
             return Refuse(
                 shell,
                 $"This is a bug in cloudhsm-cli, not a mistake in your input. The command may or may not have taken effect: {e.GetType().Name}: {e.Message}"
@@ -50,7 +49,7 @@ internal static class Envelope
 
         if (e is HsmRefusedException refused && RefusalText.Detail(refused) is { } detail)
         {
-            Console.Error.WriteLine(detail);
+            StandardError.Print(detail);
         }
 
         return Refuse(shell, cause);
@@ -65,8 +64,6 @@ internal static class Envelope
 
     public static string ToIndentedJson(JsonNode node) => node.ToJsonString(Pretty);
 
-    private static int ExitStatusOf(Call call) => call.IsIncomplete ? Incomplete : 0;
-
     private static int Print(CommandShell shell, bool asTable, int errorCode, JsonNode data)
     {
         if (asTable)
@@ -75,7 +72,7 @@ internal static class Envelope
         }
         else
         {
-            shell.Output.WriteLine(ToIndentedJson(new JsonObject { ["error_code"] = errorCode, ["data"] = data }));
+            shell.Output.WriteLine(TerminalText.Json(ToIndentedJson(new JsonObject { ["error_code"] = errorCode, ["data"] = data })).ReplaceLineEndings());
         }
 
         shell.Output.Flush();

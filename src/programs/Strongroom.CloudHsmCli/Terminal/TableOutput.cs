@@ -1,4 +1,5 @@
 using Spectre.Console;
+using Strongroom.Files;
 
 namespace Strongroom.CloudHsmCli.Terminal;
 
@@ -47,7 +48,7 @@ internal static class TableOutput
         scalars.AddColumns("", "");
         foreach (var (name, value) in fields.Where(field => field.Value is not (JsonArray or JsonObject)))
         {
-            scalars.AddRow(Bold(name), new Text(FormatCell(value)));
+            scalars.AddRow(Bold(name), new Text(TerminalText.Message($"{value}"))); // A message or a certificate can have several lines.
         }
 
         // If the answer begins with a list, print that first. Above the list, a count would look like its heading.
@@ -99,18 +100,17 @@ internal static class TableOutput
         return table;
     }
 
-    private static Table NewTable(string? title) => new() { Border = TableBorder.Rounded, Title = title is null ? null : new TableTitle(Markup.Escape(title)) };
+    private static Table NewTable(string? title) =>
+        new() { Border = TableBorder.Rounded, Title = title is null ? null : new TableTitle(Markup.Escape(TerminalText.Line(title))) };
 
-    private static Text Bold(string text) => new(text, new Style(decoration: Decoration.Bold));
+    private static Text Bold(string text) => new(TerminalText.Line(text), new Style(decoration: Decoration.Bold));
 
     private static string FormatCell(JsonNode? value) =>
         value switch
         {
             null => "",
             JsonArray list => string.Join("\n", list.Select(FormatCell)),
-            JsonObject fields => string.Join(", ", fields.Select(field => $"{field.Key} {FormatCell(field.Value)}")),
-
-            // Labels come from other users. Control characters in them could change what the terminal shows.
-            _ => string.Concat(value.ToString().Select(letter => char.IsControl(letter) && letter != '\n' ? '?' : letter)),
+            JsonObject fields => string.Join(", ", fields.Select(field => $"{TerminalText.Line(field.Key)} {FormatCell(field.Value)}")),
+            _ => TerminalText.Line(value.ToString()),
         };
 }

@@ -39,7 +39,7 @@ public sealed class KmsTests(QuickstartDeployment deployment) : IDisposable
         var output = Run(manual).MustSucceed().Output;
         Assert.Contains("hello\n", output, StringComparison.Ordinal);
         Assert.Contains("Verified OK", output, StringComparison.Ordinal);
-        Assert.Contains("GenerateDataKey", deployment.Strongroom("trail", "list").MustSucceed().Output, StringComparison.Ordinal);
+        Assert.Contains("GenerateDataKey", deployment.Strongroom("trail", "list", "--since", "1d").MustSucceed().Output, StringComparison.Ordinal);
         Assert.Contains("as they were written", deployment.Strongroom("trail", "verify").MustSucceed().Output, StringComparison.Ordinal);
     }
 

@@ -30,7 +30,7 @@ public sealed partial class TrailListTests(QuickstartDeployment deployment)
     {
         var key = Programs.Run("/usr/bin/python3", ["-c", Calls], deployment.Variables).MustSucceed().Output.Trim();
 
-        Assert.Equal(["Decrypt", "DisableKey", "Decrypt"], Operations("--key", "alias/listed", "--lines", "3"));
+        Assert.Equal(["Decrypt", "DisableKey", "Decrypt"], Operations("--key", "alias/listed")[^3..]);
         Assert.Equal(["Encrypt"], Operations("--key", key, "--operation", "encrypt", "--user", "admin", "--since", "1d"));
         Assert.Equal(["Decrypt"], Operations("--key", key, "--result", "Disabled"));
         Assert.Equal(["Decrypt"], Operations("--key", key, "--failures"));
@@ -66,7 +66,9 @@ public sealed partial class TrailListTests(QuickstartDeployment deployment)
         Assert.Empty(Operations("--key", "alias/moved", "--since", "2099-01-01"));
 
         string[] newest = ["trail", "list", "--json", "--key", "alias/moved", "--operation", "Decrypt", "--lines", "1"];
-        var call = JsonNode.Parse(deployment.Strongroom(newest).MustSucceed().Output)!;
+        var cut = deployment.Strongroom(newest);
+        Assert.Equal(2, cut.ExitCode);
+        var call = JsonNode.Parse(cut.Output)!;
         Assert.Equal(["Decrypt"], Operations("--request", $"{call["requestID"]}"));
     }
 

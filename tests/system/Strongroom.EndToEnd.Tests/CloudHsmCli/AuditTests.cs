@@ -81,12 +81,15 @@ public sealed class AuditTests(QuickstartDeployment deployment) : IDisposable
         Assert.True(exported.GetProperty("intact").GetBoolean());
         Assert.Contains("Opcode : CN_LOGIN (0xd)", File.ReadAllText(exported.GetProperty("text").GetString()!), StringComparison.Ordinal);
         File.Copy(Path.Combine(Export, "end.json"), _scratch["first-end.json"]);
+        File.Copy(Path.Combine(Export, "hsm.crt"), _scratch["hsms.crt"]);
+        Assert.True(_cli.AsAdmin("audit", "verify", "--path", Export).GetProperty("intact").GetBoolean());
+        Assert.Contains("--certificate FILE", _cli.Refused(["audit", "verify", "--path", Export]), StringComparison.Ordinal);
 
         var again = _cli.AsAdmin("audit", "export", "--path", Export, "--text", "json");
         Assert.True(again.GetProperty("complete_up_to").GetUInt64() > exported.GetProperty("complete_up_to").GetUInt64());
         Assert.Equal(again.GetProperty("last_event").GetInt32(), File.ReadLines(Path.Combine(Export, "events.jsonl")).Count());
 
-        // Verification needs only the exported folder, no configuration and no HSM.
+        // Verification needs only the exported folder and the certificates, no configuration and no HSM.
         var offline = CommandLine.Data(Offline("--anchor", _scratch["first-end.json"]));
         Assert.Equal(again.GetProperty("complete_up_to").GetUInt64(), offline.GetProperty("complete_up_to").GetUInt64());
         Assert.True(_cli.AsAdmin("audit", "verify", "--path", Export, "--anchor", "live").GetProperty("behind_live").GetUInt64() > 0);
@@ -123,5 +126,9 @@ public sealed class AuditTests(QuickstartDeployment deployment) : IDisposable
     private List<JsonElement> Events(params string[] arguments) => [.. _cli.AsAdmin(["audit", "list", .. arguments]).GetProperty("events").EnumerateArray()];
 
     private Finished Offline(params string[] arguments) =>
-        Programs.Run(CommandLine.Executable, ["audit", "verify", "--path", Export, .. arguments], new Dictionary<string, string> { ["HOME"] = Export });
+        Programs.Run(
+            CommandLine.Executable,
+            ["audit", "verify", "--path", Export, "--certificate", _scratch["hsms.crt"], .. arguments],
+            new Dictionary<string, string> { ["HOME"] = Export }
+        );
 }

@@ -9,6 +9,8 @@ public sealed class EveryHsmTests(Members deployment) : IClassFixture<Members>, 
     private readonly CommandLine _cli = new(deployment);
     private readonly Scratch _scratch = new();
 
+    private string Certificates => _scratch["hsms.crt"];
+
     private string Export => _scratch["export"];
 
     public void Dispose() => _scratch.Dispose();
@@ -31,7 +33,8 @@ public sealed class EveryHsmTests(Members deployment) : IClassFixture<Members>, 
             Assert.Equal("degraded", health.GetProperty("status").GetString());
             Assert.Equal(["ok", "unreachable", "ok"], Texts(health.GetProperty("hsms"), "status"));
             Assert.Contains($"{ids[1]} does not answer", health.GetProperty("warnings")[0].GetString(), StringComparison.Ordinal);
-            AssertHsms("hsm-info", "state", "active", "unreachable", "active");
+            var info = CommandLine.Incomplete(_cli.Run(["cluster", "hsm-info"], "admin", _cli.AdminPin));
+            Assert.Equal(["active", "unreachable", "active"], Texts(info.GetProperty("hsms"), "state"));
             Assert.Equal(1, deployment.Strongroom("status").ExitCode);
         });
     }
@@ -119,6 +122,7 @@ public sealed class EveryHsmTests(Members deployment) : IClassFixture<Members>, 
         Assert.Equal(exported.GetProperty("hsms").EnumerateArray().Sum(hsm => hsm.GetProperty("last_event").GetInt64()), lines.Count);
 
         _cli.AsAdmin("audit", "export", "--path", Export);
+        File.WriteAllLines(Certificates, ids.Select(id => File.ReadAllText(Path.Combine(Export, id, "hsm.crt"))));
         Assert.Equal(ids, Texts(CommandLine.Data(Offline()).GetProperty("hsms"), "hsm"));
         var live = _cli.AsAdmin("audit", "verify", "--path", Export, "--anchor", "live");
         Assert.All(live.GetProperty("hsms").EnumerateArray(), hsm => Assert.True(hsm.GetProperty("behind_live").GetUInt64() > 0));
@@ -132,6 +136,10 @@ public sealed class EveryHsmTests(Members deployment) : IClassFixture<Members>, 
         Assert.Contains($"{Path.Combine(Export, ids[1])}: NOT INTACT", changed.Output, StringComparison.Ordinal);
         Assert.DoesNotContain(ids[0], changed.Output, StringComparison.Ordinal);
         CommandLine.Data(Offline("--hsm", ids[0]));
+
+        Directory.Delete(Path.Combine(Export, ids[1]), recursive: true);
+        var partial = CommandLine.Incomplete(_cli.Run(["audit", "verify", "--path", Export], "admin", _cli.AdminPin));
+        Assert.Equal([ids[1]], Texts(partial.GetProperty("missing_hsms"), "hsm"));
     }
 
     private static string Text(JsonElement element, string name) => element.GetProperty(name).GetString()!;
@@ -149,7 +157,11 @@ public sealed class EveryHsmTests(Members deployment) : IClassFixture<Members>, 
         return answer;
     }
 
-    // Verification needs only the exported folder, no configuration and no HSM.
+    // Verification needs only the exported folder and the certificates, no configuration and no HSM.
     private Finished Offline(params string[] arguments) =>
-        Programs.Run(CommandLine.Executable, ["audit", "verify", "--path", Export, .. arguments], new Dictionary<string, string> { ["HOME"] = Export });
+        Programs.Run(
+            CommandLine.Executable,
+            ["audit", "verify", "--path", Export, "--certificate", Certificates, .. arguments],
+            new Dictionary<string, string> { ["HOME"] = Export }
+        );
 }

@@ -103,7 +103,9 @@ public sealed class Members() : QuickstartDeployment("--hsms", "3")
     /// </summary>
     public Member[] List()
     {
-        using var listed = JsonDocument.Parse(Strongroom("hsm", "list", "--json").MustSucceed().Output);
+        var answer = Strongroom("hsm", "list", "--json");
+        Assert.True(answer.ExitCode is 0 or 2, answer.Errors); // 2 while no HSM serves yet
+        using var listed = JsonDocument.Parse(answer.Output);
         Member[] members =
         [
             .. listed

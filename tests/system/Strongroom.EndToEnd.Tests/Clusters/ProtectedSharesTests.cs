@@ -38,7 +38,7 @@ public sealed class ProtectedSharesTests : IDisposable
 
         const string UnsealAsCem = "age --decrypt shares/share-1-cem.age | strongroom unseal";
         Assert.NotEqual(0, Give(UnsealAsCem, "Enter passphrase", "another password\n"));
-        Assert.Equal(0, Give(UnsealAsCem, "Enter passphrase", Password));
+        Assert.Equal(2, Give(UnsealAsCem, "Enter passphrase", Password));
         Assert.Equal("sealed", _deployment.OnlyHsm().GetProperty("state").GetString());
         Assert.Equal(0, Give($"cd shares\n{card[1].Text}", "PIN", SoftHsmToken.Pin + "\n"));
         Assert.NotEqual("sealed", _deployment.OnlyHsm().GetProperty("state").GetString());

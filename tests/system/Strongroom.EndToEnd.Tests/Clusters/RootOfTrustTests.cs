@@ -137,7 +137,7 @@ public sealed class RootOfTrustTests : IDisposable
                     .All(hsm => hsm.GetProperty("cause").ToString().Contains("PCR 7 changed", StringComparison.Ordinal)),
             "both HSMs name the changed PCR"
         );
-        _deployment.StrongroomWith(oneShare, "unseal").MustSucceed();
+        Assert.Equal(2, _deployment.StrongroomWith(oneShare, "unseal").ExitCode);
         Assert.Equal(["tpm2 sealed", "tpm2 sealed"], States(_deployment));
         _deployment.StrongroomWith(anotherShare, "unseal").MustSucceed();
         Assert.Equal(["tpm2 active", "tpm2 active"], States(_deployment));

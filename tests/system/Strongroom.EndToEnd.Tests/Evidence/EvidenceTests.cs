@@ -19,7 +19,7 @@ public sealed class EvidenceTests(AuditedDeployment deployment) : IClassFixture<
         Assert.Contains("\"complete\": true", output, StringComparison.Ordinal);
         Assert.Matches(@"(?m)^carol\t20\S+\t20\S+$", output);
         Assert.Matches(@"(?m)^admin\t20\S+\t$", output);
-        deployment.Run("cloudhsm-cli audit verify --path evidence/logs").MustSucceed();
+        deployment.Run("admin audit verify --path evidence/logs").MustSucceed();
     }
 
     [Fact]
@@ -187,8 +187,8 @@ public sealed class EvidenceTests(AuditedDeployment deployment) : IClassFixture<
                 hsm=$(head -n 1 cluster.backup | cut -d ' ' -f 4)
                 strongroom restore --without-kms --dir {test.Dir} --backup cluster.backup --ceremony "$DIR/ceremony" --root-key "$DIR/hsms/$hsm/root.key"
                 strongroom store accept --dir {test.Dir} --as-password-file "$DIR/customer/admin.password"
-                (. {test.Dir}/env; admin audit export --path restore-test)
-                (. {test.Dir}/env; admin audit list --operation sign) | jq -e --arg hsm "$hsm" 'any(.data.uncovered[]; .log == $hsm)'
+                (. {test.Dir}/env; admin audit export --path restore-test || [ $? = 2 ])
+                (. {test.Dir}/env; admin audit list --operation sign || [ $? = 2 ]) | jq -e --arg hsm "$hsm" 'any(.data.uncovered[]; .log == $hsm)'
                 evidence --out tested --restore-test restore-test
                 python3 tested/verify-logs.py
                 """

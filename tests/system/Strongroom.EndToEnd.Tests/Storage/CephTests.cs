@@ -79,7 +79,7 @@ public sealed class CephTests(QuickstartDeployment deployment) : IDisposable
             .Output;
         Assert.Contains("aws:kms\n", output, StringComparison.Ordinal);
         Assert.EndsWith("in the clear: 1\nread again\n", output, StringComparison.Ordinal);
-        Assert.Contains(call, deployment.Strongroom("trail", "list", "--lines", "200").MustSucceed().Output, StringComparison.Ordinal);
+        Assert.Contains(call, deployment.Strongroom("trail", "list", "--since", "1d").MustSucceed().Output, StringComparison.Ordinal);
     }
 
     [Fact(Explicit = true)]

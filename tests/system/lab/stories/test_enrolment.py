@@ -104,7 +104,7 @@ def leave_with_a_receipt(site: Site, new: Machine) -> None:
     assert hsm in [row["hsm"] for row in json.loads(a.run("strongroom hsm list --json 2>/dev/null"))]
     new.run('[ -z "$AWS_ENDPOINT_URL" ]')
 
-    a.run(f"{CLOUDHSM_CLI} audit export --path earlier")
+    a.run(f"{CLOUDHSM_CLI} audit export --path earlier || [ $? = 2 ]")  # The logs of former HSMs are gaps.
     new.run(f"strongroom hsm leave {hsm} --out /media/receipt")
     assert "has destroyed its keys" in a.run(f"strongroom hsm delete {hsm} --receipt /media/receipt {ADMIN}")
 

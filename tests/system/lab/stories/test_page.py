@@ -66,7 +66,7 @@ def test_lost_machine_is_replaced(scene: Scene) -> None:
     lose(scene, "a", "bc")
     assert "machine delete a" in b.wait_until_refuses(STATUS, "One more failure stops the service")
     b.wait_until_succeeds("strongroom ready")
-    assert "of the machine a from" in b.run("strongroom trail list")
+    b.assert_refuses("strongroom trail list", "of the machine a from")
     b.assert_refuses("strongroom machine delete c", "no working majority")
     removal = run_while_admins_approve(lab, b, page("b", "machine delete"))
     assert re.search(r"(?s)must log in again.*waits for", removal)
@@ -78,10 +78,10 @@ def test_lost_machine_is_replaced(scene: Scene) -> None:
 
     # The new machine has the lost one's calls.
     assert len(d.run("strongroom iam account list").splitlines()) == 1
-    assert "Only the newest 50" in d.run("strongroom trail list --since 1d")
-    assert "alias/old" in d.run("strongroom trail list --since 1d --operation CreateAlias")
-    assert "unknown-end" in d.run("strongroom trail verify --json")
-    found = d.run(f"strongroom trail list --since {before} --operation GenerateRandom --json --lines 9999")
+    d.assert_refuses("strongroom trail list", "Only the newest 50")
+    d.assert_refuses("strongroom trail list --since 1d --operation CreateAlias", "alias/old")
+    d.assert_refuses("strongroom trail verify --json", "unknown-end")
+    found = d.run(f"strongroom trail list --since {before} --operation GenerateRandom --json || [ $? = 2 ]")
     assert last_call in found or re.search(r'"unknown-end".*the machine a ', found), "an answered call is neither found nor in a gap"
 
     # In TLS 1.3, etcd hangs up while curl already sends. So curl fails in the handshake (35), in HTTP/2 (16), or as it sends or receives (52, 55, 56).

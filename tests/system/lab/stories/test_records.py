@@ -11,7 +11,7 @@ from machines.lab import BACK_UP, REGION, find
 from machines.waiting import wait_for
 from snapshots import Scene
 
-SEARCH = "strongroom trail list --since 1d --operation GenerateRandom --json --lines 99999"
+SEARCH = "strongroom trail list --since 1d --operation GenerateRandom --json"
 
 
 def call(scene: Scene, machine: str) -> str:
@@ -59,8 +59,9 @@ def test_restore_keeps_the_present_repository_and_key(scene: Scene, place: str) 
 
     assert f"/media/{place}/" in x.run(BACK_UP)
     x.run(f"cmp {VAULT}/new.key strongroom/regions/{REGION}/region.key")
-    x.wait_until_succeeds("strongroom trail verify")
-    found = x.run(SEARCH)
+    # The lost machines have not closed their trails, which leaves gaps.
+    x.wait_until_succeeds("strongroom trail verify || [ $? = 2 ]")
+    found = x.run(f"{SEARCH} || [ $? = 2 ]")
     assert not [one for one in answered if one not in found]
 
 

@@ -111,7 +111,7 @@ def test_only_the_trusted_service_account_decrypts(lab: Lab) -> None:
     b.run(f"{put} --system-cas")
     assert "stored" not in a.run("strongroom iam oidc-provider list")
 
-    a.run("strongroom trail list --json --lines 999 >trail")
+    a.run("strongroom trail list --json >trail || [ $? = 2 ]")
     for condition in (
         '.userIdentity.userName == "system:serviceaccount:default:other" and (.errorMessage | test("requires that .*:6443:sub is"))',
         '.userIdentity.type == "WebIdentityUser" and .responseElements.credentials',

@@ -29,7 +29,7 @@ internal sealed class LostKeyChanges(Layout layout, IProgress<ProgressReport> pr
             return;
         }
 
-        var list = OwnCommand.In(layout, "trail list --operation OPERATION --result ok --since TIME --lines 100000 --json");
+        var list = OwnCommand.In(layout, "trail list --operation OPERATION --result ok --since TIME --json");
         progress.Warning(
             $"Tags, key policies and grants of KMS keys are as they were in the accepted records. {Consequence}\n"
                 + "Repeat the later calls of PutKeyPolicy, CreateGrant, RevokeGrant, RetireGrant, TagResource, UntagResource and DisableKey. "

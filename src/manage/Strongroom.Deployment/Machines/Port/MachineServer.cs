@@ -9,6 +9,7 @@ using Strongroom.Aws.Serving;
 using Strongroom.Client;
 using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Clusters.Approvals;
+using Strongroom.Deployment.Clusters.Usage.Metering;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Disk.Servers;
@@ -30,7 +31,7 @@ using Strongroom.Trail;
 namespace Strongroom.Deployment.Machines.Port;
 
 /// <summary>
-/// Serves <see cref="MachinePort"/>. Clients have no identity here: the state is public, applying needs a token, and each change needs a request that admins
+/// Serves <see cref="MachinePort"/>. Clients have no identity here: the state and the usage are public, applying needs a token, and each change needs a request that admins
 /// have approved.
 /// </summary>
 public sealed class MachineServer(
@@ -131,6 +132,7 @@ public sealed class MachineServer(
             {
                 "/state" => ReplyWithJson(await CompleteStateAsync(list, state), MachineJson.Default.MachineState),
                 "/time" => ReplyWithJson($"{DateTimeOffset.UtcNow:O}", MachineJson.Default.String),
+                "/usage" => ReplyWithJson(UsageOfMachines.ReadShare(layout, list.Cluster.Cluster), MachineJson.Default.UsageMonthArray),
                 "/closed-ports" => ReplyWithJson(await FindClosedPortsAsync(list, call.MachineName, cancel), MachineJson.Default.Int32Array),
                 "/offer" => ReplyWithJson(await OfferAsync(), JoinJson.Default.JoinOffer),
                 "/join" => ReplyWithJson(await Admission().ContinueAsync(Request(), cancel), JoinJson.Default.JoinAnswer),

@@ -91,6 +91,8 @@ $ until strongroom machine show b --json
 ! "machine": "a"
 $ until strongroom kms server list --json $ADMIN
 "of_this_machine": false
+$ until strongroom usage show
+! is missing
 $ strongroom config haproxy --bind $FIRST
 bind $FIRST:2226
 server b $MACHINE_ADDRESS:2226
@@ -141,11 +143,25 @@ $ strongroom hsm list --dir a
 $ power-off a
 $ strongroom hsm list --dir a
 2> This list may be incomplete or outdated
+[exit 2]
 $ strongroom cluster list --dir a --json
 2> This list may be incomplete or outdated
 ! cut_off
+[exit 2]
 $ strongroom audit receiver list --dir a
 2> This list may be incomplete or outdated
+[exit 2]
+$ strongroom iam user list --dir a
+2> this one can't use their common records
+[exit 1]
+$ strongroom machine list
+a a $FIRST unknown unknown unknown
+2> The state of a is unknown
+[exit 2]
+$ strongroom usage show
+2> The usage of the machine a is missing
+! machine b
+[exit 2]
 $ strongroom hsm show hsm-zzzzzzzzzzz --dir a
 2> can't tell whether the entry exists
 ! There is no

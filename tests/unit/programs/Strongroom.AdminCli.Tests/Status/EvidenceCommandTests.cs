@@ -22,9 +22,9 @@ public sealed class EvidenceCommandTests
             [new("users", "Users", [open, open, open with { NeedsAttention = false }])]
         );
 
-        var incomplete = await Printed.WithCodeAsync(() => EvidenceCommand.Show(report with { Gaps = ["a\egap"] }, folder.Path));
+        var incomplete = await Printed.OfAsync(() => EvidenceCommand.Show(report with { Gaps = ["a\egap"] }, folder.Path));
         await File.WriteAllTextAsync(folder["owner-root.crt"], "", TestContext.Current.CancellationToken);
-        var complete = await Printed.WithCodeAsync(() => EvidenceCommand.Show(report, folder.Path));
+        var complete = await Printed.OfAsync(() => EvidenceCommand.Show(report, folder.Path));
 
         Assert.Equal(
             $"""
@@ -34,7 +34,7 @@ public sealed class EvidenceCommandTests
             Read {folder["evidence.html"]}. To verify the folder offline:
             $ bash {folder["verify.sh"]} owner-root.crt
             $ python3 {folder["verify-logs.py"]} owner-root.crt
-            2> Incomplete: a gap
+            2> Incomplete: a?gap
             [exit 2]
             """,
             incomplete.Text
@@ -48,7 +48,7 @@ public sealed class EvidenceCommandTests
     {
         var report = new EvidenceReport("cluster-a", new(null, DateTimeOffset.UnixEpoch), default, [], []);
 
-        var printed = await Printed.WithCodeAsync(() => EvidenceCommand.Show(report, "/my evidence"));
+        var printed = await Printed.OfAsync(() => EvidenceCommand.Show(report, "/my evidence"));
 
         Assert.Contains("$ bash '/my evidence/verify.sh' ", printed.Text, StringComparison.Ordinal);
         Assert.Contains("$ python3 '/my evidence/verify-logs.py' ", printed.Text, StringComparison.Ordinal);

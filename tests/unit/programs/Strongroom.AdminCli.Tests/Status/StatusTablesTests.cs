@@ -82,10 +82,10 @@ public sealed class StatusTablesTests
             vault: not serving: its port is taken
             HSM cluster state address up
             hsm-a cluster-a active 10.0.0.1 2 min
-            hsm-b cluster-a sealed 10.0.0.2 -
+            hsm-b cluster-a sealed 10.0.0.2 unknown
             HSM users keys sessions signatures epoch/seq starts
             hsm-a 21 22 23 24 13/19 12
-            hsm-b - - - - - 32
+            hsm-b unknown unknown unknown unknown unknown 32
             etcd state address starts
             one healthy 10.0.0.1:2379 52
             two cut off 10.0.0.3:2379 -
@@ -112,9 +112,9 @@ public sealed class StatusTablesTests
             """
             /srv: no supervisor runs
             HSM cluster state address up
-            hsm-b cluster-a no answer 10.0.0.2 -
+            hsm-b cluster-a no answer 10.0.0.2 unknown
             HSM users keys sessions signatures epoch/seq starts
-            hsm-b - - - - - 32
+            hsm-b unknown unknown unknown unknown unknown 32
             """,
             (await Printed.OfAsync(() => StatusTables.Show(silent, new([])))).Text
         );
@@ -240,7 +240,7 @@ public sealed class StatusTablesTests
 
         var printed = await Printed.OfAsync(() => MachineTable.Show(status));
 
-        Assert.EndsWith("No machine knows of an off-site backup.", printed.Text, StringComparison.Ordinal);
+        Assert.EndsWith("The newest off-site backup is unknown.", printed.Text, StringComparison.Ordinal);
         Assert.Equal("cluster-a", Assert.Single(PrintedStatus.Of(status, new([])).Forks).Cluster);
     }
 

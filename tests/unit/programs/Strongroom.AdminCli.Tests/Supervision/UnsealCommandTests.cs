@@ -64,9 +64,9 @@ public sealed class UnsealCommandTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData("", 0)]
-    [InlineData("--require-unsealed", 1)]
-    public async Task Hsm_that_waits_for_more_shares_fails_the_command_only_on_request(string options, int code)
+    [InlineData("")]
+    [InlineData("--require-unsealed")]
+    public async Task Hsm_that_waits_for_more_shares_fails_the_command(string options)
     {
         var waiting = AddSealed("shares");
         var zeroized = AddZeroized();
@@ -74,7 +74,7 @@ public sealed class UnsealCommandTests : IAsyncDisposable
 
         var printed = await UnsealAsync(options);
 
-        Assert.Equal(code, printed.Code);
+        Assert.Equal(2, printed.Code);
         Assert.EndsWith($"{waiting.Name} is STILL SEALED: the cause\n", printed.Errors, StringComparison.Ordinal);
         Assert.DoesNotContain($"{zeroized.Name} is STILL SEALED", printed.Errors, StringComparison.Ordinal);
     }
@@ -85,9 +85,16 @@ public sealed class UnsealCommandTests : IAsyncDisposable
     [InlineData(true, "ye\n", true, false)]
     [InlineData(true, "maybe\n", true, false)]
     [InlineData(true, "yes\n", true, true)]
-    [InlineData(true, null, false, true)]
+    [InlineData(true, null, false, false)]
+    [InlineData(true, null, false, true, "--yes")]
     [InlineData(false, "no\n", false, true)]
-    public async Task Person_must_confirm_only_when_the_cluster_was_restored_elsewhere(bool isRestored, string? typed, bool asks, bool unseals)
+    public async Task Person_must_confirm_only_when_the_cluster_was_restored_elsewhere(
+        bool isRestored,
+        string? typed,
+        bool asks,
+        bool unseals,
+        string options = ""
+    )
     {
         var hsm = AddSealed("passphrase");
         if (isRestored)
@@ -95,12 +102,12 @@ public sealed class UnsealCommandTests : IAsyncDisposable
             new HsmClusterFiles(_machine.Layout, hsm.Deployed.Id).WriteUnknownHsms(["backup-abcdefghijk", "hsm-zzzzzzzzzzz"]);
         }
 
-        var printed = await UnsealAsync("", typed);
+        var printed = await UnsealAsync(options, typed);
 
         Assert.Equal(isRestored, printed.Errors.Contains("may have been restored elsewhere", StringComparison.Ordinal));
         Assert.Equal(asks, printed.Errors.Contains("Unseal anyway?", StringComparison.Ordinal));
         Assert.Equal(unseals, _machine.Commands.Length > 0);
-        Assert.Contains(unseals ? $"{hsm.Name} is still sealed" : "Nothing was unsealed.", printed.Errors, StringComparison.Ordinal);
+        Assert.Contains(unseals ? $"{hsm.Name} is still sealed" : "Nothing was unsealed", printed.Errors, StringComparison.Ordinal);
     }
 
     [Fact]

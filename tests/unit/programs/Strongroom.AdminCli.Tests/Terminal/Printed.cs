@@ -42,16 +42,16 @@ internal sealed record Printed(int Code, string Results, string Errors)
 
     /// <summary>Runs a part of a command, and prints its refusal as a command would.</summary>
     /// <param name="typed">The answers on a terminal. Null: there is no terminal.</param>
-    public static Task<Printed> WithCodeAsync(Func<int> print, string? typed = null) => CollectAsync(Path.GetTempPath(), typed, () =>
+    public static Task<Printed> WithCodeAsync(Func<int> print, string? typed = null) => CollectAsync(Path.GetTempPath(), typed, async () =>
         {
             try
             {
-                return Task.FromResult(print());
+                return await Answer.RunAsync(() => Task.FromResult(print()));
             }
             catch (RefusalException refusal)
             {
                 Screen.Error(refusal.Message, refusal.Remedy);
-                return Task.FromResult(1);
+                return 1;
             }
         });
 

@@ -24,6 +24,71 @@ public sealed class ScreenTests
     }
 
     [Theory]
+    [InlineData("\e[2J", "?[2J")]
+    [InlineData("\r", "?")]
+    [InlineData("\b\a\0\u007f", "????")]
+    [InlineData("\u009b\u0085", "??")]
+    [InlineData("\u202e\u2066\u200b\u2028", "????")]
+    [InlineData("\U000E0041", "?")]
+    [InlineData("grün 鍵 [red]", "grün 鍵 [red]")]
+    public async Task Each_way_to_print_replaces_harmful_characters(string given, string shown)
+    {
+        Action<string>[] ways =
+        [
+            Screen.Line,
+            Screen.Lines,
+            Screen.Heading,
+            Screen.Command,
+            Screen.Done,
+            Screen.StepResult,
+            Screen.Note,
+            Screen.Warning,
+            text => Screen.Error(text, remedy: null),
+            text => Screen.Error("failed", text),
+            text => Screen.Table([text], []),
+            text =>
+                Screen.Table(
+                    ["name"],
+                    [
+                        [text],
+                    ]
+                ),
+        ];
+        foreach (var print in ways)
+        {
+            var printed = await Printed.OfAsync(() => print($"<{given}>"));
+
+            Assert.Contains($"<{shown}>", printed.Results + printed.Errors, StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public async Task Line_end_in_a_name_cannot_forge_a_row_or_a_message()
+    {
+        const string Name = "a\nforged";
+
+        var printed = await Printed.OfAsync(() =>
+        {
+            Screen.Table(
+                ["name"],
+                [
+                    [Name],
+                ]
+            );
+            Screen.Line(Name);
+            Screen.Done(Name);
+            Screen.Warning(Name);
+            Screen.Error(Name, remedy: null);
+        });
+
+        Assert.Equal(new Printed(0, "name\na?forged\na?forged\nok  a\n  forged\n", "a\n  forged\nstrongroom: a\n  forged\n"), printed);
+    }
+
+    [Fact]
+    public async Task Json_keeps_the_real_text_as_escapes() =>
+        Assert.Equal("\"ü\\u202E\\u009B\\uDB40\\uDC41\"\n", (await Printed.OfAsync(() => Screen.Json("\"ü\u202e\u009b\U000E0041\""))).Results);
+
+    [Theory]
     [InlineData(ProgressKind.Line, false, "text\n", "")]
     [InlineData(ProgressKind.Line, true, "", "text\n")]
     [InlineData(ProgressKind.Heading, false, "text\n", "")]

@@ -58,6 +58,27 @@ public sealed class VerifyTrailCommandTests
         );
     }
 
+    [Theory]
+    [InlineData(GapCause.Expired, "", 0)]
+    [InlineData(GapCause.Expired, "--since 500d", 2)]
+    [InlineData(GapCause.Pending, "", 0)]
+    [InlineData(GapCause.UsesDeleted, "", 2)]
+    [InlineData(GapCause.UnknownEnd, "", 2)]
+    [InlineData(GapCause.Deleted, "", 2)]
+    [InlineData(GapCause.Damaged, "", 2)]
+    [InlineData(GapCause.Lost, "", 1)]
+    [InlineData(GapCause.Unreachable, "", 1)]
+    public async Task Each_gap_in_the_period_is_named_and_fails_the_command(GapCause cause, string options, int code)
+    {
+        foreach (var form in (string[])["", "--json"])
+        {
+            var printed = await ReportAsync($"{options} {form}", Intact, [new("a", cause, "The gap.")]);
+
+            Assert.Equal(code, printed.Code);
+            Assert.Contains("The gap.", printed.Errors, StringComparison.Ordinal);
+        }
+    }
+
     [Fact]
     public async Task Break_in_any_log_is_reported_before_a_gap() =>
         Assert.Equal(

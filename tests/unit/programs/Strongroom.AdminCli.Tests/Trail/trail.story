@@ -20,7 +20,11 @@ $ strongroom trail list --kms-key $KEY --result ok --lines 1 --since 1h
 DisableKey
 ! Encrypt
 ! GenerateDataKey
-! Only the newest
+2> Only the newest 1 matching calls are shown.
+[exit 2]
+$ strongroom trail list --lines 0
+2> --lines must be at least 1.
+[exit 1]
 $ strongroom trail list --request-id $REQUEST --json
 "eventName":"Encrypt"
 ! DisableKey
@@ -60,10 +64,10 @@ CommandFailed
 ! iam user delete nobody-at-all
 $ strongroom iam access-key create --user traced --account $ACCOUNT --json
 "access_key_id": "{TRACED_KEY}", "secret_access_key": "{TRACED_SECRET}"
-$ until strongroom trail list --operation CreateAccessKey --lines 1 --json
+$ until strongroom trail list --operation CreateAccessKey --json
 "accessKeyId":"$TRACED_KEY"
 ! $TRACED_SECRET
-$ until strongroom trail list --operation CreateAccessKey --lines 1 --json
+$ until strongroom trail list --operation CreateAccessKey --json
 "recipientAccountId":"$ACCOUNT"
 $ strongroom iam access-key delete $TRACED_KEY
 
@@ -145,7 +149,8 @@ $ strongroom trail list --kms-key alias/traced
 $ strongroom trail list --kms-key alias/never-traced
 2> The key of alias/never-traced was not found
 ! No call in the trail names
-$ strongroom trail list --kms-key traced --lines 1
+[exit 2]
+$ strongroom trail list --kms-key traced --since 1h
 ! A key is found only by at least
 $ kms CreateKey
 "KeyId": "{NEXT}"

@@ -17,20 +17,10 @@ public sealed class CommandLogTests : IDisposable
 
     [Theory]
     [InlineData("error", "error use: failed: no such key")]
-    [InlineData("warn", "warn use: incomplete, because an HSM did not answer", "error use: failed: no such key")]
-    [InlineData("info", "info use: done", "warn use: incomplete, because an HSM did not answer", "error use: failed: no such key")]
-    [InlineData(
-        "debug",
-        "info use --password: done",
-        "warn use --password: incomplete, because an HSM did not answer",
-        "error use --password: failed: no such key"
-    )]
-    [InlineData(
-        "trace",
-        "info use --password: done (",
-        "warn use --password: incomplete, because an HSM did not answer (",
-        "error use --password: failed: no such key ("
-    )]
+    [InlineData("warn", "warn use: incomplete", "error use: failed: no such key")]
+    [InlineData("info", "info use: done", "warn use: incomplete", "error use: failed: no such key")]
+    [InlineData("debug", "info use --password: done", "warn use --password: incomplete", "error use --password: failed: no such key")]
+    [InlineData("trace", "info use --password: done (", "warn use --password: incomplete (", "error use --password: failed: no such key (")]
     public async Task Each_level_logs_more_but_never_the_typed_input(string level, params string[] lines)
     {
         await RunAsync(level, "file");
@@ -84,7 +74,11 @@ public sealed class CommandLogTests : IDisposable
                     "",
                     call =>
                     {
-                        call.IsIncomplete = outcome == 1;
+                        if (outcome == 1)
+                        {
+                            call.Answer.Lacks("the rest");
+                        }
+
                         Assert.Single(shell.Configuration.Clusters);
                         return outcome == 2 ? throw new CommandRefusedException("no such key") : Task.FromResult<JsonNode>("");
                     },

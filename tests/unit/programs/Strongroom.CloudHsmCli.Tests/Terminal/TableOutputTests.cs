@@ -15,4 +15,14 @@ public sealed class TableOutputTests
 
         Assert.Matches(@"(?s)warnings.*first.*second\?\[2J", output.ToString());
     }
+
+    [Fact]
+    public void Label_cannot_forge_or_reorder_a_row()
+    {
+        using var output = new StringWriter();
+
+        TableOutput.Write(output, JsonNode.Parse("""{"keys":[{"label":"a\nb\u202ec"}]}""")!);
+
+        Assert.Contains("a?b?c", output.ToString(), StringComparison.Ordinal);
+    }
 }

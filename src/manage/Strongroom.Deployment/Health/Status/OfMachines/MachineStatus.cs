@@ -3,12 +3,12 @@ using Strongroom.Deployment.Machines;
 
 namespace Strongroom.Deployment.Health.Status.OfMachines;
 
-/// <summary>One row of the table of machines. A part that does not answer is "-".</summary>
+/// <summary>One row of the table of machines. A part that does not answer is "unknown".</summary>
 /// <param name="Store">leader, voter, learner, or "no majority".</param>
 /// <param name="Trouble">The fault; null if the machine works.</param>
 public sealed record MachineStatus(string Name, string Zone, string Address, string Store, string Hsm, string Apis, string? Version, string? Trouble)
 {
-    public const string Silent = "-";
+    public const string Silent = "unknown";
     public const string Learner = "learner";
     public const string NoMajority = "no majority";
 

@@ -96,10 +96,7 @@ public sealed class DeploymentLogs
     /// <param name="matches">The search's filter. It is applied to command events that are not logged yet.</param>
     public List<string> ReadNewest(TrailSearch search, Func<string, bool> matches, int count, CancellationToken cancel)
     {
-        var pendingCommands = new CommandEvents(_layout)
-            .Read()
-            .Select(command => (Id: $"{command.Event["eventID"]}", Line: command.Event.ToJsonString()))
-            .ToArray();
+        var pendingCommands = ReadPendingCommands();
         List<string>[] byLog = [.. Logs.Select(log => search.WithCountedPeriods(_countedPeriods).ReadNewest(log, count, cancel))];
         var ownLines = byLog[0];
         bool IsInOwnLog(string id) => ownLines.Exists(line => line.Contains(id, StringComparison.Ordinal));
@@ -109,11 +106,26 @@ public sealed class DeploymentLogs
         return [.. byLog.SelectMany(lines => lines).Distinct().Concat(commands).OrderBy(TimeOf).TakeLast(count)];
     }
 
+    /// <summary>Like <see cref="ReadNewest"/>, but without a limit. It reads the logs part by part while the caller enumerates.</summary>
+    public IEnumerable<string> ReadAll(TrailSearch search, Func<string, bool> matches)
+    {
+        var commands = ReadPendingCommands().Where(row => matches(row.Line)).ToList();
+        var counting = WithCountedPeriods(search);
+        foreach (var line in MergeByTime(Logs.GroupBy(Listing.IdOf).Select(branches => ReadBranches(counting, branches))))
+        {
+            commands.RemoveAll(row => line.Contains(row.Id, StringComparison.Ordinal));
+            yield return line;
+        }
+
+        foreach (var (_, line) in commands)
+        {
+            yield return line;
+        }
+    }
+
     /// <summary>Returns all events that match, one log after the other. The branches of a log repeat events, so a log
     /// with several branches keeps its events in memory to remove the duplicates.</summary>
-    public IEnumerable<string> Read(TrailSearch search) =>
-        Logs.GroupBy(Listing.IdOf)
-            .SelectMany(branches => branches.Count() == 1 ? search.Read(branches.First()) : branches.SelectMany(log => search.Read(log)).Distinct());
+    public IEnumerable<string> Read(TrailSearch search) => Logs.GroupBy(Listing.IdOf).SelectMany(branches => ReadBranches(search, branches));
 
     /// <summary>Returns a search that also records the periods in which refused calls were only counted, not logged.
     /// <see cref="GapsIn"/> reports these periods.</summary>
@@ -198,6 +210,33 @@ public sealed class DeploymentLogs
         }
     }
 
+    private static IEnumerable<string> ReadBranches(TrailSearch search, IEnumerable<TrailSource> branches) =>
+        branches.Count() == 1 ? search.Read(branches.First()) : branches.SelectMany(log => search.Read(log)).Distinct().OrderBy(TimeOf);
+
+    // Keeps the order within each log. The readers hold no files between two lines, so they need no disposal.
+    private static IEnumerable<string> MergeByTime(IEnumerable<IEnumerable<string>> logs)
+    {
+        var next = new PriorityQueue<IEnumerator<string>, DateTimeOffset>();
+        foreach (var log in logs)
+        {
+            Advance(log.GetEnumerator());
+        }
+
+        while (next.TryDequeue(out var oldest, out _))
+        {
+            yield return oldest.Current;
+            Advance(oldest);
+        }
+
+        void Advance(IEnumerator<string> log)
+        {
+            if (log.MoveNext())
+            {
+                next.Enqueue(log, TimeOf(log.Current));
+            }
+        }
+    }
+
     private static string? FindOwnLogId(Layout layout)
     {
         var folder = new TrailFolders(layout).LocalLog;
@@ -206,6 +245,9 @@ public sealed class DeploymentLogs
 
     private static Task<TrailListing> ListAsync(Layout layout, string? own, CancellationToken cancel) =>
         TrailListing.FetchAsync(new TrailFolders(layout), () => LogRepository.FindFor(layout, new TrailAnchoring(layout).Cluster), own, cancel);
+
+    private (string Id, string Line)[] ReadPendingCommands() =>
+        [.. new CommandEvents(_layout).Read().Select(command => ($"{command.Event["eventID"]}", command.Event.ToJsonString()))];
 
     private DateTimeOffset ExpiredBefore(DateTimeOffset now, TimeSpan? retention) => now - (retention ?? Retention) + ExpiryTolerance;
 

@@ -144,7 +144,7 @@ public sealed class MachinesStatusTests
         foreach (var row in new[] { lost, removed })
         {
             Assert.Equal(("b", "zone", "192.0.2.1"), (row.Name, row.Zone, row.Address));
-            Assert.Equal(("-", "-", "-"), (row.Store, row.Hsm, row.Apis));
+            Assert.Equal(("unknown", "unknown", "unknown"), (row.Store, row.Hsm, row.Apis));
             Assert.False(row.IsAccepting || row.Works);
         }
     }

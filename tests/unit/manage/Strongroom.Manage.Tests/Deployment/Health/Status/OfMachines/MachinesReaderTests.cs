@@ -17,7 +17,7 @@ public sealed class MachinesReaderTests(TestHsm hsm)
     [InlineData("voter leader voter", "voter,leader,voter", 1)]
     [InlineData("leader learner", "leader,learner", 0)]
     [InlineData("leader voter alone", "leader,voter,no majority", 0)]
-    [InlineData("leader voter silent", "leader,voter,-", 0)]
+    [InlineData("leader voter silent", "leader,voter,unknown", 0)]
     public async Task Status_has_the_role_of_each_member_and_the_spare_machines(string states, string stores, int spare)
     {
         await using var cluster = new ScriptedCluster(hsm, states);
