@@ -83,7 +83,7 @@ public sealed class FirstSignatureTests
 
         var printed = await PrintedPart.OfAsync(folder.Layout.Root, SignAsync);
 
-        Assert.EndsWith("\ncrypto_user:stored\n", printed.Errors, StringComparison.Ordinal);
+        Assert.EndsWith("\n  crypto_user:stored\n", printed.Errors, StringComparison.Ordinal);
         Assert.Equal(isVerbose, printed.Results.Contains("$ pkcs11-tool", StringComparison.Ordinal));
 
         async Task SignAsync(CancellationToken cancel)
