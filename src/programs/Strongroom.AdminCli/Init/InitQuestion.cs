@@ -6,8 +6,8 @@ namespace Strongroom.AdminCli.Init;
 /// <param name="Member">The setting's name in a file with answers.</param>
 /// <param name="Why">Explains the setting in one or two sentences.</param>
 /// <param name="Read">Returns the current answer as a person would type it. Returns null if there is no answer yet.</param>
-/// <param name="Write">Adds a typed answer to the answers, and returns the result.</param>
-internal sealed record InitQuestion(string Member, string Why, string Prompt, Func<InitAnswers, string?> Read, Func<InitAnswers, string, InitAnswers> Write)
+/// <param name="Set">Puts a text into the answers as it was typed.</param>
+internal sealed record InitQuestion(string Member, string Why, string Prompt, Func<InitAnswers, string?> Read, Func<InitAnswers, string, InitAnswers> Set)
 {
     /// <summary>Returns the default answer, which is used if the user only presses Enter. Returns null if there is no default.</summary>
     public Func<InitAnswers, string?> Default { get; init; } = _ => null;
@@ -27,10 +27,24 @@ internal sealed record InitQuestion(string Member, string Why, string Prompt, Fu
     /// <summary>Returns the file that <c>init</c> will read because of an answer. Returns null if there is none.</summary>
     public Func<string, string?> InputFile { get; init; } = _ => null;
 
+    /// <summary>Adds a typed answer to the answers, and returns the result. A path is relative to the current folder.</summary>
+    /// <exception cref="RefusalException">The text can't be an answer.</exception>
+    public InitAnswers Write(InitAnswers answers, string typed) => AnswerReader.Read(Set(answers, typed), Environment.CurrentDirectory);
+
     /// <summary>Returns what is wrong with a typed answer or with the file that it names, or null.</summary>
     /// <remarks>Don't use this for a saved answer: its file may be on a medium that is locked away.</remarks>
-    public string? FindFaultOfNewAnswer(string text)
+    public string? FindFaultOfNewAnswer(string typed)
     {
+        string text;
+        try
+        {
+            text = Read(Write(new(), typed))!;
+        }
+        catch (RefusalException refused)
+        {
+            return refused.Message;
+        }
+
         if (FindFault(text) is { } fault)
         {
             return fault;

@@ -27,7 +27,7 @@ internal static partial class InitQuestions
             "Two identity CAs certify every HSM. Keep them on a removable medium: anyone who has them can certify an HSM as one of yours.",
             "Folder for the identity CAs",
             answers => answers.Ceremony,
-            (answers, text) => answers with { Ceremony = Path.GetFullPath(text) }
+            (answers, text) => answers with { Ceremony = text }
         )
         {
             Default = _ => "/media/vault/roots",
@@ -37,7 +37,7 @@ internal static partial class InitQuestions
             "Your CA signs the cluster's certificate, by which applications recognise the cluster. You can create the CA here, or have a CA on another machine sign a request.",
             "Folder for the CA, or 'elsewhere'",
             answers => answers.Ca,
-            (answers, text) => answers with { Ca = text == InitAnswers.Elsewhere ? text : Path.GetFullPath(text) }
+            (answers, text) => answers with { Ca = text }
         )
         {
             Default = answers => Beside(answers, "ca"),
@@ -58,7 +58,7 @@ internal static partial class InitQuestions
             "With OpenSSL's FIPS provider, that module computes the algorithms, and the cluster refuses HSMs that have none. docs/security/fips.md says how to install it.",
             "Path of fips.so, or 'none'",
             answers => answers.FipsModule,
-            (answers, text) => answers with { FipsModule = FullPathOrNone(text) }
+            (answers, text) => answers with { FipsModule = text }
         )
         {
             Applies = answers => answers.Mode == "FIPS",
@@ -72,7 +72,7 @@ internal static partial class InitQuestions
             "`openssl fipsinstall` writes the module's checksum into a file.",
             "Path of that file",
             answers => answers.FipsConfig,
-            (answers, text) => answers with { FipsConfig = Path.GetFullPath(text) }
+            (answers, text) => answers with { FipsConfig = text }
         )
         {
             Applies = answers => answers.FipsModule is not (null or InitAnswers.None),
@@ -106,7 +106,7 @@ internal static partial class InitQuestions
             "A file with lines NAME=VALUE contains the variables of the device's module, or the KMS's endpoint and access key.",
             $"File with the key's variables, or '{InitAnswers.None}'",
             answers => answers.ExternalKeyEnv,
-            (answers, text) => answers with { ExternalKeyEnv = FullPathOrNone(text) }
+            (answers, text) => answers with { ExternalKeyEnv = text }
         )
         {
             Applies = answers => RootsOfTrust.IsExternal(answers.RootOfTrust),
@@ -118,7 +118,7 @@ internal static partial class InitQuestions
             "The shares unseal the HSMs, or replace a TPM or external key that has failed. They also open the backups. Create them first with `strongroom shares create`.",
             "Folder with share-set.json",
             answers => answers.ShareSet,
-            (answers, text) => answers with { ShareSet = Path.GetFullPath(text) }
+            (answers, text) => answers with { ShareSet = text }
         )
         {
             Applies = answers => answers.RootOfTrust is not ("passphrase" or "file"),
@@ -129,7 +129,7 @@ internal static partial class InitQuestions
             "Each HSM serves on an address of this machine. An address that is 'local' can be reached from this machine only. With two HSMs, applications keep working while one is upgraded or has failed.",
             "An address for each HSM, separated by spaces",
             answers => Words(answers.Hsms),
-            (answers, text) => answers with { Hsms = Split(text) }
+            (answers, text) => answers with { Hsms = [text] }
         )
         {
             Default = answers => answers.Machine is null ? $"{InitAnswers.Local} {InitAnswers.Local}" : null,
@@ -140,7 +140,7 @@ internal static partial class InitQuestions
             "With three admins, two can approve a change while one is away, and no single admin can make a change. The first admin is called 'admin'.",
             "All admins, separated by spaces",
             answers => Words(answers.Admins),
-            (answers, text) => answers with { Admins = Split(text) }
+            (answers, text) => answers with { Admins = [text] }
         )
         {
             Default = _ => $"{InitAnswers.FirstAdmin} alice bob",
@@ -151,7 +151,7 @@ internal static partial class InitQuestions
             "Admins sign their approvals, each with a key of their own. Existing keys in the folder (NAME.key) are used, and missing ones are generated.",
             "Folder for the admins' keys",
             answers => answers.AdminKeys,
-            (answers, text) => answers with { AdminKeys = Path.GetFullPath(text) }
+            (answers, text) => answers with { AdminKeys = text }
         )
         {
             Default = answers => Beside(answers, "admins"),
@@ -161,7 +161,7 @@ internal static partial class InitQuestions
             "Each application gets a user of its own, so that it sees only its own keys and can be locked out separately.",
             "Applications, separated by spaces, or 'none'",
             answers => answers.Applications is { Length: 0 } ? InitAnswers.None : Words(answers.Applications),
-            (answers, text) => answers with { Applications = text == InitAnswers.None ? [] : Split(text) }
+            (answers, text) => answers with { Applications = [text] }
         )
         {
             Default = _ => "app",
@@ -183,7 +183,7 @@ internal static partial class InitQuestions
             "The cluster is backed up every 24 hours. Backups on this machine are lost if the machine is lost, so name a folder on another disk or machine, or a bucket in S3 (s3://BUCKET/PREFIX).",
             "Folder or S3 bucket for the backups, or 'none'",
             answers => answers.Backups,
-            (answers, text) => answers with { Backups = text.Contains("://", StringComparison.Ordinal) ? text : FullPathOrNone(text) }
+            (answers, text) => answers with { Backups = text }
         )
         {
             FindFault = text =>
@@ -194,7 +194,7 @@ internal static partial class InitQuestions
             "The S3 server needs an access key, in a file in the format of ~/.aws/credentials.",
             "File with the access key for S3",
             answers => answers.S3Credentials,
-            (answers, text) => answers with { S3Credentials = Path.GetFullPath(text) }
+            (answers, text) => answers with { S3Credentials = text }
         )
         {
             Applies = IsS3,
@@ -210,7 +210,7 @@ internal static partial class InitQuestions
         )
         {
             Applies = IsS3,
-            Default = _ => "amazon",
+            Default = _ => InitAnswers.AmazonS3,
         },
         Offer(
             "wrap_with_trusted",
@@ -261,8 +261,6 @@ internal static partial class InitQuestions
     private static bool IsS3(InitAnswers answers) => answers.Backups?.StartsWith("s3://", StringComparison.Ordinal) == true;
 
     private static bool IsAddress(string text) => text == InitAnswers.Local || IPAddress.TryParse(text, out _);
-
-    private static string FullPathOrNone(string text) => text == InitAnswers.None ? text : Path.GetFullPath(text);
 
     private static string? FileFault(string text) => File.Exists(text) ? null : $"{text} is not a file.";
 

@@ -67,15 +67,15 @@ internal static class Interview
 
         // Spectre.Console adds the colon itself if it shows a default or a list of choices.
         var colon = defaultAnswer is null && question.Choices.Length == 0 ? ":" : "";
-        var prompt = new TextPrompt<string>(Markup.Escape(question.Prompt + colon)).Validate(Validate);
+        var prompt = new TextPrompt<string>(Markup.Escape(question.Prompt + colon), StringComparer.OrdinalIgnoreCase).Validate(Validate);
         if (defaultAnswer is not null)
         {
             prompt.DefaultValue(defaultAnswer);
         }
 
-        return AnsiConsole.Prompt(question.Choices.Length > 0 ? prompt.AddChoices(question.Choices) : prompt).Trim();
+        return AnsiConsole.Prompt(question.Choices.Length > 0 ? prompt.AddChoices(question.Choices) : prompt);
 
         ValidationResult Validate(string text) =>
-            question.FindFaultOfNewAnswer(text.Trim()) is { } fault ? ValidationResult.Error(Markup.Escape(fault)) : ValidationResult.Success();
+            question.FindFaultOfNewAnswer(text) is { } fault ? ValidationResult.Error(Markup.Escape(fault)) : ValidationResult.Success();
     }
 }

@@ -19,6 +19,9 @@ public sealed record InitAnswers
     /// <summary>The answer if a CA on another machine signs the cluster's certificate.</summary>
     public const string Elsewhere = "elsewhere";
 
+    /// <summary>The answer for Amazon's own S3 server.</summary>
+    public const string AmazonS3 = "amazon";
+
     /// <summary>The name of the first admin of every new cluster.</summary>
     public const string FirstAdmin = "admin";
 
@@ -73,13 +76,13 @@ public sealed record InitAnswers
     /// <summary>How many admins must approve changes of users or of the cluster.</summary>
     public int Approvals { get; set; } = 2;
 
-    /// <summary>Whether to turn the cluster's setting approve-rights on. Null leaves it as it is, like false.</summary>
+    /// <summary>The cluster's setting approve-rights. Null: on, unless the root of trust is a file.</summary>
     public bool? ApproveRights { get; init; }
 
-    /// <summary>Whether to turn the cluster's setting wrap-with-trusted on. Null leaves it as it is, like false.</summary>
+    /// <summary>The cluster's setting wrap-with-trusted. Null: on, unless the root of trust is a file.</summary>
     public bool? WrapWithTrusted { get; init; }
 
-    /// <summary>Whether to turn the cluster's setting named-approvals on. Null leaves it as it is, like false.</summary>
+    /// <summary>The cluster's setting named-approvals. Null: on, unless the root of trust is a file.</summary>
     public bool? NamedApprovals { get; init; }
 
     /// <summary>The names of applications. Each application gets a crypto user. Empty: none.</summary>
@@ -109,13 +112,14 @@ public sealed record InitAnswers
     /// <summary>The DNS name or IP address of a load balancer for the KMS. Null if there is none.</summary>
     public string? Name { get; init; }
 
+    /// <summary>Reads a file of answers. Its paths are relative to its folder.</summary>
     /// <exception cref="RefusalException">The file is not valid. The message says where.</exception>
     public static InitAnswers Read(string path)
     {
         try
         {
             var answers = SavedJson.Read(path, InitJson.Default.InitAnswers) ?? throw new RefusalException($"{path} has no answers.");
-            return answers.WithFullPaths(Path.GetDirectoryName(Path.GetFullPath(path))!);
+            return AnswerReader.Read(answers, Path.GetDirectoryName(Path.GetFullPath(path))!);
         }
         catch (JsonException error)
         {
@@ -151,31 +155,6 @@ public sealed record InitAnswers
     }
 
     public void Write(string path) => PrivateFile.WriteJson(path, this, InitJson.Default.InitAnswers);
-
-    // In the file, the paths are relative to the file's folder.
-    private InitAnswers WithFullPaths(string folder)
-    {
-        var areBackupsInFolder = Backups is not (null or None) && !Backups.Contains("://", StringComparison.Ordinal);
-        return this with
-        {
-            Ceremony = FullPath(Ceremony),
-            CeremonyPassphraseFile = FullPath(CeremonyPassphraseFile),
-            Ca = Ca == Elsewhere ? Ca : FullPath(Ca),
-            FipsModule = FipsModule == None ? None : FullPath(FipsModule),
-            FipsConfig = FullPath(FipsConfig),
-            ExternalKeyEnv = ExternalKeyEnv == None ? None : FullPath(ExternalKeyEnv),
-            ShareSet = FullPath(ShareSet),
-            HsmPassphraseFile = FullPath(HsmPassphraseFile),
-            AdminKeys = FullPath(AdminKeys),
-            PasswordFiles = PasswordFiles.ToDictionary(file => file.Key, file => Path.GetFullPath(file.Value, folder)),
-            Backups = areBackupsInFolder ? FullPath(Backups) : Backups,
-            S3Credentials = FullPath(S3Credentials),
-            S3Ca = FullPath(S3Ca),
-            Etcd = Etcd is null ? null : EtcdAccess.Check(Etcd.Endpoints, FullPath(Etcd.Ca)!, FullPath(Etcd.Certificate)!, FullPath(Etcd.Key)!),
-        };
-
-        string? FullPath(string? path) => path is null ? null : Path.GetFullPath(path, folder);
-    }
 }
 
 /// <summary>Reads the file strictly: a misspelt name is an error. Otherwise the default value would be used without notice.</summary>

@@ -10,7 +10,7 @@ internal static class BackupAnswers
     /// <returns>Null if the answers name no repository.</returns>
     public static RegionRecord? Read(InitAnswers answers, string region, RegionRecord? present, string folder)
     {
-        var endpoint = answers.S3Endpoint == "amazon" ? null : answers.S3Endpoint;
+        var endpoint = answers.S3Endpoint == InitAnswers.AmazonS3 ? null : answers.S3Endpoint;
         var hasS3Answers = (answers.S3Ca ?? answers.S3Credentials ?? endpoint) is not null;
         if (answers.Backups == InitAnswers.None && hasS3Answers)
         {

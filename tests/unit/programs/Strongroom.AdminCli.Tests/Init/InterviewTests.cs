@@ -65,17 +65,18 @@ public sealed class InterviewTests
     }
 
     [Fact]
-    public void Typed_answer_is_trimmed_before_its_check_and_a_fault_shows_brackets()
+    public void Typed_answer_is_read_before_its_check_and_a_fault_shows_brackets()
     {
         using var folder = new TemporaryDirectory();
         using var process = new StoryProcess(folder.Path, new Dictionary<string, string>());
-        using var terminal = new TypingConsole("no/[such]\n none \n\n\n");
+        using var terminal = new TypingConsole("no/[such]\n~/backups\n None \nNO\n\n");
         StoryProcess.SetTerminal("");
 
         var answers = Interview.Run(Complete with { Backups = null }, _ => { });
 
-        Assert.Equal("none", answers.Backups);
-        Assert.Contains("There is no folder no/[such].", terminal.Shown, StringComparison.Ordinal);
+        Assert.Equal(("none", false), (answers.Backups, answers.WrapWithTrusted));
+        Assert.Contains("/no/[such].", terminal.Shown, StringComparison.Ordinal);
+        Assert.Contains("\"backups\" begins with ~", terminal.Shown, StringComparison.Ordinal);
     }
 
     private static InitAnswers Run(InitAnswers answers) => Interview.Run(answers, _ => Assert.Fail("Nothing was asked."));

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Setup;
@@ -64,6 +65,53 @@ public sealed class InitAnswersTests : EmptyDeployment
         var read = InitAnswers.Read(At("answers"));
 
         Assert.Equal($"elsewhere none none {backups}", $"{read.Ca} {read.FipsModule} {read.ExternalKeyEnv} {read.Backups}");
+    }
+
+    [Fact]
+    public void Read_refuses_an_empty_answer_by_its_name()
+    {
+        var texts = typeof(InitAnswers).GetProperties().Where(property => property.PropertyType == typeof(string));
+        var lists = typeof(InitAnswers).GetProperties().Where(property => property.PropertyType == typeof(string[]));
+
+        Assert.All(texts, property => RefusedAsEmpty(property.Name, "\"\"", "\" \""));
+        Assert.All(lists, property => RefusedAsEmpty(property.Name, """["a",""]""", """[","]"""));
+
+        void RefusedAsEmpty(string property, params string[] values)
+        {
+            var member = JsonNamingPolicy.SnakeCaseLower.ConvertName(property);
+            Assert.All(values, value => Refused($"\"{member}\" is empty", () => InitAnswers.Read(Put("answers.json", $$"""{"{{member}}":{{value}}}"""))));
+        }
+    }
+
+    [Theory]
+    [InlineData("""{"ceremony":"~/roots"}""", "\"ceremony\" begins with ~")]
+    [InlineData("""{"admin_keys":" ~ann"}""", "\"admin_keys\" begins with ~")]
+    [InlineData("""{"backups":"$HOME/backups"}""", "\"backups\" begins with $")]
+    [InlineData("""{"password_files":{"bob":"~/bob"}}""", "\"password_files.bob\" begins with ~")]
+    [InlineData("""{"password_files":{"bob":""}}""", "\"password_files.bob\" is empty")]
+    [InlineData("""{"ca":"None"}""", "\"ca\" can't be 'none'")]
+    [InlineData("""{"backups":"local"}""", "\"backups\" can't be 'local'")]
+    [InlineData("""{"ceremony":"elsewhere"}""", "\"ceremony\" can't be 'elsewhere'")]
+    [InlineData("""{"applications":["web","none"]}""", "\"applications\" has both")]
+    public void Read_refuses_an_answer_that_would_become_an_unwanted_file_or_name(string text, string cause) =>
+        Refused(cause, () => InitAnswers.Read(Put("answers.json", text)));
+
+    [Theory]
+    [InlineData("""{"ca":"Elsewhere","backups":" NONE ","kms":"Local"}""", """{"ca":"elsewhere","backups":"none","kms":"local"}""")]
+    [InlineData("""{"fips_module":"None","external_key_env":"NONE"}""", """{"fips_module":"none","external_key_env":"none"}""")]
+    [InlineData("""{"mode":"fips","root_of_trust":"TPM2"}""", """{"mode":"FIPS","root_of_trust":"tpm2"}""")]
+    [InlineData("""{"backups":"S3://b/Prefix","s3_endpoint":"Amazon"}""", """{"backups":"s3://b/Prefix","s3_endpoint":"amazon"}""")]
+    [InlineData("""{"hsms":["LOCAL, local"],"admins":["admin ann"]}""", """{"hsms":["local","local"],"admins":["admin","ann"]}""")]
+    [InlineData("""{"applications":["None"]}""", """{"applications":[]}""")]
+    public void Read_understands_other_spellings(string given, string meant)
+    {
+        Assert.Equal(Stored(meant), Stored(given));
+
+        string Stored(string text)
+        {
+            InitAnswers.Read(Put("answers.json", text)).Write(At("stored.json"));
+            return File.ReadAllText(At("stored.json"));
+        }
     }
 
     [Theory]
