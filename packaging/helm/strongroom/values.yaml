@@ -100,8 +100,9 @@ rootOfTrust:
   externalKey: ""
   externalKeyEnv: ""
 
-# Where the daily backups go. Set claim or s3.location before the ceremony. Otherwise backups stay on the pods' own volumes.
+# Where the daily backups go. Set claim, s3.location or none.
 backups:
+  none: false # true: backups stay on the pods' own volumes, and are lost with them
   claim: "" # a ReadWriteMany claim, which is mounted at /backups. The group runAsGroup must be able to write to it
   s3:
     location: "" # s3://BUCKET/PREFIX
@@ -115,6 +116,10 @@ setup:
   organisation: Example Ltd
   admins: [admin, alice, bob]
   applications: [app]
+  # These protections are on, unless rootOfTrust.kind is file: docs/operate/settings.md. To decline one, set it to false.
+  # wrap_with_trusted: true
+  # named_approvals: true
+  # approve_rights: true
 
 etcd:
   # HOST:PORT of each member of an existing etcd. The secret NAME-etcd-client must then have ca.crt, tls.crt and tls.key.

@@ -18,7 +18,7 @@ tpm() {
         --flags not-need-init,startup-clear 2>tpm.log
     mkdir tpm
     cd tpm || exit
-    helm install strongroom2 "$CHART" "${with_device[@]}" --set replicas=1,rootOfTrust.kind=tpm2+passphrase,rootOfTrust.tpm=swtpm:path=/device/s
+    helm install strongroom2 "$CHART" "${with_device[@]}" --set replicas=1,backups.none=true,rootOfTrust.kind=tpm2+passphrase,rootOfTrust.tpm=swtpm:path=/device/s
     ceremony --name strongroom2 create
     encrypt strongroom2-hsm-0
     kill_pods strongroom2-hsm-0
@@ -32,7 +32,7 @@ offline_shares() {
     "$repository/artifacts/strongroom/strongroom" ceremony shares --out holders --threshold 2 --holders ana,ben,cem
     cp holders/share-set.json offline/vault/shares
     cd offline || exit
-    helm install strongroom3 "$CHART" --set "image=$IMAGE,rootOfTrust.kind=shares"
+    helm install strongroom3 "$CHART" --set "image=$IMAGE,backups.none=true,rootOfTrust.kind=shares"
     SHARES=$(tail --quiet --lines 1 ../holders/share-*{ana,ben}*.txt) at_terminal "$CHART/ceremony" --name strongroom3 --as alice --as bob create
     encrypt strongroom3-hsm-0
     decrypts strongroom3-hsm-{1,2}

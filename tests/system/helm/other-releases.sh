@@ -8,7 +8,7 @@ interrupted_ceremony() {
     printf '%s\n' "AWS_ENDPOINT_URL=https://strongroom.$NAMESPACE.svc:2226" AWS_CA_BUNDLE=/etc/kms/endpoint-ca.crt >>kms.env
     kubectl create secret generic kms --from-file kms.env,clients/endpoint-ca.crt
     kubectl get secret strongroom-etcd-client --output json | jq '.metadata = {name: "strongroom2-etcd-client"}' | kubectl create --filename -
-    helm install strongroom2 "$CHART" --set "image=$IMAGE,replicas=2,etcd.endpoints={$(in_pod "${hsms[0]}" printenv ETCDCTL_ENDPOINTS)}" \
+    helm install strongroom2 "$CHART" --set "image=$IMAGE,backups.none=true,replicas=2,etcd.endpoints={$(in_pod "${hsms[0]}" printenv ETCDCTL_ENDPOINTS)}" \
         --set "rootOfTrust.kind=kms,rootOfTrust.externalKey=$(jq -r .KeyId encrypted.json),rootOfTrust.externalKeyEnv=/etc/kms/kms.env" \
         --set-json 'extraVolumes=[{"name": "kms", "secret": {"secretName": "kms", "defaultMode": 288}}],extraVolumeMounts=[{"name": "kms", "mountPath": "/etc/kms"}]'
     mkdir second && cd second
@@ -25,7 +25,7 @@ interrupted_ceremony() {
 # The pod has shares as its root of trust, and one user whose id the platform has chosen.
 single_pod() {
     mkdir single && cd single
-    helm install strongroom3 "$CHART" --set "image=$IMAGE,replicas=1,rootOfTrust.kind=shares,servers.runAsUser=null,podSecurityContext.runAsUser=1000660000"
+    helm install strongroom3 "$CHART" --set "image=$IMAGE,backups.none=true,replicas=1,rootOfTrust.kind=shares,servers.runAsUser=null,podSecurityContext.runAsUser=1000660000"
     interrupt_ceremony create --name strongroom3 create
     mv vault/admins/bob.key .
     refused "bob.key is missing" ceremony --name strongroom3 create

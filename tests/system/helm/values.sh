@@ -11,8 +11,17 @@ cd "$work"
 
 fail() { echo "$*" >&2 && exit 1; }
 shows() { [[ $("${@:2}") == *"$1"* ]] || fail "'$1' is missing in the output of: ${*:2}"; }
-render() { helm template shop "$CHART" --set image=$IMAGE "$@"; }
-helm lint --strict "$CHART" --set image=$IMAGE
+render_only() { helm template shop "$CHART" --set image=$IMAGE "$@"; }
+render() { render_only --set backups.none=true "$@"; }
+helm lint --strict "$CHART" --set image=$IMAGE,backups.none=true
+refused backups.none=true render_only
+refused backups.none=false render --set backups.claim=backups
+shows "claimName: \"backups\"" render_only --set backups.claim=backups
+shows strongroom-dev render_only --set dev.enabled=true
+for protection in wrap_with_trusted named_approvals approve_rights; do
+    [[ $(render) != *$protection* ]] || fail "The chart chooses $protection, which the HSM must do."
+    shows "$protection\\\": false" render --set "setup.$protection=false"
+done
 refused "image is missing" render --set image=
 refused enable render --set dev.enable=true
 refused boolean render --set-string dev.enabled=false
@@ -28,11 +37,11 @@ done
 [[ $(render --set-json 'networkPolicy.clients=[]') != *"port: kms"* ]] || fail "An empty list of clients opens the KMS."
 [[ $(render --set networkPolicy.enabled=false) != *NetworkPolicy* ]] || fail "The network policies can't be turned off."
 refused externalKey render --set rootOfTrust.kind=kms
-refused backups.s3.secret render --set backups.s3.location=s3://bucket
+refused backups.s3.secret render_only --set backups.s3.location=s3://bucket
 refused rootOfTrust.tpm render --set rootOfTrust.tpm=device:/dev/tpm1
 refused backups.s3.location render --set backups.s3.privateCa=true
 refused "must differ" render --set servers.runAsUser=999
-shows s3://bucket render --set backups.s3.location=s3://bucket,backups.s3.secret=access
+shows s3://bucket render_only --set backups.s3.location=s3://bucket,backups.s3.secret=access
 [[ $(render --set servers.runAsUser=null,podSecurityContext.runAsUser=null) != *runAsUser* ]] || fail "The platform can't choose the user."
 shows kubernetes.io/hostname render --set "$apart=zone"
 shows "type: OnDelete" render --set etcd.initialClusterState=existing
@@ -69,6 +78,6 @@ name: parent
 version: 1.0.0
 dependencies: [{name: strongroom, version: "*", condition: strongroom.enabled}]
 END
-shows shop-strongroom-hsm helm template shop parent --set strongroom.image=$IMAGE,strongroom.enabled=true,global.a=b
+shows shop-strongroom-hsm helm template shop parent --set strongroom.image=$IMAGE,strongroom.enabled=true,strongroom.backups.none=true,global.a=b
 helm template shop parent --set strongroom.enabled=false >all.yaml
 ! grep kind: all.yaml || fail "The subchart can't be turned off."

@@ -28,6 +28,8 @@
 {{- $repository := list }}
 {{- if and $s3.location .Values.backups.claim }}
 {{- fail "Set either backups.claim or backups.s3.location." }}
+{{- else if and .Values.backups.none (or $s3.location .Values.backups.claim) }}
+{{- fail "The values name a place for backups, so set backups.none=false." }}
 {{- else if $s3.location }}
 {{- $_ := required "Backups in S3 need backups.s3.secret." $s3.secret }}
 {{- $answers = merge $answers (dict "backups" $s3.location "s3_endpoint" $s3.endpoint "s3_region" $s3.region "s3_credentials" "/etc/backups/credentials") }}
@@ -54,6 +56,9 @@
 {{- if and (ne $backups "none") (eq $answers.backups "none") (not $.Values.backups.s3.secret) (not $.Values.extraVolumes) }}
 {{- fail (printf "Backups go to %s, but these values name no place for them. Add --reset-then-reuse-values, or set backups again." $backups) }}
 {{- end }}
+{{- end }}
+{{- if and (eq $answers.backups "none") (not .Values.backups.none) }}
+{{- fail "The values name no backup repository. Set backups.claim or backups.s3.location. To keep backups only on the pods' own volumes, set backups.none=true." }}
 {{- end }}
 {{- $service := printf "%s.%s" $name .Release.Namespace }}
 {{- $names := list (print $service ".svc") (print $service ".svc." .Values.clusterDomain) $service $name "localhost" "127.0.0.1" }}
