@@ -1,4 +1,5 @@
 using Strongroom.Hsm.Authentication;
+using Strongroom.Hsm.Membership;
 using Strongroom.Hsm.Settings;
 using Strongroom.Hsm.Users;
 using Strongroom.Store.Commits;
@@ -17,20 +18,30 @@ public sealed record CreatedCluster(Module Module, string Code)
     /// <summary>Creates the first records: the properties and settings of the cluster, and its unactivated admin.</summary>
     internal static async ValueTask<(IReadOnlyList<Change> Changes, string Code)> CreateRecordsAsync(
         ClusterMode mode,
-        bool hasFipsProvider,
-        PasswordCost cost,
-        DateTimeOffset now,
+        ModuleOptions options,
         CancellationToken cancel
     )
     {
         string code = GenerateCode();
-        byte[] hash = await PasswordHash.CreateAsync(System.Text.Encoding.ASCII.GetBytes(code), cost, mode == ClusterMode.Fips, cancel);
+        byte[] hash = await PasswordHash.CreateAsync(System.Text.Encoding.ASCII.GetBytes(code), options.Passwords, mode == ClusterMode.Fips, cancel);
         var admin = new UserRecord(Accounts.GenerateUserId(), UserNames.FirstAdmin, Role.UnactivatedAdmin, hash, RandomNumber.Generate());
-        ClusterSettings fipsSettings = ClusterSettings.Default with { StrictFips = true, RequireFipsProvider = hasFipsProvider };
-        Change[] settings = mode == ClusterMode.Fips ? [Change.Put(ClusterSettings.Path, fipsSettings.Write())] : [];
-        Change creation = Change.Put(CreationRecord.Path, new CreationRecord(mode, now).Write());
-        return ([creation, Change.Put(admin.Path, admin.Write()), .. settings], code);
+        ClusterSettings first = ChooseFirstSettings(mode, options);
+        Change[] settings = first == ClusterSettings.Default ? [] : [Change.Put(ClusterSettings.Path, first.Write())];
+        Change[] form = first.NeedsNewestForm ? [Change.Put(FormRecord.Path, new FormRecord(FormRecord.OnDemand).Write())] : [];
+        Change creation = Change.Put(CreationRecord.Path, new CreationRecord(mode, options.Clock.GetUtcNow()).Write());
+        return ([creation, Change.Put(admin.Path, admin.Write()), .. settings, .. form], code);
     }
+
+    // Every command and API that creates a cluster gets here, and a restore does not. A development cluster behaves as CloudHSM does.
+    private static ClusterSettings ChooseFirstSettings(ClusterMode mode, ModuleOptions options) =>
+        ClusterSettings.Default with
+        {
+            WrapWithTrusted = options.IsProduction,
+            NamedApprovals = options.IsProduction,
+            ApproveRights = options.IsProduction,
+            StrictFips = mode == ClusterMode.Fips,
+            RequireFipsProvider = mode == ClusterMode.Fips && options.FipsProvider,
+        };
 
     private static string GenerateCode()
     {

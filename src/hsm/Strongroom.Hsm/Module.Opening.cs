@@ -42,8 +42,7 @@ public sealed partial class Module
         var clock = new Clock(options.Clock, options.BootClock);
         var state = new ClusterView(clock) { Membership = { OnEpochKey = options.TakeEpochKey } };
         SealedStore store = await openStore(new RecordFollower(state, live, clock, options.FetchEpochKeys), cancel);
-        DateTimeOffset now = options.Clock.GetUtcNow();
-        var (changes, code) = await CreatedCluster.CreateRecordsAsync(mode, options.FipsProvider, options.Passwords, now, cancel);
+        var (changes, code) = await CreatedCluster.CreateRecordsAsync(mode, options, cancel);
         CommitResult<bool> created = await store.Committer.CommitAsync(
             _ => state.Cluster is null ? Proposal.Write(true, changes) : Proposal.Refuse(false),
             cancel

@@ -22,6 +22,9 @@ public sealed record ModuleOptions(string Cluster, string Hsm)
     /// <summary>Whether a FIPS provider is loaded and its self-test ran.</summary>
     public bool FipsProvider { get; init; }
 
+    /// <summary>Whether the HSM's root of trust is not a file. A cluster that such an HSM creates begins with its protections on.</summary>
+    public bool IsProduction { get; init; }
+
     /// <summary>How expensive each guess of a new password is. The stored hash contains this cost, and is always checked with it.</summary>
     public PasswordCost Passwords { get; init; } = PasswordCost.Login;
 

@@ -25,6 +25,9 @@ call() { # SERVICE TARGET JSON
 }
 # Sets OWN, and signs the cluster's request with the person's own CA.
 create_own_cluster() {
+    # Without a terminal, the new HSM stays sealed, and the second run continues.
+    strongroom cluster create --root-of-trust passphrase --ceremony roots <hsm.secret >said 2>&1 || grep -q 'waits, sealed' said
+    strongroom unseal <hsm.secret >said 2>&1
     strongroom cluster create --ceremony roots --json >own.json 2>said
     OWN=$(jq -r .cluster own.json)
     export OWN

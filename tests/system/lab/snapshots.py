@@ -104,13 +104,8 @@ def _back_up_and_save(lab: Lab, promises: Promises, image: Path) -> None:
     _save(lab, promises, image)
 
 
-def _prepare(lab: Lab) -> None:
-    """Tests turn approve-rights on themselves. Otherwise each of their access keys would wait for two admins."""
-    lab.prepare(named_approvals=True, wrap_with_trusted=True)
-
-
 def _build_three(lab: Lab, folder: Path) -> None:
-    _prepare(lab)
+    lab.prepare()
     printed = lab.create(page("a", "init"))
     lab.assert_as_shown("a", "init", printed)
     token = token_in(printed)
@@ -136,7 +131,7 @@ def _build_three(lab: Lab, folder: Path) -> None:
 
 
 def _build_one(lab: Lab, folder: Path) -> None:
-    _prepare(lab)
+    lab.prepare()
     lab.create("strongroom init")
     promises = Promises.after_init(lab)
     _add_keys(lab, promises, "old", "newcomer")

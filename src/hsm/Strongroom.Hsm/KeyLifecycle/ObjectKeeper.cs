@@ -166,7 +166,7 @@ internal sealed class ObjectKeeper(
             Outcome<Mandate> permitted = ring.AdmitChange(target, caller);
             if (!permitted.IsOk)
             {
-                return permitted.Cause;
+                return permitted.Cause == Refusals.QuorumNeeded ? Refusals.QuorumNeededToDestroy : permitted.Cause;
             }
 
             approved = permitted.Value;
@@ -192,7 +192,7 @@ internal sealed class ObjectKeeper(
                     return Proposal.Refuse(item.WithoutValue());
                 }
 
-                Cause? RefuseApproval() => approved is null ? Refusals.QuorumNeeded : approved.FindRefusal(view);
+                Cause? RefuseApproval() => approved is null ? Refusals.QuorumNeededToDestroy : approved.FindRefusal(view);
                 if (NeedsApprovalsToDestroy(item.Value) && RefuseApproval() is { } refusal)
                 {
                     return Proposal.Refuse<Outcome>(refusal);

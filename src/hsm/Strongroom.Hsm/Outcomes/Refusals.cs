@@ -61,11 +61,11 @@ public static class Refusals
     );
     public static readonly Cause ClusterWrapsUnderTrustedOnly = new(
         Rv.KeyNotWrappable,
-        "in this cluster sensitive keys can be wrapped only with trusted keys (setting wrap-with-trusted), and the wrapping key's CKA_TRUSTED is false"
+        "in this cluster sensitive keys can be wrapped only with trusted keys (setting wrap-with-trusted), and the wrapping key's CKA_TRUSTED is false. Admins can trust it: strongroom key trust"
     );
     public static readonly Cause TrustedKeyOnlyWraps = new(
         Rv.KeyFunctionNotPermitted,
-        "in this cluster a trusted secret key, and each key with its value, can only wrap and unwrap other keys (setting wrap-with-trusted)"
+        "in this cluster a trusted secret key, and each key with its value, can only wrap and unwrap other keys (setting wrap-with-trusted). Use another key"
     );
     public static readonly Cause TrustedKeyNeedsFullTag = new(
         Rv.MechanismParamInvalid,
@@ -73,7 +73,7 @@ public static class Refusals
     );
     public static readonly Cause TrustedKeyWrapsSafely = new(
         Rv.MechanismInvalid,
-        "in this cluster trusted keys can wrap and unwrap only with AES key wrap, RSA-OAEP and CKM_RSA_AES_KEY_WRAP (setting wrap-with-trusted)"
+        "in this cluster trusted keys can wrap and unwrap only with AES key wrap, RSA-OAEP and CKM_RSA_AES_KEY_WRAP (setting wrap-with-trusted). Choose one of these mechanisms"
     );
     public static readonly Cause TrustedGcmUnwrapOff = new(
         Rv.MechanismInvalid,
@@ -93,11 +93,11 @@ public static class Refusals
     );
     public static readonly Cause TrustedPairOnlyUnwraps = new(
         Rv.KeyFunctionNotPermitted,
-        "in this cluster the private half of a trusted RSA key can only unwrap with CKM_RSA_AES_KEY_WRAP (setting wrap-with-trusted)"
+        "in this cluster the private half of a trusted RSA key can only unwrap with CKM_RSA_AES_KEY_WRAP (setting wrap-with-trusted). For other uses, generate another pair"
     );
     public static readonly Cause AdminClearsTrusted = new(
         Rv.AttributeReadOnly,
-        "in this cluster only an admin can set CKA_TRUSTED to false (setting wrap-with-trusted)"
+        "in this cluster only an admin can set CKA_TRUSTED to false (setting wrap-with-trusted). Ask an admin to run: strongroom key untrust"
     );
     public static readonly Cause TrustedKeyNotChanged = new(
         Rv.AttributeReadOnly,
@@ -119,7 +119,10 @@ public static class Refusals
         Rv.ActionProhibited,
         "in this cluster a trusted AES or RSA key, or its private half, can't be destroyed (setting wrap-with-trusted): an admin must first set CKA_TRUSTED to false"
     );
-    public static readonly Cause SensitiveNotDigested = new(Rv.KeyIndigestible, "in this cluster sensitive keys can't be digested (setting wrap-with-trusted)");
+    public static readonly Cause SensitiveNotDigested = new(
+        Rv.KeyIndigestible,
+        "in this cluster sensitive keys can't be digested (setting wrap-with-trusted). To compare keys, use CKA_CHECK_VALUE"
+    );
     public static readonly Cause UnwrappedIsSensitive = new(
         Rv.TemplateInconsistent,
         "in this cluster unwrapped keys must be sensitive (setting wrap-with-trusted): set CKA_SENSITIVE to true"
@@ -256,6 +259,10 @@ public static class Refusals
     public static readonly Cause QuorumNeeded = new(
         Rv.FunctionRejected,
         "Quorum approval is required for this operation: it needs an approved token of this login (cloudhsm-cli, quorum token-sign generate; for a key's quorum, --service key-usage or key-management). Libraries can't give approvals"
+    );
+    public static readonly Cause QuorumNeededToDestroy = new(
+        Rv.FunctionRejected,
+        "Quorum approval is required for this operation: in this cluster a key with a quorum value is destroyed only with approvals (setting named-approvals). Get a token for --service key-management, and run: cloudhsm-cli key delete --approval"
     );
     public static readonly Cause QuorumTokenUnknown = new(
         Rv.FunctionRejected,

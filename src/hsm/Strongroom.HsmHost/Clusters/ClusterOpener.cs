@@ -269,6 +269,7 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
         return new(identity.Cluster.Value, state.Hsm.Hsm)
         {
             Clock = clock,
+            IsProduction = !hasRootInFile,
             Passwords = hasRootInFile ? PasswordCost.DevelopmentLogin : PasswordCost.Login,
             FipsProvider = SelfTests.FipsProvider,
             Notice = Notice,

@@ -58,6 +58,7 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
             Ensure("start and unseal the other HSMs", StartOthersAsync, id: "start-others"),
             Change("get a certificate of the customer's CA", InitializeAsync, id: "initialize").Unless(() => _state != HsmRunState.Uninitialized),
             Change("set the first admin's password", ActivateAsync, id: "activate").Unless(() => _state != HsmRunState.Initialized),
+            .. Customer.StepsOfFirstAdmin,
             Change("add the other HSMs", AddHsmsAsync, id: "add-hsms").Unless(HasAllHsmsAsync),
             Change("create the users", CreateUsersAsync, id: "create-users").Unless(HasAllUsersAsync),
             // The KMS reads the endpoint's accounts and region when it starts.
@@ -98,7 +99,12 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
             ? $"To begin again, first run: {OwnCommand.In(layout, "cluster delete", _cluster.Cluster)}"
             : "To create another cluster, leave out --cluster.";
 
-    private async Task CreateHsmAsync(CancellationToken cancel) => await provisioner.CreateAsync(_cluster, choices.ChooseHsm(_cluster, 0), cancel);
+    private async Task CreateHsmAsync(CancellationToken cancel)
+    {
+        var first = choices.ChooseHsm(_cluster, 0);
+        DevelopmentClusters.RefuseBesideProduction(layout, first.RootOfTrust ?? RootsOfTrust.InFile);
+        await provisioner.CreateAsync(_cluster, first, cancel);
+    }
 
     private async Task StartHsmAsync(CancellationToken cancel)
     {
@@ -137,6 +143,11 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
         catch (HsmRefusedException refused) when (choices is UnclaimedCluster { CommandToContinue: not "" } unclaimed)
         {
             throw new RefusalException($"The HSM was created, but not {_cluster.Cluster}: {refused.Message}", unclaimed.CommandToContinue);
+        }
+
+        if (Hsms[0].RootOfTrust == RootsOfTrust.InFile)
+        {
+            progress.Warning(DevelopmentClusters.Notice);
         }
     }
 

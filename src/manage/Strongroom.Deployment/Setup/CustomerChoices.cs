@@ -22,6 +22,9 @@ public abstract class CustomerChoices(Layout layout) : SetupChoices, IAsyncDispo
     /// <summary>The names of the users that a finished run has created. If one is missing, an admin has deleted it, so it is not created again.</summary>
     public string[] CreatedUsers { get; init; } = [];
 
+    /// <summary>Steps after the activation, while the first admin needs nobody's approval.</summary>
+    public virtual ProcedureStep[] StepsOfFirstAdmin => [];
+
     /// <summary>Steps after the KMS is enrolled.</summary>
     public abstract ProcedureStep[] LastSteps { get; }
 

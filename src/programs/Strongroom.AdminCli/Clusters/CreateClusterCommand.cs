@@ -14,7 +14,9 @@ internal static class CreateClusterCommand
     private static readonly Option<string> Mode = NewOption
         .WithDefault("--mode", "the cluster's mode, which can't be changed later", "NON_FIPS|FIPS", "NON_FIPS")
         .AcceptOnlyFromAmong("NON_FIPS", "FIPS");
-    private static readonly Option<string?> RootOfTrust = RootOfTrustOptions.CreateKindOption("file, which is only for development");
+    private static readonly Option<string?> RootOfTrust = RootOfTrustOptions.CreateKindOption(
+        "file, which makes a development cluster, and is refused beside a production cluster"
+    );
     private static readonly Option<string> Zone = NewOption.WithDefault("--zone", "availability zone of the HSM", "ZONE", "a");
 
     public static Command Create() =>

@@ -3,6 +3,7 @@ using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Deployment.Setup;
 using Strongroom.Deployment.Setup.Init;
 
 namespace Strongroom.AdminCli.Init;
@@ -13,6 +14,12 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
     public void Show()
     {
         Screen.Line();
+        if (answers.RootOfTrust == RootsOfTrust.InFile)
+        {
+            Screen.Line(DevelopmentClusters.Notice);
+            Screen.Line();
+        }
+
         Screen.Heading("Store these now");
         var isCaHere = answers.Ca != InitAnswers.Elsewhere;
         var ca = isCaHere ? $" and {answers.Ca}" : "";

@@ -250,7 +250,7 @@ public sealed class DeploymentRecords(string folder)
             if (RightsGain.NeedsApproval(before) && RightsGain.Describe(before, writes) is not null)
             {
                 throw new IdentityException(
-                    "Nothing was changed: admins must approve new credentials and rights, and the KMS does not serve. Until it does, rights can only be withdrawn."
+                    "Nothing was changed: admins must approve new credentials and rights (setting approve-rights), and the KMS does not serve. Until it does, rights can only be withdrawn. Run: strongroom status"
                 );
             }
 

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Strongroom.CloudHsmApi.Hsms;
 using Strongroom.CloudHsmApi.Tags;
+using Strongroom.Deployment.Setup;
 using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmApi.Clusters;
@@ -17,6 +18,7 @@ internal static class ClusterDocument
 
         // Scripts sign the certificate signing request as soon as it is shown. So hide it while HSM tasks still run.
         var isTooEarlyForCsr = cluster is { Stage: ClusterStage.New, Tasks.Length: > 0 };
+        var isNewForDevelopment = cluster.Stage != ClusterStage.Active && snapshot.Hsms.Any(hsm => hsm.HasRootInFile);
         var document = new JsonObject
         {
             ["BackupPolicy"] = "DEFAULT",
@@ -32,7 +34,7 @@ internal static class ClusterDocument
             ["SecurityGroup"] = Arns.NetworkId("sg", cluster.Cluster),
             ["SourceBackupId"] = cluster.SourceBackup,
             ["State"] = state,
-            ["StateMessage"] = message ?? trouble,
+            ["StateMessage"] = message ?? trouble ?? (isNewForDevelopment ? DevelopmentClusters.Notice : null),
             ["SubnetMapping"] = new JsonObject(
                 cluster.Subnets.Select(subnet => KeyValuePair.Create<string, JsonNode?>(ZoneName.InRegion(cluster.Region, subnet.Zone), subnet.Subnet))
             ),

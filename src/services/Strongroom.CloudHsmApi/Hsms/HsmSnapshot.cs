@@ -11,6 +11,8 @@ internal sealed record HsmSnapshot(string Hsm, string Zone, string Address, HsmS
     /// <summary>Whether another machine created the HSM and runs it. The API then only shows it.</summary>
     public bool IsForeign { get; init; }
 
+    public bool HasRootInFile { get; init; }
+
     public bool IsServing => State is HsmState.Uninitialized or HsmState.Initialized or HsmState.Active && Cause.Length == 0;
 
     public string EniId => Arns.NetworkId("eni", Hsm);

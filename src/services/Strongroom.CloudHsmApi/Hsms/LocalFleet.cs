@@ -77,6 +77,11 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
             );
         }
 
+        if (hsms is [] && cluster.SourceBackup is null)
+        {
+            DevelopmentClusters.RefuseBesideProduction(layout, FindWithExternalKey(cluster)?.RootOfTrust ?? RootsOfTrust.InFile);
+        }
+
         // Returns the machine that would run the new HSM, or null for this machine. The HSM has no id yet.
         PoolHost? OtherHost() => IsInEtcd(cluster) ? _pool.Choose(hsm: "", cluster.Cluster, zone) : null;
         if (hsms.Any(hsm => RootsOfTrust.IsExternal(hsm.RootOfTrust)) && OtherHost() is { } pooled)
@@ -156,8 +161,14 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
         var unclaimed = new UnclaimedCluster(cluster.DeployedIn(layout), PrepareNewHsm(cluster, wanted));
         var setup = new ClusterSetup(layout, unclaimed, _provisioner, ProgressReport.Ignored, time);
         await setup.RunAsync(cancel);
-        await using var control = OpenControlClient(wanted.Hsm);
-        await control.LetHsmsJoinAsync(cancel);
+
+        // In a production cluster, only admins can let HSMs join without their approval.
+        if (LocalHsmsOf(cluster.Cluster) is [{ RootOfTrust: RootsOfTrust.InFile }])
+        {
+            await using var control = OpenControlClient(wanted.Hsm);
+            await control.LetHsmsJoinAsync(cancel);
+        }
+
         return setup.Created!.ActivationCode;
     }
 
@@ -279,7 +290,10 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
         try
         {
             var described = await _clusters.DescribeHsmAsync(hsm, deadline.Token);
-            return new HsmSnapshot(hsm.Hsm, hsm.Zone, hsm.Address, (HsmState)described.State, described.Cause);
+            return new HsmSnapshot(hsm.Hsm, hsm.Zone, hsm.Address, (HsmState)described.State, described.Cause)
+            {
+                HasRootInFile = hsm.RootOfTrust == RootsOfTrust.InFile,
+            };
         }
         catch (Exception silent) when (silent is HsmUnreachableException || (silent is OperationCanceledException && !cancel.IsCancellationRequested))
         {

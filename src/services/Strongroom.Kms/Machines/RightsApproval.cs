@@ -49,7 +49,7 @@ internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
         {
             throw new AwsException(
                 RefusalCode,
-                "Admins must approve new credentials and rights, and this change is too long to show to them. Give fewer policies at a time."
+                "Admins must approve new credentials and rights (setting approve-rights), and this change is too long to show to them. Give fewer policies at a time."
             );
         }
 
@@ -58,14 +58,14 @@ internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
         {
             throw new AwsException(
                 RefusalCode,
-                $"Admins must approve new credentials and rights: {refusal}. Each admin runs `strongroom approve --key NAME.key`. Then repeat this."
+                $"Admins must approve new credentials and rights: {refusal}. The setting approve-rights demands this. Each admin runs `strongroom approve --key NAME.key`. Then repeat this."
             );
         }
 
         // Without HSMs, the last known setting applies.
         if (isRequired is null && RightsGain.NeedsApproval(store.State.Deployment.Records))
         {
-            throw KmsErrors.Unavailable("admins must approve new credentials and rights, and no HSM answers");
+            throw KmsErrors.Unavailable("admins must approve new credentials and rights (setting approve-rights), and no HSM answers. Run: strongroom status");
         }
 
         return isRequired == true ? _unused.Create(operation) : null;

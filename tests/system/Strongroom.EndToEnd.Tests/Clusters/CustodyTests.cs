@@ -1,6 +1,6 @@
 namespace Strongroom.EndToEnd.Tests.Clusters;
 
-/// <summary>What each person can do in a production deployment with all protections, and what the trail says about it. The scripts are in tests/system/custody.</summary>
+/// <summary>What each person can do in a production deployment with the default answers, and what the trail says about it. The scripts are in tests/system/custody.</summary>
 [Trait("Suite", "stories")]
 public sealed class CustodyTests
 {

@@ -61,7 +61,7 @@ def is_refused(call: Callable[[], object], cause: str) -> bool:
 def create(site: Site) -> Promises:
     """The cluster has shares, a quorum and all protections."""
     lab, a, b = site.lab, site.lab["a"], site.lab["b"]
-    lab.prepare(named_approvals=True, wrap_with_trusted=True, approve_rights=True)
+    lab.prepare(approve_rights=None)
     site.create_etcd()
     b.boot()
     for machine in (a, b):

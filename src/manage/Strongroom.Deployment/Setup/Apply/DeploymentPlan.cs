@@ -137,7 +137,8 @@ public sealed class DeploymentPlan(
         if (wanted.Id is null && DeploymentFile.Read(layout).Clusters.Length == 0)
         {
             var first = wanted.Hsms[0];
-            yield return new PlannedStep($"make a cluster, {wanted.Mode}, with an HSM in zone {first.Zone}", cancel =>
+            var kind = first.RootOfTrust is null or RootsOfTrust.InFile ? "development" : "production";
+            yield return new PlannedStep($"make a {kind} cluster, {wanted.Mode}, with an HSM in zone {first.Zone}", cancel =>
                 CreateClusterAsync(wanted.Mode, first, cancel)
             );
             foreach (var hsm in wanted.Hsms[1..])

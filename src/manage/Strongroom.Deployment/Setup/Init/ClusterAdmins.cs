@@ -51,17 +51,17 @@ internal sealed class ClusterAdmins(
         return [.. answers.Admins!.Take(needed).Select(admin => new WireAdminWord(admin, GetPassword(admin, isNew: false), Signature: null))];
     }
 
-    /// <summary>Runs an operation. If the HSM demands approvals, the admins give them, and it runs again.</summary>
+    /// <summary>Runs an operation. If the HSM or the KMS demands approvals, the admins give them, and it runs again.</summary>
     public async Task ChangeAsync(HsmClient client, Func<Task> operation, CancellationToken cancel)
     {
         try
         {
             await operation();
         }
-        catch (HsmRefusedException refused) when (PendingRequests.IsWaiting(refused))
+        catch (Exception refused) when (PendingRequests.FindAwaitedCode(refused) is { } code)
         {
             var openRequests = (await client.CallAsync<ListRequestsRequest, ListRequestsReply>(new(), cancel)).Requests;
-            var request = openRequests.Single(candidate => OperationTexts.Code(candidate.Acts) == HsmCauses.RequestCodeOf(refused.Cause));
+            var request = openRequests.Single(candidate => OperationTexts.Code(candidate.Acts) == code);
 
             // Each approval returns the updated request, so the loop stops when no approval is missing.
             foreach (var admin in answers.Admins!.TakeWhile(_ => request.Missing > 0))

@@ -63,6 +63,9 @@ public sealed class ProductionSetup(
             Ensure("try the backup repository", SetUpRepositoryAsync),
         ];
 
+    public override ProcedureStep[] StepsOfFirstAdmin =>
+        [Ensure("turn the declined protections off", DeclineProtectionsAsync, id: "decline").Unless(IsDecliningOverAsync)];
+
     public override ProcedureStep[] LastSteps =>
         [
             Ensure("start the servers", cancel => new SupervisorControl(Layout, time).StartAsync(cancel), id: "start-servers"),
@@ -70,7 +73,7 @@ public sealed class ProductionSetup(
             Ensure("write the files for clients", WriteClientFilesAsync, id: "client-files"),
             // The first backup can't copy the KMS's records while the KMS creates them.
             Ensure("wait for the servers", cancel => new Readiness(Layout, time).StartAsync(cancel), id: "await-servers"),
-            // The applications' credentials would need approvals after this.
+            // Only a development cluster, or one of an earlier release, can lack them.
             Ensure("turn the chosen protections on", EnableProtectionsAsync, id: "protect"),
         ];
 
@@ -84,6 +87,12 @@ public sealed class ProductionSetup(
 
     private (string Name, string? Value)[] RootOptions =>
         [("--share-set", answers.ShareSet), ("--tpm", answers.Tpm), ("--external-key", answers.ExternalKey), ("--external-key-env", answers.ExternalKeyEnv)];
+
+    // Null keeps the value with which the HSM has created the cluster.
+    private (string Name, bool? IsWanted)[] Protections =>
+        [("wrap-with-trusted", answers.WrapWithTrusted), ("approve-rights", answers.ApproveRights), ("named-approvals", answers.NamedApprovals)];
+
+    private WireSetting[] Declined => [.. Protections.Where(answer => answer.IsWanted == false).Select(answer => new WireSetting(answer.Name, "off"))];
 
     /// <summary>Returns the path of the key file that is needed to open the backups in a region's store. It is next to the folder of the roots.</summary>
     public static string BackupKeyFile(InitAnswers answers) => Path.Combine(Path.GetDirectoryName(answers.Ceremony!) ?? "/", "backups.key");
@@ -159,6 +168,9 @@ public sealed class ProductionSetup(
         if (WantsKms && new KmsFiles(Layout).Read() is null)
         {
             new EndpointSetup(Layout, time).CreateIfMissing(ParseAddress(answers.Kms!), names: answers.Name);
+
+            // The KMS takes over these IAM users at its first start. Later ones need approvals.
+            Array.ForEach(answers.Applications!, new ApplicationAccess(Layout, progress, time).CreateMissing);
         }
     }
 
@@ -340,13 +352,21 @@ public sealed class ProductionSetup(
     {
         await ClientFiles.WriteMissingAsync(Layout, Cluster, cancel);
         ClientFiles.FollowHsms(Layout, Cluster);
-        foreach (var application in WantsKms ? answers.Applications! : [])
+        await EndpointStart.WaitAsync(Layout, progress, time, cancel);
+        foreach (var application in WantsKms ? answers.Applications!.Where(new Applications(Layout).LacksAccessKey) : [])
         {
-            new ApplicationAccess(Layout, progress, time).CreateMissing(application);
+            await GiveAccessAsync(application, cancel);
         }
 
-        await EndpointStart.WaitAsync(Layout, progress, time, cancel);
         await WriteBundlesAsync(cancel);
+    }
+
+    // For an application that a repeated run adds to a cluster whose KMS exists.
+    private async Task GiveAccessAsync(string application, CancellationToken cancel)
+    {
+        await using var client = await _clusters.ConnectAsync(Cluster, cancel);
+        var access = new ApplicationAccess(Layout, progress, time);
+        await Admins.ChangeAsync(client, () => Task.Run(() => access.CreateMissing(application), cancel), cancel);
     }
 
     // Writes the cluster's bundle for each application, and beside the admins' keys, where their commands find it.
@@ -364,14 +384,23 @@ public sealed class ProductionSetup(
         }
     }
 
+    // A "no" counts only while the cluster is new. A repeated run must not undo what the admins have turned on since.
+    private async Task<bool> IsDecliningOverAsync(CancellationToken cancel)
+    {
+        if (Declined is [] || CreatedUsers is not [])
+        {
+            return true;
+        }
+
+        await using var client = await _clusters.ConnectAsync(Cluster, cancel);
+        return (await client.ListUsersAsync(cancel)).Count(user => user.Role == (ulong)Role.Admin) > 1;
+    }
+
+    // Also sends a setting that is already off, so that the HSM knows it as declined.
+    private async Task DeclineProtectionsAsync(CancellationToken cancel) => await (await AsAdminAsync(cancel)).ChangeSettingsAsync(Declined, cancel);
+
     private async Task EnableProtectionsAsync(CancellationToken cancel)
     {
-        (string Name, bool? IsWanted)[] offers =
-        [
-            ("wrap-with-trusted", answers.WrapWithTrusted),
-            ("approve-rights", answers.ApproveRights),
-            ("named-approvals", answers.NamedApprovals),
-        ];
         await using var client = await _clusters.ConnectAsync(Cluster, cancel);
         var settings = (await client.CallAsync<GetClusterHealthRequest, GetClusterHealthReply>(new(), cancel)).Settings;
         if (NamesFipsModule && settings.Contains(new("require-fips-provider", "off")))
@@ -382,13 +411,18 @@ public sealed class ProductionSetup(
             );
         }
 
-        var wanted = offers.Where(offer => offer.IsWanted == true).Select(offer => new WireSetting(offer.Name, "on"));
+        var wanted = Protections.Where(answer => answer.IsWanted == true).Select(answer => new WireSetting(answer.Name, "on"));
         WireSetting[] missing = [.. wanted.Except(settings)];
         if (missing is not [])
         {
             var admin = await AsAdminAsync(cancel);
             await Admins.ChangeAsync(admin, () => admin.ChangeSettingsAsync(missing, cancel), cancel);
-            Array.ForEach(missing, setting => progress.Done($"the setting {setting.Name} is on"));
+        }
+
+        foreach (var (name, isWanted) in Protections.Where(answer => settings.Concat(missing).Contains(new(answer.Name, "on"))))
+        {
+            var howToDecline = isWanted == false ? $". The answer \"no\" counts only for a new cluster. Admins can run: strongroom setting set {name} off" : "";
+            progress.Done($"the setting {name} is on{howToDecline}");
         }
     }
 }

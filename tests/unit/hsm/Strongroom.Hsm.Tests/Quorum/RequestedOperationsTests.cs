@@ -152,7 +152,7 @@ public sealed class RequestedOperationsTests
         Assert.Equal(Outcome.Ok, await world.Hsm.DestroyAsync(world.Alice, world.FreeKey));
         if (setting == "on")
         {
-            Assert.Equal(Refusals.QuorumNeeded, (await world.Hsm.DestroyAsync(world.Alice, world.Key)).Cause);
+            Assert.Equal(Refusals.QuorumNeededToDestroy, (await world.Hsm.DestroyAsync(world.Alice, world.Key)).Cause);
             await world.ApproveAsync(world.Alice, QuorumService.KeyManagement, world.Key, "alice", "bob");
         }
 

@@ -71,7 +71,14 @@ $ strongroom cluster initialize --certificate cluster.crt --trust-anchor safe/ow
 $ strongroom cluster initialize --certificate cluster.crt --trust-anchor safe/customerCA.crt
 ok $CLUSTER is initialised
 cluster activate --dir $PWD/a --cluster $CLUSTER
-$ strongroom cluster create --ceremony safe --address $MACHINE_ADDRESS
+$ strongroom cluster create --ceremony safe
+2> A development cluster, whose root of trust is a file, can't be created beside the production cluster $CLUSTER.
+2> --root-of-trust passphrase
+[exit 1]
+$ strongroom cluster create --ceremony safe --root-of-trust file
+2> can't be created beside the production cluster
+[exit 1]
+$ strongroom cluster create --ceremony safe --root-of-trust passphrase --address $MACHINE_ADDRESS
 2> $MACHINE_ADDRESS is the address of another HSM
 ! An earlier run
 [exit 1]
@@ -94,6 +101,11 @@ user create --dir $PWD/a --cluster $CLUSTER app --role crypto-user
 The cluster has only one admin.
 $ strongroom cluster list --json --cluster $CLUSTER
 "state": "ACTIVE"
+$ strongroom setting list $ADMIN
+wrap-with-trusted on
+auto-join off
+approve-rights on
+named-approvals on
 $ strongroom quorum show
 No admin has an approval key.
 $ strongroom user create app --password-file $PASSWORD $ADMIN
@@ -212,9 +224,14 @@ $ strongroom app show app $ADMIN
 kept app
 
 # With two clusters, an admin logs in to the one that --cluster names.
+$ strongroom cluster create --root-of-trust passphrase --ceremony locked --ceremony-passphrase-file phrase
+2> is made and waits, sealed
+[exit 1]
+$ strongroom unseal
 $ strongroom cluster create --ceremony locked --ceremony-passphrase-file phrase --json
 "cluster": "{SECOND}", "hsm": "hsm-…", "activation_code":
 ! shown this once
+! development cluster
 $ strongroom setting list $ADMIN
 2> There are several clusters
 [exit 1]

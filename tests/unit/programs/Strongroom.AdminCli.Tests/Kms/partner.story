@@ -113,6 +113,7 @@ $ rm paris/regions/xx-central-1/backups
 # With two clusters, a rotation finds the cluster of the KMS, and an upgrade covers both.
 $ strongroom cluster create --ceremony safe --root-of-trust file --json
 "cluster": "{SECOND}"
+2> This is a development cluster
 $ strongroom kms rotate --every 90 $ADMINS
 every 90 days
 $ until strongroom upgrade --check

@@ -35,7 +35,7 @@ public sealed class AllProceduresTests : IDisposable
     private static readonly Dictionary<string, string> Orders = new()
     {
         ["init"] =
-            $"check the answers, create the identity CAs!, try the backup repository, {OfCustomer}, register the admins, write the files, turn the chosen protections",
+            $"check the answers, create the identity CAs!, try the backup repository, {OfCustomer.Replace("create the users", "turn the declined protections off, create the users", StringComparison.Ordinal)}, register the admins, write the files, turn the chosen protections",
         ["quickstart"] = $"check the store, {OfCustomer}, write the files, sign with a key",
         ["dev"] = $"{OfCustomer}, let HSMs join",
         ["cluster create"] = "create the first HSM!, certify the HSM, check that the HSM is blank, create the cluster",

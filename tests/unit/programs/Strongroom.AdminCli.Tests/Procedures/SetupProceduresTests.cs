@@ -32,9 +32,7 @@ public sealed class SetupProceduresTests
                 Hsms = [InitAnswers.Local, InitAnswers.Local],
                 Applications = ["shop"],
                 Backups = Directory.CreateDirectory(site["repository"]).FullName,
-                WrapWithTrusted = true,
-                ApproveRights = false,
-                NamedApprovals = true,
+                WrapWithTrusted = false,
             };
 
             await site.RunAsync(machine, progress => TestSite.InitAsync(machine, answers, progress));
@@ -46,13 +44,13 @@ public sealed class SetupProceduresTests
             Assert.Equal(TestAdmins.Names, users.Where(user => user.Approves).Select(user => user.Name).Order());
             Assert.Contains(users, user => user is { Name: "shop", Role: (ulong)Role.CryptoUser });
             Assert.Equal((2UL, 2UL, 2UL), (quorum.User, quorum.Quorum, quorum.Cluster));
-            Assert.Contains(new WireSetting("wrap-with-trusted", "on"), health.Settings);
+            Assert.Contains(new WireSetting("wrap-with-trusted", "off"), health.Settings);
             Assert.Equal(2, (await admin.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), Cancel)).Hsms.Length);
             Assert.Single(await admin.ListKmsServersAsync(Cancel));
             Assert.False(new ActivationCode(machine.Layout).IsSaved);
             Assert.False(new CustomerFolder(machine.Layout).IsUnfinished(machine.Cluster));
             Assert.Contains(new WireSetting("named-approvals", "on"), health.Settings);
-            Assert.DoesNotContain(new WireSetting("approve-rights", "on"), health.Settings);
+            Assert.Contains(new WireSetting("approve-rights", "on"), health.Settings);
             Assert.DoesNotContain(new WireSetting("auto-join", "on"), health.Settings);
             Assert.Equal("a:passphrase b:passphrase", string.Join(' ', machine.Hsms.Select(hsm => $"{hsm.Zone}:{hsm.RootOfTrust}")));
             Assert.Equal(site["repository"], new RegionFiles(machine.Layout).Read("xx-central-1")?.Store);

@@ -51,7 +51,7 @@ public sealed class DeploymentPlanTests : IDisposable
         );
 
         Assert.Equal(
-            "make a cluster, FIPS, with an HSM in zone c; add an HSM in zone b, once the cluster is active",
+            "make a development cluster, FIPS, with an HSM in zone c; add an HSM in zone b, once the cluster is active",
             string.Join("; ", plan.Select(step => step.Text))
         );
         await Assert.ThrowsAsync<RefusalException>(() => plan[1].RunAsync(Cancel));
@@ -210,7 +210,7 @@ public sealed class DeploymentPlanTests : IDisposable
             $"keep the backups of xx-west-1 in {_machine.Layout.Root}",
             "make HSMs in zone b on 127.0.0.6, reached by true word",
             "take the prices, in EUR",
-            "make a cluster, NON_FIPS, with an HSM in zone a",
+            "make a development cluster, NON_FIPS, with an HSM in zone a",
         ];
         Assert.Equal(expected, plan.Take(6).Select(step => step.Text));
         Assert.Equal(33, plan.Count);

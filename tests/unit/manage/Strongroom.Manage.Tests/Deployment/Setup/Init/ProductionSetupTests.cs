@@ -27,6 +27,7 @@ public sealed class ProductionSetupTests : IDisposable
         RootOfTrust = "passphrase",
         Ceremony = "/roots",
         Hsms = ["local", "127.0.0.2"],
+        Applications = [],
         Kms = "local",
         Backups = "none",
     };
@@ -268,8 +269,8 @@ public sealed class ProductionSetupTests : IDisposable
     }
 
     [Theory]
-    [InlineData(false, "", "")]
-    [InlineData(true, "admin:password; approve-rights=on", "the setting approve-rights is on")]
+    [InlineData(false, "", "the setting wrap-with-trusted is on")]
+    [InlineData(true, "admin:password; approve-rights=on", "the setting wrap-with-trusted is on\nthe setting approve-rights is on")]
     public async Task Protection_logs_in_only_for_wanted_settings_that_are_off(bool approveRights, string calls, string printed)
     {
         await using var site = new ScriptedServingHsm();
