@@ -83,6 +83,7 @@ set +a
 strongroom user create own --password-file hsm.secret --as alice --as-password-file alice.secret --as bob --as-password-file bob.secret >said 2>&1
 CLOUDHSM_PIN="own:$(cat hsm.secret)"
 export CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN
+unset STRONGROOM_PIN # `migrate` refuses two different crypto users
 cloudhsm-cli key generate-symmetric aes --label outer --key-length-bytes 32 --attributes encrypt=true decrypt=true >said
 cloudhsm-cli key generate-symmetric aes --label escrow --key-length-bytes 32 --attributes wrap=true unwrap=true extractable=false allowed-mechanisms=aes-key-wrap >said
 cat hsm.secret{,,} >passphrases
