@@ -9,6 +9,18 @@ namespace Strongroom.AdminCli.Tests.Status;
 public sealed class UsageCommandTests
 {
     [Fact]
+    public async Task Show_adds_up_the_parts_of_a_month_and_keeps_the_known_account()
+    {
+        using var folder = new TemporaryDirectory();
+        UsageMonth[] parts = [new("2026-12", "c", "111122223333", 1, 10, 2), new("2026-11", "c", "", 5, 0, 0), new("2026-12", "c", "", 2, 20, 3)];
+        UsageFile.Write(new(folder.Path), UsageRecord.Empty with { Months = parts });
+
+        var printed = await Printed.RunAsync(folder.Path, "usage show --csv");
+
+        Assert.EndsWith("\n2026-11,c,,5.00,0,0.000\n2026-12,c,111122223333,3.00,30,5.000", printed.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Show_rounds_each_figure_and_uses_the_prices_of_the_deployment()
     {
         using var folder = new TemporaryDirectory();

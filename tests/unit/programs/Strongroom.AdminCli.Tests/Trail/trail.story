@@ -164,6 +164,7 @@ $ strongroom trail follow --dir nowhere
 [exit 1]
 $ strongroom trail list --kms-key 0123
 2> A key is found only by at least
+[exit 2]
 $ strongroom trail list --kms-key $KEY
 time caller operation key result request alias assumed by
 CreateKey …$KEY ok
@@ -172,3 +173,4 @@ $ strongroom trail list --kms-key 01234567-89a
 ! A key is found only by at least
 $ strongroom trail list --kms-key 01234567-89
 2> A key is found only by at least 12 characters
+[exit 2]
