@@ -599,12 +599,6 @@ public sealed partial record FindingKind
             "Several key pairs of one user have an empty id, so a program can sign with the wrong key.",
             "Give each pair its own id: docs/use/keys.md"
         );
-    public static FindingKind UnnamedApprovals { get; } =
-        Advice(
-            "unnamed-approvals",
-            "Admins can sign tokens that name only a type of change, not the exact change.",
-            "Run `strongroom setting set named-approvals on`: docs/operate/settings.md"
-        );
     public static FindingKind SharedApprovalKey { get; } =
         Warning(
             "shared-approval-key",

@@ -27,7 +27,7 @@ public sealed class FindingKindTests
             "other-hsm-sealed other-hsm-failing users-near-limit kms-keys-unusable database-key-unusable key-store-failing kms-server-lagging "
             + "kms-server-without-machine store-forked store-refuses-writes etcd-member-down certificate-invalid backups-not-stored backup-lost "
             + "backup-incomplete backup-outranked backup-due older-backups-lost backups-deleted-early older-trusted-key shared-approval-key "
-            + "share-sets-differ few-approvers old-cluster-keys-kept";
+            + "share-sets-differ few-approvers old-cluster-keys-kept protections-undecided";
         AssertKinds(Shared, kind => new FindingList([new(kind, "", ""), new(kind, "", "") { Machine = "b" }]).AtLeast(Severity.Ok).Count() == 1);
     }
 
