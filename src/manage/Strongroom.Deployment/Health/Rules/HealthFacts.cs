@@ -25,6 +25,9 @@ public sealed record HealthFacts(DeploymentStatus Status, DateTimeOffset Now)
     /// <summary>This machine's processes that still run replaced code, apart from its HSMs.</summary>
     public OutdatedProcess[] Outdated { get; init; } = [];
 
+    /// <summary>The units of the servers and of etcd whose launchers lack a change.</summary>
+    public string[] ChangedLaunchers { get; init; } = [];
+
     /// <summary>Null if the deployment starts with the machine, or if that is unknown.</summary>
     public MissingStart? MissingStart { get; init; }
 
