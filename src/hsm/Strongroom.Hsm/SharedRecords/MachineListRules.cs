@@ -76,9 +76,9 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
             return Refused;
         }
 
-        // A machine's HSMs must be withdrawn before it reaches the stage Leaving. A removal that resumes at this stage
-        // would skip them, and only their withdrawal replaces the cluster key.
-        if (after.Stage == ListedMachine.Leaving && before.Stage != ListedMachine.Leaving && HasHsm(before))
+        // A machine's HSMs and KMS server must be withdrawn before it reaches the stage Leaving, because the removal can
+        // then be marked as finished. Only their withdrawal replaces the cluster key and the KMS's metadata key.
+        if (after.Stage == ListedMachine.Leaving && before.Stage != ListedMachine.Leaving && (HasHsm(before) || HasOwnKmsServer(before)))
         {
             return Refused;
         }
@@ -154,6 +154,12 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
         bool Adds(string operation) =>
             operation.Split(' ').Any(word => operation == MachineOperationTexts.Add(machine.Name, machine.Address, machine.Zone, word, pin));
     }
+
+    // A removal keeps the KMS server of the machine that runs it. Listing that server must not block the removal.
+    private bool HasOwnKmsServer(ListedMachine machine) =>
+        machine.KmsServer is { } server
+        && state.Kms.Servers.ContainsKey(server)
+        && !ListMachinesOf(machine.Store).Any(other => other is { IsBeingRemoved: false } && other.Name != machine.Name && other.KmsServer == server);
 
     private bool HasHsm(ListedMachine machine) => machine.Hsms.Any(state.Membership.Members.ContainsKey);
 }

@@ -263,6 +263,23 @@ public sealed class SharedRecordGuardTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData("kms-a", false)]
+    [InlineData("kms-b", true)]
+    public async Task Approved_removal_cannot_look_finished_while_the_machine_has_its_own_kms_server(string serverOfOther, bool mayLeave)
+    {
+        await KmsKeys.KmsHsm.EnrolAsync(_world.Hsm, "kms-b");
+        Assert.Null(await ListAsync("a", ("kms_server", serverOfOther)));
+        Assert.Null(await ListAsync("b", ("is_being_removed", true), ("kms_server", "kms-b")));
+        await _world.TurnOnAsync();
+        await Requests.OpenAsync(MachineOperationTexts.Remove("b", "192.0.2.1", SHA256.HashData("b"u8)), "", QuorumService.Cluster, TestHsm.Cancel);
+        await ApproveAsync("admin", "admin2");
+
+        var refusal = await ListAsync("b", ("is_being_removed", true), ("kms_server", "kms-b"), ("stage", "Leaving"));
+
+        Assert.Equal(mayLeave, refusal is null);
+    }
+
+    [Theory]
     [InlineData("Member")]
     [InlineData("Leaving")]
     public async Task Record_of_a_leaving_machine_cannot_be_overwritten(string stage)
