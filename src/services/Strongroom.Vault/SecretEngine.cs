@@ -25,11 +25,8 @@ internal sealed class SecretEngine(DeploymentRecords records, VaultToken token, 
         var secret = Find(records.Read(), $"{mount}/{id}");
         if (secret.Ciphertext is null)
         {
-            var input = secret.ToDataKeyRequest();
-            var ciphertext = (await ask("GenerateDataKeyWithoutPlaintext", input))["CiphertextBlob"]!.GetValue<string>();
-
-            // If a request to any server has generated the secret meanwhile, that one is used.
-            secret = ReplaceIfUnchanged(secret, secret with { Ciphertext = ciphertext });
+            // A data key from a read would be in no earlier backup, so a restore could give the program another one.
+            throw new VaultRefusal(StatusCodes.Status409Conflict, secret.DescribeMissingDataKey());
         }
 
         var opened = await ask("Decrypt", new JsonObject { ["CiphertextBlob"] = secret.Ciphertext, ["EncryptionContext"] = secret.ToEncryptionContext() });
@@ -55,18 +52,11 @@ internal sealed class SecretEngine(DeploymentRecords records, VaultToken token, 
     // An unread secret can be replaced, so the read must be stored before the client gets the data key.
     private void RecordFirstRead(VaultSecret unread)
     {
-        var stored = ReplaceIfUnchanged(unread, unread with { IsUnread = false });
-        if (stored.Ciphertext != unread.Ciphertext)
+        var changed = records.Change(all => Find(all, unread.Path) == unread ? all.With(VaultSecret.Kind, unread with { IsUnread = false }) : all);
+        if (Find(changed, unread.Path).Ciphertext != unread.Ciphertext)
         {
             throw new VaultRefusal(StatusCodes.Status409Conflict, $"{unread.Path} was just replaced. Read it again");
         }
-    }
-
-    // Returns the stored secret: `replacement`, or another request's secret if that request was faster.
-    private VaultSecret ReplaceIfUnchanged(VaultSecret old, VaultSecret replacement)
-    {
-        var changed = records.Change(all => Find(all, old.Path) == old ? all.With(VaultSecret.Kind, replacement) : all);
-        return Find(changed, old.Path);
     }
 
     private VaultSecret Find(RecordSet all, string path)

@@ -152,7 +152,7 @@ def test_deletion_keeps_the_names_of_the_new_owner_unambiguous(operator: Operato
         operator.as_user(operator.issue("create", name, *operator.admin), "key generate-symmetric aes --label tls --key-length-bytes 32")
 
     assert "same label or id" in operator.refusal("app", "delete", "twin", "--new-owner", "other_twin", *operator.admin)
-    assert "same label or id" in operator.run("user", "delete", "--name", "twin", "--new-owner", "other_twin", *operator.admin)
+    assert "same label or id" in operator.run("user", "delete", "--name", "twin", "--new-owner", "other_twin", "--yes", *operator.admin)
 
 
 def test_deletion_names_the_roles_that_trust_the_application(operator: Operator) -> None:

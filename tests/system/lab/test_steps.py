@@ -173,7 +173,7 @@ def test_wrong_identity_cas_are_named(lab: Lab, snapshots: Snapshots, procedure:
 
     machine.run(f"strongroom ceremony create --out {VAULT}/other --passphrase-file {VAULT}/roots.password")
     result = machine.attempt(line, lab.shares * 3)
-    assert "has other identity CAs" in result.text and (result.code == 0) == procedure.line.startswith("restore"), result.text
+    assert "has other identity CAs" in result.text and result.code != 0, result.text
 
 
 def test_restore_of_a_file_names_wrong_identity_cas(lab: Lab, snapshots: Snapshots) -> None:
@@ -182,7 +182,7 @@ def test_restore_of_a_file_names_wrong_identity_cas(lab: Lab, snapshots: Snapsho
     x.boot()
     x.run("strongroom ceremony create --out other --no-passphrase")
     line = f"strongroom restore --backup /media/offsite/{file} --drill"
-    assert "has other identity CAs" in x.run(f"{line} --ceremony other", lab.shares)
+    assert "has other identity CAs" in x.run(f"{line} --ceremony other --yes", lab.shares)
     x.assert_refuses(f"{line} {ROOTS}", "--ceremony", lab.shares)
 
 

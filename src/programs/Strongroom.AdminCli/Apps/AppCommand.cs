@@ -12,6 +12,10 @@ namespace Strongroom.AdminCli.Apps;
 internal static partial class AppCommand
 {
     private static readonly Option<bool> KmsOnly = new("--kms-only") { Description = "create no crypto-user. A name with a hyphen implies this" };
+    private static readonly Option<bool> AdoptKeys = new("--adopt-keys")
+    {
+        Description = "let the application use existing KMS keys with its aliases, such as those of a deleted application of this name",
+    };
     private static readonly Option<string> Out = NewOption.Required("--out", "the new file for `strongroom connect`", "FILE");
     private static readonly Option<string> Overlap = NewOption.WithDefault(
         "--overlap",
@@ -27,7 +31,7 @@ internal static partial class AppCommand
             "Create an application's crypto-user, and an IAM user that may use the KMS keys alias/NAME and alias/NAME/*. A crypto-user needs an admin.",
             "strongroom app create web --out web.bundle --as alice",
             (parsed, cancel) => CreateOrRotateAsync(parsed, overlap: null, cancel),
-            [.. CommandApprovals.LoginOptions, Out, KmsOnly, AppOptions.Name]
+            [.. CommandApprovals.LoginOptions, Out, KmsOnly, AdoptKeys, AppOptions.Name]
         );
         var rotate = CommandLineOptions.Command(
             "rotate",
@@ -89,21 +93,16 @@ internal static partial class AppCommand
         var cluster = parsed.FindCluster();
         var isKmsOnly = parsed.GetValue(KmsOnly) || name.Contains('-', StringComparison.Ordinal);
         var hasCryptoUser = !isKmsOnly; // For an existing application, its record decides below.
-        var applications = new ApplicationList(layout, cluster);
         if (!isNew)
         {
-            var application = await applications.RequireAsync(name, cancel);
+            var application = await new ApplicationList(layout, cluster).RequireAsync(name, cancel);
             name = application.Name;
             hasCryptoUser = application.CryptoUser is not null;
-        }
-        else if (await applications.HasPersonAsync(name, cancel))
-        {
-            Screen.Warning($"An admin or an auditor is also named {name}. When that person leaves, don't delete this application's IAM user.");
         }
 
         using var approvals = new CommandApprovals(parsed);
         await using var admin = await AppOptions.LoginIfNeededAsync(hasCryptoUser, approvals, cancel);
-        var credentials = new AppCredentials(layout, cluster, admin, TimeProvider.System);
+        var credentials = new AppCredentials(layout, cluster, admin, TimeProvider.System) { AdoptsKeys = parsed.GetValue(AdoptKeys) };
         var overlapNote = "";
         try
         {
@@ -119,11 +118,6 @@ internal static partial class AppCommand
         if (!hasCryptoUser)
         {
             Screen.Line($"{name} can use only the KMS: it has no crypto-user for PKCS#11.");
-        }
-
-        if (isNew && await new AppDescription(layout).NameKeysAsync(new(layout, cluster), name, cancel) is { } keys)
-        {
-            Screen.Warning($"{name} can use KMS keys that exist already: {keys}.");
         }
 
         var oldEnvironmentFile = new Applications(layout).EnvironmentFileOf(name);
@@ -163,7 +157,7 @@ internal static partial class AppCommand
         if (!isValid)
         {
             throw new RefusalException(
-                $"'{Printable.Text(name)}' can't be an application's name. Use up to 31 lower-case letters, digits and underscores.",
+                $"'{name}' can't be an application's name. Use up to 31 lower-case letters, digits and underscores.",
                 "An application that needs only the KMS can also have hyphens in its name, and then up to 64 characters."
             );
         }

@@ -106,18 +106,6 @@ internal static class RepositoryCommand
                     + "shows the new one without a warning on every machine. Backups of lost or removed machines are not copied, so keep both while you need those."
             );
         }
-
-        if (IsInside(keyFile, repository.Store))
-        {
-            Screen.Progress.Warning($"{keyFile} is in the repository, so anyone who can read the repository can read the keys. Move it elsewhere.");
-        }
-
-        if (IsInside(repository.Store, layout.Root))
-        {
-            Screen.Progress.Warning($"{repository.Store} is in the deployment's folder. Unless it is a mounted file system, it is lost with this machine.");
-        }
-
-        static bool IsInside(string path, string folder) => path.StartsWith(Path.TrimEndingDirectorySeparator(folder) + "/", StringComparison.Ordinal);
     }
 
     private static async Task ExpireAsync(ParseResult parsed, CancellationToken cancel)

@@ -61,6 +61,10 @@ internal static class RestoreCommand
     {
         Description = "if DIR has an endpoint but no KMS: replace that endpoint, with its users and access keys, by the backup's",
     };
+    private static readonly Option<bool> Yes = new("--yes")
+    {
+        Description = "do not ask if the identity CAs are not the backup's, or if the repository says that the backups have moved",
+    };
 
     public static Command Create() =>
         DeploymentCommand.Create(
@@ -82,6 +86,7 @@ internal static class RestoreCommand
                 WithoutKms,
                 Drill,
                 ReplaceEndpoint,
+                Yes,
                 StoreCommand.WaiveFipsProvider,
                 Address,
                 .. RootsOption.All,
@@ -159,6 +164,7 @@ internal static class RestoreCommand
             {
                 Cluster = parsed.GetValue(Cluster),
                 Backup = backupName,
+                ConfirmMoved = () => Confirm(parsed, "Restore from this repository anyway?"),
                 PlannedCeremony = parsed.GetValue(DryRun) ? RootsOption.FindNamed(parsed) : null,
             };
             return fromRepository.RunAsync(parsed.GetValue(DryRun) ? null : RestoreAsync, cancel);
@@ -185,7 +191,7 @@ internal static class RestoreCommand
                 AskAdmins = () => approvals.AskAdmins("to accept this"),
                 WaivesFipsProvider = parsed.GetValue(StoreCommand.WaiveFipsProvider),
                 ShowMissing = ShowMissing,
-                ConfirmOtherCas = ConfirmOtherCas,
+                ConfirmOtherCas = () => Confirm(parsed, "Restore with these other identity CAs?"),
             };
             var commands = pod?.Commands ?? new TerminalHsmCommands();
             var progress = pod?.CeremonyProgress ?? Screen.Progress;
@@ -222,7 +228,7 @@ internal static class RestoreCommand
             .. parsed.GetValue(Key) is { } key ? [ReleasedKeyOption, Path.GetFullPath(key)] : Array.Empty<string>(),
             .. OptionWords.OfPath(parsed, RootKey),
             .. OptionWords.Of(Address, parsed.GetValue(Address)?.ToString()),
-            .. new[] { WithoutKms, ReplaceEndpoint }.Where(parsed.GetValue).Select(option => option.Name),
+            .. new[] { WithoutKms, ReplaceEndpoint, Yes }.Where(parsed.GetValue).Select(option => option.Name),
             .. OptionWords.Of(parsed, RootOfTrust),
             .. OptionWords.Of(Zone, parsed.IsGiven(Zone) ? parsed.GetValue(Zone) : null),
             .. StoreOption.ArgumentsToResume(parsed),
@@ -234,7 +240,7 @@ internal static class RestoreCommand
 
     private static void RequireOnlyEndpointOptions(ParseResult parsed)
     {
-        Option[] usable = [CommandLineOptions.Directory, ReplaceEndpoint, Address, Drill];
+        Option[] usable = [CommandLineOptions.Directory, ReplaceEndpoint, Address, Drill, Yes];
         var hasOtherOptions = parsed.CommandResult.Command.Options.Except(usable).Any(parsed.IsGiven);
         if (!parsed.GetValue(ReplaceEndpoint) || hasOtherOptions)
         {
@@ -265,6 +271,7 @@ internal static class RestoreCommand
 
     private static void ShowMissing(RefusalException part) => Screen.Error(part.Message, part.Remedy);
 
-    // Asks only on a terminal. A script may use other CAs, so that a restore drill does not need the offline CAs.
-    internal static bool ConfirmOtherCas() => Console.IsInputRedirected || Question.Confirm("Restore with these other identity CAs?", noTerminal: "");
+    internal static bool Confirm(ParseResult parsed, string question) =>
+        parsed.GetValue(Yes)
+        || Question.Confirm(question, "The restore has stopped: there is no terminal to confirm the warning above on. To go on, add --yes.");
 }

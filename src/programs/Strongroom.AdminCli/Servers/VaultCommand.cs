@@ -1,7 +1,8 @@
 using System.Text.Json.Nodes;
 using Strongroom.AdminCli.Iam;
-using Strongroom.AdminCli.Kms;
+using Strongroom.Aws.Clients;
 using Strongroom.Aws.Records;
+using Strongroom.Deployment.Disk.Clients;
 using Strongroom.Deployment.Servers.VaultServing;
 using Strongroom.Kms.Databases;
 
@@ -128,19 +129,10 @@ internal static class VaultCommand
     {
         var mount = parsed.GetValue(Mount)!;
         var id = parsed.GetValue(Id)!;
-        var setup = CreateSetup(parsed);
-        await setup.AddCheckedSecretAsync(mount, id, parsed.GetValue(Key)!, cancel);
-        var obstacle = await setup.TryGenerateKeyAsync($"{mount}/{id}", () => OwnKms.ChooseAccess(parsed.Layout()), cancel);
+        KmsAccess FindAccess() => EndpointEnvironment.KmsAccessOf(parsed.Layout(), Environment.GetEnvironmentVariable);
+        await CreateSetup(parsed).AddSecretAsync(mount, id, parsed.GetValue(Key)!, FindAccess, cancel);
         Screen.Done($"programs read it at /v1/{mount}/data/{id}");
-        if (obstacle is null)
-        {
-            Screen.Warning("Back up the KMS before a program uses the secret: earlier backups lack its data key.");
-            return;
-        }
-
-        Screen.Warning($"The secret has no data key yet. {obstacle}");
-        Screen.Note("To generate the data key now, correct this and repeat the command.");
-        Screen.Warning("The first read generates the data key. Back up the KMS after that read: an earlier backup can't decrypt your data.");
+        Screen.Warning("Back up the KMS before a program uses the secret: earlier backups lack its data key.");
     }
 
     private static void RenameSecret(ParseResult parsed)
@@ -217,7 +209,12 @@ internal static class VaultCommand
             return "retired";
         }
 
-        if (secret.Ciphertext is null || secret.IsUnread)
+        if (secret.Ciphertext is null)
+        {
+            return "no data key";
+        }
+
+        if (secret.IsUnread)
         {
             return "not read yet";
         }

@@ -7,7 +7,7 @@ namespace Strongroom.Aws.Records;
 /// <param name="Mount">the first part of its path</param>
 /// <param name="Id">the last part of its path</param>
 /// <param name="Key">id or alias of the KMS key that generates it. Afterwards, the ciphertext names the key</param>
-/// <param name="Ciphertext">base64; null if its creation has left the data key to the first read</param>
+/// <param name="Ciphertext">base64; null if a release before 0.12 has stored the secret without a data key</param>
 /// <param name="Machine">the machine at which it was added. In release 0.1, several machines could have different secrets at one path</param>
 public sealed record VaultSecret(string Mount, string Id, string Key, string? Ciphertext, DateTimeOffset Created, string Machine)
 {
@@ -43,7 +43,11 @@ public sealed record VaultSecret(string Mount, string Id, string Key, string? Ci
             ["EncryptionContext"] = ToEncryptionContext(),
         };
 
-    /// <summary>Returns the different data keys at a path. If none was generated yet, returns the secret that will get one.</summary>
+    public string DescribeMissingDataKey() =>
+        $"the secret {Path} has no data key. If a program has ever read it, restore a later backup. "
+        + $"If not, run `strongroom vault secret create {Id} --mount {Mount} --kms-key {Key}`";
+
+    /// <summary>Returns the different data keys at a path. If there is none, returns a secret without one.</summary>
     public static VaultSecret[] FindAtPath(RecordSet records, string path)
     {
         VaultSecret[] all = [.. records.All(Kind).Where(secret => secret.Path == path)];

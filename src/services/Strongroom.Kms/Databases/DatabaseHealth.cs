@@ -22,8 +22,13 @@ internal sealed class DatabaseHealth(KmsState state, KeyAccess access, MissingOb
     /// <inheritdoc cref="FindTroubleOfClients"/>
     public Trouble? FindTroubleOfSecrets(UserCalls? users)
     {
-        var cause = SecretKeyUse.ListActive(state.Deployment.Records).Select(use => FindSecretFault(use, users)).OfType<string>().FirstOrDefault();
+        var records = state.Deployment.Records;
+        var cause = SecretKeyUse.ListActive(records).Select(use => FindSecretFault(use, users)).OfType<string>().FirstOrDefault();
+        cause ??= records.All(VaultSecret.Kind).FirstOrDefault(LacksDataKey)?.DescribeMissingDataKey();
         return cause is null ? null : new Trouble("a program can't read its secret", cause);
+
+        bool LacksDataKey(VaultSecret secret) =>
+            secret is { Ciphertext: null, Mount: not VaultSecret.RetiredMount } && VaultSecret.FindAtPath(records, secret.Path) is [{ Ciphertext: null }];
     }
 
     // Simulates a local Decrypt call, so that policies can be evaluated for the caller.

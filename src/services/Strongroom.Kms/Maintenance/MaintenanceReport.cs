@@ -43,4 +43,7 @@ public sealed record MaintenanceReport(byte[]? Older, string? Damaged, string[] 
 
     /// <summary>The answer to <see cref="MaintenanceRequest.User"/>. Null if there is a <see cref="Failure"/>, and before release 0.11.</summary>
     public UserReport? User { get; init; }
+
+    /// <summary>The alias <see cref="MaintenanceRequest.FindAliases"/> and those below it, in all regions. Null if there is a <see cref="Failure"/>, and before release 0.12.</summary>
+    public string[]? Aliases { get; init; }
 }

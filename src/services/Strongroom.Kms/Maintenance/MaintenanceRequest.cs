@@ -26,4 +26,7 @@ public sealed record MaintenanceRequest
 
     /// <summary>If this is set, the server ignores all other members, and fills only <see cref="MaintenanceReport.User"/>.</summary>
     public UserRequest? User { get; init; }
+
+    /// <summary>Like <see cref="User"/>, for <see cref="MaintenanceReport.Aliases"/>. It is an alias of the first account, such as alias/shop.</summary>
+    public string? FindAliases { get; init; }
 }

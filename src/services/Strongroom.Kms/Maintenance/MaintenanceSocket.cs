@@ -26,11 +26,12 @@ public static class MaintenanceSocket
     public static Task AnswerAsync(KmsServer kms, string folder, Socket connection, CancellationToken stop) =>
         Calls.AnswerAsync(
             connection,
-            (request, cancel) => request.User is { } user ? AnswerAsync(kms, user, cancel) : Task.Run(() => Answer(kms, folder, request), cancel),
+            (request, cancel) =>
+                request is { User: null, FindAliases: null } ? Task.Run(() => Answer(kms, folder, request), cancel) : AnswerAsync(kms, request, cancel),
             stop
         );
 
-    private static async Task<MaintenanceReport> AnswerAsync(KmsServer kms, UserRequest request, CancellationToken cancel)
+    private static async Task<MaintenanceReport> AnswerAsync(KmsServer kms, MaintenanceRequest request, CancellationToken cancel)
     {
         if (kms is not { Users: { } users, Records: { } records })
         {
@@ -39,9 +40,15 @@ public static class MaintenanceSocket
 
         try
         {
-            var calls = new UserCalls(new IdentityStore(records), kms, TimeProvider.System);
+            var identities = new IdentityStore(records);
+            if (request.User is not { } user)
+            {
+                return EmptyReport with { Aliases = await users.FindAliasesAsync(identities.Read().Record.Accounts[0], request.FindAliases!) };
+            }
+
+            var calls = new UserCalls(identities, kms, TimeProvider.System);
             await calls.FollowAsync(cancel);
-            return EmptyReport with { User = await users.AnswerAsync(request, calls, cancel) };
+            return EmptyReport with { User = await users.AnswerAsync(user, calls, cancel) };
         }
         catch (Exception failed) when (failed is AwsException or IdentityException or StoreException)
         {

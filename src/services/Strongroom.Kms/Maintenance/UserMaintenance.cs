@@ -32,6 +32,14 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
         return await KeyAccessReport.RunUnderLockAsync(() => ListKeys(request, caller, clients, users, cancel), cancel);
     }
 
+    /// <summary>Returns the first aliases of an account that have this name, or begin with it and a slash.</summary>
+    public async Task<string[]> FindAliasesAsync(string account, string name)
+    {
+        await records.ReadNewestAsync();
+        bool IsBelow(string alias) => alias == name || alias.StartsWith($"{name}/", StringComparison.Ordinal);
+        return [.. records.State.ListAliasNames(account).Where(IsBelow).Distinct().Order(StringComparer.Ordinal).Take(MaxSearchedKeys)];
+    }
+
     // Returns an empty call with the console user's rights. Null if the deployment's owner asks, who sees everything.
     private static AwsCall? BeginViewerCall(string? region, UserRequest request, UserCalls users) =>
         request.Viewer is { } viewer ? users.CreateCall(viewer.Caller, operation: "", [], viewer.Origin with { Region = region! }) : null;

@@ -53,6 +53,9 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
         return _aliases.Values.Any(alias => alias.Name == resource) || AnyKey(keyId) is not null;
     }
 
+    /// <summary>Returns the names of an account's aliases in all regions.</summary>
+    public IEnumerable<string> ListAliasNames(string account) => _aliases.Values.Where(alias => alias.Account == account).Select(alias => alias.Name);
+
     public AliasRecord? Alias(string region, string account, string name) => _aliases.GetValueOrDefault(AliasRecord.PathOf(region, account, name));
 
     public StoredDeployment Deployment

@@ -45,7 +45,7 @@ internal static class HsmActs
     }
 
     public static Task AddAsync(Site site, CancellationToken cancel) =>
-        new HsmAddition(site.Layout, site.Passphrases, Transcript.Commands, TimeProvider.System).AddAsync(
+        new HsmAddition(site.Layout, site.Passphrases, Transcript.Commands, TimeProvider.System) { MayOnlyFinish = true }.AddAsync(
             null,
             new NewHsm(null, "a", Site.Safe),
             default,

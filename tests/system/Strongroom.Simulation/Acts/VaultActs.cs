@@ -1,7 +1,9 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Strongroom.Aws.Clients;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
+using Strongroom.Deployment.Disk.Clients;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers.VaultServing;
 
@@ -63,14 +65,14 @@ internal static class VaultActs
     private static async Task CheckDataKeyAsync(Site site, IPEndPoint server, string token, string material)
     {
         var (model, isNew) = (site.Model, site.Model.Facts[DataKey].Contains(Facts.Absent));
-        var mayBeLost = !isNew && model.Facts[material].Contains(Facts.Absent);
+        var mayBeLost = model.Facts[material].Contains(Facts.Absent);
         var answer = await GetAsync(site, server, token, $"{Name}/data/1", mayBeLost ? "InvalidCiphertextException" : null);
         if (answer is null && mayBeLost)
         {
             return;
         }
 
-        // The first read generates the data key.
+        // Only the first read tells the model the data key.
         var value = (string)answer!["data"]!["data"]!["data"]!;
         model.Facts = isNew ? model.Facts.Allowing(DataKey, value).With(material, Model.Present) : model.Facts;
         model.See(DataKey, value);
@@ -90,7 +92,11 @@ internal static class VaultActs
     {
         var key = KmsKeyActs.Kept(site)!;
         var id = KmsKeyActs.IdOf(site, key);
-        return new($"add a secret under {key}", cancel => Task.Run(() => Setup(site).AddSecret(Name, "1", id), cancel)) { Change = (Secret, key) };
+        KmsAccess FindAccess() => EndpointEnvironment.KmsAccessOf(site.Layout, _ => null);
+        return new($"add a secret under {key}", cancel => Task.Run(() => Setup(site).AddSecretAsync(Name, "1", id, FindAccess, cancel), cancel))
+        {
+            Change = (Secret, key),
+        };
     }
 
     // Returns null if the server refuses the token, or answers with the error.

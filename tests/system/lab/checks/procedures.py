@@ -86,7 +86,7 @@ PROCEDURES = [
         rival_on="b",
         makes_another=True,
     ),
-    Procedure("recover", f"machine recover --off a --off b {ADMINS}", "c", before=lose_majority, after=lambda scene: follow_machines(scene, "c")),
+    Procedure("recover", f"machine recover --off a --off b --yes {ADMINS}", "c", before=lose_majority, after=lambda scene: follow_machines(scene, "c")),
     Procedure("restore", f"{RESTORE} --store etcd", "x", before=lambda scene: lose(scene, "abc", "x"), after=lambda scene: follow_machines(scene, "x")),
     Procedure(
         "drill",

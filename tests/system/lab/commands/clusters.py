@@ -115,7 +115,7 @@ MACHINES = Chain(
 DISASTERS = Chain(
     "disasters",
     [
-        Row(f"machine recover --off a --off b {ADMINS}", serves, "--off other", on="c", within=SETTINGS, before=lose_majority),
+        Row(f"machine recover --off a --off b --yes {ADMINS}", serves, "--off other", on="c", within=SETTINGS, before=lose_majority),
         Row(
             f"restore --repository /media/offsite --store etcd --address 10.0.0.21 {ROOTS}",
             shows("status", "unaccepted"),

@@ -57,8 +57,8 @@ def test_repeated_init_does_not_bring_a_deleted_application_back(scene: Scene) -
     assert "web" not in a.run("strongroom app list")
 
 
-def test_application_with_the_name_of_an_admin_gets_a_warning(scene: Scene) -> None:
-    assert "is also named bob" in scene.lab.admins.run(scene.lab["a"], "strongroom app create bob --kms-only --out /media/bob.bundle")
+def test_application_with_the_name_of_an_admin_is_refused(scene: Scene) -> None:
+    scene.lab["a"].assert_refuses("strongroom app create bob --kms-only --out /media/bob.bundle", "is named bob")
 
 
 def test_overlap_begins_with_the_approval(scene: Scene) -> None:

@@ -65,7 +65,7 @@ def test_lost_machines_stop_when_they_learn_of_the_recovery(scene: Scene) -> Non
     c.drop()
     power_on_without_repository(lab, "ab")
     for name in "ab":
-        lab[name].attempt("strongroom unseal", lab.shares)
+        lab[name].attempt("strongroom unseal --yes", lab.shares)
         lab[name].wait_until_refuses(STATUS, "has seen a newer state")
         assert not lab[name].succeeds("strongroom ready")
     assert verdicts(probe(lab, promises, "ab")) == {"unavailable"}
@@ -92,7 +92,8 @@ def test_learner_recovers_only_if_admins_give_up_a_newer_backup(lab: Lab, snapsh
     b.assert_refuses(recover, "Cannot look for a newer backup")
     away.rename(repository)
     b.assert_refuses(recover, "may have keys that b lacks")
-    b.run(f"{recover} --ignore-newer-backup", lab.shares)
+    b.assert_refuses(f"{recover} --ignore-newer-backup", "Add --yes")  # b is sealed, so it can't check the passwords
+    b.run(f"{recover} --ignore-newer-backup --yes", lab.shares)
 
     connect_to(lab, "b")
     assert_kept(lab, scene.promises, "b", STARTING)

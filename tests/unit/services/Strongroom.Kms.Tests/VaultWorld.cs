@@ -62,7 +62,6 @@ public sealed class VaultWorld : IAsyncLifetime
         Records.Change(all =>
             all.WithOnly(VaultToken.Kind, tokens)
                 .With(ServiceSettings.Kind, new ServiceSettings(ServiceSettings.Vault, "here", 8200) { Region = KmsWorld.Region })
-                .With(VaultSecret.Kind, new VaultSecret("db", "1", "alias/store", null, DateTimeOffset.UtcNow, "here"))
         );
         _serving = new VaultServer(Records, () => _address, new Doubtful(this), NullLoggerFactory.Instance, TimeProvider.System)
         {
@@ -70,6 +69,7 @@ public sealed class VaultWorld : IAsyncLifetime
         }.RunAsync(_stop.Token);
         Key = await Kms.KeyAsync();
         await AliasAsync("store");
+        await StoreSecretAsync();
         await Waiting.UntilAsync(async () => (await AskAsync("GET", "sys/health")).Status == 200);
     }
 
@@ -81,6 +81,14 @@ public sealed class VaultWorld : IAsyncLifetime
         await Kms.DisposeAsync();
         _stop.Dispose();
         _folder.Dispose();
+    }
+
+    /// <summary>Stores a new data key as the secret db/1, under the key that alias/store names now.</summary>
+    internal async Task StoreSecretAsync()
+    {
+        var secret = new VaultSecret("db", "1", "alias/store", null, DateTimeOffset.UtcNow, "here");
+        var generated = (await Kms.CallAsync("GenerateDataKeyWithoutPlaintext", secret.ToDataKeyRequest())).Ok;
+        Records.Change(all => all.With(VaultSecret.Kind, secret with { Ciphertext = (string)generated["CiphertextBlob"]! }));
     }
 
     /// <summary>Gives the KMS key one more name.</summary>

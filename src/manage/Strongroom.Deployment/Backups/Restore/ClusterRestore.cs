@@ -278,6 +278,10 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
         {
             _originalCa = new IdentityCaInBackups(layout, Cluster).ReadRestored();
             RestoreChecks.CompareIdentityCas(_newHsm.Ceremony, _originalCa, progress);
+            if (IdentityCaId.Differs(_newHsm.Ceremony, _originalCa) && !input.ConfirmOtherCas())
+            {
+                throw new RefusalException("The restore has stopped before the admins accept it.", EarlierChoices.AdviseEmptyFolder(layout));
+            }
         }
 
         await _parts!.InstallRepositoriesAsync(takesRepositories: !IsTrial, cancel, _options.Source);

@@ -40,6 +40,9 @@ public sealed class RepositoryRestore(
     /// <summary>The folder of the identity CAs that a dry run compares with the backup's. Null: none.</summary>
     public string? PlannedCeremony { get; init; }
 
+    /// <summary>Asks whether to continue although the newest backups may be in another repository.</summary>
+    public Func<bool> ConfirmMoved { get; init; } = () => true;
+
     /// <summary>The id of the backup to restore. Null: the newest that is whole.</summary>
     public string? Backup { get; set; }
 
@@ -82,7 +85,14 @@ public sealed class RepositoryRestore(
         var candidates = ListCandidates(listed);
         var candidateClusters = candidates.Select(backup => backup.Entry?.Content);
         var ofSameClusters = listed.Where(backup => candidateClusters.Contains(backup.Entry?.Content));
-        await MoveNotice.WarnAsync(settings, ofSameClusters, progress, cancel);
+        var hasMoved = await MoveNotice.WarnAsync(settings, ofSameClusters, progress, cancel);
+
+        // A named backup is what the user wants, whether newer ones exist or not.
+        if (hasMoved && restore is not null && Backup is null && !ConfirmMoved())
+        {
+            throw new RefusalException("Nothing was restored.", "Name the present repository with --repository.");
+        }
+
         var needsKms = Backup is null && !options.WithoutKms && ListedBackup.AnyWholeHasKms(candidates);
         var skipped = Backup is null ? await _folder.ReadSkippedAsync(cancel) : [];
         var loadedId = FindLoadedBackupId(candidates);

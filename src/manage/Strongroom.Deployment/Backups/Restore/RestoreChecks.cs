@@ -78,7 +78,7 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
     public static bool IsDrill(JournalEntry restore) => restore.Backup is { WithoutRegionStore: true } || restore.Options.Contains("--without-region-store");
 
     /// <summary>Warns if the ceremony's identity CAs differ from those of the backup.</summary>
-    /// <remarks>It does not refuse, because the CAs may be lost, or the backup's manifest may be forged.</remarks>
+    /// <remarks>The restore can go on after a confirmation, because the CAs may be lost, or the backup's manifest may be forged.</remarks>
     public static void CompareIdentityCas(string ceremony, string? backupCaId, IProgress<ProgressReport> progress)
     {
         if (backupCaId is null)
@@ -89,7 +89,7 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
         {
             progress.Warning(
                 $"Warning: {ceremony} has other identity CAs than the backup's cluster. The restored cluster will refuse the original CAs for new HSMs and renewals.\n"
-                    + "Unless the original CAs are lost, interrupt this command, and name their folder with --ceremony."
+                    + "Unless the original CAs are lost, name their folder with --ceremony."
             );
         }
     }

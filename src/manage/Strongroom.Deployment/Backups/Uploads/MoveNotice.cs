@@ -17,27 +17,36 @@ public static class MoveNotice
     private static readonly TimeSpan OutdatedAfter = TimeSpan.FromMinutes(10);
 
     /// <summary>Warns of each cluster in <paramref name="listed"/> whose backups now go to another repository.</summary>
-    public static Task WarnAsync(RegionRecord record, IEnumerable<ListedBackup> listed, IProgress<ProgressReport> progress, CancellationToken cancel) =>
-        TryUseAsync(
-            record,
-            async (repository, files) =>
+    /// <returns>Whether there is such a cluster.</returns>
+    public static async Task<bool> WarnAsync(
+        RegionRecord record,
+        IEnumerable<ListedBackup> listed,
+        IProgress<ProgressReport> progress,
+        CancellationToken cancel
+    )
+    {
+        var hasMoved = false;
+        await TryUseAsync(record, ReadNoticesAsync, cancel);
+        return hasMoved;
+
+        async Task ReadNoticesAsync(IBackupRepository repository, Dictionary<string, StoredFile> files)
+        {
+            foreach (var cluster in listed.Where(backup => backup.Entry is not null).GroupBy(backup => backup.Entry!.Content))
             {
-                foreach (var cluster in listed.Where(backup => backup.Entry is not null).GroupBy(backup => backup.Entry!.Content))
+                var notice = files.GetValueOrDefault(cluster.Key + Ending);
+                bool IsOutdated(StoredFile file) => cluster.Any(backup => backup.Arrived - file.Written > OutdatedAfter);
+                if (notice is { Bytes: > 0 } && !IsOutdated(notice))
                 {
-                    var notice = files.GetValueOrDefault(cluster.Key + Ending);
-                    bool IsOutdated(StoredFile file) => cluster.Any(backup => backup.Arrived - file.Written > OutdatedAfter);
-                    if (notice is { Bytes: > 0 } && !IsOutdated(notice))
-                    {
-                        var place = Encoding.UTF8.GetString(await repository.ReadSmallAsync(notice.Name, version: null, cancel)).Trim();
-                        progress.Warning(
-                            $"Warning: a notice in {record.Store} says that the backups of {EscapeAndCut(cluster.Key)} have moved to \"{EscapeAndCut(place)}\". "
-                                + "So those here may be outdated. The notice is not authenticated: compare it with your checklist."
-                        );
-                    }
+                    var place = Encoding.UTF8.GetString(await repository.ReadSmallAsync(notice.Name, version: null, cancel)).Trim();
+                    hasMoved = true;
+                    progress.Warning(
+                        $"Warning: a notice in {record.Store} says that the backups of {EscapeAndCut(cluster.Key)} have moved to \"{EscapeAndCut(place)}\". "
+                            + "So those here may be outdated. The notice is not authenticated: compare it with your checklist."
+                    );
                 }
-            },
-            cancel
-        );
+            }
+        }
+    }
 
     internal static Task WriteAsync(RegionRecord former, string cluster, string place, CancellationToken cancel) =>
         TryUseAsync(

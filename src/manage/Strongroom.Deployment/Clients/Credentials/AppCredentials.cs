@@ -31,6 +31,9 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
     // The IAM user that the first attempt of a rotation found. It may be replaced while the command waits for admins.
     private User? _rotatedUser;
 
+    /// <summary>Whether a new application may use KMS keys that already have its name as their alias.</summary>
+    public bool AdoptsKeys { get; init; }
+
     public Task CreateAsync(string name, string file, CancellationToken cancel) => CreateOrRotateAsync(name, file, overlap: null, cancel);
 
     /// <param name="overlap">How long the present password and access keys stay valid.</param>
@@ -99,6 +102,11 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             RequireRoomFor(name, hasCryptoUser, iamUser, isNew);
         }
 
+        if (isNew && iamUser is null)
+        {
+            await RequireUnclaimedNameAsync(name, cancel);
+        }
+
         var clocks = await MachineClocks.ReadAsync(MachineList.Find(layout), cancel);
         if (clocks.Latest - clocks.Earliest > MachineClocks.MaxSkew)
         {
@@ -152,6 +160,22 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         }
 
         BundleFiles.FinishDraft(file);
+    }
+
+    private async Task RequireUnclaimedNameAsync(string name, CancellationToken cancel)
+    {
+        if (await _list.HasPersonAsync(name, cancel))
+        {
+            throw new RefusalException(
+                $"An admin or an auditor is named {name}, so the application could be mistaken for that person.",
+                "Choose another name."
+            );
+        }
+
+        if (_list.HasKms && !AdoptsKeys)
+        {
+            await new AppDescription(layout).RequireNoKeysAsync(name, cancel);
+        }
     }
 
     private void RefuseOverlapDuringRevocation(string name, TimeSpan? overlap)
@@ -234,6 +258,11 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             if (overlap is null && _list.FindIamUser(name) is not null)
             {
                 throw AlreadyExists(name);
+            }
+
+            if (overlap is null)
+            {
+                await RequireUnclaimedNameAsync(name, cancel);
             }
 
             BundleFiles.WriteDraft(file, bundle);

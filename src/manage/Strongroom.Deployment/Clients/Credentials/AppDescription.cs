@@ -131,23 +131,28 @@ public sealed class AppDescription(Layout layout)
         return names is "" ? null : names;
     }
 
-    /// <summary>Names the first KMS keys that an application can use. Returns null if there are none, or if the KMS does not answer.</summary>
-    public async Task<string?> NameKeysAsync(ApplicationList list, string name, CancellationToken cancel)
+    /// <summary>Refuses a name that would give a new application existing KMS keys, such as those of a deleted namesake.</summary>
+    public async Task RequireNoKeysAsync(string name, CancellationToken cancel)
     {
         const int MaxNamed = 5;
-        if (!list.HasKms || ApplicationPolicy.FindUser(new EndpointFiles(layout).Identities.Read().Record, name) is not { } user)
+        var report = await MaintenanceSocket.AskAsync(layout.KmsSocket, new() { FindAliases = $"alias/{name}" }, cancel);
+        if (report?.Aliases is not { } aliases)
         {
-            return null;
+            var cause = report is null ? "its server does not answer" : report.Failure?.TrimEnd('.') ?? "it runs an earlier release";
+            throw new RefusalException(
+                $"{name} was not created, because this machine's KMS can't tell whether it has keys for that name: {cause}.",
+                "Repeat the command when the KMS serves and is upgraded. If the application may use any such keys, add --adopt-keys."
+            );
         }
 
-        var report = await MaintenanceSocket.AskAsync(layout.KmsSocket, new() { User = new UserRequest(user.Id) { ListsKeys = true } }, cancel);
-        if (report?.User?.Keys is not [_, ..] keys)
+        if (aliases is not [])
         {
-            return null;
+            var names = string.Join(", ", aliases.Take(MaxNamed)) + (aliases.Length > MaxNamed ? " and more" : "");
+            throw new RefusalException(
+                $"{name} was not created, because it could use KMS keys that exist already, and decrypt their data: {names}.",
+                "Choose another name, or delete these aliases. If the keys are meant for this application, add --adopt-keys."
+            );
         }
-
-        var names = string.Join(", ", keys.Take(MaxNamed).Select(key => key.Aliases.FirstOrDefault() ?? key.Arn));
-        return keys.Length > MaxNamed ? $"{names} and more" : names;
     }
 
     private static DateTimeOffset? TimeOrNull(ulong seconds) => seconds == 0 ? null : DateTimeOffset.FromUnixTimeSeconds((long)seconds);

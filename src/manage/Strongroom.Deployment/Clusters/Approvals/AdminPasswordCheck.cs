@@ -6,7 +6,7 @@ using Strongroom.Wire;
 namespace Strongroom.Deployment.Clusters.Approvals;
 
 /// <summary>Refuses wrong passwords before a procedure changes anything.</summary>
-/// <remarks>If the HSM can't check them now, the procedure continues after a note. The HSM checks them later.</remarks>
+/// <remarks>The HSM checks them again when it makes the change.</remarks>
 public sealed class AdminPasswordCheck(Layout layout, IProgress<ProgressReport> progress)
 {
     private readonly ClusterControl _clusters = new(layout);
@@ -20,37 +20,39 @@ public sealed class AdminPasswordCheck(Layout layout, IProgress<ProgressReport> 
             return;
         }
 
-        await CheckAtHsmAsync(await _clusters.ServingHsmAsync(cluster, except: null, cancel), named, copy: "", needsQuorum: false, cancel);
+        var hsm = await _clusters.ServingHsmAsync(cluster, except: null, cancel);
+        if (await CheckAtHsmAsync(hsm, named, copy: "", needsQuorum: false, cancel) is { } obstacle)
+        {
+            progress.Note($"{obstacle} If a later step refuses them, repeat the command. A wrong password loses nothing.");
+        }
     }
 
     /// <summary>Checks the passwords before the admins accept a store. Also refuses too few admins.</summary>
     /// <param name="copy">A SQLite copy of that store. Empty if the HSM already waits for the acceptance.</param>
-    public Task CheckForAcceptanceAsync(HsmRecord hsm, WireAdminWord[] credentials, string copy, CancellationToken cancel) =>
+    /// <returns>Why the HSM can't check them now. Null if they are right.</returns>
+    public Task<string?> CheckForAcceptanceAsync(HsmRecord hsm, WireAdminWord[] credentials, string copy, CancellationToken cancel) =>
         CheckAtHsmAsync(hsm, credentials, copy, needsQuorum: true, cancel);
 
-    private async Task CheckAtHsmAsync(HsmRecord hsm, WireAdminWord[] credentials, string copy, bool needsQuorum, CancellationToken cancel)
+    private async Task<string?> CheckAtHsmAsync(HsmRecord hsm, WireAdminWord[] credentials, string copy, bool needsQuorum, CancellationToken cancel)
     {
         try
         {
             await using var control = new ControlClient(_clusters.ControlSocket(hsm));
             await control.CheckAdminsAsync(credentials, copy, cancel);
+            return null;
         }
         catch (HsmRefusedException refused) when (!IsAboutAdmins(refused))
         {
-            Postpone(refused.Rv == Ckr.FunctionNotSupported ? "it runs an older release" : refused.Cause);
+            return DescribeObstacle(refused.Rv == Ckr.FunctionNotSupported ? "it runs an older release" : refused.Cause);
         }
         catch (HsmUnreachableException)
         {
-            Postpone("it does not answer");
+            return DescribeObstacle("it does not answer");
         }
 
         bool IsAboutAdmins(HsmRefusedException refused) =>
             refused.Rv is Ckr.PinIncorrect or Ckr.PinLocked || (needsQuorum && refused.Reason == RefusalReason.TooFewAdmins);
 
-        void Postpone(string cause) =>
-            progress.Note(
-                $"{hsm.Hsm} can't check the passwords yet: {cause.TrimEnd('.')}. "
-                    + "If a later step refuses them, repeat the command. A wrong password loses nothing."
-            );
+        string DescribeObstacle(string cause) => $"{hsm.Hsm} can't check the passwords yet: {cause.TrimEnd('.')}.";
     }
 }

@@ -23,6 +23,7 @@ public sealed class RepositoryChange(Layout layout)
     public async Task RunAsync(string region, RegionRecord record, string keyFile, CancellationToken cancel)
     {
         RefuseDuringMove();
+        RepositoryPlace.Require(layout, record, keyFile);
         var file = new RegionKeyFile(keyFile);
         var isNew = !file.Exists;
         if (isNew && !file.HasFolder)

@@ -59,7 +59,7 @@ internal sealed class ServerFolders(Layout layout)
         // The name contains the Unix time. If that name is taken, the following seconds are tried.
         var target = Enumerable
             .InfiniteSequence(time.GetUtcNow().ToUnixTimeSeconds(), 1)
-            .Select(unixTime => Path.Combine(layout.Root, $"before-restore-{unixTime}"))
+            .Select(unixTime => Path.Combine(layout.Root, $"{OldDataFolders.KmsPrefix}{unixTime}"))
             .First(folder => !Path.Exists(folder));
         Directory.CreateDirectory(target, PrivateFile.OwnerOnlyDirectory);
         if (File.Exists(_kms.AnchorCopy))

@@ -134,14 +134,23 @@ public static class EndpointEnvironment
     /// <summary>Returns the address and credentials for this deployment's KMS.</summary>
     /// <remarks>
     /// Uses the shell's credentials if they are for this deployment, or if there is no administrator's key.
-    /// Otherwise uses those of DIR/env.
+    /// If the shell has none, uses those of DIR/env.
     /// </remarks>
     /// <param name="shell">Returns the value of an environment variable.</param>
+    /// <exception cref="RefusalException">The shell has other credentials. Its user does not expect to act as the administrator.</exception>
     public static KmsAccess KmsAccessOf(Layout layout, Func<string, string?> shell)
     {
         var files = new EndpointFiles(layout);
         var endpoint = files.Read() ?? throw EndpointFiles.NoEndpointRefusal(layout);
         var usesShell = UsesShellCredentials(files, endpoint, shell);
+        if (!usesShell && Array.Find(CredentialVariables, name => !string.IsNullOrEmpty(shell(name))) is { } variable)
+        {
+            throw new RefusalException(
+                $"Nothing was done, because {variable} is set, but does not name an access key of this deployment.",
+                $"Export your access key and AWS_ENDPOINT_URL={endpoint.Url}. Or, to act as the IAM user {EndpointFiles.Administrator}, run:\n. {ShellWord.Quote(layout.EnvironmentFile)}"
+            );
+        }
+
         return KmsAccess.Read(usesShell ? ReadShellVariable : Variables(layout).GetValueOrDefault);
 
         string? ReadShellVariable(string name) =>
@@ -152,18 +161,6 @@ public static class EndpointEnvironment
                 "AWS_DEFAULT_REGION" => shell(name) ?? endpoint.Region,
                 _ => shell(name),
             };
-    }
-
-    /// <summary>If <see cref="KmsAccessOf"/> ignores the shell's credentials, names a variable that sets them.</summary>
-    public static string? FindIgnoredCredentials(Layout layout, Func<string, string?> shell)
-    {
-        var files = new EndpointFiles(layout);
-        if (files.Read() is not { } endpoint || UsesShellCredentials(files, endpoint, shell))
-        {
-            return null;
-        }
-
-        return Array.Find(CredentialVariables, name => !string.IsNullOrEmpty(shell(name)));
     }
 
     // The shell's access key is used if there is no administrator's key, or if it is meant for this deployment.

@@ -93,7 +93,7 @@ internal sealed class MemberData(MemberFiles files, string store)
             return null;
         }
 
-        var newFolder = Path.Combine(files.Folder, string.Create(CultureInfo.InvariantCulture, $"old-data-{now:yyyyMMdd'T'HHmmss'Z'}"));
+        var newFolder = Path.Combine(files.Folder, string.Create(CultureInfo.InvariantCulture, $"{OldDataFolders.EtcdPrefix}{now:yyyyMMdd'T'HHmmss'Z'}"));
         files.SetLearnerMarker(isLearner: false);
         if (SharedFolder.IsShared(_folder))
         {

@@ -30,6 +30,7 @@ internal static class FileChecks
     public static Finding[] Run(Layout layout, DeploymentStatus status, TimeProvider time) =>
         [
             .. RunCheck(() => FindLeftovers(layout)),
+            .. RunCheck(() => FindOldData(layout)),
             .. RunCheck(() => FindInterrupted(layout)),
             .. FindLostFiles(layout, status),
             .. RunCheck(() => RepositoryCheck.FindWarnings(layout, ListServingOrSealed(status))),
@@ -131,6 +132,10 @@ internal static class FileChecks
         let unfinished = ProcedureRules.DescribeUnfinished(entry.Command, entry.Step, entry.CommandToContinue(layout))
         from finding in moveFindings.Append(unfinished)
         select finding;
+
+    private static IEnumerable<Finding> FindOldData(Layout layout) =>
+        from folder in OldDataFolders.List(layout)
+        select new Finding(FindingKind.OldDataKept, folder, $"{folder} has replaced records, with any keys that were deleted since");
 
     private static IEnumerable<Finding> FindLeftovers(Layout layout)
     {

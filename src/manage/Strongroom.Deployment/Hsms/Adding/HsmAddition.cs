@@ -16,6 +16,9 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
 {
     private readonly HsmProvisioner _provisioner = new(layout, commands, progress, time);
 
+    /// <summary>Whether success may mean only that an interrupted run is finished, whose HSM had already joined.</summary>
+    public bool MayOnlyFinish { get; init; }
+
     /// <summary>Creates an HSM, which another HSM on this machine admits.</summary>
     /// <param name="passphrase">The passphrase of the roots' keys.</param>
     /// <param name="rootsOptions">The options that name the roots, for the command that continues this one.</param>
@@ -33,15 +36,20 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
         var cluster = clusters.Find(clusterId);
         IdentityCaId.Require(wanted.Ceremony, IdentityCaId.OfCluster(layout, cluster.Cluster));
         await new AdminPasswordCheck(layout, progress).CheckForChangeAsync(cluster, credentials, cancel);
-        if (wanted.RootOfTrust == RootsOfTrust.InFile && clusters.RootOfTrust(cluster) != RootsOfTrust.InFile)
+        var commandToContinue = OwnCommand.In(layout, "hsm create", ["--cluster", cluster.Cluster, .. rootsOptions]);
+        var marked = wanted with { Mark = UnfinishedCommand.HsmCreate };
+        if (
+            !MayOnlyFinish
+            && await _provisioner.FindInterruptedHsmAsync(cluster, marked, cancel) is { } earlier
+            && await HasJoinedAsync(cluster, earlier, cancel)
+        )
         {
-            progress.Warning(
-                $"The cluster's other HSMs have the root of trust {clusters.RootOfTrust(cluster)}. The new one has its key in a file beside its data, so anyone who copies that folder has the cluster's keys."
+            throw new RefusalException(
+                $"No HSM was added, because {earlier.Hsm} has joined in a run that did not finish.",
+                "To finish that run, repeat this command with --resume. After that, you can add another HSM."
             );
         }
 
-        var commandToContinue = OwnCommand.In(layout, "hsm create", ["--cluster", cluster.Cluster, .. rootsOptions]);
-        var marked = wanted with { Mark = UnfinishedCommand.HsmCreate };
         try
         {
             await _provisioner.AddAsync(cluster, marked, passphrase, credentials, commandToContinue, cancel);
@@ -54,6 +62,10 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
             );
         }
     }
+
+    // An interrupted join can leave the cluster's file at an HSM that is still blank.
+    private async Task<bool> HasJoinedAsync(DeployedCluster cluster, HsmRecord hsm, CancellationToken cancel) =>
+        layout.HasJoined(hsm.Id) && await _provisioner.FindUnjoinedAsync(cluster, cancel) != hsm;
 
     /// <summary>Creates an HSM for a cluster on other machines, and writes its request to join.</summary>
     /// <param name="root">The root of trust, if the user has chosen one.</param>

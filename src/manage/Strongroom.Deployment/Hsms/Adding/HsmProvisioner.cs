@@ -107,6 +107,14 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
         CancellationToken cancel
     )
     {
+        if (wanted.RootOfTrust == RootsOfTrust.InFile && _clusters.RootOfTrust(cluster) != RootsOfTrust.InFile)
+        {
+            throw new RefusalException(
+                $"No HSM was added. The others have the root of trust {_clusters.RootOfTrust(cluster)}, but this one would keep its key in a file, where anyone who copies its folder gets the cluster's keys.",
+                "Choose another root of trust, or leave it out."
+            );
+        }
+
         var hsm = await FindInterruptedHsmAsync(cluster, wanted, cancel) ?? await FindUnjoinedAsync(cluster, cancel);
         if (hsm is not null)
         {
@@ -174,7 +182,7 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
 
     // A command marks its new HSM's folder until it has finished. This finds the HSM of a recent, interrupted run of
     // the same command, and removes outdated marks. Callers that set no mark count the HSMs themselves, and get null.
-    private async Task<HsmRecord?> FindInterruptedHsmAsync(DeployedCluster cluster, NewHsm wanted, CancellationToken cancel)
+    internal async Task<HsmRecord?> FindInterruptedHsmAsync(DeployedCluster cluster, NewHsm wanted, CancellationToken cancel)
     {
         if (wanted.Mark is not { } mark)
         {

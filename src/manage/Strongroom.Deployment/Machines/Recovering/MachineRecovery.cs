@@ -51,6 +51,9 @@ public sealed class MachineRecovery(
     /// <summary>Whether to continue although a backup is newer than this machine's copy of the store.</summary>
     public bool IgnoresNewerBackup { get; init; }
 
+    /// <summary>Asks whether to continue although the HSM can't check the admins' passwords first. A sealed HSM can't.</summary>
+    public Func<bool> ConfirmUncheckedPasswords { get; init; } = () => true;
+
     /// <summary>The options that name the admins, for the command that continues.</summary>
     public string[] AdminOptions { get; init; } = [];
 
@@ -206,7 +209,19 @@ public sealed class MachineRecovery(
         try
         {
             var copy = await ExportAsync(Machines, cancel);
-            await new AdminPasswordCheck(layout, progress).CheckForAcceptanceAsync(_clusters.Hsms(Machines.Cluster)[0], credentials, copy.Cluster, cancel);
+            var hsm = _clusters.Hsms(Machines.Cluster)[0];
+            if (await new AdminPasswordCheck(layout, progress).CheckForAcceptanceAsync(hsm, credentials, copy.Cluster, cancel) is not { } obstacle)
+            {
+                return;
+            }
+
+            progress.Warning(
+                $"{obstacle} It checks them only after the step that can't be undone. The cluster then stays down until enough admins give theirs."
+            );
+            if (!ConfirmUncheckedPasswords())
+            {
+                throw new RefusalException("Nothing was changed.");
+            }
         }
         finally
         {

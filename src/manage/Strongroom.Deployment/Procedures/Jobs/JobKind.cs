@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Strongroom.Aws.Records;
 
 namespace Strongroom.Deployment.Procedures.Jobs;
 
@@ -25,15 +26,18 @@ internal sealed record JobKind(string Name, string Command, params Func<JobTurn,
         new(JobNames.Receiver, "audit receiver create", ReceiverJob.ListProbeSteps, ReceiverJob.ListAddSteps)
         {
             UntilDone = "An HSM sends nothing to the receiver before its part or its next start.",
-            ToUndo = arguments => ("audit receiver delete", [(string)arguments["name"]!]),
+            RequireCancellable = ReceiverJob.RequireCancellable,
         },
     ];
 
     /// <summary>A sentence for people who see the job unfinished; or empty.</summary>
     public string UntilDone { get; private init; } = "";
 
-    /// <summary>The command that reverses the job. Only for jobs that change a shared setting.</summary>
+    /// <summary>The command that reverses the job. Only for a job that must be cancelled before that command can run.</summary>
     public Func<JsonNode, (string Command, string[] Words)>? ToUndo { get; private init; }
+
+    /// <summary>Throws if the job's change would go on after a cancellation. It runs in the cancellation's transaction.</summary>
+    public Action<JobRun, Job, RecordSet> RequireCancellable { get; private init; } = (_, _, _) => { };
 
     /// <summary>The last steps of the command that has waited for the job's end.</summary>
     public Func<JobRun, Job, CancellationToken, Task> CloseAsync { get; private init; } = (_, _, _) => Task.CompletedTask;

@@ -130,10 +130,15 @@ internal sealed class JobRecords(Layout layout, DeployedCluster cluster)
     }
 
     /// <summary>Deletes a job's record, unless the record has changed meanwhile.</summary>
-    public void Cancel(Job job)
+    /// <param name="check">Gets the records before the change, and throws to prevent it.</param>
+    public void Cancel(Job job, Action<RecordSet>? check = null)
     {
         var deletion = new RecordWrite($"{Job.Kind.Folder}/{job.Name}", Content: null);
-        Shared.Change(records => Find(records, Job.Kind, job.Name) == job ? records.Apply([deletion]) : records);
+        Shared.Change(records =>
+        {
+            check?.Invoke(records);
+            return Find(records, Job.Kind, job.Name) == job ? records.Apply([deletion]) : records;
+        });
     }
 
     private Machine[] Machines => cluster.Member is null ? [] : new MachineList(layout, cluster).Known;

@@ -42,7 +42,7 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
     {
         var job = RequireOpenJob(name);
         var unfinished = Records.ProgressOf(job, Records.Read()).Unfinished;
-        Records.Cancel(job);
+        Records.Cancel(job, records => JobKind.Find(job.Name)?.RequireCancellable(this, job, records));
         progress.Done($"the job {job.Name} is cancelled");
         if (unfinished is not [])
         {

@@ -78,6 +78,19 @@ public static class ReceiverJob
         run.Progress.Done($"deleted the receiver {name}. The HSMs stop sending to it within a minute");
     }
 
+    /// <summary>Refuses to cancel the job while the settings have its receiver, because every HSM would still send to it.</summary>
+    internal static void RequireCancellable(JobRun run, Job job, RecordSet records)
+    {
+        var receiver = job.ParseArguments();
+        if (HasReceiver(records, receiver))
+        {
+            throw new RefusalException(
+                $"The job was not cancelled, because the cluster already has the receiver {receiver["name"]}, which would still get the logs. Delete it first:",
+                OwnCommand.In(run.Layout, "audit receiver delete", (string)receiver["name"]!, "--cluster", run.Cluster.Cluster)
+            );
+        }
+    }
+
     internal static ProcedureStep[] ListProbeSteps(JobTurn turn)
     {
         var arguments = turn.Job.ParseArguments();
@@ -111,10 +124,15 @@ public static class ReceiverJob
 
     private static bool IsWithdrawn(JobTurn turn) => IsWithdrawn(turn, new JobRecords(turn.Layout, turn.Cluster).Read());
 
-    // Whether admins have deleted or changed the receiver since one machine finished this job. The other machines
-    // must then not add it again.
+    // Whether the job was cancelled, or admins have deleted or changed the receiver since one machine finished it.
+    // No machine must then add the receiver.
     private static bool IsWithdrawn(JobTurn turn, RecordSet records)
     {
+        if (JobRecords.Find(records, Job.Kind, turn.Job.Name)?.Id != turn.Job.Id)
+        {
+            return true;
+        }
+
         var members = new JobRecords(turn.Layout, turn.Cluster).ProgressOf(turn.Job, records).Members;
         return members.Any(member => member.Part.State == PartState.Finished) && !HasReceiver(records, turn.Job.ParseArguments());
     }

@@ -31,14 +31,7 @@ public static class RepositoryJob
             repository = repository with { Store = former.Store };
         }
 
-        if ($"{repository.Store}/".StartsWith($"{run.Layout.Root}/", StringComparison.Ordinal))
-        {
-            throw new RefusalException(
-                $"{repository.Store} is inside the deployment's folder, so its backups would be lost with the machine.",
-                "Choose a folder on other storage."
-            );
-        }
-
+        RepositoryPlace.Require(run.Layout, repository, files.KeyFile(region));
         var withCredentials = repository.Credentials is { } file ? S3CredentialsFile.Embed(repository, file) : repository;
 
         // Admins should not be asked to approve a repository that does not work.

@@ -93,72 +93,29 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
                 : throw new RefusalException($"There is no token {name}.")
         );
 
-    /// <summary>Like <see cref="AddSecret"/>, but refuses if the running KMS lacks the key. Otherwise a database that
-    /// uses the secret would fail only at its first start.</summary>
-    public async Task AddCheckedSecretAsync(string mount, string id, string kmsKey, CancellationToken cancel)
+    /// <summary>Generates a data key, and stores it as a secret. An existing data key under the same KMS key is kept.</summary>
+    /// <param name="findAccess">Returns the operator's credentials.</param>
+    /// <exception cref="RefusalException">The data key can't be generated now. Nothing is stored then.</exception>
+    public async Task AddSecretAsync(string mount, string id, string kmsKey, Func<KmsAccess> findAccess, CancellationToken cancel)
     {
         RequirePath(mount, id);
-
-        // A key that another machine has just created arrives within a second.
-        var poll = new PollTimer(TimeSpan.FromSeconds(1), time);
-        if (!await poll.WaitUntilAsync(MayExistAsync, cancel))
-        {
-            throw new RefusalException($"The KMS has no key {kmsKey}.", "Create the key and its alias first: aws kms create-key");
-        }
-
-        AddSecret(mount, id, kmsKey);
-
-        async Task<bool> MayExistAsync() =>
-            await MaintenanceSocket.AskAsync(layout.KmsSocket, new() { FindKey = kmsKey }, cancel) is not { IsKeyMissing: true };
-    }
-
-    /// <summary>Adds a secret without a data key. An existing data key under the same KMS key is kept.</summary>
-    public void AddSecret(string mount, string id, string kmsKey)
-    {
         if (mount == VaultSecret.RetiredMount)
         {
             throw new RefusalException($"The mount {mount} is for secrets that no data needs, so their KMS keys can be deleted.", "Choose another --mount.");
         }
 
-        Change(all =>
+        var secret = new VaultSecret(mount, id, kmsKey, Ciphertext: null, time.GetUtcNow(), Records.Machine) { IsUnread = true };
+        bool IsRepetition(RecordSet all) => VaultSecret.FindAtPath(all, secret.Path).Any(other => HasDataKeyUnder(other, kmsKey));
+        var present = Change(all => all);
+        if (IsRepetition(present))
         {
-            var secret = new VaultSecret(mount, id, kmsKey, Ciphertext: null, time.GetUtcNow(), Records.Machine);
-            var isRepetition = VaultSecret.FindAtPath(all, secret.Path).Any(other => HasDataKeyUnder(other, kmsKey));
-            return isRepetition ? all : WithSecret(all, secret);
-        });
-    }
-
-    /// <summary>Gives a secret its data key now, unless it has one, so that every later backup contains it.</summary>
-    /// <param name="findAccess">Returns the operator's credentials. The KMS may allow only the secret's reader.</param>
-    /// <returns>Null if the secret has its data key. Otherwise why only the first read can create it.</returns>
-    public async Task<string?> TryGenerateKeyAsync(string path, Func<KmsAccess> findAccess, CancellationToken cancel)
-    {
-        var records = Records.ReadNewest();
-        if (VaultSecret.FindAtPath(records, path) is not [{ Ciphertext: null } secret])
-        {
-            return null;
+            return;
         }
 
-        // A client's read resolves the alias in the client's account. In the operator's, it may name another key.
-        var isAlias = secret.Key.StartsWith("alias/", StringComparison.Ordinal);
-        if (isAlias && records.Identities() is { Accounts.Length: > 1 })
-        {
-            return $"Each account can have its own {secret.Key}. Name the KMS key by its id.";
-        }
-
-        try
-        {
-            var ciphertext = await GenerateAsync(secret, findAccess(), cancel);
-            var generated = secret with { Ciphertext = ciphertext, IsUnread = true };
-
-            // If a read has generated a data key meanwhile, that one stays.
-            Change(all => VaultSecret.FindAtPath(all, path).Contains(secret) ? all.With(VaultSecret.Kind, generated) : all);
-            return null;
-        }
-        catch (KmsClientException failed)
-        {
-            return failed.Message;
-        }
+        RequireReplaceable(VaultSecret.FindAtPath(present, secret.Path));
+        await RequireKeyAsync(kmsKey, cancel);
+        var generated = secret with { Ciphertext = await GenerateAsync(secret, findAccess, cancel) };
+        Change(all => IsRepetition(all) ? all : WithSecret(all, generated));
     }
 
     /// <summary>Gives a secret another path. Its data key stays the same.</summary>
@@ -191,12 +148,37 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
             return renamed;
         });
 
-    private async Task<string> GenerateAsync(VaultSecret secret, KmsAccess access, CancellationToken cancel)
+    private async Task RequireKeyAsync(string kmsKey, CancellationToken cancel)
     {
-        var region = ServiceSettings.Find(Records, ServiceSettings.Vault)?.Region ?? access.Region;
-        using var kms = new KmsConnection(access with { Region = region }, time, KmsRetries.Transient);
-        var answer = await kms.CallJsonAsync("GenerateDataKeyWithoutPlaintext", secret.ToDataKeyRequest(), cancel);
-        return answer.Text("CiphertextBlob");
+        // A key that another machine has just created arrives within a second.
+        var poll = new PollTimer(TimeSpan.FromSeconds(1), time);
+        if (!await poll.WaitUntilAsync(MayExistAsync, cancel))
+        {
+            throw new RefusalException($"The KMS has no key {kmsKey}.", "Create the key and its alias first: aws kms create-key");
+        }
+
+        async Task<bool> MayExistAsync() =>
+            await MaintenanceSocket.AskAsync(layout.KmsSocket, new() { FindKey = kmsKey }, cancel) is not { IsKeyMissing: true };
+    }
+
+    private async Task<string> GenerateAsync(VaultSecret secret, Func<KmsAccess> findAccess, CancellationToken cancel)
+    {
+        try
+        {
+            var access = findAccess();
+            var region = ServiceSettings.Find(Records, ServiceSettings.Vault)?.Region ?? access.Region;
+            using var kms = new KmsConnection(access with { Region = region }, time, KmsRetries.Transient);
+            var answer = await kms.CallJsonAsync("GenerateDataKeyWithoutPlaintext", secret.ToDataKeyRequest(), cancel);
+            return answer.Text("CiphertextBlob");
+        }
+        catch (KmsClientException failed)
+        {
+            throw new RefusalException(
+                $"The secret {secret.Path} was not created, because it got no data key. {failed.Message}",
+                "Correct that, and repeat the command. The KMS must serve, and allow you kms:GenerateDataKeyWithoutPlaintext.",
+                failed
+            );
+        }
     }
 
     // kmsKey can be the name with which the secret was created, or the id that `vault secret list` shows.
@@ -211,10 +193,22 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
         }
     }
 
+    private static void RequireReplaceable(VaultSecret[] atPath)
+    {
+        if (atPath is [{ Ciphertext: not null } existing, ..] and not [{ IsUnread: true }])
+        {
+            throw new RefusalException(
+                $"The secret {existing.Path} already exists. Replacing it would lose the data that it encrypts.",
+                "If no data needs it, first move it to the mount retired, with `strongroom vault secret rename`."
+            );
+        }
+    }
+
     private static RecordSet WithSecret(RecordSet all, VaultSecret secret)
     {
         RequirePath(secret.Mount, secret.Id);
         var atPath = VaultSecret.FindAtPath(all, secret.Path);
+        RequireReplaceable(atPath);
         if (atPath is [{ IsUnread: true } unread])
         {
             // Retire the data key instead of deleting it, because a client may have read it without that being recorded.
@@ -222,13 +216,6 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
             var firstPath = unread.FirstPath ?? unread.Path;
             var retired = unread with { Mount = VaultSecret.RetiredMount, Id = id, FirstPath = firstPath };
             all = all.With(VaultSecret.Kind, retired);
-        }
-        else if (atPath is [{ Ciphertext: not null }, ..])
-        {
-            throw new RefusalException(
-                $"The secret {secret.Path} already exists. Replacing it would lose the data that it encrypts.",
-                "If no data needs it, first move it to the mount retired, with `strongroom vault secret rename`."
-            );
         }
 
         return all.Without(VaultSecret.Kind, other => other.Path == secret.Path).With(VaultSecret.Kind, secret);

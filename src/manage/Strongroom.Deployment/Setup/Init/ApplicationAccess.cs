@@ -19,7 +19,16 @@ internal sealed class ApplicationAccess(Layout layout, IProgress<ProgressReport>
             return;
         }
 
-        var identities = new EndpointFiles(layout).Identities;
+        var endpoint = new EndpointFiles(layout);
+        var identities = endpoint.Identities;
+        if (ApplicationPolicy.FindUser(identities.Read().Record, name) is null && RevocationMark.Read(endpoint.Records.Read(), name) is not null)
+        {
+            throw new RefusalException(
+                $"{name} gets no IAM user, because it would inherit the KMS keys of a deleted application of that name.",
+                "Remove it from the answers, and delete it with `strongroom app delete`. Then use `strongroom app create`."
+            );
+        }
+
         identities.Change(record => ApplicationPolicy.FindUser(record, name) is null ? WithApplication(record, name) : record);
 
         // Accept only a user that looks as this method creates it. Another user of this name may have more permissions.

@@ -8,12 +8,23 @@ $ strongroom app create day-job --out missing/day.bundle
 2> There is no folder
 [exit 1]
 
-# A key whose alias has the name belongs to the application from its first day.
+# A new application gets existing keys only with an option.
 $ kms CreateKey
 "KeyId": "{KEY}"
 $ kms CreateAlias '{"AliasName": "alias/day-job", "TargetKeyId": "$KEY"}'
 $ strongroom app create day-job --out day.bundle
-2> day-job can use KMS keys that exist already
+2> it could use KMS keys that exist already, and decrypt their data: alias/day-job.
+2> add --adopt-keys
+[exit 1]
+$ kms CreateAlias '{"AliasName": "alias/heirloom/old", "TargetKeyId": "$KEY"}'
+$ strongroom app create heirloom --out heirloom.bundle $ADMIN
+2> decrypt their data: alias/heirloom/old.
+! (code
+[exit 1]
+$ test ! -e day.bundle.new -a ! -e heirloom.bundle.new
+$ strongroom app create heir --kms-only --out heir.bundle
+$ strongroom app delete heir --yes
+$ strongroom app create day-job --out day.bundle --adopt-keys
 $ strongroom app create day-job --out again.bundle
 2> There is already a user day-job.
 [exit 1]
@@ -23,7 +34,6 @@ $ grep -o 'AKIA[A-Z0-9]*' day.bundle
 {FIRST_KEY}
 $ strongroom app rotate day-job --out second.bundle --overlap 30d
 The former ones end at {LAST_DAY}
-! exist already
 $ test $(date -ud $LAST_DAY +%s) -gt $(date -ud '+28 days' +%s)
 $ strongroom app show day-job
 $FIRST_KEY
@@ -49,9 +59,10 @@ $ strongroom app create late-job --out late.bundle --as nobody --as-password-fil
 $ test ! -e late.bundle
 
 $ strongroom app create zoe --kms-only --out zoe.bundle
-2> An admin or an auditor is also named zoe.
-$ strongroom app delete zoe --yes
-ok deleted the IAM user zoe
+2> An admin or an auditor is named zoe
+[exit 1]
+$ strongroom iam user list
+! zoe
 
 # Each command works in the cluster that --cluster names.
 $ strongroom app list --cluster cluster-zzzzzzzzzzz

@@ -15,7 +15,6 @@ $ strongroom app create web --out web.bundle $ADMINS
 ok $PWD/web.bundle has the credentials of web
 strongroom connect web.bundle
 ! only the KMS
-! is also named
 ! exist already
 ! The former ones
 $ strongroom app create other --out web.bundle $ADMINS

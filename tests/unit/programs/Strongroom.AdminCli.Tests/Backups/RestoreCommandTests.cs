@@ -70,11 +70,17 @@ public sealed class RestoreCommandTests
     }
 
     [Theory]
-    [InlineData(null, true)]
-    [InlineData("yes\n", true)]
-    [InlineData("\n", false)]
-    [InlineData("ye\n", false)]
-    [InlineData("maybe\n", false)]
-    public async Task Other_identity_CAs_need_a_yes_only_on_a_terminal(string? typed, bool isAccepted) =>
-        Assert.Equal($"{isAccepted}\n", (await Printed.OfAsync(() => Screen.Line($"{RestoreCommand.ConfirmOtherCas()}"), typed)).Results);
+    [InlineData("--yes", null, true)]
+    [InlineData("", "yes\n", true)]
+    [InlineData("", "\n", false)]
+    [InlineData("", "ye\n", false)]
+    [InlineData("", "maybe\n", false)]
+    public async Task Doubtful_restore_needs_a_yes(string option, string? typed, bool isAccepted)
+    {
+        var parsed = RealCommands.Root.Parse($"restore {option}");
+
+        var printed = await Printed.OfAsync(() => Screen.Line($"{RestoreCommand.Confirm(parsed, "Go on?")}"), typed);
+
+        Assert.Equal($"{isAccepted}\n", printed.Results);
+    }
 }

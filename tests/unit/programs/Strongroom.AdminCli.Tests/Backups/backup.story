@@ -6,7 +6,6 @@ $ strongroom backup repository set repository --region-key $REGION_KEY $ADMINS
 ok xx-central-1 has its backups in $PWD/repository
 $PWD/region.key is new.
 ! is in the repository
-! is in the deployment's folder
 $ strongroom cluster list
 created {CLUSTER}
 zone {HSM}
@@ -17,7 +16,7 @@ $ kms Encrypt '{"KeyId": "$KEY", "Plaintext": "c2VjcmV0"}'
 
 # `store accept` names this search for the calls to repeat.
 $ kms TagResource '{"KeyId": "$KEY", "Tags": [{"TagKey": "team", "TagValue": "shop"}]}'
-$ strongroom trail list --operation TagResource --result ok --since 1h --lines 100000 --json
+$ strongroom trail list --operation TagResource --result ok --since 1h --json
 "keyId":"$KEY"…"shop"
 
 $ strongroom backup create --out file --region xx-central-1
@@ -134,6 +133,11 @@ $ ls repository
 ! .moved
 $ strongroom restore --repository next --region-key $REGION_KEY --dry-run --dir nowhere
 2> have moved to "$PWD/repository"
+$ strongroom restore --repository next --region-key $REGION_KEY --ceremony safe --drill --dir nowhere
+2> have moved to "$PWD/repository"
+2> To go on, add --yes.
+[exit 1]
+$ test ! -e nowhere/hsms
 $ printf 'a\033[2Jb' > next/$CLUSTER.moved
 $ strongroom backup list --repository next
 2> have moved to "a\u001b[2Jb"
@@ -227,7 +231,7 @@ $ strongroom store accept $ADMIN
 [exit 1]
 $ strongroom store accept $ADMINS
 2> Tags, key policies and grants of KMS keys are as they were in the accepted records.
-2> trail list --operation OPERATION --result ok --since TIME --lines 100000 --json --dir $PWD/b
+2> trail list --operation OPERATION --result ok --since TIME --json --dir $PWD/b
 accepted as it was at epoch 1, sequence … epoch 2 has begun
 . $PWD/b/env
 ! nothing to accept
@@ -266,7 +270,27 @@ For a real restore, leave out --without-kms.
 ! --drill
 $ power-off c
 
-# On a terminal, other identity CAs need a yes. A restore fails if a part of the site is missing.
+# Other identity CAs need a yes. A script can give it with an option.
+$ machine f
+$ strongroom restore --repository repository --region-key $REGION_KEY --ceremony strangers --drill
+2> other identity CAs
+2> To go on, add --yes.
+[exit 1]
+$ strongroom cluster list
+! $CLUSTER
+
+# A file names its CAs only when it is open.
+$ strongroom restore --backup whole.backup --root-key $ROOT_KEY --ceremony strangers --drill $ADMINS
+2> other identity CAs
+2> To go on, add --yes.
+! accepted as it was
+[exit 1]
+$ strongroom restore --backup whole.backup --root-key $ROOT_KEY --ceremony strangers --drill $ADMINS --yes
+accepted as it was
+2> instead of its original ones
+$ power-off f
+
+# A restore fails if a part of the site is missing.
 $ machine e
 $ strongroom restore --repository repository --region-key $REGION_KEY --ceremony strangers --drill
 ? no

@@ -1,20 +1,37 @@
-# A repository needs no cluster. It is of little use inside the deployment, or beside its key.
-$ mkdir -p here/repository second third
-$ strongroom backup repository set here/repository --region eu-west-3 --dir here --region-key here/repository/key
-ok eu-west-3 has its backups in $PWD/here/repository
-$PWD/here/repository/key is new.
-2> $PWD/here/repository/key is in the repository
-2> $PWD/here/repository is in the deployment's folder.
+# A repository must not be inside the deployment, or contain its key. Links don't hide that.
+$ mkdir -p here/repository first second third && ln -s first link && ln -s here/repository inner
+$ strongroom backup repository set here/repository --dir here --region-key second.key
+2> $PWD/here/repository is inside the deployment's folder
+[exit 1]
+$ strongroom backup repository set inner --dir here --region-key second.key
+2> is inside the deployment's folder
+[exit 1]
+$ strongroom backup repository set first --dir here --region-key first/key
+2> $PWD/first would contain the region key
+[exit 1]
+$ strongroom backup repository set first/ --dir here --region-key link/key
+2> would contain the region key
+[exit 1]
+$ strongroom backup repository set link --dir here --region-key third/../first/key
+2> would contain the region key
+[exit 1]
+$ strongroom backup repository set . --dir here --region-key /missing/key
+2> would contain the region key
+[exit 1]
+$ test ! -e first/key -a ! -e second.key
+
+# A repository needs no cluster.
+$ strongroom backup repository set first --region eu-west-3 --dir here --region-key first.key
+ok eu-west-3 has its backups in $PWD/first
+$PWD/first.key is new.
 ! Each machine copies
 
 # Without a region, the command replaces the repository that is in use.
-$ cp here/repository/key second.key
+$ cp first.key second.key
 $ strongroom backup repository set second --dir here --region-key second.key
 ok eu-west-3 has its backups in $PWD/second
 2> Each machine copies its backups and the logs in the background.
 ! is new
-! is in the repository
-! is in the deployment's folder
 $ strongroom backup repository set third --region us-east-2 --dir here --region-key second.key
 $ strongroom backup repository list --dir here
 eu-west-3 $PWD/second

@@ -136,13 +136,15 @@ with the state Active
 $ strongroom kmip object restore $ID --activate
 ! was compromised
 
-$ strongroom kmip scope list
-! Ignoring
+# Credentials that are not for this deployment never make their user the administrator.
 $ export AWS_PROFILE=auditor
 $ strongroom kmip scope list
-2> Ignoring AWS_PROFILE, and acting as the IAM user admin.
+2> AWS_PROFILE is set, but does not name an access key of this deployment.
+2> . $STRONGROOM_DIR/env
+[exit 1]
 $ strongroom kms access show $KEY
-2> Ignoring AWS_PROFILE, and acting as the IAM user admin.
+2> AWS_PROFILE is set
+[exit 1]
 $ unset AWS_PROFILE
 
 $ strongroom kmip scope set mysql --kms-key $KEY

@@ -1,4 +1,5 @@
 using System.Net;
+using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Clients;
 using Strongroom.Deployment.Servers.Endpoint.Certifying;
@@ -36,8 +37,14 @@ public sealed class KmipSettingsTests
             ["AWS_SECRET_ACCESS_KEY"] = "secret",
         };
 
+        if (!isUsed)
+        {
+            Assert.Throws<RefusalException>(() => EndpointEnvironment.KmsAccessOf(layout, shell.GetValueOrDefault));
+            return;
+        }
+
         var access = EndpointEnvironment.KmsAccessOf(layout, shell.GetValueOrDefault);
 
-        Assert.Equal((isUsed, "127.0.0.1"), (access.AccessKeyId == "own", access.Endpoint.Host));
+        Assert.Equal(("own", "127.0.0.1"), (access.AccessKeyId, access.Endpoint.Host));
     }
 }

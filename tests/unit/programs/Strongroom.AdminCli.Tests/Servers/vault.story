@@ -17,17 +17,15 @@ $ strongroom vault secret create 1 --mount transit --kms-key $KEY
 $ strongroom vault secret create 1 --mount mariadb --kms-key $KEY
 ok programs read it at /v1/mariadb/data/1
 2> Back up the KMS before a program uses the secret
-! no data key yet
 
-# If the KMS refuses, the data key is left to the first read, and the secret can still be corrected.
+# If the KMS refuses to generate the data key, there is no secret.
 $ kms CreateKey '{"KeySpec": "ECC_NIST_P256", "KeyUsage": "SIGN_VERIFY"}'
 "KeyId": "{SIGNING_KEY}"
 $ strongroom vault secret create 1 --mount late --kms-key $SIGNING_KEY
-2> The secret has no data key yet. The KMS refused
-2> correct this and repeat the command.
-2> Back up the KMS after that read
+2> The secret late/1 was not created, because it got no data key. The KMS refused
+[exit 1]
 $ strongroom vault secret list
-late/1 $SIGNING_KEY not read yet
+! late/1
 $ strongroom vault secret create 1 --mount late --kms-key $KEY
 $ strongroom vault secret list
 late/1 $KEY not read yet
@@ -38,7 +36,6 @@ secret late/1 key $KEY state not read yet
 $ kms CreateKey
 "KeyId": "{OTHER_KEY}"
 $ strongroom vault secret create 1 --mount late --kms-key $OTHER_KEY
-! no data key yet
 $ strongroom vault secret list
 retired/replaced-… $KEY retired
 late/1 $OTHER_KEY not read yet

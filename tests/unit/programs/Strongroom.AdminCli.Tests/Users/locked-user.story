@@ -7,7 +7,7 @@ $ generate-key leaver:password1 key-of-leaver
 
 # The user is locked while the admins sign. Their approval stays valid, and a new conflict is still shown.
 $ strongroom user create heir --password-file $PASSWORD $ADMINS
-$ strongroom user delete leaver --new-owner heir --approval leaver.token $ADMIN &
+$ strongroom user delete leaver --new-owner heir --yes --approval leaver.token $ADMIN &
 2> When leaver.token is signed
 $ generate-key heir:password1 key-of-leaver
 $ login leaver:wrong-password

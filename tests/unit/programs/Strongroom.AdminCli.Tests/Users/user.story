@@ -74,6 +74,10 @@ $ strongroom user delete eve --role auditor --new-owner heir $ADMINS
 $ generate-key heir:password1 key-of-bob
 $ strongroom user delete bob --new-owner heir $ADMINS
 2> heir can use objects with the same label or id as these
+2> Choose another new owner, or add --yes.
+[exit 1]
+$ strongroom user delete bob --new-owner heir --yes $ADMINS
+2> heir can use objects with the same label or id as these
 2> The application bob has other credentials, which still work: the access key $KEY_OF_BOB
 ok deleted the crypto-user bob; heir has got 1 key or other object
 ! the wrong one: … heir can use objects
@@ -83,7 +87,7 @@ key-of-bob heir 0
 # The admins see a conflict before they approve. A conflict that arises while they sign is shown too.
 $ strongroom user create leaver --password-file $PASSWORD $ADMINS
 $ generate-key leaver:password1 key-of-bob
-$ strongroom user delete leaver --new-owner heir --approval leaver.token $ADMIN &
+$ strongroom user delete leaver --new-owner heir --yes --approval leaver.token $ADMIN &
 2> heir can use objects with the same label or id as these…'key-of-bob'
 2> When leaver.token is signed
 $ generate-key leaver:password1 late-key

@@ -55,6 +55,19 @@ public sealed class SecretKeyTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Read_generates_no_data_key_for_a_secret_that_lacks_one()
+    {
+        var keyless = Secret with { Ciphertext = null };
+        _vault.Records.Change(all => all.With(VaultSecret.Kind, keyless));
+
+        await ExpectReadableAsync(false);
+
+        Assert.Equal(keyless, Secret);
+        _vault.Records.Change(all => all.WithOnly(VaultSecret.Kind, [keyless with { Mount = VaultSecret.RetiredMount }]));
+        Assert.Null(World.Kms.FindTroubleOfSecrets(null));
+    }
+
+    [Fact]
     public async Task Tokens_are_checked_only_after_the_first_read()
     {
         await ExpectReadableAsync(true);
@@ -80,6 +93,7 @@ public sealed class SecretKeyTests : IAsyncLifetime
     {
         var key = await MoveAliasAsync("EXTERNAL");
         Assert.Equal("OK", await ImportAsync(key, expires: true));
+        await _vault.StoreSecretAsync();
         await ExpectReadableAsync(true);
         await ExpectAsync(Refused, "DeleteImportedKeyMaterial", key);
         Assert.Equal("OK", await ImportAsync(key, expires: true));

@@ -79,7 +79,11 @@ public sealed class HsmAdditionTests : IAsyncDisposable
         File.WriteAllText(Path.Combine(hsm.Folder, "cluster.sealed"), "");
         hsm.Report = hsm.Report with { Module = new() { LacksKmsKeys = false } };
 
-        await AddAsync(Wanted, []);
+        // The user may want a further HSM, so finishing this one counts as success only on request.
+        var unfinished = await Assert.ThrowsAsync<RefusalException>(() => AddAsync(Wanted, []));
+        Assert.Contains("with --resume", unfinished.Remedy, StringComparison.Ordinal);
+        var resuming = new HsmAddition(_machine.Layout, _machine, _machine, _machine.Time) { MayOnlyFinish = true };
+        await resuming.AddAsync(null, Wanted, default, [], [], TestContext.Current.CancellationToken);
 
         Assert.Equal("certify; join 7", string.Join("; ", _calls));
         Assert.EndsWith($"{hsm.Name}, and added no further HSM. To add one, repeat the command", _machine.Printed);
@@ -125,15 +129,14 @@ public sealed class HsmAdditionTests : IAsyncDisposable
     [InlineData("file", "passphrase", true)]
     [InlineData("file", "file", false)]
     [InlineData(null, "passphrase", false)]
-    public async Task Add_warns_of_a_weaker_root_of_trust_before_it_creates_the_hsm(string? root, string ofCluster, bool warns)
+    public async Task Add_refuses_a_key_file_beside_a_stronger_root_of_trust(string? root, string ofCluster, bool isRefused)
     {
         _machine.Add(ofCluster);
 
-        await Assert.ThrowsAsync<RefusalException>(() => AddAsync(Wanted with { RootOfTrust = root }, []));
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => AddAsync(Wanted with { RootOfTrust = root }, []));
 
-        Assert.Equal(1, _machine.ForgottenSecrets);
-        Assert.Equal(warns, _machine.Printed.Contains($"other HSMs have the root of trust {ofCluster}.", StringComparison.Ordinal));
-        Assert.StartsWith("create --state ", _machine.Commands);
+        Assert.Equal(isRefused, refusal.Message.Contains($"The others have the root of trust {ofCluster}", StringComparison.Ordinal));
+        Assert.Equal(!isRefused, _machine.Commands.StartsWith("create --state ", StringComparison.Ordinal));
     }
 
     [Fact]

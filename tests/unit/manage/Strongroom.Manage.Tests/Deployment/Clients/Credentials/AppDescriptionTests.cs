@@ -103,16 +103,25 @@ public sealed class AppDescriptionTests : ApplicationSite
 
     [Theory]
     [InlineData(0, null)]
-    [InlineData(5, "alias/shop, 2, 3, 4, 5")]
-    [InlineData(6, "alias/shop, 2, 3, 4, 5 and more")]
-    public async Task First_five_KMS_keys_are_named(int count, string? names)
+    [InlineData(5, ": 1, 2, 3, 4, 5.")]
+    [InlineData(6, ": 1, 2, 3, 4, 5 and more.")]
+    public async Task Name_with_KMS_keys_is_refused_and_the_first_five_are_named(int count, string? names)
     {
-        Kms.Create();
-        Kms.AddUser("shop");
-        Kms.Keys = [.. Enumerable.Range(1, count).Select(number => number == 1 ? ScriptedKms.Key("1", null, "alias/shop") : ScriptedKms.Key($"{number}"))];
+        Kms.Answer = ScriptedKms.EmptyReport with { Aliases = [.. Enumerable.Range(1, count).Select(number => $"{number}")] };
 
-        Assert.Equal(names, await Description.NameKeysAsync(Applications, "shop", Cancel));
-        Assert.Null(await Description.NameKeysAsync(Applications, "web", Cancel));
+        var refusal = await Record.ExceptionAsync(() => Description.RequireNoKeysAsync("shop", Cancel));
+
+        Assert.Equal(names, refusal?.Message[refusal.Message.LastIndexOf(':')..]);
+    }
+
+    [Theory]
+    [InlineData(null, "it runs an earlier release.")]
+    [InlineData("it is starting.", "it is starting.")]
+    public async Task Name_is_refused_if_the_KMS_cannot_look_for_its_keys(string? failure, string cause)
+    {
+        Kms.Answer = ScriptedKms.EmptyReport with { Failure = failure };
+
+        Assert.EndsWith(cause, (await Assert.ThrowsAsync<RefusalException>(() => Description.RequireNoKeysAsync("shop", Cancel))).Message);
     }
 
     [Theory]
@@ -138,17 +147,12 @@ public sealed class AppDescriptionTests : ApplicationSite
     }
 
     [Fact]
-    public async Task Nothing_is_named_from_the_KMS_of_another_cluster_and_no_key_while_it_is_stopped()
+    public async Task Nothing_is_named_from_the_KMS_of_another_cluster()
     {
         Kms.Create();
         Kms.AddUserWithEverything("shop");
-        Kms.Keys = [ScriptedKms.Key("key")];
         var other = new ApplicationList(Site.Layout, Site.Cluster with { Cluster = "cluster-zzzzzzzzzzz" });
 
         Assert.Null(await Description.NameIamCredentialsAsync(other, "shop", Cancel));
-        Assert.Null(await Description.NameKeysAsync(other, "shop", Cancel));
-
-        Kms.Stop();
-        Assert.Null(await Description.NameKeysAsync(Applications, "shop", Cancel));
     }
 }

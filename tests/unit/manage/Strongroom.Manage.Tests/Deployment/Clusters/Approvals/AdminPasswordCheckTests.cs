@@ -28,12 +28,13 @@ public sealed class AdminPasswordCheckTests : IAsyncDisposable
         var hsm = _hsms.Add();
         hsm.Refuse(Function.CheckAdmins, rv, cause);
 
-        var failure = await Record.ExceptionAsync(() =>
-            isAcceptance ? Check.CheckForAcceptanceAsync(hsm.Deployed, Admins, "", Cancel) : Check.CheckForChangeAsync(_hsms.Cluster, Admins, Cancel)
-        );
+        string? obstacle = null;
+        async Task CheckForAcceptanceAsync() => obstacle = await Check.CheckForAcceptanceAsync(hsm.Deployed, Admins, "", Cancel);
+
+        var failure = await Record.ExceptionAsync(() => isAcceptance ? CheckForAcceptanceAsync() : Check.CheckForChangeAsync(_hsms.Cluster, Admins, Cancel));
 
         Assert.Equal(note is null ? typeof(HsmRefusedException) : null, failure?.GetType());
-        Assert.Equal(note is not null, _hsms.Printed.Contains($"can't check the passwords yet: {note}. If", StringComparison.Ordinal));
+        Assert.Equal(note is not null, (obstacle ?? _hsms.Printed).Contains($"can't check the passwords yet: {note}.", StringComparison.Ordinal));
     }
 
     [Fact]

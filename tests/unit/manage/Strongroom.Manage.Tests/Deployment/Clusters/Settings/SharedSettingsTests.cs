@@ -31,7 +31,7 @@ public sealed class SharedSettingsTests(TestHsm hsm) : TwoMachines(hsm)
 
         UpdateBoth();
 
-        Assert.All([A, B], machine => Assert.Equal(A["second"], RepositoryOf(machine)));
+        Assert.All([A, B], machine => Assert.Equal(A.Outside("second"), RepositoryOf(machine)));
         Assert.Equal(File.ReadAllText(A["second.key"]), File.ReadAllText(new RegionFiles(B.Layout).KeyFile(Region)));
         Assert.Single(Directory.GetFiles(B[$"regions/{Region}"], "former-*"));
         Assert.Equal(A["first"], Assert.Single(FormerLogFiles.ListComplete(B.Layout, Region)).Read().Record.Store);
@@ -42,8 +42,8 @@ public sealed class SharedSettingsTests(TestHsm hsm) : TwoMachines(hsm)
     [InlineData("other", "store")]
     public async Task Different_stores_or_keys_of_upgraded_machines_stay_until_an_admin_chooses(string store, string key)
     {
-        new RegionFiles(A.Layout).Replace(Region, new(1, A["store"]), new string('a', 64));
-        new RegionFiles(B.Layout).Replace(Region, new(1, A[store]), new string(key == "store" ? 'a' : 'b', 64));
+        new RegionFiles(A.Layout).Replace(Region, new(1, A.Outside("store")), new string('a', 64));
+        new RegionFiles(B.Layout).Replace(Region, new(1, A.Outside(store)), new string(key == "store" ? 'a' : 'b', 64));
 
         Assert.Empty(A.Update().Concat(B.Update()).Concat(A.Update()));
         Assert.True(Assert.Single(B.Findings).IsFault);
@@ -51,7 +51,7 @@ public sealed class SharedSettingsTests(TestHsm hsm) : TwoMachines(hsm)
 
         await SetRepositoryAsync(B, "chosen");
         A.Update();
-        Assert.Equal(B["chosen"], RepositoryOf(A));
+        Assert.Equal(B.Outside("chosen"), RepositoryOf(A));
         Assert.Empty(A.Findings.Concat(B.Findings));
     }
 
@@ -76,7 +76,7 @@ public sealed class SharedSettingsTests(TestHsm hsm) : TwoMachines(hsm)
         A.IsCutOff = false;
         UpdateBoth();
 
-        Assert.All([A, B], machine => Assert.Equal(A["second"], RepositoryOf(machine)));
+        Assert.All([A, B], machine => Assert.Equal(A.Outside("second"), RepositoryOf(machine)));
     }
 
     [Theory]
@@ -96,7 +96,7 @@ public sealed class SharedSettingsTests(TestHsm hsm) : TwoMachines(hsm)
         B.Update();
         UpdateBoth();
 
-        Assert.All([A, B], machine => Assert.Equal((A["second"], 60), (RepositoryOf(machine), DaysAt(machine))));
+        Assert.All([A, B], machine => Assert.Equal((A.Outside("second"), 60), (RepositoryOf(machine), DaysAt(machine))));
     }
 
     [Fact]
@@ -142,7 +142,7 @@ public sealed class SharedSettingsTests(TestHsm hsm) : TwoMachines(hsm)
         B.Update();
         B.StartHsm(Now);
 
-        Assert.Equal(isTrial ? null : A["store"], RepositoryOf(B));
+        Assert.Equal(isTrial ? null : A.Outside("store"), RepositoryOf(B));
         Assert.Equal(isTrial ? null : 400, (int?)SavedJson.ReadNode(B.HsmSettings)!["audit"]!["keepDays"]);
         Assert.Empty(B.Findings);
     }
@@ -158,7 +158,7 @@ public sealed class SharedSettingsTests(TestHsm hsm) : TwoMachines(hsm)
         B.IsCutOff = false;
         B.Update();
 
-        Assert.Equal(B["new"], RepositoryOf(B));
+        Assert.Equal(B.Outside("new"), RepositoryOf(B));
         Assert.Empty(B.Findings);
     }
 
@@ -269,8 +269,8 @@ public sealed class SharedSettingsTests(TestHsm hsm) : TwoMachines(hsm)
     [Fact]
     public void Region_keys_that_differ_only_in_case_are_no_conflict()
     {
-        new RegionFiles(A.Layout).Replace(Region, new(1, A["store"]), new string('a', 64));
-        new RegionFiles(B.Layout).Replace(Region, new(1, A["store"]), new string('A', 64));
+        new RegionFiles(A.Layout).Replace(Region, new(1, A.Outside("store")), new string('a', 64));
+        new RegionFiles(B.Layout).Replace(Region, new(1, A.Outside("store")), new string('A', 64));
 
         UpdateBoth();
 
@@ -366,7 +366,7 @@ public sealed class SharedSettingsTests(TestHsm hsm) : TwoMachines(hsm)
     private static Task SetRepositoryAsync(SharingMachine machine, string name) =>
         new RepositoryChange(machine.Layout).RunAsync(
             Region,
-            new(1, Directory.CreateDirectory(machine[name]).FullName),
+            new(1, Directory.CreateDirectory(machine.Outside(name)).FullName),
             machine[name + ".key"],
             TestContext.Current.CancellationToken
         );

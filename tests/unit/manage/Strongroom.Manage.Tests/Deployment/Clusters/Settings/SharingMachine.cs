@@ -25,7 +25,7 @@ internal sealed class SharingMachine : IRecordKeeper, IDisposable
 
     public SharingMachine(TestHsm hsm, StrongBox<RecordSet> store)
     {
-        (_socket, _store, Layout) = (Path.Combine(hsm.State, "control.sock"), store, new Layout(_folder.Path));
+        (_socket, _store, Layout) = (Path.Combine(hsm.State, "control.sock"), store, new Layout(Directory.CreateDirectory(_folder["dir"]).FullName));
         _records = new EndpointFiles(Layout).Records;
         _records.Keeper = this;
         Settings = new(Layout, new SharedConsole(Layout));
@@ -78,6 +78,8 @@ internal sealed class SharingMachine : IRecordKeeper, IDisposable
     public string HsmSettings => Layout.HsmSettings(_hsm);
 
     public string this[string file] => Path.Combine(Layout.Root, file);
+
+    public string Outside(string file) => _folder[file];
 
     public void Write(string file, string text)
     {

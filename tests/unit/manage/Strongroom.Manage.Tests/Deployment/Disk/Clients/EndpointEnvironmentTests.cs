@@ -109,7 +109,6 @@ public sealed class EndpointEnvironmentTests : EmptyDeployment
     {
         Refused("has no endpoint", () => EndpointEnvironment.Variables(Layout));
         Refused(EndpointFiles.NoEndpointRefusal(Layout).Message, () => EndpointEnvironment.KmsAccessOf(Layout, _ => null));
-        Assert.Null(EndpointEnvironment.FindIgnoredCredentials(Layout, _ => "other"));
         var (id, secret) = CreateEndpoint();
 
         Assert.Equal(
@@ -133,10 +132,8 @@ public sealed class EndpointEnvironmentTests : EmptyDeployment
     [Theory]
     [InlineData("other", "https://127.0.0.1:7", null, true)]
     [InlineData("own", "https://127.0.0.1:8", "xx-shell-1", true)]
-    [InlineData("other", "https://127.0.0.1:8", "xx-shell-1", false)]
     [InlineData("other", "https://kms.test:7/", null, true)]
     [InlineData("other", "https://kms.test", null, true)]
-    [InlineData("other", "https://kms.test:8", null, false)]
     [InlineData("", "https://127.0.0.1:7", null, false)]
     public void KmsAccessOf_takes_the_credentials_and_the_region_from_a_shell_of_this_deployment(string key, string url, string? region, bool isUsed)
     {
@@ -156,8 +153,6 @@ public sealed class EndpointEnvironmentTests : EmptyDeployment
         var ofFile = new KmsAccess(new("https://127.0.0.1:7"), "xx-test-1", id, secret, null, At("client/endpoint-ca.crt"));
         var ofShell = ofFile with { Region = region ?? ofFile.Region, AccessKeyId = shell["AWS_ACCESS_KEY_ID"]!, Secret = "typed", SessionToken = "token" };
         Assert.Equal(isUsed ? ofShell : ofFile, access);
-        var ignored = EndpointEnvironment.FindIgnoredCredentials(Layout, shell.GetValueOrDefault);
-        Assert.Equal(isUsed || key is "" ? null : "AWS_ACCESS_KEY_ID", ignored);
     }
 
     // The only other program on PATH is an aws that prints its arguments.
@@ -188,16 +183,28 @@ public sealed class EndpointEnvironmentTests : EmptyDeployment
     [InlineData("AWS_ACCESS_KEY_ID", "https://KMS.test:7", false, false)]
     [InlineData("AWS_ACCESS_KEY_ID", "https://other.test:7", false, true)]
     [InlineData("AWS_ACCESS_KEY_ID", "https://kms.test:7", true, true)]
-    public void Shell_is_ignored_unless_it_has_a_key_for_this_endpoint(string variable, string url, bool isDrill, bool isIgnored)
+    [InlineData("AWS_ACCESS_KEY_ID", "https://127.0.0.1:8", false, true)]
+    [InlineData("AWS_ACCESS_KEY_ID", "https://kms.test:8", false, true)]
+    public void Credentials_are_refused_unless_they_are_a_key_for_this_endpoint(string variable, string url, bool isDrill, bool isRefused)
     {
         CreateEndpoint();
         var files = new EndpointFiles(Layout);
         files.Write(files.Read()! with { IsOfDrill = isDrill });
-        Dictionary<string, string?> shell = new() { [variable] = "other", ["AWS_ENDPOINT_URL"] = url };
+        Dictionary<string, string?> shell = new()
+        {
+            [variable] = "other",
+            ["AWS_SECRET_ACCESS_KEY"] = "typed",
+            ["AWS_ENDPOINT_URL"] = url,
+        };
 
-        var ignored = EndpointEnvironment.FindIgnoredCredentials(Layout, shell.GetValueOrDefault);
-
-        Assert.Equal(isIgnored ? variable : null, ignored);
+        if (isRefused)
+        {
+            Refused($"{variable} is set", () => EndpointEnvironment.KmsAccessOf(Layout, shell.GetValueOrDefault));
+        }
+        else
+        {
+            Assert.Equal("other", EndpointEnvironment.KmsAccessOf(Layout, shell.GetValueOrDefault).AccessKeyId);
+        }
     }
 
     [Fact]
@@ -205,7 +212,8 @@ public sealed class EndpointEnvironmentTests : EmptyDeployment
     {
         new EndpointFiles(Layout).Write(new(1, "127.0.0.1", 7, "xx-test-1", PlainHttp: true));
 
-        Assert.Null(EndpointEnvironment.FindIgnoredCredentials(Layout, _ => "other"));
+        Dictionary<string, string?> shell = new() { ["AWS_ACCESS_KEY_ID"] = "other", ["AWS_SECRET_ACCESS_KEY"] = "typed" };
+        Assert.Equal("other", EndpointEnvironment.KmsAccessOf(Layout, shell.GetValueOrDefault).AccessKeyId);
         Refused("has no access key", () => EndpointEnvironment.Variables(Layout));
     }
 

@@ -1,5 +1,6 @@
 using System.Net;
 using Strongroom.Aws.Identities;
+using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Clients.Credentials;
 using Strongroom.Deployment.Disk;
@@ -30,6 +31,19 @@ public sealed class FileChecksTests : EmptyDeployment
         var file = Put("restore-download/root.key");
 
         Assert.Equal(file, Assert.Single(FindSecrets()).Subject);
+    }
+
+    [Fact]
+    public void Folders_with_replaced_records_are_named_and_kept()
+    {
+        Deploy(First);
+        string[] folders = [At("before-restore-1"), Path.Combine(new MemberFiles(Layout, ClusterId.Parse(First.Cluster)).Folder, "old-data-1")];
+        Array.ForEach(folders, folder => Directory.CreateDirectory(folder));
+
+        var found = FileChecks.Run(Layout, new(Layout.Root, 0, []), new TestClock()).Where(finding => finding.Kind == FindingKind.OldDataKept);
+
+        Assert.Equal(folders, found.Select(finding => finding.Subject));
+        Assert.All(folders, folder => Assert.True(Directory.Exists(folder)));
     }
 
     [Fact]

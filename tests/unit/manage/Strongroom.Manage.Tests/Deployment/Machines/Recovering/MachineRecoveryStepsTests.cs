@@ -176,6 +176,18 @@ public sealed class MachineRecoveryStepsTests
 
         Assert.Equal($"alice {side.Cluster}", Assert.Single(checks));
         Assert.False(Directory.Exists(export));
+
+        // An HSM that can't check them needs a confirmation.
+        hsm.Refuse(Function.CheckAdmins, Pkcs11.Ckr.DeviceError, "it is sealed");
+        Task CheckAsync(bool isConfirmed) =>
+            new MachineRecovery(hsms.Layout, ["b"], commands, () => admins, hsms.Folder, clock)
+            {
+                ConfirmUncheckedPasswords = () => isConfirmed,
+            }.Procedure.RunStepAsync("check the admins' passwords");
+
+        await Assert.ThrowsAsync<RefusalException>(() => CheckAsync(isConfirmed: false));
+        await CheckAsync(isConfirmed: true);
+        Assert.Contains("can't check the passwords yet: it is sealed.", hsms.Printed);
     }
 
     [Fact]

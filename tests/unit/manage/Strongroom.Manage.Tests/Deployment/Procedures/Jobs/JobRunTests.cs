@@ -120,8 +120,22 @@ public sealed class JobRunTests : IAsyncDisposable
         Assert.Equal(receiver, Assert.Single(JobRecords.ListOpenIn(_hsms.Stored)));
     }
 
+    [Fact]
+    public void Cancel_is_refused_while_the_receiver_would_get_the_logs()
+    {
+        var job = OpenReceiver(AddHsm());
+        var setting = SharedValue.CreateSuccessor(null, known: 0, isNew: true, "hsm/" + InheritedSettings.Audit, $$"""{"forward":[{{Receiver}}]}""");
+        Run.Records.Shared.Change(records => records.With(SharedValue.Kind, setting));
+
+        Assert.Matches("audit receiver delete .* siem", Assert.Throws<RefusalException>(() => Run.Cancel(null)).Remedy);
+        Assert.Equal(job, Assert.Single(JobRecords.ListOpenIn(_hsms.Stored)));
+
+        ReceiverJob.Delete(Run, "siem");
+        Run.Cancel(null);
+        Assert.Empty(JobRecords.ListOpenIn(_hsms.Stored));
+    }
+
     [Theory]
-    [InlineData(JobNames.Receiver, Receiver, "audit receiver delete .* siem")]
     [InlineData(JobNames.Repository, """{"region":"eu-west-3"}""", "backup repository move .* FORMER-LOCATION --region eu-west-3")]
     public void Cancel_prints_the_command_that_undoes_a_shared_setting(string name, string arguments, string command)
     {

@@ -43,6 +43,7 @@ public sealed class JobStepsTests : IAsyncDisposable
         var stored = string.Join(',', Enumerable.Range(0, count).Select(number => ReceiverOf($"r{number}", "old")));
         _hsms.Store(_hsms.Stored.With(SharedValue.Kind, new SharedValue(Setting, $$"""{"forward":[{{stored}}]}""", 1)));
         var turn = TurnOf(new(JobNames.Receiver, "id", _hsm.Name, ReceiverOf(name, "new")), new RecordedHsmCommands());
+        _hsms.Store(_hsms.Stored.With(Job.Kind, turn.Job));
 
         var failure = await Record.ExceptionAsync(() => ReceiverJob.ListAddSteps(turn)[0].Run(Cancel));
 

@@ -58,7 +58,14 @@ public sealed class ReceiverJobTests : IAsyncDisposable
         var job = new Job(JobNames.Receiver, "id", hsm.Name, arguments);
         var turn = new JobTurn(_hsms.Layout, _hsms.Cluster, hsm.Deployed, job, commands, _hsms.Folder);
 
-        await new Procedure("", ReceiverJob.ListAddSteps(turn)).RunStepAsync("add the receiver to the cluster's settings");
+        Task AddAsync() => new Procedure("", ReceiverJob.ListAddSteps(turn)).RunStepAsync("add the receiver to the cluster's settings");
+
+        // A part that still runs when its job is cancelled adds nothing.
+        await AddAsync();
+        Assert.Empty(ReceiverDescription.ReadAll(_hsms.Layout, _hsms.Cluster));
+
+        _hsms.Store(_hsms.Stored.With(Job.Kind, job));
+        await AddAsync();
         Assert.Equal("siem", Assert.Single(ReceiverDescription.ReadAll(_hsms.Layout, _hsms.Cluster)).Name);
 
         ReceiverJob.Delete(new JobRun(_hsms.Layout, _hsms.Cluster, commands, _hsms.Folder), "siem");

@@ -4,7 +4,6 @@ using System.Security.Cryptography;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Strongroom.Aws.Clients;
-using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk.Setup;
@@ -78,8 +77,12 @@ public sealed class VaultSetupTests : IAsyncDisposable
         await EnableAsync();
         string[] mounts = ["transit", "sys", "auth", "retired", "a/b", "", new('a', 65)];
 
-        Assert.All(mounts, mount => Assert.Throws<RefusalException>(() => Setup.AddSecret(mount, "id", "key")));
-        Assert.Throws<RefusalException>(() => Setup.AddSecret("kv", "a b", "key"));
+        foreach (var mount in mounts)
+        {
+            await Assert.ThrowsAsync<RefusalException>(() => AddAsync(mount, "id", "key"));
+        }
+
+        await Assert.ThrowsAsync<RefusalException>(() => AddAsync("kv", "a b", "key"));
         Assert.Empty(Setup.Read().Secrets);
     }
 
@@ -90,8 +93,8 @@ public sealed class VaultSetupTests : IAsyncDisposable
         Put("unused", null, "other");
         Put("used", "data key", "other");
 
-        await Setup.AddCheckedSecretAsync("kv", "unused", "new", Cancel);
-        Assert.Throws<RefusalException>(() => Setup.AddSecret("kv", "used", "new"));
+        await AddAsync("kv", "unused", "new");
+        await Assert.ThrowsAsync<RefusalException>(() => AddAsync("kv", "used", "new"));
 
         Assert.Equal(["unused new", "used key"], Describe(secret => $"{secret.Id} {secret.Key}"));
     }
@@ -102,31 +105,29 @@ public sealed class VaultSetupTests : IAsyncDisposable
         await EnableAsync();
         Put("used", "data key", "other");
 
-        Setup.AddSecret("kv", "used", "key");
+        await AddAsync("kv", "used", "key");
 
         Assert.Equal("data key", Assert.Single(Setup.Read().Secrets).Ciphertext);
     }
 
-    [Theory]
-    [InlineData("alias/db", "Each account can have its own alias/db.")]
-    [InlineData("id", "no credentials")]
-    public async Task TryGenerateKey_says_why_it_leaves_the_data_key_to_the_first_read(string kmsKey, string reason)
+    [Fact]
+    public async Task AddSecret_changes_nothing_without_a_data_key()
     {
         await EnableAsync();
-        var identities = _machine.Files.Records.ReadNewest().Identities()!;
-        var withTwoAccounts = identities with { Accounts = [.. identities.Accounts, "444455556666"] };
-        _machine.Files.Records.Change(all => all.WithIdentities(withTwoAccounts));
-        Setup.AddSecret("kv", "a", kmsKey);
+        await AddAsync("kv", "unread", "key");
         static KmsAccess FindAccess() => throw new KmsClientException("no credentials");
 
-        var obstacle = await Setup.TryGenerateKeyAsync("kv/a", FindAccess, Cancel);
+        foreach (var id in new[] { "new", "unread" })
+        {
+            var refusal = await Assert.ThrowsAsync<RefusalException>(() => Setup.AddSecretAsync("kv", id, "other", FindAccess, Cancel));
+            Assert.EndsWith("got no data key. no credentials", refusal.Message, StringComparison.Ordinal);
+        }
 
-        Assert.StartsWith(reason, obstacle, StringComparison.Ordinal);
-        Assert.Null(Assert.Single(Setup.Read().Secrets).Ciphertext);
+        Assert.Equal(["kv/unread key generated"], Describe(secret => $"{secret.Path} {secret.Key} {secret.Ciphertext}"));
     }
 
     [Fact]
-    public async Task AddCheckedSecret_refuses_a_key_that_the_KMS_lacks()
+    public async Task AddSecret_refuses_a_key_that_the_KMS_lacks()
     {
         await EnableAsync();
         _machine.AnswerKms = request =>
@@ -135,7 +136,7 @@ public sealed class VaultSetupTests : IAsyncDisposable
             return ScriptedMachine.Healthy with { IsKeyMissing = request.FindKey == "alias/none" };
         };
 
-        await Assert.ThrowsAsync<RefusalException>(() => Setup.AddCheckedSecretAsync("kv", "a", "alias/none", Cancel));
+        await Assert.ThrowsAsync<RefusalException>(() => AddAsync("kv", "a", "alias/none"));
 
         Assert.Empty(Setup.Read().Secrets);
     }
@@ -183,9 +184,9 @@ public sealed class VaultSetupTests : IAsyncDisposable
     {
         await EnableAsync();
         var longest = "z-_" + new string('Z', 61);
-        Setup.AddSecret(longest, longest, "first");
+        await AddAsync(longest, longest, "first");
         _clock.Advance(TimeSpan.FromSeconds(1));
-        Setup.AddSecret("a", "b", "second");
+        await AddAsync("a", "b", "second");
 
         var secrets = Setup.Read().Secrets;
 
@@ -238,41 +239,40 @@ public sealed class VaultSetupTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task AddCheckedSecret_checks_the_path_first_and_waits_for_a_new_key()
+    public async Task AddSecret_checks_the_path_first_and_waits_for_a_new_key()
     {
         await EnableAsync();
         var (setup, asked) = (new VaultSetup(_machine.Layout, new HurriedTime()), 0);
         _machine.AnswerKms = request => ScriptedMachine.Healthy with { IsKeyMissing = request.FindKey == "alias/new" && ++asked == 1 };
 
-        await Assert.ThrowsAsync<RefusalException>(() => setup.AddCheckedSecretAsync("sys", "a", "alias/new", Cancel));
+        await Assert.ThrowsAsync<RefusalException>(() => AddAsync("sys", "a", "alias/new", setup));
         Assert.Equal(0, asked);
 
-        await setup.AddCheckedSecretAsync("kv", "a", "alias/new", Cancel);
+        await AddAsync("kv", "a", "alias/new", setup);
         Assert.Equal((2, "kv/a"), (asked, Assert.Single(Setup.Read().Secrets).Path));
     }
 
     [Theory]
     [InlineData(false, "generated True")]
-    [InlineData(true, "of a read False")]
-    public async Task TryGenerateKey_asks_in_the_served_region_and_yields_to_a_read(bool isRead, string stored)
+    [InlineData(true, "of a rival False")]
+    public async Task AddSecret_asks_in_the_served_region_and_yields_to_another_command(bool hasRival, string stored)
     {
         await EnableAsync();
-        Setup.AddSecret("kv", "a", "alias/db");
         List<string> signatures = [];
         await using var server = await ScriptedServer.StartAsync(http =>
         {
             signatures.Add($"{http.Request.Headers.Authorization}");
-            if (isRead)
+            if (hasRival)
             {
-                Put("a", "of a read", _machine.Files.Records.Machine);
+                Put("a", "of a rival", _machine.Files.Records.Machine);
             }
 
             return http.Response.WriteAsync("""{"CiphertextBlob":"generated"}""", http.RequestAborted);
         });
         var access = new KmsAccess(server.Url, "xx-other-1", "id", "secret", null, null);
 
-        Assert.Null(await Setup.TryGenerateKeyAsync("kv/a", () => access, Cancel));
-        Assert.Null(await Setup.TryGenerateKeyAsync("kv/a", () => access, Cancel));
+        await Setup.AddSecretAsync("kv", "a", "key", () => access, Cancel);
+        await Setup.AddSecretAsync("kv", "a", "key", () => access, Cancel);
 
         Assert.Contains($"/{EndpointRecord.DefaultRegion}/", Assert.Single(signatures), StringComparison.Ordinal);
         Assert.Equal(stored, Assert.Single(Describe(secret => $"{secret.Ciphertext} {secret.IsUnread}")));
@@ -287,7 +287,7 @@ public sealed class VaultSetupTests : IAsyncDisposable
         var unread = new VaultSecret("kv", "a", "key", "old", _clock.Now, "m1") { IsUnread = true };
         _machine.Files.Records.Change(all => all.With(VaultSecret.Kind, unread with { FirstPath = firstPath }));
 
-        Setup.AddSecret("kv", "a", "new");
+        await AddAsync("kv", "a", "new");
 
         var retired = Assert.Single(Setup.Read().Secrets, secret => secret.Ciphertext == "old");
         Assert.Equal($"retired {kept}", $"{retired.Mount} {retired.FirstPath}");
@@ -302,7 +302,7 @@ public sealed class VaultSetupTests : IAsyncDisposable
         byte[] ciphertext = [2, .. new byte[77]];
         Put("a", Convert.ToBase64String(ciphertext), "other");
 
-        Setup.AddSecret("kv", "a", $"{Guid.Empty}");
+        await AddAsync("kv", "a", $"{Guid.Empty}");
 
         Assert.Equal("key", Assert.Single(Setup.Read().Secrets).Key);
     }
@@ -355,18 +355,17 @@ public sealed class VaultSetupTests : IAsyncDisposable
         {
             var unread = new VaultSecret("kv", "a", "key", ciphertext, _clock.Now, _machine.Files.Records.Machine);
             _machine.Files.Records.Change(all => all.With(VaultSecret.Kind, unread with { IsUnread = true }));
-            Setup.AddSecret("kv", "a", "new");
+            await AddAsync("kv", "a", "new");
         }
 
         var secrets = Describe(secret => $"{secret.Mount} {secret.Ciphertext}");
-        Assert.Equal(["kv ", "retired first", "retired second"], secrets);
+        Assert.Equal(["kv generated", "retired first", "retired second"], secrets);
     }
 
     [Fact]
-    public async Task TryGenerateKey_asks_again_after_a_transient_failure()
+    public async Task AddSecret_asks_again_after_a_transient_failure()
     {
         await EnableAsync();
-        Setup.AddSecret("kv", "a", "key");
         var calls = 0;
         await using var server = await ScriptedServer.StartAsync(http =>
         {
@@ -376,10 +375,10 @@ public sealed class VaultSetupTests : IAsyncDisposable
         var access = new KmsAccess(server.Url, "xx-other-1", "id", "secret", null, null);
         var clock = new TestClock();
 
-        var generating = new VaultSetup(_machine.Layout, clock).TryGenerateKeyAsync("kv/a", () => access, Cancel);
+        var generating = new VaultSetup(_machine.Layout, clock).AddSecretAsync("kv", "a", "key", () => access, Cancel);
         clock.Advance(await clock.NextWaitAsync());
 
-        Assert.Null(await generating);
+        await generating;
         Assert.Equal("generated", Assert.Single(Setup.Read().Secrets).Ciphertext);
     }
 
@@ -387,6 +386,12 @@ public sealed class VaultSetupTests : IAsyncDisposable
     {
         _machine.AddEndpoint();
         await Setup.ServeAsync(18200, Cancel);
+    }
+
+    private async Task AddAsync(string mount, string id, string kmsKey, VaultSetup? setup = null)
+    {
+        await using var kms = await ScriptedServer.StartAsync(http => http.Response.WriteAsync("""{"CiphertextBlob":"generated"}""", http.RequestAborted));
+        await (setup ?? Setup).AddSecretAsync(mount, id, kmsKey, () => new(kms.Url, "xx-other-1", "id", "secret", null, null), Cancel);
     }
 
     private string[] Describe(Func<VaultSecret, string> text) => [.. Setup.Read().Secrets.Select(text).Order(StringComparer.Ordinal)];
