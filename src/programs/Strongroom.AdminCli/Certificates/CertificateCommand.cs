@@ -220,6 +220,7 @@ internal static class CertificateCommand
         var layout = parsed.Layout();
         var clusterId = parsed.GetValue(ClusterCommand.Cluster) is null ? null : parsed.FindCluster().Cluster;
         var ceremony = RootsOption.Find(parsed, clusterId);
+        IdentityCaId.Require(ceremony, clusterId is null ? null : IdentityCaId.OfCluster(layout, clusterId));
         var passphrase = RootsOption.ReadPassphrase(parsed, ceremony);
         using (new ClearedBytes(passphrase))
         {

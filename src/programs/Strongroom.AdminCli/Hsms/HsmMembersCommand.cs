@@ -22,6 +22,7 @@ internal static class HsmMembersCommand
         Description = "for an HSM on another machine: the receipt that `hsm leave` wrote there",
         HelpName = "FILE",
     };
+    private static readonly Option<bool> Resume = new("--resume") { Description = "if the HSM of an interrupted run has already joined, only finish that run" };
 
     public static Command Create() =>
         ExampleHelp.Group(
@@ -34,7 +35,16 @@ internal static class HsmMembersCommand
                     "Create another HSM and join it to the cluster, with the same users and keys. Needs an admin, unless the cluster's setting auto-join is on. After an interruption, repeat the command.",
                     "strongroom hsm create --zone b --as admin",
                     AddAsync,
-                    [ClusterCommand.Cluster, Zone, RootOfTrust, .. NewHsmOptions.All, AddressOption.Address, .. RootsOption.All, .. CommandApprovals.Options]
+                    [
+                        ClusterCommand.Cluster,
+                        Zone,
+                        RootOfTrust,
+                        Resume,
+                        .. NewHsmOptions.All,
+                        AddressOption.Address,
+                        .. RootsOption.All,
+                        .. CommandApprovals.Options,
+                    ]
                 ),
                 DeploymentCommand.Create(
                     "delete",
@@ -70,7 +80,7 @@ internal static class HsmMembersCommand
 
         var address = parsed.GetValue(AddressOption.Address);
         var wanted = new NewHsm(parsed.GetValue(RootOfTrust), parsed.GetValue(Zone)!, ceremony, address).WithTypedOptions(parsed);
-        var addition = new HsmAddition(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System);
+        var addition = new HsmAddition(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System) { MayOnlyFinish = parsed.GetValue(Resume) };
         await approvals.RunAsync(
             () => addition.AddAsync(parsed.GetValue(ClusterCommand.Cluster), wanted, passphrase, credentials, [.. RootsOption.OptionsToRepeat(parsed)], cancel),
             cancel

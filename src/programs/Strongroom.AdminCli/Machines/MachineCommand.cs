@@ -41,6 +41,8 @@ internal static class MachineCommand
         Description = "continue although a backup is newer than this machine's copy, or the backups can't be read",
     };
 
+    private static readonly Option<bool> Yes = new("--yes") { Description = "do not ask if the HSM can't check the passwords first, as when it is sealed" };
+
     private static readonly Argument<System.Net.IPAddress?> Address = new("ADDRESS")
     {
         Description = "the new IP address, which this machine must already have",
@@ -90,7 +92,7 @@ internal static class MachineCommand
                 "Continue the cluster with only this machine, after most machines are lost. Their last writes may be lost. Needs admins, as `store accept` does. After an interruption, repeat the command.",
                 "strongroom machine recover --off a --off b --as alice --as bob",
                 RecoverAsync,
-                [Off, IgnoreBackup, .. CommandApprovals.PasswordOptions]
+                [Off, IgnoreBackup, Yes, .. CommandApprovals.PasswordOptions]
             )
         );
 
@@ -161,8 +163,11 @@ internal static class MachineCommand
         await new MachineRecovery(parsed.Layout(), parsed.GetValue(Off) ?? [], new TerminalHsmCommands(), AskAdmins, Screen.Progress, TimeProvider.System)
         {
             IgnoresNewerBackup = parsed.GetValue(IgnoreBackup),
-            AdminOptions = CommandApprovals.OptionsToRepeat(parsed),
+            ConfirmUncheckedPasswords = Confirm,
+            AdminOptions = [.. CommandApprovals.OptionsToRepeat(parsed), .. new[] { Yes }.Where(parsed.GetValue).Select(option => option.Name)],
         }.RunAsync(cancel);
+
+        bool Confirm() => parsed.GetValue(Yes) || Question.Confirm("Recover anyway?", "Nothing was changed: there is no terminal to confirm it on. Add --yes.");
 
         WireAdminWord[] AskAdmins() => approvals.AskAdmins("to accept the recovery");
     }
