@@ -180,9 +180,9 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
         if (StateOf(status) == HsmRunState.Sealed)
         {
             progress.Note($"{id} of {cluster.Cluster} is sealed");
-            foreach (var finding in await RestoredElsewhere.AwaitAsync(layout, [id], progress, cancel))
+            if (await RestoredElsewhere.AwaitAsync(layout, [id], progress, cancel) is [var doubt, ..])
             {
-                progress.Warning($"Warning: {finding.Text}. {finding.Remedy}");
+                throw new RefusalException($"{id} stays sealed: {doubt.Text}. To unseal it after a confirmation:", OwnCommand.In(layout, "unseal"));
             }
 
             // The service may have unsealed the HSM while a person was typing.

@@ -286,21 +286,16 @@ public sealed class HsmRestartTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Person_is_warned_of_a_restore_elsewhere_before_unsealing()
+    public async Task Hsm_stays_sealed_if_the_cluster_may_be_restored_elsewhere()
     {
         var hsm = Add("passphrase", "no memory", HsmState.Sealed);
         new HsmClusterFiles(_machine.Layout, hsm.Deployed.Id).WriteUnknownHsms(["backup-zzzzzzzzzzz", "hsm-zzzzzzzzzzz"]);
-        var printedBefore = "";
-        _machine.OnCommand = () =>
-        {
-            printedBefore = _machine.Printed;
-            hsm.Enter(HsmState.Active);
-            return true;
-        };
+        _machine.OnCommand = () => throw new InvalidOperationException("The passphrase was asked for.");
 
-        await Restarter.RunAsync(null, hsm.Name, Cancel);
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => Restarter.RunAsync(null, hsm.Name, Cancel));
 
-        Assert.Contains($"{ClusterName} may have been restored elsewhere", printedBefore, StringComparison.Ordinal);
+        Assert.Contains($"{ClusterName} may have been restored elsewhere", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(OwnCommand.In(_machine.Layout, "unseal"), refusal.Remedy);
     }
 
     public ValueTask DisposeAsync() => _machine.DisposeAsync();
