@@ -55,7 +55,7 @@ internal sealed class IamApi(IdentityStore identities, TimeProvider time) : IAws
         await _lock.WaitAsync(cancel);
         using (new EnteredSemaphore(_lock))
         {
-            var commit = () => identities.Commit(operation, time.GetUtcNow());
+            var commit = () => identities.RunForCaller(operation, time.GetUtcNow());
             committed = await Task.Factory.StartNew(commit, cancel, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         }
 

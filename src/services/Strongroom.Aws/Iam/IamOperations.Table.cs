@@ -59,7 +59,8 @@ public sealed class IamOperations(IdentityStore identities, TimeProvider time)
 
     private static Role RoleOf(IdentityRecord all, AwsCall call) => all.FindRole(call.Caller.AccountId, call.Input.Text("RoleName"));
 
-    private static T TranslateErrors<T>(Func<T> work)
+    /// <summary>Turns a refused change into an error of the API.</summary>
+    public static T TranslateErrors<T>(Func<T> work)
     {
         try
         {
@@ -77,7 +78,7 @@ public sealed class IamOperations(IdentityStore identities, TimeProvider time)
         Requester.Current = call.Caller.Arn;
         try
         {
-            var output = TranslateErrors(() => identities.Run(operation, time.GetUtcNow()));
+            var output = TranslateErrors(() => identities.RunForCaller(operation, time.GetUtcNow()).Output);
             return new JsonObject(output.Select(member => KeyValuePair.Create(member.Key, (JsonNode?)member.Value)));
         }
         finally

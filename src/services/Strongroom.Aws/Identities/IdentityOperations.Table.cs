@@ -1,3 +1,5 @@
+using Strongroom.Aws.Records;
+
 namespace Strongroom.Aws.Identities;
 
 /// <summary>Every change of accounts, users, roles and groups, with the names of AWS IAM. Commands, the console and the IAM API use this table.</summary>
@@ -62,19 +64,23 @@ public static class IdentityOperations
         ["DisableIamApi"] = call => call.All with { ServesApi = false },
     };
 
-    /// <summary>Commits an operation, and returns its output. The caller has checked the permission.</summary>
+    /// <summary>Commits an operation of the operator, and returns its output. Such an operation may remove the <see cref="LastAdministrator"/>.</summary>
     /// <exception cref="IdentityException">The operation is refused, or was not committed.</exception>
     public static Dictionary<string, string> Run(this IdentityStore identities, IdentityOperation operation, DateTimeOffset now) =>
-        identities.Commit(operation, now).Output;
+        Commit(identities, operation, now, check: (_, changed) => changed).Output;
 
-    /// <summary>Like <see cref="Run"/>, but also returns the identities as this operation has left them.</summary>
-    internal static IdentityCall Commit(this IdentityStore identities, IdentityOperation operation, DateTimeOffset now)
+    /// <summary>Commits an operation of the console or the IAM API, whose permission is checked. Returns the identities as it has left them.</summary>
+    /// <exception cref="IdentityException">The operation is refused, or was not committed.</exception>
+    internal static IdentityCall RunForCaller(this IdentityStore identities, IdentityOperation operation, DateTimeOffset now) =>
+        Commit(identities, operation, now, check: (before, after) => LastAdministrator.Keep(before, after, operation.Account!, now));
+
+    private static IdentityCall Commit(IdentityStore identities, IdentityOperation operation, DateTimeOffset now, Func<RecordSet, RecordSet, RecordSet> check)
     {
         var run = Table.GetValueOrDefault(operation.Name)
             ?? throw new IdentityException($"The servers don't know {operation.Name}. Restart them: strongroom up");
         Dictionary<string, string> output = [];
         IdentityRecord? changed = null;
-        identities.Change(all => changed = run(new(all, operation, now, output)));
+        identities.Change(all => changed = run(new(all, operation, now, output)), check);
         return new(changed!, operation, now, output);
     }
 

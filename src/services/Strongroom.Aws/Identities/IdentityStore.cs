@@ -38,12 +38,15 @@ public sealed class IdentityStore(DeploymentRecords records)
     }
 
     /// <summary>Changes the identities, as <see cref="DeploymentRecords.Change"/> does. The first change starts with one new account.</summary>
-    public IdentityRecord Change(Func<IdentityRecord, IdentityRecord> change)
+    public IdentityRecord Change(Func<IdentityRecord, IdentityRecord> change) => Change(change, check: (_, changed) => changed);
+
+    /// <param name="check">Gets the records before and after the change, in the same transaction. Returns the latter, or throws.</param>
+    internal IdentityRecord Change(Func<IdentityRecord, IdentityRecord> change, Func<RecordSet, RecordSet, RecordSet> check)
     {
         var committed = records.Change(all =>
         {
             var before = all.Identities() ?? new IdentityRecord(IdentityRecord.CurrentFormat, [UniqueId.NewAccountId()], Users: []);
-            var changed = all.WithIdentities(change(before));
+            var changed = check(all, all.WithIdentities(change(before)));
             var hasSessionKey = changed.Find(SessionKey.Kind, SessionKey.Current) is not null;
             return hasSessionKey ? changed : changed.With(SessionKey.Kind, SessionKey.New());
         });

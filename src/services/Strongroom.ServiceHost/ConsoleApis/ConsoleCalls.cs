@@ -107,10 +107,10 @@ internal sealed class ConsoleCalls(
                 })
                 .AddOperation("DeleteLoginProfile", "UserName", iam.ResourceOf, call =>
                 {
-                    var id = iam.FindUser(call).Id;
-                    addresses.Revoke(id);
-                    passwords.Delete(id);
-                    return new JsonObject { ["Id"] = id };
+                    var user = iam.FindUser(call);
+                    addresses.Revoke(user.Id);
+                    IamOperations.TranslateErrors(() => passwords.Delete(user));
+                    return new JsonObject { ["Id"] = user.Id };
                 }),
             // These operations only write an event.
             new ConsoleApi("signin")
@@ -175,7 +175,9 @@ internal sealed class ConsoleCalls(
             var serviceName = call.Permission?.Split(':')[0] ?? call.Api;
             if (served().Concat(ownApis.Value).FirstOrDefault(api => api.Model.SigningName == serviceName) is not { } api)
             {
-                return new DelegatedAnswer(Output: null, "ServiceUnavailable", "The endpoint does not serve. Try again, or run: strongroom status");
+                return serviceName == "kms" && new KmsFiles(layout).Read() is null
+                    ? new DelegatedAnswer(Output: null, "NotFoundException", "This machine runs no KMS.")
+                    : new DelegatedAnswer(Output: null, "ServiceUnavailable", "The endpoint does not serve. Try again, or run: strongroom status");
             }
 
             var isCall = call.Kind == DelegatedKind.Call;

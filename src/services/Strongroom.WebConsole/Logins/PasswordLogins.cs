@@ -44,7 +44,9 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
 
     public bool Has(string userId) => Find(_records.Read(), userId) is not [];
 
-    public void Delete(string userId) => _records.Change(all => all.Without(Logins, login => login.UserId == userId));
+    /// <exception cref="IdentityException">The password is the last way in for the account's administrators.</exception>
+    public RecordSet Delete(User user) =>
+        _records.Change(all => LastAdministrator.Keep(all, all.Without(Logins, login => login.UserId == user.Id), user.Account, time.GetUtcNow()));
 
     /// <summary>Replaces the user's password. A null TOTP key keeps the old key, and needs no code.</summary>
     /// <exception cref="RefusedException">The password is weak or too long, or the code does not belong to the new key.</exception>

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Clients;
 using Strongroom.Aws.Identities;
+using Strongroom.WebConsole.Logins;
 
 namespace Strongroom.WebConsole.Tests.Browser;
 
@@ -109,6 +110,29 @@ public sealed class PeoplePageTests(ServedConsole console)
                     $"people/change?do=DeleteAccessKey&id=careful&confirmation=delete&item={record.FindUser(console.Account, user).Keys[0].Id}"
                 )
             ).Status;
+    }
+
+    [Fact]
+    public async Task Only_administrator_of_an_account_cannot_remove_their_own_access()
+    {
+        console.AddUserIn("777788889999", "lonely", "*");
+        var user = console.Identities(all => all.FindUser("777788889999", "lonely"));
+        await using var tab = await console.LogInAsync("lonely");
+        var deleteKey = $"DeleteAccessKey&confirmation=delete&item={user.Keys[0].Id}";
+
+        await RefuseAsync("DeleteUser&confirmation=lonely");
+        await RefuseAsync("DeleteUserPolicy&item=test");
+        await RefuseAsync(deleteKey);
+
+        // A password can replace the key, and must then stay.
+        var totpKey = new byte[20];
+        var code = Totp.CodeOf(totpKey, Totp.StepOf(DateTimeOffset.UtcNow));
+        new PasswordLogins(console.Layout, TimeProvider.System).Set(user.Id, "a long password of nobody", totpKey, code);
+        Assert.Equal(204, (await PostAsync(tab, $"people/change?id=lonely&do={deleteKey}")).Status);
+        await RefuseAsync("DeleteLoginProfile");
+
+        async Task RefuseAsync(string change) =>
+            Assert.Contains("would have no administrator", (await PostAsync(tab, $"people/change?id=lonely&do={change}")).Text, StringComparison.Ordinal);
     }
 
     private static async Task<(int Status, string Text)> PostAsync(Tab tab, string address)
