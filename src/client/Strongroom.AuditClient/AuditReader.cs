@@ -24,9 +24,13 @@ public sealed class AuditReader(IReadOnlyList<HsmHistory> hsms, AuditArchive arc
             .. _searches
                 .SelectMany(search => search.Gaps)
                 .Concat(FindUnknownLogs())
+                .Concat(LabelGaps)
                 .Where(gap => gap.Overlaps(_filter.From ?? DateTimeOffset.MinValue, _filter.Until ?? DateTimeOffset.MaxValue))
                 .OrderBy(gap => gap.Until),
         ];
+
+    /// <summary>The periods in which <see cref="FindFormerKeysAsync"/> may have missed keys. They are also among the <see cref="Gaps"/>.</summary>
+    public IReadOnlyList<LogGap> LabelGaps { get; private set; } = [];
 
     /// <summary>Returns the gaps that could hide events from a result of <see cref="ReadNewestAsync"/>.</summary>
     /// <remarks>If the result has all the requested events, a gap before its oldest event hides nothing.</remarks>
@@ -90,10 +94,30 @@ public sealed class AuditReader(IReadOnlyList<HsmHistory> hsms, AuditArchive arc
     }
 
     /// <summary>Returns the keys that were destroyed or renamed while they had a label. It reads all events from <paramref name="since"/> until now.</summary>
-    public async Task<HashSet<ulong>> FindFormerKeysAsync(string label, DateTimeOffset? since, CancellationToken cancel) =>
-        await ReadAsync(new(From: since) { LostLabel = label }, firstOf: null, cancel)
-            .Select(entry => entry.Event.Key.GetValueOrDefault())
-            .ToHashSetAsync(cancellationToken: cancel);
+    public async Task<HashSet<ulong>> FindFormerKeysAsync(string label, DateTimeOffset? since, CancellationToken cancel)
+    {
+        HashSet<ulong> keys = [];
+        List<AuditEntry> unlabelled = [];
+        await foreach (var entry in ReadAsync(new(From: since) { LostLabel = label, OrUnlabelled = true }, firstOf: null, cancel))
+        {
+            if (EntryFilter.NamesLabel(entry.Event))
+            {
+                keys.Add(entry.Event.Key.GetValueOrDefault());
+            }
+            else
+            {
+                unlabelled.Add(entry);
+            }
+        }
+
+        if (unlabelled.Count > 0)
+        {
+            var starts = await ReadAsync(new(Operation: AuditOperation.Start), firstOf: null, cancel).ToListAsync(cancel);
+            LabelGaps = [.. UnlabelledEvents.FindGaps(unlabelled, starts)];
+        }
+
+        return keys;
+    }
 
     /// <summary>Finds only the logs that are missing or have lost their beginning, without reading events.</summary>
     public async Task<IReadOnlyList<LogGap>> FindAbsentAsync(EntryFilter filter, CancellationToken cancel)

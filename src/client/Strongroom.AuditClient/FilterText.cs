@@ -9,9 +9,7 @@ namespace Strongroom.AuditClient;
 public static class FilterText
 {
     /// <summary>The next step if no key has a label.</summary>
-    public const string UnknownLabelStep = EarlierKeys + " For a KMS key, run `strongroom trail list --kms-key KEY`.";
-
-    private const string EarlierKeys = "Keys that were deleted or renamed before release 0.11.0 are found only by their references.";
+    public const string UnknownLabelStep = "For a KMS key, run `strongroom trail list --kms-key KEY`.";
 
     /// <exception cref="FormatException">A value is not valid. The message names its option.</exception>
     public static EntryFilter Parse(string? user, string? operation, string? result, string? since, string? until)
@@ -26,11 +24,11 @@ public static class FilterText
         return filter.From > filter.Until ? throw new FormatException($"The period is empty: --since {since} is after --until {until}") : filter;
     }
 
-    /// <summary>Says which keys a search by label has selected, and which it can't find. Every reader that accepts a label must show this.</summary>
+    /// <summary>Says which keys a search by label has selected. Every reader that accepts a label must show this.</summary>
     public static string DescribeLabel(IEnumerable<ulong> keys)
     {
         var references = string.Join(", ", keys.Order().Select(key => $"0x{key:x16}"));
-        return $"This search covers these keys, which have or had the label: {references}. {EarlierKeys}";
+        return $"This search covers these keys, which have or had the label: {references}.";
     }
 
     // The prefix is optional, so that "ok" means the same as in `strongroom trail list`.

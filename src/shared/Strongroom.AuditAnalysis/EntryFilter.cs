@@ -32,6 +32,12 @@ public sealed record EntryFilter(
         }
     }
 
+    /// <summary>Whether <see cref="LostLabel"/> also selects the destructions and changes that name no label.</summary>
+    public bool OrUnlabelled { get; init; }
+
+    /// <summary>Whether an event names a key's label. Events about other objects name none, and neither do logs from before release 0.11.</summary>
+    public static bool NamesLabel(EventRecord e) => e.Detail.StartsWith("label \"", StringComparison.Ordinal);
+
     public bool Matches(AuditEntry entry)
     {
         var e = entry.Event;
@@ -49,6 +55,7 @@ public sealed record EntryFilter(
     private bool IsInKeys(ulong? key) => key is { } handle && Keys!.Contains(handle);
 
     // Whether the event deleted or changed a key with this label. Such an event's detail contains the label.
-    private static bool ChangesKeyWithLabel(EventRecord e, string namedLabel) =>
-        e is { Operation: AuditOperation.DestroyObject or AuditOperation.ModifyObject, Result: 0 } && e.Detail.Contains(namedLabel, StringComparison.Ordinal);
+    private bool ChangesKeyWithLabel(EventRecord e, string namedLabel) =>
+        e is { Operation: AuditOperation.DestroyObject or AuditOperation.ModifyObject, Result: 0 }
+        && (e.Detail.Contains(namedLabel, StringComparison.Ordinal) || (OrUnlabelled && !NamesLabel(e)));
 }

@@ -58,12 +58,8 @@ internal static class ActivityPage
                 Tabs(chosenPreset, [.. Presets.Select(preset => (preset.Name, PresetAddress(preset.Hours)))]),
                 H($"""<div class="search">{filter}</div>"""),
                 Join(timeline.KeysOfAlias.Select(MeaningOfAlias)),
-                When(
-                    timeline.IsLabelUnknown,
-                    Hint(
-                        "A searched cluster has no key with this label. For a deleted or renamed HSM key, search for its reference. The operations DestroyObject and ModifyObject show it."
-                    )
-                ),
+                Join(timeline.LabelNotes.Select(note => Hint(note))),
+                When(timeline.IsLabelUnknown, Hint("A searched cluster has no key with this label, and had none in this period.")),
                 Join(timeline.Gaps.Select(gap => Refusal(gap, "warn"))),
                 await EventTable.ShowAsync(visit, events),
                 PagerOf(visit, events.Length, hasMore ? events[^1].Time : null),
@@ -210,7 +206,7 @@ internal static class ActivityPage
         var showsAll = visit.IsSet("request") || (show == "uses" && visit.IsSet("operation"));
         var timeline = new Timeline(visit, keys is [] ? text : alias, showsAll ? "all" : show) { KeysOfAlias = [.. keys.Distinct()] };
         var isUnknownAlias = alias == text && keys is [];
-        if (mayHaveMissedKey || isUnknownAlias)
+        if (mayHaveMissedKey || isUnknownAlias || !visit.Unanswered.IsEmpty)
         {
             timeline.Gaps.Add(
                 new RefusedException($"The key of {alias} can't be looked up, so calls that used its id may be missing. Search for the key's id.")

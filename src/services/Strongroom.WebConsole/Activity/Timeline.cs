@@ -54,6 +54,9 @@ internal sealed class Timeline(Visit visit, string key, string show)
     /// <summary>Why events may be missing.</summary>
     public List<RefusedException> Gaps { get; } = [];
 
+    /// <summary>Which keys of each cluster the searched text has selected as a label.</summary>
+    public HashSet<string> LabelNotes { get; } = [];
+
     /// <summary>Set if a card shows only this many changes. Older gaps and deleted uses don't concern it.</summary>
     public int? RecentChanges { get; init; }
 
@@ -165,7 +168,7 @@ internal sealed class Timeline(Visit visit, string key, string show)
             keysWithLabel.UnionWith(await reader.FindFormerKeysAsync(key, _from, visit.Cancel));
             if (keysWithLabel.Count > 0)
             {
-                Gaps.Add(new RefusedException(FilterText.DescribeLabel(keysWithLabel)));
+                LabelNotes.Add(FilterText.DescribeLabel(keysWithLabel));
             }
         }
 

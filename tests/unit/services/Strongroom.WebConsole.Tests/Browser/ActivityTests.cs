@@ -33,6 +33,33 @@ public sealed class ActivityTests(ServedConsole console)
     }
 
     [Fact]
+    public async Task Export_for_the_label_of_a_deleted_hsm_key_is_complete()
+    {
+        var password = Path.Combine(console.Layout.Customer, "admin.password");
+        var ownPassword = Path.Combine(console.Deployment.Dir, "labeller.password");
+        File.WriteAllText(ownPassword, "password of the labeller");
+        console.Deployment.Strongroom("user", "create", "labeller", "--password-file", ownPassword, "--as-password-file", password).MustSucceed();
+        await using var owner = await console.LogInAsync();
+        await owner.GoAsync($"cluster?id={console.Cluster}&tab=keys");
+        await owner.FillAsync(("User", "labeller"), ("Role", "crypto-user"), ("Password", File.ReadAllText(ownPassword)));
+        await owner.SubmitAsync("Log in to the cluster");
+        await owner.DoAsync("Create key", null, ("Label", "short lived"), ("Type", "AES-256"));
+        await owner.DoAsync("Delete", "short lived", ("Type delete", "delete"));
+
+        await using var tab = await console.LogInAsync();
+        await tab.GoAsync($"cluster?id={console.Cluster}&tab=users");
+        await tab.FillAsync(("User", "admin"), ("Password", File.ReadAllText(password).Trim()));
+        await tab.SubmitAsync("Log in to the cluster");
+        await tab.GoAsync("activity?key=short+lived");
+        await tab.SeeAsync("which have or had the label");
+        await tab.CheckAsync("activity-label");
+
+        var export = await tab.DownloadAsync("Export CSV");
+        Assert.Matches(@"DestroyObject[\s\S]*GenerateKey", export);
+        Assert.DoesNotContain("MissingEvents", export, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Alias_finds_only_its_key_and_a_typed_read_is_found()
     {
         var (key, other) = (await CreateKeyAsync([]), await CreateKeyAsync([]));
