@@ -30,6 +30,7 @@ async function copy(button) {
 // Forms
 
 const edited = new Set();
+const previews = new Map(); // From each element that shows a preview to its form.
 const largestFile = 65536;
 
 async function valuesOf(form) {
@@ -41,13 +42,19 @@ async function valuesOf(form) {
   return values;
 }
 
+// Confirm has no values of its own. It sends the previewed form as the screen shows it, and the server compares that with the preview.
 async function send(form, button) {
+  if (form.ariaBusy === "true") return;
   const result = form.classList.contains("single") ? document.getElementById("messages") : form.nextElementSibling;
   form.ariaBusy = "true";
   result.replaceChildren();
+  previews.delete(result);
   try {
     const address = button?.getAttribute("formaction") ?? form.getAttribute("action");
-    const response = await fetch(address, { method: "POST", body: await valuesOf(form) });
+    const values = String(await valuesOf(form));
+    const body = new URLSearchParams(values);
+    if (button?.name) body.append(button.name, button.value);
+    const response = await fetch(address, { method: "POST", body });
     const next = response.headers.get("Console-Location");
     if (next) {
       edited.clear();
@@ -57,8 +64,12 @@ async function send(form, button) {
     }
     if (!response.headers.has("Console-Fragment")) throw new Error(`A proxy answered with status ${response.status}. Try again.`);
     if (response.status !== 401) isActive();
-    if (response.ok && !button?.hasAttribute("formaction")) edited.delete(form);
-    result.innerHTML = await response.text();
+    const isPreview = response.headers.get("Console-Fragment") === "preview";
+    if (response.ok && !isPreview) edited.delete(form);
+    const answer = await response.text();
+    if (isPreview && values !== String(await valuesOf(form))) throw new Error("Nothing is saved yet. You have edited the form meanwhile, so send it again.");
+    if (isPreview) previews.set(result, form);
+    result.innerHTML = answer;
     showLocalTimes(result);
   } catch (failure) {
     const text = failure instanceof TypeError ? "The console does not answer. Your input is still here. Try again." : failure.message;
@@ -72,12 +83,13 @@ document.addEventListener("submit", (event) => {
   const form = event.target;
   if (form.getAttribute("method") !== "post") return;
   event.preventDefault();
-  if (form.ariaBusy !== "true") send(form, event.submitter);
+  send(form, event.submitter);
 });
 
 document.addEventListener("click", ({ target }) => {
   if (target.matches(".opens")) target.nextElementSibling.showModal();
   if (target.matches(".closes")) target.closest("dialog").close();
+  if (target.matches(".confirms")) send(previews.get(target.closest(".result, #messages")), target);
   if (target.matches(".copy")) copy(target);
   if (!target.closest(".regions")) document.querySelector(".regions")?.removeAttribute("open");
   if (target.matches(".expands")) target.ariaExpanded = String(!target.closest("tr").nextElementSibling.toggleAttribute("hidden"));
@@ -89,6 +101,9 @@ document.addEventListener("close", ({ target }) => target.querySelectorAll("form
 document.addEventListener("input", ({ target }) => {
   if (target.type === "datetime-local") target.nextElementSibling.value = target.value && new Date(target.value).toISOString();
   if (target.matches("textarea")) edited.add(target.form);
+  for (const [result, form] of previews) {
+    if (form === target.form) result.replaceChildren();
+  }
   if (idleSeconds && Date.now() - lastRequest > 30000) stay();
 });
 

@@ -10,28 +10,23 @@ internal static class AccessPreview
         var report = change is null ? null : await DescribeAsync(visit, change);
         if (report is null)
         {
-            return KeyUsers.AskAboutOutsiders(visit, ShownKey.NamedBy(visit).FormAddress(operation), "Nothing is saved yet.");
+            return KeyUsers.AskAboutOutsiders(visit, "Nothing is saved yet.");
         }
 
         // A policy that locks its author out needs no question, because the KMS will refuse it.
+        var preview = Of(visit, report);
         var affectsNobody = report.Items("Gains") is [] && report.Items("Losses") is [];
-        if (report.Flag("LocksOut") || affectsNobody || visit[Form.Seen] == EffectHash(report))
+        if (report.Flag("LocksOut") || !preview.IsDue(needsConfirmation: !affectsNobody))
         {
             return null;
         }
 
-        var question = Notice("warn", "Nothing is saved yet. This change affects who can use the key.");
-        return new Fragment(
-            Join(question, KeyAccessTable.Warnings(report), KeyAccessTable.ShowChange(visit, report), ConfirmationForm(visit, operation, report))
-        );
+        var question = Notice("warn", "Nothing is saved yet." + (affectsNobody ? "" : " This change affects who can use the key."));
+        return preview.Show(Join(question, KeyAccessTable.Warnings(report), KeyAccessTable.ShowChange(visit, report)));
     }
 
-    /// <summary>A form that resubmits the current values, with a hash of the effect that the person saw.</summary>
-    public static Html ConfirmationForm(Visit visit, string operation, JsonObject report)
-    {
-        var address = ShownKey.NamedBy(visit).FormAddress(operation, visit.Http.Request.Query["item"].ToString().OrNull());
-        return Form.Confirm(visit, address, EffectHash(report));
-    }
+    /// <param name="report">The answer of DescribeKeyAccess for the change.</param>
+    public static Preview Of(Visit visit, JsonObject report) => new(visit, $"{report["Gains"]}{report["Losses"]}");
 
     // Asks the KMS for a change's effect. Returns null if the person may not ask, or if the input is invalid.
     // Invalid input is reported later, when the change is saved.
@@ -48,8 +43,6 @@ internal static class AccessPreview
             return null;
         }
     }
-
-    private static string EffectHash(JsonObject report) => Logins.Secrets.Hash($"{report["Gains"]}{report["Losses"]}");
 
     private static JsonObject? ChangeOf(string operation, JsonObject input)
     {

@@ -61,16 +61,15 @@ internal static class KeyPolicyTab
         var change = new JsonObject { ["Policy"] = visit.Exact("policy").OrNull() ?? "{}" };
         var report = await visit.KmsAsync("DescribeKeyAccess", new() { ["KeyId"] = key.Name, ["Change"] = change });
         var locksOut = report.Flag("LocksOut");
-        return new Fragment(
-            Join(
-                When(locksOut, Notice("bad", "With this policy, you could not change the policy again. The KMS will refuse it.")),
-                KeyAccessTable.Warnings(report),
-                When(!locksOut && report.Items("OtherAccounts") is [], Notice("good", "The policy is valid, and admits no other account.")),
-                TextDiff.Of(IndentIfOneLine(current), visit.Exact("policy")),
-                KeyAccessTable.ShowChange(visit, report),
-                When(!locksOut, AccessPreview.ConfirmationForm(visit, "PutKeyPolicy", report))
-            )
+        var body = Join(
+            When(locksOut, Notice("bad", "With this policy, you could not change the policy again. The KMS will refuse it.")),
+            KeyAccessTable.Warnings(report),
+            When(!locksOut && report.Items("OtherAccounts") is [], Notice("good", "The policy is valid, and admits no other account.")),
+            TextDiff.Of(IndentIfOneLine(current), visit.Exact("policy")),
+            KeyAccessTable.ShowChange(visit, report)
         );
+        var canBeSaved = !locksOut && await key.MayAsync(visit, "PutKeyPolicy");
+        return canBeSaved ? AccessPreview.Of(visit, report).Show(body) : new Fragment(body) { IsPreview = true };
     }
 
     private static async Task<string> ReadPolicyAsync(Visit visit, string key) =>

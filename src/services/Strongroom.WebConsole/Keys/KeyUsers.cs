@@ -43,21 +43,21 @@ internal static class KeyUsers
     public static string[] ReadChosenAndTyped(Visit visit) => [.. visit.All("user").Union(ReadTyped(visit))];
 
     /// <summary>Asks for confirmation if the person has typed principals of other accounts. Otherwise null.</summary>
-    public static Fragment? AskAboutOutsiders(Visit visit, string address, string state)
+    public static Fragment? AskAboutOutsiders(Visit visit, string state)
     {
         var account = visit.Session.Person.Account;
         static string? AccountOf(string arn) => arn.Split(':').ElementAtOrDefault(4);
         var outsiders = ReadTyped(visit).Where(name => name != account && AccountOf(name) != account).ToArray();
-        var confirmation = string.Join(' ', outsiders);
-        if (outsiders is [] || visit[Form.Seen] == confirmation)
+        var preview = new Preview(visit, effect: "");
+        if (!preview.IsDue(needsConfirmation: outsiders is not []))
         {
             return null;
         }
 
         var isPublic = outsiders.Contains("*");
         var who = isPublic ? "every account" : string.Join(", ", outsiders);
-        var warning = Notice(isPublic ? "bad" : "warn", $"{state} This key's policy gives access to {who}.");
-        return new Fragment(Join(warning, Form.Confirm(visit, address, confirmation)));
+        var effect = outsiders is [] ? "" : $" This key's policy gives access to {who}.";
+        return preview.Show(Notice(isPublic ? "bad" : "warn", state + effect));
     }
 
     /// <summary>Adds key users to a policy. They join the form's own statement, or else get a new one.</summary>

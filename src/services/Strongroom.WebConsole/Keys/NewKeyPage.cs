@@ -57,7 +57,8 @@ internal static class NewKeyPage
         };
     }
 
-    public static Task<Reply> ShowPolicyAsync(Visit visit) => Task.FromResult<Reply>(new Fragment(Card("Key policy", Code(PolicyOf(visit)))));
+    public static Task<Reply> ShowPolicyAsync(Visit visit) =>
+        Task.FromResult<Reply>(new Fragment(Card("Key policy", Code(PolicyOf(visit)))) { IsPreview = true });
 
     public static async Task<Reply> CreateAsync(Visit visit)
     {
@@ -73,7 +74,7 @@ internal static class NewKeyPage
 
         // The KMS can't preview access to a key that does not exist yet. A new key protects no data, so the person
         // must confirm only access for other accounts.
-        if (KeyUsers.AskAboutOutsiders(visit, "keys/new", "No key is created yet.") is { } question)
+        if (KeyUsers.AskAboutOutsiders(visit, "No key is created yet.") is { } question)
         {
             return question;
         }

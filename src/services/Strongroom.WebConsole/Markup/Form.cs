@@ -4,9 +4,6 @@ namespace Strongroom.WebConsole.Markup;
 /// <remarks>The attribute data-needs names a button's action for <see cref="ForbiddenActions"/>. If it is empty, the form names the action.</remarks>
 internal static class Form
 {
-    /// <summary>The field in which <see cref="Confirm"/> identifies the preview that the person saw.</summary>
-    public const string Seen = "seen";
-
     /// <param name="buttons">From <see cref="Submit"/>.</param>
     public static Html Of(string action, Html buttons, params Html?[] fields) =>
         $"""<form method="post" action="{action}">{fields}<div class="actions">{buttons}</div></form><div class="result" aria-live="polite"></div>""";
@@ -29,15 +26,6 @@ internal static class Form
 
     /// <summary>Like <see cref="Dialog(string, string, string, Html[])"/>, for operations that destroy something or take access away.</summary>
     public static Html Danger(string text, string title, string action, params Html?[] fields) => Dialog(text, "danger", title, action, fields);
-
-    /// <summary>A button that submits the current request's form again, to confirm a preview.</summary>
-    /// <param name="mark">Identifies the preview. It is sent in the field <see cref="Seen"/>.</param>
-    public static Html Confirm(Visit visit, string action, string mark)
-    {
-        var submitted = visit.Form.Where(field => field.Key != Seen);
-        var hiddenCopies = submitted.SelectMany(field => field.Value.Select(value => Field.Hidden(field.Key, value ?? "")));
-        return Of(action, Submit("Confirm"), Join(hiddenCopies), Field.Hidden(Seen, mark));
-    }
 
     /// <summary>The filters of a list. They become part of the address, so that people can share it.</summary>
     public static Html Filter(string action, params Html?[] fields) =>

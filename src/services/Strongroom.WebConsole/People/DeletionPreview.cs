@@ -19,8 +19,9 @@ internal static class DeletionPreview
         }
 
         List<JsonNode> keys = [];
-        List<string> warnings = [];
-        foreach (var region in await RegionMenu.ListAsync(visit))
+        var regions = await RegionMenu.ListAsync(visit);
+        List<string> warnings = [.. visit.Unanswered.Select(failure => $"The keys of some regions may be missing. {failure.Message}")];
+        foreach (var region in regions)
         {
             try
             {
@@ -40,31 +41,25 @@ internal static class DeletionPreview
             }
         }
 
-        // The confirmation sends this hash back. If the effect has changed since, the person is asked again.
-        var previewHash = Logins.Secrets.Hash($"{string.Concat(keys)}{warnings.Count}");
+        var preview = new Preview(visit, $"{string.Concat(keys)}{warnings.Count}");
         var hasNothingToShow = keys is [] && warnings is [];
-        if (hasNothingToShow || visit["seen"] == previewHash)
+        if (!preview.IsDue(needsConfirmation: !hasNothingToShow))
         {
             return null;
         }
 
         var rows = keys.OrderByDescending(key => NamedIn(key).Length > 0).Take(MaxShown).Select(key => Row(visit, key));
         var atLeast = warnings is [] ? "" : "at least ";
-        var effect = keys is [] ? "may affect keys" : $"affects {atLeast}{Count(keys.Count, "key")}";
-        return new Fragment(
+        var effect = keys is [] && !hasNothingToShow ? "may affect keys" : $"affects {atLeast}{Count(keys.Count, "key")}";
+        return preview.Show(
             Join(
                 Notice("warn", $"Nothing is deleted yet. This deletion {effect} of this account."),
                 Join(warnings.Select(warning => Hint(warning))),
                 When(keys.Count > 0, Table(["Key", "Named in", "Loses"], rows, empty: "")),
                 When(kind == "User", Hint("The user also loses the keys of the roles that they can assume. These are not listed.")),
-                When(keys.Count > MaxShown, Hint($"The table shows the first {MaxShown} keys.")),
-                Form.Of(
-                    PeoplePage.ChangeAddress(kind, "Delete" + kind, visit.Id),
-                    Form.Submit("Confirm", "primary danger"),
-                    Field.Hidden("confirmation", visit["confirmation"]),
-                    Field.Hidden("seen", previewHash)
-                )
-            )
+                When(keys.Count > MaxShown, Hint($"The table shows the first {MaxShown} keys."))
+            ),
+            "primary danger"
         );
     }
 

@@ -192,7 +192,7 @@ internal sealed class Gate(Site site)
                 // A background poll gets only the watched state. The script reloads the page when that has changed.
                 return IsBackgroundPoll(http) ? WriteAsync(http, "text/plain; charset=utf-8", Encoding.UTF8.GetBytes(page.Watch)) : WritePageAsync(visit, page);
             case Fragment fragment:
-                headers["Console-Fragment"] = "1";
+                headers["Console-Fragment"] = fragment.IsPreview ? "preview" : "1";
                 return WriteHtmlAsync(visit, fragment.Body);
             case Download file:
                 headers.ContentDisposition = $"attachment; filename=\"{file.Name}\"";

@@ -23,7 +23,11 @@ internal sealed record Page(string Section, string Title, Html Body) : Reply
 internal sealed record Done(string Address, string Message = "", string Tone = "good") : Reply;
 
 /// <summary>Shown below the form that was sent.</summary>
-internal sealed record Fragment(Html Body) : Reply;
+internal sealed record Fragment(Html Body) : Reply
+{
+    /// <summary>Whether it shows what the form's values would do. The script removes it as soon as the person edits the form.</summary>
+    public bool IsPreview { get; init; }
+}
 
 internal sealed record Download(string Name, string Type, byte[] Content) : Reply
 {

@@ -185,7 +185,7 @@ public sealed class Tab : IAsyncDisposable
     {
         await WaitForLoadAsync();
         await Page.EvaluateAsync(
-            "document.documentElement.dataset.old = 1; document.querySelectorAll(':is(.result, #messages) > :not(form, .result)').forEach(old => old.remove())"
+            "document.documentElement.dataset.old = 1; document.querySelectorAll(':is(.result, #messages) > :not(:has(.confirms))').forEach(old => old.remove())"
         );
         await operation();
 
