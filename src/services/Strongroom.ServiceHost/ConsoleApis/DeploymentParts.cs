@@ -34,6 +34,7 @@ internal static class DeploymentParts
             { IsFault: true } => "Failed",
             _ when backups.Last is null => "No backup",
             not null => "Warning",
+            _ when backups.NewKeys is null => "Unknown",
             _ when backups.NewKeys > 0 => "Lacks keys",
             _ => "Backed up",
         };

@@ -24,6 +24,11 @@ internal static class PolicyDifference
             ["Until"] = change.Time.ToString("O"),
         };
         var found = await visit.TryAsync("cloudtrail", "LookupEvents", search);
+        if (found is null)
+        {
+            return Join(Hint("The previous policy is unknown, because the trail can't be searched now. This is the new policy:"), Code(policy));
+        }
+
         var previous = found.Items("Events").Select(TimelineEvent.OfCall).Where(entry => KeyOf(entry) == change.Target).MaxBy(entry => entry.Time);
         var isOutcomeUnknown = previous is { Action: "ReplaceKeyPolicy" } && !IsPolicyChange(previous);
         if (previous is null || isOutcomeUnknown)

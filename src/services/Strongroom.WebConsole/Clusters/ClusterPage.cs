@@ -84,7 +84,7 @@ internal static class ClusterPage
         return Join(Card("HSMs", hsms, add), Columns(settings, CertificateCard(cluster)));
     }
 
-    // Only the HSM knows its version and its FIPS module. The result is null if it does not answer quickly.
+    // Only the HSM knows its version and its FIPS module.
     private static async Task<Html?> ShowVersionAsync(Visit visit, ShownCluster cluster, JsonNode hsm)
     {
         if (cluster.IsNew || hsm.Text("State") != "ACTIVE" || !IPAddress.TryParse(IpAddressOf(hsm), out var address))
@@ -103,7 +103,7 @@ internal static class ClusterPage
         }
         catch (Exception failed) when (failed is HsmUnreachableException or HsmRefusedException or HsmNotTrustedException or RefusalException)
         {
-            return null;
+            return Quiet("Unknown");
         }
     }
 

@@ -18,7 +18,7 @@ internal static class LastKeyUses
         var answers = await Task.WhenAll(hsms.Select(hsm => TryReadKeyTimesAsync(cluster, hsm, keys, visit.Cancel)));
         var now = visit.Site.Time.GetUtcNow();
         var warning = answers.Contains(null) ? "An HSM did not answer" : "";
-        var never = Quiet("Not since the HSMs started");
+        var never = Quiet(answers.Contains(null) ? "Unknown" : "Not since the HSMs started");
         return [.. Enumerable.Range(0, keys.Length).Select(CellOf)];
 
         Html CellOf(int keyIndex)

@@ -21,6 +21,11 @@ internal sealed class PeopleChoice((string Arn, string Name)[] all)
     public static async Task<Reply> FindAsync(Visit visit)
     {
         var people = await ReadAsync(visit);
+        if (visit.Unanswered.TryPeek(out var failure))
+        {
+            throw failure;
+        }
+
         var inputType = visit["type"] == "radio" ? "radio" : "checkbox";
         return new Fragment(people.ShowMatches(visit["field"], inputType, visit["text"]));
     }

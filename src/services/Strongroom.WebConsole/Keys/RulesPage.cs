@@ -33,8 +33,13 @@ internal static class RulesPage
             cards.Add(await CardAsync("KMS keys in " + visit.Region, async () => Join(Describe(rule), await ShowKmsFindingsAsync(visit, rules))));
         }
 
-        var clusters = rules.Clusters.Count > 0 ? (await visit.TryAsync("cloudhsm", "DescribeClusters", [])).Items("Clusters") : [];
-        var serving = clusters.Where(item => item.Text("State") is "ACTIVE" or "DEGRADED");
+        var listed = rules.Clusters.Count > 0 ? await visit.TryAsync("cloudhsm", "DescribeClusters", []) : [];
+        if (listed is null)
+        {
+            cards.Add(Card("Keys in clusters", Notice("warn", "It is unknown whether these keys follow the rules, because the clusters can't be listed.")));
+        }
+
+        var serving = listed.Items("Clusters").Where(item => item.Text("State") is "ACTIVE" or "DEGRADED");
         foreach (var cluster in serving.Select(item => item.Text("ClusterId")))
         {
             if (rules.FindClusterRule(cluster) is { } ofCluster)

@@ -58,6 +58,9 @@ internal static class Frame
 
     private static Html NoScript => $"<noscript>{Notice("warn", "The console's forms need JavaScript.")}</noscript>";
 
+    private static Html? ShowUnanswered(Visit visit) =>
+        visit.Unanswered.TryPeek(out var failure) ? Notice("warn", $"Parts of this page are unknown, and may be missing. {failure.Message}") : null;
+
     private static Html RenderBodyWithMenu(Page page, Visit visit, Html regions, Html?[] menu) =>
         $"""
             <body class="inside" data-idle="{visit.Site.Settings.IdleMinutes * 60}"><a class="skip" href="{visit.Address}#main">Skip to the content</a>
@@ -72,7 +75,7 @@ internal static class Frame
             <header class="title"><div>{(page.Parent is { } parent ? H($"<div class=\"parent\">{Link(parent.Address, parent.Name)}</div>") : null)}
             <h1>{page.Title}</h1>{page.State}</div>{Actions(page.Actions)}</header>
             <div id="messages" role="status">{visit.Session.TakeMessage()}</div>
-            {page.Body}
+            {ShowUnanswered(visit)}{page.Body}
             {When(
                 page.Commands.Length > 0,
                 $"<details class=\"commands\"><summary>The same on the command line</summary>{page.Commands.Select(Code)}</details>"

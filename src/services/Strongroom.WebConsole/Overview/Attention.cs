@@ -14,7 +14,7 @@ internal static class Attention
             .. problems.Select(item => H($"""<li class="{(item.IsFault ? "bad" : "warn")}"><span>{item.Text}</span>{Link(item.Address, item.Link)}</li>""")),
         ];
         var outage = data.Outage is null ? null : Refusal(data.Outage);
-        var isChecked = data is { Report: not null, Outage: null };
+        var isChecked = data is { Report: not null, Outage: null } && visit.Unanswered.IsEmpty;
         var allClear = When(isChecked, Notice("good", "Nothing needs your attention."));
         var list = Card("Needs attention", $"""<ul class="attention">{items}</ul>""");
         return Join(outage, items.Length > 0 ? list : allClear);
@@ -29,6 +29,11 @@ internal static class Attention
         foreach (var finding in findings.Where(item => !newClusterIds.Contains(item.Text("NewCluster"))))
         {
             yield return (finding.Flag("IsFault"), finding.Text("Summary"), "See what to do", "health");
+        }
+
+        foreach (var backups in data.PartsOf("backups").Where(part => part.Text("State") == "Unknown"))
+        {
+            yield return (false, $"It is unknown whether the last backup of {backups.Text("Cluster")} has all keys.", "See the health", "health");
         }
 
         foreach (var cluster in clusters)

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net;
 using Microsoft.AspNetCore.Http;
@@ -132,7 +133,10 @@ internal sealed class Visit(Site site, HttpContext http, string path, RouteAcces
     /// <summary>Returns false only if the person certainly lacks a permission. This does not authorise anything.</summary>
     public async Task<bool> MayAsync(string permission) => await Calls.ForecastAsync(permission, [], Region, Cancel) is not { IsDenial: true };
 
-    /// <summary>Calls an API for optional data, such as suggestions in a form. Null if the call is refused.</summary>
+    /// <summary>Why optional data of this page is unknown. The frame shows these failures, so that missing data does not look like none.</summary>
+    public ConcurrentQueue<RefusedException> Unanswered { get; } = [];
+
+    /// <summary>Calls an API for optional data, such as suggestions in a form. Null if the call is refused or fails.</summary>
     public async Task<JsonObject?> TryAsync(string api, string operation, JsonObject input, string? region = null)
     {
         try
@@ -142,10 +146,15 @@ internal sealed class Visit(Site site, HttpContext http, string path, RouteAcces
                 api == "kms"
                     ? await Calls.ForecastAsync($"kms:{operation}", new() { ["KeyId"] = input.Text("KeyId").OrNull() }, region ?? Region, Cancel)
                     : null;
-            return refusal is null ? await CallAsync(api, operation, input, region) : null;
+            return refusal is null ? await CallAsync(api, operation, input, region) : throw refusal;
         }
-        catch (RefusedException)
+        catch (RefusedException refusal)
         {
+            if (refusal.IsOutage)
+            {
+                Unanswered.Enqueue(refusal);
+            }
+
             return null;
         }
     }

@@ -45,7 +45,8 @@ public static class BackupFindings
         if (status is { Problems: [], Last: { } last })
         {
             var place = status.Store is null ? "on this machine only" : $"to {status.Store}";
-            var keysNote = status.NewKeys > 0 ? $". Keys and KMIP objects that were created, changed or re-encrypted after this backup: {status.NewKeys}" : "";
+            var count = status.NewKeys?.ToString(CultureInfo.InvariantCulture) ?? "unknown";
+            var keysNote = status.NewKeys == 0 ? "" : $". Keys and KMIP objects that were created, changed or re-encrypted after this backup: {count}";
             var day = last.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
             return [Finding.Passed($"{status.Cluster} was backed up on {day}, {place}{keysNote}")];
         }

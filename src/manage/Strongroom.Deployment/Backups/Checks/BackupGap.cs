@@ -11,6 +11,9 @@ namespace Strongroom.Deployment.Backups.Checks;
 /// <param name="Keys">How many keys were created, changed or re-encrypted after the backup.</param>
 internal readonly record struct BackupGap(bool Exists, ulong Keys = 0)
 {
+    /// <summary>Whether an HSM has counted the keys, and the cluster's KMS too if it has one. Otherwise <see cref="Keys"/> is only a minimum.</summary>
+    public bool IsCounted { get; private init; }
+
     /// <param name="within">How long to wait for the HSMs and the KMS.</param>
     public static async Task<BackupGap> FindAsync(
         Layout layout,
@@ -27,7 +30,7 @@ internal readonly record struct BackupGap(bool Exists, ulong Keys = 0)
         var hsms = await Task.WhenAll(members.Select(hsm => OrDefaultAsync(() => AskHsmAsync(hsm))));
         var kms = await askingKms;
         var newHsmKeys = hsms.DefaultIfEmpty().Max(hsm => hsm.Keys); // All HSMs count the keys of the same store.
-        return new BackupGap(kms.Exists || hsms.Any(hsm => hsm.Exists), kms.Keys + newHsmKeys);
+        return new BackupGap(kms.Exists || hsms.Any(hsm => hsm.Exists), kms.Keys + newHsmKeys) { IsCounted = kms.IsCounted && hsms.Any(hsm => hsm.IsCounted) };
 
         // HSMs before release 0.10 report only new keys, and no other changes.
         async Task<BackupGap> AskHsmAsync(HsmRecord record)
@@ -36,7 +39,7 @@ internal readonly record struct BackupGap(bool Exists, ulong Keys = 0)
             var keys = await control.CountNewKeysAsync(backup.Sequence, deadline.Token);
             var hsm = await ClusterControl.ReadReportAsync(control, deadline.Token);
             var isChanged = hsm.Epoch == backup.Epoch && hsm.Module.LastChange > backup.Sequence;
-            return new(keys > 0 || isChanged || hsm.Epoch > backup.Epoch, keys);
+            return new(keys > 0 || isChanged || hsm.Epoch > backup.Epoch, keys) { IsCounted = true };
         }
 
         async Task<BackupGap> AskKmsAsync()
@@ -44,7 +47,7 @@ internal readonly record struct BackupGap(bool Exists, ulong Keys = 0)
             var servers = new ServerFolders(layout);
             if (new KmsFiles(layout).Read()?.Cluster != cluster)
             {
-                return default;
+                return new(Exists: false) { IsCounted = true };
             }
 
             var report = await OrDefaultAsync(() =>
@@ -56,11 +59,14 @@ internal readonly record struct BackupGap(bool Exists, ulong Keys = 0)
                 report?.LastChange is { } lastChange && backup.KmsSequence is { } copiedSequence
                     ? lastChange > copiedSequence
                     : WasWrittenSince(servers.AnchorWritten, began);
-            return new(isChanged || servers.ReadDatesOfSettings().Any(written => WasWrittenSince(written, began)), report?.NewKeys ?? 0);
+            return new(isChanged || servers.ReadDatesOfSettings().Any(written => WasWrittenSince(written, began)), report?.NewKeys ?? 0)
+            {
+                IsCounted = report?.LastChange is not null && backup.KmsSequence is not null,
+            };
         }
 
-        // An HSM that does not answer counts as unchanged. If the KMS does not answer, the dates of its files decide.
-        // The schedule asks again in a minute, and `status` names the server.
+        // An HSM that does not answer makes no backup due. If the KMS does not answer, the dates of its files decide.
+        // The schedule asks again in a minute, and `status` shows the count as unknown.
         async Task<T?> OrDefaultAsync<T>(Func<Task<T>> ask)
         {
             try

@@ -8,8 +8,8 @@ namespace Strongroom.Deployment.Backups.Checks;
 /// <param name="Last">When the newest backup was made that is in the repository and contains the cluster's KMS. Null if there is none.</param>
 public sealed record BackupStatus(string Cluster, string Region, string? Store, DateTimeOffset? Last, BackupProblem[] Problems)
 {
-    /// <summary>How many keys were created or changed since the last backup, as far as the HSMs and the KMS answer.</summary>
-    public ulong NewKeys { get; init; }
+    /// <summary>How many keys were created or changed since the last backup. Null if that is unknown, as while no HSM or no KMS answers.</summary>
+    public ulong? NewKeys { get; init; } = 0;
 
     /// <summary>Whether the last backup may lack a change that a restore needs, such as a password or a deletion.</summary>
     public bool MayLackChanges { get; init; }
@@ -19,9 +19,14 @@ public sealed record BackupStatus(string Cluster, string Region, string? Store, 
     {
         get
         {
-            if (NewKeys > 0)
+            if (NewKeys is not { } newKeys)
             {
-                var keys = Plural.Of(NewKeys, "key is", "keys are");
+                return $"{Cluster}: it is unknown whether the last backup has all keys, because the HSMs or the KMS can't count them now.";
+            }
+
+            if (newKeys > 0)
+            {
+                var keys = Plural.Of(newKeys, "key is", "keys are");
                 return $"{Cluster}: {keys} newer than the last backup, or re-encrypted since then.";
             }
 

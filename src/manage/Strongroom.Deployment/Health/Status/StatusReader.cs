@@ -70,22 +70,28 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
             HasAskedOthers = machines is not null || elsewhereTask.IsCompleted,
         };
 
-        Task<BackupStatus> WithGapAsync(BackupStatus backup) => budget.WaitOrFallBackAsync(AddBackupGapAsync(backup, hsmStatus, cancel), backup);
+        Task<BackupStatus> WithGapAsync(BackupStatus backup) =>
+            budget.WaitOrFallBackAsync(AddBackupGapAsync(backup, hsmStatus, cancel), WithUnknownGap(backup));
     }
 
     // Adds to the status whether keys or changes are newer than the last backup. Only an active HSM can tell.
     private async Task<BackupStatus> AddBackupGapAsync(BackupStatus backups, DeploymentStatus status, CancellationToken cancel)
     {
         var hasActiveHsm = status.Hsms.Any(hsm => hsm.Cluster == backups.Cluster && hsm.State == HsmRunState.Active);
-        var lastBackup = backups.LastOfAnyMachine ?? backups.Last;
-        if (!hasActiveHsm || backups.Position is not { } position || lastBackup is not { } backupTime)
+        if (!hasActiveHsm || backups.Position is not { } position || LastBackupOf(backups) is not { } backupTime)
         {
-            return backups;
+            return WithUnknownGap(backups);
         }
 
         var gap = await BackupGap.FindAsync(layout, backups.Cluster, position, backupTime, AnswerWithin, cancel);
-        return backups with { NewKeys = gap.Keys, MayLackChanges = gap.Exists };
+        return gap is { Keys: 0, IsCounted: false } ? WithUnknownGap(backups) : backups with { NewKeys = gap.Keys, MayLackChanges = gap.Exists };
     }
+
+    // Without a backup, there is nothing to compare with.
+    private static BackupStatus WithUnknownGap(BackupStatus backups) =>
+        LastBackupOf(backups) is null ? backups : backups with { NewKeys = null, MayLackChanges = true };
+
+    private static DateTimeOffset? LastBackupOf(BackupStatus backups) => backups.LastOfAnyMachine ?? backups.Last;
 
     /// <summary>Reads only the state of the HSMs. This does not read the configuration files of the servers, so it works even if they are invalid.</summary>
     public Task<DeploymentStatus> ReadHsmsAsync(CancellationToken cancel) => ReadHsmsAsync(only: null, cancel);

@@ -30,8 +30,8 @@ public sealed class BackupGapTests : IAsyncDisposable
             Module = new() { LastChange = lastChange },
         };
 
-        Assert.Equal(new BackupGap(exists, keys), await FindAsync());
-        Assert.Equal(new BackupGap(false), await FindAsync(BackupSite.OtherCluster));
+        Assert.Equal((exists, keys), await FindAsync());
+        Assert.Equal((false, 0UL), await FindAsync(BackupSite.OtherCluster));
     }
 
     [Theory]
@@ -47,8 +47,8 @@ public sealed class BackupGapTests : IAsyncDisposable
         File.SetLastWriteTimeUtc(anchor, DateTime.UtcNow.AddMinutes(isAnchorNewer ? -30 : -90));
         _site.AnswerKms = _ => Healthy with { LastChange = lastChange };
 
-        Assert.Equal(new BackupGap(exists), await FindAsync(kmsSequence: copied));
-        Assert.Equal(new BackupGap(false), await FindAsync(BackupSite.OtherCluster, copied));
+        Assert.Equal((exists, 0UL), await FindAsync(kmsSequence: copied));
+        Assert.Equal((false, 0UL), await FindAsync(BackupSite.OtherCluster, copied));
     }
 
     [Theory]
@@ -62,11 +62,11 @@ public sealed class BackupGapTests : IAsyncDisposable
         Directory.CreateDirectory(Path.GetDirectoryName(file)!);
         await File.WriteAllTextAsync(file, "{", BackupSite.Cancel);
 
-        Assert.Equal(new BackupGap(true, 3), await FindAsync());
+        Assert.Equal((true, 3UL), await FindAsync());
     }
 
     [Fact]
-    public async Task Silent_HSM_counts_as_unchanged_unless_the_caller_cancels()
+    public async Task Silent_HSM_counts_nothing_and_makes_no_backup_due_unless_the_caller_cancels()
     {
         using var silent = new UnixSocketServer(AddHsm(3).Link, backlog: 4);
 
@@ -87,7 +87,7 @@ public sealed class BackupGapTests : IAsyncDisposable
         AddOldKms();
         _site.AnswerKms = request => Healthy with { NewKeys = request.CountKeysAfter == 5 ? 7UL : 90UL };
 
-        Assert.Equal(new BackupGap(true, 12), await FindAsync());
+        Assert.Equal((true, 12UL), await FindAsync());
     }
 
     [Theory]
@@ -104,7 +104,26 @@ public sealed class BackupGapTests : IAsyncDisposable
         await File.WriteAllTextAsync(file, "{}", BackupSite.Cancel);
         File.SetLastWriteTimeUtc(file, DateTime.UtcNow.AddMinutes(minutes));
 
-        Assert.Equal(new BackupGap(exists), await FindAsync());
+        Assert.Equal((exists, 0UL), await FindAsync());
+    }
+
+    [Theory]
+    [InlineData(true, 5UL, 5UL, true)]
+    [InlineData(false, 5UL, 5UL, false)]
+    [InlineData(true, null, 5UL, false)]
+    [InlineData(true, 5UL, null, false)]
+    public async Task Keys_are_counted_only_if_one_HSM_and_the_KMS_can_tell(bool hasHsm, ulong? lastChange, ulong? copied, bool isCounted)
+    {
+        AddHsm(0).Stop();
+        if (hasHsm)
+        {
+            AddHsm(0);
+        }
+
+        AddOldKms();
+        _site.AnswerKms = _ => Healthy with { LastChange = lastChange };
+
+        Assert.Equal(isCounted, (await FindWholeAsync(ClusterName, copied)).IsCounted);
     }
 
     private ScriptedHsmSocket AddHsm(ulong keys)
@@ -122,6 +141,12 @@ public sealed class BackupGapTests : IAsyncDisposable
         return files.Anchor;
     }
 
-    private Task<BackupGap> FindAsync(string cluster = ClusterName, ulong? kmsSequence = 5) =>
+    private async Task<(bool Exists, ulong Keys)> FindAsync(string cluster = ClusterName, ulong? kmsSequence = 5)
+    {
+        var gap = await FindWholeAsync(cluster, kmsSequence);
+        return (gap.Exists, gap.Keys);
+    }
+
+    private Task<BackupGap> FindWholeAsync(string cluster, ulong? kmsSequence) =>
         BackupGap.FindAsync(_site.Layout, cluster, new(2, 10, kmsSequence), DateTimeOffset.UtcNow.AddHours(-1), Waiting.Limit, BackupSite.Cancel);
 }

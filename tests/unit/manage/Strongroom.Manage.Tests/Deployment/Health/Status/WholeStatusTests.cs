@@ -23,8 +23,8 @@ public sealed class WholeStatusTests : IAsyncDisposable
 
     [Theory]
     [InlineData(HsmState.Active, 3UL, true)]
-    [InlineData(HsmState.Failed, 0UL, false)]
-    public async Task Active_hsm_counts_the_keys_that_the_last_backup_lacks(HsmState state, ulong keys, bool mayLack)
+    [InlineData(HsmState.Failed, null, true)]
+    public async Task Active_hsm_counts_the_keys_that_the_last_backup_lacks(HsmState state, ulong? keys, bool mayLack)
     {
         var file = Path.Combine(Directory.CreateDirectory(_site.Layout.Backups).FullName, "last.backup");
         var header = $"strongroom-backup 1 {_site.Cluster.Cluster} {_hsm.Name} NON_FIPS file 2030-01-01T00:00:00Z\n";

@@ -1,0 +1,29 @@
+namespace Strongroom.WebConsole.Tests.Browser;
+
+/// <summary>These tests have a deployment of their own, because they freeze its only HSM.</summary>
+public sealed class UnknownStateTests(ServedConsole console) : IClassFixture<ServedConsole>
+{
+    [Fact]
+    public async Task Backups_are_unknown_while_the_only_hsm_does_not_answer()
+    {
+        console.Deployment.Strongroom("backup", "--region", "xx-central-1", "--cluster", console.Cluster).MustSucceed();
+        await using var tab = await console.LogInAsync();
+        await tab.SeeAsync("Backed up");
+        Assert.DoesNotContain("unknown", await tab.TextAsync(), StringComparison.OrdinalIgnoreCase);
+        await console.KmsAsync("admin", "CreateKey", []);
+        var hsm = $"{console.Deployment.HsmPid()}";
+
+        Programs.Run("kill", ["-STOP", hsm]).MustSucceed();
+        try
+        {
+            await tab.GoAsync("./");
+            Assert.Matches(@"Backups\s+Unknown", await tab.TextAsync());
+            await tab.CheckAsync("overview-unknown");
+            Assert.Contains("it is unknown whether the last backup has all keys", console.Deployment.Strongroom("status").Output, StringComparison.Ordinal);
+        }
+        finally
+        {
+            Programs.Run("kill", ["-CONT", hsm]);
+        }
+    }
+}
