@@ -12,19 +12,20 @@ internal static class PassphraseInput
     /// <summary>Asks for a new passphrase twice, because a mistyped passphrase can't be recovered.</summary>
     /// <param name="fromPipe">Whether to read the first line of standard input instead.</param>
     /// <exception cref="PassphraseException">There is no terminal, the passphrase is empty or has more than 1024 bytes, the two entries
-    /// differ, or the text is not secret.</exception>
+    /// differ, or <see cref="NewSecret"/> refuses the text.</exception>
     public static Memory<byte> ReadNew(string hsm, bool fromPipe)
     {
         Memory<byte> passphrase = fromPipe ? ReadNewFromPipe() : AskTwice(hsm, ReadFromTerminal);
-        if (PublicText.Describe(passphrase.Span) is not { } publicTextKind)
+        if (NewSecret.FaultOf(passphrase.Span) is not { } fault)
         {
             return passphrase;
         }
 
+        var mayBeWrongLine = fromPipe && PublicText.Describe(passphrase.Span) is not null;
         CryptographicOperations.ZeroMemory(passphrase.Span);
         throw new PassphraseException(
-            $"the new passphrase is refused, because it is {publicTextKind}. "
-                + (fromPipe ? "Give only as many shares as are needed, and put the passphrase on a line of its own" : "Choose another one")
+            $"the new passphrase is refused, because it {fault}. "
+                + (mayBeWrongLine ? "Give only as many shares as are needed, and put the passphrase on a line of its own" : "Correct it, or choose another one")
         );
     }
 

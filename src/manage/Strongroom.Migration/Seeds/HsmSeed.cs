@@ -1,6 +1,7 @@
 using System.Text;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Files;
 using Strongroom.Wire;
 
 namespace Strongroom.Migration.Seeds;
@@ -120,6 +121,14 @@ internal sealed record HsmSeed(HsmSeed.User[]? Users = null, HsmSeedKey[]? Keys 
         if (users.FirstOrDefault(user => !user.IsValid()) is { } invalidUser)
         {
             return $"the user {invalidUser} needs a name of up to 31 letters, digits and _, and a password of 8 to 32 bytes without a colon";
+        }
+
+        foreach (var user in users)
+        {
+            if (NewSecret.FaultOf(Encoding.UTF8.GetBytes(user.Password)) is { } fault)
+            {
+                return $"the password of {user} {fault}";
+            }
         }
 
         if (users.GroupBy(user => user.Name, NameComparer).FirstOrDefault(group => group.Count() > 1) is { } sameName)

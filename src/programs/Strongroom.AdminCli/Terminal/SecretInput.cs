@@ -58,10 +58,11 @@ internal static class SecretInput
             return ReadFirstLineForms(Console.OpenStandardInput(), "standard input", prompt, isNew: confirm);
         }
 
-        using var secret = new ClearedBytes(ReadTyped(prompt));
+        using var secret = new ClearedBytes(ReadTyped(prompt, isNew: confirm));
         if (confirm)
         {
-            using var repeated = new ClearedBytes(ReadTyped(prompt + ", again"));
+            RequireFitForNewSecret(secret.Bytes.Span, "the terminal");
+            using var repeated = new ClearedBytes(ReadTyped(prompt + ", again", isNew: true));
             if (!CryptographicOperations.FixedTimeEquals(secret.Bytes.Span, repeated.Bytes.Span))
             {
                 throw new RefusalException("The two entries differ.", "Nothing was changed; try again.");
@@ -105,9 +106,9 @@ internal static class SecretInput
             throw new RefusalException($"Cannot read {origin}: {fault}");
         }
 
-        if (isNew && PublicText.Describe(line.Text.Span) is { } publicKind)
+        if (isNew)
         {
-            throw new RefusalException($"The new password or passphrase from {origin} is refused, because it is {publicKind}.", "Put the secret on that line.");
+            RequireFitForNewSecret(line.Text.Span, origin);
         }
 
         var forms = TypedText.FormsOf(line.Text.Span);
@@ -116,7 +117,15 @@ internal static class SecretInput
         return rawBytes.SequenceEqual(line.Text.Span) ? forms : [.. forms, rawBytes.ToArray()];
     }
 
-    private static byte[] ReadTyped(string prompt)
+    private static void RequireFitForNewSecret(ReadOnlySpan<byte> secret, string origin)
+    {
+        if (NewSecret.FaultOf(secret) is { } fault)
+        {
+            throw new RefusalException($"The new password or passphrase from {origin} is refused, because it {fault}.", "Put only the secret on that line.");
+        }
+    }
+
+    private static byte[] ReadTyped(string prompt, bool isNew)
     {
         _ = Console.KeyAvailable; // turns off the echo before the prompt appears
         Console.Error.Write(prompt + ": ");
@@ -135,14 +144,20 @@ internal static class SecretInput
             }
             else if (key.KeyChar != '\0')
             {
-                // Too long. This is only a warning, because the secret may also have been cut when it was set.
                 isTruncated = true;
             }
         }
 
         Console.Error.WriteLine();
+        if (isTruncated && isNew)
+        {
+            Array.Clear(typed);
+            throw new RefusalException($"You can type at most {typed.Length} characters.", "Choose a shorter secret.");
+        }
+
         if (isTruncated)
         {
+            // An existing secret may have been cut when it was set.
             Screen.Warning($"Only the first {typed.Length} characters that you typed count. The rest is ignored.");
         }
 

@@ -10,7 +10,7 @@ internal static class PasswordChoice
     public static byte[] ReadExisting(Prompt prompt, string? given) => given is null ? prompt.AskForPassword("Enter password") : Encoding.UTF8.GetBytes(given);
 
     /// <summary>Returns a new password, normalised to one Unicode form.</summary>
-    /// <exception cref="CommandRefusedException">The input is not UTF-8, or the password is a public text.</exception>
+    /// <exception cref="CommandRefusedException">The input is not UTF-8, or <see cref="NewSecret"/> refuses the password.</exception>
     public static byte[] ReadNew(Prompt prompt, string? given)
     {
         var password = given is null ? prompt.AskForNewPassword() : Encoding.UTF8.GetBytes(given);
@@ -22,9 +22,9 @@ internal static class PasswordChoice
             );
         }
 
-        if (password.Length > 0 && PublicText.Describe(password) is { } text)
+        if (NewSecret.FaultOf(password) is { } fault)
         {
-            throw new CommandRefusedException($"The new password is {text}. Choose a secret one");
+            throw new CommandRefusedException($"The new password {fault}. Correct it, or choose another one");
         }
 
         return TypedText.Normalize(password);

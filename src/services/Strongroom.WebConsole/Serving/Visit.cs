@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net;
+using System.Text;
 using Microsoft.AspNetCore.Http;
 using Strongroom.Aws.SigV4;
+using Strongroom.Files;
 using Strongroom.WebConsole.Logins;
 
 namespace Strongroom.WebConsole.Serving;
@@ -107,7 +109,19 @@ internal sealed class Visit(Site site, HttpContext http, string path, RouteAcces
                 : throw new RefusedException($"The line '{line}' does not have the form name=value.");
     }
 
-    public string NewPassword() => Exact("password") == Exact("repeat") ? Exact("password") : throw new RefusedException("The two passwords differ.");
+    public string NewPassword()
+    {
+        var password = Exact("password");
+        if (password != Exact("repeat"))
+        {
+            throw new RefusedException("The two passwords differ.");
+        }
+
+        using var encoded = new ClearedBytes(Encoding.UTF8.GetBytes(password));
+        return NewSecret.FaultOf(encoded.Bytes.Span) is { } fault
+            ? throw new RefusedException($"The new password {fault}. Correct it, or choose another one.")
+            : password;
+    }
 
     public void RequireConfirmation(string name)
     {

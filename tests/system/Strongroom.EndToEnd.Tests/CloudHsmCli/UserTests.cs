@@ -45,7 +45,10 @@ public sealed class UserTests(QuickstartDeployment deployment)
             ChangePassword();
 
             // The first release treated the byte order mark as part of the password; users who log in with such a file still can.
-            _cli.AsAdmin("user", "change-password", "--username", "cli_mark", "--role", "crypto-user", "--password", "\uFEFFPaßw0rd1");
+            // The commands refuse such a new password, but PKCS#11 does not.
+            deployment
+                .Pkcs11("--token-label", deployment.TokenLabel, "--login", "--pin", "cli_mark:Paßw0rd1", "--change-pin", "--new-pin", "cli_mark:\uFEFFPaßw0rd1")
+                .MustSucceed();
             scratch.Write("password", "\uFEFFPaßw0rd1\r\n");
             ChangePassword();
             CommandLine.Data(_cli.Run(["key", "list"], "crypto-user", "cli_mark:Paßw0rd1"));

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using Strongroom.Client;
+using Strongroom.HsmHost.RootsOfTrust;
 using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Lifecycle;
@@ -42,13 +43,31 @@ public sealed class HsmLifecycleTests : IDisposable
         Assert.DoesNotContain(Passphrase, hsm.Log, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(Passphrase + " \r\n", "ends with a space")]
+    [InlineData("\u00A0" + Passphrase + "\n", "begins with invisible white space (U+00A0)")]
+    public async Task Create_refuses_a_passphrase_with_white_space_at_an_end(string line, string fault)
+    {
+        string[] place = ["--state", State, "--hsm", TestHsm.Hsm, "--address", "127.0.0.1", "--store", _folder.File("store.db")];
+
+        var (code, error) = await HsmProcess.DoAsync(["create", .. place, "--root-of-trust", "passphrase", "--passphrase-stdin"], line);
+
+        Assert.NotEqual(0, code);
+        Assert.Contains(fault, error, StringComparison.Ordinal);
+        Assert.False(Directory.Exists(State));
+    }
+
     // The first release took all bytes of the file's line as the passphrase, including a byte order mark and a carriage return.
     [Theory]
     [InlineData(Passphrase, "\uFEFF" + Passphrase + "\r\n")]
-    [InlineData("\uFEFF\uFEFF" + Passphrase + "\r\r", "\uFEFF" + Passphrase + "\r\n")]
+    [InlineData("\uFEFF" + Passphrase + "\r", "\uFEFF" + Passphrase + "\r\n")]
+    [InlineData(" " + Passphrase + "\u00A0", " " + Passphrase + "\u00A0\n")]
     public async Task Passphrase_works_from_a_Windows_file_and_in_the_form_of_the_first_release(string sealedWith, string given)
     {
-        await TestHsm.CreateAsync(State, TestHsm.RandomLoopback(), "passphrase", sealedWith);
+        await TestHsm.CreateAsync(State, TestHsm.RandomLoopback(), "passphrase", Passphrase);
+        var root = new PassphraseRootOfTrust(State, TestHsm.Hsm);
+        using var key = await root.UnsealAsync(Encoding.UTF8.GetBytes(Passphrase), Cancel);
+        await root.StoreAsync(key!, Encoding.UTF8.GetBytes(sealedWith), Cancel); // `create` refuses white space at the ends.
         await using var hsm = await HsmProcess.RunAsync(State);
         await hsm.WaitForAsync(State, description => description.State == (ulong)HsmState.Sealed);
         var (code, error) = await HsmProcess.DoAsync(["unseal", "--state", State, "--passphrase-stdin"], given);

@@ -16,10 +16,14 @@ public sealed class NewSecretTests
     [InlineData("Strongroom share ceremony", false)]
     [InlineData("{", false)]
     [InlineData("              ", false)]
+    [InlineData("seven green bottles ", false)]
+    [InlineData("seven green bottles\u00A0\r", false)]
+    [InlineData("\uFEFF\tseven green bottles", false)]
+    [InlineData("\uFEFFseven green bottles\r", true)]
     [InlineData("#7fK2-generated-by-a-tool", true)]
     [InlineData("share1 with nobody, please", true)]
     [InlineData("{braces}-are-fine", true)]
-    public void Public_text_is_refused_as_a_new_secret_but_still_opens_what_it_protects(string line, bool isSecret)
+    public void Unfit_text_is_refused_as_a_new_secret_but_still_opens_what_it_protects(string line, bool isSecret)
     {
         using var folder = new TemporaryDirectory();
         File.WriteAllText(folder["secret"], line + "\n");
