@@ -13,7 +13,7 @@ internal sealed class DraftFile : IDisposable
     private readonly FileStream _file;
     private bool _isFinished;
 
-    /// <exception cref="VolumeException">The name already exists, or another command is creating this volume now.</exception>
+    /// <exception cref="VolumeException">The name already exists, another command is creating this volume now, or the disk has no room.</exception>
     public DraftFile(string target, long size)
     {
         _target = target;
@@ -45,6 +45,7 @@ internal sealed class DraftFile : IDisposable
         try
         {
             _file.SetLength(size);
+            ReserveSpace();
         }
         catch (ArgumentOutOfRangeException)
         {
@@ -53,30 +54,22 @@ internal sealed class DraftFile : IDisposable
         }
         catch (IOException refusal)
         {
-            // File systems without sparse files, such as exFAT, need all the space now.
             Dispose();
-            throw new VolumeException($"{target} can't have {size >> 20} MiB: {refusal.Message}", "Choose a smaller --size, or another disk.");
+            throw new VolumeException(
+                $"{target} can't have {size >> 20} MiB: {refusal.Message}",
+                "Free some space, or choose another disk or a smaller --size."
+            );
         }
-
-        HasRoom = new DriveInfo(System.IO.Path.GetDirectoryName(System.IO.Path.GetFullPath(Path))!).AvailableFreeSpace >= size;
     }
 
     public string Path { get; }
-
-    /// <summary>Whether the whole volume fits on the disk. If so, <see cref="Finish"/> reserves the space. If not, a
-    /// full disk causes data loss.</summary>
-    public bool HasRoom { get; }
 
     /// <summary>Writes the header, makes the whole file durable, and gives it its final name.</summary>
     /// <exception cref="VolumeException">Another file with this name exists now. It is not replaced.</exception>
     /// <exception cref="IOException">The file does not have its final name.</exception>
     public void Finish(VolumeHeader header)
     {
-        if (HasRoom)
-        {
-            DiskRoom.SetAside(_file.SafeFileHandle, Path, _size);
-        }
-
+        DiskRoom.SetAside(_file.SafeFileHandle, Path, _size); // Again, because copying into the file has freed its space.
         header.Write(_file.SafeFileHandle, Path);
         try
         {
@@ -89,6 +82,19 @@ internal sealed class DraftFile : IDisposable
 
         _isFinished = true;
         DiskSync.DirectoryOf(_target);
+    }
+
+    // A volume loses writes when its disk is full. The free space is checked first, because not every file system can
+    // reserve space, and because a failing reservation fills the disk for a moment.
+    private void ReserveSpace()
+    {
+        var free = new DriveInfo(System.IO.Path.GetDirectoryName(System.IO.Path.GetFullPath(Path))!).AvailableFreeSpace;
+        if (free < _size)
+        {
+            throw new IOException($"its disk has only {free >> 20} MiB free.");
+        }
+
+        DiskRoom.SetAside(_file.SafeFileHandle, Path, _size);
     }
 
     private static VolumeException AlreadyExists(string target) => new($"{target} already exists.");

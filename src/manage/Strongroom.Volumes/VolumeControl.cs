@@ -15,9 +15,6 @@ public sealed class VolumeControl(VolumeKeys kms)
     /// <summary>The smallest volume. LUKS2 itself needs 16 MiB.</summary>
     public const long MinSize = 64L << 20;
 
-    /// <summary>The default kind of a new volume: LUKS2 if this machine has a device mapper, or else ext4.</summary>
-    public static VolumeKind DefaultKind => HasDeviceMapper ? VolumeKind.Luks2 : VolumeKind.Ext4;
-
     // The device mapper is either built into the kernel, or a module that is loaded on demand.
     private static bool HasDeviceMapper =>
         FileContains("/proc/misc", "device-mapper")
@@ -26,18 +23,12 @@ public sealed class VolumeControl(VolumeKeys kms)
     /// <summary>Creates a volume. Its file system is created when it is attached for the first time.</summary>
     /// <param name="path">a new file, or an empty block device</param>
     /// <param name="size">size of a new file, in bytes</param>
+    /// <param name="kind">null for LUKS2, if this machine can mount it</param>
     /// <param name="key">KMS key: id, ARN or alias</param>
     /// <param name="grantee">ARN of a user or role that may also attach it, in addition to those that policies allow; null for none</param>
-    /// <returns>its id, the id of the grant, and whether the disk has space for the whole volume</returns>
+    /// <returns>its id, and the id of the grant</returns>
     /// <exception cref="VolumeException">The volume was not created.</exception>
-    public async Task<(string Id, string? Grant, bool HasRoom)> CreateAsync(
-        string path,
-        long size,
-        VolumeKind kind,
-        string key,
-        string? grantee,
-        CancellationToken cancel
-    )
+    public async Task<(string Id, string? Grant)> CreateAsync(string path, long size, VolumeKind? kind, string key, string? grantee, CancellationToken cancel)
     {
         var isDevice = IsDevice(path);
         if (isDevice && !IsEmpty(path))
@@ -51,9 +42,10 @@ public sealed class VolumeControl(VolumeKeys kms)
         }
 
         using var draft = isDevice ? null : new DraftFile(path, size);
+        var chosenKind = ChooseKind(kind, HasDeviceMapper);
         var id = NewId();
         var (arn, encrypted) = await kms.GenerateAsync(key, KeySize, id, cancel);
-        var header = new VolumeHeader(id, kind, arn, encrypted, IsFormatted: false);
+        var header = new VolumeHeader(id, chosenKind, arn, encrypted, IsFormatted: false);
         var grant = grantee is null ? null : await kms.GrantAsync(header, grantee, cancel);
         if (draft is null)
         {
@@ -65,7 +57,7 @@ public sealed class VolumeControl(VolumeKeys kms)
             draft.Finish(header);
         }
 
-        return (id, grant, draft?.HasRoom ?? true);
+        return (id, grant);
     }
 
     /// <summary>Decrypts the data key with the KMS, and mounts the volume unless it is mounted there.</summary>
@@ -170,9 +162,9 @@ public sealed class VolumeControl(VolumeKeys kms)
     }
 
     /// <summary>Copies a volume, which must be detached. The KMS re-encrypts the data key for the copy, with the same or another KMS key.</summary>
-    /// <returns>the id of the copy, and whether the disk has space for all of it</returns>
+    /// <returns>the id of the copy</returns>
     /// <exception cref="VolumeException">The copy was not created.</exception>
-    public async Task<(string Id, bool HasRoom)> CopyAsync(string path, string copy, string? key, CancellationToken cancel)
+    public async Task<string> CopyAsync(string path, string copy, string? key, CancellationToken cancel)
     {
         using var file = VolumeHeader.OpenLocked(path);
         var volume = VolumeHeader.Read(file.SafeFileHandle, path);
@@ -185,9 +177,11 @@ public sealed class VolumeControl(VolumeKeys kms)
         using var draft = new DraftFile(copy, size);
         var id = NewId();
         var (arn, encrypted) = await kms.ReEncryptAsync(volume, id, key ?? volume.Key, cancel);
-        await HostProgram.RunAsync("cp", ["--sparse=always", "--reflink=auto", "--", path, draft.Path]);
+
+        // A copy that shares blocks with its original would need new space for each write.
+        await HostProgram.RunAsync("cp", ["--sparse=always", "--reflink=never", "--", path, draft.Path]);
         draft.Finish(volume with { Id = id, Key = arn, DataKey = encrypted });
-        return (id, draft.HasRoom);
+        return id;
     }
 
     /// <summary>Returns id, kind and KMS key of a volume, and where it is mounted.</summary>
@@ -196,6 +190,20 @@ public sealed class VolumeControl(VolumeKeys kms)
     {
         var volume = VolumeHeader.Read(path);
         return (volume.Id, volume.Kind, volume.Key, FindMounts(await LoopDevices.ListAsync(path), volume));
+    }
+
+    // Only the user may choose the weaker kind, because a volume's kind can't be changed later.
+    internal static VolumeKind ChooseKind(VolumeKind? named, bool hasDeviceMapper)
+    {
+        if (named is null && !hasDeviceMapper)
+        {
+            throw new VolumeException(
+                "This machine has no device mapper, so it can't mount a LUKS2 volume.",
+                "Add --kind ext4, which leaves file sizes, times and modes unencrypted. Or add --kind luks2, and mount the volume on another machine."
+            );
+        }
+
+        return named ?? VolumeKind.Luks2;
     }
 
     private static string HowToFree(string device) =>

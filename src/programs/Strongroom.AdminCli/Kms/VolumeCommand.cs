@@ -19,7 +19,7 @@ internal static class VolumeCommand
     };
     private static readonly Option<string?> Kind = new Option<string?>("--kind")
     {
-        Description = "luks2, or ext4 where the kernel has no device mapper (default: the format that this machine can mount)",
+        Description = "ext4 needs no device mapper, but leaves file sizes, times and modes unencrypted (default: luks2)",
         HelpName = "luks2|ext4",
     }.AcceptOnlyFromAmong(StringComparer.OrdinalIgnoreCase, "luks2", "ext4");
     private static readonly Argument<string> MountPoint = new("FOLDER") { Description = "an empty folder to mount it at" };
@@ -73,14 +73,12 @@ internal static class VolumeCommand
     {
         var path = parsed.GetValue(Volume)!;
         using var kms = ConnectToKms();
-        var kind = parsed.GetValue(Kind) is { } named ? Enum.Parse<VolumeKind>(named, ignoreCase: true) : VolumeControl.DefaultKind;
+        VolumeKind? kind = parsed.GetValue(Kind) is { } named ? Enum.Parse<VolumeKind>(named, ignoreCase: true) : null;
         var size = ParseSize(parsed.GetValue(Size), path);
         var key = parsed.GetValue(Key)!;
         var grantee = parsed.GetValue(Grantee);
-        var (id, grant, hasRoom) = await new VolumeControl(kms).CreateAsync(path, size, kind, key, grantee, cancel);
+        var (id, grant) = await new VolumeControl(kms).CreateAsync(path, size, kind, key, grantee, cancel);
         Screen.Done($"{id} in {path}{(grant is null ? "" : $", grant {grant}")}");
-        WarnOfWeakDefault(parsed.GetValue(Kind), kind);
-        WarnOfMissingRoom(path, hasRoom);
         Screen.Line("Next, as root:");
         Screen.Command(OwnCommand.Of("volume mount", path, "/mnt"));
     }
@@ -101,9 +99,8 @@ internal static class VolumeCommand
     private static async Task CopyAsync(ParseResult parsed, CancellationToken cancel)
     {
         using var kms = ConnectToKms();
-        var (id, hasRoom) = await new VolumeControl(kms).CopyAsync(parsed.GetValue(Volume)!, parsed.GetValue(CopyFile)!, parsed.GetValue(NewKey), cancel);
+        var id = await new VolumeControl(kms).CopyAsync(parsed.GetValue(Volume)!, parsed.GetValue(CopyFile)!, parsed.GetValue(NewKey), cancel);
         Screen.Done($"{id} in {parsed.GetValue(CopyFile)}");
-        WarnOfMissingRoom(parsed.GetValue(CopyFile)!, hasRoom);
     }
 
     private static async Task DescribeAsync(ParseResult parsed, CancellationToken cancel)
@@ -112,25 +109,6 @@ internal static class VolumeCommand
         var mountedAt = mounts.Length == 0 ? new Cell("-", Data: new JsonArray()) : Cell.List(mounts, " ");
         Cell[] row = [id, kind.ToString().ToLowerInvariant(), key, mountedAt];
         Results.Print(parsed, ["volume", "kind", "KMS key", "mounted at"], [row]);
-    }
-
-    // Warns if ext4 was chosen by default, because a volume's kind can't be changed later.
-    internal static void WarnOfWeakDefault(string? kindOption, VolumeKind kind)
-    {
-        if (kindOption is null && kind == VolumeKind.Ext4)
-        {
-            Screen.Warning("This machine has no device mapper, so the volume uses ext4's per-file encryption.");
-            Screen.Warning("File sizes, times and modes stay unencrypted.");
-            Screen.Note("To encrypt them too, create a volume with --kind luks2, and mount it on another machine.");
-        }
-    }
-
-    private static void WarnOfMissingRoom(string path, bool hasRoom)
-    {
-        if (!hasRoom)
-        {
-            Screen.Warning($"The disk has less room than {path} may take. When it is full, writes to the volume are lost.");
-        }
     }
 
     private static VolumeKeys ConnectToKms() => new(KmsAccess.Read(Environment.GetEnvironmentVariable), TimeProvider.System);

@@ -34,8 +34,8 @@ public sealed class VolumeTests(QuickstartDeployment deployment) : IDisposable
     private const string Granted = """
         strongroom iam user create host
         arn=$(aws sts get-caller-identity --query Arn --output text | sed 's,user/.*,user/host,')
-        strongroom volume create one.volume --size 64M --kms-key alias/volumes --grantee "$arn" | tee made
-        strongroom volume create other.volume --size 64M --kms-key alias/volumes
+        strongroom volume create one.volume --kind ext4 --size 64M --kms-key alias/volumes --grantee "$arn" | tee made
+        strongroom volume create other.volume --kind ext4 --size 64M --kms-key alias/volumes
         eval "$(strongroom iam access-key create --user host | sed 's/export /host_/')"
         attach() { AWS_ACCESS_KEY_ID=$host_AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY=$host_AWS_SECRET_ACCESS_KEY strongroom volume mount "$1" data; }
         fails attach other.volume
@@ -67,7 +67,7 @@ public sealed class VolumeTests(QuickstartDeployment deployment) : IDisposable
         cp "$(command -v mount)" real-mount
         printf '#!/bin/sh\n"%s/real-mount" "$@" || exit\ncase $1 in --bind | /dev/mapper/*) kill -KILL $PPID ;; esac\n' "$PWD" >killing-mount
         chmod +x killing-mount
-        strongroom volume create cut.volume --size 64M --kms-key alias/volumes
+        strongroom volume create cut.volume --kind ext4 --size 64M --kms-key alias/volumes
         unshare --mount sh -ec '
             ./real-mount --bind killing-mount "$(command -v mount)"
             if strongroom volume mount cut.volume data; then exit 1; fi
@@ -118,7 +118,7 @@ public sealed class VolumeTests(QuickstartDeployment deployment) : IDisposable
         var manual = string.Concat(
                 ManualPage.Examples("use-cases/disks.md", "Disks").Where(example => example.Language == "sh").Select(example => example.Text)
             )
-            .Replace("10G", "300M", StringComparison.Ordinal); // it is searched as a whole
+            .Replace("10G", "300M --kind ext4", StringComparison.Ordinal); // It is searched as a whole. LuksTests has a kernel with a device mapper.
         var environment = new Dictionary<string, string>
         {
             ["DIR"] = deployment.Dir,

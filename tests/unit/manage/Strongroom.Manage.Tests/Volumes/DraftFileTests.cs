@@ -21,7 +21,6 @@ public sealed class DraftFileTests : IDisposable
     {
         using (var draft = new DraftFile(Target, Size))
         {
-            Assert.True(draft.HasRoom);
             Assert.False(File.Exists(Target));
             draft.Finish(Header);
         }
@@ -103,8 +102,9 @@ public sealed class DraftFileTests : IDisposable
     [Fact]
     public void Volume_larger_than_the_disk_is_refused_with_the_reason()
     {
-        using var draft = new DraftFile(Target, new DriveInfo(_folder).AvailableFreeSpace + (1L << 40));
-        Assert.False(draft.HasRoom);
+        var refusal = Assert.Throws<VolumeException>(() => new DraftFile(Target, new DriveInfo(_folder).AvailableFreeSpace + (1L << 40)));
+        Assert.Contains("MiB free", refusal.Message, StringComparison.Ordinal);
+        Assert.Empty(Directory.GetFiles(_folder));
     }
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);

@@ -4,15 +4,15 @@ $ kms CreateKey
 $ strongroom volume create small.volume --size 63M --kms-key $KEY
 2> A volume must have at least 64 MiB.
 [exit 1]
+$ strongroom volume create huge.volume --size 15T --kms-key $KEY --kind ext4
+2> its disk has only
+[exit 1]
 
-# One of these kinds is not the default of this machine.
 $ strongroom volume create first.volume --size 64M --kms-key $KEY --kind ext4
 ok {VOLUME} in first.volume
 volume mount
 first.volume /mnt
 ! grant
-! stay unencrypted
-! has less room
 $ head -c 4096 first.volume | tr -d '\000\n '
 "id":"$VOLUME"
 "kind":"ext4"
@@ -31,7 +31,6 @@ $ kms CreateKey
 "KeyId": "{OTHER}"
 $ strongroom volume copy first.volume copy.volume --kms-key $OTHER
 ok {COPY} in copy.volume
-! has less room
 ! $VOLUME
 $ strongroom volume show copy.volume --json
 "volume": "$COPY", "kind": "ext4", "kms_key": "arn:…$OTHER", "mounted_at": []
