@@ -67,7 +67,7 @@ public sealed record AuditHead(string Cluster, string Hsm, uint Reboot, ulong Se
 
         try
         {
-            var members = JsonNode.Parse(json, documentOptions: new JsonDocumentOptions { MaxDepth = 2 })!.AsObject();
+            var members = JsonNode.Parse(json, documentOptions: new JsonDocumentOptions { MaxDepth = 2, AllowDuplicateProperties = false })!.AsObject();
             var chain = AuditDigest.From(Convert.FromHexString(members["chain"]!.GetValue<string>()));
             return new AuditHead(
                 members["cluster"]!.GetValue<string>(),

@@ -83,16 +83,16 @@ internal sealed class MemberConnection(string address, EtcdLocation location) : 
     {
         var policy = ReadTlsFile(location.Ca, path =>
         {
-            var loaded = PrivateCa.Policy(File.ReadAllText(path));
+            var loaded = PrivateCa.Policy(SavedText.ReadPemFile(path));
             return loaded.CustomTrustStore.Count > 0 ? loaded : throw new CryptographicException("there is no certificate in it");
         });
         var chain = ReadTlsFile(location.Certificate, path =>
         {
             var loaded = new X509Certificate2Collection();
-            loaded.ImportFromPemFile(path);
+            loaded.ImportFromPem(SavedText.ReadPemFile(path));
             return loaded;
         });
-        var leaf = ReadTlsFile(location.Key, path => X509Certificate2.CreateFromPemFile(location.Certificate, path));
+        var leaf = ReadTlsFile(location.Key, path => X509Certificate2.CreateFromPem(SavedText.ReadPemFile(location.Certificate), SavedText.ReadPemFile(path)));
         // A certificate that a root has issued needs no intermediate CAs from this machine.
         var isIssuedByRoot = policy.CustomTrustStore.Any(ca => ca.Subject == leaf.Issuer && ca.Issuer == ca.Subject);
         return new()

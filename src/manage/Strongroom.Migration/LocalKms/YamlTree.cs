@@ -1,9 +1,10 @@
+using Strongroom.Deployment.Procedures.Reporting;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 
 namespace Strongroom.Migration.LocalKms;
 
-/// <summary>Reads the first document of a YAML file, with its aliases and merge keys. Every scalar becomes a text or null.</summary>
+/// <summary>Reads a YAML file of one document, with its aliases and merge keys. Every scalar becomes a text or null.</summary>
 internal sealed class YamlTree(IParser parser)
 {
     private const int MaxDepth = 16;
@@ -17,7 +18,7 @@ internal sealed class YamlTree(IParser parser)
     private int _size;
 
     /// <returns>Null for an empty file.</returns>
-    /// <exception cref="FormatException">The text is not such a document. The message has the line, but no text of the file.</exception>
+    /// <exception cref="FormatException">The text is not such a document. The message has the line, but no value of the file.</exception>
     public static JsonNode? Parse(string text)
     {
         var scanner = new Scanner(new StringReader(text));
@@ -25,7 +26,7 @@ internal sealed class YamlTree(IParser parser)
         {
             var parser = new Parser(new PeekingScanner(scanner));
             parser.Consume<StreamStart>();
-            return parser.TryConsume<DocumentStart>(out _) ? new YamlTree(parser).Read(0) : null;
+            return new YamlTree(parser).ReadSingleDocument();
         }
         catch (Exception wrong) when (wrong is YamlException or InvalidOperationException)
         {
@@ -36,6 +37,25 @@ internal sealed class YamlTree(IParser parser)
             var place = wrong is YamlException yamlError ? $"line {yamlError.Start.Line}" : "it";
             throw new FormatException(hasTab ? $"line {scannerLine} is indented with a tab, but YAML needs spaces" : $"{place} is not valid YAML", wrong);
         }
+    }
+
+    // Templates often leave empty documents before or after the content. Those don't count.
+    private JsonNode? ReadSingleDocument()
+    {
+        JsonNode? content = null;
+        while (parser.TryConsume<DocumentStart>(out var start))
+        {
+            var document = Read(0);
+            if (content is not null && document is not null)
+            {
+                throw new FormatException($"line {start.Start.Line} begins a second YAML document. Merge both into one, without ---");
+            }
+
+            content ??= document;
+            parser.Consume<DocumentEnd>();
+        }
+
+        return content;
     }
 
     private JsonNode? Read(int depth)
@@ -83,17 +103,20 @@ internal sealed class YamlTree(IParser parser)
         {
             var name = parser.Consume<Scalar>();
             var value = Read(depth);
+            if (!members.TryAdd(name.Value, value))
+            {
+                throw new FormatException($"line {name.Start.Line} repeats the name \"{Printable.Text(name.Value)}\" in its mapping; keep only one");
+            }
+
             if (name.Value == MergeKey)
             {
-                merged.AddRange(value is JsonObject single ? [single] : (value as JsonArray ?? []).OfType<JsonObject>());
-            }
-            else if (!members.TryAdd(name.Value, value))
-            {
-                throw new FormatException($"line {name.Start.Line} repeats a name of its mapping");
+                JsonNode?[] sources = value is JsonArray list ? [.. list] : [value];
+                merged.AddRange(sources.Select(source => source as JsonObject ?? throw new FormatException($"line {name.Start.Line} must merge mappings")));
             }
         }
 
         // Merged members come last, so that the mapping's own members take precedence.
+        members.Remove(MergeKey);
         foreach (var (name, value) in merged.SelectMany(mapping => mapping))
         {
             members.TryAdd(name, value?.DeepClone());

@@ -135,7 +135,7 @@ internal sealed class SigningRequest(string path, byte[] value, ApprovalRequest?
     // Overwrites the file in place, because it may belong to another user.
     private bool TryChange(Action<JsonObject> change)
     {
-        var bytesWhenRead = File.ReadAllBytes(path);
+        var bytesWhenRead = SavedText.ReadBytes(path);
         var file = QuorumTokenFile.Read(path);
         change(file);
         using var stream = new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.None);

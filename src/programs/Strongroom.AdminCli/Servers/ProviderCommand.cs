@@ -108,7 +108,7 @@ internal static class ProviderCommand
         var certificates = new X509Certificate2Collection();
         try
         {
-            certificates.ImportFromPemFile(file);
+            certificates.ImportFromPem(SavedText.ReadPemFile(file));
         }
         catch (CryptographicException)
         {

@@ -61,7 +61,7 @@ internal static class AdminCredentialsInput
                 throw new RefusalException($"{userAndFile} is not USER=FILE, or there is no such file.");
             }
 
-            if (!admins.Contains(user) || !signatures.TryAdd(user, File.ReadAllBytes(file)))
+            if (!admins.Contains(user) || !signatures.TryAdd(user, SavedText.ReadBytes(file)))
             {
                 throw new RefusalException(
                     $"{user} is not one of the approving admins, or has another signature beside {file}.",

@@ -1,3 +1,5 @@
+using Strongroom.Files;
+
 namespace Strongroom.CloudHsmCli.Attestation;
 
 /// <summary>
@@ -33,5 +35,5 @@ internal sealed class AttestationFiles(string folder)
     }
 
     public static byte[] Read(string path) =>
-        new FileInfo(path) is { Exists: true, Length: > MaxSize } ? throw new CommandRefusedException($"{path} is too large") : File.ReadAllBytes(path);
+        new FileInfo(path) is { Exists: true, Length: > MaxSize } ? throw new CommandRefusedException($"{path} is too large") : SavedText.ReadBytes(path);
 }

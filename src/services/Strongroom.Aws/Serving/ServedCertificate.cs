@@ -87,14 +87,15 @@ public sealed class ServedCertificate(string certificate, string key, ILogger lo
 
     private SslStreamCertificateContext Read()
     {
-        var leaf = X509Certificate2.CreateFromPemFile(certificate, key);
+        var pem = Files.SavedText.ReadPemFile(certificate);
+        var leaf = X509Certificate2.CreateFromPem(pem, Files.SavedText.ReadPemFile(key));
         if (leaf.Extensions.OfType<X509EnhancedKeyUsageExtension>().Any(usages => usages.EnhancedKeyUsages[ServerAuthentication] is null))
         {
             throw new CryptographicException("Its extended key usage lacks serverAuth. Use a certificate for TLS servers.");
         }
 
         var chain = new X509Certificate2Collection();
-        chain.ImportFromPemFile(certificate);
+        chain.ImportFromPem(pem);
         var context = Files.CertificateContext.Create(leaf, chain);
 
         // Only tests whether libssl accepts the certificate. It is stricter than .NET, for example about short keys.

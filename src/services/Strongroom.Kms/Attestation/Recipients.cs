@@ -62,7 +62,7 @@ internal sealed class Recipients(string? authorities, TimeProvider time)
         try
         {
             var roots = new X509Certificate2Collection();
-            roots.ImportFromPemFile(authorities);
+            roots.ImportFromPem(Files.SavedText.ReadPemFile(authorities));
             var required = document ?? throw KmsErrors.Invalid("Recipient.AttestationDocument is required.");
             return AttestationDocument.Read(required, roots, time.GetUtcNow()).PublicKey;
         }

@@ -11,7 +11,8 @@ public static class ClientCertificateFiles
     public static SslStreamCertificateContext Read(string certificate, string? key)
     {
         var chain = new X509Certificate2Collection();
-        chain.ImportFromPemFile(certificate);
-        return Files.CertificateContext.Create(X509Certificate2.CreateFromPemFile(certificate, key), chain);
+        var pem = Files.SavedText.ReadPemFile(certificate);
+        chain.ImportFromPem(pem);
+        return Files.CertificateContext.Create(X509Certificate2.CreateFromPem(pem, Files.SavedText.ReadPemFile(key ?? certificate)), chain);
     }
 }

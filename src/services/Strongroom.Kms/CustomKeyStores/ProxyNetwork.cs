@@ -39,7 +39,7 @@ public sealed record ProxyNetwork(IReadOnlyDictionary<string, IPEndPoint> Addres
     private SslClientAuthenticationOptions ReadTls() =>
         new()
         {
-            CertificateChainPolicy = Authorities is null ? null : PrivateCa.Policy(File.ReadAllText(Authorities)),
+            CertificateChainPolicy = Authorities is null ? null : PrivateCa.Policy(SavedText.ReadPemFile(Authorities)),
             ClientCertificateContext = Client is { } files ? ClientCertificateFiles.Read(files.Certificate, files.Key) : null,
         };
 }

@@ -9,7 +9,7 @@ public static class PrivateCa
     /// <param name="caFile">A PEM file with the CAs. Null: the CAs that this machine trusts.</param>
     public static SocketsHttpHandler Handler(string? caFile)
     {
-        var policy = caFile is null ? MachineCas.Policy() : Policy(File.ReadAllText(caFile));
+        var policy = caFile is null ? MachineCas.Policy() : Policy(SavedText.ReadPemFile(caFile));
         var handler = new Outgoing().CreateHandler();
         handler.AllowAutoRedirect = true;
         handler.SslOptions.CertificateChainPolicy = policy;

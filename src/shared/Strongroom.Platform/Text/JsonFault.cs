@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 
@@ -8,10 +9,37 @@ namespace Strongroom.Files;
 internal static partial class JsonFault
 {
     /// <summary>Returns the same error with a message such as <c>line 3: unknown member "hsmz"</c>.</summary>
-    public static JsonException Explain(JsonException error)
+    public static JsonException Explain(JsonException error, string text)
     {
-        var message = string.Create(CultureInfo.InvariantCulture, $"line {(error.LineNumber ?? 0) + 1}: {DescribeCause(error)}");
-        return new JsonException(message, error.Path, error.LineNumber, error.BytePositionInLine, error);
+        var repeated = error.Message.StartsWith("Duplicate", StringComparison.Ordinal) ? FindRepeatedMember(text) : null;
+        var (line, cause) = repeated ?? (error.LineNumber ?? 0, DescribeCause(error));
+        return new JsonException(string.Create(CultureInfo.InvariantCulture, $"line {line + 1}: {cause}"), error.Path, line, error.BytePositionInLine, error);
+    }
+
+    // The library's message has no line, and shortens or omits the name.
+    private static (long Line, string Cause)? FindRepeatedMember(string text)
+    {
+        var utf8 = Encoding.UTF8.GetBytes(text);
+        var reader = new Utf8JsonReader(utf8, new JsonReaderOptions { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip });
+        Stack<HashSet<string>> openObjects = [];
+        while (reader.Read())
+        {
+            if (reader.TokenType == JsonTokenType.StartObject)
+            {
+                openObjects.Push([]);
+            }
+            else if (reader.TokenType == JsonTokenType.EndObject)
+            {
+                openObjects.Pop();
+            }
+            else if (reader.TokenType == JsonTokenType.PropertyName && !openObjects.Peek().Add(reader.GetString()!))
+            {
+                var line = utf8.AsSpan(0, (int)reader.TokenStartIndex).Count((byte)'\n');
+                return (line, $"the member \"{reader.GetString()}\" is given twice; keep only one");
+            }
+        }
+
+        return null;
     }
 
     private static string DescribeCause(JsonException error)

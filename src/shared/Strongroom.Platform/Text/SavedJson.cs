@@ -6,13 +6,18 @@ using System.Text.Json.Serialization.Metadata;
 namespace Strongroom.Files;
 
 /// <summary>
-/// Reads JSON files that people have written, in any encoding of <see cref="SavedText"/>, with comments and trailing commas. Errors are
-/// <see cref="JsonException"/>s that name line and member in words that the users of the file know. So callers can show these messages.
+/// Reads JSON files that people have written, in any encoding of <see cref="SavedText"/>, with comments and trailing commas. A repeated
+/// member is refused. Errors are <see cref="JsonException"/>s that name line and member in words that the users of the file know.
+/// So callers can show these messages.
 /// </summary>
 public static class SavedJson
 {
+    // Far more than people write, because a deployment's own lists are also read here.
+    private const int MaxMiB = 64;
+
     private static readonly JsonDocumentOptions NodeOptions = new()
     {
+        AllowDuplicateProperties = false,
         AllowTrailingCommas = true,
         CommentHandling = JsonCommentHandling.Skip,
         MaxDepth = 64,
@@ -25,6 +30,7 @@ public static class SavedJson
     /// <returns>null if the content of the file is <c>null</c></returns>
     /// <exception cref="JsonException">The content does not fit the type, or is neither UTF-8 nor UTF-16. The message says where and
     /// why.</exception>
+    /// <exception cref="IOException">The file can't be read, or has more than 64 MiB.</exception>
     public static T? Read<T>(string path, JsonTypeInfo<T> type) => Parse(ReadText(path), type);
 
     /// <summary>Parses the text of a file.</summary>
@@ -32,16 +38,19 @@ public static class SavedJson
     public static T? Parse<T>(string text, JsonTypeInfo<T> type)
     {
         ArgumentNullException.ThrowIfNull(type);
-        var options = OptionsForFiles.GetValue(type.Options, given =>
-            new(given) { AllowTrailingCommas = true, ReadCommentHandling = JsonCommentHandling.Skip }
-        );
+        var options = OptionsForFiles.GetValue(type.Options, given => new(given)
+            {
+                AllowDuplicateProperties = false,
+                AllowTrailingCommas = true,
+                ReadCommentHandling = JsonCommentHandling.Skip,
+            });
         try
         {
             return JsonSerializer.Deserialize(text, (JsonTypeInfo<T>)options.GetTypeInfo(typeof(T)));
         }
         catch (JsonException error)
         {
-            throw JsonFault.Explain(error);
+            throw JsonFault.Explain(error, text);
         }
     }
 
@@ -59,14 +68,14 @@ public static class SavedJson
         }
         catch (JsonException error)
         {
-            throw JsonFault.Explain(error);
+            throw JsonFault.Explain(error, text);
         }
     }
 
     // Throws if the file is not UTF-8 or UTF-16. The message omits the file's name, which callers add.
     private static string ReadText(string path)
     {
-        var saved = File.ReadAllBytes(path);
+        var saved = SavedText.ReadBytes(path, MaxMiB);
         return SavedText.FaultOf(saved) is { } fault ? throw new JsonException(fault) : SavedText.Decode(saved);
     }
 }

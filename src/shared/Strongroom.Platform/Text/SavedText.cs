@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text;
 
 namespace Strongroom.Files;
@@ -9,8 +10,8 @@ namespace Strongroom.Files;
 /// </summary>
 public static class SavedText
 {
-    private const int MaxPemLength = 16 << 20;
-    private const int PieceLength = 4096;
+    private const int DefaultMaxMiB = 16;
+    private const int FirstBufferLength = 4096;
     private static readonly Encoding Utf8 = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false);
 
     /// <summary>Converts a text to UTF-8 without a byte-order mark.</summary>
@@ -21,9 +22,7 @@ public static class SavedText
         var text = saved[bomLength..];
         if (encoding == Utf8)
         {
-            var copy = GC.AllocateUninitializedArray<byte>(text.Length, pinned: true);
-            text.CopyTo(copy);
-            return copy;
+            return PinnedCopy(text, text.Length);
         }
 
         Span<char> chars = GC.AllocateUninitializedArray<char>(encoding.GetMaxCharCount(text.Length), pinned: true);
@@ -40,51 +39,70 @@ public static class SavedText
         }
     }
 
-    /// <summary>Reads a file without secrets.</summary>
-    /// <exception cref="UnreadableTextException">The file has another encoding.</exception>
-    public static string ReadFile(string path) => DecodeOrThrow(path, File.ReadAllBytes(path));
+    /// <summary>Returns the bytes of a file that a user has named. It reads only once, so the file can be a pipe.</summary>
+    /// <returns>a new pinned array. If the file is secret, the caller must clear it</returns>
+    /// <exception cref="IOException">The file can't be read, or is longer than the limit.</exception>
+    public static byte[] ReadBytes(string path, int maxMiB = DefaultMaxMiB)
+    {
+        var maxLength = maxMiB << 20;
+        using var file = File.Open(path, new FileStreamOptions { BufferSize = 0 });
+
+        // A pipe or a device has no length that could be checked first. So read up to one byte more than the limit.
+        var buffer = GC.AllocateUninitializedArray<byte>(FirstBufferLength, pinned: true);
+        try
+        {
+            var length = 0;
+            for (var count = file.Read(buffer); count > 0; count = file.Read(buffer.AsSpan(length)))
+            {
+                length += count;
+                if (length > maxLength)
+                {
+                    throw new IOException($"Cannot read {path}: it is longer than the limit of {maxMiB} MiB. Check that you named the right file.");
+                }
+
+                if (length == buffer.Length)
+                {
+                    using var full = new ClearedBytes(buffer);
+                    buffer = PinnedCopy(buffer, Math.Min(4 * length, maxLength + 1));
+                }
+            }
+
+            return PinnedCopy(buffer.AsSpan(0, length), length);
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(buffer);
+        }
+    }
 
     /// <summary>Reads a file without secrets.</summary>
     /// <exception cref="UnreadableTextException">The file has another encoding.</exception>
-    public static async Task<string> ReadFileAsync(string path, CancellationToken cancel) =>
-        DecodeOrThrow(path, await File.ReadAllBytesAsync(path, cancel).ConfigureAwait(false));
+    /// <exception cref="IOException">The file can't be read, or has more than 16 MiB.</exception>
+    public static string ReadFile(string path) => DecodeOrThrow(path, ReadBytes(path));
+
+    /// <inheritdoc cref="ReadFile"/>
+    public static Task<string> ReadFileAsync(string path, CancellationToken cancel) => ReadFileAsync(path, DefaultMaxMiB, cancel);
+
+    /// <summary>Reads a file without secrets, which has its own limit.</summary>
+    /// <exception cref="UnreadableTextException">The file has another encoding.</exception>
+    /// <exception cref="IOException">The file can't be read, or is longer than the limit.</exception>
+    public static async Task<string> ReadFileAsync(string path, int maxMiB, CancellationToken cancel) =>
+        DecodeOrThrow(path, await ReadBytesAsync(path, maxMiB, cancel).ConfigureAwait(false));
 
     /// <summary>
     /// Reads a file with certificates or public keys. Only its PEM blocks are used. The text around them, for example the name of a
     /// subject, can have any encoding.
     /// </summary>
     /// <exception cref="IOException">The file can't be read, or has more than 16 MiB.</exception>
-    public static string ReadPemFile(string path) => Decode(ReadPemOrDerFile(path));
+    public static string ReadPemFile(string path) => Decode(ReadBytes(path));
 
     /// <summary>Returns the bytes of a file with certificates or public keys. It reads only once, so the file can be a pipe.</summary>
     /// <exception cref="IOException">The file can't be read, or has more than 16 MiB.</exception>
-    public static byte[] ReadPemOrDerFile(string path)
-    {
-        using var file = OpenUnbuffered(path);
-        using var content = new MemoryStream();
-        var piece = new byte[PieceLength];
-        for (var count = file.Read(piece); count > 0; count = file.Read(piece))
-        {
-            AppendWithinLimit(content, piece.AsSpan(0, count), path);
-        }
-
-        return content.ToArray();
-    }
+    public static byte[] ReadPemOrDerFile(string path) => ReadBytes(path);
 
     /// <inheritdoc cref="ReadPemFile"/>
-    public static async Task<string> ReadPemFileAsync(string path, CancellationToken cancel)
-    {
-        using var file = OpenUnbuffered(path);
-        using var content = new MemoryStream();
-        var piece = new byte[PieceLength];
-        int count;
-        while ((count = await file.ReadAsync(piece, cancel).ConfigureAwait(false)) > 0)
-        {
-            AppendWithinLimit(content, piece.AsSpan(0, count), path);
-        }
-
-        return Decode(content.ToArray());
-    }
+    public static async Task<string> ReadPemFileAsync(string path, CancellationToken cancel) =>
+        Decode(await ReadBytesAsync(path, DefaultMaxMiB, cancel).ConfigureAwait(false));
 
     /// <summary>Returns why a text is neither UTF-8 nor UTF-16, or null if it is one of them.</summary>
     public static string? FaultOf(ReadOnlySpan<byte> saved) => TextFault.Find(saved);
@@ -108,17 +126,15 @@ public static class SavedText
         return encoding.GetString(saved.AsSpan(bomLength));
     }
 
-    private static FileStream OpenUnbuffered(string path) => File.Open(path, new FileStreamOptions { BufferSize = 0 });
+    // A pipe can stay silent for ever. A cancelled caller does not wait for it.
+    private static Task<byte[]> ReadBytesAsync(string path, int maxMiB, CancellationToken cancel) =>
+        Task.Run(() => ReadBytes(path, maxMiB), cancel).WaitAsync(cancel);
 
-    // A pipe or a device has no length that could be checked first.
-    private static void AppendWithinLimit(MemoryStream content, ReadOnlySpan<byte> piece, string path)
+    private static byte[] PinnedCopy(ReadOnlySpan<byte> bytes, int length)
     {
-        if (content.Length + piece.Length > MaxPemLength)
-        {
-            throw new IOException($"Cannot read {path}: a PEM file can have at most 16 MiB.");
-        }
-
-        content.Write(piece);
+        var copy = GC.AllocateUninitializedArray<byte>(length, pinned: true);
+        bytes.CopyTo(copy);
+        return copy;
     }
 
     private static string DecodeOrThrow(string path, byte[] saved) =>

@@ -61,7 +61,7 @@ internal sealed class DownloadFolder(string folder)
         }
 
         Create();
-        return WriteRootKey(File.ReadAllBytes(file));
+        return WriteRootKey(SavedText.ReadBytes(file));
     }
 
     public void ShredRootKey()

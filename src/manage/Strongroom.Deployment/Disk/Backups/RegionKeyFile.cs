@@ -31,7 +31,7 @@ internal sealed class RegionKeyFile(string path)
             throw new RefusalException($"There is no file {path}.");
         }
 
-        return Parse(Encoding.UTF8.GetString(SavedText.ToUtf8(RepeatedInput.Read("bytes", path, File.ReadAllBytes))), path);
+        return Parse(Encoding.UTF8.GetString(SavedText.ToUtf8(RepeatedInput.Read("bytes", path, file => SavedText.ReadBytes(file)))), path);
     }
 
     public void Write(string key) => PrivateFile.Write(path, key + "\n");

@@ -7,7 +7,7 @@ internal sealed class ErasureReceiptFile(string path)
 
     public static string PathOf(Layout layout, HsmRecord hsm) => Path.Combine(layout.Hsm(hsm.Id), "erased.receipt");
 
-    public Task<byte[]> ReadAsync(CancellationToken cancel) => File.ReadAllBytesAsync(path, cancel);
+    public Task<byte[]> ReadAsync(CancellationToken cancel) => Task.Run(() => SavedText.ReadBytes(path), cancel);
 
     public Task WriteAsync(ReadOnlyMemory<byte> receipt, CancellationToken cancel) => File.WriteAllBytesAsync(path, receipt, cancel);
 }

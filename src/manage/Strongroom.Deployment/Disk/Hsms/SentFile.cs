@@ -30,7 +30,7 @@ internal static class SentFile
             throw new RefusalException(File.Exists(path) ? $"{path} is too large to be the file that the other machine wrote." : $"There is no file {path}.");
         }
 
-        var bytes = File.ReadAllBytes(path);
+        var bytes = SavedText.ReadBytes(path);
         if (!string.Equals(Convert.ToHexStringLower(SHA256.HashData(bytes)), sha256.Trim(), StringComparison.OrdinalIgnoreCase))
         {
             throw new RefusalException($"{path} is not the file that was written on the other machine: it has another SHA-256.", Problem.WrongFile);

@@ -38,9 +38,10 @@ internal static class EtcdCertificates
         return request.CreateSelfSigned(now.AddMinutes(-5), now.AddYears(years));
     }
 
-    public static string ReadAuthority(EtcdAccess access) => File.ReadAllText(access.Ca);
+    public static string ReadAuthority(EtcdAccess access) => SavedText.ReadPemFile(access.Ca);
 
-    public static X509Certificate2 LoadClient(EtcdAccess access) => X509Certificate2.CreateFromPemFile(access.Certificate, access.Key);
+    public static X509Certificate2 LoadClient(EtcdAccess access) =>
+        X509Certificate2.CreateFromPem(SavedText.ReadPemFile(access.Certificate), SavedText.ReadPemFile(access.Key));
 
     public static string? FindMissing(string ca, string certificate, string key) => Array.Find([ca, certificate, key], file => !File.Exists(file));
 

@@ -15,7 +15,7 @@ internal sealed class OwnCertificate
         {
             ServedCertificate.Check(certificate, key);
             Chain = ExtractCertificates(certificate);
-            Key = File.ReadAllText(key);
+            Key = SavedText.ReadPemFile(key);
             Authority = ExtractCertificates(authority);
             using var leaf = X509Certificate2.CreateFromPem(Chain, Key);
             using var chain = new X509Chain { ChainPolicy = PrivateCa.Policy(Authority, offline: true) };

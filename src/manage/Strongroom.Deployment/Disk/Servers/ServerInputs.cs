@@ -16,7 +16,7 @@ internal static class ServerInputs
         {
             ServedCertificate.Check(certificate, key);
             var authorities = new X509Certificate2Collection();
-            authorities.ImportFromPemFile(authority ?? certificate); // without a CA file, the check below passes
+            authorities.ImportFromPem(SavedText.ReadPemFile(authority ?? certificate)); // without a CA file, the check below passes
             if (authorities.Count == 0)
             {
                 throw new RefusalException($"{authority} has no certificate. It must be the PEM file of the CA for client certificates.");

@@ -7,6 +7,8 @@ public sealed class YamlTreeTests
 {
     [Theory]
     [InlineData("# nothing", "null")]
+    [InlineData("---\n# nothing\n---\na: 1\n---\n", """{"a": "1"}""")]
+    [InlineData("---\na: 1\n...\n", """{"a": "1"}""")]
     [InlineData("{ a: &x 1, b: *x }", """{"a": "1", "b": "1"}""")]
     [InlineData("a: { b: &x one, c: &y 'two' }\nd: [*x, *y]", """{"a": {"b": "one", "c": "two"}, "d": ["one", "two"]}""")]
     [InlineData("a: &x [1, 2]\nb: *x", """{"a": ["1", "2"], "b": ["1", "2"]}""")]
@@ -19,7 +21,13 @@ public sealed class YamlTreeTests
     [Theory]
     [InlineData("a: 1\nb: *x", "line 2 has an alias")]
     [InlineData("a: &x [*x]", "line 1 has an alias")]
-    [InlineData("a: 1\na: 2", "line 2 repeats a name")]
+    [InlineData("a: 1\na: 2", "line 2 repeats the name \"a\"")]
+    [InlineData("<<: { a: 1 }\n<<: { a: 2 }", "line 2 repeats the name \"<<\"")]
+    [InlineData("a: 1\n<<: text", "line 2 must merge mappings")]
+    [InlineData("a: 1\n---\nb: 2", "line 2 begins a second YAML document")]
+    [InlineData("---\na: 1\n...\n---\n---\nb: 2", "line 5 begins a second YAML document")]
+    [InlineData("a: 1\n...\nb: 2", "YAML")]
+    [InlineData("[a]\n[b]", "YAML")]
     [InlineData("{ a: 1 b: 2 }", "not valid YAML")]
     [InlineData("a: &x [[[[[[[[[[1]]]]]]]]]]\nb: [[[[[[[[[[*x]]]]]]]]]]", "line 2 is nested too deeply")]
     public void Parse_names_the_line_of_a_mistake(string yaml, string message) =>

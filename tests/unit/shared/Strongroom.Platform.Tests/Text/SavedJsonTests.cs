@@ -28,6 +28,17 @@ public sealed class SavedJsonTests
     public void Errors_contain_the_line_and_the_member(string text, string message) =>
         Assert.Equal(message, Assert.Throws<JsonException>(() => SavedJson.Parse(text, SampleJson.Default.Sample)).Message);
 
+    [Theory]
+    [InlineData("{\"name\":\"a\",\n\"name\":\"a\"}", 2, "name")]
+    [InlineData("{\"name\":\"a\", // why\r\n\"list\":[],\r\n\"n\\u0061me\":\"b\",}", 3, "name")]
+    [InlineData("{\"name\":\"a\",\"map\":{\"name\":1,\"wrap_with_trusted\":1,\n\"wrap_with_trusted\":2}}", 2, "wrap_with_trusted")]
+    public void Repeated_member_is_refused_by_name(string text, int line, string member)
+    {
+        var message = $"line {line}: the member \"{member}\" is given twice; keep only one";
+        Assert.Equal(message, Assert.Throws<JsonException>(() => SavedJson.Parse(text, SampleJson.Default.Sample)).Message);
+        Assert.Equal(message, Assert.Throws<JsonException>(() => SavedJson.ParseNode(text)).Message);
+    }
+
     [Fact]
     public void Read_refuses_other_encodings()
     {
@@ -43,6 +54,8 @@ internal sealed record Sample
     public required string Name { get; init; }
 
     public int[]? List { get; init; }
+
+    public Dictionary<string, int>? Map { get; init; }
 }
 
 [JsonSourceGenerationOptions(

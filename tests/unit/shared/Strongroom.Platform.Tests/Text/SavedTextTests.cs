@@ -132,8 +132,29 @@ public sealed class SavedTextTests
         await File.AppendAllTextAsync(path, "x", cancel);
 
         var refusal = await Assert.ThrowsAsync<IOException>(() => SavedText.ReadPemFileAsync(path, cancel));
-        Assert.Equal($"Cannot read {path}: a PEM file can have at most 16 MiB.", refusal.Message);
+        Assert.Equal($"Cannot read {path}: it is longer than the limit of 16 MiB. Check that you named the right file.", refusal.Message);
         Assert.Throws<IOException>(() => SavedText.ReadPemFile(path));
+    }
+
+    [Fact]
+    public async Task Every_reader_stops_in_an_endless_stream()
+    {
+        const string Endless = "/dev/zero";
+        var cancel = TestContext.Current.CancellationToken;
+        (Func<Task> Read, int MiB)[] readers =
+        [
+            (() => Task.FromResult(SavedText.ReadBytes(Endless)), 16),
+            (() => Task.FromResult(SavedText.ReadFile(Endless)), 16),
+            (() => Task.FromResult(SavedText.ReadPemFile(Endless)), 16),
+            (() => SavedText.ReadFileAsync(Endless, cancel), 16),
+            (() => SavedText.ReadFileAsync(Endless, maxMiB: 1, cancel), 1),
+            (() => SavedText.ReadPemFileAsync(Endless, cancel), 16),
+            (() => Task.FromResult(SavedJson.ReadNode(Endless)), 64),
+        ];
+        foreach (var (read, limit) in readers)
+        {
+            Assert.Contains($"the limit of {limit} MiB", (await Assert.ThrowsAsync<IOException>(read)).Message, StringComparison.Ordinal);
+        }
     }
 
     private static string Name(Encoding encoding) => $"{encoding.WebName}{(encoding.Preamble.Length > 0 ? " with a mark" : "")}";
