@@ -19,8 +19,6 @@ public sealed class MigrationReport(bool isDryRun, IProgress<ProgressReport>? pr
 
     internal void Note(string text) => progress?.Note(text);
 
-    internal void Warn(string text) => progress?.Warning(text);
-
     /// <summary>Yields the items, and reports progress as the caller iterates over them.</summary>
     /// <param name="doing">The step's name. Null for "Copying", or "Checking" in a dry run.</param>
     internal IEnumerable<T> Track<T>(IEnumerable<T> items, string? doing = null)

@@ -10,7 +10,7 @@ namespace Strongroom.Migration;
 /// <summary>Opens the source, locks the target, and runs a migration. For PKCS#11 tokens, see <see cref="ModuleMigration"/>.</summary>
 public static class Migrations
 {
-    internal const int MaxSeedSize = 4 << 20;
+    private const int MaxSeedMiB = 4;
 
     /// <summary>Imports the private keys and certificates of files into the HSM.</summary>
     /// <param name="askPassphrase">Returns the UTF-8 forms of a file's passphrase. This method clears them.</param>
@@ -25,8 +25,8 @@ public static class Migrations
         using var contents = new KeyFileReader(askPassphrase, skipped => report.Add(skipped.Kind, skipped.Name, ResultOf(skipped)));
         foreach (var path in paths)
         {
-            RequireFile(path, KeyFileReader.MaxFileSize, "a file of keys");
-            contents.Read(path, File.ReadAllBytes(path));
+            RequireFile(path);
+            contents.Read(path, SavedText.ReadBytes(path, KeyFileReader.MaxFileSize >> 20));
         }
 
         await strongroom.UseAsync(report, token => new FileMigration(token, options, report).RunAsync(contents));
@@ -59,14 +59,14 @@ public static class Migrations
     /// <summary>Creates the keys and aliases of a seed file of local-kms in a KMS.</summary>
     public static async Task FromSeedAsync(string path, KmsAccess access, bool loosens, MigrationReport report, TimeProvider time, CancellationToken cancel)
     {
-        RequireFile(path, MaxSeedSize, "a seed file");
+        var text = await ReadSeedAsync(path, cancel);
         using var heldLock = MigrationLock.Take($"{access.Endpoint} {access.Region}");
 
         // The seed file has these test keys in the clear anyway, so the fastest wrapping is enough.
         using var kms = new MigrationKms(access, time, cancel) { WrappingSpec = "RSA_2048" };
         try
         {
-            var seed = YamlTree.Parse(await SavedText.ReadFileAsync(path, cancel)) as JsonObject ?? [];
+            var seed = YamlTree.Parse(text) as JsonObject ?? [];
             await new SeedMigration(kms, report, loosens).RunAsync(seed);
         }
         catch (FormatException wrong)
@@ -81,12 +81,25 @@ public static class Migrations
         return entry.IsUnsupported ? MoveResult.Stays(detail) : MoveResult.Failed(detail);
     }
 
-    internal static void RequireFile(string path, int maxSize, string kind)
+    /// <exception cref="RefusalException">The file is missing, too long, or not a text.</exception>
+    internal static async Task<string> ReadSeedAsync(string path, CancellationToken cancel)
     {
-        var file = new FileInfo(path);
-        if (!file.Exists || file.Length > maxSize)
+        RequireFile(path);
+        try
         {
-            throw new RefusalException(file.Exists ? $"{path} is too large for {kind}." : $"There is no file {path}.");
+            return await SavedText.ReadFileAsync(path, MaxSeedMiB, cancel);
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        {
+            throw new RefusalException(unreadable.Message, remedy: null, unreadable);
+        }
+    }
+
+    private static void RequireFile(string path)
+    {
+        if (!File.Exists(path))
+        {
+            throw new RefusalException($"There is no file {path}.");
         }
     }
 }

@@ -1,5 +1,4 @@
 using Strongroom.Aws.Clients;
-using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Migration.KmsKeys;
 
@@ -23,7 +22,9 @@ internal sealed class Counterparts
     // Ids of the target's keys.
     private readonly HashSet<string> _migrated = [];
     private readonly HashSet<string> _waiting = [];
-    private readonly HashSet<string> _unreadable = [];
+
+    // The ARN of a key whose tags the user may not read. Such a key can be the copy of any original.
+    private string? _unreadable;
 
     public static bool IsPendingDeletion(JsonObject key) => key.Field("KeyState").EndsWith("Deletion", StringComparison.Ordinal);
 
@@ -56,8 +57,7 @@ internal sealed class Counterparts
             }
             catch (KmsClientException refused) when (refused.IsDenial)
             {
-                counterparts._unreadable.Add(listed.Field("KeyId"));
-                report.Warn($"You may not read the tags of {Printable.Text(arn)}. If an earlier run created this key, this run can create a second one.");
+                counterparts._unreadable ??= arn;
             }
         }
 
@@ -93,15 +93,13 @@ internal sealed class Counterparts
     public bool AwaitsMaterial(string id) => _waiting.Contains(id);
 
     /// <summary>Describes any sign that somebody has deleted or blocked an earlier copy on purpose, or null.</summary>
-    /// <param name="likelyIds">The original's id, and the ids that its aliases name in the target.</param>
-    public string? DescribeWithdrawal(string originalArn, IEnumerable<string> likelyIds)
+    public string? DescribeWithdrawal(string originalArn)
     {
         if (_scheduledForDeletion.TryGetValue(originalArn, out var arn))
         {
             return $"the deletion of its copy {arn} is scheduled";
         }
 
-        var id = likelyIds.FirstOrDefault(_unreadable.Contains);
-        return id is null ? null : $"you may not read the key {id}, which has its id or alias";
+        return _unreadable is null ? null : $"you may not read the key {_unreadable}, which may be its copy";
     }
 }

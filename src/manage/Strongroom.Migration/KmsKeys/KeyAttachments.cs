@@ -12,9 +12,6 @@ internal sealed class KeyAttachments(
     Counterparts counterparts
 )
 {
-    /// <summary>Returns the ids of the keys that these aliases name in the target.</summary>
-    public IEnumerable<string> FindKeyIdsInTarget(List<string> aliases) => aliases.SelectMany(alias => targetAliases[alias]);
-
     /// <param name="key">The original's metadata.</param>
     /// <param name="copy">The counterpart's metadata. Null in a dry run, if the counterpart does not exist.</param>
     /// <param name="aliases">The original's aliases.</param>

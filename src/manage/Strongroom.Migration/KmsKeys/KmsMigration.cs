@@ -84,9 +84,8 @@ internal sealed class KmsMigration(MigrationKms source, MigrationKms target, Mig
         var earlierCopy = counterparts.FindCopy(arn);
         var awaitsMaterial = earlierCopy is not null && counterparts.AwaitsMaterial(earlierCopy.Field("KeyId"));
         var material = new ImportedMaterial(source, target, key, options.MaterialFolder, awaitsMaterial);
-        var likelyIds = attachments.FindKeyIdsInTarget(aliases).Append(key.Field("KeyId"));
         var obstacle = FindObstacle(key, earlierCopy);
-        if (earlierCopy is null && !options.Loosens && counterparts.DescribeWithdrawal(arn, likelyIds) is { } withdrawal)
+        if (earlierCopy is null && !options.Loosens && counterparts.DescribeWithdrawal(arn) is { } withdrawal)
         {
             obstacle ??= Loosening.Refuse(withdrawal, "creates a new copy");
         }
@@ -147,6 +146,6 @@ internal sealed class KmsMigration(MigrationKms source, MigrationKms target, Mig
 
         var ownTags = fittingMarks.Select(mark => new JsonObject { ["TagKey"] = mark, ["TagValue"] = arn });
         request["Tags"] = new JsonArray([.. tags.Select(tag => tag.DeepClone()), .. ownTags]);
-        return await target.CreateKeyAsync(request, options.KeepsIds ? key.Field("KeyId") : null, options.Loosens);
+        return options.KeepsIds ? await target.CreateCopyAsync(request, arn, key.Field("KeyId"), options.Loosens) : await target.CreateKeyAsync(request);
     }
 }

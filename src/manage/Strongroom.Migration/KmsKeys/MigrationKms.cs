@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text;
 using Strongroom.Aws.Clients;
 
 namespace Strongroom.Migration.KmsKeys;
@@ -7,6 +8,10 @@ namespace Strongroom.Migration.KmsKeys;
 internal sealed class MigrationKms(KmsAccess access, TimeProvider time, CancellationToken cancel) : IDisposable
 {
     public const string BypassLockoutCheck = "BypassPolicyLockoutSafetyCheck";
+
+    // Each account that copies the same key into the same region needs an id of its own.
+    private const int MaxDerivedIds = 32;
+
     private readonly KmsConnection _connection = new(access, time);
 
     /// <summary>The spec of the wrapping key. Generating that key takes most of an import's time.</summary>
@@ -21,30 +26,43 @@ internal sealed class MigrationKms(KmsAccess access, TimeProvider time, Cancella
         return CallAsync(operation, input);
     }
 
-    /// <summary>Creates a key, and returns its metadata. The key gets the given id if it is free and valid.</summary>
-    /// <param name="id">Null for a KMS that chooses all ids itself.</param>
-    /// <param name="replacesDeleted">If the id belonged to a deleted key: true uses another id, false refuses.</param>
-    public async Task<JsonObject> CreateKeyAsync(JsonObject request, string? id, bool replacesDeleted)
+    /// <summary>Creates a key in a KMS that chooses all ids itself, and returns its metadata.</summary>
+    public async Task<JsonObject> CreateKeyAsync(JsonObject request) => (await CallAsync("CreateKey", request))["KeyMetadata"] as JsonObject ?? [];
+
+    /// <summary>Creates the copy of a key in Strongroom, and returns its metadata.</summary>
+    /// <remarks>
+    /// The copy gets the original's id if that is free and valid, or else an id that is derived from the original's name. So every
+    /// run tries the same ids. The KMS remembers the ids of deleted keys, which is the only trace of a deleted copy.
+    /// </remarks>
+    /// <param name="origin">The value of the copy's tag <see cref="Counterparts.OriginTag"/>.</param>
+    /// <param name="id">The original's id. Null if it is known to be invalid.</param>
+    /// <param name="replacesDeleted">If an id belonged to a deleted key: true uses another id, false refuses.</param>
+    public async Task<JsonObject> CreateCopyAsync(JsonObject request, string origin, string? id, bool replacesDeleted)
     {
-        try
+        var isMultiRegion = (bool?)request["MultiRegion"] == true;
+        var derivedIds = Enumerable.Range(0, MaxDerivedIds).Select(number => DeriveId($"{origin} {access.Region} {number}", isMultiRegion));
+        foreach (var candidate in id is null ? derivedIds : derivedIds.Prepend(id))
         {
-            if (id is not null)
+            var withId = (JsonObject)request.DeepClone();
+            withId["NewKeyId"] = candidate;
+            try
             {
-                var withId = (JsonObject)request.DeepClone();
-                withId["NewKeyId"] = id;
                 return (await CallAsync("CreateKeyWithId", withId))["KeyMetadata"] as JsonObject ?? [];
             }
-        }
-        catch (KmsClientException refused) when (!replacesDeleted && refused.Message.Contains("belonged to a deleted key", StringComparison.Ordinal))
-        {
-            throw new KmsClientException("a key with its id was deleted in the target; --loosen creates a new copy with another id");
-        }
-        catch (KmsClientException refused) when (refused.Code is "AlreadyExistsException" or "ValidationException")
-        {
-            // The id is taken or has another form, so let the KMS choose one. Any other fault fails again in CreateKey.
+            catch (KmsClientException refused) when (!replacesDeleted && refused.Message.Contains("belonged to a deleted key", StringComparison.Ordinal))
+            {
+                throw new KmsClientException($"its copy with the id {candidate} was deleted in the target; --loosen creates a new copy with another id");
+            }
+            catch (KmsClientException refused) when (refused.Code == "AlreadyExistsException" || (refused.Code == "ValidationException" && candidate == id))
+            {
+                // Another key has this id, or the original's id has another form. Any other fault fails again with the next id.
+            }
         }
 
-        return (await CallAsync("CreateKey", request))["KeyMetadata"] as JsonObject ?? [];
+        // A later run would not try a random id, so it could not notice the deletion of such a copy.
+        return replacesDeleted
+            ? await CreateKeyAsync(request)
+            : throw new KmsClientException("other keys have all ids that its copy can get; --loosen creates a copy with a random id");
     }
 
     /// <summary>Wraps material for a key whose origin is EXTERNAL, and imports it.</summary>
@@ -106,4 +124,14 @@ internal sealed class MigrationKms(KmsAccess access, TimeProvider time, Cancella
     public async Task<string> GetPolicyAsync(string key) => (await CallAsync("GetKeyPolicy", key, new() { ["PolicyName"] = "default" })).Field("Policy");
 
     public void Dispose() => _connection.Dispose();
+
+    // Keep this derivation, or later releases won't recognize the deleted copies of earlier ones.
+    private static string DeriveId(string name, bool isMultiRegion)
+    {
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(name))[..16];
+        hash[6] = (byte)((hash[6] & 0x0F) | 0x40); // The version and variant of a random UUID, as in all other key ids.
+        hash[8] = (byte)((hash[8] & 0x3F) | 0x80);
+        var uuid = new Guid(hash, bigEndian: true);
+        return isMultiRegion ? $"mrk-{uuid:N}" : $"{uuid:D}";
+    }
 }

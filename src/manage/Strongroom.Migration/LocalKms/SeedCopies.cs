@@ -27,7 +27,7 @@ internal sealed partial class SeedCopies(MigrationKms kms, MigrationReport repor
             var counterparts = await _counterparts.Value;
             if (counterparts.FindCopy(OriginTagValueOf(id)) is not { } copy)
             {
-                if (!loosens && counterparts.DescribeWithdrawal(OriginTagValueOf(id), []) is { } withdrawal)
+                if (!loosens && counterparts.DescribeWithdrawal(OriginTagValueOf(id)) is { } withdrawal)
                 {
                     throw new KmsClientException($"{withdrawal}; --loosen creates a new copy");
                 }
@@ -64,7 +64,7 @@ internal sealed partial class SeedCopies(MigrationKms kms, MigrationReport repor
         }
 
         request["Tags"] = new JsonArray(new JsonObject { ["TagKey"] = Counterparts.OriginTag, ["TagValue"] = OriginTagValueOf(entry.Id) });
-        var created = await kms.CreateKeyAsync(request, id: null, loosens);
+        var created = await kms.CreateCopyAsync(request, OriginTagValueOf(entry.Id), id: null, loosens);
         _newIds[entry.Id] = created.Field("KeyId");
         return _newIds[entry.Id];
     }

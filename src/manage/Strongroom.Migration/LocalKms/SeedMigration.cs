@@ -9,14 +9,10 @@ internal sealed class SeedMigration(MigrationKms kms, MigrationReport report, bo
 {
     private readonly SeedCopies _copies = new(kms, report, loosens);
 
-    /// <exception cref="FormatException">The file has no keys.</exception>
+    /// <exception cref="FormatException">The file has no keys, or has unknown members.</exception>
     public async Task RunAsync(JsonObject seed)
     {
-        foreach (var place in UnreadMembers.Find(seed))
-        {
-            report.Warn($"{place} is ignored. Check its spelling and its indentation.");
-        }
-
+        UnreadMembers.Refuse(seed);
         var entries = SeedEntry.ReadAll(seed);
         if (entries is [])
         {

@@ -2,12 +2,21 @@ using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Migration.LocalKms;
 
-/// <summary>Finds the members of a local-kms file that have no effect. They are not refused, because local-kms ignores unknown members too.</summary>
+/// <summary>Refuses the members of a local-kms file that would have no effect. A misspelt member can leave a key without its material or alias.</summary>
 internal static class UnreadMembers
 {
     private static readonly string[] MaterialMembers = ["BackingKeys", "PrivateKeyPem", "PrivateKeyHex"];
 
-    public static IEnumerable<string> Find(JsonObject seed) =>
+    /// <exception cref="FormatException">The file has such members.</exception>
+    public static void Refuse(JsonObject seed)
+    {
+        if (Find(seed).ToArray() is [_, ..] places)
+        {
+            throw new FormatException($"{string.Join(", ", places)} would have no effect. Correct the spelling and the indentation, or remove it");
+        }
+    }
+
+    private static IEnumerable<string> Find(JsonObject seed) =>
         [
             .. UnknownMembers(seed, "the file", "Version", "Keys", "Aliases", "hsm", "roles"),
             .. seed["Keys"] is JsonObject groups ? groups.SelectMany(group => FindInGroup(group.Value, $"Keys.{group.Key}")) : FindInList(seed["Keys"], "Keys"),

@@ -4,7 +4,6 @@ using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Servers.Kms;
-using Strongroom.Files;
 
 namespace Strongroom.Migration.Seeds;
 
@@ -28,14 +27,10 @@ public sealed class Seed
     /// <summary>Calls the KMS's operation SeedKey as a user.</summary>
     public delegate Task SendKey(User user, string region, JsonObject request);
 
-    public IEnumerable<string> Warnings =>
-        _document
-            .Unread.Select(place => $"Warning: {_path}: {place} is ignored. Check its spelling and its indentation.")
-            .Concat(
-                from key in _document.Keys ?? []
-                where key.Id != key.StoredId()
-                select $"Note: the id '{key.Id}' is not a UUID in lower case, so most answers call this key {key.StoredId()}."
-            );
+    public IEnumerable<string> Notes =>
+        from key in _document.Keys ?? []
+        where key.Id != key.StoredId()
+        select $"Note: the id '{key.Id}' is not a UUID in lower case, so most answers call this key {key.StoredId()}.";
 
     public int KmsKeyCount => _document.Keys?.Length ?? 0;
 
@@ -44,12 +39,12 @@ public sealed class Seed
     /// <exception cref="RefusalException">The file is missing or not valid.</exception>
     public static async Task<Seed> ReadAsync(string path, CancellationToken cancel)
     {
-        Migrations.RequireFile(path, Migrations.MaxSeedSize, "a seed file");
+        var text = await Migrations.ReadSeedAsync(path, cancel);
         try
         {
-            return new(path, SeedDocument.Parse(await SavedText.ReadFileAsync(path, cancel)));
+            return new(path, SeedDocument.Parse(text));
         }
-        catch (Exception wrong) when (wrong is FormatException or IOException or InvalidDataException or UnauthorizedAccessException)
+        catch (Exception wrong) when (wrong is FormatException or InvalidDataException)
         {
             throw new RefusalException($"{path}: {wrong.Message.TrimEnd('.')}.", remedy: null, wrong);
         }

@@ -9,9 +9,6 @@ namespace Strongroom.Migration.Seeds;
 /// <summary>The content of a seed file. docs/reference/seeds.md describes it.</summary>
 internal sealed record SeedDocument(SeedKey[]? Keys = null, HsmSeed? Hsm = null, SeedRole[]? Roles = null)
 {
-    /// <summary>See <see cref="UnreadMembers"/>.</summary>
-    internal string[] Unread { get; init; } = [];
-
     /// <summary>Reads and checks JSON or YAML, in Strongroom's layout or in those of local-kms.</summary>
     /// <exception cref="FormatException">The message says what is wrong.</exception>
     public static SeedDocument Parse(string text)
@@ -48,9 +45,10 @@ internal sealed record SeedDocument(SeedKey[]? Keys = null, HsmSeed? Hsm = null,
                 return Deserialize(isJson ? text : tree.ToJsonString());
             }
 
+            UnreadMembers.Refuse(tree);
             var sections = new JsonObject { ["hsm"] = tree["hsm"]?.DeepClone(), ["roles"] = tree["roles"]?.DeepClone() };
             var document = Deserialize(sections.ToJsonString());
-            return document with { Keys = LocalSeedKeys.Read(tree), Unread = [.. UnreadMembers.Find(tree)] };
+            return document with { Keys = LocalSeedKeys.Read(tree) };
         }
         catch (JsonException wrong)
         {
@@ -59,7 +57,7 @@ internal sealed record SeedDocument(SeedKey[]? Keys = null, HsmSeed? Hsm = null,
         }
         catch (Exception wrong) when (isJson && wrong is ArgumentException or InvalidOperationException)
         {
-            throw new FormatException("an object has the same member twice, or a text is not valid Unicode", wrong);
+            throw new FormatException("a text is not valid Unicode", wrong);
         }
     }
 

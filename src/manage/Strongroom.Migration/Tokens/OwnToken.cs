@@ -19,7 +19,7 @@ public sealed class OwnToken(Func<string, string?> variable)
                 "STRONGROOM_PIN is not set.",
                 "Source DIR/env, and set STRONGROOM_PIN to user:password of the crypto user who owns the keys."
             );
-        ReportUser(pin, report);
+        RequireOneUser(pin, report);
         using var heldLock = MigrationLock.Take($"{Variable("STRONGROOM_PKCS11_CONFIG")} {pin.Split(':')[0]}");
         try
         {
@@ -36,21 +36,24 @@ public sealed class OwnToken(Func<string, string?> variable)
     // A PIN without a colon is only a password, and must not be shown.
     private static string? UserOf(string? pin) => pin?.Split(':', 2) is [var user, _] ? Printable.Text(user) : null;
 
-    private void ReportUser(string pin, MigrationReport report)
+    private void RequireOneUser(string pin, MigrationReport report)
     {
         if (UserOf(pin) is not { } user)
         {
             return;
         }
 
-        report.Note($"The migration uses Strongroom's crypto user {user}.");
-
         // DIR/env sets both PINs, but users who follow the steps for cloudhsm-cli change only CLOUDHSM_PIN.
         var cliUser = UserOf(Variable("CLOUDHSM_PIN"));
         if (cliUser is not null && !cliUser.Equals(user, StringComparison.OrdinalIgnoreCase))
         {
-            report.Warn($"CLOUDHSM_PIN names {cliUser}, but is ignored. To use another user, change STRONGROOM_PIN.");
+            throw new RefusalException(
+                $"STRONGROOM_PIN names the crypto user {user}, but CLOUDHSM_PIN names {cliUser}.",
+                "Set both to the user who owns the keys in Strongroom, or unset the wrong one."
+            );
         }
+
+        report.Note($"The migration uses Strongroom's crypto user {user}.");
     }
 
     private string? Variable(string name) => variable(name) is { Length: > 0 } value ? value : null;

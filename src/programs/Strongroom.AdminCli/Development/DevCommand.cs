@@ -140,9 +140,9 @@ internal static class DevCommand
         var ports = ChoosePorts(parsed.GetOptionOrVariable(Port, replacesLocalKms ? ["PORT"] : []), runsCommand: commandWords.Length > 0);
         DevelopmentServer.AllowUnlockedMemory();
         var seed = parsed.GetOptionOrVariable(SeedFile, "KMS_SEED_PATH") is { } file ? await Seed.ReadAsync(file, cancel) : null;
-        foreach (var warning in seed?.Warnings ?? [])
+        foreach (var note in seed?.Notes ?? [])
         {
-            await Console.Error.WriteLineAsync(warning, cancel);
+            await Console.Error.WriteLineAsync(note, cancel);
         }
 
         ShellSignals.RestoreBrokenPipeForChildren();
@@ -222,13 +222,18 @@ internal static class DevCommand
         }
     }
 
-    private static string ChoosePin(ParseResult parsed, DevelopmentRecord defaults) =>
-        parsed.GetOptionOrVariable(Pin) switch
+    private static string ChoosePin(ParseResult parsed, DevelopmentRecord defaults)
+    {
+        var given = parsed.GetOptionOrVariable(Pin) ?? defaults.Pin;
+        var pin = given.Contains(':', StringComparison.Ordinal) ? given : $"{Files.DevelopmentCluster.User}:{given}";
+        var isNew = pin != defaults.Pin;
+        if (isNew && NewSecret.FaultOf((defaults with { Pin = pin }).Password()) is { } fault)
         {
-            null => defaults.Pin,
-            var pin when pin.Contains(':', StringComparison.Ordinal) => pin,
-            var password => $"{Files.DevelopmentCluster.User}:{password}",
-        };
+            throw new RefusalException($"The password in --pin {fault}.", "Correct it, or choose another one.");
+        }
+
+        return pin;
+    }
 
     // Returns the ports to try, in order. `dev -- COMMAND` falls back to any free port (0) if the default is taken.
     internal static int[] ChoosePorts(string? portText, bool runsCommand)

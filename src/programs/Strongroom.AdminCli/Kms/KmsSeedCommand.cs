@@ -22,9 +22,9 @@ internal static class KmsSeedCommand
         var layout = parsed.Layout();
         var path = parsed.GetValue(SeedFile)!;
         var seed = await Seed.ReadAsync(path, cancel);
-        foreach (var warning in seed.Warnings)
+        foreach (var note in seed.Notes)
         {
-            await Console.Error.WriteLineAsync(warning, cancel);
+            await Console.Error.WriteLineAsync(note, cancel);
         }
 
         await seed.ApplyAsync(layout, () => ReadCredentials(layout), cancel);

@@ -13,7 +13,10 @@ internal static class MigrateFilesCommand
     };
     private static readonly Option<string?> Label = new("--label") { Description = "the label, if the files contain one private key", HelpName = "LABEL" };
     private static readonly Option<string?> Prefix = new("--label-prefix") { Description = "text to put before every label", HelpName = "TEXT" };
-    private static readonly Option<bool> NotExtractable = new("--not-extractable") { Description = "let nobody export the private keys from the HSM" };
+    private static readonly Option<bool> Extractable = new("--extractable") { Description = "let the crypto user export the private keys from the HSM" };
+
+    // This is the default. Scripts for 0.11.0 still pass it.
+    private static readonly Option<bool> NotExtractable = new("--not-extractable") { Hidden = true };
 
     public static Command Create() =>
         MigrateCommand.CreateSubcommand(
@@ -23,7 +26,7 @@ internal static class MigrateFilesCommand
             (parsed, report, _) =>
                 Migrations.FromFilesAsync(
                     parsed.GetValue(Paths)!,
-                    new(parsed.GetValue(Label), parsed.GetValue(Prefix) ?? "", parsed.GetValue(NotExtractable)),
+                    ReadOptions(parsed),
                     path => SecretInput.ReadExisting(parsed.GetValue(PassphraseFile), $"Passphrase of {path}"),
                     new OwnToken(Environment.GetEnvironmentVariable),
                     report
@@ -31,7 +34,13 @@ internal static class MigrateFilesCommand
             PassphraseFile,
             Label,
             Prefix,
+            Extractable,
             NotExtractable,
             Paths
         );
+
+    private static FileImportOptions ReadOptions(ParseResult parsed) =>
+        parsed.GetValue(Extractable) && parsed.GetValue(NotExtractable)
+            ? throw new RefusalException($"{Extractable.Name} and {NotExtractable.Name} contradict each other.", "Give only one of them.")
+            : new(parsed.GetValue(Label), parsed.GetValue(Prefix) ?? "", ForbidsExport: !parsed.GetValue(Extractable));
 }

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using Strongroom.Aws.Clients;
 using Strongroom.Migration.KmsKeys;
@@ -7,6 +8,9 @@ namespace Strongroom.Manage.Tests.Migration;
 /// <summary>Refusals that the servers of the system tests do not send.</summary>
 public sealed class MigrationKmsTests
 {
+    private const string Free = "11111111-1111-4111-8111-111111111111";
+    private const string Taken = "22222222-2222-4222-8222-222222222222";
+
     // The answers of older and newer versions of local-kms.
     [Theory]
     [InlineData("Passed X-Amz-Target (TrentService.ListGrants) is not implemented")]
@@ -19,19 +23,40 @@ public sealed class MigrationKmsTests
         Assert.Empty(await kms.ListGrantsAsync("key"));
     }
 
-    [Fact]
-    public async Task CreateKey_replaces_a_deleted_copy_only_on_request()
+    [Theory]
+    [InlineData(Free, false)]
+    [InlineData(Taken, false)]
+    [InlineData(Taken, true)]
+    [InlineData("not-a-uuid", false)]
+    [InlineData(null, false)]
+    public async Task Deleted_copy_is_replaced_only_on_request(string? originalId, bool isMultiRegion)
     {
-        await using var server = await RefuseAsync(
-            "CreateKeyWithId",
-            400,
-            """{"__type":"AlreadyExistsException","message":"The key id old belonged to a deleted key."}"""
-        );
+        HashSet<string> deleted = [];
+        await using var server = await ScriptedServer.StartAsync(async http =>
+        {
+            var id = (await JsonNode.ParseAsync(http.Request.Body, cancellationToken: http.RequestAborted))!["NewKeyId"]!.ToString();
+            var isValid = isMultiRegion ? id.StartsWith("mrk-", StringComparison.Ordinal) : Guid.TryParse(id, out _);
+            var refusal = id switch
+            {
+                Taken => """{"__type":"AlreadyExistsException","message":"The key id is in use in this deployment."}""",
+                _ when !isValid => """{"__type":"ValidationException","message":"NewKeyId must be a UUID."}""",
+                _ when deleted.Contains(id) => """{"__type":"AlreadyExistsException","message":"The key id belonged to a deleted key."}""",
+                _ => null,
+            };
+            http.Response.StatusCode = refusal is null ? 200 : 400;
+            await http.Response.WriteAsync(refusal ?? $$$"""{"KeyMetadata":{"KeyId":"{{{id}}}"}}""", http.RequestAborted);
+        });
         using var kms = Connect(server);
+        async Task<string> CopyAsync(string origin, bool replacesDeleted) =>
+            (await kms.CreateCopyAsync(new() { ["MultiRegion"] = isMultiRegion }, origin, originalId, replacesDeleted)).Field("KeyId");
 
-        var refused = await Assert.ThrowsAsync<KmsClientException>(() => kms.CreateKeyAsync([], "old", replacesDeleted: false));
-        Assert.Contains("--loosen", refused.Message, StringComparison.Ordinal);
-        Assert.Equal("new", (await kms.CreateKeyAsync([], "old", replacesDeleted: true)).Field("KeyId"));
+        var first = await CopyAsync("original", replacesDeleted: false);
+        deleted.Add(first);
+
+        var refused = await Assert.ThrowsAsync<KmsClientException>(() => CopyAsync("original", replacesDeleted: false));
+        Assert.Contains($"{first} was deleted in the target; --loosen", refused.Message, StringComparison.Ordinal);
+        Assert.NotEqual(first, await CopyAsync("original", replacesDeleted: true));
+        Assert.Equal(originalId == Free, first == originalId);
     }
 
     private static MigrationKms Connect(ScriptedServer server) =>

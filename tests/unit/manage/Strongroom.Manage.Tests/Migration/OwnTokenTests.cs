@@ -8,7 +8,6 @@ namespace Strongroom.Manage.Tests.Migration;
 public sealed class OwnTokenTests : IProgress<ProgressReport>
 {
     private const string UsesApp = "Note: The migration uses Strongroom's crypto user app.";
-    private const string IgnoresDana = "Warning: CLOUDHSM_PIN names dana, but is ignored. To use another user, change STRONGROOM_PIN.";
 
     private readonly List<string> _reports = [];
 
@@ -16,7 +15,6 @@ public sealed class OwnTokenTests : IProgress<ProgressReport>
     [InlineData("app:secret", null, UsesApp)]
     [InlineData(null, "app:secret", UsesApp)]
     [InlineData("app:secret", "APP:secret", UsesApp)]
-    [InlineData("app:secret", "dana:secret", UsesApp + "\n" + IgnoresDana)]
     [InlineData("app:secret", "only-a-password", UsesApp)]
     [InlineData("only-a-password", null, "")]
     public async Task Migration_names_its_user_and_never_a_password(string? pin, string? cliPin, string expected)
@@ -36,6 +34,16 @@ public sealed class OwnTokenTests : IProgress<ProgressReport>
 
         Assert.StartsWith("Cannot load", refusal.Message, StringComparison.Ordinal);
         Assert.Equal(expected, string.Join('\n', _reports));
+    }
+
+    [Fact]
+    public async Task Migration_is_refused_when_the_two_PINs_name_different_users()
+    {
+        var token = new OwnToken(name => name == "CLOUDHSM_PIN" ? "dana:secret" : "app:secret");
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => token.UseAsync(new(isDryRun: false, this), _ => Task.CompletedTask));
+
+        Assert.Equal("STRONGROOM_PIN names the crypto user app, but CLOUDHSM_PIN names dana.", refusal.Message);
     }
 
     void IProgress<ProgressReport>.Report(ProgressReport value) => _reports.Add($"{value.Kind}: {value.Text}");

@@ -14,7 +14,6 @@ public sealed class SeedDocumentTests
     {
         var key = Assert.Single(SeedDocument.Parse(text).Keys!);
         Assert.Equal(("1", Secret, "alias/a"), (key.Id, key.Material, Assert.Single(key.Aliases!)));
-        Assert.Empty(SeedDocument.Parse(text).Unread);
     }
 
     [Theory]
@@ -25,8 +24,14 @@ public sealed class SeedDocumentTests
     [InlineData("Keys: [{KEY, Metadata: {Enabled: false}}]", "Enabled in the Metadata of the key a")]
     [InlineData("Keys: {Symmetric: {Aes: [{KEY}]}, Aliases: [{AliasName: a}]}", "Keys.Aliases")]
     [InlineData("Keys: {Symmetric: {Aes: [{KEY}], Hmac: {KeyId: b}}}", "Keys.Symmetric.Hmac")]
-    public void Parse_names_what_it_ignores_in_a_file_of_local_kms(string text, string place) =>
-        Assert.Equal([place], SeedDocument.Parse(text.Replace("KEY", $"KeyId: a, BackingKeys: [{Secret}]", StringComparison.Ordinal)).Unread);
+    public void Parse_refuses_what_would_have_no_effect_in_a_file_of_local_kms(string text, string place)
+    {
+        var seed = text.Replace("KEY", $"KeyId: a, BackingKeys: [{Secret}]", StringComparison.Ordinal);
+
+        var refusal = Assert.Throws<FormatException>(() => SeedDocument.Parse(seed));
+
+        Assert.StartsWith($"{place} would have no effect", refusal.Message, StringComparison.Ordinal);
+    }
 
     [Theory]
     [InlineData("", "1 to 1000 keys")]

@@ -54,6 +54,13 @@ key 11111111-2222-4333-8444-555555555555 movable
 $ strongroom migrate local-kms seed.yaml
 key 11111111-2222-4333-8444-555555555555 moved
 [exit 2]
+$ echo 'Alias: []' >> seed.yaml
+$ strongroom migrate local-kms seed.yaml
+2> Alias in the file would have no effect
+[exit 1]
+$ strongroom migrate local-kms /dev/zero
+2> Cannot read /dev/zero: it is longer than the limit of 4 MiB.
+[exit 1]
 $ kms Encrypt '{"KeyId": "11111111-2222-4333-8444-555555555555", "Plaintext": "c2VjcmV0"}'
 
 # Files are read before the login at the HSM.
@@ -68,6 +75,12 @@ $ strongroom migrate files closed.key missing.key --passphrase-file $PASSWORD
 [exit 1]
 $ strongroom migrate files closed.key --passphrase-file $PASSWORD
 2> STRONGROOM_PIN is not set.
+[exit 1]
+$ strongroom migrate files /dev/zero
+2> Cannot read /dev/zero: it is longer than the limit of 16 MiB.
+[exit 1]
+$ strongroom migrate files closed.key --extractable --not-extractable
+2> contradict each other
 [exit 1]
 $ strongroom migrate vault
 2> VAULT_ADDR is not set.
