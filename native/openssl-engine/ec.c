@@ -2,11 +2,10 @@
 // keys for key agreement, and these are software keys.
 #include <openssl/ecdsa.h>
 #include <openssl/x509.h>
-#include <stdatomic.h>
 
+#include "command.h"
 #include "errors.h"
 #include "hsm.h"
-#include "base/log.h"
 #include "methods.h"
 #include "reference.h"
 
@@ -20,7 +19,6 @@ static struct {
   int (*sign_setup)(EC_KEY *, BN_CTX *, BIGNUM **, BIGNUM **);
   ECDSA_SIG *(*sign_sig)(const unsigned char *, int, const BIGNUM *, const BIGNUM *, EC_KEY *);
   int (*compute_key)(unsigned char **, size_t *, const EC_POINT *, const EC_KEY *);
-  int (*generate)(EC_KEY *);
 } software;
 
 // Returns 1 if the object refers to a key in the HSM (checked once for each EC_KEY), 0 for a software key, and -1 if it
@@ -85,17 +83,13 @@ static int compute_key(unsigned char **secret, size_t *size, const EC_POINT *pee
   return 0;
 }
 
-// TLS generates ephemeral keys with the same function as `openssl ecparam -genkey`, so all new keys are software keys.
-static int generate(EC_KEY *ec) {
-  static atomic_flag is_told = ATOMIC_FLAG_INIT;
-  if (!atomic_flag_test_and_set(&is_told))
-    sr_log(SR_LOG_WARN,
-           "OpenSSL engine: a new EC key is generated in software, not in the HSM. For a key in the HSM, use: "
-           "cloudhsm-cli key generate-asymmetric-pair ec, then key generate-file --encoding reference-pem");
-  return software.generate(ec);
+static int refuse_to_generate(EC_KEY *ec) {
+  (void)ec;
+  command_refuse_software_key();
+  return 0;
 }
 
-void ec_warn_of_software_keys(EC_KEY_METHOD *method) { EC_KEY_METHOD_set_keygen(method, generate); }
+void ec_refuse_new_keys(EC_KEY_METHOD *method) { EC_KEY_METHOD_set_keygen(method, refuse_to_generate); }
 
 EC_KEY_METHOD *ec_method_new(void) {
   if (checked < 0) checked = EC_KEY_get_ex_new_index(0, NULL, NULL, NULL, NULL);
@@ -104,7 +98,6 @@ EC_KEY_METHOD *ec_method_new(void) {
   if (method == NULL) return NULL;
   EC_KEY_METHOD_get_sign(usual, &software.sign, &software.sign_setup, &software.sign_sig);
   EC_KEY_METHOD_get_compute_key(usual, &software.compute_key);
-  EC_KEY_METHOD_get_keygen(usual, &software.generate);
   EC_KEY_METHOD_set_sign(method, sign, software.sign_setup, sign_sig);
   EC_KEY_METHOD_set_compute_key(method, compute_key);
   return method;

@@ -4,6 +4,7 @@
 // has its own hidden copy, as in the PKCS#11 library (see Makefile), and the two copies are independent.
 #include <openssl/engine.h>
 
+#include "command.h"
 #include "engine_errors.h"
 #include "errors.h"
 #include "hsm.h"
@@ -35,7 +36,7 @@ static int control(ENGINE *engine, int command, long number, void *pointer, void
   (void)engine, (void)number, (void)pointer, (void)function;
   if (command == SET_USER_INTERFACE) {
     rsa_generate_in_hsm(methods.rsa);
-    ec_warn_of_software_keys(methods.ec);
+    if (command_expects_new_key_in_hsm("engine", "keygen_engine")) ec_refuse_new_keys(methods.ec);
   }
   return command == SET_USER_INTERFACE || (command == LOGIN && hsm_log_in());
 }

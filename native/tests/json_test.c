@@ -48,6 +48,9 @@ static void Only_well_formed_JSON_is_accepted(void) {
     CHECK(d == NULL);
     sr_json_free(d);
   }
+  const char *twice = "{\"a\": {\"a\": 1, \"port\": 1,\n\"port\": 2}}";
+  CHECK(sr_json_parse(twice, strlen(twice), error, sizeof error) == NULL);
+  CHECK(strcmp(error, "the member \"port\" is given twice at line 2") == 0);
   const char *written = "// why\n{\"a\": [1, 2,], /* two\n */ \"b\": \"/* \xC3\xBC */\",\n} // end";
   d = sr_json_parse(written, strlen(written), error, sizeof error);
   CHECK(d != NULL);

@@ -23,6 +23,7 @@ struct parser {
   size_t size;
   size_t at;
   const char *problem;
+  const char *repeated;  // the name of a member that an object has twice
 };
 
 static bool fail(struct parser *p, const char *problem) {
@@ -205,6 +206,10 @@ static bool parse_members(struct parser *p, sr_json *parent, char end, int depth
     if (parent->kind == SR_JSON_OBJECT) {
       name = parse_string(p);
       if (name == NULL) return false;
+      if (sr_json_member(parent, name) != NULL) {
+        p->repeated = name;
+        return false;
+      }
       if (!take(p, ':')) return fail(p, "a colon was expected");
     }
     sr_json *child = parse_value(p, depth + 1);
@@ -281,7 +286,10 @@ sr_json_document *sr_json_parse(const char *text, size_t size, char *error, size
   if (!good) {
     unsigned line = 1;
     for (size_t i = 0; i < p.at && i < size; i++) line += text[i] == '\n';
-    snprintf(error, error_size, "%s at line %u", p.problem, line);
+    if (p.repeated != NULL)
+      snprintf(error, error_size, "the member \"%.64s\" is given twice at line %u", p.repeated, line);
+    else
+      snprintf(error, error_size, "%s at line %u", p.problem, line);
     sr_json_free(d);
     return NULL;
   }

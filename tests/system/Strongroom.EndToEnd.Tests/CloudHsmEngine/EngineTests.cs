@@ -122,6 +122,17 @@ public sealed class EngineTests : IDisposable
         _engine.OpenSsl("genrsa", "-engine", "cloudhsm", "1024").MustFail("CKA_MODULUS_BITS");
     }
 
+    [Theory]
+    [InlineData("req -engine cloudhsm -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -subj /CN=plain -keyout")]
+    [InlineData("req --engine=cloudhsm -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -x509 -subj /CN=plain -keyout")]
+    [InlineData("ecparam -engine cloudhsm -genkey -name prime256v1 -noout -out")]
+    public void Generating_an_EC_key_is_refused_when_the_engine_is_named(string command)
+    {
+        _engine.OpenSsl([.. command.Split(' '), _scratch["plain"]]).MustFail("would be generated outside the HSM");
+
+        Assert.True(new FileInfo(_scratch["plain"]) is { Exists: false } or { Length: 0 });
+    }
+
     // OpenSSL 3.2 and later answer with a random message, older ones with an error.
     [Fact]
     public void Wrong_padding_has_the_same_result_as_with_a_key_in_a_file()
