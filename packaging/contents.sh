@@ -118,6 +118,7 @@ server_files() {
 portable_files() {
     local name
     put 755 "$built"/{strongroom,strongroom-hsm,cloudhsm-cli} /
+    install -m 644 <(cd "$built" && sha256sum strongroom-hsm) "$tree/strongroom-hsm.sha256"
     for name in "${client_names[@]:1}"; do link cloudhsm-cli "/$name"; done
     for name in bash zsh fish; do put 644 "$texts/$name"/* "/completions/$name"; done
     put 644 "$libraries/libstrongroom_pkcs11.so" "$built/libe_sqlite3.so" "$texts/copyright" /

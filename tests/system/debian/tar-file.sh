@@ -10,6 +10,8 @@ cd "$folder"
 for name in configure-{cli,pkcs11,dyn,openssl-provider,jce}; do
     [[ $("./$name" --help) == *"$name"* ]] || { echo "FAIL $name of the tar file does not print its own help"; exit 1; }
 done
+sha256sum --check strongroom-hsm.sha256
+[ ! strongroom-hsm.sha256 -ot strongroom-hsm ] || { echo "FAIL the hash file is older than strongroom-hsm"; exit 1; }
 ls completions/{bash,zsh,fish}/{strongroom,cloudhsm-cli} SECURITY.md docs/{README,start/installing}.md
 gunzip man/man1/*.gz
 mandoc -T lint -W error man/man1/*.1

@@ -37,10 +37,13 @@ internal static class RunCommand
     private static async Task<(int ExitCode, RestartSteps? Restart)> ServeAsync(string folder, Arguments arguments)
     {
         FreedMemory.Overwrite();
+
+        // Empty the pipe before any file is opened. The HSM's user could replace a file by a link to the pipe in /proc/self/fd.
+        using var received = ReceiveKey(arguments);
         using var loggers = LoggerFactory.Create(ConfigureLogging);
         var logger = loggers.CreateLogger("Strongroom.Life");
         using var state = StateDirectory.Open(folder);
-        using var handedKey = ReceiveKey(arguments, state.Hsm);
+        var handedKey = received?.KeepOnlyFor(state.Hsm);
         MemoryLock.IsOptional = arguments.Has("--development") && state.Hsm.RootOfTrust == RootOfTrustKind.File;
         if (!Zeroization.HasBegun(state.Path))
         {
@@ -111,7 +114,7 @@ internal static class RunCommand
     }
 
     // Reads the root key that this HSM passed to itself through a pipe before a restart. Null after a normal start.
-    private static HandedKey? ReceiveKey(Arguments arguments, HsmFile hsm)
+    private static HandedKey? ReceiveKey(Arguments arguments)
     {
         if (arguments.Find("--key-from") is not { } text)
         {
@@ -120,7 +123,7 @@ internal static class RunCommand
 
         InstalledProgram.RestoreName();
         return ushort.TryParse(text, out var descriptor) && File.Exists($"/proc/self/fd/{descriptor}")
-            ? HandedKey.Receive(descriptor, hsm)
+            ? HandedKey.Receive(descriptor)
             : throw new UsageException("--key-from is only for an HSM that restarts itself");
     }
 

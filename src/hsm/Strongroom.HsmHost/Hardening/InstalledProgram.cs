@@ -92,20 +92,32 @@ internal sealed partial class InstalledProgram(string path)
         }
     }
 
-    /// <summary>Returns the program's SHA-256, or null if it is unknown.</summary>
-    /// <remarks>Only root can read a packaged program, so packages put the hash in a file beside it.</remarks>
-    public string? FindHash()
+    /// <summary>Describes the program's SHA-256 for the audit log. Returns null if it is unknown.</summary>
+    /// <remarks>Only root can read a packaged program. For other users, the hash is only what the package claims.</remarks>
+    public string? DescribeHash()
     {
         try
         {
             using var program = File.OpenRead(path);
-            return Convert.ToHexStringLower(SHA256.HashData(program));
+            return $"SHA-256 {Convert.ToHexStringLower(SHA256.HashData(program))}";
         }
         catch (UnauthorizedAccessException)
         {
-            var stated = File.Exists(path + ".sha256") ? File.ReadAllText(path + ".sha256").Split(' ')[0].Trim() : "";
-            return stated.Length == HashLength && stated.All(char.IsAsciiHexDigitLower) ? stated : null;
+            return FindClaimedHash() is { } hash ? $"whose package claims the SHA-256 {hash}" : null;
         }
+    }
+
+    /// <summary>Returns the hash in the file beside the program. Null if that file is older than the program, because it then describes an earlier one.</summary>
+    internal string? FindClaimedHash()
+    {
+        var file = new FileInfo(path + ".sha256");
+        if (!file.Exists || file.LastWriteTimeUtc < File.GetLastWriteTimeUtc(path))
+        {
+            return null;
+        }
+
+        var claimed = File.ReadAllText(file.FullName).Split(' ')[0].Trim();
+        return claimed.Length == HashLength && claimed.All(char.IsAsciiHexDigitLower) ? claimed : null;
     }
 
     [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]

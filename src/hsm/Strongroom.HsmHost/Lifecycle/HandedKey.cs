@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Security.Cryptography;
 using Microsoft.Win32.SafeHandles;
 using Strongroom.HsmHost.Hardening;
 using Strongroom.Store.Heads;
@@ -15,8 +14,8 @@ internal sealed class HandedKey : IDisposable
     // Later releases must read every earlier format.
     private const string Format = "1";
 
-    // SecretBuffer needs libcrypto, which must not be loaded before the FIPS module is checked.
-    private readonly byte[] _key = GC.AllocateArray<byte>(Aead.KeySize, pinned: true);
+    // The buffer's memory is locked. It does not load libcrypto, which must wait until the FIPS module is checked.
+    private readonly SecretBuffer _key = SecretBuffer.Allocate(Aead.KeySize);
 
     private HandedKey() { }
 
@@ -28,21 +27,24 @@ internal sealed class HandedKey : IDisposable
 
     private string RootOfTrust { get; set; } = "";
 
+    private string HsmAndModule { get; set; } = "";
+
     /// <summary>Returns a pipe with the root key and the HSM's state, for <see cref="Receive"/>.</summary>
     /// <param name="program">The file descriptor of the next program. That program closes it.</param>
     public static SafeFileHandle Send(RootKey root, HsmFile hsm, TrustInUse trust, HeadId anchor, int program) =>
         KeyPipe.CreateWithKey(root.Bytes, string.Join('\0', Format, DescribeHsmAndModule(hsm), trust.Name, trust.IsRecovered, anchor, program));
 
-    /// <summary>Reads the root key that the HSM left in a pipe. Call this before any other code is loaded.</summary>
-    /// <returns>Null if hsm.json names another HSM or FIPS module than before the restart.</returns>
-    public static HandedKey? Receive(int descriptor, HsmFile hsm)
+    /// <summary>Reads the root key that the HSM left in a pipe. Call this before any file is opened, and before any other code is loaded.</summary>
+    /// <returns>Null if the pipe's content is cut or has an unknown format.</returns>
+    public static HandedKey? Receive(int descriptor)
     {
         var handed = new HandedKey();
-        var fields = KeyPipe.Drain(descriptor, handed._key)?.Split('\0');
-        if (fields is [Format, var hsmAndModule, var rootOfTrust, var recovered, var anchor, var program] && hsmAndModule == DescribeHsmAndModule(hsm))
+        var fields = KeyPipe.Drain(descriptor, handed._key.Span)?.Split('\0');
+        if (fields is [Format, var hsmAndModule, var rootOfTrust, var recovered, var anchor, var program])
         {
             // Close the descriptor through which this program was started.
             new SafeFileHandle(int.Parse(program, CultureInfo.InvariantCulture), ownsHandle: true).Dispose();
+            handed.HsmAndModule = hsmAndModule;
             handed.RootOfTrust = rootOfTrust;
             handed.IsRecovered = recovered == bool.TrueString;
             handed.Anchor = HeadId.Parse(anchor)!.Value;
@@ -56,11 +58,22 @@ internal sealed class HandedKey : IDisposable
     /// <summary>The next program accepts the root key only if this is true.</summary>
     public static bool HasSameHsmAndModule(HsmFile running, HsmFile next) => DescribeHsmAndModule(running) == DescribeHsmAndModule(next);
 
-    /// <summary>Returns the root key, and wipes this copy. Null if the root of trust's files were changed.</summary>
+    /// <summary>Wipes the key and returns null if hsm.json names another HSM or FIPS module than before the restart.</summary>
+    public HandedKey? KeepOnlyFor(HsmFile hsm)
+    {
+        if (HsmAndModule == DescribeHsmAndModule(hsm))
+        {
+            return this;
+        }
+
+        Dispose();
+        return null;
+    }
+
+    /// <summary>Returns the root key, which the caller then owns. Null if the root of trust's files were changed.</summary>
     public RootKey? Take(RootOfTrust trust, string hsm)
     {
-        var root = new RootKey(SecretBuffer.CopyOf(_key), hsm);
-        Dispose();
+        var root = new RootKey(_key.Move(), hsm);
         if (trust.Name == RootOfTrust && (trust.Described is null || trust.Described.IsSignedBy(root)))
         {
             return root;
@@ -70,7 +83,7 @@ internal sealed class HandedKey : IDisposable
         return null;
     }
 
-    public void Dispose() => CryptographicOperations.ZeroMemory(_key);
+    public void Dispose() => _key.Dispose();
 
     private static string DescribeHsmAndModule(HsmFile hsm) => $"{hsm.Hsm}\n{hsm.Fips?.Module}\n{hsm.Fips?.Config}";
 }

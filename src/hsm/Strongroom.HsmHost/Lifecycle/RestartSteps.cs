@@ -46,12 +46,12 @@ internal sealed class RestartSteps(StateDirectory state, RunningHsm running, Tru
             return $"the installed version {version} is older than the running {Product.Version}";
         }
 
-        if (Program.FindHash() is not { } hash)
+        if (Program.DescribeHash() is not { } hash)
         {
-            return $"{Program.Path}.sha256 is missing, so the log could not name the program";
+            return ProtocolText.Cut($"{Program.Path}.sha256 is missing or older than the program. As root, write it with sha256sum");
         }
 
-        var eventText = $"handed over to version {version}, SHA-256 {hash}";
+        var eventText = $"handed over to version {version}, {hash}";
         return request.CheckOnly ? null : await steps.RunAsync(() => LogAndPlanAsync(request.Program, pinned, eventText), cancel);
     }
 

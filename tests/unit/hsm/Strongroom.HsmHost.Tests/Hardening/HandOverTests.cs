@@ -105,6 +105,28 @@ public sealed class HandOverTests : IAsyncLifetime
         Assert.Contains(await RestartAsync(), (HsmState[])[HsmState.Sealed, HsmState.Failed]);
     }
 
+    // Opening a named pipe blocks, so the new program stops at its first file.
+    [Fact]
+    public async Task Key_is_in_locked_memory_before_the_first_file_is_opened()
+    {
+        File.Move(Program, Program + ".real");
+        const string Change = "rm ../disk/h/hsm.json; mkfifo ../disk/h/hsm.json; readlink /proc/self/fd/${@: -1} >../next; mv ../next ../pipe";
+        var script = $"#!/bin/bash\ncd '{Programs}'\n[ $1 != run ] || {{ {Change}; }}\nexec env -u PWD -u OLDPWD -u SHLVL -u _ ./strongroom-hsm.real \"$@\"\n";
+        await File.WriteAllTextAsync(Program, script, Cancel);
+        Run($"chmod 755 '{Program}'");
+        var (process, pipeFile) = ($"/proc/{_hsm.Process.Id}", _hsm.Folder.File("pipe"));
+
+        Assert.Null(await AskAsync(Program));
+        await Waiting.UntilAsync(() => File.Exists(pipeFile));
+        var pipe = (await File.ReadAllTextAsync(pipeFile, Cancel)).Trim();
+        await Waiting.UntilAsync(() => File.ReadLines($"{process}/status").Any(IsLockedMemory) && !Directory.GetFiles($"{process}/fd").Any(IsPipe));
+
+        Assert.StartsWith("pipe:", pipe, StringComparison.Ordinal);
+
+        bool IsPipe(string descriptor) => new FileInfo(descriptor).LinkTarget == pipe;
+        static bool IsLockedMemory(string line) => line.StartsWith("VmLck:", StringComparison.Ordinal) && !line.EndsWith(" 0 kB", StringComparison.Ordinal);
+    }
+
     private static void Run(string line)
     {
         using var shell = System.Diagnostics.Process.Start("bash", ["-ec", line]);
