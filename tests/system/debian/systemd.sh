@@ -98,6 +98,41 @@ new_units() { # `up` moves the servers to their own user. The lab upgrades from 
         [ "$before" = "$(pids)" ] && eventually sign
 }
 
+edit() { # edit UNIT SETTING: writes the file of systemctl edit
+    inside install -D -m 644 /dev/stdin "/etc/systemd/system/$1.service.d/override.conf" <<<"[Service]"$'\n'"$2"
+}
+open_files() { inside awk '/^Max open files/ { print $5 }' "/proc/$1/limits"; } # open_files PID: its hard limit
+has_limit() { [ "$(open_files "$(inside systemctl show --value --property MainPID "$1")")" = "$2" ]; } # has_limit UNIT NUMBER
+has_proxy() { inside grep -qz '^NO_PROXY=example.org$' "/proc/$(inside pgrep -u sr-servers -f 'serve --part servers')/environ"; }
+has_all_units() { local said; said=$(says "supervisor $(property MainPID)\$" strongroom status) && echo "$said" && ! grep -q older-unit <<<"$said"; }
+restarts_quietly() { local said; said=$(strongroom machine restart </dev/null 2>&1) && echo "$said" && ! grep -q "systemctl restart" <<<"$said"; }
+has_ended_restart() { ! inside pgrep -f 'strongroom machine restart'; }
+
+changed_units() { # the HSM keeps its process throughout
+    local before supervisor
+    before=$(pids) supervisor=$(property MainPID)
+    restarts_quietly && [ "$(property MainPID)" = "$supervisor" ] && eventually has_all_units || return
+
+    edit strongroom-servers LimitNOFILE=4001 && edit strongroom-etcd LimitNOFILE=4002 && refused "systemctl daemon-reload" strongroom machine restart &&
+        inside systemctl daemon-reload && says "older-unit.*strongroom-servers, strongroom-etcd" strongroom status || return
+    inside systemctl reload strongroom && eventually has_limit strongroom-servers 4001 && has_limit strongroom-etcd 4002 && eventually has_all_units || return
+
+    # The HSM has no use for a variable, so nothing warns.
+    edit strongroom Environment=NO_PROXY=example.org && inside systemctl daemon-reload && inside systemctl reload strongroom &&
+        eventually restarted "$supervisor" && eventually has_ended_restart && eventually has_proxy && eventually has_all_units || return
+    [ "$(pids)" = "$before" ] && eventually sign
+}
+
+changed_limit() {
+    local before
+    before=$(pids)
+    edit strongroom LimitNOFILE=4003 && inside systemctl daemon-reload && says "systemctl restart strongroom" strongroom machine restart </dev/null &&
+        has_limit strongroom 4003 && [ "$(pids)" = "$before" ] && says "$first still runs with the earlier limits" strongroom status && sign || return
+    inside systemctl restart strongroom && eventually sign && [ "$(open_files "$(pids)")" = 4003 ] && eventually has_all_units || return
+    inside rm /etc/systemd/system/strongroom{,-servers,-etcd}.service.d/override.conf && inside systemctl daemon-reload &&
+        inside systemctl restart strongroom strongroom-etcd && eventually sign
+}
+
 undecryptable() { # with the drop-in that the manual of 0.10.0 had
     inside install -D -m 644 /dev/stdin /etc/systemd/system/strongroom.service.d/passphrase.conf <<<$'[Service]\nLoadCredentialEncrypted=passphrase:/etc/strongroom.cred' &&
         inside mv /var/lib/systemd/credential.secret /root && inside systemctl daemon-reload && inside systemctl restart strongroom || return
@@ -120,7 +155,7 @@ taken_over() { # a service that starts beside a deployment that was started by h
     inside systemctl disable strongroom && strongroom up || return
     ! typing "$secret" "strongroom unseal --dir $dir" && eventually sign && before=$(pids) || return # $second refuses it
     inside systemctl enable --now strongroom && eventually says "^$before\$" pids && eventually says "supervisor $(property MainPID)\$" strongroom status &&
-        is_active && sign
+        is_active && sign && eventually says "$first runs outside the sandbox" strongroom status
 }
 
 backups() {
@@ -183,6 +218,8 @@ first=$(hsms)
 check "installing.md: the service starts" start
 check "installing.md: the service unseals HSMs" credential
 check "a passphrase that systemd can't decrypt leaves the HSM sealed, and status says why" undecryptable
+check "a restart or a reload applies changed units" changed_units
+check "status names an HSM that lacks a changed limit, until it has a new process" changed_limit
 check "a second HSM joins" second_hsm
 second=$(hsms | grep -v "$first")
 check "the service starts with the machine, and one HSM that refuses the passphrase does not delay the other" eval 'reboot_it && eventually sign && one_refuses'

@@ -15,7 +15,7 @@ public sealed partial class FileWriterTests
         "EtcdCertificates RootOfTrustFiles HsmSettings KmsFiles RefusedPassword HsmApplicant SealedFile ServerRoot PodVolume",
         "FolderMove LentFiles ClusterFolder ErasureReceiptFile FipsFiles HsmClusterFiles HsmStateFolders JoinFiles PoolFile MemberFiles NextIdentity ServersFolders",
         // This machine's logs, counters and processes.
-        "AccessKeyUses ChangeLock ChildLog FileLog InstalledPrograms PidFile TrailExcerpt TrailKeeping ForwardingFiles ReceiverJob Journal LogCopy TrailCertificates TrailLog",
+        "AccessKeyUses ChangeLock ChildLog ChildStarts FileLog InstalledPrograms PidFile TrailExcerpt TrailKeeping ForwardingFiles ReceiverJob Journal LogCopy TrailCertificates TrailLog",
         "AuditReceiptFile CommandEvents TrailMarker TrailVerification UsageFile UsageMeter",
         // Copies of records, and anchors.
         "EarlierFiles HsmSetting InheritedSettings KmipCertificateDates KmsSetting RecordFile RecordOpening RegionFiles SettingFile",

@@ -39,6 +39,15 @@ public sealed record ChildReport(string Name, ChildState State, int Pid, int Sta
     /// <summary>Changes when the process that answers runs another program. Null before release 0.11.0.</summary>
     public string? SenderStart { get; init; }
 
-    /// <summary>Whether systemd's units differ from those at the supervisor's start. Only set after a reload.</summary>
+    /// <summary>The systemd service that runs the supervisor. Null if there is none, and before release 0.12.0.</summary>
+    public string? Unit { get; init; }
+
+    /// <summary>Whether the supervisor lacks a change of its unit. Release 0.11.0 sets this only for <see cref="SupervisorVerb.Reload"/>.</summary>
     public bool HaveUnitsChanged { get; init; }
+
+    /// <summary>Whether this HSM or etcd was started without the present limits and sandbox of <see cref="Unit"/>.</summary>
+    public bool LacksUnitSettings { get; init; }
+
+    /// <summary>Whether it lacks them because the service has not started it.</summary>
+    public bool IsOutsideUnit { get; init; }
 }

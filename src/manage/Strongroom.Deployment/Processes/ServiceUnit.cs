@@ -52,9 +52,6 @@ public static partial class ServiceUnit
         return isMainProcess ? UnitOf(ProcFiles.ReadControlGroups(pid)) : null;
     }
 
-    /// <summary>Returns the text of Strongroom's units. Empty unless this is a service's main process.</summary>
-    public static string ReadOwnUnits() => FindByMainProcess(Environment.ProcessId) is null ? "" : SystemdFiles.ReadUnits("strongroom*.service");
-
     /// <summary>Whether the command that runs now belongs to a service, for example as its <c>ExecStop</c>.</summary>
     public static bool ContainsThisProcess(string service) => UnitOf(ProcFiles.ReadOwnControlGroups()) == service;
 

@@ -1,4 +1,5 @@
 using System.Collections;
+using Strongroom.Deployment.Processes;
 
 namespace Strongroom.AdminCli.Supervision;
 
@@ -11,10 +12,15 @@ internal static class RenewedProcess
     public static bool IsCurrentProcess { get; } = Environment.GetEnvironmentVariable(Variable) == $"{Environment.ProcessId}";
 
     /// <summary>Replaces this process by the installed program (exec). If that fails, returns the cause.</summary>
-    public static string ExecInstalledProgram(params string[] arguments)
+    public static string ExecInstalledProgram(OwnUnit? unit, params string[] arguments)
     {
         var variables = Environment.GetEnvironmentVariables();
         variables[Variable] = $"{Environment.ProcessId}";
+        if (unit is not null)
+        {
+            variables[OwnUnit.Variable] = unit.Start;
+        }
+
         var program = InstalledPrograms.Strongroom;
         return ProcessImage.Replace(program, [program, .. arguments], variables.Cast<DictionaryEntry>().Select(entry => $"{entry.Key}={entry.Value}"));
     }

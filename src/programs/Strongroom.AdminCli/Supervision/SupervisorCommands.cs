@@ -211,20 +211,20 @@ internal static class SupervisorCommands
         using var logCopy = LogCopy.Begin(layout.SupervisorLog, systemd.PrintsToJournal);
         using var loggers = ProcessLog.Create();
         var service = new ServiceStart(layout, systemd, loggers.CreateLogger("service"));
-        var unitsAtStart = ServiceUnit.ReadOwnUnits();
+        var unit = OwnUnit.Find(RenewedProcess.IsCurrentProcess);
         var supervisor = new Supervisor(layout, TimeProvider.System, loggers.CreateLogger("supervisor"), stop =>
             Task.WhenAll(service.RunAsync(stop), BackupTest.CleanUpAsync(layout, TimeProvider.System, stop))
         )
         {
             FindPassphraseFault = service.FindFault,
-            HaveUnitsChanged = () => ServiceUnit.ReadOwnUnits() != unitsAtStart,
+            Unit = unit,
             IsRenewed = RenewedProcess.IsCurrentProcess,
         };
 
         // A supervisor that a command has started must give its HSMs to the service (or a container's process 1).
         // The loop below asks again if a command has started yet another supervisor meanwhile.
         var control = new SupervisorControl(layout);
-        var isService = Environment.ProcessId == 1 || ServiceUnit.FindByMainProcess(Environment.ProcessId) is not null;
+        var isService = Environment.ProcessId == 1 || unit is not null;
         if (isService)
         {
             await control.YieldToServiceAsync(cancel);
@@ -237,7 +237,7 @@ internal static class SupervisorCommands
                 var hasRun = await supervisor.RunAsync(); // false if another supervisor runs
                 if (hasRun)
                 {
-                    return supervisor.MustRenew ? await RenewAsync(layout, unitsAtStart) : 0;
+                    return supervisor.MustRenew ? await RenewAsync(layout, unit) : 0;
                 }
             } while (isService && await control.YieldToServiceAsync(cancel));
         }
@@ -250,17 +250,17 @@ internal static class SupervisorCommands
         return AlreadyRunningExitCode;
     }
 
-    // Replaces this process by the installed program. Changed systemd units need a new start by systemd instead.
+    // Replaces this process by the installed program. A changed systemd unit needs a new start by systemd instead.
     // In that case, this returns 1: systemd then restarts the supervisor, and the HSMs keep running.
-    private static async Task<int> RenewAsync(Layout layout, string unitsAtStart)
+    private static async Task<int> RenewAsync(Layout layout, OwnUnit? unit)
     {
-        if (ServiceUnit.ReadOwnUnits() == unitsAtStart)
+        if (unit is not { NeedsNewProcess: true })
         {
-            var failure = RenewedProcess.ExecInstalledProgram("supervise", "--dir", layout.Root); // returns only if exec fails
+            var failure = RenewedProcess.ExecInstalledProgram(unit, "supervise", "--dir", layout.Root); // returns only if exec fails
             throw new RefusalException(failure);
         }
 
-        await Console.Error.WriteLineAsync("The units have changed, so systemd must start the supervisor again.");
+        await Console.Error.WriteLineAsync("The unit has changed, so systemd must start the supervisor again.");
         return 1;
     }
 }

@@ -110,6 +110,31 @@ def etcd_waits_for_its_unit(machine: Host) -> None:
     machine.wait_until_succeeds(STATUS)
 
 
+def restart_applies_changed_units(machine: Host) -> None:
+    """etcd, the servers and the supervisor get their limits. The HSM has shares, so it keeps its process, and `status` says so."""
+    service, hsm = unit(machine, "strongroom"), machine.run("pgrep -x strongroom-hsm").strip()
+    limits = {unit(machine, name): 4001 + number for number, name in enumerate(["strongroom", "strongroom-servers", "strongroom-etcd"])}
+    for name, limit in limits.items():
+        machine.run(f"install -D -m 644 /dev/stdin /etc/systemd/system/{name}.service.d/override.conf", f"[Service]\nLimitNOFILE={limit}\n")
+    machine.run("systemctl daemon-reload")
+    machine.wait_until_shows(STATUS, "older-unit")
+
+    assert f"systemctl restart {service}" in machine.run("strongroom machine restart </dev/null 2>&1")
+    servers = machine.run(f"pgrep -u {user(machine, 'sr-servers')} -f 'part servers'").strip()
+    for process, limit in zip([f"$(systemctl show --value -p MainPID {service})", servers, etcd_process(machine)], limits.values()):
+        machine.run(f"grep -E '^Max open files +[0-9]+ +{limit} ' /proc/{process}/limits")
+    assert machine.run("pgrep -x strongroom-hsm").strip() == hsm
+    machine.wait_until_shows(STATUS, "still runs with the earlier limits")
+
+    # Without the drop-ins, the HSM has the unit's settings again.
+    machine.run("rm /etc/systemd/system/strongroom*.service.d/override.conf; systemctl daemon-reload")
+    machine.run(f"systemctl reload {service}")
+    wait_for("the units without drop-ins", lambda: machine.succeeds(f'said=$({STATUS}) && [[ $said != *older-unit* ]]'), machine.BOOT_SECONDS)
+    wait_for("the end of the restart", lambda: not machine.succeeds("pgrep -f '^/usr/lib/strongroom/strongroom machine restart'"), machine.BOOT_SECONDS)
+    machine.wait_until_succeeds(STATUS)
+    assert machine.run("pgrep -x strongroom-hsm").strip() == hsm
+
+
 def upgrade_moves_etcd_to_its_own_user(lab: Lab) -> None:
     """The unit of 0.9.0 ran etcd as the HSM's user. An upgrade replaces the unit and the supervisor while etcd runs."""
     c, earlier_unit = host(lab, "c"), "/etc/systemd/system/strongroom@n.service"
@@ -155,6 +180,7 @@ def test_services_keep_their_users_through_crashes_repairs_and_a_recovery(lab: L
 
     etcd_outlives_the_supervisor_and_the_machine_port(b)
     etcd_waits_for_its_unit(c)
+    restart_applies_changed_units(c)
     upgrade_moves_etcd_to_its_own_user(lab)
     damaged_member_repairs_itself(c)
     survivor_recovers_the_cluster(lab)

@@ -20,6 +20,20 @@ internal static class ProcFiles
 
     public static IEnumerable<string> ReadOwnControlGroups() => File.ReadLines("/proc/self/cgroup");
 
+    /// <summary>Returns the ids of the processes in this process's service, including those that /proc hides. Null if they can't be read.</summary>
+    /// <param name="root">Tests pass another folder.</param>
+    public static string[]? ListOwnControlGroup(string root)
+    {
+        // A line is "ID:CONTROLLERS:PATH" (cgroups(7)). With cgroup v1, systemd has a hierarchy of its own.
+        var folders = (IfPresent.ReadTextIfReadable(Path.Join(root, "proc/self/cgroup")) ?? "")
+            .Split('\n')
+            .Select(line => line.Split(':', 3))
+            .Where(fields => fields is [_, "" or "name=systemd", _])
+            .Select(fields => Path.Join(root, "sys/fs/cgroup", fields[1] == "" ? "" : "systemd", fields[2]));
+        var lists = folders.Select(folder => IfPresent.ReadTextIfReadable(Path.Join(folder, "cgroup.procs"))?.Split('\n'));
+        return lists.FirstOrDefault(pids => pids?.Contains($"{Environment.ProcessId}") == true);
+    }
+
     public static string? FindProgram(int pid) => new FileInfo($"/proc/{pid}/exe").LinkTarget;
 
     /// <summary>Whether the process was started with an absolute path, at which there is no file any more.</summary>

@@ -20,9 +20,6 @@ internal static class SystemdFiles
         && Directory.Exists(AdminUnitFolder)
         && Directory.EnumerateDirectories(AdminUnitFolder, "*.wants").Any(wants => File.Exists(Path.Combine(wants, unit)));
 
-    public static string ReadUnits(string pattern) =>
-        string.Concat(UnitFolders.Where(Directory.Exists).SelectMany(folder => Directory.GetFiles(folder, pattern).Order()).Select(ReadText));
-
     public static string? FindCredential(string folder, string name)
     {
         var file = Path.Combine(folder, name);

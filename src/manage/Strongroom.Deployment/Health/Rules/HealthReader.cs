@@ -93,6 +93,7 @@ public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumera
 
         // These reads run in parallel. One that exceeds the budget gives its fallback, and a finding with the given text.
         var outdated = budget.WaitOrFallBackAsync(new OutdatedProcesses(layout, time).FindAsync(cancel), [], "the versions of the processes");
+        var changedLaunchers = budget.WaitOrFallBackAsync(new ChangedUnits(layout, time).FindLaunchersAsync(cancel), [], "the systemd units");
         var etcdCertificates = budget.WaitOrFallBackAsync(_certificates.AskMembersAsync(cancel), [], "etcd's certificates");
         var ownStatus = await hsmsTask;
         var probes = budget.WaitOrFallBackAsync(ProbeAsync(ownStatus, cancel), [], "the use of a key");
@@ -106,6 +107,7 @@ public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumera
             Trials = await trials,
             Certificates = [.. facts.Certificates, .. await etcdCertificates],
             Outdated = await outdated,
+            ChangedLaunchers = await changedLaunchers,
             MissingStart = MissingStart.Read(layout),
         };
         return facts with { Checked = [.. facts.Checked, .. budget.Findings] };

@@ -1,9 +1,10 @@
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes.UserSeparation;
 
 namespace Strongroom.Deployment.Health.Rules;
 
-/// <summary>Finds this machine's processes that still run a program or library which an update has replaced. They lack that update's fixes.</summary>
+/// <summary>Finds this machine's processes that still run a program or library which an update has replaced, or that lack a change of their systemd unit.</summary>
 internal static class UpdateRules
 {
     private const int MaxNamedFiles = 4;
@@ -30,6 +31,18 @@ internal static class UpdateRules
                 $"these processes still run code that an update has replaced ({NameFirstFiles(facts.Outdated.SelectMany(process => process.Files))}): {string.Join(", ", names)}",
                 remedy
             );
+        }
+
+        string[] lacking = [.. ChangedUnits.ListSupervised(facts.Status), .. facts.ChangedLaunchers];
+        if (lacking is not [])
+        {
+            var text = $"these processes lack a change of their systemd unit: {string.Join(", ", lacking)}";
+            yield return new(FindingKind.OlderUnit, "processes", text, ChangedUnits.DescribeRestart(facts.Layout));
+        }
+
+        foreach (var finding in ChangedUnits.CheckHsms(facts.Status))
+        {
+            yield return finding;
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
@@ -23,26 +24,45 @@ public sealed class MachineRestart(Layout layout, IHsmCommands commands, IProgre
 
     private readonly HsmRestart _hsms = new(layout, commands, progress, Time, showStatus: _ => { }) { MaySeal = maySeal };
     private readonly OutdatedProcesses _processes = new(layout, Time);
+    private readonly ChangedUnits _units = new(layout, Time);
 
-    /// <summary>Whether the HSMs and the servers also restart if their code is unchanged.</summary>
+    /// <summary>Whether the HSMs and the servers also restart if their code is unchanged, and changed systemd units are applied.</summary>
     public bool RestartsAll { get; init; }
 
     /// <summary>Whether <c>systemctl reload</c> runs this.</summary>
     public bool IsReload { get; init; }
 
+    /// <summary>Starts a process without waiting for it. Tests replace this.</summary>
+    internal Action<ProcessStartInfo> StartInBackground { get; init; } = start => ChildProcess.Start(start).Dispose();
+
     /// <summary>Restarts only this machine, without a job.</summary>
     public async Task RunAsync(CancellationToken cancel)
     {
         DevelopmentMode.RequireOff(layout);
-        var hsms = DeploymentFile.Read(layout).Hsms;
+        var steps = ListSteps(DeploymentFile.Read(layout).Hsms);
+
+        // A changed unit needs a new supervisor, but systemd starts none until `systemctl reload` has ended. So the reload only checks.
+        // It takes no lock, because the lock's holder may be waiting for that supervisor.
+        var mustOutliveReload = IsReload && await HasSupervisorsUnitChangedAsync(cancel);
+        if (mustOutliveReload)
+        {
+            steps = [.. steps.Where(step => step.Kind == StepKind.Check).Select(step => step.WithoutLock())];
+        }
+
         try
         {
-            await new ProcedureRunner(layout, progress, Time).RunAsync(new("machine restart", ListSteps(hsms)), cancel);
+            await new ProcedureRunner(layout, progress, Time).RunAsync(new("machine restart", steps), cancel);
         }
         catch (RefusalException refused) when (refused.Problem == Problem.NeedsPerson)
         {
             var restart = OwnCommand.In(layout, "hsm restart", refused.Subject);
             throw new RefusalException(refused.Message, $"Correct that. Or have them ready, and run:\n{restart}", refused);
+        }
+
+        if (mustOutliveReload)
+        {
+            ContinueAfterReload();
+            return;
         }
 
         progress.Done("this machine serves with the installed programs");
@@ -51,7 +71,7 @@ public sealed class MachineRestart(Layout layout, IHsmCommands commands, IProgre
     // The servers restart before the HSM, so that the new version runs the remaining steps.
     internal ProcedureStep[] ListSteps(HsmRecord[] hsms) =>
         [
-            Check("check that the service runs", RequireRunningAsync),
+            Check("check that the service runs", RequireServiceAsync),
             Check("check that the installed program starts", cancel => ProgramTrial.RequireStartsAsync(InstalledPrograms.Strongroom, cancel)),
             .. hsms.Select(hsm =>
                 Check($"check that {hsm.Hsm} can restart", cancel => _hsms.RequireRestartableAsync(hsm, cancel)).Unless(cancel => IsCurrentAsync(hsm, cancel))
@@ -67,15 +87,27 @@ public sealed class MachineRestart(Layout layout, IHsmCommands commands, IProgre
         {
             throw new RefusalException($"Nothing runs in {layout.Root}, so there is nothing to restart.", OwnService.StartCommand(layout.Root));
         }
+    }
 
-        // Changed units need a new supervisor, but systemd starts none while `systemctl reload` is running.
-        if (IsReload && await SupervisorSocket.AskAsync(layout, SupervisorVerb.Reload, cancel) is [{ HaveUnitsChanged: true }, ..])
-        {
-            throw new RefusalException(
-                "Nothing was restarted. The service's units have changed, and systemctl reload can't apply that. Run as root:",
-                OwnCommand.In(layout, "machine restart")
-            );
-        }
+    private async Task RequireServiceAsync(CancellationToken cancel)
+    {
+        await RequireRunningAsync(cancel);
+        await _units.RequireLoadedAsync(cancel);
+    }
+
+    private async Task<bool> HasSupervisorsUnitChangedAsync(CancellationToken cancel)
+    {
+        await RequireRunningAsync(cancel);
+        return await SupervisorSocket.AskAsync(layout, SupervisorVerb.Reload, cancel) is [{ HaveUnitsChanged: true }, ..];
+    }
+
+    // systemd leaves the new process running, as it does the HSMs (KillMode=process). Its output goes to the service's journal.
+    private void ContinueAfterReload()
+    {
+        var start = new ProcessStartInfo(InstalledPrograms.Strongroom, ["machine", "restart", "--dir", layout.Root]);
+        start.Environment.Remove("MAINPID"); // This variable marks a reload.
+        StartInBackground(start);
+        progress.Note("The service's unit has changed, so the restart follows this reload. `strongroom status` warns until it is done.");
     }
 
     // Whether the HSM already runs the installed code, and so needs no restart. Changed settings don't cause a restart.
@@ -98,6 +130,10 @@ public sealed class MachineRestart(Layout layout, IHsmCommands commands, IProgre
         await poll.WaitUntilAsync(async () => !await _processes.MustEtcdWaitAsync(cancel), cancel);
 
         await _processes.RestartAsync(cancel, alsoCurrentServers: RestartsAll);
+        if (RestartsAll)
+        {
+            await _units.RestartAsync(cancel);
+        }
     }
 
     private async Task AwaitServingAsync(CancellationToken cancel)
@@ -115,6 +151,17 @@ public sealed class MachineRestart(Layout layout, IHsmCommands commands, IProgre
                 $"These processes still run replaced code: {string.Join(", ", outdated.Select(process => process.Unit ?? process.Name).Distinct())}.",
                 $"Check that all machines serve. Then run as root on that machine: {OwnCommand.In(layout, "upgrade")}"
             );
+        }
+
+        var status = await reader.ReadHsmsAsync(cancel);
+        if (RestartsAll)
+        {
+            await _units.RequireAppliedAsync(status, cancel);
+        }
+
+        foreach (var finding in ChangedUnits.CheckHsms(status))
+        {
+            progress.Warning($"{finding.Text}. {finding.Remedy}");
         }
 
         var hasOtherMachines = KnownCluster.FindRemoteHsms(layout, DeploymentFile.Read(layout).Hsms) is not [];

@@ -39,6 +39,9 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
     /// <summary>Whether a running program may be a child that this process has started before it ran another program.</summary>
     public bool MayBeInherited { get; init; }
 
+    /// <summary>Gets the id of each process that was started or taken over, before it is reported. It must not throw.</summary>
+    internal Action<(int Pid, bool IsTakenOver)> NoteProcess { get; init; } = _ => { };
+
     /// <summary>Limits the size of the program's log. Must be called regularly.</summary>
     public void RotateLog() => _log.Rotate();
 
@@ -124,6 +127,7 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
             return stop.IsCancellationRequested ? WithLastLogLine("ended") : await StartAndWaitAsync(stop);
         }
 
+        NoteProcess((running.Id, IsTakenOver: true));
         _report = _report with { State = ChildState.Running, Pid = running.Id };
         log.TakenOver(program.Name, running.Id);
         if (!await running.WaitAsync(time, stop))
@@ -156,6 +160,7 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
         }
 
         using var process = started;
+        NoteProcess((process.Id, IsTakenOver: false));
         _report = _report with { State = ChildState.Running, Pid = process.Id, Starts = _report.Starts + 1 };
         log.Started(program.Name, process.Id);
         try

@@ -33,14 +33,17 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
     private volatile string _stopCause = "its program ends";
     private volatile bool _isRenewalAsked;
 
+    // Null without a service. It is set once, before the first child starts.
+    private ChildUnits? _childUnits;
+
     /// <summary>For <c>strongroom dev</c>, which runs the servers in this process. Its HSMs end with this process.</summary>
     public bool IsEmbedded { get; init; }
 
     /// <summary>Returns <see cref="ChildReport.PassphraseFault"/> for a child's name.</summary>
     public Func<string, string?> FindPassphraseFault { get; init; } = _ => null;
 
-    /// <summary>Returns <see cref="ChildReport.HaveUnitsChanged"/>.</summary>
-    public Func<bool> HaveUnitsChanged { get; init; } = () => false;
+    /// <summary>The systemd service whose main process this is. Null if there is none.</summary>
+    public OwnUnit? Unit { get; init; }
 
     /// <summary>Whether an earlier supervisor has run in this process.</summary>
     public bool IsRenewed { get; init; }
@@ -83,6 +86,7 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
 
         log.SupervisorStarted(Environment.ProcessId, layout.Root);
         TryFollowFolderMove();
+        _childUnits = Unit is null ? null : new(layout, Unit);
         Reload(stops);
         using var socket = new SupervisorSocket(layout.SupervisorSocket, (verb, _) => Task.FromResult(Answer(verb, stops)), log);
         var serving = socket.ServeAsync(stop.Token);
@@ -172,10 +176,10 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
             Reload(stops);
         }
 
-        var haveUnitsChanged = verb == SupervisorVerb.Reload && HaveUnitsChanged();
-        return [.. ListChildren().Select(child => Complete(child.Process.Report))];
+        ChildReport[] reports = [.. ListChildren().Select(child => Complete(child.Process.Report))];
+        return _childUnits?.Complete(reports) ?? reports;
 
-        ChildReport Complete(ChildReport report) => report with { PassphraseFault = FindPassphraseFault(report.Name), HaveUnitsChanged = haveUnitsChanged };
+        ChildReport Complete(ChildReport report) => report with { PassphraseFault = FindPassphraseFault(report.Name) };
     }
 
     // Starts the programs that strongroom.json requires and that do not run yet. Stops those that it no longer requires.
@@ -226,7 +230,12 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
         foreach (var program in programs.Where(program => !_children.ContainsKey(program.Name)))
         {
             var isEtcd = etcdPrograms.Contains(program);
-            var process = new SupervisedProcess(isEtcd ? EtcdUser.WithRightUser(layout, program) : program, time, log) { MayBeInherited = IsRenewed };
+            var units = program.IsReplaceable ? null : _childUnits; // A replaceable program always has its supervisor's settings.
+            var process = new SupervisedProcess(isEtcd ? EtcdUser.WithRightUser(layout, program) : program, time, log)
+            {
+                MayBeInherited = IsRenewed,
+                NoteProcess = running => units?.Note(program.Name, running.Pid, running.IsTakenOver),
+            };
             var stop = CancellationTokenSource.CreateLinkedTokenSource(isEtcd ? stops.Etcd : stops.TokenFor(program));
             var run = Task.Run(() => PrintedLogs.CopyWhileAsync(program.Name, program.LogFile, () => process.RunAsync(stop.Token)), CancellationToken.None);
             _children.Add(program.Name, new Child(process, run, stop, isEtcd));

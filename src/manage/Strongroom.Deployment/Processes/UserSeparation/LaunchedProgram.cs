@@ -21,25 +21,29 @@ public static class LaunchedProgram
     /// <summary>Returns the unit's processes that run replaced code. Empty if its launcher does not answer.</summary>
     internal static async Task<OutdatedProcess[]> FindOutdatedAsync(LauncherUnit unit, CancellationToken cancel)
     {
-        using var deadline = new AnswerDeadline(ListWithin, cancel);
+        var answer = await AskAsync(unit, Launcher.OutdatedQuestion, cancel);
+        if (answer is [])
+        {
+            // The launcher of release 0.10.0 answers nothing, which shows that it is outdated itself.
+            return [new OutdatedProcess("launcher", ["strongroom"])];
+        }
+
         try
         {
-            var answer = await UnixSocketClient.AskAsync(unit.SocketPath, Encoding.UTF8.GetBytes($"{Launcher.OutdatedQuestion}\n\n"), deadline.Token);
-
-            if (answer is [])
-            {
-                // The launcher of release 0.10.0 answers nothing, which shows that it is outdated itself.
-                return [new OutdatedProcess("launcher", ["strongroom"])];
-            }
-
-            return JsonSerializer.Deserialize(answer, ChildJson.Default.OutdatedProcessArray) ?? [];
+            return answer is null ? [] : JsonSerializer.Deserialize(answer, ChildJson.Default.OutdatedProcessArray) ?? [];
         }
-        catch (Exception failed)
-            when (failed is SocketException or IOException or JsonException or OperationCanceledException && !cancel.IsCancellationRequested)
+        catch (JsonException)
         {
             return [];
         }
     }
+
+    /// <summary>Whether the launcher lacks a change of its unit. Null if it does not answer.</summary>
+    internal static async Task<bool?> HasUnitChangedAsync(LauncherUnit unit, CancellationToken cancel) =>
+        await AskAsync(unit, Launcher.UnitQuestion, cancel) is [var answer] ? answer == 1 : null;
+
+    /// <inheritdoc cref="Launcher.ApplyUnitRequest"/>
+    internal static Task AskToApplyUnitAsync(LauncherUnit unit, CancellationToken cancel) => AskAsync(unit, Launcher.ApplyUnitRequest, cancel);
 
     /// <summary>Returns the variable that gives a program further arguments.</summary>
     internal static KeyValuePair<string, string> ToArgumentsVariable(string[] arguments) =>
@@ -72,6 +76,20 @@ public static class LaunchedProgram
         await using (stop.Register(() => socket.Shutdown(SocketShutdown.Send)))
         {
             return await CopyOutputAsync(stream, output);
+        }
+    }
+
+    // Returns null if the launcher does not answer.
+    private static async Task<byte[]?> AskAsync(LauncherUnit unit, string question, CancellationToken cancel)
+    {
+        using var deadline = new AnswerDeadline(ListWithin, cancel);
+        try
+        {
+            return await UnixSocketClient.AskAsync(unit.SocketPath, Encoding.UTF8.GetBytes($"{question}\n\n"), deadline.Token);
+        }
+        catch (Exception failed) when (failed is SocketException or IOException or OperationCanceledException && !cancel.IsCancellationRequested)
+        {
+            return null;
         }
     }
 

@@ -27,6 +27,12 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
     /// <summary>The first line with which a caller asks for the list of <see cref="OutdatedProcess"/>. The launcher of release 0.10.0 answers nothing.</summary>
     internal const string OutdatedQuestion = "outdated";
 
+    /// <summary>Asks whether the launcher lacks a change of its unit. The answer is the byte 1 or 0. The launcher of release 0.11.0 answers nothing.</summary>
+    internal const string UnitQuestion = "unit";
+
+    /// <summary>Makes a launcher that lacks a change of its unit end with its programs, so that systemd starts a new one.</summary>
+    internal const string ApplyUnitRequest = "apply-unit";
+
     private const int MaxPrograms = 256;
 
     // The names of the running programs, by their process ids.
@@ -44,6 +50,9 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
     /// <summary>Tests replace this to choose how etcd ends.</summary>
     internal string EtcdProgram { get; init; } = "etcd";
 
+    /// <summary>The systemd service whose main process this is. Null if there is none.</summary>
+    internal OwnUnit? Service { get; init; } = OwnUnit.Find();
+
     /// <summary>Runs until it is stopped. Serves only while DIR's owner shares the unit's folder. If DIR is replaced,
     /// the launcher waits until the folder is shared again.</summary>
     public async Task RunAsync(CancellationToken stop)
@@ -58,7 +67,7 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
     private void EndIfOutdated()
     {
         var isIdle = _running.Values.All(part => part is "launcher" or LauncherUnit.PortPart or ConsoleProgram.Name);
-        if (isIdle && ServiceUnit.FindByMainProcess(Environment.ProcessId) is not null && ReplacedCode.Of(pid: null) is not [])
+        if (isIdle && Service is not null && (Service.HasChanged || ReplacedCode.Of(pid: null) is not []))
         {
             _stopLauncher();
         }
@@ -95,6 +104,18 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
             var running = _running.Select(process => new OutdatedProcess(process.Value, ReplacedCode.Of(process.Key)));
             OutdatedProcess[] outdated = [.. running.Where(process => process.Files is not [])];
             await JsonSerializer.SerializeAsync(stream, outdated, ChildJson.Default.OutdatedProcessArray, stop);
+            return;
+        }
+
+        if (part == UnitQuestion)
+        {
+            await stream.WriteAsync(new[] { Convert.ToByte(Service is { HasChanged: true }) }, stop);
+            return;
+        }
+
+        if (part == ApplyUnitRequest && Service is { HasChanged: true })
+        {
+            _stopLauncher();
             return;
         }
 

@@ -48,8 +48,7 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
 
         // A new supervisor restarts the servers, but adopts the running etcd. Wait until it has found the processes.
         await supervisor.StartAsync(cancel);
-        var poll = new PollTimer(SupervisedProcess.StopWithin, time);
-        await poll.WaitUntilAsync(async () => !await IsSupervisorSearchingAsync(cancel), cancel);
+        await AwaitSupervisorAsync(cancel);
         await RestartChildrenAsync(supervisor, cancel);
 
         bool RestartsWithSupervisor(OutdatedProcess process) => !BelongsToEtcd(process) || process.Name == LauncherUnit.PortPart;
@@ -138,6 +137,10 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
 
         async Task<bool> HasCaughtUpAsync() => (await MemberView.ReadAsync(etcd, list.Known, cancel)).HasCaughtUp(own);
     }
+
+    /// <summary>Waits until a new supervisor has found or started its children.</summary>
+    internal Task AwaitSupervisorAsync(CancellationToken cancel) =>
+        new PollTimer(SupervisedProcess.StopWithin, time).WaitUntilAsync(async () => !await IsSupervisorSearchingAsync(cancel), cancel);
 
     private async Task<bool> IsSupervisorSearchingAsync(CancellationToken cancel) =>
         (await ListChildrenAsync(cancel)).Any(child => child is { Pid: 0, Cause: "" }); // neither running nor ended

@@ -10,15 +10,18 @@ namespace Strongroom.AdminCli.Tests.Machines;
 public sealed class MachineCommandTests
 {
     [Fact]
-    public async Task Restart_is_refused_in_a_reload_when_the_units_have_changed()
+    public async Task Reload_is_refused_when_systemd_has_not_read_the_changed_unit()
     {
         using var folder = new IdleFolder($"MAINPID={Environment.ProcessId}");
-        ChildReport[] reports = [new("servers", ChildState.Running, 0, 1, "") { HaveUnitsChanged = true }];
+        using var programs = new ScriptedPrograms();
+        await programs.AddAsync("systemctl", "echo NeedDaemonReload=yes");
+        ChildReport[] reports = [new("servers", ChildState.Running, 0, 1, "") { Unit = "strongroom", HaveUnitsChanged = true }];
         await using var supervisor = new ScriptedChildren(folder.Layout.SupervisorSocket, reports);
 
         var printed = await Printed.RunAsync(folder.Layout.Root, "machine restart");
 
         Assert.Equal(1, printed.Code);
-        Assert.Contains("The service's units have changed", printed.Errors, StringComparison.Ordinal);
+        Assert.Contains("systemctl daemon-reload", printed.Errors, StringComparison.Ordinal);
+        Assert.Equal("systemctl show --property=NeedDaemonReload,DropInPaths strongroom", programs.Calls);
     }
 }

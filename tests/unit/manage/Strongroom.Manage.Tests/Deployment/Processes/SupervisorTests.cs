@@ -166,7 +166,9 @@ public sealed class SupervisorTests : IDisposable
         using var hsm = new NamedShell("strongroom-hsm", HsmLauncher.Program(layout, machine.AddHsm().Id, endsWithParent: true).Arguments);
         var valid = await File.ReadAllTextAsync(layout.DeploymentFile, cancel);
         await File.WriteAllTextAsync(layout.DeploymentFile, "{", cancel);
-        var running = new Supervisor(layout, clock, log, RunBesideAsync) { IsEmbedded = true, HaveUnitsChanged = () => true }.RunUntilAsync(stop.Token);
+        using var units = new UnitFolders();
+        var unit = units.Start();
+        var running = new Supervisor(layout, clock, log, RunBesideAsync) { IsEmbedded = true, Unit = unit }.RunUntilAsync(stop.Token);
         try
         {
             await Waiting.UntilAsync(async () => await AskAsync(SupervisorVerb.Reload) is []);
@@ -179,7 +181,8 @@ public sealed class SupervisorTests : IDisposable
                 clock.Advance(TimeSpan.FromSeconds(2));
                 return await AskAsync(SupervisorVerb.Report) is [{ State: ChildState.Running, HaveUnitsChanged: false }];
             });
-            await Waiting.UntilAsync(async () => await AskAsync(SupervisorVerb.Reload) is [{ HaveUnitsChanged: true }]);
+            units.Edit("LimitNOFILE=4096");
+            await Waiting.UntilAsync(async () => await AskAsync(SupervisorVerb.Reload) is [{ HaveUnitsChanged: true, LacksUnitSettings: true }]);
         }
         finally
         {

@@ -1,4 +1,6 @@
+using System.Diagnostics;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Jobs;
 using Strongroom.Deployment.Procedures.Reporting;
@@ -25,16 +27,36 @@ public sealed class MachineRestartTests : IAsyncDisposable
     [InlineData(true, true, true)]
     [InlineData(true, false, false)]
     [InlineData(false, true, false)]
-    public async Task Reload_is_refused_when_the_units_have_changed(bool isReload, bool haveChanged, bool isRefused)
+    public async Task Restart_follows_a_reload_when_the_unit_has_changed(bool isReload, bool hasChanged, bool follows)
     {
         await using var supervisor = new ScriptedSupervisor(_hsms.Layout.SupervisorSocket);
-        supervisor.Children = () => [new("servers", ChildState.Running, 0, 1, "") { HaveUnitsChanged = haveChanged }];
+        supervisor.Children = () => [new("servers", ChildState.Running, 0, 1, "") { HaveUnitsChanged = hasChanged }];
+        var (progress, started) = (new ChosenSteps(), new List<ProcessStartInfo>());
+        var restart = new MachineRestart(_hsms.Layout, new RecordedHsmCommands(), progress) { IsReload = isReload, StartInBackground = started.Add };
 
-        var failure = await Record.ExceptionAsync(() => StepsOf(isReload).RunStepAsync("check that the service runs"));
+        await restart.RunAsync(Cancel);
 
-        var remedy = failure is null ? null : Assert.IsType<RefusalException>(failure).Remedy;
-        Assert.Equal(isRefused ? OwnCommand.In(_hsms.Layout, "machine restart") : null, remedy);
-        Assert.Equal(isReload, supervisor.Verbs.Contains(SupervisorVerb.Reload));
+        Assert.Equal(follows ? [$"machine restart --dir {_hsms.Layout.Root}"] : [], started.Select(start => string.Join(' ', start.ArgumentList)));
+        Assert.Equal(follows, progress.Whole.Steps.All(step => step is { Kind: StepKind.Check, NeedsLock: false }));
+        Assert.Equal(!follows, progress.Printed.Contains("this machine serves", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Restart_warns_only_when_an_hsm_lacks_the_unit(bool lacksSettings)
+    {
+        using var pidFile = PidFile.TryTake(_hsms.Layout, TimeProvider.System);
+        await using var supervisor = new ScriptedSupervisor(_hsms.Layout.SupervisorSocket);
+        await using var servers = new ScriptedSupervisor(_hsms.Layout.ServersSocket);
+        supervisor.Children = () => [new(_hsm.Name, ChildState.Running, 0, 1, "") { Unit = "strongroom", LacksUnitSettings = lacksSettings }];
+        _hsm.Report = _hsm.Report with { RootOfTrust = "shares" };
+        var progress = new ChosenSteps("wait until this machine serves");
+
+        await new MachineRestart(_hsms.Layout, new RecordedHsmCommands(), progress) { RestartsAll = true }.RunAsync(Cancel);
+
+        Assert.Equal(lacksSettings, progress.Printed.Contains($"Warning: {_hsm.Name} still runs", StringComparison.Ordinal));
+        Assert.Equal(lacksSettings, progress.Printed.Contains("\nsystemctl restart strongroom\n", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -48,7 +70,7 @@ public sealed class MachineRestartTests : IAsyncDisposable
         await using var servers = new ScriptedSupervisor(_hsms.Layout.ServersSocket);
         servers.Children = () => [new("part", ++serverAsks < serversServeAt ? ChildState.Waiting : ChildState.Running, 0, 1, "")];
 
-        await StepsOf(isReload: false).RunStepAsync("wait until this machine serves");
+        await Steps().RunStepAsync("wait until this machine serves");
 
         Assert.True(hsmAsks >= hsmServesAt && serverAsks >= serversServeAt);
     }
@@ -106,8 +128,7 @@ public sealed class MachineRestartTests : IAsyncDisposable
         Assert.Equal("Done: this machine serves with the installed programs", progress.Printed);
     }
 
-    private Procedure StepsOf(bool isReload) =>
-        new("", new MachineRestart(_hsms.Layout, new RecordedHsmCommands(), _hsms.Folder) { IsReload = isReload }.ListSteps([]));
+    private Procedure Steps() => new("", new MachineRestart(_hsms.Layout, new RecordedHsmCommands(), _hsms.Folder).ListSteps([]));
 
     private sealed class RefusingStep(RefusalException refused) : IProgress<ProgressReport>, IProcedureHook
     {
