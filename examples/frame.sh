@@ -124,12 +124,11 @@ as_user() { CLOUDHSM_PIN=$(cat "$work/$1.pin") STRONGROOM_PIN=$(cat "$work/$1.pi
 # new_key NAME ec|rsa: generates a signing key that can't leave the HSM. Its label is NAME-$run.
 # Writes NAME.key, which contains only the public key and the name of the private key.
 new_key() {
-    local label=$1-$run id=0x$(openssl rand -hex 8) size=(--curve secp256r1)
+    local label=$1-$run size=(--curve secp256r1)
     [ "$2" = ec ] || size=(--modulus-size-bits 3072 --public-exponent 65537)
     unless_kept delete_key "$CLOUDHSM_PIN" "$label"
     quietly hsm_commands \
-        "key generate-asymmetric-pair $2 ${size[*]} --public-label $label --private-label $label \
-            --public-attributes id=$id verify=true private=false --private-attributes id=$id sign=true extractable=false" \
+        "key generate-asymmetric-pair $2 ${size[*]} --public-label $label --private-label $label --private-attributes sign=true extractable=false" \
         "key generate-file --encoding reference-pem --path $1.key --filter attr.label=$label attr.class=private-key"
 }
 delete_key() { CLOUDHSM_PIN=$1 hsm_commands "key delete --filter attr.label=$2 attr.class="{private,public}-key; }

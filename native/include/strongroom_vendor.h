@@ -41,6 +41,16 @@ typedef struct SR_FUNCTION_LIST {
 // CK_BBOOL, only for C_GetAttributeValue: whether the logged-in user owns the object. HSMs before 0.8.0 lack it.
 #define CKA_SR_OWNED 0x93520002UL
 
+// CK_TRUE, only in the template of a token key for C_CreateObject or C_UnwrapKey. The call fails with
+// CKR_ATTRIBUTE_VALUE_INVALID if the user owns a token key with the same class, type, label, id and public or check
+// value. HSMs before 0.12.0 lack it.
+#define CKA_SR_UNIQUE 0x93520003UL
+
+// A user's name, only as the last attribute of a search. A search without label and id then finds only own objects:
+// those of the logged-in user, or before a login the public objects of the named user. The library adds it by itself
+// (docs/reference/pkcs11.md). HSMs before 0.12.0 lack it.
+#define CKA_SR_FOR_USER 0x93520004UL
+
 // For C_Login, like CKU_USER. A wrong PIN counts only once towards the lockout, however often programs start with it.
 #define CKU_SR_UNATTENDED_USER 0xD3520001UL
 

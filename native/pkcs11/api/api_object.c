@@ -4,10 +4,13 @@
 
 #include "api/instance.h"
 #include "base/log.h"
+#include "base/system.h"
 #include "cluster/exchange.h"
 #include "session/attributes.h"
+#include "strongroom_vendor.h"
 
 enum { FIRST_PAGE = 256, PAGE = 4096 };  // number of handles in one FindObjects request
+enum { MAX_USER = 64 };
 
 CK_RV C_CreateObject(CK_SESSION_HANDLE hSession, CK_ATTRIBUTE_PTR pTemplate, CK_ULONG ulCount,
                      CK_OBJECT_HANDLE_PTR phObject) {
@@ -189,6 +192,49 @@ static CK_RV fetch_page(struct sr_session *s, uint64_t limit) {
   return rv;
 }
 
+static bool has_class(const struct sr_find *f, uint64_t wanted) {
+  for (size_t i = 0; i < f->item_count; i++) {
+    const sr_bytes *value = &f->items[i].value;
+    if (f->items[i].type == CKA_CLASS && value->size == sizeof wanted)
+      return memcmp(value->data, &wanted, sizeof wanted) == 0;
+  }
+  return false;
+}
+
+// Copies the user's name from the configured PIN, user:password. Returns its length, or 0 if there is none.
+static size_t read_configured_user(uint8_t name[MAX_USER]) {
+  char room[256];
+  const char *pin = sr_environment("STRONGROOM_PIN", room, sizeof room);
+  if (pin == NULL || pin[0] == '\0') pin = sr_environment("CLOUDHSM_PIN", room, sizeof room);
+  const char *colon = pin != NULL ? strchr(pin, ':') : NULL;
+  size_t length = colon != NULL && colon - pin <= MAX_USER ? (size_t)(colon - pin) : 0;
+  if (length > 0) memcpy(name, pin, length);
+  sr_wipe(room, sizeof room);
+  return length;
+}
+
+// Programs such as ssh-keygen take each listed public key and certificate for the user's. They list before the login,
+// and again after it if they have found nothing. Appends CKA_SR_FOR_USER to both searches.
+static CK_RV limit_to_user(struct sr_session *s) {
+  struct sr_find *f = &s->find;
+  bool is_logged_in = sr_cluster_is_logged_in(s->cluster);
+  bool lists_keys = f->item_count == 1 && has_class(f, CKO_PUBLIC_KEY);
+  bool lists_certificates = f->item_count == 1 && has_class(f, CKO_CERTIFICATE);
+  if (!is_logged_in && lists_keys) s->has_listed_before_login = true;
+  uint8_t name[MAX_USER] = {0};
+  size_t length = is_logged_in ? 0 : read_configured_user(name);
+  bool is_limited = is_logged_in ? s->has_listed_before_login && (lists_keys || lists_certificates) : length > 0;
+  if (!is_limited || f->item_count == SR_MAX_ATTRIBUTES) return CKR_OK;
+  sr_attribute *items = sr_arena_take(&f->arena, (f->item_count + 1) * sizeof *items);
+  uint8_t *value = sr_arena_take(&f->arena, sizeof name);
+  if (items == NULL || value == NULL) return sr_refuse(CKR_HOST_MEMORY, "out of memory");
+  memcpy(items, f->items, f->item_count * sizeof *items);
+  memcpy(value, name, sizeof name);
+  items[f->item_count++] = (sr_attribute){.type = CKA_SR_FOR_USER, .value = {value, length, true}};
+  f->items = items;
+  return CKR_OK;
+}
+
 // Fetches the first page immediately, so that C_FindObjectsInit returns errors in the template.
 CK_RV C_FindObjectsInit(CK_SESSION_HANDLE hSession, CK_ATTRIBUTE_PTR pTemplate, CK_ULONG ulCount) {
   struct sr_session *s;
@@ -198,7 +244,12 @@ CK_RV C_FindObjectsInit(CK_SESSION_HANDLE hSession, CK_ATTRIBUTE_PTR pTemplate, 
     return sr_leave_session(s, sr_refuse(CKR_OPERATION_ACTIVE, "the session already has an active search"));
   rv = sr_template_copy(pTemplate, ulCount, &s->find.arena, &s->find.items);
   s->find.item_count = ulCount;
+  if (rv == CKR_OK) rv = limit_to_user(s);
   if (rv == CKR_OK) rv = fetch_page(s, FIRST_PAGE);
+  if (rv == CKR_ATTRIBUTE_TYPE_INVALID && s->find.item_count > ulCount) {
+    s->find.item_count = ulCount;  // HSMs of 0.11.0 refuse CKA_SR_FOR_USER
+    rv = fetch_page(s, FIRST_PAGE);
+  }
   if (rv == CKR_OK) s->find.active = true;
   else sr_find_end(&s->find);
   return sr_leave_session(s, rv);

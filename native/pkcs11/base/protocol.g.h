@@ -1019,7 +1019,7 @@ typedef struct sr_set_attributes_reply {
 bool sr_write_set_attributes(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_set_attributes_request *r);
 bool sr_read_set_attributes(sr_reader *r, sr_arena *a, sr_set_attributes_reply *out);
 
-/* Returns one page of the objects that match, ordered by handle. In a search by label or id, the user's own objects come first, and hide unshared ones. */
+/* Returns one page of the objects that match: own objects, then shared ones, then all others, each group ordered by handle. In a search by label or id, an own match hides the last group. */
 typedef struct sr_find_objects_request {
     uint64_t session; /* session id */
     struct { const struct sr_attribute *items; size_t count; bool present; } template;
@@ -1674,7 +1674,7 @@ typedef struct sr_get_key_times_reply {
 bool sr_write_get_key_times(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_get_key_times_request *r);
 bool sr_read_get_key_times(sr_reader *r, sr_arena *a, sr_get_key_times_reply *out);
 
-/* Returns the keys that match a query and that the caller can see, with attributes, ordered by handle. The query is in reverse Polish notation over a stack of booleans; one value must remain at the end. An empty query matches all keys. */
+/* Returns the keys that match a query and that the caller can see, with attributes, in the order of FindObjects. An empty query for one key, after a handle that has not ended a page, returns the key with the next higher handle. The query is in reverse Polish notation over a stack of booleans; one value must remain at the end. An empty query matches all keys. */
 typedef struct sr_search_keys_request {
     uint64_t session; /* session id */
     struct { const struct sr_query_term *items; size_t count; bool present; } query; /* the steps in order */

@@ -11,6 +11,7 @@ void sr_sessions_init(struct sr_session_table *table) {
 
 static void clear(struct sr_session *s) {
   sr_find_end(&s->find);
+  s->has_listed_before_login = false;
   sr_handles_forget(&s->handles);
   for (unsigned i = 0; i < SR_OPERATIONS; i++) sr_operation_end(&s->operations[i]);
   sr_prefetch_end(&s->prefetch);

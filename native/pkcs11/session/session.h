@@ -40,6 +40,7 @@ struct sr_session {
   unsigned index;
   unsigned next_free;
   struct sr_find find;
+  bool has_listed_before_login;  // it has listed all public keys without a login
   struct sr_prefetch prefetch;
   struct sr_own_handles handles;
   // The session objects that it has created and not destroyed. They keep the instance at its home.

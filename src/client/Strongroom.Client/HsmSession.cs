@@ -65,7 +65,7 @@ public sealed class HsmSession : IAsyncDisposable
     /// <summary>Returns the data of C_GetTokenInfo.</summary>
     public Task<GetTokenInfoReply> GetTokenAsync(CancellationToken cancel = default) => Client.CallAsync<GetTokenInfoRequest, GetTokenInfoReply>(new(), cancel);
 
-    /// <summary>Returns all matching handles, ascending. A search by label or id lists own objects first.</summary>
+    /// <summary>Returns all matching handles: own objects first, then shared ones, then all others.</summary>
     public async Task<IReadOnlyList<ulong>> FindAsync(WireAttribute[] template, CancellationToken cancel = default)
     {
         var handles = new List<ulong>();

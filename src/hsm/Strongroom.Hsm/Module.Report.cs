@@ -29,6 +29,7 @@ public sealed partial class Module
             KmsLagSeconds = state.Kms.Servers.Keys.ToDictionary(server => server, LagSecondsOf),
             OlderTrustedKeys = [.. _parts.History.FindOlderTrustedKeys().Take(MaxNamedKeys)],
             UndecidedProtections = DeclinedProtections.ListUndecided(state),
+            KeysWithoutId = state.Objects.WithoutId.Describe(state.Users.All.Select(user => (user.Id, user.Name))),
             StoreMembers = [.. ReadStoreMembers()],
             Audit = new(
                 (ulong)(log?.Used ?? 0),

@@ -72,7 +72,7 @@ internal sealed class ModuleParts : IDisposable
         );
         Sharing = new KeySharing(Ring, state.Users, committer);
         Maker = new KeyMaker(Ring, Keeper, Sharing, SealedKeys, Logins, oracles, Fips, Mode);
-        Finder = new Finder(state.Objects, Logins);
+        Finder = new Finder(state.Objects, state.Users, Logins);
         Reader = new AttributeReader(Ring, Journal);
         Statements = new KeyStatements(Ring);
         Search = new KeySearch(Finder, Reader);

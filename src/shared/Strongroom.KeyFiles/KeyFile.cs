@@ -78,13 +78,15 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
     // Appends -2, -3 … to repeated labels. The user has no option to label each key of a file separately.
     private void NumberEqualLabels()
     {
-        Dictionary<string, int> counts = [];
+        var taken = found.Keys.Skip(_countsBefore.Keys).Select(key => key.Label).ToHashSet();
+        HashSet<string> seen = [];
         for (var index = _countsBefore.Keys; index < found.Keys.Count; index++)
         {
             var key = found.Keys[index];
-            var number = counts.GetValueOrDefault(key.Label) + 1;
-            counts[key.Label] = number;
-            found.Keys[index] = number == 1 ? key : key with { Label = $"{key.Label}-{number}" };
+            if (!seen.Add(key.Label))
+            {
+                found.Keys[index] = key with { Label = Enumerable.InfiniteSequence(2, 1).Select(number => $"{key.Label}-{number}").First(taken.Add) };
+            }
         }
     }
 

@@ -1,6 +1,5 @@
 using Org.BouncyCastle.Bcpg;
 using Org.BouncyCastle.Bcpg.OpenPgp;
-using Org.BouncyCastle.Math;
 
 namespace Strongroom.KeyFiles;
 
@@ -91,31 +90,25 @@ internal static class OpenPgpFile
     /// <exception cref="CryptographicException">The key is damaged, or on an unknown curve.</exception>
     public static FileKey? Open(string label, SecretKeyPacket key, char[] passphrase)
     {
-        byte[]? plain = null;
+        using var secrets = new SecretNumbers();
         try
         {
-            plain = IsEncrypted(key) ? Decrypt(key, passphrase) : key.GetSecretKeyData();
+            var plain = IsEncrypted(key) ? Decrypt(key, passphrase, secrets) : secrets.Keep(key.GetSecretKeyData());
             if (plain is null)
             {
                 return null;
             }
 
-            using var numbers = new BcpgInputStream(new MemoryStream(plain));
             if (key.PublicKeyPacket.Key is RsaPublicBcpgKey rsa)
             {
-                return CreateRsaKey(label, rsa, new RsaSecretBcpgKey(numbers));
+                return CreateRsaKey(label, rsa, plain, secrets);
             }
 
-            var ec = (ECPublicBcpgKey)key.PublicKeyPacket.Key;
-            return CreateEcKey(label, ec.CurveOid.Id, new MPInteger(numbers).Value, ec.EncodedPoint);
+            return CreateEcKey(label, (ECPublicBcpgKey)key.PublicKeyPacket.Key, plain, secrets);
         }
         catch (Exception damaged) when (damaged is IOException or ArgumentException or ArithmeticException or PlatformNotSupportedException or PgpException)
         {
             throw new CryptographicException(damaged.Message, damaged);
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(plain);
         }
     }
 
@@ -137,51 +130,67 @@ internal static class OpenPgpFile
     }
 
     // The plaintext is the key followed by its SHA-1. Returns null if they don't match: the passphrase is wrong.
-    private static byte[]? Decrypt(SecretKeyPacket key, char[] passphrase)
+    private static byte[]? Decrypt(SecretKeyPacket key, char[] passphrase, SecretNumbers secrets)
     {
         const int Block = 16;
         var data = key.GetSecretKeyData();
         using var aes = Aes.Create();
-        aes.Key = PgpUtilities.MakeKeyFromPassPhraseUtf8(key.EncAlgorithm, key.S2k, passphrase).GetKey();
+        aes.SetKey(secrets.Keep(PgpUtilities.MakeKeyFromPassPhraseUtf8(key.EncAlgorithm, key.S2k, passphrase).GetKey()));
         byte[] wholeBlocks = [.. data, .. new byte[Block - (data.Length % Block)]]; // padded with zeros
-        var plain = aes.DecryptCfb(wholeBlocks, key.GetIV(), PaddingMode.None, feedbackSizeInBits: 8 * Block);
+        var plain = secrets.Create(wholeBlocks.Length);
+        aes.DecryptCfb(wholeBlocks, key.GetIV(), plain, PaddingMode.None, feedbackSizeInBits: 8 * Block);
         var keyEnd = data.Length - SHA1.HashSizeInBytes;
         byte[] HashKey() => CryptographicOperations.HashData(HashAlgorithmName.SHA1, plain.AsSpan(0, keyEnd));
         var isIntact = keyEnd > 0 && HashKey().AsSpan().SequenceEqual(plain.AsSpan(keyEnd..data.Length));
         return isIntact ? plain : null;
     }
 
-    private static FileKey CreateRsaKey(string label, RsaPublicBcpgKey publicKey, RsaSecretBcpgKey secret)
+    private static FileKey CreateRsaKey(string label, RsaPublicBcpgKey publicKey, ReadOnlySpan<byte> numbers, SecretNumbers secrets)
     {
-        var size = (publicKey.Modulus.BitLength + 7) / 8;
-        var half = (size + 1) / 2;
+        var modulus = publicKey.Modulus.ToByteArrayUnsigned();
+        var half = (modulus.Length + 1) / 2;
+
+        // OpenPGP stores the inverse of its first prime, and PKCS#1 that of its second. So the primes change places.
+        var d = secrets.Read(ref numbers, modulus.Length);
+        var q = secrets.Read(ref numbers, half);
+        var p = secrets.Read(ref numbers, half);
         using var key = RSA.Create(
             new RSAParameters
             {
-                Modulus = ToPaddedBytes(publicKey.Modulus, size),
+                Modulus = modulus,
                 Exponent = publicKey.PublicExponent.ToByteArrayUnsigned(),
-                D = ToPaddedBytes(secret.PrivateExponent, size),
-                P = ToPaddedBytes(secret.PrimeP, half),
-                Q = ToPaddedBytes(secret.PrimeQ, half),
-                DP = ToPaddedBytes(secret.PrimeExponentP, half),
-                DQ = ToPaddedBytes(secret.PrimeExponentQ, half),
-                InverseQ = ToPaddedBytes(secret.CrtCoefficient, half),
+                D = d,
+                P = p,
+                Q = q,
+                DP = secrets.ReduceExponent(d, p),
+                DQ = secrets.ReduceExponent(d, q),
+                InverseQ = secrets.Read(ref numbers, half),
             }
         );
         return FileKey.Of(label, key);
     }
 
-    private static FileKey CreateEcKey(string label, string curve, BigInteger secret, BigInteger encodedPoint)
+    private static FileKey CreateEcKey(string label, ECPublicBcpgKey publicKey, ReadOnlySpan<byte> numbers, SecretNumbers secrets)
     {
-        var point = encodedPoint.ToByteArrayUnsigned();
+        var curve = publicKey.CurveOid.Id;
+        var point = publicKey.EncodedPoint.ToByteArrayUnsigned();
         if (curve is Ed25519 or X25519)
         {
-            // OpenPGP stores an X25519 key with its bytes in reverse order.
-            var seed = curve == Ed25519 ? ToPaddedBytes(secret, 32) : [.. Enumerable.Reverse(ToPaddedBytes(secret, 32))];
-            var fileKey = FileKey.Of25519(label, curve == Ed25519, seed);
+            var seed = secrets.Read(ref numbers, 32);
+            if (curve == X25519)
+            {
+                Array.Reverse(seed); // OpenPGP stores an X25519 key with its bytes in reverse order.
+            }
+
             // The point is the prefix byte 0x40 and the 32 bytes of the public key.
-            var matches = point.Length == 33 && fileKey.PublicKey.AsSpan().EndsWith(point.AsSpan(1));
-            return matches ? fileKey : throw new CryptographicException("its secret does not match its public key");
+            var fileKey = FileKey.Of25519(label, curve == Ed25519, seed);
+            if (point.Length == 33 && fileKey.PublicKey.AsSpan().EndsWith(point.AsSpan(1)))
+            {
+                return fileKey;
+            }
+
+            fileKey.Dispose();
+            throw new CryptographicException("its secret does not match its public key");
         }
 
         var size = point.Length / 2; // The point is a prefix byte, X and Y.
@@ -189,12 +198,10 @@ internal static class OpenPgpFile
             new ECParameters
             {
                 Curve = ECCurve.CreateFromValue(curve),
-                D = ToPaddedBytes(secret, size),
+                D = secrets.Read(ref numbers, size),
                 Q = new ECPoint { X = point[1..(1 + size)], Y = point[(1 + size)..] },
             }
         );
         return FileKey.Of(label, key);
     }
-
-    private static byte[] ToPaddedBytes(BigInteger number, int size) => Org.BouncyCastle.Utilities.BigIntegers.AsUnsignedByteArray(size, number);
 }

@@ -75,6 +75,8 @@ public static class Cka
     public const ulong DecapsulateTemplate = 0x4000062B;
     public const ulong SrDefaultUses = 0x93520001;
     public const ulong SrOwned = 0x93520002;
+    public const ulong SrUnique = 0x93520003;
+    public const ulong SrForUser = 0x93520004;
 }
 
 /// <summary>Key derivation functions (CKD_).</summary>

@@ -2545,7 +2545,7 @@ public readonly record struct SetAttributesReply() : IWireFields<SetAttributesRe
     }
 }
 
-/// <summary>Returns one page of the objects that match, ordered by handle. In a search by label or id, the user's own objects come first, and hide unshared ones.</summary>
+/// <summary>Returns one page of the objects that match: own objects, then shared ones, then all others, each group ordered by handle. In a search by label or id, an own match hides the last group.</summary>
 /// <param name="Session">session id</param>
 /// <param name="After">0, or the last handle of the previous page</param>
 /// <param name="Limit">at most 4096</param>
@@ -4677,7 +4677,7 @@ public readonly record struct GetKeyTimesReply(ulong Created, ulong? Unused = nu
     }
 }
 
-/// <summary>Returns the keys that match a query and that the caller can see, with attributes, ordered by handle. The query is in reverse Polish notation over a stack of booleans; one value must remain at the end. An empty query matches all keys.</summary>
+/// <summary>Returns the keys that match a query and that the caller can see, with attributes, in the order of FindObjects. An empty query for one key, after a handle that has not ended a page, returns the key with the next higher handle. The query is in reverse Polish notation over a stack of booleans; one value must remain at the end. An empty query matches all keys.</summary>
 /// <param name="Session">session id</param>
 /// <param name="Query">the steps in order</param>
 /// <param name="After">0, or the last handle of the previous page</param>

@@ -6,8 +6,8 @@ using Strongroom.Pkcs11;
 namespace Strongroom.Client.Keys;
 
 /// <summary>
-/// Stores certificates as objects with the label and id of their key. Every user can create a public certificate for any key. So the stored
-/// ones are private objects, which only their owner sees, and these are preferred.
+/// Stores certificates as objects with the label and id of their key. Every user can create a public certificate for any key, so only the
+/// user's own certificates are returned. Those that this class stores are private objects, and are preferred.
 /// </summary>
 internal sealed class KeyCertificates(StandingLogin login)
 {
@@ -88,7 +88,7 @@ internal sealed class KeyCertificates(StandingLogin login)
         List<(ulong, DateTime, byte[])> certificatesOfKey = [];
         foreach (var handle in await login.FindAsync(search, cancel).InContext())
         {
-            var value = (await login.TryReadAsync(handle, [Cka.Value], cancel).InContext())?[0];
+            var value = await login.TryReadAsync(handle, [Cka.Value, Cka.SrOwned], cancel).InContext() is [var bytes, [not 0]] ? bytes : null;
             try
             {
                 using var certificate = value is null or [] ? null : X509CertificateLoader.LoadCertificate(value);

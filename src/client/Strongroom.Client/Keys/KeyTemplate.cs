@@ -1,5 +1,6 @@
 using System.Formats.Asn1;
 using System.Text;
+using Strongroom.Files;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.Client.Keys;
@@ -9,8 +10,10 @@ namespace Strongroom.Client.Keys;
 /// <param name="Parameters">The size or curve. For a pair, these are the attributes of the public key.</param>
 internal sealed record KeyTemplate(KeyName Name, ulong Mechanism, ulong[] Uses, WireAttribute[] Parameters)
 {
+    private readonly WireAttribute _pairId = new(Cka.Id, KeyPairId.CreateProvisional());
+
     /// <summary>Empty for a secret key.</summary>
-    public WireAttribute[] PublicKeyAttributes => IsPair ? [.. Parameters, Label(Name.Label), Flag(Cka.Token)] : [];
+    public WireAttribute[] PublicKeyAttributes => IsPair ? [.. Parameters, _pairId, Label(Name.Label), Flag(Cka.Token)] : [];
 
     private bool IsPair => Name.Class == Cko.PrivateKey;
 
@@ -40,8 +43,8 @@ internal sealed record KeyTemplate(KeyName Name, ulong Mechanism, ulong[] Uses, 
     /// <summary>The attributes of the secret or private key.</summary>
     public WireAttribute[] BuildKeyAttributes(bool isUsable)
     {
-        WireAttribute[] size = IsPair ? [] : Parameters; // For a pair, the public key has the size or curve.
-        return [.. size, .. BuildUsageFlags(isUsable), Label(Name.Label), Flag(Cka.Token), Flag(Cka.Private), Flag(Cka.Extractable, false)];
+        WireAttribute[] idOrSize = IsPair ? [_pairId] : Parameters; // For a pair, the public key has the size or curve.
+        return [.. idOrSize, .. BuildUsageFlags(isUsable), Label(Name.Label), Flag(Cka.Token), Flag(Cka.Private), Flag(Cka.Extractable, false)];
     }
 
     public WireAttribute[] BuildUsageFlags(bool isUsable) => [.. Uses.Select(use => Flag(use, isUsable))];

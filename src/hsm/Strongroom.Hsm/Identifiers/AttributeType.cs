@@ -79,4 +79,10 @@ public enum AttributeType : ulong
     /// SoftHSM would give them (strongroom_vendor.h).
     /// </summary>
     SrDefaultUses = Cka.SrDefaultUses,
+
+    /// <summary>Our own attribute, only for the template of an imported token key: refuse a second copy (strongroom_vendor.h).</summary>
+    SrUnique = Cka.SrUnique,
+
+    /// <summary>Our own attribute, only for a search: the user whose objects a program wants (strongroom_vendor.h).</summary>
+    SrForUser = Cka.SrForUser,
 }

@@ -31,6 +31,7 @@ internal sealed partial class KeyMaker
         CancellationToken cancel
     )
     {
+        (raw, terms) = TakeUnique(raw, terms);
         Outcome<NewObject> UnwrapWith(Mechanism mechanism, KeyLease key) => Unwrap(mechanism, call, key, wrapped, raw);
         Outcome<NewObject> Make() => MakeWithKey(Use.Unwrap, unwrappingKey, caller, call, UnwrapWith);
         return MakeOneAsync(caller, session, creation, Make, terms, cancel);

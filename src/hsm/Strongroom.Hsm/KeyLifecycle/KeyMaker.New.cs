@@ -15,7 +15,11 @@ internal sealed partial class KeyMaker
         CreationNumber creation,
         RawAttribute[] raw,
         CancellationToken cancel
-    ) => MakeOneAsync(caller, session, creation, () => Create(raw), KeyTerms.None, cancel);
+    )
+    {
+        (raw, KeyTerms terms) = TakeUnique(raw, KeyTerms.None);
+        return MakeOneAsync(caller, session, creation, () => Create(raw), terms, cancel);
+    }
 
     /// <summary>C_GenerateKey.</summary>
     public ValueTask<Outcome<ObjectHandle>> GenerateAsync(

@@ -91,6 +91,13 @@ internal sealed partial class KeyMaker(
         }
     }
 
+    // Moves CKA_SR_UNIQUE from the template to the terms. With any other value, it stays and is refused as unknown.
+    private static (RawAttribute[] Template, KeyTerms Terms) TakeUnique(RawAttribute[] raw, KeyTerms terms)
+    {
+        RawAttribute[] others = Array.FindAll(raw, attribute => attribute is not { Type: AttributeType.SrUnique, Value.Span: [1] });
+        return others.Length == raw.Length ? (raw, terms) : (others, terms with { IsUnique = true });
+    }
+
     private static Cause? RefuseSessionKey(UserRecord[] shares, KeyTerms terms)
     {
         if (shares.Length > 0)

@@ -9,6 +9,6 @@ public sealed record KeyTerms(IReadOnlyList<string> ShareWith, int ManageQuorum 
     /// <summary>Only the owner can use the key, and no approvals are needed.</summary>
     public static KeyTerms None { get; } = new([]);
 
-    /// <summary>Whether the key is created only if its owner has no token key with the same class, type and label.</summary>
+    /// <summary>Whether the key is created only if its owner has no such token key. See <see cref="TokenObjects.HasKeyWithSameLabel"/>.</summary>
     public bool IsUnique { get; init; }
 }

@@ -1,3 +1,4 @@
+using Strongroom.Files;
 using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Mechanisms;
@@ -121,6 +122,11 @@ internal sealed class NewObject(HsmObject draft, KeyMaterial? openKey) : IDispos
             if (type == AttributeType.PublicKeyInfo && differs && !given.IsEmpty) // an empty value counts as not given
             {
                 return Refusals.AttributeContradictsKey.On(type);
+            }
+
+            if (type == AttributeType.PublicKeyInfo && KeyPairId.IsProvisional(template.Values.GetValueOrDefault(AttributeType.Id).Span))
+            {
+                template.Values[AttributeType.Id] = KeyPairId.Of(computed.Span);
             }
 
             bool isComputedOnRead = type is AttributeType.PublicKeyInfo or AttributeType.ModulusBits;

@@ -1,78 +1,129 @@
 using Strongroom.Files;
 using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Sessions;
+using Strongroom.Hsm.Users;
 
 namespace Strongroom.Hsm.Lookup;
 
 /// <summary>
-/// Finds the objects that match a query and that the caller may see. Programs take the first match of a label or id,
-/// and any user can choose any label. So in a search by name, the caller's own objects come first, and hide other
-/// users' public objects.
+/// Finds the objects that match a query and that the caller may see. Programs take the first match, and any user can choose any label. So
+/// the caller's own objects come first, then the shared ones, then all others. An own match of a label or id also hides the others.
 /// </summary>
-internal sealed class Finder(TokenObjects objects, Logins logins)
+internal sealed class Finder(TokenObjects objects, UserTable users, Logins logins)
 {
-    /// <summary>Returns a page of C_FindObjects, by handle. A search by label or id lists own objects first.</summary>
+    /// <summary>Returns a page of C_FindObjects.</summary>
     /// <param name="query">Attributes with the values that the objects must have. Empty: all objects.</param>
     /// <param name="after">None, or the last handle of the previous page.</param>
     /// <param name="limit">1 to 4096.</param>
     /// <param name="keyTypes">Only keys of these types are returned; null: all types.</param>
-    public FindPage Find(CallingInstance caller, Template query, ObjectHandle after, int limit, KeyType[]? keyTypes = null)
+    /// <param name="forUser">CKA_SR_FOR_USER: a search without label and id returns only own objects. Before a login, those of this user.</param>
+    public FindPage Find(CallingInstance caller, Template query, ObjectHandle after, int limit, KeyType[]? keyTypes = null, string? forUser = null)
     {
         limit = Math.Clamp(limit, 1, ClusterLimits.MaxSearchPage);
-        Login? login = logins.Current(caller);
-        var search = new Search(caller, login, query, item => PassesKeyTypeFilter(item, keyTypes) && OpenAttributes.Match(item, query));
-        int wanted = limit + 1; // One more match shows whether another page follows.
-        List<ObjectHandle> found = OwnsMatchByName(search) ? FindOwnFirst(search, after, wanted) : Find(search, after, wanted);
+        Search search = Begin(caller, query, item => PassesKeyTypeFilter(item, keyTypes) && OpenAttributes.Match(item, query), forUser);
+        List<FoundObject> found = Find(search, after, limit + 1); // One more match shows whether another page follows.
         bool hasMore = found.Count > limit;
-        return new FindPage(hasMore ? found.GetRange(0, limit) : found, hasMore);
+        if (hasMore)
+        {
+            caller.PageEnds.Add(found[limit - 1]);
+        }
+
+        return new FindPage([.. found.Take(limit).Select(match => match.Handle)], hasMore);
     }
 
-    /// <summary>Returns the first matching objects, ordered by handle.</summary>
+    /// <summary>Returns the next matching objects.</summary>
     /// <param name="narrow">Label, id and class that all matches must have. An index uses them to find candidates.</param>
-    /// <param name="after">Only objects with higher handles are returned.</param>
-    /// <param name="limit">Applies to each index that is searched, so the result can be longer.</param>
-    public List<ObjectHandle> Find(CallingInstance caller, Template narrow, Predicate<HsmObject> matches, ObjectHandle after, int limit)
-    {
-        var search = new Search(caller, logins.Current(caller), narrow, matches);
-        bool IsOwnOrShared(HsmObject item) => search.IsOwn(item) || search.IsShared(item);
-        return Find(OwnsMatchByName(search) ? search.Where(IsOwnOrShared) : search, after, limit);
-    }
+    /// <param name="after">None, or the last handle of the previous page.</param>
+    public List<FoundObject> Find(CallingInstance caller, Template narrow, Predicate<HsmObject> matches, ObjectHandle after, int limit) =>
+        Find(Begin(caller, narrow, matches, forUser: null), after, limit);
+
+    /// <summary>Returns the matches with the next higher handles, whoever owns them.</summary>
+    public List<FoundObject> FindByHandle(CallingInstance caller, Template narrow, Predicate<HsmObject> matches, ObjectHandle after, int limit) =>
+        Find(new Search(caller, logins.Current(caller), narrow, matches), after, limit);
 
     private static bool HasValue(Template query, AttributeType type) => query.TryGet(type, out ReadOnlyMemory<byte> value) && !value.IsEmpty;
 
-    // Whether a crypto-user searches by label or id and owns a match. The search then omits others' public objects.
-    private bool OwnsMatchByName(Search search) =>
-        search.Login is { Role: Role.CryptoUser }
-        && (HasValue(search.Narrow, AttributeType.Label) || HasValue(search.Narrow, AttributeType.Id))
-        && Find(search.Where(search.IsOwn), ObjectHandle.None, limit: 1).Count > 0;
-
-    // Lists the caller's own matches, then the shared ones. The object `after` shows in which group the previous page
-    // ended. If that object is gone, assume the own group: this may repeat a shared object, but skips none.
-    private List<ObjectHandle> FindOwnFirst(Search search, ObjectHandle after, int limit)
+    private Search Begin(CallingInstance caller, Template narrow, Predicate<HsmObject> matches, string? forUser)
     {
-        bool IsOnlyShared(HsmObject item) => !search.IsOwn(item) && search.IsShared(item);
-        Search shared = search.Where(IsOnlyShared);
-        if (objects.TryGet(after, out HsmObject? last) && IsOnlyShared(last))
+        var search = new Search(caller, logins.Current(caller), narrow, matches);
+        if (search.Login is { Role: Role.CryptoUser } login)
         {
-            return Find(shared, after, limit);
+            return search with { User = login.User, ListsOnlyOwn = forUser is not null };
         }
 
-        List<ObjectHandle> owned = Find(search.Where(search.IsOwn), after, limit);
-        return owned.Count >= limit ? owned : [.. owned, .. Find(shared, ObjectHandle.None, limit)];
+        // An unknown name gets the same answers as a user without objects.
+        return search.Login is null && forUser is not null
+            ? search with
+            {
+                User = users.FindByRawName(Role.CryptoUser, forUser)?.Id ?? UserId.None,
+                ListsOnlyOwn = true,
+            }
+            : search;
     }
 
-    private List<ObjectHandle> Find(Search search, ObjectHandle after, int limit)
+    private List<FoundObject> Find(Search search, ObjectHandle after, int limit)
     {
-        var found = new List<ObjectHandle>();
-        foreach (ObjectIndex index in IndexesFor(search.Login))
+        var found = new List<FoundObject>();
+        Search visible = search.Where(search.CanSee);
+        for (SearchGroup group = FirstGroup(search, after); group <= SearchGroup.Others && found.Count < limit && !IsHidden(search, group); group++)
         {
-            AddMatchesFromIndex(index, search, after, limit, found, objects.Find);
+            foreach (ObjectHandle handle in FindInGroup(visible, group, after, limit - found.Count))
+            {
+                found.Add(new FoundObject(group, handle));
+            }
+
+            after = ObjectHandle.None;
         }
 
-        AddMatchesFromIndex(search.Caller.Objects.Index, search, after, limit, found, search.FindVisibleSessionObject);
-
-        found.Sort();
         return found;
+    }
+
+    // If nothing shows the group of the previous page's last object, assume the first group. This may repeat objects, but skips none.
+    private SearchGroup FirstGroup(Search search, ObjectHandle after)
+    {
+        if (search.User is null)
+        {
+            return SearchGroup.Others;
+        }
+
+        if (search.Caller.PageEnds.GroupOf(after) is { } remembered)
+        {
+            return remembered;
+        }
+
+        HsmObject? last = after.IsSession ? search.Caller.Objects.Find(after) : objects.Find(after);
+        return last is not null && search.CanSee(last) ? search.GroupOf(last) : SearchGroup.Own;
+    }
+
+    private bool IsHidden(Search search, SearchGroup group)
+    {
+        if (search.User is null || group == SearchGroup.Own)
+        {
+            return false;
+        }
+
+        // Any user can share a key, so a list of own objects also omits the shared ones.
+        if (!HasValue(search.Narrow, AttributeType.Label) && !HasValue(search.Narrow, AttributeType.Id))
+        {
+            return search.ListsOnlyOwn;
+        }
+
+        // An own public key hides its namesakes even before the login that makes it visible.
+        return group == SearchGroup.Others && FindInGroup(search, SearchGroup.Own, ObjectHandle.None, limit: 1).Any();
+    }
+
+    private IEnumerable<ObjectHandle> FindInGroup(Search search, SearchGroup group, ObjectHandle after, int limit)
+    {
+        var found = new List<ObjectHandle>();
+        Search inGroup = search.Where(item => search.GroupOf(item) == group);
+        foreach (ObjectIndex index in IndexesFor(search, group))
+        {
+            AddMatchesFromIndex(index, inGroup, after, limit, found, objects.Find);
+        }
+
+        AddMatchesFromIndex(search.Caller.Objects.Index, inGroup.Where(search.CanSee), after, limit, found, search.Caller.Objects.Find);
+        found.Sort();
+        return found.Take(limit);
     }
 
     // Objects without a key type always pass.
@@ -111,9 +162,29 @@ internal sealed class Finder(TokenObjects objects, Logins logins)
         }
     }
 
+    private IEnumerable<ObjectIndex> IndexesFor(Search search, SearchGroup group)
+    {
+        if (search.User is not { } user)
+        {
+            return VisibleIndexes(search.Login);
+        }
+
+        if (group == SearchGroup.Others)
+        {
+            var everyone = new Viewer(Viewer.Kind.Everyone);
+            return search.Login is null ? FindIndexes(everyone) : FindIndexes(everyone, new Viewer(Viewer.Kind.CryptoUsers));
+        }
+
+        bool isOwn = group == SearchGroup.Own;
+        var ofPublicObjects = new Viewer(isOwn ? Viewer.Kind.OwnerOfPublic : Viewer.Kind.SharedPublic, user);
+        return search.Login is null
+            ? FindIndexes(ofPublicObjects)
+            : FindIndexes(ofPublicObjects, new Viewer(isOwn ? Viewer.Kind.Owner : Viewer.Kind.Shared, user));
+    }
+
     // Admins and auditors can list all objects. Admins need this to mark keys as trusted. Crypto-users can list their
     // own, shared and public objects. Everyone else can list only public objects.
-    private IEnumerable<ObjectIndex> IndexesFor(Login? login) =>
+    private IEnumerable<ObjectIndex> VisibleIndexes(Login? login) =>
         login?.Role switch
         {
             Role.Admin or Role.Auditor when Permissions.Check(login, Permission.ListAllObjects).IsOk => objects.AllIndexes(),
@@ -130,14 +201,29 @@ internal sealed class Finder(TokenObjects objects, Logins logins)
 
     private sealed record Search(CallingInstance Caller, Login? Login, Template Narrow, Predicate<HsmObject> Matches)
     {
+        /// <summary>The user whose objects come first. Null: all objects are in the last group.</summary>
+        public UserId? User { get; init; }
+
+        public bool ListsOnlyOwn { get; init; }
+
         public Search Where(Predicate<HsmObject> condition) => this with { Matches = item => condition(item) && Matches(item) };
 
-        public HsmObject? FindVisibleSessionObject(ObjectHandle handle) =>
-            Caller.Objects.Find(handle) is { } item && Standings.Of(Login, item) != Standing.None ? item : null;
+        public bool CanSee(HsmObject item) => Standings.Of(Login, item) != Standing.None;
 
-        public bool IsOwn(HsmObject item) => Standings.Of(Login, item) == Standing.Owner;
+        public SearchGroup GroupOf(HsmObject item)
+        {
+            if (User is not { } user)
+            {
+                return SearchGroup.Others;
+            }
 
-        // Standings.Of can't answer this, because it does not show that a public key is also shared.
-        public bool IsShared(HsmObject item) => Login is not null && item.SharedWith.Contains(Login.User);
+            // The caller has created all its session objects, maybe during an earlier login.
+            if (item.Owner == user || (Login is null && item.Handle.IsSession))
+            {
+                return SearchGroup.Own;
+            }
+
+            return item.SharedWith.Contains(user) ? SearchGroup.Shared : SearchGroup.Others;
+        }
     }
 }

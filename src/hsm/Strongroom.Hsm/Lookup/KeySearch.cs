@@ -18,30 +18,39 @@ internal sealed class KeySearch(Finder finder, AttributeReader reader)
     {
         limit = Math.Clamp(limit, 0, ClusterLimits.MaxSearchPage);
         // One more match than the page needs shows whether another page follows.
-        int needed = count ? int.MaxValue : (int)Math.Min((long)skip + limit + 1, int.MaxValue);
-        ObjectHandle start = count ? ObjectHandle.None : after;
-        List<ObjectHandle> matches = finder.Find(caller, query.Necessary, query.Matches, start, needed);
-        int first = 0;
-        if (count && after != ObjectHandle.None) // counting has also found the matches of earlier pages
-        {
-            int position = matches.BinarySearch(after);
-            first = position >= 0 ? position + 1 : ~position;
-        }
+        int needed = (int)Math.Min((long)skip + limit + 1, int.MaxValue);
 
-        int next = (int)Math.Min((long)first + skip, matches.Count); // index of the next match to read
+        // cloudhsm-cli looks up a reference by asking for one key after the next lower handle.
+        bool isLookup = query.IsEmpty && limit == 1 && !count && after != ObjectHandle.None && caller.PageEnds.GroupOf(after) is null;
+        List<FoundObject>? all = count ? finder.Find(caller, query.Necessary, query.Matches, ObjectHandle.None, int.MaxValue) : null;
+        List<FoundObject> matches = (isLookup, all) switch
+        {
+            (true, _) => finder.FindByHandle(caller, query.Necessary, query.Matches, after, needed),
+            (_, not null) when after == ObjectHandle.None => all,
+            _ => finder.Find(caller, query.Necessary, query.Matches, after, needed),
+        };
+
+        int next = Math.Min(skip, matches.Count); // index of the next match to read
+        FoundObject? last = null;
         var keys = new List<(ObjectHandle, AttributeReading[])>();
         for (int bytes = 0; next < matches.Count && keys.Count < limit && bytes < MaxBytes; next++)
         {
             // Keys that were destroyed meanwhile are skipped.
-            Outcome<AttributeReading[]> read = reader.Read(caller, matches[next], types);
+            Outcome<AttributeReading[]> read = reader.Read(caller, matches[next].Handle, types);
             if (read.IsOk)
             {
-                keys.Add((matches[next], read.Value));
+                keys.Add((matches[next].Handle, read.Value));
+                last = matches[next];
                 bytes += read.Value.Sum(reading => reading.Size);
             }
         }
 
         bool hasMore = next < matches.Count;
-        return new KeySearchPage(count ? matches.Count : 0, keys, hasMore);
+        if (hasMore && !isLookup && last is { } end)
+        {
+            caller.PageEnds.Add(end);
+        }
+
+        return new KeySearchPage(all?.Count ?? 0, keys, hasMore);
     }
 }

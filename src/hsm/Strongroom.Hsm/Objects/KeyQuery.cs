@@ -22,6 +22,9 @@ internal sealed class KeyQuery
     /// <summary>Label, id and class that every match must have. An index uses them to find candidates.</summary>
     public Template Necessary { get; }
 
+    /// <summary>Whether every key matches.</summary>
+    public bool IsEmpty => _steps.Count == 0;
+
     /// <summary>Decodes and checks a query, which is a program in reverse Polish notation.</summary>
     /// <returns>CKR_ARGUMENTS_BAD for an invalid program. Errors in attributes are those of a template.</returns>
     public static Outcome<KeyQuery> Decode(ReadOnlySpan<QueryTerm> terms)

@@ -22,6 +22,8 @@ internal sealed class TokenObjects
 
     public KeyUseTimes LastUses { get; } = new();
 
+    public KeysWithoutId WithoutId { get; } = new();
+
     public long Count => Interlocked.Read(ref _count);
 
     public IEnumerable<ObjectHandle> Handles => _byHandle.Keys;
@@ -51,11 +53,17 @@ internal sealed class TokenObjects
     /// <summary>Returns the index of the objects that a viewer can see, or null if there are none.</summary>
     public ObjectIndex? IndexOf(Viewer viewer) => _indexes.GetValueOrDefault(viewer);
 
-    /// <summary>Whether a new secret or private key has the same class, type and label as a key of its owner.</summary>
+    /// <summary>
+    /// Whether a new key has the same class, type and label as a key of its owner. For an imported key, only a key that also has the same
+    /// id and the same public value or check value counts.
+    /// </summary>
     public bool HasKeyWithSameLabel(HsmObject key)
     {
+        AttributeType[] compared = key.Has(ObjectFlags.Local)
+            ? [AttributeType.Label]
+            : [AttributeType.Label, AttributeType.Id, AttributeType.Modulus, AttributeType.EcPoint, AttributeType.CheckValue];
         ReadOnlySpan<byte> label = key.Attributes.Get(AttributeType.Label);
-        ObjectIndex? owned = IndexOf(new Viewer(Viewer.Kind.Owner, key.Owner));
+        ObjectIndex? owned = IndexOf(new Viewer(key.Class == ObjectClass.PublicKey ? Viewer.Kind.OwnerOfPublic : Viewer.Kind.Owner, key.Owner));
 
         // Read one candidate at a time. Each read continues after the previous candidate, and overwrites it.
         Span<ObjectHandle> candidate = [ObjectHandle.None];
@@ -63,7 +71,7 @@ internal sealed class TokenObjects
         {
             HsmObject? other = Find(candidate[0]);
             bool isSameKind = other?.Class == key.Class && other.KeyType == key.KeyType;
-            if (isSameKind && other!.Attributes.Get(AttributeType.Label).SequenceEqual(label))
+            if (isSameKind && Array.TrueForAll(compared, type => other!.Attributes.Get(type).SequenceEqual(key.Attributes.Get(type))))
             {
                 return true;
             }
@@ -72,13 +80,15 @@ internal sealed class TokenObjects
         return false;
     }
 
-    /// <summary>Returns indexes that together list each object once. Shared indexes would repeat objects, and are left out.</summary>
-    public IEnumerable<ObjectIndex> AllIndexes() => _indexes.Where(index => index.Key.Who != Viewer.Kind.Shared).Select(index => index.Value);
+    /// <summary>Returns indexes that together list each object once.</summary>
+    public IEnumerable<ObjectIndex> AllIndexes() =>
+        _indexes.Where(index => index.Key.Who is Viewer.Kind.Everyone or Viewer.Kind.CryptoUsers or Viewer.Kind.Owner).Select(index => index.Value);
 
     public void Put(HsmObject item)
     {
         HsmObject? old = _byHandle.GetValueOrDefault(item.Handle);
         ReplaceTrusted(old, item);
+        WithoutId.Replace(old, item);
         _byHandle[item.Handle] = item;
         _byModulus.Add(item);
         if (old?.Owner != item.Owner)
@@ -113,6 +123,7 @@ internal sealed class TokenObjects
             _byHandle.TryRemove(handle, out _);
             _byModulus.Remove(item);
             ReplaceTrusted(item, item: null);
+            WithoutId.Replace(item, item: null);
             foreach (Viewer viewer in Viewer.ViewersOf(item))
             {
                 _indexes.GetValueOrDefault(viewer)?.Remove(item);

@@ -14,27 +14,27 @@ internal readonly record struct Viewer(Viewer.Kind Who, UserId User = default)
         Owner,
 
         Shared,
+
+        /// <summary>The owner of an object that others can also see. This index lets a search find own objects first.</summary>
+        OwnerOfPublic,
+
+        /// <summary>A user with whom such an object is shared.</summary>
+        SharedPublic,
     }
 
     /// <summary>Returns the groups that can find this object. <see cref="Authorization.Standings"/> applies the same rules to one caller.</summary>
     public static IEnumerable<Viewer> ViewersOf(HsmObject item)
     {
-        if (item.IsForEveryone)
+        bool isPublic = item.IsForEveryone || item.Class == ObjectClass.PublicKey;
+        if (isPublic)
         {
-            yield return new Viewer(Kind.Everyone);
-            yield break;
+            yield return new Viewer(item.IsForEveryone ? Kind.Everyone : Kind.CryptoUsers);
         }
 
-        if (item.Class == ObjectClass.PublicKey)
-        {
-            yield return new Viewer(Kind.CryptoUsers);
-            yield break;
-        }
-
-        yield return new Viewer(Kind.Owner, item.Owner);
+        yield return new Viewer(isPublic ? Kind.OwnerOfPublic : Kind.Owner, item.Owner);
         foreach (UserId user in item.SharedWith)
         {
-            yield return new Viewer(Kind.Shared, user);
+            yield return new Viewer(isPublic ? Kind.SharedPublic : Kind.Shared, user);
         }
     }
 }

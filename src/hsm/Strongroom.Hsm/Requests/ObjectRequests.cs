@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.KeyLifecycle;
 using Strongroom.Hsm.Lookup;
@@ -138,8 +139,14 @@ public sealed class ObjectRequests
     {
         long began = Stopwatch.GetTimestamp();
         Outcome<Session> open = _sessions.GetOrOpen(caller, session);
+        string? forUser = null;
+        if (template is [.. var attributes, { Type: AttributeType.SrForUser } user])
+        {
+            (template, forUser) = (attributes, Encoding.UTF8.GetString(user.Value.Span));
+        }
+
         Outcome<Template> query = open.IsOk ? Template.Decode(template) : open.Cause;
-        Outcome<FindPage> found = query.IsOk ? _finder.Find(caller, query.Value, after, limit, keyTypes) : query.Cause;
+        Outcome<FindPage> found = query.IsOk ? _finder.Find(caller, query.Value, after, limit, keyTypes, forUser) : query.Cause;
         _finds.Observe(began);
         return found;
     }

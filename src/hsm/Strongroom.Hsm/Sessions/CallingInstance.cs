@@ -37,6 +37,8 @@ public sealed class CallingInstance
 
     internal Challenges Challenges { get; } = new();
 
+    internal PageEnds PageEnds { get; } = new();
+
     internal Budget Budget { get; }
 
     /// <summary>The creations that the client has cancelled before they stored anything.</summary>

@@ -15,6 +15,9 @@ internal sealed class HsmKeySeeding(HsmSession session, HsmSeedKey key, Cancella
     private static readonly byte[] Exponent = [1, 0, 1];
     private static readonly byte[] Ed25519 = [6, 3, 0x2B, 0x65, 0x70];
 
+    // Once the key is found or stored, this is its real id. The public key and the certificate get that one.
+    private byte[] _id = key.IdBytes ?? KeyPairId.CreateProvisional();
+
     private ulong Class => key.SecretLength is null ? Cko.PrivateKey : Cko.SecretKey;
 
     private WireAttribute Label => new(Cka.Label, Encoding.UTF8.GetBytes(key.Label));
@@ -34,6 +37,7 @@ internal sealed class HsmKeySeeding(HsmSession session, HsmSeedKey key, Cancella
         var handle = await EnsureKeyAsync(material, checkOnly);
         if (Class == Cko.PrivateKey && !checkOnly)
         {
+            _id = await ReadValueAsync(handle, Cka.Id);
             await EnsurePublicKeyAsync(handle);
             await EnsureCertificateAsync();
         }
@@ -44,12 +48,14 @@ internal sealed class HsmKeySeeding(HsmSession session, HsmSeedKey key, Cancella
     private static WireAttribute NumberAttribute(ulong type, ulong value) => new(type, BitConverter.GetBytes(value));
 
     private WireAttribute[] IdentityTemplate(ulong objectClass) =>
-        [NumberAttribute(Cka.Class, objectClass), NumberAttribute(Cka.KeyType, key.Kind.Type), Label, new(Cka.Id, key.IdBytes)];
+        [NumberAttribute(Cka.Class, objectClass), NumberAttribute(Cka.KeyType, key.Kind.Type), Label, new(Cka.Id, _id)];
 
     private IEnumerable<WireAttribute> UsageAttributes(bool publicKey) =>
         key.UsesOf(publicKey).Select(use => new WireAttribute(use.Type, BitConverter.GetBytes(use.IsOn)));
 
-    private WireAttribute[] PublicTemplate() => [.. IdentityTemplate(Cko.PublicKey), TrueAttribute(Cka.Token), .. UsageAttributes(publicKey: true)];
+    // The public key is visible without a login, because OpenSSH lists keys before it logs in.
+    private WireAttribute[] PublicTemplate() =>
+        [.. IdentityTemplate(Cko.PublicKey), TrueAttribute(Cka.Token), new(Cka.Private, new byte[] { 0 }), .. UsageAttributes(publicKey: true)];
 
     private async Task<WireAttribute[]> ReadAsync(ulong handle, params ulong[] types)
     {
@@ -67,6 +73,7 @@ internal sealed class HsmKeySeeding(HsmSession session, HsmSeedKey key, Cancella
         WireAttribute[] template = [.. IdentityTemplate(Class), TrueAttribute(Cka.Token), .. UsageAttributes(publicKey: false)];
         if (await session.FindAsync([NumberAttribute(Cka.Class, Class), Label, TrueAttribute(Cka.Token)], cancel) is [var found, ..])
         {
+            _id = key.IdBytes ?? await ReadValueAsync(found, Cka.Id);
             return await RequireSameAsync(found, material);
         }
 
@@ -125,7 +132,7 @@ internal sealed class HsmKeySeeding(HsmSession session, HsmSeedKey key, Cancella
 
     private async Task EnsureCertificateAsync()
     {
-        WireAttribute[] names = [NumberAttribute(Cka.Class, Cko.Certificate), Label, new(Cka.Id, key.IdBytes), TrueAttribute(Cka.Token)];
+        WireAttribute[] names = [NumberAttribute(Cka.Class, Cko.Certificate), Label, new(Cka.Id, _id), TrueAttribute(Cka.Token)];
         if (key.Certificate is not null && await session.FindAsync(names, cancel) is [])
         {
             using var certificate = X509Certificate2.CreateFromPem(key.Certificate);

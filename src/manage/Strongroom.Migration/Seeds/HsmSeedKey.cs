@@ -45,7 +45,14 @@ internal sealed record HsmSeedKey(
 
     internal int? SecretLength => KmsSpec is null ? AesLengths[Spec] : KmsSpec.SecretLength;
 
-    internal byte[] IdBytes => Id is null ? SHA256.HashData(Encoding.UTF8.GetBytes(Label))[..20] : Convert.FromHexString(Id);
+    /// <summary>Null for a key pair that gets its id from its public key.</summary>
+    internal byte[]? IdBytes =>
+        (Id, SecretLength) switch
+        {
+            (not null, _) => Convert.FromHexString(Id),
+            (_, not null) => SHA256.HashData(Encoding.UTF8.GetBytes(Label))[..20],
+            _ => null,
+        };
 
     internal (ulong Type, ulong Generation, ulong[] Uses, ulong[] PublicUses) Kind =>
         KmsSpec switch

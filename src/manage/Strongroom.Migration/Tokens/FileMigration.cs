@@ -1,6 +1,7 @@
 using System.Formats.Asn1;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Strongroom.Files;
 using Strongroom.KeyFiles;
 using Strongroom.KeyFiles.Importing;
 using Strongroom.Pkcs11;
@@ -41,7 +42,7 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
             var isKeyMoved = _movedKeys.TryGetValue(publicKeyHex, out var namesOfMovedKey);
             string OwnLabel() => key?.Label ?? certificate.GetNameInfo(X509NameType.SimpleName, false);
             var knownNames = isKeyMoved ? namesOfMovedKey : await FindLabelAndIdAsync(publicKey);
-            var (label, id) = knownNames ?? (options.Prefix + OwnLabel(), KeyImporter.IdOf(publicKey));
+            var (label, id) = knownNames ?? (options.Prefix + OwnLabel(), KeyPairId.Of(publicKey));
             var keyStays = key is not null && !isKeyMoved;
             var result = keyStays
                 ? MoveResult.Stays("its private key was not moved")
@@ -77,7 +78,7 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
     private async Task<MoveResult> MoveKeyAsync(string label, FileKey key)
     {
         var publicKeyHex = Convert.ToHexString(key.PublicKey);
-        var id = KeyImporter.IdOf(key.PublicKey);
+        var id = KeyPairId.Of(key.PublicKey);
         if (_movedKeys.TryGetValue(publicKeyHex, out var earlier))
         {
             return new(MoveOutcome.Present, $"it is the same key as {earlier.Label}, and has that label");
@@ -94,7 +95,12 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
         }
 
         var publicTemplate = TokenTarget.TemplateOf(new(), PublicHalf.Template(UsesOf(key)));
-        var inHsm = report.IsDryRun ? existing : (await importer.StoreAsync(wanted, publicTemplate)).Key;
+        var (inHsm, isNew) = (existing, existing is null);
+        if (!report.IsDryRun)
+        {
+            (inHsm, _, isNew) = await importer.StoreAsync(wanted, publicTemplate);
+        }
+
         if (inHsm is not { } handle) // a dry run for a key that the HSM does not have
         {
             await importer.ProbeAsync(wanted);
@@ -103,7 +109,7 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
         }
 
         // A key that was already stored may not be allowed to sign.
-        var canSign = existing is null && (key.Type is Ckk.Rsa or Ckk.Ec);
+        var canSign = isNew && (key.Type is Ckk.Rsa or Ckk.Ec);
         var isSameKey = canSign ? SignsForPublicKey(handle, key) : await importer.FindAsync(wanted) is not null;
         if (!isSameKey)
         {
@@ -115,6 +121,11 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
         // A key that was already stored may lack an id. TrySetId then gives it one.
         var hasId = stored.Attributes[Id] is not [] || report.IsDryRun || TrySetId(stored, id);
         var finalId = stored.Attributes[Id] is [_, ..] storedId ? storedId : id;
+        if (!isNew && !report.IsDryRun && stored.Attributes[Id].SequenceEqual(id))
+        {
+            TrySetPublicIds(stored, id); // An interrupted run may have set only the private key's id.
+        }
+
         _movedKeys[publicKeyHex] = (LabelOf(handle), finalId);
         var missingUses = (stored with { Attributes = UsesOf(key) }).UsesMissingIn(stored).ToArray();
         string[] details =
@@ -126,7 +137,7 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
         ];
         bool IsOptional(Ck.Attribute use) => key.Type == Ckk.Ec && use == Derive;
         var lacksNeededUse = !missingUses.All(IsOptional);
-        var outcome = existing is null ? MoveOutcome.Moved : MoveOutcome.Present;
+        var outcome = isNew ? MoveOutcome.Moved : MoveOutcome.Present;
         return new(outcome, string.Join("; ", details), NeedsOriginal: !hasId || lacksNeededUse);
     }
 
@@ -146,7 +157,7 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
         }
 
         var stored = TokenObject.Read(token, handle);
-        var id = KeyImporter.IdOf(publicKey);
+        var id = KeyPairId.Of(publicKey);
         if (stored.Attributes[Id] is [_, ..] storedId)
         {
             return (LabelOf(handle), storedId);
@@ -155,12 +166,14 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
         return report.IsDryRun || TrySetId(stored, id) ? (LabelOf(handle), id) : null;
     }
 
-    // Sets the id of a key and its public keys. `key import` sets no id, but Java needs it to find the certificate.
-    private bool TrySetId(TokenObject key, byte[] id)
+    // Sets the id of a key and its public keys. Java needs it to find the certificate.
+    private bool TrySetId(TokenObject key, byte[] id) => token.TrySet(key.Handle, new ObjectAttributes().Set(Id, id)) && TrySetPublicIds(key, id);
+
+    private bool TrySetPublicIds(TokenObject key, byte[] id)
     {
         var withoutId = ObjectAttributes.Of(Ck.Class.PublicKey).SetTrue(Token).Set(Id, []).CopyFrom(key.Attributes, Modulus, EcPoint);
         var publicKeys = token.Find(withoutId).Where(_target.IsOwned);
-        return publicKeys.Prepend(key.Handle).All(handle => token.TrySet(handle, new ObjectAttributes().Set(Id, id)));
+        return publicKeys.All(handle => token.TrySet(handle, new ObjectAttributes().Set(Id, id)));
     }
 
     private string LabelOf(ulong handle) => Encoding.UTF8.GetString(token.Read(handle, Label)[Label]);

@@ -10,6 +10,7 @@ internal static class PublicHalf
         ObjectAttributes
             .Of(Ck.Class.PublicKey, privateKey.KeyType)
             .SetTrue(Token)
+            .Set(Private, false) // OpenSSH lists keys before it logs in.
             .CopyFrom(privateKey, Label, Id)
             .Set(Verify, privateKey.IsTrue(Sign))
             .Set(Encrypt, privateKey.IsTrue(Decrypt))

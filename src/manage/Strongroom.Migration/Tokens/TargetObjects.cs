@@ -19,6 +19,11 @@ internal sealed class TargetObjects(Pkcs11Token target, bool hasIndex)
         {
             var handles = hasIndex ? target.Find(item.SameNamesTemplate) : _handlesByNames.Value[names];
             objects = [.. handles.Select(handle => TokenObject.Read(target, handle))];
+            if (hasIndex && MissingIds.Applies(item.Attributes))
+            {
+                objects.RemoveAll(other => !MissingIds.HasNoChosenId(other));
+            }
+
             _objectsByNames[names] = objects;
         }
 

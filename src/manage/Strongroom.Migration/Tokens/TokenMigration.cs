@@ -46,6 +46,8 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
         }
     }
 
+    private TokenObject WithId(TokenObject item) => isOut ? item : MissingIds.Fill(item);
+
     private List<ulong> FindByLabel(string label) =>
         source.Find(new ObjectAttributes().SetTrue(Token).Set(Label, label)) is [_, ..] handles
             ? handles
@@ -162,7 +164,7 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
 
         if (!report.IsDryRun)
         {
-            Copies.TryClaim(KeyReplacement.Generate(key, target));
+            Copies.TryClaim(KeyReplacement.Generate(WithId(key), target));
         }
 
         return new(MoveOutcome.Replaced, $"{obstacle}; {KeyReplacement.DescribeNextSteps(key.Attributes)}");
@@ -171,7 +173,7 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
     private MoveResult Copy(TokenObject item, byte[] wrapped, out TokenObject? copy)
     {
         copy = null;
-        var template = report.IsDryRun ? item.TemplateForDryRun() : item.TemplateForCopy();
+        var template = report.IsDryRun ? item.TemplateForDryRun() : WithId(item).TemplateForCopy();
         ulong handle;
         try
         {
@@ -197,6 +199,11 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
             target.Destroy(handle);
             copy = null;
             return MoveResult.Failed($"{comparison.Value.By} showed that the copy differs, so the copy was deleted");
+        }
+
+        if (!isOut)
+        {
+            MissingIds.ReplaceProvisional(copy);
         }
 
         Copies.TryClaim(handle);

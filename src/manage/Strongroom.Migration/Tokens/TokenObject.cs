@@ -38,13 +38,13 @@ internal sealed record TokenObject(Pkcs11Token Owner, ulong Handle, ObjectAttrib
 
     public bool HasTemplate => IsKey && Templates.Any(name => Owner.LengthOf(Handle, name) > 0);
 
-    /// <summary>The template that finds objects with the same names.</summary>
+    /// <summary>The template that finds objects with the same names in Strongroom. There, a copy can have an id that its original lacks.</summary>
     public ObjectAttributes SameNamesTemplate
     {
         get
         {
             var names = ObjectAttributes.Of(Attributes.Class).SetTrue(Token).Set(Label, Attributes[Label]);
-            return Attributes.Class == Ck.Class.Data ? names : names.Set(Id, Attributes[Id]);
+            return Attributes.Class == Ck.Class.Data || MissingIds.Applies(Attributes) ? names : names.Set(Id, Attributes[Id]);
         }
     }
 

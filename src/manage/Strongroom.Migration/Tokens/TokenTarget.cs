@@ -13,7 +13,7 @@ internal sealed class TokenTarget(Pkcs11Token token) : IImportTarget
 
     public Task<IReadOnlyList<ulong>> FindAsync(WireAttribute[] query) => Task.FromResult<IReadOnlyList<ulong>>(token.Find(FromWire(query)).FindAll(IsOwned));
 
-    public Task<bool> HasAsync(WireAttribute[] query) => Task.FromResult(token.Find(FromWire(query)) is not []);
+    public ulong? ResultOf(Exception failure) => (ulong?)(failure as Pkcs11Exception)?.Result;
 
     /// <summary>Whether the logged-in user owns the object. Also true if the token does not report owners.</summary>
     public bool IsOwned(ulong handle) => token.Read(handle, Ck.Attribute.Owned)[Ck.Attribute.Owned] is not [0];

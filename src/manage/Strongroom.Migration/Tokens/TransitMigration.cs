@@ -1,4 +1,6 @@
 using System.Buffers.Text;
+using System.Text;
+using Strongroom.Files;
 using static Strongroom.Devices.Pkcs11.Ck.Attribute;
 
 namespace Strongroom.Migration.Tokens;
@@ -96,7 +98,8 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
         for (var version = Math.Max(Number("min_available_version"), 1); version <= Number("latest_version"); version++)
         {
             var label = $"{name}-v{version}";
-            var template = TemplateOf(type)!.Set(Label, label).Set(Id, label);
+            var template = TemplateOf(type)!.Set(Label, label);
+            template.Set(Id, template.Class == Ck.Class.PrivateKey ? KeyPairId.CreateProvisional() : Encoding.UTF8.GetBytes(label));
             try
             {
                 var isArchived = version < Number("min_decryption_version");

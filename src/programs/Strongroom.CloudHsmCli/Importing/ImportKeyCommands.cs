@@ -102,7 +102,7 @@ internal static class ImportKeyCommands
             null when call.Get(PublicAttributes) is [_, ..] => throw new CommandRefusedException($"{PublicAttributes.Name} needs {PublicLabel.Name}"),
             null => null,
             _ when !isPrivate => throw new CommandRefusedException($"{PublicLabel.Name}: a secret key has no public key"),
-            var label => BuildTemplate(call, NewKey.PublicKeyDefaults, label, PublicAttributes),
+            var label => BuildTemplate(call, NewKey.PublicHalfDefaults, label, PublicAttributes),
         };
 
         var cluster = await call.LoggedInAsync();

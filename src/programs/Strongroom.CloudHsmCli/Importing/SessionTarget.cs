@@ -16,7 +16,7 @@ internal sealed class SessionTarget(HsmSession session, string user, Cancellatio
         return [.. found.Where((_, index) => infos[index].Owner.Equals(user, StringComparison.OrdinalIgnoreCase))];
     }
 
-    public async Task<bool> HasAsync(WireAttribute[] query) => await session.FindAsync(query, cancel) is not [];
+    public ulong? ResultOf(Exception failure) => (failure as HsmRefusedException)?.Rv;
 
     public async Task<byte[]> ReadAsync(ulong handle, ulong type) =>
         (await session.GetAttributesAsync(handle, [type], cancel))[0].Value.GetValueOrDefault().ToArray();

@@ -55,8 +55,11 @@ internal static class GeneratePairCommand
     private static async Task<JsonNode> GenerateAsync(Call call, ulong mechanism, params WireAttribute[] parameters)
     {
         var isSession = call.Get(NewKey.SessionOption);
-        var publicTemplate = NewKey.PublicKeyDefaults(call.Need(PublicLabel), isSession).Set(call.Get(PublicAttributes) ?? []);
-        var privateTemplate = NewKey.PrivateKeyDefaults(call.Need(PrivateLabel), isSession).Set(call.Get(PrivateAttributes) ?? []);
+        var givenPublic = new AttributeList().Set(call.Get(PublicAttributes) ?? []).ToArray();
+        var givenPrivate = new AttributeList().Set(call.Get(PrivateAttributes) ?? []).ToArray();
+        var id = NewKey.PairId([.. givenPrivate, .. givenPublic]);
+        var publicTemplate = NewKey.PublicHalfDefaults(call.Need(PublicLabel), isSession).Set(id).Set(givenPublic);
+        var privateTemplate = NewKey.PrivateKeyDefaults(call.Need(PrivateLabel), isSession).Set(id).Set(givenPrivate);
         publicTemplate.Set(parameters);
         var session = await call.SessionAsync();
         var pair = await session.GenerateKeyPairAsync(

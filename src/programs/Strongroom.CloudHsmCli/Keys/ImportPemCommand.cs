@@ -30,9 +30,10 @@ internal static class ImportPemCommand
         var path = call.Need(Path);
         var template = NewKey.PublicKeyDefaults(call.Need(Label), call.Get(NewKey.SessionOption)).Set(Cka.Class, KeyClass.Public.Number);
         ulong[] wanted = call.Need(KeyTypeClass) == RsaPublic ? [Ckk.Rsa] : [Ckk.Ec, Ckk.EcEdwards, Ckk.EcMontgomery];
-        template.Set(SecretFile.ReadPublicKey(path, wanted)).Set(call.Get(Attributes) ?? []);
+        template.Set(SecretFile.ReadPublicKey(path, wanted)).Set(NewKey.PairId()).Set(call.Get(Attributes) ?? []);
         var session = await call.SessionAsync();
         var key = await session.CreateObjectAsync(template.ToArray(), call.Cancel);
+        await NewKey.ReplaceProvisionalIdAsync(session, key, call.Cancel);
         return new JsonObject { ["key"] = await KeyView.ReadAsync(session, key, call.Cancel), ["message"] = "Successfully imported key" };
     }
 }

@@ -42,7 +42,7 @@ internal sealed class KeyFilter(ulong? handle, WireQueryTerm[] query)
         return new KeyFilter(handle: null, query.ToArray());
     }
 
-    /// <summary>Returns the keys that match, in the order of their references.</summary>
+    /// <summary>Returns the keys that match, with the user's own keys first.</summary>
     /// <param name="types">The attributes to read from each key.</param>
     public async Task<KeyPage> FindAsync(HsmSession session, int skip, int count, ulong[] types, CancellationToken cancel)
     {

@@ -3,7 +3,7 @@ using Strongroom.Pkcs11;
 
 namespace Strongroom.CloudHsmCli.Keys;
 
-/// <summary>key list: prints a page of matching keys, ordered by reference. The next token is an offset.</summary>
+/// <summary>key list: prints a page of matching keys, with the user's own keys first. The next token is an offset.</summary>
 internal static class ListKeysCommand
 {
     private static readonly Option<string[]> Filter = CommonOptions.Filter(required: false);

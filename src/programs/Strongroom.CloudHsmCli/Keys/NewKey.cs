@@ -1,4 +1,5 @@
 using Strongroom.CloudHsmCli.Attributes;
+using Strongroom.Files;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.CloudHsmCli.Keys;
@@ -60,6 +61,24 @@ internal static class NewKey
             .Set(Cka.Decrypt, false)
             .Set(Cka.Unwrap, false)
             .Set(Cka.Sign, false);
+
+    /// <summary>Returns the template of a pair's public key. A token key is visible without a login, because OpenSSH lists keys before it logs in.</summary>
+    public static AttributeList PublicHalfDefaults(string label, bool session) => PublicKeyDefaults(label, session).Set(Cka.Private, session);
+
+    /// <summary>Returns the first id that the user gave, or an id that the HSM replaces with the one from the public key.</summary>
+    public static WireAttribute PairId(params IEnumerable<WireAttribute> given) =>
+        given.FirstOrDefault(attribute => attribute.Type == Cka.Id, AttributeValue.Bytes(Cka.Id, KeyPairId.CreateProvisional()));
+
+    /// <summary>Gives half of a pair the id from its public key if an HSM of 0.11.0 has kept the provisional id. The other half needs the same id.</summary>
+    public static async Task ReplaceProvisionalIdAsync(HsmSession session, ulong key, CancellationToken cancel)
+    {
+        if (await session.GetAttributesAsync(key, [Cka.Id], cancel) is [{ Value: { } id }] && KeyPairId.IsProvisional(id.Span))
+        {
+            var publicKey = (await session.GetAttributesAsync(key, [Cka.PublicKeyInfo], cancel))[0].Value.GetValueOrDefault();
+            var change = session.SetAttributesAsync(key, [AttributeValue.Bytes(Cka.Id, KeyPairId.Of(publicKey.Span))], cancel);
+            await change.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // An unmodifiable key keeps its unique id.
+        }
+    }
 
     /// <summary>Returns the template of a public key. By default it can't be used for anything.</summary>
     public static AttributeList PublicKeyDefaults(string label, bool session) =>

@@ -40,7 +40,8 @@ internal static class UnwrapCommand
         var label = call.Need(Label);
         var isSession = call.Get(NewKey.SessionOption);
         var given = new AttributeList().Set(call.Get(Attributes) ?? []).ToArray();
-        var defaults = keyClass == KeyClass.Private ? NewKey.PrivateKeyDefaults(label, isSession) : NewKey.SecretKeyDefaults(label, isSession);
+        var defaults =
+            keyClass == KeyClass.Private ? NewKey.PrivateKeyDefaults(label, isSession).Set(NewKey.PairId()) : NewKey.SecretKeyDefaults(label, isSession);
         var mechanism = method.Mechanism(call);
         var wrapped = method.PrependIv(call, Data.Read(call));
         var session = await call.SessionAsync();
@@ -55,6 +56,7 @@ internal static class UnwrapCommand
         Task<ulong> UnwrapAsAsync(ulong keyType) =>
             session.UnwrapKeyAsync(mechanism, unwrappingKey, wrapped, template.Set(Cka.KeyType, keyType).ToArray(), NewKey.ReadTerms(call), call.Cancel);
         var key = await TryEachKeyTypeAsync(kind.Numbers, UnwrapAsAsync);
+        await NewKey.ReplaceProvisionalIdAsync(session, key, call.Cancel);
         return new JsonObject { ["key"] = await KeyView.ReadAsync(session, key, call.Cancel) };
     }
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Strongroom.Client;
+using Strongroom.Files;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
@@ -76,14 +77,19 @@ internal static class ClusterKeyChanges
         WireAttribute[] common =
         [
             new(Cka.Label, Encoding.UTF8.GetBytes(visit["label"])),
-            new(Cka.Id, System.Security.Cryptography.RandomNumberGenerator.GetBytes(16)),
+            new(Cka.Id, generator == Ckm.AesKeyGen ? System.Security.Cryptography.RandomNumberGenerator.GetBytes(16) : KeyPairId.CreateProvisional()),
             Flag(Cka.Token),
         ];
         WireAttribute[] secretOrPrivate = [.. common, Flag(Cka.Private), Flag(Cka.Extractable, visit.IsSet("extractable"))];
         WireAttribute[] onlyEncrypts = [Flag(Cka.Encrypt), Flag(Cka.Decrypt), Flag(Cka.Sign, false), Flag(Cka.Verify, false)];
         return generator == Ckm.AesKeyGen
             ? session.GenerateKeyAsync(mechanism, [.. secretOrPrivate, .. parameters, .. onlyEncrypts], visit.Cancel)
-            : session.GenerateKeyPairAsync(mechanism, [.. common, .. parameters, Flag(Cka.Verify)], [.. secretOrPrivate, Flag(Cka.Sign)], visit.Cancel);
+            : session.GenerateKeyPairAsync(
+                mechanism,
+                [.. common, .. parameters, Flag(Cka.Verify), Flag(Cka.Private, false)],
+                [.. secretOrPrivate, Flag(Cka.Sign)],
+                visit.Cancel
+            );
     }
 
     private static WireAttribute[] Rsa(ulong bits) => [Number(Cka.ModulusBits, bits), new(Cka.PublicExponent, new byte[] { 1, 0, 1 })];

@@ -8,8 +8,8 @@ public interface IImportTarget
     /// <summary>Omits the keys of other users, because these can withdraw them.</summary>
     Task<IReadOnlyList<ulong>> FindAsync(WireAttribute[] query);
 
-    /// <summary>Whether the user can see such an object.</summary>
-    Task<bool> HasAsync(WireAttribute[] query);
+    /// <summary>Returns the CKR_ number of an HSM's refusal, or null for another failure.</summary>
+    ulong? ResultOf(Exception failure);
 
     Task<byte[]> ReadAsync(ulong handle, ulong type);
 

@@ -1,3 +1,4 @@
+using Strongroom.Files;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
@@ -5,16 +6,11 @@ namespace Strongroom.KeyFiles.Importing;
 
 /// <summary>
 /// Imports one key, for <c>key import</c> and <c>migrate files</c>. It recognizes a stored key pair by its public key, so an import can be repeated with
-/// either command. A refused import leaves nothing in the HSM.
+/// either command, even at the same time. A refused import leaves nothing in the HSM.
 /// </summary>
 public sealed class KeyImporter(IImportTarget target, ClearKey key)
 {
-    private const int IdLength = 20;
-
     private readonly WireAttribute[] _typeAndValues = key.PublicKey is null ? [Number(Cka.KeyType, key.Type)] : PublicKeyDer.AttributesOf(key.PublicKey);
-
-    /// <summary>An id for a key pair and its certificates.</summary>
-    public static byte[] IdOf(byte[] publicKey) => SHA256.HashData(publicKey)[..IdLength];
 
     /// <summary>Returns a stored private key that belongs to a certificate's public key, or null.</summary>
     public static async Task<ulong?> FindPrivateKeyAsync(IImportTarget target, byte[] publicKey)
@@ -40,8 +36,10 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
     public async Task<(ulong Key, ulong? PublicKey, bool IsNew)> StoreAsync(ImportTemplate wanted, ImportTemplate? ofPublicKey)
     {
         var storedKey = await FindAsync(wanted);
-        var certificateId = await IdOfCertificateAsync();
-        wanted = wanted.WithDefaults(new WireAttribute(Cka.Id, certificateId));
+        if (key.PublicKey is not null && storedKey is null)
+        {
+            wanted = wanted with { Defaults = [await ChooseIdAsync(wanted, ofPublicKey), .. wanted.Defaults] };
+        }
 
         // The public key comes first, so that an interrupted import leaves no secret.
         ulong? createdPublicKey = null;
@@ -50,20 +48,22 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
         {
             var label = await PrivateAttributeAsync(Cka.Label);
             var id = await PrivateAttributeAsync(Cka.Id);
-            var required = ofPublicKey.Required.Append(label).DistinctBy(attribute => attribute.Type);
-            var publicTemplate = ofPublicKey.WithDefaults(id) with { Required = [.. required] };
-            publicKey = await FindAsync(Cko.PublicKey, publicTemplate);
+            WireAttribute[] names = storedKey is null ? [label, id] : [label];
+            var required = ofPublicKey.Required.Concat(names).DistinctBy(attribute => attribute.Type);
+            var publicTemplate = ofPublicKey.WithDefaults([id, Number(Cka.Class, Cko.PublicKey), .. _typeAndValues]) with { Required = [.. required] };
+            Task<ulong?> FindPublicKeyAsync() => FindAsync(Cko.PublicKey, publicTemplate);
+            publicKey = await FindPublicKeyAsync();
             if (publicKey is null)
             {
-                createdPublicKey = await target.CreateAsync(publicTemplate.WithDefaults([Number(Cka.Class, Cko.PublicKey), .. _typeAndValues]).All);
-                publicKey = createdPublicKey;
+                (publicKey, var isCreated) = await StoreOnceAsync(publicTemplate, template => target.CreateAsync(template.All), FindPublicKeyAsync);
+                createdPublicKey = isCreated ? publicKey : null;
             }
         }
 
         try
         {
-            var handle = storedKey ?? await ImportAsync(wanted);
-            return (handle, publicKey, IsNew: storedKey is null);
+            var (handle, isNew) = storedKey is { } found ? (found, false) : await StoreOnceAsync(wanted, ImportAsync, () => FindAsync(wanted));
+            return (handle, publicKey, isNew);
         }
         catch when (createdPublicKey is { } orphan)
         {
@@ -119,17 +119,41 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
         return target.ImportAsync(key, wanted.WithDefaults(Number(Cka.Class, key.Class), keyType).All);
     }
 
-    // Returns the CKA_ID of this key's certificate in the HSM, or empty. Programs pair a key and a certificate by it.
-    private async Task<byte[]> IdOfCertificateAsync()
+    // Another import may store the same key after this one has searched for it. The HSM then refuses the second copy.
+    private async Task<(ulong Handle, bool IsNew)> StoreOnceAsync(ImportTemplate template, Func<ImportTemplate, Task<ulong>> store, Func<Task<ulong?>> find)
     {
-        if (key.PublicKey is null)
+        if (!template.IsOfTokenKey)
         {
-            return [];
+            return (await store(template), true);
         }
 
-        var id = IdOf(key.PublicKey);
-        var hasCertificate = await target.HasAsync([Number(Cka.Class, Cko.Certificate), new(Cka.Id, id)]);
-        return hasCertificate ? id : [];
+        try
+        {
+            return (await store(template.WithDefaults(Flag(Cka.SrUnique, isOn: true))), true);
+        }
+        catch (Exception refused) when (target.ResultOf(refused) is Ckr.AttributeValueInvalid or Ckr.AttributeTypeInvalid)
+        {
+            // Nothing is found if the secret keys can't be compared, or if an HSM of 0.11.0 has refused the attribute.
+            return await find() is { } other ? (other, false) : (await store(template), true);
+        }
+    }
+
+    // Both keys of a pair need the same id: the one that the user gave, or else that of the public key if it is already stored.
+    private async Task<WireAttribute> ChooseIdAsync(ImportTemplate wanted, ImportTemplate? ofPublicKey)
+    {
+        if (wanted.Required.Concat(ofPublicKey?.Required ?? []).Where(attribute => attribute.Type == Cka.Id).ToArray() is [var given, ..])
+        {
+            return given;
+        }
+
+        var named = ofPublicKey is null
+            ? null
+            : ofPublicKey with
+            {
+                Required = [.. ofPublicKey.Required.Append(wanted[Cka.Label]).DistinctBy(attribute => attribute.Type)],
+            };
+        var stored = named is null ? null : await FindAsync(Cko.PublicKey, named);
+        return new(Cka.Id, stored is { } handle ? await target.ReadAsync(handle, Cka.Id) : KeyPairId.Of(key.PublicKey));
     }
 
     // Returns a stored token key with this public key, or null. It must also have the label and id that are required.

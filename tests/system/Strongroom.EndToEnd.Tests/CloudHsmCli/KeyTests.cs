@@ -234,7 +234,7 @@ public sealed partial class KeyTests : IDisposable
         Assert.Equal(2, Count("extractable = true and sensitive = true or class = public-key"));
         Assert.Equal(1, Count("key-type in (aes, rsa)"));
         Assert.Equal(1, Count("key-length-bytes >= 32"));
-        Assert.Equal(0, Count("id"));
+        Assert.Equal(2, Count("id"));
         Assert.Equal(1, _cli.AsUser("key", "list", "--filter", Filter, "attr.sensitive=false").GetProperty("total_key_count").GetInt32());
         Assert.Contains("colour", _cli.Refused(["key", "find", "--where", "colour = red"]), StringComparison.Ordinal);
     }

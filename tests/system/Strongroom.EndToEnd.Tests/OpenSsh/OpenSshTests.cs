@@ -36,6 +36,40 @@ public sealed class OpenSshTests : IDisposable
         Assert.Contains(keys, key => key.StartsWith("ecdsa-sha2-nistp256 ", StringComparison.Ordinal) && key.EndsWith(" ssh-ec", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void Ssh_keygen_never_shows_the_key_of_another_user()
+    {
+        new CryptoUser(_deployment, "stranger").Pkcs11("--keypairgen", "--key-type", "EC:prime256v1", "--id", "55f1", "--label", "ssh-stranger").MustSucceed();
+
+        // If no key is visible without a login, ssh-keygen logs in and lists again.
+        Assert.DoesNotContain("ssh-stranger", Programs.Run("ssh-keygen", ["-D", _deployment.Module], _environment).Output, StringComparison.Ordinal);
+        MakeKey("EC:prime256v1", "ssh-own", "55f2");
+        Assert.DoesNotContain(PublicKeys(), key => key.EndsWith(" ssh-stranger", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Each_pair_from_the_manual_is_listed_and_signs_for_itself()
+    {
+        string[] labels = ["ssh-web", "ssh-mail"];
+        foreach (var label in labels)
+        {
+            var command = $"key generate-asymmetric-pair ec --curve secp256r1 --public-label {label} --private-label {label} --private-attributes sign=true";
+            Programs
+                .Run(CloudHsmCli.CommandLine.Executable, command.Split(' '), new Dictionary<string, string>(_environment) { ["CLOUDHSM_ROLE"] = "crypto-user" })
+                .MustSucceed();
+        }
+
+        using var agent = new SshAgent(_scratch, _deployment.Module, _environment);
+        var asking = new Dictionary<string, string>(_environment) { ["SSH_AUTH_SOCK"] = agent.Socket };
+        Programs.Run("ssh-add", ["-s", _deployment.Module], asking).MustSucceed();
+        foreach (var label in labels)
+        {
+            // ssh-add -T lets the agent sign, and verifies the signature.
+            var key = _scratch.Write(label + ".pub", PublicKeys().Single(one => one.EndsWith(" " + label, StringComparison.Ordinal)) + "\n");
+            Programs.Run("ssh-add", ["-T", key], asking).MustSucceed();
+        }
+    }
+
     [Theory]
     [InlineData("EC:prime256v1", "ssh-login-ec", "55e2")]
     [InlineData("rsa:2048", "ssh-login-rsa", "55a2")]

@@ -48,6 +48,7 @@ public sealed record HealthFacts(DeploymentStatus Status, DateTimeOffset Now)
             .. BackupFindings.Of(Status.Directory, Status.Backups),
             .. RootRules.Find(this),
             .. TrustedKeyRules.Find(Status),
+            .. KeyIdRules.Find(Status),
             .. ApprovalRules.Find(Status),
             .. FipsRules.Find(this),
             .. VersionRules.Find(Status, InstalledPrograms.Version),

@@ -27,7 +27,7 @@ public sealed class FinderTests
         );
         ObjectHandle bobs = await hsm.AesAsync(bob, AttributeType.Token.Is(true), AttributeType.Label.Is("same"));
         Assert.Equal(Sorted(secret, pair.Public, pair.Private), hsm.Find(alice));
-        Assert.Equal(Sorted(pair.Public, bobs), hsm.Find(bob));
+        Assert.Equal([bobs, pair.Public], hsm.Find(bob));
         Assert.Equal(Sorted(secret, pair.Public), hsm.Find(alice, AttributeType.Label.Is("same")));
         Assert.Equal([pair.Private], hsm.Find(alice, AttributeType.Id.Is([1]), AttributeType.Class.Is(ObjectClass.PrivateKey)));
         Assert.Equal([pair.Public], hsm.Find(bob, AttributeType.Id.Is([1]), AttributeType.Label.Is("same")));
@@ -95,7 +95,7 @@ public sealed class FinderTests
             }
 
             var logins = new Logins(state, clock, _ => { }, _ => { });
-            Finder = new Finder(Objects, logins);
+            Finder = new Finder(Objects, state.Users, logins);
             Logins.TryLogIn(Caller, new Login(new UserId(1), "user", Role.CryptoUser, 1, default));
         }
 

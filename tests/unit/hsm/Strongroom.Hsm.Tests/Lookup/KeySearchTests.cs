@@ -76,12 +76,37 @@ public sealed class KeySearchTests
 
     // Prints how long the search took. A slow one does not fail the test.
     [Fact]
+    public async Task Own_keys_come_first_in_pages_and_each_key_can_be_looked_up()
+    {
+        await using TestHsm hsm = await TestHsm.StartAsync("alice", "bob");
+        TestInstance alice = await hsm.UserAsync("alice");
+        TestInstance bob = await hsm.UserAsync("bob");
+        List<ObjectHandle> own = [];
+        List<ObjectHandle> others = [];
+        for (int i = 0; i < 6; i++)
+        {
+            own.Add(await hsm.AesAsync(alice, AttributeType.Token.Is(true)));
+            others.Add((await hsm.EcPairAsync(bob, [AttributeType.Token.Is(true)], [AttributeType.Token.Is(true)])).Public);
+        }
+
+        KeySearchPage Page(ObjectHandle after, int skip, bool count) =>
+            hsm.Module.Objects.SearchKeys(alice.Caller, alice.ReadWrite, [], after, skip, 1, count, []).Value;
+        ObjectHandle[] expected = [.. own.Order(), .. others.Order()];
+        foreach ((int index, ObjectHandle key) in expected.Index())
+        {
+            Assert.Equal(key, Page(index == 0 ? default : expected[index - 1], skip: 0, count: false).Keys[0].Handle);
+            Assert.Equal(key, Page(default, skip: index, count: true).Keys[0].Handle);
+            Assert.Equal(key, Page(new ObjectHandle(key.Value - 1), skip: 0, count: false).Keys[0].Handle);
+        }
+    }
+
+    [Fact]
     public void Pattern_search_works_with_a_hundred_thousand_keys()
     {
         var world = new FinderTests.ManyKeys(users: 1, keys: 100_000);
         KeyQuery query = KeyQuery.Decode([Like("key-*7"), Equal(AttributeType.Token.Is(true)), And]).Value;
         long start = Stopwatch.GetTimestamp();
-        List<ObjectHandle> found = world.Finder.Find(world.Caller, query.Necessary, query.Matches, default, int.MaxValue);
+        List<FoundObject> found = world.Finder.Find(world.Caller, query.Necessary, query.Matches, default, int.MaxValue);
         TestContext.Current.TestOutputHelper!.WriteLine($"{Stopwatch.GetElapsedTime(start).TotalMilliseconds:F1} ms");
         Assert.Equal(10_000, found.Count);
     }

@@ -1,5 +1,6 @@
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Tests.Cluster;
 
 namespace Strongroom.Hsm.Tests.Lookup;
@@ -38,9 +39,10 @@ public sealed class NamesakeTests
     [InlineData("partly", nameof(ObjectClass.Certificate), new ulong[] { 3 })]
     [InlineData("partly", null, new ulong[] { 15 })]
     [InlineData("theirs", null, new ulong[] { 7 })]
-    [InlineData("", null, new ulong[] { 6, 14 })]
-    [InlineData(null, nameof(ObjectClass.PublicKey), new ulong[] { 1, 5, 6, 7, 11, 14 })]
-    public void Own_match_of_a_name_comes_first_and_hides_unshared_ones(string? name, string? objectClass, ulong[] expected)
+    [InlineData("", null, new ulong[] { 14, 6 })]
+    [InlineData(null, nameof(ObjectClass.PublicKey), new ulong[] { 11, 14, 5, 1, 6, 7 })]
+    [InlineData(null, null, new ulong[] { 11, 12, 13, 14, 15, 4, 5, 1, 2, 3, 6, 7 })]
+    public void Own_objects_come_first_and_an_own_match_of_a_name_hides_unshared_ones(string? name, string? objectClass, ulong[] expected)
     {
         foreach (AttributeType type in (AttributeType[])[AttributeType.Label, AttributeType.Id])
         {
@@ -50,9 +52,9 @@ public sealed class NamesakeTests
 
             Assert.All(Enumerable.Range(1, expected.Length + 1), limit => Assert.Equal(expected, ReadPages(query, default, limit)));
 
-            // The search of cloudhsm-cli has the same objects, in the order of their handles.
-            List<ObjectHandle> filtered = _world.Finder.Find(_world.Caller, query, item => OpenAttributes.Match(item, query), default, int.MaxValue);
-            Assert.Equal(expected.Order(), filtered.Select(handle => handle.Value));
+            // The search of cloudhsm-cli has the same objects in the same order.
+            List<FoundObject> filtered = _world.Finder.Find(_world.Caller, query, item => OpenAttributes.Match(item, query), default, int.MaxValue);
+            Assert.Equal(expected, filtered.Select(match => match.Handle.Value));
         }
     }
 
@@ -64,6 +66,49 @@ public sealed class NamesakeTests
         _world.Objects.Remove(new ObjectHandle(last));
 
         Assert.Equal(expected, ReadPages(FinderTests.ManyKeys.Query(AttributeType.Label.Is("demo")), new ObjectHandle(last), limit: 1));
+    }
+
+    [Fact]
+    public void Pages_repeat_and_skip_nothing_when_each_last_object_is_destroyed()
+    {
+        List<ulong> found = [];
+        FindPage page;
+        do
+        {
+            page = _world.Finder.Find(_world.Caller, FinderTests.ManyKeys.Query(), new ObjectHandle(found.LastOrDefault()), limit: 2);
+            found.AddRange(page.Handles.Select(handle => handle.Value));
+            _world.Objects.Remove(page.Handles[^1]);
+        } while (page.More);
+
+        Assert.Equal([11, 12, 13, 14, 15, 4, 5, 1, 2, 3, 6, 7], found);
+    }
+
+    [Theory]
+    [InlineData(false, "user", null, new ulong[] { 11, 12, 14 })]
+    [InlineData(false, "USER", null, new ulong[] { 11, 12, 14 })]
+    [InlineData(false, "unknown", null, new ulong[] { })]
+    [InlineData(false, null, null, new ulong[] { 1, 2, 3, 5, 6, 7, 8, 11, 12, 14 })]
+    [InlineData(false, "user", "demo", new ulong[] { 11, 12, 5 })]
+    [InlineData(false, "user", "theirs", new ulong[] { 7 })]
+    [InlineData(false, "user", "hidden", new ulong[] { })]
+    [InlineData(true, "", null, new ulong[] { 11, 12, 13, 14, 15, 16 })]
+    [InlineData(true, "unknown", "theirs", new ulong[] { 7 })]
+    public void Search_for_a_user_offers_no_other_objects_as_own_ones(bool isLoggedIn, string? user, string? label, ulong[] expected)
+    {
+        Add(8, Other, ObjectClass.PublicKey, "hidden");
+        Add(16, Caller, ObjectClass.PublicKey, "hidden");
+        _world.Objects.Put(_world.Objects.Find(new ObjectHandle(16))! with { Flags = ObjectFlags.Token | ObjectFlags.Private });
+        CallingInstance caller = isLoggedIn ? _world.Caller : new(default, new Budget());
+
+        FindPage page = _world.Finder.Find(
+            caller,
+            FinderTests.ManyKeys.Query(label is null ? [] : [AttributeType.Label.Is(label)]),
+            default,
+            100,
+            forUser: user
+        );
+
+        Assert.Equal(expected, page.Handles.Select(handle => handle.Value));
     }
 
     private ulong[] ReadPages(Template query, ObjectHandle after, int limit)

@@ -157,7 +157,7 @@ public sealed class KeyCreationTests(TwoHsms hsms) : IClassFixture<TwoHsms>
             );
         }
 
-        Assert.Equal("CN=public", (await keys.GetCertificateAsync(key, Cancel)).Subject);
+        await Assert.ThrowsAsync<KeyNotFoundException>(() => keys.GetCertificateAsync(key, Cancel));
         foreach (var subject in new[] { "CN=first", "CN=second", "CN=third" })
         {
             await keys.SetCertificateAsync(key, Certify(key, subject), Cancel);

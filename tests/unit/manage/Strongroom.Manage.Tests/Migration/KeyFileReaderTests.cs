@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
+using System.Security.Cryptography.Pkcs;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Strongroom.KeyFiles;
@@ -70,6 +71,56 @@ public sealed class KeyFileReaderTests
 
         Assert.Equal(["web", "web-2"], reader.Keys.Select(key => key.Label));
         Assert.Equal(reader.Keys[1].PublicKey, FileKey.PublicKeyOf(Assert.Single(reader.Certificates), reader.Keys));
+    }
+
+    [Theory]
+    [InlineData("a a a-2", "a a-3 a-2")]
+    [InlineData("a-2 a a a-2", "a-2 a a-3 a-2-2")]
+    public void Numbered_label_is_never_that_of_another_key(string aliases, string expected)
+    {
+        var contents = new Pkcs12SafeContents();
+        foreach (var alias in aliases.Split(' '))
+        {
+            using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+            byte[] bmpString = [30, (byte)(2 * alias.Length), .. Encoding.BigEndianUnicode.GetBytes(alias)];
+            contents.AddKeyUnencrypted(key).Attributes.Add(new Pkcs9AttributeObject("1.2.840.113549.1.9.20", bmpString)); // friendlyName
+        }
+
+        var file = new Pkcs12Builder();
+        file.AddSafeContentsUnencrypted(contents);
+        file.SealWithoutIntegrity();
+        using var reader = new KeyFileReader(_ => [], skipped => Assert.Fail(skipped.Reason));
+
+        reader.Read("keys.p12", file.Encode());
+
+        Assert.Equal(expected, string.Join(' ', reader.Keys.Select(key => key.Label)));
+    }
+
+    [Theory]
+    [InlineData(2048, 0, 1)]
+    [InlineData(1032, 0, 1)]
+    [InlineData(1024, 3, 0)]
+    public void Read_computes_the_numbers_that_an_OpenPGP_RSA_key_lacks(int bits, int missingBytes, int keys)
+    {
+        using var rsa = RSA.Create(bits);
+        var numbers = rsa.ExportParameters(includePrivateParameters: true);
+        static byte[] Integer(byte[]? value)
+        {
+            var digits = value.AsSpan().TrimStart((byte)0);
+            var length = (8 * digits.Length) - byte.LeadingZeroCount(digits[0]);
+            return [(byte)(length >> 8), (byte)length, .. digits];
+        }
+
+        byte[] publicPart = [4, 0, 0, 0, 0, 1, .. Integer(numbers.Modulus), .. Integer(numbers.Exponent)]; // version, time, RSA
+        byte[] secret = [.. Integer(numbers.D), .. Integer(numbers.Q), .. Integer(numbers.P), .. Integer(numbers.InverseQ), 0, 0];
+        byte[] packet = [.. publicPart, 0, .. secret[..^missingBytes]]; // 0: not encrypted
+        List<SkippedEntry> skipped = [];
+        using var reader = new KeyFileReader(_ => [], skipped.Add);
+
+        reader.Read("ana.gpg", [0x95, (byte)(packet.Length >> 8), (byte)packet.Length, .. packet]);
+
+        Assert.Equal((keys, 1 - keys), (reader.Keys.Count, skipped.Count));
+        Assert.All(reader.Keys, key => Assert.Equal(rsa.ExportPkcs8PrivateKey(), key.PrivateKey));
     }
 
     // The third password is how OpenSSL 1.0 has encoded the typed one.

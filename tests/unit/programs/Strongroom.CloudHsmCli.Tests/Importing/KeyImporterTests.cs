@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Strongroom.Client;
 using Strongroom.KeyFiles;
 using Strongroom.KeyFiles.Importing;
 using Strongroom.Pkcs11;
@@ -62,6 +63,51 @@ public sealed class KeyImporterTests
         Assert.Equal(new byte[] { 0 }, await target.ReadAsync(probe, Cka.Token));
     }
 
+    [Theory]
+    [InlineData(null, null, false)]
+    [InlineData(null, null, true)]
+    [InlineData("01", null, false)]
+    [InlineData(null, "02", false)]
+    public async Task Pair_gets_the_given_id_or_that_of_its_public_key(string? privateId, string? publicId, bool isOlder)
+    {
+        using var key = CreatePrivateKey();
+        var target = new MemoryTarget { IsOlder = isOlder };
+        static ImportTemplate WithId(string? id) =>
+            TokenKey("web") with
+            {
+                Required = [.. TokenKey("web").Required, .. id is null ? [] : new WireAttribute[] { new(Cka.Id, Convert.FromHexString(id)) }],
+            };
+
+        var stored = await new KeyImporter(target, key).StoreAsync(WithId(privateId), WithId(publicId));
+
+        var expected = (privateId ?? publicId) is { } given ? Convert.FromHexString(given) : SHA256.HashData(key.PublicKey!)[..20];
+        Assert.Equal(expected, await target.ReadAsync(stored.Key, Cka.Id));
+        Assert.Equal(expected, await target.ReadAsync(stored.PublicKey!.Value, Cka.Id));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Simultaneous_imports_store_each_key_once(bool isPair)
+    {
+        using var key = isPair ? CreatePrivateKey() : new ClearKey(Cko.SecretKey, Ckk.Aes, new byte[32]);
+        var target = new MemoryTarget();
+        Task<(ulong Key, ulong? PublicKey, bool IsNew)> StoreAsync() =>
+            new KeyImporter(target, key).StoreAsync(TokenKey("web"), isPair ? TokenKey("web") : null);
+        target.Meanwhile = StoreAsync;
+
+        var slower = await StoreAsync();
+
+        Assert.False(slower.IsNew);
+        Assert.Equal(isPair ? 2 : 1, (await target.FindAsync([])).Count);
+    }
+
+    private static ClearKey CreatePrivateKey()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        return new(Cko.PrivateKey, Ckk.Ec, key.ExportPkcs8PrivateKey()) { PublicKey = key.ExportSubjectPublicKeyInfo() };
+    }
+
     private static ImportTemplate TokenKey(string label) => new([new(Cka.Label, Encoding.UTF8.GetBytes(label)), new(Cka.Token, new byte[] { 1 })], []);
 
     // Returns whether the key is new, and the notes.
@@ -84,6 +130,12 @@ public sealed class KeyImporterTests
         /// <summary>False: keys may not sign.</summary>
         public bool CanCompare { get; init; } = true;
 
+        /// <summary>True: an HSM of 0.11.0.</summary>
+        public bool IsOlder { get; init; }
+
+        /// <summary>Runs once, before the next object is stored.</summary>
+        public Func<Task>? Meanwhile { get; set; }
+
         public Task<IReadOnlyList<ulong>> FindAsync(WireAttribute[] query)
         {
             var handles = Enumerable.Range(0, Created.Count).Select(index => (ulong)index).Except(Destroyed);
@@ -91,7 +143,7 @@ public sealed class KeyImporterTests
             return Task.FromResult<IReadOnlyList<ulong>>(found);
         }
 
-        public async Task<bool> HasAsync(WireAttribute[] query) => await FindAsync(query) is not [];
+        public ulong? ResultOf(Exception failure) => (failure as HsmRefusedException)?.Rv;
 
         public Task<byte[]> ReadAsync(ulong handle, ulong type) => Task.FromResult(Read(handle, type));
 
@@ -101,13 +153,21 @@ public sealed class KeyImporterTests
         {
             var value = key.Bytes.ToArray();
             var length = new WireAttribute(Cka.ValueLen, BitConverter.GetBytes((ulong)value.Length));
-            return CreateAsync([.. attributes, new(Cka.Value, value), length]);
+            return CreateAsync([.. attributes, new(Cka.Value, value), length, .. key.PublicKey is null ? [] : Array.FindAll(Created[0], IsPublicValue)]);
         }
 
-        public Task<ulong> CreateAsync(WireAttribute[] attributes)
+        public async Task<ulong> CreateAsync(WireAttribute[] attributes)
         {
+            (var meanwhile, Meanwhile) = (Meanwhile, null);
+            await (meanwhile?.Invoke() ?? Task.CompletedTask);
+            var names = Array.FindAll(attributes, attribute => attribute.Type is Cka.Class or Cka.Label or Cka.Id);
+            if (Array.Exists(attributes, attribute => attribute.Type == Cka.SrUnique) && (IsOlder || await FindAsync(names) is not []))
+            {
+                throw new HsmRefusedException("CreateObject", IsOlder ? Ckr.AttributeTypeInvalid : Ckr.AttributeValueInvalid, "refused");
+            }
+
             Created.Add(attributes);
-            return Task.FromResult((ulong)(Created.Count - 1));
+            return (ulong)(Created.Count - 1);
         }
 
         public Task DestroyAsync(ulong handle)
@@ -115,6 +175,9 @@ public sealed class KeyImporterTests
             Destroyed.Add(handle);
             return Task.CompletedTask;
         }
+
+        // The tests store the public key first.
+        private static bool IsPublicValue(WireAttribute attribute) => attribute.Type is Cka.EcParams or Cka.EcPoint;
 
         private static byte[] BytesOf(WireAttribute attribute) => attribute.Value.GetValueOrDefault().ToArray();
 
