@@ -385,8 +385,10 @@ public sealed class ApprovalRequests
         // Release 0.10.0 can't read a request of the service Quorum. The format OnDemand marks the HSMs that can.
         bool isTooOld =
             _state.Membership.WrittenForm < ModuleRecord.Form || (wanted.Service == QuorumService.Quorum && !_state.Membership.CanAllRead(FormRecord.OnDemand));
-        // Approving needs registered keys. The exception is a job that needs one approval: an admin's password is enough.
-        bool needsKeys = _state.Quorum.ApprovalsFor(wanted.Service) > 1 || !wanted.Text.StartsWith(OperationTexts.JobBeginning, StringComparison.Ordinal);
+        // Approving needs registered keys. The exception is a job or a right in the KMS that needs one approval: an admin's password is enough.
+        bool isJob = wanted.Text.StartsWith(OperationTexts.JobBeginning, StringComparison.Ordinal);
+        bool isRight = wanted.Text.StartsWith("in the KMS, ", StringComparison.Ordinal);
+        bool needsKeys = _state.Quorum.ApprovalsFor(wanted.Service) > 1 || !(isJob || isRight);
         if (isTooOld)
         {
             return Proposal.Refuse<Outcome<RequestInfo>>(HsmTooOld);

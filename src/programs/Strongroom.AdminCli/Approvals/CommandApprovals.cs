@@ -246,12 +246,40 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     public Task ChangeClusterAsync(HsmClient admin, ApprovedChange change, Func<Task> operation, CancellationToken cancel) =>
         RunInLoginAsync(new AdminApprovals(admin, QuorumService.Cluster), change, operation, cancel);
 
-    /// <summary>Like <see cref="RunAsync"/>, but the passwords of several admins also approve its requests.</summary>
+    /// <summary>Like <see cref="RunAsync"/>, but passwords also approve its requests: those of several admins, or of one in a cluster without a quorum.</summary>
     /// <remarks>Use this for work whose steps send no credentials themselves, such as adding a right.</remarks>
-    public Task RunWithRequestsAsync(Func<Task> work, CancellationToken cancel) =>
-        !WaitsForApprovals && AdminNames.Length > 1 && TokenPath is null
-            ? RepeatAsync(work, request => Approver.ApproveByPasswordsAsync(request, "to approve this", answer: "", cancel), cancel)
-            : RunAsync(work, cancel);
+    public async Task RunWithRequestsAsync(Func<Task> work, CancellationToken cancel)
+    {
+        if (WaitsForApprovals || TokenPath is not null)
+        {
+            await RunAsync(work, cancel);
+            return;
+        }
+
+        if (AdminNames.Length > 1)
+        {
+            await RepeatAsync(work, ApproveAsync, cancel);
+            return;
+        }
+
+        RepeatedInput.EnableCache();
+        try
+        {
+            await work();
+        }
+        catch (Exception refused) when (PendingRequests.FindAwaitedCode(refused) is not null)
+        {
+            if (await Approver.ReadAwaitedAsync(refused, cancel) is not { Missing: 1, Approvers: "" } request)
+            {
+                throw;
+            }
+
+            await ApproveAsync(request);
+            await work();
+        }
+
+        Task ApproveAsync(WirePendingRequest request) => Approver.ApproveByPasswordsAsync(request, "to approve this", answer: "", cancel);
+    }
 
     /// <summary>If the command line names exactly one admin, logs in, so that requests for new rights name that admin.</summary>
     public async Task ProveRequesterAsync(CancellationToken cancel)
