@@ -24,8 +24,12 @@ $ openssl verify -CAfile roots/manufacturer-root.crt issued/manufacturer.crt
 $ strongroom ceremony certify --ceremony $SAFE --hsm-dir $STRONGROOM_DIR/hsms/$HSM
 ok the HSM already had its hardware certificates
 $ strongroom ceremony renew --ceremony roots --cluster $CLUSTER
-hsm certificate renew --dir $STRONGROOM_DIR --cluster $CLUSTER --ceremony $PWD/roots
 2> $PWD/roots has other identity CAs than $CLUSTER.
+! are renewed
+[exit 1]
+$ cp -r $SAFE own
+$ strongroom ceremony renew --ceremony own --cluster $CLUSTER
+hsm certificate renew --dir $STRONGROOM_DIR --cluster $CLUSTER --ceremony $PWD/own
 $ strongroom ceremony renew --dir nowhere
 2> There are no identity CAs in $PWD/nowhere/ceremony.
 2> Mount the medium with the cluster's identity CAs
