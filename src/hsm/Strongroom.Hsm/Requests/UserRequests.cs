@@ -21,6 +21,7 @@ public sealed class UserRequests
     private readonly Accounts _accounts;
     private readonly KeyHandover _handover;
     private readonly QuorumGate _gate;
+    private readonly UserApprovals _approvals;
 
     internal UserRequests(
         ClusterView state,
@@ -41,6 +42,7 @@ public sealed class UserRequests
         _accounts = accounts;
         _handover = handover;
         _gate = gate;
+        _approvals = new(state);
     }
 
     /// <summary>Sets the first admin's password. This needs the one-time code that was shown when the cluster was created.</summary>
@@ -67,7 +69,7 @@ public sealed class UserRequests
         Outcome done = await _gate.RunAsync(
             caller,
             Permission.DeleteUsers,
-            mandate => _accounts.DeleteAsync(mandate, name, role, cancel),
+            mandate => _accounts.DeleteAsync(_approvals.DropWith(mandate, name, role), name, role, cancel),
             NamedOperation.OnUser(ApprovedOperation.DeleteUser, name, role)
         );
         return LogUser(caller, who, Events.DeleteUser, auditName, role, done);
@@ -83,7 +85,7 @@ public sealed class UserRequests
         Outcome<int> done = await _gate.RunAsync(
             caller,
             Permission.DeleteUsers,
-            mandate => _handover.DeleteUserAsync(mandate, name, newOwner, cancel),
+            mandate => _handover.DeleteUserAsync(_approvals.DropWith(mandate, name, Role.CryptoUser), name, newOwner, cancel),
             NamedOperation.OnKeyOwner(name, newOwner)
         );
         bool wasUnauthorized = done.Rv is Rv.FunctionRejected or Rv.UserNotLoggedIn;
