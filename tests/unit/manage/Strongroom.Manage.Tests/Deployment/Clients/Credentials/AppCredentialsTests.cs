@@ -46,7 +46,7 @@ public sealed class AppCredentialsTests : ApplicationSite
     public async Task Create_writes_the_credentials_that_it_has_set_and_no_draft_before_the_approvals()
     {
         Kms.Create();
-        Site.AddUser("shop", Role.Auditor);
+        Site.AddUser("eve", Role.Auditor);
         Site.AddUser("web");
         Site.Meanwhile = () => Assert.False(BundleFiles.HasDraft(Out));
 

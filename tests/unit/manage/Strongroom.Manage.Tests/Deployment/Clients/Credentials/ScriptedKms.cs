@@ -105,7 +105,13 @@ internal sealed class ScriptedKms : IAsyncDisposable
     private async Task AnswerAsync(Socket connection, CancellationToken stop)
     {
         await using var stream = new NetworkStream(connection);
-        var request = (await JsonSerializer.DeserializeAsync<MaintenanceRequest>(stream, cancellationToken: stop))!.User!;
+        var request = (await JsonSerializer.DeserializeAsync<MaintenanceRequest>(stream, cancellationToken: stop))!.User;
+        if (request is null)
+        {
+            await JsonSerializer.SerializeAsync(stream, Answer ?? EmptyReport with { Aliases = [] }, cancellationToken: stop);
+            return;
+        }
+
         var keys = Array.ConvertAll(Keys, key => request.FindsOtherUsers ? key : key with { HasOtherUsers = null });
         var report = new UserReport(Clients.GetValueOrDefault(request.UserId) ?? [], request.ListsKeys ? keys : []);
         if (request.RevokesClients)
