@@ -3,15 +3,17 @@ using Strongroom.Deployment.Disk.Processes;
 
 namespace Strongroom.Deployment.Processes;
 
-/// <summary>The systemd service whose main process this is. systemd applies a changed unit only to a process that it starts, and execve(2) changes nothing.</summary>
+/// <summary>The systemd service whose main process this is. systemd applies a changed unit only to a process that it starts, and a new program in the same process keeps the old settings.</summary>
 public sealed class OwnUnit
 {
-    /// <summary>Passes <see cref="Start"/> on to the next program of this process.</summary>
-    public const string Variable = "STRONGROOM_UNIT_AT_START";
-
     private readonly string _root;
 
-    internal OwnUnit(string name, UnitSettings atStart, string root) => (Name, AtStart, _root) = (name, atStart, root);
+    internal OwnUnit(string name, UnitSettings atStart, string root)
+    {
+        Name = name;
+        AtStart = atStart;
+        _root = root;
+    }
 
     public string Name { get; }
 
@@ -26,21 +28,19 @@ public sealed class OwnUnit
     internal UnitSettings AtStart { get; }
 
     /// <summary>Call this at the program's start. Returns null unless this is a service's main process.</summary>
-    /// <param name="isRenewed">Whether this process has run another program before.</param>
-    public static OwnUnit? Find(bool isRenewed = false)
+    public static OwnUnit? Find() => ServiceUnit.FindByMainProcess(Environment.ProcessId) is { } name ? new(name, UnitSettings.Read(name), "/") : null;
+
+    /// <summary>Like <see cref="Find"/>, for a process that has run another program before.</summary>
+    /// <param name="passedStart">The <see cref="Start"/> that the earlier program has passed on, or null.</param>
+    public static OwnUnit? FindRenewed(string? passedStart)
     {
         if (ServiceUnit.FindByMainProcess(Environment.ProcessId) is not { } name)
         {
             return null;
         }
 
-        if (!isRenewed)
-        {
-            return new(name, UnitSettings.Read(name), "/");
-        }
-
         using var process = Process.GetCurrentProcess();
-        return Continue(name, Environment.GetEnvironmentVariable(Variable), process.StartTime.ToUniversalTime(), "/");
+        return Continue(name, passedStart, process.StartTime.ToUniversalTime(), "/");
     }
 
     // Release 0.11.0 passes nothing on. It keeps its process only if the unit file is unchanged, but it overlooks drop-ins.

@@ -7,9 +7,13 @@ namespace Strongroom.AdminCli.Supervision;
 internal static class RenewedProcess
 {
     private const string Variable = "STRONGROOM_RENEWED";
+    private const string UnitVariable = "STRONGROOM_UNIT_AT_START";
 
     /// <summary>Whether this process has run another program before, whose children it still has.</summary>
     public static bool IsCurrentProcess { get; } = Environment.GetEnvironmentVariable(Variable) == $"{Environment.ProcessId}";
+
+    /// <summary>Returns the service whose main process this is, with the settings of the process's start. Null if there is none.</summary>
+    public static OwnUnit? FindUnit() => IsCurrentProcess ? OwnUnit.FindRenewed(Environment.GetEnvironmentVariable(UnitVariable)) : OwnUnit.Find();
 
     /// <summary>Replaces this process by the installed program (exec). If that fails, returns the cause.</summary>
     public static string ExecInstalledProgram(OwnUnit? unit, params string[] arguments)
@@ -18,7 +22,7 @@ internal static class RenewedProcess
         variables[Variable] = $"{Environment.ProcessId}";
         if (unit is not null)
         {
-            variables[OwnUnit.Variable] = unit.Start;
+            variables[UnitVariable] = unit.Start;
         }
 
         var program = InstalledPrograms.Strongroom;

@@ -211,7 +211,7 @@ internal static class SupervisorCommands
         using var logCopy = LogCopy.Begin(layout.SupervisorLog, systemd.PrintsToJournal);
         using var loggers = ProcessLog.Create();
         var service = new ServiceStart(layout, systemd, loggers.CreateLogger("service"));
-        var unit = OwnUnit.Find(RenewedProcess.IsCurrentProcess);
+        var unit = RenewedProcess.FindUnit();
         var supervisor = new Supervisor(layout, TimeProvider.System, loggers.CreateLogger("supervisor"), stop =>
             Task.WhenAll(service.RunAsync(stop), BackupTest.CleanUpAsync(layout, TimeProvider.System, stop))
         )
