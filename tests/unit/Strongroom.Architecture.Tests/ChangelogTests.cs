@@ -32,12 +32,14 @@ public sealed class ChangelogTests
         }
     }
 
+    // Each breaking change needs its own line with an upgrade step, however many there are.
     [Fact]
-    public void Each_section_has_under_800_words()
+    public void Each_section_has_under_800_words_besides_its_breaking_changes()
     {
         foreach (var lines in Sections)
         {
-            var words = lines.Sum(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries).Length);
+            var others = lines.SkipWhile(line => !Groups[1..].Contains(line));
+            var words = others.Sum(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries).Length);
 
             Assert.True(words <= MaxWords, $"The section {lines[0]} has {words} words.");
         }

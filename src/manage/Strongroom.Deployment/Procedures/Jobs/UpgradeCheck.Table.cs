@@ -12,6 +12,7 @@ public static class UpgradeCheck
     // Each step applies to deployments below a version. It returns null if it does not concern this one.
     private static readonly (string Below, Func<UpgradeFacts, string?> Find)[] Table =
     [
+        ("0.12.0", _ => "Many commands will refuse or fail where they only warned. Check your scripts against the breaking changes: CHANGELOG.md"),
         ("0.11.0", facts => facts.UnusedCredential is { } file ? $"The service will read its passphrase from {file}. If it must not, delete that file." : null),
         ("0.11.0", facts =>
             StepIfAny(facts.FragileDropIns, files =>

@@ -28,9 +28,13 @@ public sealed class UpgradeCheckTests : IDisposable
             (plain with { Oldest = new(0, 7, 0), SetAsideObjects = ["kmip-objects/a"] }, "set aside: kmip-objects/a."),
         ];
 
-        Assert.All(cases, row => Assert.Contains(row.Step, Assert.Single(UpgradeCheck.FindSteps(row.Facts)[..^1]), StringComparison.Ordinal));
-        Assert.Equal(2, cases.Sum(row => UpgradeCheck.FindSteps(row.Facts with { Oldest = new(0, 10, 0) }).Length));
+        Assert.All(cases, row => Assert.Contains(row.Step, Assert.Single(UpgradeCheck.FindSteps(row.Facts)[1..^1]), StringComparison.Ordinal));
+        Assert.Equal(2, cases.Sum(row => UpgradeCheck.FindSteps(row.Facts with { Oldest = new(0, 10, 0) })[1..].Length));
     }
+
+    [Fact]
+    public void Upgrade_from_0_11_points_to_the_breaking_changes() =>
+        Assert.Contains("breaking changes", Assert.Single(UpgradeCheck.FindSteps(new UpgradeFacts(new(0, 11, 0)))), StringComparison.Ordinal);
 
     [Theory]
     [InlineData("other", "", null)]
@@ -47,11 +51,11 @@ public sealed class UpgradeCheckTests : IDisposable
         Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(_etc, file))!);
         File.WriteAllText(Path.Combine(_etc, file), content);
 
-        var steps = UpgradeCheck.FindSteps(new UpgradeFacts(new(0, 10, 0)).WithUnitOverrides(new UnitOverrides("strongroom", _etc)));
+        var steps = UpgradeCheck.FindSteps(new UpgradeFacts(new(0, 10, 0)).WithUnitOverrides(new UnitOverrides("strongroom", _etc)))[1..];
 
         Assert.Equal(step is null ? 0 : 1, steps.Length);
         Assert.All(steps, found => Assert.Contains(step!, found, StringComparison.Ordinal));
-        Assert.Empty(UpgradeCheck.FindSteps(new UpgradeFacts(new(0, 11, 0)).WithUnitOverrides(new UnitOverrides("strongroom", _etc))));
+        Assert.Empty(UpgradeCheck.FindSteps(new UpgradeFacts(new(0, 11, 0)).WithUnitOverrides(new UnitOverrides("strongroom", _etc)))[1..]);
     }
 
     [Theory]
