@@ -52,9 +52,11 @@ internal sealed class SecretNumbers : IDisposable
             for (var index = rest.Length - 1; index >= 0; index--)
             {
                 var doubled = (rest[index] << 1) | carry;
-                (rest[index], carry) = (unchecked((byte)doubled), doubled >> 8);
+                rest[index] = unchecked((byte)doubled);
+                carry = doubled >> 8;
                 var digit = rest[index] - prime[index] - borrow;
-                (difference[index], borrow) = (unchecked((byte)digit), -(digit >> 8));
+                difference[index] = unchecked((byte)digit);
+                borrow = -(digit >> 8);
             }
 
             var keepsRest = (carry - borrow) >> 8; // all ones if the difference is negative
