@@ -89,7 +89,7 @@ internal sealed class KeptChanges(AuditOptions options, IAuditSigner signer, Log
             {
                 marked = (chainBefore, changes.Count);
             }
-            else if (record is HeadRecord head && (marked.Changes > signed || head.Sequence >= cut.Through))
+            else if (record is HeadRecord head && marked.Chain != default && (marked.Changes > signed || head.Sequence >= cut.Through))
             {
                 if (!Signs(head, opening.Reboot, marked.Chain))
                 {

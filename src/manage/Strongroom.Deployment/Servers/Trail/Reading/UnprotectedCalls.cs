@@ -80,7 +80,7 @@ public sealed class UnprotectedCalls(IReadOnlySet<ulong> trusted, IReadOnlySet<u
         foreach (var line in logs.Read(new CallFilter { Operation = GiveRights, Since = since }.ToSearch()))
         {
             var rights = (string?)JsonNode.Parse(line)?["requestParameters"]?["rights"] ?? GiveRights;
-            Count(Protections.ApproveRights, "-", rights.Length > MaxRightsLength ? $"{rights[..MaxRightsLength]}…" : rights, DeploymentLogs.TimeOf(line));
+            Count(Protections.ApproveRights, "-", rights.Length > MaxRightsLength ? $"{rights[..MaxRightsLength]}..." : rights, DeploymentLogs.TimeOf(line));
         }
 
         return logs.GapsIn(since, DateTimeOffset.MaxValue);
