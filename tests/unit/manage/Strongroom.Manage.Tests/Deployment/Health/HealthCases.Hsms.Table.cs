@@ -78,6 +78,7 @@ internal static partial class HealthCases
             Row(FindingKind.FipsLenient, false, true, isStrict => WithModule(new() { Fips = new(isStrict, true, true) })),
             Row(FindingKind.FipsLenient, false, true, requiresProvider => WithModule(new() { Fips = new(true, true, requiresProvider) })),
             Row(FindingKind.OlderTrustedKey, WithModule(new() { OlderTrustedKeys = ["0x1"] })),
+            Row(FindingKind.KeysWithoutId, WithModule(new() { KeysWithoutId = new() { ["web"] = ["0x1", "0x2"] } })),
             Row(FindingKind.ProtectionsUndecided, WithModule(new() { UndecidedProtections = ["approve-rights"] })),
             Row(FindingKind.SharedApprovalKey, WithModule(new() { Approvals = new(2, 3, true, ["alice", "bob"]) })),
             Row(FindingKind.FewApprovers, 2UL, 3UL, approvers => WithModule(new() { Approvals = new(2, approvers, true, []) })),
