@@ -7,20 +7,22 @@ namespace Strongroom.Hsm.Audit;
 /// <summary>Logs the <see cref="ChangeEvents"/> of a segment again, before its only copy is deleted. Only for the log's background loop.</summary>
 internal sealed class KeptChanges(AuditOptions options, IAuditSigner signer, LogWriter writer)
 {
-    /// <summary>Whether deleting the segment would free little space, because most of its events must be kept.</summary>
-    public static bool IsMostlyChanges(SegmentFile file)
+    /// <summary>Returns the fraction of a segment's events that must be kept.</summary>
+    public static double ReadShareOfChanges(SegmentFile file)
     {
         using var reader = LogFiles.Open(file);
-        long lead = 0; // changes minus other events
+        long events = 0;
+        long changes = 0;
         while (reader.Next() == SegmentStep.Record)
         {
             if (RecordReader.TryRead(reader.Record) is EventRecord e)
             {
-                lead += ChangeEvents.IsChange(e) ? 1 : -1;
+                events++;
+                changes += ChangeEvents.IsChange(e) ? 1 : 0;
             }
         }
 
-        return lead > 0;
+        return (double)changes / Math.Max(1, events);
     }
 
     /// <summary>Appends the changes of the one segment that a cut deletes. A head must already cover that segment.</summary>

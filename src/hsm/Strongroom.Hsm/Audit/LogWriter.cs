@@ -301,13 +301,17 @@ internal sealed class LogWriter : IDisposable
         }
     }
 
-    /// <summary>If the log is full, adds a segment that exceeds its capacity. Only for events whose old segment is deleted next.</summary>
+    /// <summary>Adds the next segment even beyond the log's capacity. Only for events whose old segment is deleted next.</summary>
+    /// <remarks>It does so when half of the open segment is used, so that these events never make the log refuse operations.</remarks>
     /// <exception cref="AuditFailedException">The disk is full.</exception>
     public void RequireRoomBeyondCapacity()
     {
-        if (!ReadUsage().IsFull)
+        lock (_queue.Gate)
         {
-            return;
+            if (_files.HasNext || _queue.Room.Fraction < 0.5)
+            {
+                return;
+            }
         }
 
         if (!_files.PrepareNext(bytesInUse: -_directory.ClosedBytes)) // as if the log were empty

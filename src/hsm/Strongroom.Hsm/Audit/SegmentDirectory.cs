@@ -39,7 +39,7 @@ internal sealed class SegmentDirectory : IDisposable
         public DateTimeOffset? Newest { get; set; }
 
         /// <summary>It is read from the file when it is first needed.</summary>
-        public bool? IsMostlyChanges { get; set; }
+        public double? ShareOfChanges { get; set; }
     }
 
     /// <summary>Size of all finished segments, in bytes.</summary>
@@ -112,7 +112,7 @@ internal sealed class SegmentDirectory : IDisposable
         {
             var oldEntry = _closed.GetValueOrDefault(number);
             _closedBytes += bytes - (oldEntry?.Bytes ?? 0);
-            _closed[number] = new Closed(file, bytes) { Newest = oldEntry?.Newest, IsMostlyChanges = oldEntry?.IsMostlyChanges };
+            _closed[number] = new Closed(file, bytes) { Newest = oldEntry?.Newest, ShareOfChanges = oldEntry?.ShareOfChanges };
         }
     }
 
@@ -237,19 +237,20 @@ internal sealed class SegmentDirectory : IDisposable
         return cut;
     }
 
-    /// <summary>Whether the oldest half of the capacity has a segment whose deletion frees space, although its changes are kept.</summary>
+    /// <summary>Whether a segment has mostly uses, so that its deletion frees space.</summary>
+    /// <remarks>The changes before it must be logged again first. That is too much work if they take half of the capacity.</remarks>
     public bool HasUsesToDelete()
     {
-        long bytesOfChanges = 0;
+        double bytesOfChanges = 0;
         foreach (var closed in ListClosed().TakeWhile(_ => bytesOfChanges <= _options.Capacity / 2))
         {
-            closed.IsMostlyChanges ??= KeptChanges.IsMostlyChanges(closed.File);
-            if (!closed.IsMostlyChanges.Value)
+            closed.ShareOfChanges ??= KeptChanges.ReadShareOfChanges(closed.File);
+            if (closed.ShareOfChanges <= 0.5)
             {
                 return true;
             }
 
-            bytesOfChanges += closed.Bytes;
+            bytesOfChanges += closed.Bytes * closed.ShareOfChanges.Value;
         }
 
         return false;

@@ -195,8 +195,14 @@ public sealed class FullLogTests
         var exports = ExportsIn(test);
         while (test.Segments()[0].Number < 10 * Capacity / test.Options.SegmentBytes)
         {
+            // Like the HSM, this uses no key while the log's loop lags behind.
             await Waiting.UntilAsync(() => test.Log.AdmitsOperations);
-            await SignSlowly(test, AtOnce);
+            for (var i = 0; i < AtOnce && test.Log.AdmitsOperations; i++)
+            {
+                test.Sign(1);
+            }
+
+            await Waiting.UntilAsync(() => test.Log.ReadStatus() is var log && log.Newest?.Sequence == log.Sequence);
         }
 
         await test.Log.DisposeAsync();
