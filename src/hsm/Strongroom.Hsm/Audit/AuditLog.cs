@@ -339,7 +339,7 @@ public sealed class AuditLog : IAsyncDisposable
         _writer.Append((to, _) => RecordWriter.Cut(to, cut));
         string detail = string.Create(CultureInfo.InvariantCulture, $"up to {cut.Through}: {cut.Reason}");
         _writer.Append(AuditEvent.OfHsm(AuditOperation.AuditCut, detail));
-        await SignHeadAsync(_stop.Token);
+        await SignHeadAsync(CancellationToken.None); // If a stop ended the cut here, its changes would be kept twice.
         await _sync.WaitAsync(_writer.Appended);
         _directory.DeleteThrough(cut.Segment);
     }
