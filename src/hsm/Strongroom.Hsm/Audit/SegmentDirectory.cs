@@ -13,7 +13,6 @@ internal sealed class SegmentDirectory : IDisposable
     private readonly Lock _closedLock = new(); // guards the next two fields; never held while files are read or written
     private readonly SortedDictionary<uint, Closed> _closed = [];
     private long _closedBytes;
-    private DateTime _lastModified; // modification time of the folder at the last check
 
     public SegmentDirectory(AuditOptions options)
     {
@@ -88,18 +87,10 @@ internal sealed class SegmentDirectory : IDisposable
     /// <summary>Stops counting the space of finished segments that an administrator has moved away.</summary>
     public void ForgetMovedSegments()
     {
-        var modified = Directory.GetLastWriteTimeUtc(_options.Directory);
-        if (modified == _lastModified)
-        {
-            return;
-        }
-
         foreach (var moved in ListClosed().Where(closed => !File.Exists(closed.File.Path)))
         {
             Forget(moved);
         }
-
-        _lastModified = modified;
     }
 
     /// <summary>Counts a finished segment as used space, or updates its size after compression.</summary>
