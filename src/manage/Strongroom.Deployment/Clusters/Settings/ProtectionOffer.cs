@@ -36,8 +36,15 @@ public sealed class ProtectionOffer(Layout layout, DeployedCluster cluster)
             return [];
         }
 
-        var (_, report) = await ReadReportAsync(cancel);
-        return (HsmState)report.State == HsmState.Active ? report.Module.UndecidedProtections ?? [] : [];
+        try
+        {
+            var (_, report) = await ReadReportAsync(cancel);
+            return (HsmState)report.State == HsmState.Active ? report.Module.UndecidedProtections ?? [] : [];
+        }
+        catch (Exception silent) when (silent is RefusalException or HsmRefusedException or HsmUnreachableException)
+        {
+            return []; // The command that ends with the offer has succeeded. `status` names the protections when an HSM serves again.
+        }
     }
 
     /// <summary>Returns those of the protections that the HSMs have not recorded as accepted or declined.</summary>

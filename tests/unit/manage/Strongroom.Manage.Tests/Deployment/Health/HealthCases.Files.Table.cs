@@ -32,6 +32,7 @@ internal static partial class HealthCases
             OnDisk(FindingKind.ProcedureUnfinished, "killed", ProcessMark.Current, CheckProcedure),
             OnDisk(FindingKind.ProgramMissing, "removed", "installed", CheckProgramLink),
             OnDisk(FindingKind.SecretLeft, false, true, CheckBackupTest),
+            OnDisk(FindingKind.OldDataKept, "before-restore-1", "other", CheckFolder),
             OnDisk(FindingKind.DeletionsDelayed, 61, 59, CheckClockJump),
             OnDisk(FindingKind.KeyFileMissing, true, false, CheckEndpointKey),
             OnDisk(FindingKind.MachineKeyDamaged, true, false, CheckMachineKey),
@@ -55,6 +56,12 @@ internal static partial class HealthCases
         var endpoint = new EndpointFiles(layout).Exist ? Healthy.Status.Endpoint : null;
         var status = new DeploymentStatus(layout.Root, 1, []) { Endpoint = endpoint };
         return FileChecks.Run(layout, status, new TestClock(now));
+    }
+
+    private static Finding[] CheckFolder(Layout layout, string name)
+    {
+        Directory.CreateDirectory(Path.Combine(layout.Root, name));
+        return CheckFiles(layout);
     }
 
     private static EndpointFiles CreateEndpoint(Layout layout)

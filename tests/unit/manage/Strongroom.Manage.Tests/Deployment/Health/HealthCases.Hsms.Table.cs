@@ -30,6 +30,7 @@ internal static partial class HealthCases
             Row(FindingKind.DiskNearlyFull, GiB - 1, GiB, free => WithHost(new() { FreeBytes = free })),
             Row(FindingKind.FolderReadOnly, WithHost(new() { WriteFault = "permission denied" })),
             Row(FindingKind.OlderProgram, "0.0.1", InstalledPrograms.Version, version => WithReport(new() { Version = version })),
+            Row(FindingKind.OlderUnit, Well with { ChangedLaunchers = ["strongroom-servers"] }),
             Row(FindingKind.NoStartAtBoot, true, false, hasPackages => Well with { MissingStart = new(null, hasPackages) }) with
             {
                 Instead = FindingKind.HostAdvice,
