@@ -67,7 +67,8 @@ public sealed class LastAdministrator
 
     private static bool HasActiveKey(User user) => user.Keys.Any(key => !key.IsDisabled);
 
-    private bool HasPassword(User user) => _records.ContentOf($"console-logins/{user.Id}/") is not null;
+    // The console names a password's record USER_ID/MACHINE.
+    private bool HasPassword(User user) => _records.NamesIn("console-logins").Any(name => name.StartsWith($"{user.Id}/", StringComparison.Ordinal));
 
     private bool MayChangeOwnPolicies(User user) => _identities.MayAllow(user, "iam:PutUserPolicy", user.Arn, Anywhere.Region, _now);
 

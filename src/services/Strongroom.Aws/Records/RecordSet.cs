@@ -55,6 +55,8 @@ public sealed class RecordSet
 
     public byte[]? ContentOf(string path) => path.Split('/', 2) is [var folder, var name] ? RecordsIn(folder).GetValueOrDefault(name)?.Content : null;
 
+    internal IEnumerable<string> NamesIn(string folder) => RecordsIn(folder).Keys;
+
     public RecordSet Apply(IEnumerable<RecordWrite> writes)
     {
         var changed = this;

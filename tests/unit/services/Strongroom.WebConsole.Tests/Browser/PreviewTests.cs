@@ -57,7 +57,8 @@ public sealed class PreviewTests(ServedConsole console)
     public async Task Confirmation_of_other_values_gets_a_new_preview(string address, string previewed, string edited)
     {
         var name = $"previewed-{Guid.NewGuid():N}";
-        var user = console.AddUser(name, "kms:Encrypt");
+        var isDeleted = address.Contains("DeleteUser", StringComparison.Ordinal); // Only a user who loses a key gets that preview.
+        var user = console.AddUser(name, isDeleted ? ["kms:Encrypt"] : []);
         var key = await CreateKeyAsync();
         using var admin = await HttpPerson.LogInAsync(console);
         var shown = ValueOf("shown", await admin.GetAsync($"key?id={key}&tab=policy"));
