@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Strongroom.Audit.Records;
 using static Strongroom.Audit.AuditOperation;
 
 namespace Strongroom.Audit;

@@ -95,6 +95,11 @@ internal static class FilterOptions
             throw new CommandRefusedException($"--key: no key has the label {key}, or had it in this period. {FilterText.UnknownLabelStep}");
         }
 
+        foreach (var gap in reader.LabelGaps)
+        {
+            call.Answer.Lacks(gap.Text);
+        }
+
         takeNote(FilterText.DescribeLabel(handles));
         return handles;
     }
