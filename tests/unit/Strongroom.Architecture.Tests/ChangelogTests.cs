@@ -38,7 +38,7 @@ public sealed class ChangelogTests
     {
         foreach (var lines in Sections)
         {
-            var others = lines.SkipWhile(line => !Groups[1..].Contains(line));
+            var others = lines.SkipWhile(line => !Groups.Skip(1).Contains(line));
             var words = others.Sum(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries).Length);
 
             Assert.True(words <= MaxWords, $"The section {lines[0]} has {words} words.");

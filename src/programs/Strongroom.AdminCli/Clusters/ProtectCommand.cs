@@ -42,7 +42,7 @@ internal static class ProtectCommand
 
         if (!Console.IsInputRedirected)
         {
-            await Console.Error.WriteAsync($"{cluster.Cluster} lacks {string.Join(", ", undecided)}. Admin who decides now (Enter for later): ");
+            await Console.Error.WriteAsync($"{cluster.Cluster} lacks {string.Join(", ", undecided)}. Admin who decides now (Enter for later): ", cancel);
             if (Console.ReadLine()?.Trim() is { Length: > 0 } admin)
             {
                 string[] line = ["cluster", "protect", "--dir", layout.Root, "--cluster", cluster.Cluster, "--as", admin, .. undecided];

@@ -4,7 +4,6 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Strongroom.Aws;
 using Strongroom.Aws.Clients;
-using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures;

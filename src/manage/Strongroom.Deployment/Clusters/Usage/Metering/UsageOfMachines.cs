@@ -1,5 +1,4 @@
 using Strongroom.Deployment.Disk.Clusters;
-using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
 
 namespace Strongroom.Deployment.Clusters.Usage.Metering;
