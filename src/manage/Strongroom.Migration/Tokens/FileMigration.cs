@@ -95,7 +95,8 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
         }
 
         var publicTemplate = TokenTarget.TemplateOf(new(), PublicHalf.Template(UsesOf(key)));
-        var (inHsm, isNew) = (existing, existing is null);
+        var inHsm = existing;
+        var isNew = existing is null;
         if (!report.IsDryRun)
         {
             (inHsm, _, isNew) = await importer.StoreAsync(wanted, publicTemplate);

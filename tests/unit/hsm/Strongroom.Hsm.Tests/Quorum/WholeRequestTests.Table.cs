@@ -56,6 +56,7 @@ public sealed partial class WholeRequestTests
         "QuorumGate",
         "QuorumGate",
         "QuorumGate",
+        "QuorumGate", // ShareKey for a trusted key. EscrowTests changes the user.
         "RenewalRequests",
         "RenewalRequests",
         "ReplicaRequests",

@@ -25,7 +25,7 @@ public sealed class MigrateKmsCommandTests
     [InlineData("--reverse", "other CreateKey bypass=false tags=2")]
     [InlineData("--material .", "own CreateKeyWithId bypass=false tags=1")]
     [InlineData("--bypass-policy-lockout-safety-check", "own CreateKeyWithId bypass=true tags=2")]
-    [InlineData("--loosen", "own CreateKeyWithId bypass=false tags=2, own CreateKey bypass=false tags=2")]
+    [InlineData("--loosen", "own CreateKeyWithId bypass=false tags=2, own CreateKeyWithId bypass=false tags=2")]
     public async Task Options_decide_how_the_copy_is_created(string options, string creations)
     {
         await using var server = await ScriptedServer.StartAsync(AnswerAsync);
@@ -99,7 +99,10 @@ public sealed class MigrateKmsCommandTests
             var side = context.Request.Headers.Authorization.ToString().Split('=', '/')[1];
             _creations.Enqueue($"{side} {operation} bypass={input["BypassPolicyLockoutSafetyCheck"]} tags={input["Tags"]!.AsArray().Count}");
             context.Response.StatusCode = StatusCodes.Status400BadRequest;
-            answer = """{"__type": "AlreadyExistsException", "message": "The id belonged to a deleted key."}""";
+            answer =
+                (string?)input["NewKeyId"] == "k"
+                    ? """{"__type": "AlreadyExistsException", "message": "The id belonged to a deleted key."}"""
+                    : """{"__type": "AccessDeniedException", "message": "No more keys."}""";
         }
 
         await context.Response.WriteAsync(answer, context.RequestAborted);

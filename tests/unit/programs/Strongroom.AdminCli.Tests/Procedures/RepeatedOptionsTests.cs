@@ -20,7 +20,7 @@ public sealed class RepeatedOptionsTests : IDisposable
 
     // Each run reads these again.
     private const string Applied =
-        "^--(dir|cluster|json|repository|s3-.*|region-key|root-key|dry-run|replace-endpoint|waive-fips-provider|ceremony.*|as|as-.*|approv.*|token|(no-)?wait)$";
+        "^--(dir|cluster|json|repository|s3-.*|region-key|root-key|dry-run|replace-endpoint|waive-fips-provider|ceremony.*|as|as-.*|approv.*|token|(no-)?wait|yes|resume)$";
 
     // RestoreChecks and FipsFiles compare these.
     private const string ComparedElsewhere = "^--(backup|without-kms|drill|fips-.*)$";

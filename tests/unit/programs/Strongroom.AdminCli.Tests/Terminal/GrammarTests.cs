@@ -14,7 +14,7 @@ public sealed class GrammarTests
     private const string Verbs = """
         create list show delete enable disable set export import install renew revoke rotate rename restore replace move copy verify follow
         accept activate admit cancel certify enroll expire initialize invite join keep
-        leave login mount prune recover request restart resume seed trust unmount untrust zeroize
+        leave login mount protect prune recover request restart resume seed trust unmount untrust zeroize
         """;
 
     // Don't add to these: in a new command, the noun is a group, as in `cluster key rotate`.

@@ -47,9 +47,9 @@ public sealed partial class ManualPolicyTests(KmsWorld world)
     }
 
     [Theory]
-    [InlineData("databases.md", "alias/moved-away", "GenerateDataKeyWithoutPlaintext")]
-    [InlineData("objects.md", "alias/objects", "GenerateDataKey")]
-    public async Task Policy_opens_the_applications_own_key(string page, string alias, string operation)
+    [InlineData("databases.md", "alias/moved-away", false)] // The operator creates a database's secret.
+    [InlineData("objects.md", "alias/objects", true)]
+    public async Task Policy_opens_the_applications_own_key(string page, string alias, bool generatesDataKey)
     {
         var user = world.AddUser(page, ReadPolicies().Single(one => Path.GetFileName(one.File) == page).Policy);
         Assert.Equal("OK", (await world.CallAsync("CreateAlias", new() { ["AliasName"] = alias, ["TargetKeyId"] = await world.KeyAsync() })).Result);
@@ -60,7 +60,8 @@ public sealed partial class ManualPolicyTests(KmsWorld world)
             ["EncryptionContext"] = new JsonObject { ["vault:secret"] = "mariadb/1" },
         };
 
-        request["CiphertextBlob"] = (await world.CallAsync(user, operation, request)).Ok["CiphertextBlob"]!.DeepClone();
+        var generated = generatesDataKey ? await world.CallAsync(user, "GenerateDataKey", request) : await world.CallAsync("GenerateDataKey", request);
+        request["CiphertextBlob"] = generated.Ok["CiphertextBlob"]!.DeepClone();
 
         Assert.Equal("OK", (await world.CallAsync(user, "Decrypt", request)).Result);
     }

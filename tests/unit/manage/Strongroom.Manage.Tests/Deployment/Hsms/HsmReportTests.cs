@@ -77,7 +77,9 @@ public sealed class HsmReportTests(TestHsm hsm) : IClassFixture<TestHsm>
 
         static string FactsOf(HsmReport report)
         {
-            return Encoding.UTF8.GetString((report with { Counters = [], Settings = null }).Encode());
+            // Only the report has these.
+            var module = report.Module with { UndecidedProtections = null };
+            return Encoding.UTF8.GetString((report with { Counters = [], Settings = null, Module = module }).Encode());
         }
     }
 }

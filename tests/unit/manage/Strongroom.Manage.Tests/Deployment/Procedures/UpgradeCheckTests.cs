@@ -59,10 +59,10 @@ public sealed class UpgradeCheckTests : IDisposable
     }
 
     [Theory]
-    [InlineData("0.9.0", 7, "without a restore, until")]
-    [InlineData("0.8.0", 7, "only by restoring")]
-    [InlineData("0.10.0", 2, "without a restore, until")]
-    [InlineData("0.11.0", 1, "without a restore.")]
+    [InlineData("0.9.0", 8, "without a restore, until")]
+    [InlineData("0.8.0", 8, "only by restoring")]
+    [InlineData("0.10.0", 3, "without a restore, until")]
+    [InlineData("0.11.0", 2, "without a restore.")]
     public void Steps_and_the_way_back_depend_on_the_running_version(string running, int count, string wayBack)
     {
         var facts = new UpgradeFacts(Version.Parse(running))
@@ -81,7 +81,7 @@ public sealed class UpgradeCheckTests : IDisposable
 
     [Fact]
     public void Shares_are_not_needed_while_the_cluster_allows_the_hand_over() =>
-        Assert.Empty(UpgradeCheck.FindSteps(new(new(0, 11, 0)) { NeedsPerson = true, Settings = ["restart-unsealed"] }));
+        Assert.Empty(UpgradeCheck.FindSteps(new(new(0, 12, 0)) { NeedsPerson = true, Settings = ["restart-unsealed"] }));
 
     [Theory]
     [InlineData("strongroom.cred", true)]

@@ -34,7 +34,7 @@ public sealed class SharedSettingsTests(TestHsm hsm) : TwoMachines(hsm)
         Assert.All([A, B], machine => Assert.Equal(A.Outside("second"), RepositoryOf(machine)));
         Assert.Equal(File.ReadAllText(A["second.key"]), File.ReadAllText(new RegionFiles(B.Layout).KeyFile(Region)));
         Assert.Single(Directory.GetFiles(B[$"regions/{Region}"], "former-*"));
-        Assert.Equal(A["first"], Assert.Single(FormerLogFiles.ListComplete(B.Layout, Region)).Read().Record.Store);
+        Assert.Equal(A.Outside("first"), Assert.Single(FormerLogFiles.ListComplete(B.Layout, Region)).Read().Record.Store);
     }
 
     [Theory]

@@ -171,5 +171,5 @@ public sealed class MachinesStatusTests
     private static MachinesStatus Status(string members, int spare, string? alarm) => MachinesStatus.Of([.. members.Split(' ').Select(Observe)], spare, alarm);
 
     private static ObservedMachine Observe(string store, int at) =>
-        store == MachineStatus.Silent ? Healthy.Silent($"m{at}", PortState.Unreachable) : Healthy.Machine($"m{at}") with { Store = store };
+        store == "-" ? Healthy.Silent($"m{at}", PortState.Unreachable) : Healthy.Machine($"m{at}") with { Store = store };
 }
