@@ -7,11 +7,13 @@ import pytest
 
 from checks.load import no_call_fails
 from commands.examples import shown_status
+from machines.admins import ALICE
 from machines.container import Container
 from machines.host import PACKAGES, RELEASED_PACKAGES, later_packages
 from machines.lab import STATUS, Lab, page, token_in
 from machines.machine import RELEASED_PROGRAMS
 from machines.manual import blocks, quoted
+from machines.waiting import wait_for
 from snapshots import Scene, Snapshots
 from stories.servers import HOSTS, MACHINES, UPGRADING, add_keys, build, create, findings_on, follow, go_back, host, install_version, join, outdated_on, remove
 
@@ -24,15 +26,16 @@ def lab(snapshots: Snapshots) -> Iterator[Lab]:
         yield empty
 
 
-def upgrade_alone(lab: Lab) -> None:
+def upgrade_alone(lab: Lab) -> str:
     """One command restarts all machines. Nobody has a share, and the HSMs keep their processes."""
     hsms = [lab[name].run("pgrep -x strongroom-hsm") for name in lab.members]
     assert all(outdated_on(host(lab, name)) for name in lab.members)
-    lab["b"].run("strongroom upgrade </dev/null")
+    printed = lab["b"].run("strongroom upgrade </dev/null")
     assert [lab[name].run("pgrep -x strongroom-hsm") for name in lab.members] == hsms
     lab.wait_until_healthy()
     for name in lab.members:
-        assert not outdated_on(host(lab, name)) and "older-program" not in findings_on(lab, name)
+        assert not outdated_on(host(lab, name)) and not {"older-program", "older-unit"} & findings_on(lab, name)
+    return printed
 
 
 def build_released(lab: Lab, snapshots: Snapshots) -> Scene:
@@ -41,12 +44,24 @@ def build_released(lab: Lab, snapshots: Snapshots) -> Scene:
     return build(lab, snapshots, RELEASED_PACKAGES)
 
 
-def upgrade(scene: Scene) -> None:
+def upgrade(scene: Scene) -> str:
     for name in scene.lab.members:
         assert "can be upgraded from 0.11.0" in install_version(scene.lab, name, PACKAGES)
-    upgrade_alone(scene.lab)
+    printed = upgrade_alone(scene.lab)
     for name in scene.lab.members:
         add_keys(scene, name, f"key-{len(scene.promises.hsm_keys)}")
+    return printed
+
+
+def upgrade_and_protect(scene: Scene) -> None:
+    """The release's `init` has turned no protection on. Every machine warns until the admins have decided all three."""
+    lab = scene.lab
+    assert "strongroom cluster protect" in upgrade(scene)
+    for decision in ("wrap-with-trusted named-approvals --yes", "approve-rights --decline"):
+        assert all("protections-undecided" in findings_on(lab, name) for name in lab.members)
+        lab.admins.run(lab["a"], f"strongroom cluster protect {decision} {ALICE}")
+    for name in lab.members:
+        wait_for("the end of the warning", lambda: "protections-undecided" not in findings_on(lab, name))
 
 
 def return_to_previous(scene: Scene, names: str) -> None:
@@ -139,7 +154,7 @@ def move(lab: Lab, name: str) -> None:
 def test_short_story(lab: Lab, snapshots: Snapshots) -> None:
     scene = build_released(lab, snapshots)
     with no_call_fails(scene):
-        upgrade(scene)
+        upgrade_and_protect(scene)
         patch(lab)
         return_to_previous(scene, "b")
     scene.settle()
@@ -150,7 +165,7 @@ def test_whole_story(lab: Lab, snapshots: Snapshots) -> None:
     with no_call_fails(scene):
         upgrade(scene)
         return_to_previous(scene, "abc")
-        upgrade(scene)
+        upgrade_and_protect(scene)
         patch(lab)
         reload(lab, "b")
         keep_majority(lab)
