@@ -20,6 +20,7 @@ from machines.lab import Lab
 from machines.machine import RELEASED, RELEASED_PROGRAMS, ROOT
 from probe.outcomes import Denied, Unavailable
 
+BUILT = ROOT / "artifacts/lab"
 CONFIGURATION = "client/strongroom-pkcs11.json"
 
 
