@@ -108,14 +108,15 @@ has_all_units() { local said; said=$(says "supervisor $(property MainPID)\$" str
 restarts_quietly() { local said; said=$(strongroom machine restart </dev/null 2>&1) && echo "$said" && ! grep -q "systemctl restart" <<<"$said"; }
 has_ended_restart() { ! inside pgrep -f 'strongroom machine restart'; }
 
-changed_units() { # the HSM keeps its process throughout
+# The HSM keeps its process throughout. This machine runs no etcd, so the lab tests that unit.
+changed_units() {
     local before supervisor
     before=$(pids) supervisor=$(property MainPID)
     restarts_quietly && [ "$(property MainPID)" = "$supervisor" ] && eventually has_all_units || return
 
-    edit strongroom-servers LimitNOFILE=4001 && edit strongroom-etcd LimitNOFILE=4002 && refused "systemctl daemon-reload" strongroom machine restart &&
-        inside systemctl daemon-reload && says "older-unit.*strongroom-servers, strongroom-etcd" strongroom status || return
-    inside systemctl reload strongroom && eventually has_limit strongroom-servers 4001 && has_limit strongroom-etcd 4002 && eventually has_all_units || return
+    edit strongroom-servers LimitNOFILE=4001 && refused "systemctl daemon-reload" strongroom machine restart &&
+        inside systemctl daemon-reload && says "older-unit.*strongroom-servers" strongroom status || return
+    inside systemctl reload strongroom && eventually has_limit strongroom-servers 4001 && eventually has_all_units || return
 
     # The HSM has no use for a variable, so nothing warns.
     edit strongroom Environment=NO_PROXY=example.org && inside systemctl daemon-reload && inside systemctl reload strongroom &&
@@ -129,8 +130,8 @@ changed_limit() {
     edit strongroom LimitNOFILE=4003 && inside systemctl daemon-reload && says "systemctl restart strongroom" strongroom machine restart </dev/null &&
         has_limit strongroom 4003 && [ "$(pids)" = "$before" ] && says "$first still runs with the earlier limits" strongroom status && sign || return
     inside systemctl restart strongroom && eventually sign && [ "$(open_files "$(pids)")" = 4003 ] && eventually has_all_units || return
-    inside rm /etc/systemd/system/strongroom{,-servers,-etcd}.service.d/override.conf && inside systemctl daemon-reload &&
-        inside systemctl restart strongroom strongroom-etcd && eventually sign
+    inside rm /etc/systemd/system/strongroom{,-servers}.service.d/override.conf && inside systemctl daemon-reload &&
+        inside systemctl restart strongroom strongroom-servers && eventually sign
 }
 
 undecryptable() { # with the drop-in that the manual of 0.10.0 had
