@@ -245,9 +245,11 @@ def test_show_finds_keys_through_a_key_policy_or_a_grant(operator: Operator) -> 
     assert {key["kms_key"]: key["operations"] for key in operator.show("guest")["kms_keys"]} == {by_policy: ["Decrypt"], by_grant: ["Encrypt"]}
 
 
-def test_creation_names_the_keys_that_exist_already(operator: Operator) -> None:
-    operator.create_key("late/old")
-    assert "alias/late/old" in operator.run("app", "create", "late", "--kms-only", "--out", "late.bundle")
+def test_creation_takes_the_keys_that_exist_already_only_on_request(operator: Operator) -> None:
+    key = operator.create_key("late/old")
+    assert "alias/late/old" in operator.refusal("app", "create", "late", "--kms-only", "--out", "late.bundle")
+    operator.issue("create", "late", "--kms-only", "--adopt-keys")
+    assert [found["kms_key"] for found in operator.show("late")["kms_keys"]] == [key]
     for name in ("kmip", "aws"):
         assert "itself uses" in operator.refusal("app", "create", name, "--kms-only", "--out", "reserved.bundle")
 
