@@ -173,7 +173,7 @@ internal static class ClusterCommand
 
         foreach (var cluster in descriptions.Where(cluster => cluster.IsCutOff))
         {
-            Results.WarnOfCutOffMachine(cluster.Cluster);
+            LocalCopies.ReportCutOff(cluster.Cluster);
         }
     }
 

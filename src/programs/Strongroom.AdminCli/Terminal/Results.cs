@@ -102,8 +102,6 @@ internal static class Results
         }
     }
 
-    public static void WarnOfCutOffMachine(string cluster) => LocalCopies.ReportCutOff(cluster);
-
     /// <summary>Converts the rows to objects. The heading <c>KMS key</c> becomes the name <c>kms_key</c>.</summary>
     public static JsonArray ToJson(IReadOnlyList<string> headings, IReadOnlyList<IReadOnlyList<Cell>> rows)
     {
