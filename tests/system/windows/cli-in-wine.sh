@@ -43,7 +43,7 @@ all_succeeded() { cat session && [ "$(grep -c '"error_code": 0' session)" -eq 7 
 check "log in, generate, sign and wrap" "" all_succeeded
 check "list keys in UTF-8" '"label": "鍵"' cli key list
 CLOUDHSM_PIN=$'umlaut:gru\xcc\x88n-password' check "a decomposed password works" total_key_count cli key list
-check "list audit events" umlaut as_admin cli audit list
+check "list audit events" umlaut as_admin cli audit list --max-items 100
 # Wine can't import EC keys, so this fails at the verification, after it has written the files. cli.sh verifies them.
 as_admin cli audit export --path export &>/dev/null
 check "the export is private" "---." stat -c %A. export

@@ -15,7 +15,7 @@ internal static class ProtectCommand
 
     private static readonly Argument<string[]> Names = new Argument<string[]>("SETTING")
     {
-        Description = "the protections to decide; if not given, all that are off",
+        Description = "the protections to decide; if not given, all that admins have not decided",
         Arity = ArgumentArity.ZeroOrMore,
     }.AcceptOnlyFromAmong([.. Protections.All]);
     private static readonly Option<bool> Decline = new("--decline") { Description = "leave the protections off, and end the warning of `status`" };
@@ -67,21 +67,31 @@ internal static class ProtectCommand
         await using var admin = await approvals.LoginAsync(Role.Admin, cancel);
         string[] named = parsed.GetValue(Names) is [_, ..] given ? given : [.. Protections.All];
         string[] missing = [.. (await ProtectionOffer.ListMissingAsync(admin, cancel)).Intersect(named)];
-        if (missing is [] && !parsed.GetValue(Decline))
+        if (parsed.GetValue(Decline))
+        {
+            await DeclineAsync(parsed, missing, SetAsync, cancel);
+            return;
+        }
+
+        // A declined protection is turned on only by its name.
+        var isNamed = parsed.GetValue(Names) is [_, ..];
+        var offered = isNamed || missing is [] ? missing : await new ProtectionOffer(parsed.Layout(), cluster).ListUnrecordedAsync(missing, cancel);
+        if (offered is not [])
+        {
+            PrintOffer(cluster, offered);
+            await PrintCallsAsync(parsed.Layout(), cluster.Cluster, admin, offered, since, cancel);
+            RequireConfirmation(parsed);
+            await SetAsync(offered, "on");
+            Screen.Done($"{cluster.Cluster} now has {string.Join(", ", offered)}");
+        }
+        else if (missing is [])
         {
             Screen.Done($"{cluster.Cluster} has {string.Join(", ", named)}");
         }
-        else if (parsed.GetValue(Decline))
+
+        if (missing.Except(offered).ToArray() is [_, ..] declined)
         {
-            await DeclineAsync(parsed, missing, SetAsync, cancel);
-        }
-        else
-        {
-            PrintOffer(cluster, missing);
-            await PrintCallsAsync(parsed.Layout(), cluster.Cluster, admin, missing, since, cancel);
-            RequireConfirmation(parsed);
-            await SetAsync(missing, "on");
-            Screen.Done($"{cluster.Cluster} now has {string.Join(", ", missing)}");
+            Screen.Line($"The admins have declined {string.Join(", ", declined)}. To accept a declined protection, name it after the command.");
         }
 
         Task SetAsync(string[] names, string value) =>

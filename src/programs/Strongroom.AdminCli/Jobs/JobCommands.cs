@@ -27,7 +27,7 @@ internal static class JobCommands
                 "resume",
                 "Resume an open job from this machine, also after a part has failed. Shows each machine's progress until the job is done.",
                 "strongroom job resume",
-                (parsed, cancel) => CreateRun(parsed).ContinueAsync(parsed.GetValue(Name), cancel),
+                ResumeAsync,
                 [ClusterCommand.Cluster, Name]
             ),
             DeploymentCommand.Create(
@@ -48,6 +48,14 @@ internal static class JobCommands
         using var approvals = new CommandApprovals(parsed);
         static Task<string> NoCertificates() => Task.FromResult("");
         await approvals.RunJobAsync(job, run.HasQuorum, NoCertificates, cancel);
+    }
+
+    private static async Task ResumeAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        if (await CreateRun(parsed).ContinueAsync(parsed.GetValue(Name), cancel) == JobNames.Restart)
+        {
+            await ProtectCommand.OfferAsync(parsed.Layout(), parsed.FindCluster(), cancel);
+        }
     }
 
     private static void List(ParseResult parsed)

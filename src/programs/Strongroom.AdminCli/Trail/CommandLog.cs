@@ -118,7 +118,8 @@ internal sealed partial class CommandLog(Layout layout, JsonObject logged, strin
     {
         logged.Remove("errorMessage");
         logged["eventTime"] = EventWriter.TimeText(TimeProvider.System.GetUtcNow());
-        if (exitCode == 0)
+        var hasAcceptedShare = commandName == "unseal" && exitCode == Completeness.IncompleteExitCode;
+        if (exitCode == 0 || hasAcceptedShare)
         {
             logged.Remove("errorCode");
         }

@@ -21,6 +21,11 @@ internal static class ExportLogCommand
         HelpName = "FORMAT",
         DefaultValueFactory = _ => None,
     }.AcceptOnlyFromAmong(None, EventFormat.JsonLinesName, EventFormat.AwsName);
+    private static readonly Option<string?> Since = new("--since")
+    {
+        Description = "ignore gaps before this time, such as the log of a removed HSM: 2026-11-24T09:00:00Z, or an age such as 24h",
+        HelpName = "TIME",
+    };
 
     public static Command Create(CommandShell shell) =>
         shell.Define(
@@ -29,13 +34,15 @@ internal static class ExportLogCommand
             RunAsync,
             Directory,
             ClusterLogs.Hsm,
-            Text
+            Text,
+            Since
         );
 
     private static async Task<JsonNode> RunAsync(Call call)
     {
         var directory = call.Need(Directory);
         var format = call.Need(Text);
+        var period = FilterOptions.ReadPeriod(call.Get(Since));
         await using var logs = await ClusterLogs.OpenAsync(call);
         var isSingleLog = logs.All.Count == 1;
         var exported = new List<JsonObject>();
@@ -83,11 +90,11 @@ internal static class ExportLogCommand
             }
         }
 
-        return logs.AddGapsAndMissingHsms(answer, await FindGapsAsync(call, logs, directory));
+        return logs.AddGapsAndMissingHsms(answer, await FindGapsAsync(call, logs, directory, period));
     }
 
     // Searches the folder for gaps, not the HSMs: earlier exports can have events that the HSMs no longer have.
-    private static async Task<IReadOnlyList<LogGap>> FindGapsAsync(Call call, ClusterLogs logs, string directory)
+    private static async Task<IReadOnlyList<LogGap>> FindGapsAsync(Call call, ClusterLogs logs, string directory, EntryFilter period)
     {
         var archive = new AuditArchive
         {
@@ -105,7 +112,7 @@ internal static class ExportLogCommand
                 : new(log.Hsm) { Segments = archive.Segments.FindAll(copy => copy.Hsm == log.Hsm) };
         hsms.AddRange(logs.All.Select(HistoryOf));
         await using var reader = new AuditReader(hsms, archive);
-        await reader.ReadAsync(new(), firstOf: null, call.Cancel).LongCountAsync(call.Cancel); // Reading finds the gaps.
+        await reader.ReadAsync(period, firstOf: null, call.Cancel).LongCountAsync(call.Cancel); // Reading finds the gaps.
         return reader.Gaps;
     }
 

@@ -55,14 +55,20 @@ internal static class FilterOptions
         return filter with { Keys = keys };
     }
 
-    private static EntryFilter Read(Call call)
+    /// <summary>Returns a filter for all events from a time on.</summary>
+    public static EntryFilter ReadPeriod(string? since) => Parse(user: null, operation: null, result: null, since, until: null);
+
+    private static EntryFilter Read(Call call) =>
+        Parse(call.Get(User), call.Get(Operation), call.Get(Result), call.Get(Since), call.Get(Until)) with
+        {
+            Failures = call.Get(Failures),
+        };
+
+    private static EntryFilter Parse(string? user, string? operation, string? result, string? since, string? until)
     {
         try
         {
-            return FilterText.Parse(call.Get(User), call.Get(Operation), call.Get(Result), call.Get(Since), call.Get(Until)) with
-            {
-                Failures = call.Get(Failures),
-            };
+            return FilterText.Parse(user, operation, result, since, until);
         }
         catch (FormatException invalid)
         {

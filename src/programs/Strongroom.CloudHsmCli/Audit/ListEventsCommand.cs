@@ -60,6 +60,10 @@ internal static class ListEventsCommand
         if (nextToken is not null)
         {
             answer["next_token"] = nextToken;
+            if (!call.Has(MaxItems) && !call.Has(StartingToken))
+            {
+                call.Answer.Lacks($"Only the oldest {count} events are listed. Give {MaxItems.Name}, and continue with {StartingToken.Name} {nextToken}");
+            }
         }
 
         if (note is not null)

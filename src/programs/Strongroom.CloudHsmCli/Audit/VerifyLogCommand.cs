@@ -23,7 +23,7 @@ internal static class VerifyLogCommand
     };
     private static readonly Option<string[]> Anchor = CommonOptions.Several(
         "--anchor",
-        "a log head that you trust: a file (end.json of an earlier export, or a forwarded head), or 'live' to ask the HSMs where their logs end",
+        "a log head that you trust: an earlier export's folder or end.json, a forwarded head, or 'live' to ask the HSMs where their logs end",
         "ANCHOR",
         required: false
     );
@@ -31,7 +31,7 @@ internal static class VerifyLogCommand
     public static Command Create(CommandShell shell) =>
         shell.Define(
             "verify",
-            "Verify an export of the log. With --certificate, this works offline. Example: audit verify --path export --certificate hsms.crt --anchor earlier/end.json",
+            "Verify an export of the log. With --certificate, this works offline. Example: audit verify --path export --certificate hsms.crt --anchor earlier",
             RunAsync,
             Directory,
             ClusterLogs.Hsm,
@@ -58,7 +58,7 @@ internal static class VerifyLogCommand
         }
 
         var anchorNames = call.Get(Anchor) ?? [];
-        var anchors = anchorNames.Where(anchor => anchor != LiveAnchor).Select(ReadAnchor).ToList();
+        var anchors = anchorNames.Where(anchor => anchor != LiveAnchor).SelectMany(ReadAnchors).ToList();
         var copies = ExportedLog.Find(directory, call.Get(ClusterLogs.Hsm));
         bool HasCopy(AuditHead anchor) => copies.Any(log => log.Hsm == anchor.Hsm);
         if (copies.Count > 1 && anchors.Find(anchor => !HasCopy(anchor)) is { } strayAnchor)
@@ -69,7 +69,15 @@ internal static class VerifyLogCommand
         var trusted = call.Get(Certificate) is { } file ? LogCertificates.Read(file) : null;
         var comparesWithLive = anchorNames.Contains(LiveAnchor);
         await using var logs = trusted is null || comparesWithLive ? await OpenClusterAsync(call, needsCertificates: trusted is null) : null;
-        trusted ??= await AskForCertificatesAsync(logs!, copies, directory);
+        if (trusted is null)
+        {
+            var certificates = await AskForCertificatesAsync(logs!);
+            var unverifiable = MarkUnverifiable(logs!, copies, certificates.Keys, directory);
+            copies = [.. copies.Where(copy => !unverifiable.Contains(copy.Hsm))];
+            anchors.RemoveAll(anchor => unverifiable.Contains(anchor.Hsm));
+            trusted = [.. certificates.Values.SelectMany(ofHsm => ofHsm)];
+        }
+
         var answers = VerifyAll(call, copies, trusted, anchors);
         if (comparesWithLive)
         {
@@ -91,24 +99,32 @@ internal static class VerifyLogCommand
         }
     }
 
-    private static async Task<X509Certificate2[]> AskForCertificatesAsync(ClusterLogs logs, IReadOnlyList<ExportedLog> copies, string directory)
+    private static async Task<Dictionary<string, X509Certificate2[]>> AskForCertificatesAsync(ClusterLogs logs)
     {
-        Dictionary<string, X509Certificate2[]> certificates;
         try
         {
-            certificates = await logs.AskForCertificatesAsync();
+            return await logs.AskForCertificatesAsync();
         }
         catch (HsmRefusedException refused)
         {
             throw NoCertificate($"The configured cluster does not give its HSMs' certificates to this user: {RefusalText.Of(refused)}");
         }
+    }
 
-        if (copies.FirstOrDefault(copy => copy.Hsm is not null && !certificates.ContainsKey(copy.Hsm)) is { } unknown)
+    // Marks the HSMs as missing that lack a certificate or a copy. Returns those without a certificate.
+    private static HashSet<string?> MarkUnverifiable(ClusterLogs logs, IReadOnlyList<ExportedLog> copies, ICollection<string> certified, string directory)
+    {
+        ExportedLog[] unknown = [.. copies.Where(copy => copy.Hsm is not null && !certified.Contains(copy.Hsm))];
+        foreach (var copy in unknown)
         {
-            var isSilent = logs.All.Any(log => log.Hsm == unknown.Hsm);
-            throw NoCertificate(
-                $"{unknown.Directory} has the log of {unknown.Hsm}, which {(isSilent ? "does not answer" : "is not an HSM of the configured cluster")}"
-            );
+            var isSilent = logs.All.Any(log => log.Hsm == copy.Hsm);
+            var cause = $"{copy.Directory} has the log of {copy.Hsm}, which {(isSilent ? "does not answer" : "is not an HSM of the configured cluster")}";
+            if (unknown.Length == copies.Count)
+            {
+                throw NoCertificate(cause);
+            }
+
+            logs.MarkMissing(copy.Hsm!, $"{cause}. To verify that log too, give {Certificate.Name}");
         }
 
         // An export with a folder for each HSM stands for the whole cluster.
@@ -118,7 +134,7 @@ internal static class VerifyLogCommand
             logs.MarkMissing(log.Hsm, $"its log is not in {directory}");
         }
 
-        return [.. certificates.Values.SelectMany(ofHsm => ofHsm)];
+        return [.. unknown.Select(copy => copy.Hsm)];
     }
 
     private static CommandRefusedException NoCertificate(string cause) =>
@@ -236,11 +252,17 @@ internal static class VerifyLogCommand
         }
     }
 
-    private static AuditHead ReadAnchor(string path)
+    private static AuditHead[] ReadAnchors(string path)
     {
+        if (System.IO.Directory.Exists(path))
+        {
+            AuditHead EndOf(ExportedLog log) => log.End ?? throw new CommandRefusedException($"--anchor: {log.Directory} is not an export");
+            return [.. ExportedLog.Find(path, hsm: null).Select(EndOf)];
+        }
+
         try
         {
-            return AuditHead.FromJson(SavedText.ReadFile(path));
+            return [AuditHead.FromJson(SavedText.ReadFile(path))];
         }
         catch (AuditFormatException e)
         {

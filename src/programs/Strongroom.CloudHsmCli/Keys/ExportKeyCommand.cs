@@ -2,6 +2,7 @@ using Strongroom.CloudHsmCli.Attributes;
 using Strongroom.CloudHsmCli.Crypto;
 using Strongroom.CloudHsmCli.Importing;
 using Strongroom.CloudHsmCli.Quorum;
+using Strongroom.CloudHsmCli.Terminal;
 using Strongroom.Files;
 using Strongroom.Pkcs11;
 
@@ -54,9 +55,10 @@ internal static class ExportKeyCommand
         var recipientKey = recipient is null ? null : SecretFile.ReadPublicKey(recipient, [Ckk.Rsa]);
         var session = await call.SessionAsync();
         var key = await filter.FindOneAsync(session, call.Cancel);
-        var wrappingKey = recipientKey is null
+        var storedKey = recipientKey is null
             ? await KeyFilter.Parse(wrappingTerms!).FindOneAsync(session, call.Cancel)
-            : await session.CreateObjectAsync(SessionKeyTemplate(recipientKey), call.Cancel);
+            : await FindTrustedAsync(session, recipientKey, call.Cancel);
+        var wrappingKey = storedKey ?? await session.CreateObjectAsync(SessionKeyTemplate(recipientKey!), call.Cancel);
         try
         {
             var (name, mechanism) = await ChooseMechanismAsync(call, session, wrappingKey);
@@ -72,13 +74,25 @@ internal static class ExportKeyCommand
                 ["message"] = "Key exported successfully",
             };
         }
+        catch (HsmRefusedException refused) when (storedKey is null && refused.Rv == Ckr.KeyNotWrappable)
+        {
+            var import = $"cloudhsm-cli key import pem --path {recipient} --key-type-class rsa-public --label recipient --attributes wrap=true";
+            throw new CommandRefusedException($"{RefusalText.Of(refused)}. Admins can trust only a stored key, so first run: {import}", refused);
+        }
         finally
         {
-            if (recipientKey is not null)
+            if (storedKey is null)
             {
                 await session.DestroyObjectAsync(wrappingKey, CancellationToken.None); // Created only for this export.
             }
         }
+    }
+
+    // Returns the recipient's key if it is stored, and admins trust it. A session key can't be trusted.
+    private static async Task<ulong?> FindTrustedAsync(HsmSession session, WireAttribute[] components, CancellationToken cancel)
+    {
+        var template = new AttributeList().Set(Cka.Class, KeyClass.Public.Number).Set(Cka.Trusted, true).Set(Cka.Wrap, true).Set(components);
+        return await session.FindAsync(template.ToArray(), cancel) is [var trusted, ..] ? trusted : null;
     }
 
     private static async Task<(string Name, WireMechanism Mechanism)> ChooseMechanismAsync(Call call, HsmSession session, ulong wrappingKey)

@@ -17,6 +17,9 @@ internal sealed class Call(CommandShell shell, ParseResult parsed, CancellationT
 
     public T? Get<T>(Option<T> option) => parsed.GetValue(option);
 
+    /// <summary>Whether the user has typed the option.</summary>
+    public bool Has(Option option) => parsed.GetResult(option) is { Implicit: false };
+
     public T Need<T>(Option<T> option) => parsed.GetRequiredValue(option);
 
     /// <summary>Returns the cluster, without logging in.</summary>

@@ -28,12 +28,14 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
 
     /// <summary>Lets the parts that have failed begin again, and waits for the job's end.</summary>
     /// <param name="name">Null for the only open job.</param>
-    public async Task ContinueAsync(string? name, CancellationToken cancel)
+    /// <returns>The job's name.</returns>
+    public async Task<string> ContinueAsync(string? name, CancellationToken cancel)
     {
         var job = RequireOpenJob(name);
         await (job.Name == JobNames.Restart ? RestartJob.RunAsync(this, cancel) : WorkUntilDoneAsync(job, mayAsk: true, cancel));
         progress.Done($"the job {job.Name} is done");
         await JobKind.Find(job.Name)!.CloseAsync(this, job, cancel);
+        return job.Name;
     }
 
     /// <summary>Ends a job. The parts that are done stay done, and a part that runs now finishes.</summary>

@@ -43,8 +43,9 @@ named-approvals:
 strongroom cluster protect
 ! wrap-with-trusted
 
-$ strongroom cluster protect named-approvals approve-rights --yes $ADMINS
+$ strongroom cluster protect --yes $ADMINS
 now has named-approvals, approve-rights
+have declined wrap-with-trusted
 $ strongroom status
 ! cluster protect
 $ strongroom cluster protect approve-rights --decline $ADMINS
@@ -55,6 +56,8 @@ $ strongroom cluster protect approve-rights --decline $ADMINS
 $ strongroom cluster protect --decline $ALICE
 have declined wrap-with-trusted
 $ strongroom cluster protect --yes $ADMINS
+! now has
+$ strongroom cluster protect wrap-with-trusted --yes $ADMINS
 now has wrap-with-trusted
 $ strongroom cluster protect $ALICE
 has wrap-with-trusted, named-approvals, approve-rights

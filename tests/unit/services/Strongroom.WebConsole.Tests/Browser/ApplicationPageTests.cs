@@ -10,7 +10,16 @@ public sealed class ApplicationPageTests(ServedConsole console)
     {
         var password = Path.Combine(console.Layout.Customer, "admin.password");
         console
-            .Deployment.Strongroom("app", "create", "billing", "--out", Path.Combine(console.Deployment.Dir, "billing.bundle"), "--as-password-file", password)
+            .Deployment.Strongroom(
+                "app",
+                "create",
+                "billing",
+                "--adopt-keys",
+                "--out",
+                Path.Combine(console.Deployment.Dir, "billing.bundle"),
+                "--as-password-file",
+                password
+            )
             .MustSucceed();
         var key = (await console.KmsAsync("admin", "CreateKey", []))!["KeyMetadata"].Text("KeyId");
         await console.KmsAsync("admin", "CreateAlias", new() { ["AliasName"] = "alias/billing/cards", ["TargetKeyId"] = key });
