@@ -70,6 +70,10 @@ public sealed class XksServer(
         {
             return new Trouble("the cluster does not answer in time");
         }
+        catch (ObjectDisposedException)
+        {
+            return new Trouble("the external key store proxy restarts");
+        }
     }
 
     /// <summary>Serves until it is stopped, and restarts after a failure. Without settings, it waits.</summary>
