@@ -75,6 +75,17 @@ public sealed class AuditTests(QuickstartDeployment deployment) : IDisposable
     }
 
     [Fact]
+    public void List_is_incomplete_if_it_is_cut_and_the_user_has_asked_for_no_page()
+    {
+        // Each call adds events.
+        Waiting.Until(() => _cli.AsAdmin("audit", "list", "--max-items", "100").TryGetProperty("next_token", out _), "the log has over 100 events");
+
+        var cut = CommandLine.Incomplete(_cli.Run(["audit", "list"], "admin", _cli.AdminPin));
+
+        Assert.Equal(100, cut.GetProperty("returned_event_count").GetInt32());
+    }
+
+    [Fact]
     public void Export_verifies_offline_can_be_updated_and_reveals_changes_and_truncation()
     {
         var exported = _cli.AsAdmin("audit", "export", "--path", Export, "--text", "aws");

@@ -124,6 +124,7 @@ public sealed class EveryHsmTests(Members deployment) : IClassFixture<Members>, 
         _cli.AsAdmin("audit", "export", "--path", Export);
         File.WriteAllLines(Certificates, ids.Select(id => File.ReadAllText(Path.Combine(Export, id, "hsm.crt"))));
         Assert.Equal(ids, Texts(CommandLine.Data(Offline()).GetProperty("hsms"), "hsm"));
+        Assert.Equal(ids, Texts(CommandLine.Data(Offline("--anchor", Export)).GetProperty("hsms"), "hsm"));
         var live = _cli.AsAdmin("audit", "verify", "--path", Export, "--anchor", "live");
         Assert.All(live.GetProperty("hsms").EnumerateArray(), hsm => Assert.True(hsm.GetProperty("behind_live").GetUInt64() > 0));
 

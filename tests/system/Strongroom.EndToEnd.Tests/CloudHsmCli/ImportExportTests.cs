@@ -296,6 +296,27 @@ public sealed class ImportExportTests : IDisposable
             StringComparison.Ordinal
         );
         Assert.False(File.Exists(_scratch["x"]));
+
+        // The same command works once the recipient's key is stored and trusted.
+        var label = _label + "-recipient";
+        void SetTrusted(string value) => _cli.AsAdmin("key", "set-attribute", "--filter", "attr.label=" + label, "--name", "trusted", "--value", value);
+        _cli.AsUser(
+            "key",
+            "import",
+            "pem",
+            "--path",
+            _scratch["recipient.pub"],
+            "--key-type-class",
+            "rsa-public",
+            "--label",
+            label,
+            "--attributes",
+            "wrap=true"
+        );
+        SetTrusted("true");
+        _cli.AsUser("key", "export", "--filter", "attr.label=" + _label, "--recipient", _scratch["recipient.pub"], "--path", _scratch["x"]);
+        SetTrusted("false");
+        Assert.True(File.Exists(_scratch["x"]));
     }
 
     [Theory]
