@@ -72,7 +72,7 @@ internal static class VerifyLogCommand
         if (trusted is null)
         {
             var certificates = await AskForCertificatesAsync(logs!);
-            var unverifiable = MarkUnverifiable(logs!, copies, certificates.Keys, directory);
+            var unverifiable = MarkUnverifiable(logs!, copies, [.. certificates.Keys], directory);
             copies = [.. copies.Where(copy => !unverifiable.Contains(copy.Hsm))];
             anchors.RemoveAll(anchor => unverifiable.Contains(anchor.Hsm));
             trusted = [.. certificates.Values.SelectMany(ofHsm => ofHsm)];
@@ -112,7 +112,7 @@ internal static class VerifyLogCommand
     }
 
     // Marks the HSMs as missing that lack a certificate or a copy. Returns those without a certificate.
-    private static HashSet<string?> MarkUnverifiable(ClusterLogs logs, IReadOnlyList<ExportedLog> copies, ICollection<string> certified, string directory)
+    private static HashSet<string?> MarkUnverifiable(ClusterLogs logs, IReadOnlyList<ExportedLog> copies, HashSet<string> certified, string directory)
     {
         ExportedLog[] unknown = [.. copies.Where(copy => copy.Hsm is not null && !certified.Contains(copy.Hsm))];
         foreach (var copy in unknown)
