@@ -62,7 +62,7 @@ def decrypt(kms: Any, name: str, **context: str) -> bytes:
 
 def test_ciphertexts_of_each_kind_of_key_decrypt(old: Folder) -> None:
     kms = old.aws("kms")
-    wait_for("the key store", lambda: kms.describe_custom_key_stores()["CustomKeyStores"][0]["ConnectionState"] == "CONNECTED")
+    wait_for("the key store", lambda: str(kms.describe_custom_key_stores()["CustomKeyStores"][0]["ConnectionState"]) == "CONNECTED")
 
     assert [decrypt(kms, name) for name in ("second", "own", "multi", "in-cluster")] == 4 * [MESSAGE]
     assert decrypt(client_of(old, "kms", region="xx-west-1"), "multi") == MESSAGE

@@ -142,7 +142,8 @@ public sealed class ObjectRequests
         string? forUser = null;
         if (template is [.. var attributes, { Type: AttributeType.SrForUser } user])
         {
-            (template, forUser) = (attributes, Encoding.UTF8.GetString(user.Value.Span));
+            template = attributes;
+            forUser = Encoding.UTF8.GetString(user.Value.Span);
         }
 
         Outcome<Template> query = open.IsOk ? Template.Decode(template) : open.Cause;
