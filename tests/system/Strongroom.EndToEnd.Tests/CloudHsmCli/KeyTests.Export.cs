@@ -99,12 +99,12 @@ public sealed partial class KeyTests
             );
         }
 
-        // The URI would also name another key of the same label.
-        var first = _cli.AsUser("key", "list", "--filter", Filter, "attr.class=private-key")
-            .GetProperty("matched_keys")[0]
-            .GetProperty("key-reference")
-            .GetString();
+        // The URI would also name another key with the same label and id.
         Pair("ec --curve secp256r1", "sign=true", "verify=true");
+        var keys = _cli.AsUser("key", "list", "--filter", Filter, "attr.class=private-key").GetProperty("matched_keys").EnumerateArray();
+        var references = keys.Select(key => key.GetProperty("key-reference").GetString()).ToList();
+        references.ForEach(key => _cli.AsUser("key", "set-attribute", "--filter", $"key-reference={key}", "--name", "id", "--value", "0x5a3e"));
+        var first = references[0];
         Assert.Contains(
             "2 private keys",
             _cli.Refused(["key", "generate-file", "--encoding", "cloudhsm-reference-pem", "--path", _scratch["x"], "--filter", $"key-reference={first}"]),
