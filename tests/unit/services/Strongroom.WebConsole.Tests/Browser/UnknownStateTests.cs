@@ -8,7 +8,7 @@ public sealed class UnknownStateTests(ServedConsole console) : IClassFixture<Ser
     {
         console.Deployment.Strongroom("backup", "--region", "xx-central-1", "--cluster", console.Cluster).MustSucceed();
         await using var tab = await console.LogInAsync();
-        await tab.SeeAsync("Backed up");
+        await ReloadUntilAsync("Backed up");
         Assert.DoesNotContain("unknown", await tab.TextAsync(), StringComparison.OrdinalIgnoreCase);
         await console.KmsAsync("admin", "CreateKey", []);
         var hsm = $"{console.Deployment.HsmPid()}";
@@ -16,8 +16,7 @@ public sealed class UnknownStateTests(ServedConsole console) : IClassFixture<Ser
         Programs.Run("kill", ["-STOP", hsm]).MustSucceed();
         try
         {
-            await tab.GoAsync("./");
-            Assert.Matches(@"Backups\s+Unknown", await tab.TextAsync());
+            await ReloadUntilAsync(@"Backups\s+Unknown");
             await tab.CheckAsync("overview-unknown");
             Assert.Contains("it is unknown whether the last backup has all keys", console.Deployment.Strongroom("status").Output, StringComparison.Ordinal);
         }
@@ -25,5 +24,13 @@ public sealed class UnknownStateTests(ServedConsole console) : IClassFixture<Ser
         {
             Programs.Run("kill", ["-CONT", hsm]);
         }
+
+        // The overview can show an earlier check.
+        Task ReloadUntilAsync(string pattern) =>
+            Waiting.UntilAsync(async () =>
+            {
+                await tab.GoAsync("./");
+                return System.Text.RegularExpressions.Regex.IsMatch(await tab.TextAsync(), pattern);
+            });
     }
 }
