@@ -3,7 +3,6 @@
 #include <openssl/ecdsa.h>
 #include <openssl/x509.h>
 
-#include "command.h"
 #include "errors.h"
 #include "hsm.h"
 #include "methods.h"
@@ -82,14 +81,6 @@ static int compute_key(unsigned char **secret, size_t *size, const EC_POINT *pee
   key_error(CLOUDHSM_R_OPERATION_NOT_SUPPORTED, "key agreement with key 0x%016lx", key);
   return 0;
 }
-
-static int refuse_to_generate(EC_KEY *ec) {
-  (void)ec;
-  command_refuse_software_key();
-  return 0;
-}
-
-void ec_refuse_new_keys(EC_KEY_METHOD *method) { EC_KEY_METHOD_set_keygen(method, refuse_to_generate); }
 
 EC_KEY_METHOD *ec_method_new(void) {
   if (checked < 0) checked = EC_KEY_get_ex_new_index(0, NULL, NULL, NULL, NULL);

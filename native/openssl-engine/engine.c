@@ -35,8 +35,8 @@ static const ENGINE_CMD_DEFN commands[] = {
 static int control(ENGINE *engine, int command, long number, void *pointer, void (*function)(void)) {
   (void)engine, (void)number, (void)pointer, (void)function;
   if (command == SET_USER_INTERFACE) {
+    command_check_for_engine();
     rsa_generate_in_hsm(methods.rsa);
-    if (command_expects_new_key_in_hsm("engine", "keygen_engine")) ec_refuse_new_keys(methods.ec);
   }
   return command == SET_USER_INTERFACE || (command == LOGIN && hsm_log_in());
 }

@@ -13,7 +13,4 @@ EC_KEY_METHOD *ec_method_new(void);
 // engine only as OpenSSL's default may also generate keys for other purposes, as easy-rsa does.
 void rsa_generate_in_hsm(RSA_METHOD *method);
 
-// After this call, generating an EC key fails, because it would be a software key. TLS then fails too.
-void ec_refuse_new_keys(EC_KEY_METHOD *method);
-
 #endif

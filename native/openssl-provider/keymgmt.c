@@ -3,7 +3,6 @@
 #include <stdlib.h>
 
 #include "algorithms.h"
-#include "command.h"
 #include "key.h"
 
 enum { PRIVATE = OSSL_KEYMGMT_SELECT_PRIVATE_KEY, PUBLIC = OSSL_KEYMGMT_SELECT_PUBLIC_KEY, PAIR = PRIVATE | PUBLIC };
@@ -139,12 +138,6 @@ static void *duplicate(const void *object, int selection) {
   return NULL;
 }
 
-// Read once at load time, because servers generate a key for each handshake.
-static bool refuses_new_keys;
-__attribute__((constructor)) static void read_command(void) {
-  refuses_new_keys = command_expects_new_key_in_hsm("provider", "propquery");
-}
-
 struct generation {
   const struct key_type *type;
   int selection;
@@ -189,10 +182,6 @@ static int gen_set_template(void *argument, void *template) {
 static void *gen(void *argument, OSSL_CALLBACK *progress, void *progress_argument) {
   (void)progress, (void)progress_argument;
   const struct generation *g = argument;
-  if ((g->selection & PAIR) != 0 && refuses_new_keys) {
-    command_refuse_software_key();
-    return NULL;
-  }
   struct key *key = key_new(g->type);
   if (key != NULL && host.EVP_PKEY_generate(g->context, &key->pkey) == 1) {
     key->parts = g->selection & PAIR;

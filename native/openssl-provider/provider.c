@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "algorithms.h"
+#include "command.h"
 #include "errors.h"
 #include "fips.h"
 #include "hsm.h"
@@ -167,6 +168,7 @@ __attribute__((visibility("default"))) int OSSL_provider_init(const OSSL_CORE_HA
                                             {0, NULL}};
   static int one_for_all;
   const char *problem;
+  command_check_for_provider();
   if (!host_find(in->function, &problem)) {
     fprintf(stderr, "OpenSSL provider cloudhsm: not loaded, because this program's OpenSSL lacks %s\n", problem);
     return 0;

@@ -249,7 +249,8 @@ start_without_hsm() { STRONGROOM_PKCS11_CONFIG=/no/such/file openssl pkey -in pr
 keys=(provider-ec provider-rsa provider-p384 provider-ed25519)
 [ "$version" -lt 305 ] || keys+=(provider-ml-dsa)
 check "OpenSSL lists the provider" eval 'openssl list -providers -provider cloudhsm -provider default | grep "name: CloudHSM OpenSSL Provider"'
-for algorithm in RSA ED25519 "EC -pkeyopt ec_paramgen_curve:P-256"; do
+for algorithm in RSA ED25519 X25519 "EC -pkeyopt ec_paramgen_curve:P-256"; do
+    check "the provider that is named last writes no plain key: $algorithm" refuses_with "outside the HSM" default genpkey -provider default -provider cloudhsm -algorithm $algorithm
     check "the named provider writes no plain key: $algorithm" refuses_with "outside the HSM" default genpkey -provider cloudhsm -provider default -algorithm $algorithm
 done
 for order in "default cloudhsm" "cloudhsm default"; do

@@ -126,11 +126,26 @@ public sealed class EngineTests : IDisposable
     [InlineData("req -engine cloudhsm -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -subj /CN=plain -keyout")]
     [InlineData("req --engine=cloudhsm -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -x509 -subj /CN=plain -keyout")]
     [InlineData("ecparam -engine cloudhsm -genkey -name prime256v1 -noout -out")]
-    public void Generating_an_EC_key_is_refused_when_the_engine_is_named(string command)
+    [InlineData("req -engine cloudhsm -newkey ed25519 -noenc -subj /CN=plain -keyout")]
+    [InlineData("req -keygen_engine cloudhsm -newkey rsa:2048 -newkey ed448 -noenc -subj /CN=plain -keyout")]
+    [InlineData("req -engine cloudhsm -newkey rsa-pss -noenc -subj /CN=plain -keyout")]
+    [InlineData("genpkey -algorithm X25519 -engine cloudhsm -out")]
+    [InlineData("dsaparam -engine cloudhsm -genkey -out")]
+    public void Generating_a_key_outside_the_HSM_is_refused_when_the_engine_is_named(string command)
     {
         _engine.OpenSsl([.. command.Split(' '), _scratch["plain"]]).MustFail("would be generated outside the HSM");
 
-        Assert.True(new FileInfo(_scratch["plain"]) is { Exists: false } or { Length: 0 });
+        Assert.False(File.Exists(_scratch["plain"]));
+    }
+
+    [Fact]
+    public void Engine_that_cannot_start_leaves_no_plain_RSA_key()
+    {
+        _engine.Environment["STRONGROOM_PKCS11_CONFIG"] = "/no/such/file";
+
+        _engine.OpenSsl("genrsa", "-engine", "cloudhsm", "-out", _scratch["plain"]).MustFail("Correct the engine's configuration");
+
+        Assert.False(File.Exists(_scratch["plain"]));
     }
 
     // OpenSSL 3.2 and later answer with a random message, older ones with an error.
