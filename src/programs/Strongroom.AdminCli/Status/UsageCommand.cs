@@ -54,12 +54,11 @@ internal static class UsageCommand
 
         var layout = parsed.Layout();
         var prices = parsed.GetValue(Prices) is { } file ? PriceList.Read(file) : PriceList.ReadOwn(layout);
-        var total = await UsageOfMachines.ReadAsync(layout, cancel);
+        var total = await UsageOfMachines.ReadAsync(layout, month, cancel);
         Array.ForEach(total.Lacks, Answer.Lacks);
-        var months = total.Months.Where(usage => month is null || usage.Month == month);
         PrintedUsage[] rows =
         [
-            .. months.Select(usage => new PrintedUsage(
+            .. total.Months.Select(usage => new PrintedUsage(
                 usage.Month,
                 usage.Cluster,
                 usage.Account,

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
+using Strongroom.Deployment.Clusters.Usage.Metering;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Health.Rules;
 using Strongroom.Deployment.Hsms;
@@ -15,13 +16,15 @@ internal sealed class DeploymentReport(Layout layout, HealthWatch health)
     {
         var facts = await health.ReadAsync(cancel);
         var (status, now) = facts;
+        var usage = await UsageOfMachines.ReadAsync(layout, UsageFile.MonthOf(now), cancel);
         return new JsonObject
         {
             ["Findings"] = DeploymentHealth.ToConsole(facts.Diagnose()),
             ["Parts"] = Members.Array(DeploymentParts.Of(status)),
             ["Hsms"] = Members.Array(status.Hsms.Select(ToJson)),
             ["Kms"] = status.Kms is { } kms ? new JsonObject { ["IsServing"] = kms.IsServing, ["Text"] = kms.Text } : null,
-            ["Usage"] = DescribeMonthlyUsage(now),
+            ["Usage"] = Describe(usage),
+            ["MissingUsage"] = Members.TextArray(usage.Lacks),
         };
     }
 
@@ -34,12 +37,11 @@ internal sealed class DeploymentReport(Layout layout, HealthWatch health)
             ["Operations"] = hsm.Operations,
         };
 
-    private JsonArray DescribeMonthlyUsage(DateTimeOffset now)
+    private JsonArray Describe(UsageOfMachines usage)
     {
         var prices = File.Exists(PriceList.FileOf(layout)) ? PriceList.Read(PriceList.FileOf(layout)) : null;
         return Members.Array(
-            from used in UsageFile.Read(layout).Months
-            where used.Month == now.ToString("yyyy-MM", CultureInfo.InvariantCulture)
+            from used in usage.Months
             select new JsonObject
             {
                 ["Cluster"] = used.Cluster,

@@ -59,7 +59,8 @@ internal static class OverviewPage
     {
         string[] headings = ["Cluster", "HSM-hours", "Operations", "Backup GiB-hours", "Cost"];
         var usage = Table(headings, report.Items("Usage").Select(UsageRow), "Nothing has been measured this month.");
-        return Join(Card("The last hour", LoadCharts.Of(report.Items("Load"), now)), Card("This month", usage));
+        var missing = Join(report.Texts("MissingUsage").Select(text => Hint(text)));
+        return Join(Card("The last hour", LoadCharts.Of(report.Items("Load"), now)), Card("This month", Join(usage, missing)));
     }
 
     private static Html?[] UsageRow(JsonNode used) =>

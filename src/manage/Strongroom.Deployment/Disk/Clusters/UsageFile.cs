@@ -14,6 +14,8 @@ public static class UsageFile
 
     public static string PathIn(Layout layout) => Path.Combine(layout.Root, "usage.json");
 
+    public static string MonthOf(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM", CultureInfo.InvariantCulture);
+
     /// <exception cref="RefusalException">The file can't be read.</exception>
     public static UsageRecord Read(Layout layout)
     {
@@ -33,7 +35,7 @@ public static class UsageFile
     /// <param name="now">The time of this measurement. Its operation counts are ignored.</param>
     public static UsageRecord Add(UsageRecord before, UsageMark now, IEnumerable<UsageSnapshot> clusters)
     {
-        var month = now.Time.UtcDateTime.ToString("yyyy-MM", CultureInfo.InvariantCulture);
+        var month = MonthOf(now.Time);
         var hours = before.Last is { } last ? SecondsBetween(last, now) / SecondsOfHour : 0;
         var months = before.Months.ToList();
         var countByHsm = new Dictionary<string, ulong>();

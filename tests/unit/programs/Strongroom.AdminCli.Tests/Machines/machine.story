@@ -121,6 +121,11 @@ The thief has the files of that machine.
 ! b and b
 $ strongroom hsm list
 ! b
+$ strongroom usage show
+2> is missing if it left the cluster with its machine
+[exit 2]
+$ strongroom usage show --month 2999-01
+! is missing
 $ strongroom machine recover --off b $ADMINS
 2> so there is nothing to recover.
 [exit 1]

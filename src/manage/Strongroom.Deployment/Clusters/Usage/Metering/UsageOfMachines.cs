@@ -1,5 +1,8 @@
+using Strongroom.Audit;
 using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Servers.Trail;
 
 namespace Strongroom.Deployment.Clusters.Usage.Metering;
 
@@ -7,7 +10,8 @@ namespace Strongroom.Deployment.Clusters.Usage.Metering;
 /// <param name="Lacks">A sentence for each machine or HSM whose usage is missing.</param>
 public sealed record UsageOfMachines(UsageMonth[] Months, string[] Lacks)
 {
-    public static async Task<UsageOfMachines> ReadAsync(Layout layout, CancellationToken cancel)
+    /// <param name="month">Such as 2026-12, or null for all months.</param>
+    public static async Task<UsageOfMachines> ReadAsync(Layout layout, string? month, CancellationToken cancel)
     {
         var list = MachineList.Find(layout);
         var others = list?.Known.Where(machine => !list.IsOwn(machine)).ToArray() ?? [];
@@ -22,13 +26,33 @@ public sealed record UsageOfMachines(UsageMonth[] Months, string[] Lacks)
             from hsm in KnownCluster.FindRemoteHsms(layout, DeploymentFile.Read(layout).Hsms)
             where !others.Any(machine => machine.Hsms.Contains(hsm.Hsm))
             select $"The usage of {hsm.Hsm} is missing, because its machine can't be asked. Run the command there too, and add the figures.";
+        var removed = await DescribeRemovedAsync(layout, month, cancel);
         var months = UsageFile.Read(layout).Months.Concat(answers.SelectMany(answer => answer.Months ?? []));
-        return new(Sum(months), [.. silent, .. withoutPort]);
+        return new(Sum(months.Where(usage => month is null || usage.Month == month)), [.. silent, .. withoutPort, .. removed]);
     }
 
     /// <summary>Returns what a machine tells the others. Anybody can ask for it, so it names no accounts and no other clusters.</summary>
     internal static UsageMonth[] ReadShare(Layout layout, string cluster) =>
         [.. UsageFile.Read(layout).Months.Where(month => month.Cluster == cluster).Select(month => month with { Account = "" })];
+
+    // A removed machine takes its figures with it. The cluster knows when each HSM left, and this machine keeps the logs of its own.
+    private static async Task<string[]> DescribeRemovedAsync(Layout layout, string? month, CancellationToken cancel)
+    {
+        var anchoring = new TrailAnchoring(layout);
+        if (anchoring.Cluster is not { Member: not null } cluster)
+        {
+            return [];
+        }
+
+        var own = KeptAuditLogs.ListFolders(layout, cluster.Cluster);
+        return
+        [
+            .. from former in await anchoring.ListDeparturesAsync(cancel)
+            let last = UsageFile.MonthOf(AuditTime.FromMicroseconds((long)former.Left))
+            where !own.ContainsKey(former.Hsm) && (month is null || string.CompareOrdinal(month, last) <= 0)
+            select $"The usage of {former.Hsm} is missing if it left the cluster with its machine. That was in {last}, so later months are complete.",
+        ];
+    }
 
     private static UsageMonth[] Sum(IEnumerable<UsageMonth> months) =>
         [

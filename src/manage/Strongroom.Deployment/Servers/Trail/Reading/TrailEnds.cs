@@ -12,7 +12,7 @@ namespace Strongroom.Deployment.Servers.Trail.Reading;
 internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors, string[] down)
 {
     private const string NoRepository =
-        "machines exchange their logs through the backup repository, and there is none. Choose one with `strongroom backup repository set`";
+        "machines exchange their logs through the backup repository, and there is none. Unless this is a drill, choose one with `strongroom backup repository set`";
 
     // A machine sends a mark just after it was signed. So a sudden loss can take this many marks with it.
     private const ulong MaxUnsentMarks = 2;
