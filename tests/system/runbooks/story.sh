@@ -95,6 +95,7 @@ set_up() { # ROOT-OF-TRUST [OPTION-OF-INIT…]
     jq -n --arg root "$1" --argjson more "${ANSWERS:-null}" '{organisation: "Example", ceremony: "vault/roots", ceremony_passphrase_file: "secrets/roots", ca: "vault/ca", mode: "NON_FIPS",
         root_of_trust: $root, hsms: ["local"], admins: ["admin", "alice", "bob"], admin_keys: "vault/admins", applications: ["web"], kms: "local",
         password_files: {admin: "secrets/admin", alice: "secrets/alice", bob: "secrets/bob"}, backups: "backups"}
+        + if $root == "file" then {wrap_with_trusted: true, approve_rights: true, named_approvals: true} else {} end
         + if $root == "shares" then {share_set: "secrets/shares"} else {} end + $more' >answers.json
     typed strongroom init --dir srv/a --answers answers.json "${@:2}"
     cp out checklist
