@@ -69,15 +69,15 @@ check "no more of them run than there are cores" eval 'OMP_NUM_THREADS=1 ends_wi
 mkdir -p artifacts/bin/Strongroom.Some.Tests/release
 cat >artifacts/bin/Strongroom.Some.Tests/release/Strongroom.Some.Tests <<'END'
 #!/bin/sh
-case $* in *-list*) seq -f Strongroom.Class%g 8 && exit ;; esac
-echo "$((8 - $(printf '%s\n' "$@" | grep -cx -- -class-))) passed, 0 failed"
+case $* in *-list*) seq -f Strongroom.Class%g 9 && exit ;; esac
+echo "$((9 - $(printf '%s\n' "$@" | grep -cx -- -class-))) passed, 0 failed"
 END
 chmod +x artifacts/bin/Strongroom.Some.Tests/release/*
-suites "one quick 1 - true; xunit Some --half"
-left_out() { STRONGROOM_SEED=$1 ends_with 0 "4 passed, 0 failed" && grep 'left out' artifacts/test/one.log; } # SEED
-check "the seed chooses the half of a suite that runs" eval '[ "$(left_out 1)" = "$(left_out 1)" ] && [ "$(left_out 1)" != "$(left_out 2)" ]'
-check "a named suite runs all its cases" ends_with 0 "8 passed, 0 failed" one
-check "a soak does too" ends_with 0 "8 passed, 0 failed" --soak
+suites "one quick 1 - true; xunit Some --third"
+left_out() { STRONGROOM_SEED=$1 ends_with 0 "3 passed, 0 failed" && grep 'left out' artifacts/test/one.log; } # SEED
+check "the seed chooses the third of a suite that runs" eval '[ "$(left_out 1)" = "$(left_out 1)" ] && [ "$(left_out 1)" != "$(left_out 2)" ]'
+check "a named suite runs all its cases" ends_with 0 "9 passed, 0 failed" one
+check "a soak does too" ends_with 0 "9 passed, 0 failed" --soak
 
 suites "one quick 0 - sleep 600"
 sed -i 's/^extra_seconds=600/extra_seconds=3/' tools/test/time.sh

@@ -37,13 +37,13 @@ build_for_windows() {
 with_own_mounts() { ${STRONGROOM_IN_LAYER:+unshare --mount} "$@"; } # PROGRAM [ARGUMENT…]
 
 # Runs the quick tests of a project, or its system tests. With filters, no trait Needs is added, because xunit combines -trait options with OR.
-xunit() { # PROJECT [--half] [FILTER…]
-    local name=Strongroom.$1.Tests options=(-noColor -longRunning 300) is_halved=false class
+xunit() { # PROJECT [--third] [FILTER…]
+    local name=Strongroom.$1.Tests options=(-noColor -longRunning 300) is_sample=false class
     local program=artifacts/bin/$name/release/$name
     shift
-    if [ "${1:-}" = --half ]; then
+    if [ "${1:-}" = --third ]; then
         shift
-        if runs_samples; then is_halved=true; fi
+        if runs_samples; then is_sample=true; fi
     fi
     if [ "$tier" = quick ]; then
         options+=(-trait- 'Needs=*')
@@ -51,8 +51,8 @@ xunit() { # PROJECT [--half] [FILTER…]
         options+=(-trait 'Needs=*')
     fi
     [ -z "${STRONGROOM_SOAK:-}" ] || options+=(-explicit on)
-    if $is_halved; then
-        for class in $("$program" "${options[@]}" -list classes "$@" | grep '^Strongroom\.' | shuffled | sed -n 'n;p'); do
+    if $is_sample; then
+        for class in $("$program" "${options[@]}" -list classes "$@" | grep '^Strongroom\.' | shuffled | sed '1~3d'); do
             echo "left out in this run: $class"
             options+=(-class- "$class")
         done
