@@ -52,6 +52,14 @@ with_one_user() {
         strongroom console enable --listen "$address:2280" --certificate private/console.crt --certificate-key private/console.key
 }
 
+stranger() {
+    local command
+    for command in status "host list" "iam user list" "iam show" "endpoint cors list" "vault token list"; do
+        # shellcheck disable=SC2086
+        refused "can't read $dir" as $member strongroom $command || return
+    done
+}
+
 move() {
     strongroom stop && export STRONGROOM_SERVERS_USER=$servers && launch && strongroom up && eventually strongroom status || return
     pid_of $servers "serve --part servers" && eventually pid_of $servers "serve --part console" && load && decrypts first.json && eventually shows 8443 first && eventually shows 2280 console
@@ -184,6 +192,7 @@ restored_to_etcd() {
 }
 
 check "a deployment of one user" with_one_user
+check "another user gets a refusal instead of an empty list" stranger
 check "its servers get their own user" move
 check "they can open only their own files" "$here/as-servers.sh" "$dir" $servers "$work"/private/*
 check "the control plane answers only their requests, and only to them" requests

@@ -81,7 +81,7 @@ internal sealed class TokenChannel
 
     private static TResult FirstAccepted<T, TResult>(IEnumerable<T> choices, Func<T, TResult> attempt)
     {
-        List<string> refusals = [];
+        List<Pkcs11Exception> refusals = [];
         foreach (var choice in choices)
         {
             try
@@ -90,12 +90,21 @@ internal sealed class TokenChannel
             }
             catch (Pkcs11Exception refused) when (!refused.IsTokenLost)
             {
-                refusals.Add(refused.Message);
+                refusals.Add(refused);
             }
         }
 
+        // Nobody can trust the channel's keys, because they end with this run.
+        if (refusals.TrueForAll(refused => refused.Result == Ck.Result.CKR_KEY_NOT_WRAPPABLE))
+        {
+            throw new RefusalException(
+                "The source wraps no key under a temporary key. In a Strongroom cluster, the setting wrap-with-trusted forbids that.",
+                "Its admins can run `strongroom setting set wrap-with-trusted off`, and turn it on again after the move. To keep it on, see \"Move out\" in docs/use/migration.md."
+            );
+        }
+
         throw new RefusalException(
-            $"The two tokens have no way of wrapping keys in common:\n{string.Join('\n', refusals.Distinct())}",
+            $"The two tokens have no way of wrapping keys in common:\n{string.Join('\n', refusals.Select(refused => refused.Message).Distinct())}",
             "Both tokens must allow RSA-OAEP and AES key wrap with padding for temporary keys."
         );
     }

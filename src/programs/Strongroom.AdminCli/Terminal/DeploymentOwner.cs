@@ -13,6 +13,7 @@ namespace Strongroom.AdminCli.Terminal;
 internal static partial class DeploymentOwner
 {
     private const int AccessDenied = 13; // EACCES
+    private const int Read = 4; // R_OK
     private const int ReadAndEnter = 5; // R_OK and X_OK
     private const string RunsAsOwnerVariable = "STRONGROOM_RUNS_AS_OWNER";
 
@@ -91,11 +92,11 @@ internal static partial class DeploymentOwner
         }
     }
 
-    /// <summary>Returns a refusal if the command has --dir, and this user can't read that folder.</summary>
+    /// <summary>Returns a refusal if the command has --dir, and this user can't read that folder or its main file.</summary>
     public static RefusalException? FindUnreadable(ParseResult parsed)
     {
         var usesDirectory = parsed.CommandResult.Command.Options.Contains(CommandLineOptions.Directory);
-        return usesDirectory && access(parsed.Layout().Root, ReadAndEnter) != 0 && Marshal.GetLastPInvokeError() == AccessDenied
+        return usesDirectory && (IsDenied(parsed.Layout().Root, ReadAndEnter) || IsDenied(parsed.Layout().DeploymentFile, Read))
             ? new($"The user id {UnixUser.Own} can't read {parsed.Layout().Root}.", "Run the command as root, or as the owner of this folder.")
             : null;
     }
@@ -116,6 +117,8 @@ internal static partial class DeploymentOwner
         // Show the numeric id, because the name of a container's user is unknown on the host.
         return $"Check that the user id {UnixUser.Own} has access to this path. In a container, mount a volume that belongs to this id.";
     }
+
+    private static bool IsDenied(string path, int mode) => access(path, mode) != 0 && Marshal.GetLastPInvokeError() == AccessDenied;
 
     private static bool IsParentInaccessible(string folder) => FileOwner.Find(folder) is null && Marshal.GetLastPInvokeError() == AccessDenied;
 

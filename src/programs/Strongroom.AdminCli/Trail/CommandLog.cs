@@ -118,7 +118,7 @@ internal sealed partial class CommandLog(Layout layout, JsonObject logged, strin
     {
         logged.Remove("errorMessage");
         logged["eventTime"] = EventWriter.TimeText(TimeProvider.System.GetUtcNow());
-        var hasAcceptedShare = commandName == "unseal" && exitCode == Completeness.IncompleteExitCode;
+        var hasAcceptedShare = commandName == "strongroom unseal" && exitCode == Completeness.IncompleteExitCode;
         if (exitCode == 0 || hasAcceptedShare)
         {
             logged.Remove("errorCode");

@@ -28,10 +28,14 @@ internal sealed record ExportedLog(string Directory, string? Hsm, AuditHead? End
         }
     }
 
+    /// <returns>Null if the certificate is not that of an HSM.</returns>
+    public static string? HsmOf(X509Certificate2 certificate) =>
+        certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false).Split(':') is ["HSM", var hsm] ? hsm : null;
+
     /// <summary>Returns the certificates that name this HSM, or all if none does.</summary>
     public X509Certificate2[] ChooseCertificates(X509Certificate2[] all)
     {
-        X509Certificate2[] ofThisHsm = [.. all.Where(certificate => certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false) == $"HSM:{Hsm}")];
+        X509Certificate2[] ofThisHsm = [.. all.Where(certificate => Hsm is not null && HsmOf(certificate) == Hsm)];
         return ofThisHsm.Length > 0 ? ofThisHsm : all;
     }
 }

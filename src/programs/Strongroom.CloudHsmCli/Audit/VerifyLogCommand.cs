@@ -77,6 +77,15 @@ internal static class VerifyLogCommand
             anchors.RemoveAll(anchor => unverifiable.Contains(anchor.Hsm));
             trusted = [.. certificates.Values.SelectMany(ofHsm => ofHsm)];
         }
+        else if (call.Get(ClusterLogs.Hsm) is null && IsOfWholeCluster(copies, directory))
+        {
+            foreach (var hsm in trusted.Select(ExportedLog.HsmOf).OfType<string>().Except(copies.Select(copy => copy.Hsm)))
+            {
+                call.Answer.Lacks(
+                    $"The log of {hsm} is not in {directory}, although {Certificate.Name} has its certificate. If that HSM has left, remove it from the file."
+                );
+            }
+        }
 
         var answers = VerifyAll(call, copies, trusted, anchors);
         if (comparesWithLive)
@@ -127,8 +136,7 @@ internal static class VerifyLogCommand
             logs.MarkMissing(copy.Hsm!, $"{cause}. To verify that log too, give {Certificate.Name}");
         }
 
-        // An export with a folder for each HSM stands for the whole cluster.
-        var absent = copies.Any(copy => copy.Directory != directory) ? logs.All.Where(log => copies.All(copy => copy.Hsm != log.Hsm)) : [];
+        var absent = IsOfWholeCluster(copies, directory) ? logs.All.Where(log => copies.All(copy => copy.Hsm != log.Hsm)) : [];
         foreach (var log in absent)
         {
             logs.MarkMissing(log.Hsm, $"its log is not in {directory}");
@@ -136,6 +144,9 @@ internal static class VerifyLogCommand
 
         return [.. unknown.Select(copy => copy.Hsm)];
     }
+
+    // An export with a folder for each HSM stands for the whole cluster.
+    private static bool IsOfWholeCluster(IReadOnlyList<ExportedLog> copies, string directory) => copies.Any(copy => copy.Directory != directory);
 
     private static CommandRefusedException NoCertificate(string cause) =>
         new($"Nothing was verified. {cause.TrimEnd('.')}. Name a file with the HSM certificates that you trust: --certificate FILE");

@@ -74,13 +74,15 @@ public sealed class AuditTests(QuickstartDeployment deployment) : IDisposable
         _cli.AsAdmin("user", "delete", "--username", "cli_followed", "--role", "crypto-user");
     }
 
-    [Fact]
-    public void List_is_incomplete_if_it_is_cut_and_the_user_has_asked_for_no_page()
+    [Theory]
+    [InlineData("audit list")]
+    [InlineData("audit list --last --since 24h")]
+    public void List_is_incomplete_if_it_is_cut_and_the_user_has_asked_for_no_page(string command)
     {
         // Each call adds events.
         Waiting.Until(() => _cli.AsAdmin("audit", "list", "--max-items", "100").TryGetProperty("next_token", out _), "the log has over 100 events");
 
-        var cut = CommandLine.Incomplete(_cli.Run(["audit", "list"], "admin", _cli.AdminPin));
+        var cut = CommandLine.Incomplete(_cli.Run(command.Split(' '), "admin", _cli.AdminPin));
 
         Assert.Equal(100, cut.GetProperty("returned_event_count").GetInt32());
     }

@@ -141,6 +141,9 @@ public sealed class EveryHsmTests(Members deployment) : IClassFixture<Members>, 
         Directory.Delete(Path.Combine(Export, ids[1]), recursive: true);
         var partial = CommandLine.Incomplete(_cli.Run(["audit", "verify", "--path", Export], "admin", _cli.AdminPin));
         Assert.Equal([ids[1]], Texts(partial.GetProperty("missing_hsms"), "hsm"));
+        var offline = Offline();
+        CommandLine.Incomplete(offline);
+        Assert.Contains($"The log of {ids[1]} is not in", offline.Errors, StringComparison.Ordinal);
     }
 
     private static string Text(JsonElement element, string name) => element.GetProperty(name).GetString()!;

@@ -141,6 +141,9 @@ public sealed class RootOfTrustTests : IDisposable
         Assert.Equal(["tpm2 sealed", "tpm2 sealed"], States(_deployment));
         _deployment.StrongroomWith(anotherShare, "unseal").MustSucceed();
         Assert.Equal(["tpm2 active", "tpm2 active"], States(_deployment));
+        string ListUnsealings() => _deployment.Strongroom("trail", "list", "--operation", "Unseal").Output;
+        Waiting.Until(() => ListUnsealings().AsSpan().Count("Unseal") >= 3, "the trail has the three commands");
+        Assert.DoesNotContain("CommandFailed", ListUnsealings(), StringComparison.Ordinal);
         _deployment.WaitForText("doctor", "runs without its TPM");
         _deployment.Strongroom("root-of-trust", "set").MustSucceed();
         Assert.DoesNotContain("runs without its TPM", _deployment.Strongroom("doctor").Errors, StringComparison.Ordinal);
