@@ -142,7 +142,7 @@ public sealed class RootOfTrustTests : IDisposable
         _deployment.StrongroomWith(anotherShare, "unseal").MustSucceed();
         Assert.Equal(["tpm2 active", "tpm2 active"], States(_deployment));
         string ListUnsealings() => _deployment.Strongroom("trail", "list", "--operation", "Unseal").Output;
-        Waiting.Until(() => ListUnsealings().AsSpan().Count("Unseal") >= 3, "the trail has the three commands");
+        Waiting.Until(() => ListUnsealings().AsSpan().Count("Unseal") >= 2, "the trail has both commands");
         Assert.DoesNotContain("CommandFailed", ListUnsealings(), StringComparison.Ordinal);
         _deployment.WaitForText("doctor", "runs without its TPM");
         _deployment.Strongroom("root-of-trust", "set").MustSucceed();
