@@ -16,7 +16,10 @@ internal sealed class Redirection(Func<bool> hasOtherHsms, Func<bool> mayOthersL
     private const int MaxRedirections = 2;
     private const int MaxCountedRequests = 10_000;
 
-    public static readonly Cause Behind = new((Rv)Status.Behind, "this HSM is behind what the client has seen");
+    public static readonly Cause Behind = new(
+        (Rv)Status.Behind,
+        "this HSM can't read the newest changes. Its store is slow, or lacks a majority of the machines. Run `strongroom status`"
+    );
 
     private static readonly Cause WithoutStore = new((Rv)Status.Behind, "this HSM's store does not answer; nothing was changed");
 

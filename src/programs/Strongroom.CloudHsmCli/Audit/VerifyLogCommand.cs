@@ -60,10 +60,17 @@ internal static class VerifyLogCommand
         var anchorNames = call.Get(Anchor) ?? [];
         var anchors = anchorNames.Where(anchor => anchor != LiveAnchor).SelectMany(ReadAnchors).ToList();
         var copies = ExportedLog.Find(directory, call.Get(ClusterLogs.Hsm));
-        bool HasCopy(AuditHead anchor) => copies.Any(log => log.Hsm == anchor.Hsm);
-        if (copies.Count > 1 && anchors.Find(anchor => !HasCopy(anchor)) is { } strayAnchor)
+        if (IsOfWholeCluster(copies, directory))
         {
-            throw new CommandRefusedException($"--anchor: the head belongs to {strayAnchor.Hsm}, whose log is not in {directory}");
+            var absent = anchors.Select(anchor => anchor.Hsm).Except(copies.Select(copy => copy.Hsm)).ToList();
+            anchors.RemoveAll(anchor => absent.Contains(anchor.Hsm));
+            var isNarrowed = call.Get(ClusterLogs.Hsm) is not null && anchors is not [];
+            foreach (var hsm in isNarrowed ? [] : absent)
+            {
+                call.Answer.Lacks(
+                    $"{Anchor.Name} has a head of {hsm}, whose log is not among those verified in {directory}. If that HSM has left, give only the other HSMs' heads."
+                );
+            }
         }
 
         var trusted = call.Get(Certificate) is { } file ? LogCertificates.Read(file) : null;

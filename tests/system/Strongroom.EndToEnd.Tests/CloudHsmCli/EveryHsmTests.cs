@@ -138,7 +138,12 @@ public sealed class EveryHsmTests(Members deployment) : IClassFixture<Members>, 
         Assert.DoesNotContain(ids[0], changed.Output, StringComparison.Ordinal);
         CommandLine.Data(Offline("--hsm", ids[0]));
 
+        var anchor = _scratch["end.json"];
+        File.Copy(Path.Combine(Export, ids[1], "end.json"), anchor);
         Directory.Delete(Path.Combine(Export, ids[1]), recursive: true);
+        var anchored = Offline("--anchor", anchor);
+        CommandLine.Incomplete(anchored);
+        Assert.Contains($"has a head of {ids[1]}", anchored.Errors, StringComparison.Ordinal);
         var partial = CommandLine.Incomplete(_cli.Run(["audit", "verify", "--path", Export], "admin", _cli.AdminPin));
         Assert.Equal([ids[1]], Texts(partial.GetProperty("missing_hsms"), "hsm"));
         var offline = Offline();
