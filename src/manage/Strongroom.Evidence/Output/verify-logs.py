@@ -250,3 +250,4 @@ if left_out:
 print(f"Verified: all {len(proven)} named entries are signed, and no required entry of these logs was left out.")
 for gap in evidence["gaps"]:
     print("Incomplete:", gap)
+sys.exit(2 if evidence["gaps"] else 0)

@@ -56,6 +56,9 @@ done <SHA256SUMS
 [ "$(jq -r .cluster evidence.json)" = "$cluster" ] || fail "evidence.json is not about $cluster"
 
 echo "Verified: the $role $admin of $cluster wrote this folder. $hsm signed the login at $(seal '.head.time / 1000000 | floor | todate')."
-[ "$(jq .complete evidence.json)" = true ] || echo "The evidence is incomplete. evidence.html lists its gaps."
 echo "Root certificate: $(openssl x509 -in "$work/root.crt" -noout -fingerprint -sha256)"
 [ $# -gt 0 ] || echo "This root certificate is from the folder itself. Compare its fingerprint with a copy that you trust."
+if [ "$(jq .complete evidence.json)" != true ]; then
+    echo "The evidence is incomplete. evidence.html lists its gaps."
+    exit 2
+fi

@@ -17,10 +17,10 @@ internal sealed record PrintedHsm(
     string Address,
     int Pid,
     int Starts,
-    ulong Epoch,
-    ulong Sequence,
+    ulong? Epoch,
+    ulong? Sequence,
     ulong? CommitsBehind,
-    ulong UptimeSeconds,
+    ulong? UptimeSeconds,
     IReadOnlyDictionary<string, ulong> Counters,
     bool IsServing,
     string? Version
@@ -37,12 +37,14 @@ internal sealed record PrintedHsm(
             hsm.Address,
             hsm.Pid,
             hsm.Starts,
-            hsm.Epoch,
-            hsm.Sequence,
+            IfAnswered(hsm, hsm.Epoch),
+            IfAnswered(hsm, hsm.Sequence),
             status.CountCommitsBehind(hsm),
-            hsm.UptimeSeconds,
+            IfAnswered(hsm, hsm.UptimeSeconds),
             hsm.Report.Counters,
             hsm.IsServing,
             hsm.Report.Version
         );
+
+    private static ulong? IfAnswered(HsmStatus hsm, ulong value) => hsm.Report.Version is null ? null : value;
 }

@@ -118,10 +118,15 @@ internal sealed partial class CommandLog(Layout layout, JsonObject logged, strin
     {
         logged.Remove("errorMessage");
         logged["eventTime"] = EventWriter.TimeText(TimeProvider.System.GetUtcNow());
-        var hasAcceptedShare = commandName == "strongroom unseal" && exitCode == Completeness.IncompleteExitCode;
-        if (exitCode == 0 || hasAcceptedShare)
+        if (exitCode == 0)
         {
             logged.Remove("errorCode");
+        }
+        else if (exitCode == Completeness.IncompleteExitCode)
+        {
+            // The command has done its part, such as entering one share.
+            logged.Remove("errorCode");
+            logged["additionalEventData"]!["incomplete"] = true;
         }
         else
         {

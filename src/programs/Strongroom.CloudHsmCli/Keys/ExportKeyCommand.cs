@@ -77,7 +77,10 @@ internal static class ExportKeyCommand
         catch (HsmRefusedException refused) when (storedKey is null && refused.Rv == Ckr.KeyNotWrappable)
         {
             var import = $"cloudhsm-cli key import pem --path {recipient} --key-type-class rsa-public --label recipient --attributes wrap=true";
-            throw new CommandRefusedException($"{RefusalText.Of(refused)}. Admins can trust only a stored key, so first run: {import}", refused);
+            throw new CommandRefusedException(
+                $"{RefusalText.Of(refused)}. Admins can trust only a stored key, so if it is not stored yet, first run: {import}",
+                refused
+            );
         }
         finally
         {

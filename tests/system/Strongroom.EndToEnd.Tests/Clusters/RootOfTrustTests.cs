@@ -176,7 +176,7 @@ public sealed class RootOfTrustTests : IDisposable
         Assert.Equal(2, evidence.ExitCode);
         Assert.Contains("the disk was rolled back", evidence.Errors, StringComparison.Ordinal);
         Assert.Contains($"can open {hsm} and its backups: ana, ben, cem.", File.ReadAllText(_scratch["evidence/evidence.html"]), StringComparison.Ordinal);
-        Shell("python3 evidence/verify-logs.py").MustSucceed();
+        Assert.Equal(2, Shell("python3 evidence/verify-logs.py").ExitCode);
     }
 
     private void IsRestoredWithShares(string shares)

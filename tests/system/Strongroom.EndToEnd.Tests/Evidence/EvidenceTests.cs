@@ -174,7 +174,8 @@ public sealed class EvidenceTests(AuditedDeployment deployment) : IClassFixture<
         Assert.Empty(later["sections"]!["key_exports"]!.AsArray());
         Assert.Empty(Where(later, "roles", "user", "carol"));
         Assert.Equal(["Activate"], Operations(later, Single(later, "roles", "user", "admin")));
-        deployment.RunOffline("bash later/verify.sh; python3 later/verify-logs.py").MustSucceed();
+        Assert.Equal(2, deployment.RunOffline("bash later/verify.sh").ExitCode);
+        Assert.Equal(2, deployment.RunOffline("python3 later/verify-logs.py").ExitCode);
     }
 
     [Fact]
