@@ -87,6 +87,7 @@ public sealed class PrintedCommandsTests : IDisposable
             .Replace("/srv/rescue", Restored, StringComparison.Ordinal)
             .Replace("label=data", "label=kept", StringComparison.Ordinal)
             .Replace("--label data", "--label kept", StringComparison.Ordinal);
+        Run($"{Script} setting set wrap-with-trusted off --dir {Restored}", "admin-password").MustSucceed();
         Run("set -e\n" + rescue).MustSucceed();
         Assert.Contains("kept", Run(environment + AsUser + "list").MustSucceed().Output, StringComparison.Ordinal);
 
