@@ -50,6 +50,9 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     /// <summary>Whether a person types the passwords on a terminal, and no file supplies an approval.</summary>
     public bool AreTyped => !Console.IsInputRedirected && !AdminCredentialsInput.HasPasswordFiles(parsed) && TokenPath is null;
 
+    // Whether the only admin of --as has logged in as the requester. One password approves nothing.
+    private bool HasRequesterLoggedIn { get; set; }
+
     // True while RepeatAsync runs the work. The work then ends before a wait, so it keeps no lock, draft or check.
     private bool IsRepeating { get; set; }
 
@@ -147,8 +150,8 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
 
         Task ApproveByPasswordsAsync(WirePendingRequest request)
         {
-            // One admin's password can't give several approvals.
-            if (AdminCredentialsInput.AreGiven(parsed) && AdminNames.Length == 1 && request.Missing > 1)
+            // After the requester's login, this command has only that password. It can't give several approvals.
+            if (HasRequesterLoggedIn && request.Missing > 1)
             {
                 throw PendingRequests.WaitingError(PendingRequests.DescribeWait(request)!);
             }
@@ -285,6 +288,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
         if (AdminCredentialsInput.AreGiven(parsed) && AdminNames.Length == 1 && TokenPath is null && !AdminCredentialsInput.HasSignatures(parsed))
         {
             await using var admin = await LoginAsync(Role.Admin, cancel);
+            HasRequesterLoggedIn = true;
         }
     }
 

@@ -1,6 +1,5 @@
 using Strongroom.Audit;
 using Strongroom.Audit.Exports;
-using Strongroom.AuditClient;
 
 namespace Strongroom.CloudHsmCli.Audit;
 
@@ -48,8 +47,14 @@ internal static class ListEventsCommand
         var position = new ListPosition(call.Get(StartingToken), [.. logs.All.Select(log => log.Hsm)]);
         await using var reader = await logs.OpenReaderAsync();
         var (page, nextToken) = listsNewest
-            ? (await ReadNewestAsync(call, reader, filter, position), null)
+            ? (await reader.ReadNewestAsync(filter, _ => true, call.Has(MaxItems) ? count : count + 1, position.NextSequenceOf, call.Cancel), null)
             : await ReadPageAsync(reader.ReadAsync(filter, position.NextSequenceOf, call.Cancel), count, position);
+        if (page.Count > count)
+        {
+            page.RemoveAt(0);
+            call.Answer.Lacks($"Only the newest {count} events are listed. Choose their number with {MaxItems.Name}");
+        }
+
         var gaps = listsNewest ? reader.GapsAmong(page, count) : reader.Gaps;
         var answer = new JsonObject
         {
@@ -73,19 +78,6 @@ internal static class ListEventsCommand
         }
 
         return logs.AddGapsAndMissingHsms(answer, gaps);
-    }
-
-    private static async Task<List<AuditEntry>> ReadNewestAsync(Call call, AuditReader reader, EntryFilter filter, ListPosition position)
-    {
-        var count = call.Get(MaxItems);
-        var newest = await reader.ReadNewestAsync(filter, _ => true, call.Has(MaxItems) ? count : count + 1, position.NextSequenceOf, call.Cancel);
-        if (newest.Count > count)
-        {
-            newest.RemoveAt(0);
-            call.Answer.Lacks($"Only the newest {count} events are listed. Choose their number with {MaxItems.Name}");
-        }
-
-        return newest;
     }
 
     private static async Task<(List<AuditEntry> Page, string? NextToken)> ReadPageAsync(IAsyncEnumerable<AuditEntry> entries, int count, ListPosition position)

@@ -215,7 +215,7 @@ public sealed class StatusTablesTests
             printed.Hsms[0]
         );
         Assert.Equal(
-            new PrintedHsm("hsm-b", "cluster-a", "sealed", "why", "", "shares", "10.0.0.2", 31, 32, 33, 14, 5, 9, HsmReport.None.Counters, false, null),
+            new PrintedHsm("hsm-b", "cluster-a", "sealed", "why", "", "shares", "10.0.0.2", 31, 32, null, null, 5, null, HsmReport.None.Counters, false, null),
             printed.Hsms[1] with
             {
                 Remedy = "",

@@ -103,12 +103,21 @@ public sealed class LoggedCommandTests : IDisposable
     }
 
     [Fact]
+    public void Incomplete_command_is_not_logged_as_failed()
+    {
+        var logged = Log(Join, log => log.End(2));
+
+        Assert.Null(logged["errorCode"]);
+        Assert.True((bool)logged["additionalEventData"]!["incomplete"]!);
+    }
+
+    [Fact]
     public void Failed_command_keeps_only_its_name_and_its_user()
     {
         var logged = Log(Join, log =>
         {
             log.RecordAffectedUser(new string('x', 8193));
-            log.End(2);
+            log.End(1);
         });
 
         Assert.Equal("CommandFailed: strongroom join", $"{logged["errorCode"]}: {logged["additionalEventData"]!["command"]}");
