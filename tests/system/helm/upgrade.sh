@@ -14,7 +14,6 @@ old_installation() {
     follow "Install for production" 3
     await_ready "${hsms[@]}"
     encrypt "${hsms[0]}"
-    kms_of "${hsms[0]}" CreateAlias "$(jq '{AliasName: "alias/app", TargetKeyId: .KeyId}' encrypted.json)"
 }
 
 old_clients() { APP_IMAGE=localhost/strongroom:0.11.0 IMAGE=localhost/strongroom:0.11.0 start_clients; }
