@@ -1,21 +1,23 @@
 """Cuts the power in the middle of a command."""
 
 import re
-import time
 from collections.abc import Callable
 
+from checks.steps import Stepper
 from machines.lab import Lab
 from machines.machine import Machine
 
 
-def interrupt(lab: Lab, machine: Machine, line: str, is_due: Callable[[str], object]) -> None:
-    """Cuts the power as soon as the command has got this far. `is_due` gets its output."""
-    running = machine.begin(line, lab.shares)
-    while not is_due(running.text):
-        assert not running.has_ended or is_due(running.text), running.wait().text
-        time.sleep(0.05)
-    machine.cut_power()
-    running.wait()
+def interrupt(lab: Lab, machine: Machine, line: str, is_due: Callable[[], object]) -> None:
+    """Cuts the power at the first durable step after which `is_due` holds. The command waits meanwhile, so it can't run past that step."""
+
+    def cut_power_if_due(_step: str) -> bool:
+        if is_due():
+            machine.cut_power()
+        return False
+
+    result = Stepper(lab, cut_power_if_due).attempt(machine, line)
+    assert not machine.is_on, result.text
     machine.boot()
 
 

@@ -30,17 +30,17 @@ def test_one_machine_grows_to_three(lab: Lab, snapshots: Snapshots) -> None:
     a, b, c = lab["a"], lab["b"], lab["c"]
     a.assert_refuses("strongroom machine invite", "store move")
 
-    interrupt(lab, a, page("a", "store move"), lambda _: has_noted(a, "transfer"))
+    interrupt(lab, a, page("a", "store move"), lambda: has_noted(a, "transfer"))
     a.run(page("a", "store move"), lab.shares)
     a.run(STATUS)
 
     b.boot()
     join = lab.invite(b, a)
-    interrupt(lab, b, join, lambda _: b.files("strongroom.json"))
+    interrupt(lab, b, join, lambda: b.files("strongroom.json"))
     assert lab.admins.approve(b.assert_refuses(f"{join} --no-wait", "waits for 2 admins", lab.shares), a)
-    interrupt(lab, b, join, lambda printed: "restarts its member" in printed)
-    interrupt(lab, b, join, lambda _: has_noted(b, "peers"))
-    interrupt(lab, b, join, lambda _: b.files("clusters/*/machine/admission.json"))
+    interrupt(lab, b, join, lambda: "b" in list_machines(a))
+    interrupt(lab, b, join, lambda: has_noted(b, "peers"))
+    interrupt(lab, b, join, lambda: b.files("clusters/*/machine/admission.json"))
     b.run(join, lab.shares)
     assert list_machines(a) == "ab"
     assert "Two machines don't survive the loss of a" in a.run(STATUS)

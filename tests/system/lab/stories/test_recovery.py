@@ -37,7 +37,7 @@ def test_lost_machines_stop_when_they_learn_of_the_recovery(scene: Scene) -> Non
     lose_majority(scene)
     c.assert_refuses(f"strongroom machine recover --off a {ADMINS}", "--off a --off b")
 
-    interrupt(lab, c, RECOVER, lambda _: has_noted(c, "transfer"))
+    interrupt(lab, c, RECOVER, lambda: has_noted(c, "transfer"))
     lab.power_on("c")
     c.run(RECOVER, lab.shares)
     lab.client.run(page("client", f"connect web.bundle --address {c.address}"))
