@@ -14,9 +14,11 @@ internal sealed class DeploymentReport(Layout layout, HealthWatch health)
 {
     public async Task<JsonObject> WriteAsync(CancellationToken cancel)
     {
+        // Both wait for silent machines.
+        var readingUsage = UsageOfMachines.ReadAsync(layout, UsageFile.MonthOf(DateTimeOffset.UtcNow), cancel);
         var facts = await health.ReadAsync(cancel);
-        var (status, now) = facts;
-        var usage = await UsageOfMachines.ReadAsync(layout, UsageFile.MonthOf(now), cancel);
+        var status = facts.Status;
+        var usage = await readingUsage;
         return new JsonObject
         {
             ["Findings"] = DeploymentHealth.ToConsole(facts.Diagnose()),

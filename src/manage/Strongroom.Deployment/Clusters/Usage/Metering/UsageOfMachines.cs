@@ -44,6 +44,11 @@ public sealed record UsageOfMachines(UsageMonth[] Months, string[] Lacks)
             return [];
         }
 
+        if (await anchoring.ListAnchorsAsync(cancel) is null)
+        {
+            return [$"The usage of removed machines may be missing, because no HSM can name them: {anchoring.Cause}. Run `strongroom status`."];
+        }
+
         var own = KeptAuditLogs.ListFolders(layout, cluster.Cluster);
         return
         [
