@@ -50,9 +50,6 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     /// <summary>Whether a person types the passwords on a terminal, and no file supplies an approval.</summary>
     public bool AreTyped => !Console.IsInputRedirected && !AdminCredentialsInput.HasPasswordFiles(parsed) && TokenPath is null;
 
-    // Whether the only admin of --as has logged in as the requester. One password approves nothing.
-    private bool HasRequesterLoggedIn { get; set; }
-
     // True while RepeatAsync runs the work. The work then ends before a wait, so it keeps no lock, draft or check.
     private bool IsRepeating { get; set; }
 
@@ -148,16 +145,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
         RefusePasswordsWithTokenFile();
         return RepeatAsync(RunWithoutWaitingAsync, request => Approver.ApproveByFileAsync(request, file, answer, cancel), cancel);
 
-        Task ApproveByPasswordsAsync(WirePendingRequest request)
-        {
-            // After the requester's login, this command has only that password. It can't give several approvals.
-            if (HasRequesterLoggedIn && request.Missing > 1)
-            {
-                throw PendingRequests.WaitingError(PendingRequests.DescribeWait(request)!);
-            }
-
-            return Approver.ApproveByPasswordsAsync(request, purpose, answer, cancel);
-        }
+        Task ApproveByPasswordsAsync(WirePendingRequest request) => Approver.ApproveByPasswordsAsync(request, purpose, answer, cancel);
     }
 
     /// <summary>Runs a job, and repeats it after its request is approved by file, passwords or other admins.</summary>
@@ -288,7 +276,6 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
         if (AdminCredentialsInput.AreGiven(parsed) && AdminNames.Length == 1 && TokenPath is null && !AdminCredentialsInput.HasSignatures(parsed))
         {
             await using var admin = await LoginAsync(Role.Admin, cancel);
-            HasRequesterLoggedIn = true;
         }
     }
 

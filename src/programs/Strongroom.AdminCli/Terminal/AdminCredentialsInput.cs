@@ -101,8 +101,7 @@ internal static class AdminCredentialsInput
 
         return refused.Reason switch
         {
-            _ when PendingRequests.IsWaiting(refused) =>
-                $"{PendingRequests.HowToApprove}\nThen repeat this command. Or repeat it now, with --as once for each admin.",
+            _ when PendingRequests.IsWaiting(refused) => PendingRequests.HowToAddAdmins,
             RefusalReason.TooFewAdmins => "Repeat the command with --as once for each admin, for example: --as alice --as bob",
             _ => null,
         };

@@ -12,6 +12,9 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
     /// <summary>What admins do about a request.</summary>
     public const string HowToApprove = "Each admin runs on their own computer: strongroom approve --key NAME.key";
 
+    /// <summary>What to do after giving too few passwords.</summary>
+    public const string HowToAddAdmins = $"{HowToApprove}\nThen repeat this command. Or repeat it now, with --as once for each admin.";
+
     internal const string OpenAgain = "To open a new request, repeat the command.";
 
     private const string RequestKey = "request";
@@ -148,6 +151,10 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
                 $"{HowToApprove}\nThen repeat this command.",
                 refused
             );
+        }
+        catch (HsmRefusedException refused) when (refused.Reason is RefusalReason.TooFewAdmins && DescribeWait(request) is { } text)
+        {
+            throw new RefusalException($"The {text}.", HowToAddAdmins);
         }
     }
 

@@ -2,6 +2,7 @@
 $ strongroom iam user create guarded
 $ strongroom setting set approve-rights on $ADMINS
 $ until strongroom iam access-key create --user guarded $ADMIN
+2> requested by the admin admin
 2> code {CODE})
 2> Each admin runs on their own computer
 ! The HSM refused

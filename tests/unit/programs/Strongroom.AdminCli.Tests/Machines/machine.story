@@ -115,6 +115,11 @@ $ strongroom machine delete b c --no-wait
 $ strongroom machine delete b --no-wait
 2> (code {CODE})
 [exit 1]
+$ strongroom machine delete b $ADMIN
+2> (code $CODE) waits for 2 admins.
+2> Each admin runs on their own computer
+! The HSM refused
+[exit 1]
 $ strongroom machine delete b b --stolen $ADMINS
 ok b is removed
 The thief has the files of that machine.
@@ -166,6 +171,9 @@ a a $FIRST unknown unknown unknown
 $ strongroom usage show
 2> The usage of the machine a is missing
 ! machine b
+[exit 2]
+$ strongroom usage show --dir a --month 2999-01
+2> The usage of removed machines may be missing
 [exit 2]
 $ strongroom hsm show hsm-zzzzzzzzzzz --dir a
 2> can't tell whether the entry exists
