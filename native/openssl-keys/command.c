@@ -72,8 +72,10 @@ static void check(const char *option, const char *other_option, bool generates_r
   FILE *file = fopen("/proc/self/cmdline", "re");
   if (file == NULL) return;  // a server in a chroot
   char *words = NULL;
-  size_t room = 0;
-  ssize_t size = getdelim(&words, &room, 0xff, file);  // UTF-8 never has this byte
+  size_t size = 0;
+  FILE *copy = open_memstream(&words, &size);
+  for (int byte; copy != NULL && (byte = getc(file)) != EOF;) putc(byte, copy);
+  if (copy != NULL) fclose(copy);
   fclose(file);
   if (size > 0) {
     struct command command = {next(words), words + size};

@@ -253,6 +253,7 @@ for algorithm in RSA ED25519 X25519 "EC -pkeyopt ec_paramgen_curve:P-256"; do
     check "the provider that is named last writes no plain key: $algorithm" refuses_with "outside the HSM" default genpkey -provider default -provider cloudhsm -algorithm $algorithm
     check "the named provider writes no plain key: $algorithm" refuses_with "outside the HSM" default genpkey -provider cloudhsm -provider default -algorithm $algorithm
 done
+check "a word that is not UTF-8 hides no option" refuses_with "outside the HSM" default genpkey -pass pass:$'\xff' -provider default -provider cloudhsm -algorithm RSA
 for order in "default cloudhsm" "cloudhsm default"; do
     configure $order >openssl.cnf
     export OPENSSL_CONF=$work/openssl.cnf
