@@ -16,6 +16,7 @@ internal static partial class AppCommand
     {
         Description = "let the application use existing KMS keys with its aliases, such as those of a deleted application of this name",
     };
+    private static readonly Option<bool> Yes = new("--yes") { Description = "end the overlap of the previous rotation at once" };
     private static readonly Option<string> Out = NewOption.Required("--out", "the new file for `strongroom connect`", "FILE");
     private static readonly Option<string> Overlap = NewOption.WithDefault(
         "--overlap",
@@ -38,7 +39,7 @@ internal static partial class AppCommand
             "Replace an application's password and access key. The present ones stay valid during the overlap. A crypto-user needs an admin.",
             "strongroom app rotate web --overlap 24h --out web-new.bundle --as alice",
             (parsed, cancel) => CreateOrRotateAsync(parsed, DurationOption.Read(parsed, Overlap, maxDays: 30), cancel),
-            [.. CommandApprovals.LoginOptions, Out, Overlap, AppOptions.Name]
+            [.. CommandApprovals.LoginOptions, Out, Overlap, Yes, AppOptions.Name]
         );
         return ExampleHelp.Group(
             "app",
@@ -102,7 +103,11 @@ internal static partial class AppCommand
 
         using var approvals = new CommandApprovals(parsed);
         await using var admin = await AppOptions.LoginIfNeededAsync(hasCryptoUser, approvals, cancel);
-        var credentials = new AppCredentials(layout, cluster, admin, TimeProvider.System) { AdoptsKeys = parsed.GetValue(AdoptKeys) };
+        var credentials = new AppCredentials(layout, cluster, admin, TimeProvider.System)
+        {
+            AdoptsKeys = parsed.GetValue(AdoptKeys),
+            EndsPreviousOverlap = parsed.GetValue(Yes),
+        };
         var overlapNote = "";
         try
         {

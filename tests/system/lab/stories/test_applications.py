@@ -180,7 +180,7 @@ def test_revocation_ends_the_credentials_of_an_iam_user_from_the_time_of_its_wai
 
 def test_bundle_is_from_the_time_of_the_approval(scene: Scene) -> None:
     lab, a = scene.lab, scene.lab["a"]
-    rotation = a.begin(f"strongroom app rotate web --out /media/late.bundle {ALICE} --wait")
+    rotation = a.begin(f"strongroom app rotate web --out /media/late.bundle {ALICE} --wait --yes")
     wait_for("the request", lambda: REQUEST.search(rotation.text))
     lab.admins.run(lab["b"], f"strongroom app rotate web --overlap 2h --out /media/early.bundle {ALICE}")
     assert lab.admins.approve(rotation.text, a)

@@ -34,6 +34,9 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
     /// <summary>Whether a new application may use KMS keys that already have its name as their alias.</summary>
     public bool AdoptsKeys { get; init; }
 
+    /// <summary>Whether a rotation may end the overlap of the previous one. Only one former password and access key can be kept.</summary>
+    public bool EndsPreviousOverlap { get; init; }
+
     public Task CreateAsync(string name, string file, CancellationToken cancel) => CreateOrRotateAsync(name, file, overlap: null, cancel);
 
     /// <param name="overlap">How long the present password and access keys stay valid.</param>
@@ -54,17 +57,9 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         await CreateOrRotateAsync(name, file, overlap, cancel);
 
         // The password and the access key can need different approvals, and each overlap begins with its own change.
-        var records = _list.ReadRecords();
-        var keys = _list.FindIamUser(name)?.Keys;
         var expectedEnd = time.GetUtcNow() + overlap;
-        List<DateTimeOffset?> ends = [.. (keys ?? []).Select(key => ReplacedKeys.EndOf(records!, key.Id))];
-        if (admin is not null && await FindFormerPinEndAsync(name, cancel) is { } seconds)
-        {
-            ends.Add(seconds == 0 ? time.GetUtcNow() : DateTimeOffset.FromUnixTimeSeconds((long)seconds));
-        }
-
-        var firstEnd = ends.Append(expectedEnd).Min()!.Value; // Min and Max skip nulls.
-        return (firstEnd, ends.Max() ?? expectedEnd);
+        var ends = await ListOverlapEndsAsync(name, cancel);
+        return (ends.Append(expectedEnd).Min(), ends.DefaultIfEmpty(expectedEnd).Max());
     }
 
     /// <summary>Whether a command has stopped after sending a new password. Only the draft, FILE.new, has it.</summary>
@@ -100,6 +95,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         if (!isDraftInEffect)
         {
             RequireRoomFor(name, hasCryptoUser, iamUser, isNew);
+            await RefuseDuringOverlapAsync(name, overlap, cancel);
         }
 
         if (isNew && iamUser is null)
@@ -189,6 +185,38 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         }
     }
 
+    private async Task RefuseDuringOverlapAsync(string name, TimeSpan? overlap, CancellationToken cancel)
+    {
+        if (overlap is null || overlap <= NoOverlap || EndsPreviousOverlap)
+        {
+            return;
+        }
+
+        // Another machine's clock may have set the end.
+        var end = (await ListOverlapEndsAsync(name, cancel)).DefaultIfEmpty().Max();
+        if (end > time.GetUtcNow() + MachineClocks.MaxSkew)
+        {
+            throw new RefusalException(
+                $"Nothing was changed, because the former credentials of {name} are valid until {end:u}. Another rotation would end them at once.",
+                "If no program uses them any more, add --yes."
+            );
+        }
+    }
+
+    // Returns when each replaced access key ends, and the former password. Without a former password, that is now.
+    private async Task<List<DateTimeOffset>> ListOverlapEndsAsync(string name, CancellationToken cancel)
+    {
+        var records = _list.ReadRecords();
+        var keys = _list.FindIamUser(name)?.Keys ?? [];
+        List<DateTimeOffset> ends = [.. keys.Select(key => ReplacedKeys.EndOf(records!, key.Id)).OfType<DateTimeOffset>()];
+        if (admin is not null && await FindFormerPinEndAsync(name, cancel) is { } seconds)
+        {
+            ends.Add(seconds == 0 ? time.GetUtcNow() : DateTimeOffset.FromUnixTimeSeconds((long)seconds));
+        }
+
+        return ends;
+    }
+
     // Returns the draft bundle that an interrupted run has left. IsSet says whether its password is already in effect,
     // or its access key if it has no password.
     // Withdrawn credentials are never used again, because they may have leaked.
@@ -255,6 +283,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         {
             RefuseOverlapDuringRevocation(name, overlap);
             BundleFiles.RequireUnwritten(file);
+            await RefuseDuringOverlapAsync(name, overlap, cancel);
             if (overlap is null && _list.FindIamUser(name) is not null)
             {
                 throw AlreadyExists(name);

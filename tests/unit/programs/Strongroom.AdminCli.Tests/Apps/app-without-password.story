@@ -29,15 +29,19 @@ $ strongroom app create day-job --out again.bundle
 2> There is already a user day-job.
 [exit 1]
 
-# A second rotation ends the overlap of the first.
+# A second rotation would end the overlap of the first.
 $ grep -o 'AKIA[A-Z0-9]*' day.bundle
 {FIRST_KEY}
 $ strongroom app rotate day-job --out second.bundle --overlap 30d
 The former ones end at {LAST_DAY}
 $ test $(date -ud $LAST_DAY +%s) -gt $(date -ud '+28 days' +%s)
+$ strongroom app rotate day-job --out third.bundle
+2> the former credentials of day-job are valid until $LAST_DAY
+2> add --yes
+[exit 1]
 $ strongroom app show day-job
 $FIRST_KEY
-$ strongroom app rotate day-job --out third.bundle
+$ strongroom app rotate day-job --out third.bundle --yes
 $ strongroom app show day-job
 ! $FIRST_KEY
 $ test ! -e third.bundle.new

@@ -66,6 +66,9 @@ $ strongroom app rotate web --out second.bundle --overlap 31d $ADMINS
 [exit 1]
 $ strongroom app rotate web --out second.bundle --overlap 2h $ADMINS
 has the credentials of web. The former ones end at
+$ strongroom app rotate web --out too-early.bundle $ADMINS
+2> Another rotation would end them at once.
+[exit 1]
 $ login $FIRST_PIN
 $ kms Encrypt '{"KeyId": "alias/web/orders", "Plaintext": "c2VjcmV0"}'
 $ strongroom app show web --json $ADMIN
@@ -211,7 +214,7 @@ $ strongroom connect mistyped-batch.bundle --dir mistyped-batch
 
 # A rotation uses the application's own spelling, and names the file that `init` has written for it.
 $ touch $DEPLOYMENT/customer/batch.env
-$ strongroom app rotate Batch --out batch-3.bundle
+$ strongroom app rotate Batch --out batch-3.bundle --yes
 has the credentials of batch.
 2> batch.bundle beside it have the former credentials.
 $ rm $DEPLOYMENT/customer/batch.env

@@ -40,6 +40,8 @@ public sealed class AppCredentialsTests : ApplicationSite
 
     private AppCredentials WithAdmin => new(Site.Layout, Site.Cluster, Admin, Site.Time);
 
+    private AppCredentials Confirmed => new(Site.Layout, Site.Cluster, Admin, Site.Time) { EndsPreviousOverlap = true };
+
     private AppCredentials KmsOnly => new(Site.Layout, Site.Cluster, null, Site.Time);
 
     [Fact]
@@ -178,7 +180,7 @@ public sealed class AppCredentialsTests : ApplicationSite
         Site.Meanwhile = () => Site.Time.Pass(Hour);
         _formerEnd = (ulong)Start.AddHours(5).ToUnixTimeSeconds();
 
-        Assert.Equal((Start.AddHours(2), Start.AddHours(5)), await WithAdmin.RotateAsync("shop", Out, Hour, Cancel));
+        Assert.Equal((Start.AddHours(2), Start.AddHours(5)), await Confirmed.RotateAsync("shop", Out, Hour, Cancel));
 
         var first = Bundle.Read(Out).AccessKeyId!;
         Assert.Equal("approve ReplacePassword shop 3600 CryptoUser; replace 3600 with a draft", Site.Calls);
@@ -187,9 +189,35 @@ public sealed class AppCredentialsTests : ApplicationSite
         Assert.False(Applications.FindRevocation("shop")!.IsInForce);
 
         _formerEnd = 0;
-        Assert.Equal((Start.AddHours(2), Start.AddHours(3)), await WithAdmin.RotateAsync("shop", Out + "2", Hour, Cancel));
+        Assert.Equal((Start.AddHours(2), Start.AddHours(3)), await Confirmed.RotateAsync("shop", Out + "2", Hour, Cancel));
         string[] remaining = [first, Bundle.Read(Out + "2").AccessKeyId!];
         Assert.Equal(string.Join(' ', remaining.Order(StringComparer.Ordinal)), Kms.KeysOf("shop"));
+    }
+
+    [Theory]
+    [InlineData("password", 3600, true)]
+    [InlineData("password meanwhile", 3600, true)]
+    [InlineData("access key", 3600, true)]
+    [InlineData("password", 1, false)]
+    [InlineData("access key", 1, false)]
+    [InlineData("ended password", 3600, false)]
+    public async Task Rotation_with_an_overlap_is_refused_during_the_previous_overlap(string former, int overlapSeconds, bool isRefused)
+    {
+        AddShop();
+        var end = former == "ended password" ? Start : Start + Hour;
+        void KeepPassword() => _formerEnd = (ulong)end.ToUnixTimeSeconds();
+        Action prepare = former switch
+        {
+            "access key" => () => new ReplacedKeys(Site.Layout, Site.Time).ScheduleDeletion(ScriptedKms.IdOf("old"), end),
+            "password meanwhile" => () => Site.Meanwhile = KeepPassword,
+            _ => KeepPassword,
+        };
+        prepare();
+
+        var failure = await Record.ExceptionAsync(() => WithAdmin.RotateAsync("shop", Out, TimeSpan.FromSeconds(overlapSeconds), Cancel));
+
+        Assert.Equal(isRefused ? "If no program uses them any more, add --yes." : null, (failure as RefusalException)?.Remedy);
+        Assert.Equal((isRefused, !isRefused, false), (_pin == DraftPin, File.Exists(Out), BundleFiles.HasDraft(Out)));
     }
 
     [Fact]
