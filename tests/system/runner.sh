@@ -79,6 +79,16 @@ check "the seed chooses the third of a suite that runs" eval '[ "$(left_out 1)" 
 check "a named suite runs all its cases" ends_with 0 "9 passed, 0 failed" one
 check "a soak does too" ends_with 0 "9 passed, 0 failed" --soak
 
+suites "csharp build 1 - true" "programs build 1 csharp true" "short system 4 programs echo 10 passed, 0 failed" \
+    "long system 999999999 programs echo 100 passed, 0 failed"
+sed -i 's/^max_sample_seconds=.*/max_sample_seconds=999999/' tools/test/samples.sh
+check "a suite for which no time is left is named, and not run" eval 'ends_with 0 "12 passed" system && grep -q "To run them: ./test system long$" output'
+check "a named suite runs whatever the time" ends_with 0 "102 passed" system long
+check "a soak has time for all suites" ends_with 0 "112 passed" --soak
+sed -i '/^long/s/programs/always,programs/' tests/suites.txt
+check "a suite that always runs takes the others' time" ends_with 0 "102 passed" system
+cp "$root/tools/test/samples.sh" tools/test
+
 suites "one quick 0 - sleep 600"
 sed -i 's/^extra_seconds=600/extra_seconds=3/' tools/test/time.sh
 check "a suite ends at its time limit" eval 'ends_with 1 "0 passed, 1 failed" && grep -q "time limit of 3 s" output'

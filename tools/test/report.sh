@@ -1,6 +1,6 @@
 # Counts the tests in a suite's output, and prints the results. Sourced by ./test.
 
-passed=0 failed=0 skipped=0 unchanged=0
+passed=0 failed=0 skipped=0 unchanged=0 without_time=()
 
 # Prints the numbers of passed, failed and skipped tests. It adds up xunit's summaries and the lines `N passed, N failed`. A suite that
 # prints neither is one test. Exit code 77 says that the suite can't run on this machine.
@@ -63,10 +63,16 @@ report_unchanged() { # NAME
     unchanged=$((unchanged + 1))
 }
 
+report_no_time() { # NAME
+    printf '%-26s not run, because this machine is too slow for the whole sample\n' "$1"
+    without_time+=("$1")
+}
+
 print_totals() {
     say "took $SECONDS s"
     [ "$skipped" -eq 0 ] || say "$skipped skipped"
     [ "$unchanged" -eq 0 ] || say "suites not run: $unchanged. To run all, repeat ./test without changing a file"
+    [ ${#without_time[@]} -eq 0 ] || say "suites not run: ${#without_time[@]}. To run them: ./test system ${without_time[*]}"
     echo "$passed passed, $failed failed"
     [ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]
 }

@@ -12,3 +12,35 @@ shuffled() {
     salt=$(seed)
     while read -r line; do echo "$(sha256sum <<<"$salt $line" | cut -c -16) $line"; done | LC_ALL=C sort | cut -d ' ' -f 2-
 }
+
+# A usual machine needs less than this for `./test system`. Others can be half as fast.
+max_sample_seconds=4200
+
+# Call this when the programs are built, because their time shows the machine's speed. Leaves out the suites for which the time won't suffice.
+fit_sample_into_time() {
+    local name room optional=()
+    runs_samples && [ "$tiers" = system ] || return 0
+
+    # The time that is left, in seconds of a usual machine.
+    room=$(((max_sample_seconds - SECONDS) * (seconds_of[csharp] + seconds_of[programs]) / (SECONDS + 1)))
+    for name in "${chosen[@]}"; do
+        [ -z "${state_of[$name]:-}" ] || continue
+        if [[ ${tier_of[$name]} == build || " ${needs_of[$name]} " == *" always "* ]]; then
+            room=$((room - $(share_of_time "$name")))
+        else
+            optional+=("$name")
+        fi
+    done
+    for name in $(printf '%s\n' "${optional[@]}" | grep . | shuffled); do
+        if [ "$(share_of_time "$name")" -le "$room" ]; then
+            room=$((room - $(share_of_time "$name")))
+        else
+            state_of[$name]=ok && report_no_time "$name"
+        fi
+    done
+}
+
+# Prints by how many seconds a suite prolongs the run.
+share_of_time() { # NAME
+    if needs_a_core "$1"; then echo $((seconds_of[$1] / cores)); else echo $((seconds_of[$1] / max_running)); fi
+}

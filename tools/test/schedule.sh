@@ -78,6 +78,7 @@ finish_next_suite() {
     end_time_limit "$name"
     state_of[$name]=failed
     if report "$name" "$code" $((SECONDS - began_at[$name])); then state_of[$name]=ok; fi
+    [ "$name" != programs ] || fit_sample_into_time
 }
 
 # The builds come first, each after those that it needs. Then the longest suites, so that no core is idle at the end.
