@@ -199,7 +199,8 @@ def test_unfinished_bundle_is_not_continued_after_another_rotation(operator: Ope
     (operator.folder / "overtaken-rotate.bundle.new").write_text(json.dumps(first | {"former_pin_ends": 0}))
     operator.run("app", "rotate", "overtaken", "--out", "colleague.bundle", *operator.admin)
 
-    assert operator.issue("rotate", "overtaken", *operator.admin)["pin"] != first["pin"]
+    assert "add --yes" in operator.refusal("app", "rotate", "overtaken", "--out", "overtaken-rotate.bundle", *operator.admin)
+    assert operator.issue("rotate", "overtaken", "--yes", *operator.admin)["pin"] != first["pin"]
 
 
 def test_rotation_after_an_unfinished_revocation_has_no_overlap(operator: Operator) -> None:
