@@ -90,7 +90,7 @@ class Trial:
         process = f"^strongroom {self._row.command}( |$)"
         waiting = self._machine.begin(f"strongroom {self._row.waiting_line}", self._lab.shares * 2)
         wait_for("the wait", lambda: waiting.has_ended or "waits for" in waiting.text)
-        locks = self._machine.attempt(f"cd /proc/$(pgrep -f '{process}')/fd && readlink $(cd ../fdinfo && grep -l 'FLOCK.*WRITE' *) /dev/null").text
+        locks = self._machine.attempt(f"cd /proc/$(pgrep -f '{process}')/fd && readlink $(cd ../fdinfo && grep -sl 'FLOCK.*WRITE' *) /dev/null").text
         had_ended = waiting.has_ended
         self._machine.attempt(f"pkill -KILL -f '{process}'")
         text = waiting.wait().text
