@@ -22,7 +22,7 @@ fit_sample_into_time() {
     runs_samples && [ "$tiers" = system ] || return 0
 
     # The time that is left, in seconds of a usual machine.
-    room=$(((max_sample_seconds - SECONDS) * (seconds_of[csharp] + seconds_of[programs]) / (SECONDS + 1)))
+    room=$(((max_sample_seconds - SECONDS) * (${seconds_of[csharp]} + ${seconds_of[programs]}) / (SECONDS + 1)))
     for name in "${chosen[@]}"; do
         [ -z "${state_of[$name]:-}" ] || continue
         if [[ ${tier_of[$name]} == build || " ${needs_of[$name]} " == *" always "* ]]; then
