@@ -13,7 +13,7 @@ shuffled() {
     while read -r line; do echo "$(sha256sum <<<"$salt $line" | cut -c -16) $line"; done | LC_ALL=C sort | cut -d ' ' -f 2-
 }
 
-# A usual machine needs less than this for `./test system`. Others can be half as fast.
+# The time that `./test system` may take on a slow machine. CI allows 90 minutes, and also runs the quick tests.
 max_sample_seconds=4200
 
 # Call this when the programs are built, because their time shows the machine's speed. Leaves out the suites for which the time won't suffice.
