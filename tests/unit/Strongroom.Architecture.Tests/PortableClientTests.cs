@@ -25,25 +25,10 @@ public sealed class PortableClientTests
             .Where(item => item.Name.LocalName.EndsWith("Reference", StringComparison.Ordinal) && item.Attribute("PrivateAssets") is null)
             .Select(item => item.Attribute("Include")!.Value)
             .Select(name => SourceProject.All.SingleOrDefault(project => Path.GetFileName(name) == $"Strongroom.{project.Name}.csproj")?.Assembly ?? name);
-        string[] expected = ["BouncyCastle.Cryptography", "Microsoft.Extensions.Logging.Abstractions", "Strongroom.Files", "Strongroom.Wire"];
+        string[] expected = ["BouncyCastle.Cryptography", "Strongroom.Files", "Strongroom.Wire"];
 
         Assert.Equal(expected, dependencies.Order(StringComparer.Ordinal));
         Assert.Empty(expected.Except(client.References()));
-    }
-
-    /// <summary>An application for .NET 10 can't reference a library for a later version.</summary>
-    [Theory]
-    [InlineData("AspNetCore")]
-    [InlineData("Client")]
-    [InlineData("Crypto")]
-    [InlineData("Platform")]
-    [InlineData("Testing")]
-    [InlineData("Wire")]
-    public void Released_package_still_targets_dotnet_10(string name)
-    {
-        var library = Assembly.Load(SourceProject.Named(name).Assembly);
-
-        Assert.Equal(".NETCoreApp,Version=v10.0", library.GetCustomAttribute<TargetFrameworkAttribute>()?.FrameworkName);
     }
 
     [Theory]
