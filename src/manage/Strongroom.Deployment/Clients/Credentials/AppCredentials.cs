@@ -54,6 +54,12 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             );
         }
 
+        // A revocation has left nothing that could stay valid.
+        if (_list.FindRevocation(name) is { Stage: RevocationMark.Finished })
+        {
+            overlap = NoOverlap;
+        }
+
         await CreateOrRotateAsync(name, file, overlap, cancel);
 
         // The password and the access key can need different approvals, and each overlap begins with its own change.
@@ -137,7 +143,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             {
                 // Read the time again, because the password may have waited for its approvals.
                 now = time.GetUtcNow() + clocks.Latest;
-                AddKey(name, newKey with { Id = id, Secret = bundle.SecretAccessKey! }, isNew, now + (overlap ?? TimeSpan.Zero));
+                AddKey(name, newKey with { Id = id, Secret = bundle.SecretAccessKey! }, overlap, now);
             }
             catch (IdentityException refusal) when (admin is not null)
             {
@@ -187,13 +193,18 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
 
     private async Task RefuseDuringOverlapAsync(string name, TimeSpan? overlap, CancellationToken cancel)
     {
-        if (overlap is null || overlap <= NoOverlap || EndsPreviousOverlap)
+        if (KeepsPreviousOverlap(overlap))
         {
-            return;
+            RequireEnded(name, await ListOverlapEndsAsync(name, cancel));
         }
+    }
 
+    private bool KeepsPreviousOverlap(TimeSpan? overlap) => overlap > NoOverlap && !EndsPreviousOverlap;
+
+    private void RequireEnded(string name, IEnumerable<DateTimeOffset> overlapEnds)
+    {
         // Another machine's clock may have set the end.
-        var end = (await ListOverlapEndsAsync(name, cancel)).DefaultIfEmpty().Max();
+        var end = overlapEnds.DefaultIfEmpty().Max();
         if (end > time.GetUtcNow() + MachineClocks.MaxSkew)
         {
             throw new RefusalException(
@@ -206,9 +217,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
     // Returns when each replaced access key ends, and the former password. Without a former password, that is now.
     private async Task<List<DateTimeOffset>> ListOverlapEndsAsync(string name, CancellationToken cancel)
     {
-        var records = _list.ReadRecords();
-        var keys = _list.FindIamUser(name)?.Keys ?? [];
-        List<DateTimeOffset> ends = [.. keys.Select(key => ReplacedKeys.EndOf(records!, key.Id)).OfType<DateTimeOffset>()];
+        var ends = ListEndsOfReplacedKeys(_list.FindIamUser(name));
         if (admin is not null && await FindFormerPinEndAsync(name, cancel) is { } seconds)
         {
             ends.Add(seconds == 0 ? time.GetUtcNow() : DateTimeOffset.FromUnixTimeSeconds((long)seconds));
@@ -216,6 +225,9 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
 
         return ends;
     }
+
+    private List<DateTimeOffset> ListEndsOfReplacedKeys(User? user) =>
+        [.. (user?.Keys ?? []).Select(key => ReplacedKeys.EndOf(_list.ReadRecords()!, key.Id)).OfType<DateTimeOffset>()];
 
     // Returns the draft bundle that an interrupted run has left. IsSet says whether its password is already in effect,
     // or its access key if it has no password.
@@ -347,9 +359,10 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
     }
 
     // Adds the key, and schedules the deletion of the user's other keys.
-    // Keys that an earlier rotation has already replaced are deleted at once.
-    private void AddKey(string name, AccessKey key, bool isNew, DateTimeOffset endOfOthers)
+    // Keys that a previous rotation has already replaced are deleted at once.
+    private void AddKey(string name, AccessKey key, TimeSpan? overlap, DateTimeOffset now)
     {
+        var isNew = overlap is null;
         var replaced = new ReplacedKeys(layout, time);
         var updated = _endpoint.Identities.Change(record =>
         {
@@ -366,6 +379,12 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
                 throw isNew ? AlreadyExists(name) : _list.NotFoundError(name);
             }
 
+            // Another rotation may have finished since this one's first check.
+            if (KeepsPreviousOverlap(overlap))
+            {
+                RequireEnded(name, ListEndsOfReplacedKeys(user));
+            }
+
             record = user is null ? ApplicationPolicy.WithUser(record, name, time.GetUtcNow()) : ApplicationPolicy.WithPresentPolicy(record, user);
             foreach (var id in (user?.Keys ?? []).Select(other => other.Id).Where(replaced.IsReplaced))
             {
@@ -376,7 +395,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         });
         foreach (var former in ApplicationPolicy.FindUser(updated, name)!.Keys.Where(other => other.Id != key.Id))
         {
-            replaced.ScheduleDeletion(former.Id, endOfOthers);
+            replaced.ScheduleDeletion(former.Id, now + overlap.GetValueOrDefault());
         }
     }
 }

@@ -40,6 +40,11 @@ $ grep -Ff credentials revoked.bundle
 $ strongroom app show drafted $ADMIN
 password drafted active
 ! app revoke
+
+# The revocation has left no password that could stay valid during an overlap.
+$ until strongroom app show drafted $ADMIN
+! former password
+$ strongroom app rotate drafted --out renewed.bundle $ADMINS
 $ strongroom user delete drafted $ADMINS
 2> The application drafted has other credentials, which still work
 2> app delete --dir $STRONGROOM_DIR drafted
