@@ -12,10 +12,9 @@ prepare_servers() {
     echo '{}' >create
     kms --host "$(kms_host)" --operation CreateKey --bodies create --connections 1 | jq -c '{KeyId: .KeyMetadata.KeyId, Plaintext: ("a" * 32 | @base64)}' >kms.requests
     cloudhsm-cli key generate-symmetric aes --label measured --key-length-bytes 32 --attributes encrypt=true decrypt=true
-    # Earlier builds know only these spellings.
-    strongroom xks serve --listen "$(kms_host | cut -d : -f 1):8443" --certificate endpoint/server.crt --certificate-key endpoint/server.key \
-        --user crypto_user --password-file customer/crypto_user.password
-    strongroom xks add-store --key measured >xks.json
+    strongroom xks enable --listen "$(kms_host | cut -d : -f 1):8443" --certificate endpoint/server.crt --certificate-key endpoint/server.key \
+        --hsm-user crypto_user --password-file customer/crypto_user.password
+    strongroom xks key-store create --hsm-key measured >xks.json
     jq -cn '{requestMetadata: {awsPrincipalArn: "arn:aws:iam::123456789012:user/alice", kmsOperation: "Encrypt", kmsRequestId: "1",
         kmsKeyArn: "arn:aws:kms:xx-central-1:123456789012:key/1"}, encryptionAlgorithm: "AES_GCM", plaintext: ("a" * 300 | @base64)}' >xks.requests
 }

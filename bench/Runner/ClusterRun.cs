@@ -40,7 +40,7 @@ internal sealed class ClusterRun(string root, string directory, LoadGenerator lo
         {
             _ = Strongroom(
                 "hsm",
-                "add",
+                "create",
                 "--zone",
                 $"zone-{List().Count + 1}",
                 "--as",

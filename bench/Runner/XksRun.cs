@@ -31,19 +31,19 @@ internal sealed class XksRun(string root, string directory)
         Run(
             "strongroom",
             "xks",
-            "serve",
+            "enable",
             "--listen",
             $"{address}:{Port}",
             "--certificate",
             System.IO.Path.Combine(endpoint, "server.crt"),
             "--certificate-key",
             System.IO.Path.Combine(endpoint, "server.key"),
-            "--user",
+            "--hsm-user",
             "crypto_user",
             "--password-file",
             System.IO.Path.Combine(directory, "customer/crypto_user.password")
         );
-        var credential = JsonNode.Parse(Run("strongroom", "xks", "add-store", "--key", Key))!["XksProxyAuthenticationCredential"]!;
+        var credential = JsonNode.Parse(Run("strongroom", "xks", "key-store", "create", "--hsm-key", Key))!["XksProxyAuthenticationCredential"]!;
         var environment = new Dictionary<string, string>
         {
             ["AWS_ACCESS_KEY_ID"] = credential["AccessKeyId"]!.GetValue<string>(),

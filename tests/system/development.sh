@@ -147,7 +147,7 @@ check "every status shows the mode" shows_mode
 check "a taken port is refused" refused "Choose another --port" strongroom dev
 check "a command gets another port, and its exit code is returned" eval 'strongroom dev -- sh -c "[ \$AWS_ENDPOINT_URL != http://127.0.0.1:4566 ] && exit 42"; [ $? = 42 ]'
 check "the example for pytest and a project for SoftHSM pass, without locked memory" \
-    without_locked_memory dev --pin 1234 --label tests -- "${pytest[@]}" "$root/examples/tests" "$projects"
+    without_locked_memory dev --pin 1234 --token-label tests -- "${pytest[@]}" "$root/examples/tests" "$projects"
 check "a project for LocalStack works" sh "$projects/localstack/init.sh"
 check "other services keep their endpoint, and commands get SIGPIPE" own_endpoints
 check "IAM and STS can keep their endpoint too" kms_endpoint

@@ -32,7 +32,7 @@ class Deployment:
 
     def restart_hsms_in_turn(self) -> None:
         for hsm in sorted((self.folder / "hsms").iterdir()):
-            self.run("strongroom", "hsm", "restart", "--hsm", hsm.name)
+            self.run("strongroom", "hsm", "restart", hsm.name)
 
 
 @pytest.fixture(scope="session")

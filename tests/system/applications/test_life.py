@@ -152,7 +152,7 @@ def test_deletion_keeps_the_names_of_the_new_owner_unambiguous(operator: Operato
         operator.as_user(operator.issue("create", name, *operator.admin), "key generate-symmetric aes --label tls --key-length-bytes 32")
 
     assert "same label or id" in operator.refusal("app", "delete", "twin", "--new-owner", "other_twin", *operator.admin)
-    assert "same label or id" in operator.run("user", "delete", "--name", "twin", "--new-owner", "other_twin", "--yes", *operator.admin)
+    assert "same label or id" in operator.run("user", "delete", "twin", "--new-owner", "other_twin", "--yes", *operator.admin)
 
 
 def test_deletion_names_the_roles_that_trust_the_application(operator: Operator) -> None:
@@ -160,7 +160,7 @@ def test_deletion_names_the_roles_that_trust_the_application(operator: Operator)
     account = operator.create_key("of-the-role").split(":")[4]
     trust = {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": "sts:AssumeRole", "Principal": {"AWS": f"arn:aws:iam::{account}:user/trusted"}}]}
     (operator.folder / "trust.json").write_text(json.dumps(trust))
-    operator.run("iam", "role", "create", "--role", "trusting", "--trust-policy-file", "trust.json")
+    operator.run("iam", "role", "create", "trusting", "--trust-policy-file", "trust.json")
 
     assert "the role trusting" in operator.refusal("app", "delete", "trusted")
 

@@ -38,7 +38,7 @@ production() { # FIRST-VERSION
         manual_line start/installing '\(umask' && tar -tf vault.tar vault/{roots,ca,admins} && docker volume rm vault &&
         manual_line start/installing 'install -d .*secrets' && manual_line start/installing 'install .*FILE' &&
         VERSION=$1 page start/installing 'run .*/run/secrets' && is_healthy && keeps_a_key customer/web.env 'run .*/run/secrets' &&
-        inside strongroom backup --out /mnt/backups/cluster.backup && stops
+        inside strongroom backup create --out /mnt/backups/cluster.backup && stops
 }
 
 kms() { # ACTION REQUEST

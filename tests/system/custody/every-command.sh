@@ -75,8 +75,8 @@ set -a
     KEY=$(call kms TrentService.CreateKey '{"MultiRegion": true}' | jq -r .KeyMetadata.KeyId)
     WEB=$(strongroom iam access-key list --json | grep -oP 'AKIA\w+' | grep -vx "$AWS_ACCESS_KEY_ID")
     strongroom kmip enable >said
-    approved iam role create --role job --trust-policy-file trust.json
-    approved kmip create-client --user admin --name db --out db
+    approved iam role create job --trust-policy-file trust.json
+    approved kmip client create db --user admin --out db
     OBJECT=$(strongroom kmip object create first --client db | grep -oE -m 1 '[0-9a-f-]{32,}')
 }
 set +a

@@ -96,7 +96,7 @@ echo "the console's proxies and single sign-on need approvals"
 refused 'waits for 2' strongroom iam role create open --trust-policy-file trust.json
 approve alice bob
 strongroom iam role create open --trust-policy-file trust.json >said
-for change in 'enable --proxy 127.0.0.1' "oidc --issuer $AWS_ENDPOINT_URL --client-id console --role staff=open"; do
+for change in 'enable --proxy 127.0.0.1' "oidc enable --issuer $AWS_ENDPOINT_URL --client-id console --group-role staff=open"; do
     read -ra words <<<"$change"
     refused 'waits for 2' strongroom console "${words[@]}"
     approve alice bob

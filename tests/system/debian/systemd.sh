@@ -41,12 +41,12 @@ activate() { # what docs/start/production.md describes
     printf '%s\n' "$secret" >/mnt/secret
     inside install -o strongroom -m 600 /dev/stdin $ca/secret </mnt/secret
     as_owner bash -euc "cd $ca
-        strongroom cluster csr $cluster --out cluster.csr
+        strongroom cluster csr show $cluster --out cluster.csr
         openssl req -x509 -newkey rsa:3072 -noenc -days 30 -subj /CN=Example -keyout ca.key -out ca.crt
         openssl x509 -req -in cluster.csr -CA ca.crt -CAkey ca.key -CAcreateserial -days 30 -out cluster.crt
         strongroom cluster initialize $cluster --certificate cluster.crt --trust-anchor ca.crt
         { echo '$code'; cat secret; } | strongroom cluster activate $cluster
-        strongroom cluster create-user $cluster --name app --role crypto-user --password-file secret --as admin --as-password-file secret
+        strongroom user create app $cluster --role crypto-user --password-file secret --as admin --as-password-file secret
         . $dir/env
         pkcs11-tool --module /usr/lib/strongroom/libstrongroom_pkcs11.so --login --pin 'app:$secret' --keypairgen --key-type EC:prime256v1 --label demo --id 42"
     inside install -m 755 /dev/stdin /usr/local/bin/sign <<END_OF_FILE
@@ -61,7 +61,7 @@ create() {
 }
 
 second_hsm() { # with a passphrase of its own, which the service's credential does not have
-    typing "$other" "strongroom hsm add --dir $dir --zone b --as admin --as-password-file /media/vault/secret --ceremony-passphrase-file /media/vault/secret" &&
+    typing "$other" "strongroom hsm create --dir $dir --zone b --as admin --as-password-file /media/vault/secret --ceremony-passphrase-file /media/vault/secret" &&
         [ "$(hsms | wc -l)" = 2 ]
 }
 
@@ -160,13 +160,13 @@ taken_over() { # a service that starts beside a deployment that was started by h
 }
 
 backups() {
-    inside install -d -m 700 /root/own && strongroom backup --out /root/own/backup && says '^strongroom-backup' inside head -n 1 /root/own/backup &&
-        refused "already exists" strongroom backup --out /root/own/backup && as_owner strongroom backup --dir "$dir" --out /tmp/backup && inside test -s /tmp/backup || return
+    inside install -d -m 700 /root/own && strongroom backup create --out /root/own/backup && says '^strongroom-backup' inside head -n 1 /root/own/backup &&
+        refused "already exists" strongroom backup create --out /root/own/backup && as_owner strongroom backup create --dir "$dir" --out /tmp/backup && inside test -s /tmp/backup || return
     # A region's backups are written by the service.
     inside install -d -o strongroom /mnt/backups /etc/backups &&
-        refused "can't write to /etc/backups" strongroom region store --region xx-central-1 --store /etc/backups --key "$dir/region.key" || return
-    strongroom region store --region xx-central-1 --store /mnt/backups --key "$dir/region.key" && sign || return
-    strongroom backup --region xx-central-1 && eventually says '^backup-' inside ls /mnt/backups
+        refused "can't write to /etc/backups" strongroom backup repository set /etc/backups --region xx-central-1 --region-key "$dir/region.key" || return
+    strongroom backup repository set /mnt/backups --region xx-central-1 --region-key "$dir/region.key" && sign || return
+    strongroom backup create --region xx-central-1 && eventually says '^backup-' inside ls /mnt/backups
 }
 
 init_hands_over() { # in a second service, whose folder is an empty disk of root
@@ -205,7 +205,7 @@ restored_service() { # which is not enabled, as on a new machine
     local home=/var/lib/strongroom-b
     inside systemctl stop strongroom@b && inside systemctl disable strongroom@b &&
         inside find $home -mindepth 1 -delete || return
-    inside strongroom restore --dir $home --from "/mnt/b backups" --ceremony /media/b/roots --ceremony-passphrase-file /media/b/secret \
+    inside strongroom restore --dir $home --repository "/mnt/b backups" --ceremony /media/b/roots --ceremony-passphrase-file /media/b/secret \
         --as alice --as bob --as-password-file /media/b/secret --as-password-file /media/b/secret <<<"$secret" &&
         inside systemctl is-enabled strongroom@b &&
         inside systemctl is-active strongroom@b && closed $home sr-servers-b /media/b/secret

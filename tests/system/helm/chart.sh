@@ -99,7 +99,7 @@ lost_etcd_volume() {
 
 has_members() { # COUNT
     in_pod "${hsms[1]}" strongroom hsm list | tee hsms.txt
-    in_pod "${hsms[1]}" sh -c 'echo the same password | strongroom kms servers --as alice' | tee servers.txt
+    in_pod "${hsms[1]}" sh -c 'echo the same password | strongroom kms server list --as alice' | tee servers.txt
     [ "$(grep -oE 'hsm-[a-z0-9]{8,}' hsms.txt | sort -u | wc -l)" = "$1" ] || fail "The cluster does not have $1 HSMs."
     [ "$(grep -oE 'kms-[a-z0-9]{8,}' servers.txt | sort -u | wc -l)" = "$1" ] || fail "The cluster does not have $1 KMS servers."
 }

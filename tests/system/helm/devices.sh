@@ -29,7 +29,7 @@ tpm() {
 
 offline_shares() {
     mkdir -p offline/vault/shares
-    "$repository/artifacts/strongroom/strongroom" ceremony shares --out holders --threshold 2 --holders ana,ben,cem
+    "$repository/artifacts/strongroom/strongroom" shares create --out holders --threshold 2 --holders ana,ben,cem
     cp holders/share-set.json offline/vault/shares
     cd offline || exit
     helm install strongroom3 "$CHART" --set "image=$IMAGE,backups.none=true,rootOfTrust.kind=shares"
@@ -85,7 +85,7 @@ pkcs11_and_s3() {
 
     say "A pod that joined makes the backup, and all volumes are lost (after $SECONDS s)"
     encrypt "${hsms[2]}"
-    in_pod "${hsms[2]}" strongroom backup --region xx-central-1
+    in_pod "${hsms[2]}" strongroom backup create --region xx-central-1
     kubectl delete pvc --wait=false --selector app.kubernetes.io/instance=strongroom
     kill_pods "${hsms[@]}" "${members[@]}"
     ceremony restore

@@ -40,15 +40,15 @@ class Deployment:
         return done.stdout + (done.stderr if status else "")
 
     def serve(self):
-        self.run("kmip serve --port", free_port())
+        self.run("kmip enable --port", free_port())
         policy = self.work / "policy.json"
         policy.write_text(json.dumps({"Statement": {"Effect": "Allow", "Action": "kmip:*", "Resource": "*"}}))
-        self.run("iam user create --user databases")
-        self.run("iam policy put --user databases --name kmip --file", policy)
+        self.run("iam user create databases")
+        self.run("iam policy create kmip --user databases --policy-file", policy)
 
     def client(self, name, scope=None):
         folder = self.work / name
-        made = json.loads(self.run("kmip create-client --json --user databases --name", name, "--scope", scope or name, "--out", folder))
+        made = json.loads(self.run("kmip client create --json --user databases", name, "--scope", scope or name, "--out", folder))
         return Client(made["host"], made["port"], folder)
 
     @property

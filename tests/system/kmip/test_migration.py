@@ -50,7 +50,7 @@ def test_objects_keep_identifiers_names_and_states(deployment, pykmip):
         assert (target.get(master), target.get(other), target.get_secret(password)) == (pykmip.get(master), pykmip.get(other), b"password")
         assert target.attributes(master, "State")[0].one("attribute_value").value == State.ACTIVE.value
 
-    deployment.run("kmip rename --scope migrated-again --name former --id", master)
+    deployment.run("kmip object rename --scope migrated-again", master, "former")
     assert migrate(first, second) == (False, ["failed", *["present"] * 2])
 
     pykmip.create(aes() + name("master"))

@@ -45,7 +45,7 @@ def test_operator_undoes_destroy(deployment, client):
     client.on(key, Operation.DESTROY)
     with refused(ResultReason.ITEM_NOT_FOUND):
         client.get(key)
-    deployment.run("kmip restore --activate --id", key)
+    deployment.run("kmip object restore --activate", key)
     assert client.locate(name("undone") + attribute("State", State.ACTIVE)) == [key]
     assert client.get(key) == secret
 
@@ -71,7 +71,7 @@ def test_revoked_node_is_refused_and_the_other_node_keeps_the_key(deployment, cl
     node, secret = deployment.client("node", scope=client.folder.name), os.urandom(32)
     with node.connected() as connected:
         key = connected.register(secret)
-        deployment.run("kmip revoke-client --name node")
+        deployment.run("kmip client revoke node")
         with refused(ResultReason.AUTHENTICATION_NOT_SUCCESSFUL):
             connected.get(key)
     for tls in (ssl.TLSVersion.TLSv1_2, ssl.TLSVersion.TLSv1_3):
@@ -84,7 +84,7 @@ def test_restored_backup_has_clients_and_objects(deployment, client):
     secret, first, work = os.urandom(32), deployment.folder, deployment.work
     kept, destroyed = client.register(secret, name("kept")), client.register(secret[::-1])
     client.on(destroyed, Operation.DESTROY)
-    deployment.run("backup --out", work / "backup")
+    deployment.run("backup create --out", work / "backup")
     deployment.run("stop")
     deployment.folder = work / "second"  # the remaining tests use the restored deployment
     deployment.run("restore --backup", work / "backup", "--ceremony", first / "ceremony", "--root-key", *first.glob("hsms/*/root.key"))
@@ -93,7 +93,7 @@ def test_restored_backup_has_clients_and_objects(deployment, client):
     assert client.locate(name("kept")) == [kept]
     with refused(ResultReason.ITEM_NOT_FOUND):
         client.get(destroyed)
-    deployment.run("kmip restore --id", destroyed)
+    deployment.run("kmip object restore", destroyed)
     assert client.get(destroyed) == secret[::-1]
 
 

@@ -28,8 +28,8 @@ def test_damaged_or_destroyed_key_returns_with_its_name(own):
     client, secret, rescue = own.client("repaired"), os.urandom(32), Deployment(own.programs, own.work / "rescue", own.work)
     admin = ["--as", "admin", "--as-password-file", own.folder / "customer/admin.password"]
     key = client.register(secret, name("master"))
-    assert json.loads(own.run("kmip list-clients --json"))[0]["last_used"]
-    own.run("backup --out", own.work / "own.backup")
+    assert json.loads(own.run("kmip client list --json"))[0]["last_used"]
+    own.run("backup create --out", own.work / "own.backup")
     own.run("stop")
     with contextlib.closing(sqlite3.connect(own.folder / "kms/records/kms.db")) as records, records:
         ((path, value),) = records.execute("select path, value from records where cast(path as text) like ?", [f"%{key}"])
@@ -44,25 +44,25 @@ def test_damaged_or_destroyed_key_returns_with_its_name(own):
     own.run("kms record set-aside --give-up", f"kmip-objects/{key}", *admin)
     rival = client.register(secret[::-1], name("master"))
     try:
-        rescue.run("restore --without-region-store --backup", own.work / "own.backup", "--ceremony", own.folder / "ceremony", "--root-key", *own.folder.glob("hsms/*/root.key"))
+        rescue.run("restore --drill --backup", own.work / "own.backup", "--ceremony", own.folder / "ceremony", "--root-key", *own.folder.glob("hsms/*/root.key"))
     finally:
         rescue.run("stop")
-    restore = ["kms", "record", "restore", "--from", rescue.folder, "--kmip-object", key, *admin]
+    restore = ["kms", "record", "restore", "--from-dir", rescue.folder, "--kmip-object", key, *admin]
 
     def run_restore():
         return subprocess.run([own.programs / "strongroom", *restore, "--dir", own.folder], env=own.env, capture_output=True, text=True, timeout=300)
 
     assert rival in run_restore().stderr
-    own.run("kmip destroy --force --id", rival)
+    own.run("kmip object delete --force", rival)
     assert (run_restore().returncode, run_restore().returncode) == (0, 0)
-    assert key in own.run("kmip restore --id", rival, status=1)
-    own.run("kmip rename --name mistake --id", rival)
-    own.run("kmip restore --id", rival)
-    assert "Compromised" in own.run("kmip revoke --compromised --id", rival)
+    assert key in own.run("kmip object restore", rival, status=1)
+    own.run("kmip object rename", rival, "mistake")
+    own.run("kmip object restore", rival)
+    assert "Compromised" in own.run("kmip object revoke --compromised", rival)
 
     kms_key = own.kms.create_key()["KeyMetadata"]["KeyId"]
-    own.run("kmip move-scope --scope repaired --key", kms_key)
-    assert json.loads(own.run("kmip list-scopes --json"))[0]["kms_keys"] == [kms_key]
+    own.run("kmip scope set repaired --kms-key", kms_key)
+    assert json.loads(own.run("kmip scope list --json"))[0]["kms_keys"] == [kms_key]
     assert [client.get(*client.locate(name(one))) for one in ("master", "mistake")] == [secret, secret[::-1]]
 
 
@@ -75,7 +75,7 @@ def test_clients_connect_with_rsa_and_with_the_customers_certificate(own, tmp_pa
 
     def install(address, key, authority, status):
         openssl(f"req -x509 -key key -CA root -CAkey root.key -subj /CN=kms.example -addext subjectAltName=IP:{address} -out crt")
-        return own.run("endpoint install-certificate --certificate", tmp_path / "crt", "--key", tmp_path / key, "--ca", tmp_path / authority, status=status)
+        return own.run("endpoint certificate install --certificate", tmp_path / "crt", "--certificate-key", tmp_path / key, "--ca", tmp_path / authority, status=status)
 
     client = own.client("appliance")
     assert "ECDHE-RSA" in connect("-tls1_2 -cipher aRSA")
@@ -89,9 +89,9 @@ def test_clients_connect_with_rsa_and_with_the_customers_certificate(own, tmp_pa
     shutil.copy(tmp_path / "root", client.folder / "ca.crt")
     assert "kms.example" in connect("-tls1_2 -cipher aRSA")
     assert own.client("later").locate() == []
-    assert "--built-in" in own.run("endpoint certificate", status=1)
-    own.run("endpoint certificate --built-in")
+    assert "--built-in" in own.run("endpoint certificate renew", status=1)
+    own.run("endpoint certificate renew --built-in")
     shutil.copy(own.folder / "client/endpoint-ca.crt", client.folder / "ca.crt")
     assert "ECDHE-RSA" in connect("-tls1_2 -cipher aRSA")
     own.run("kmip disable")
-    assert "does not serve KMIP" in own.run("kmip renew-client --name appliance --out", tmp_path / "new", status=1)
+    assert "does not serve KMIP" in own.run("kmip client renew appliance --out", tmp_path / "new", status=1)

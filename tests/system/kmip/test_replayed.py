@@ -159,7 +159,7 @@ def test_fortigate_locates_with_filters_inside_a_template(client):
 def test_openbao_seals_with_aes_gcm(deployment, client, minor):
     client, secret, iv = client.but(version=(1, minor)), os.urandom(32), os.urandom(12)
     assert client.call(Operation.DISCOVER_VERSIONS, protocol(client.version)).value == protocol(client.version)
-    deployment.run("kmip create-key --name seal --client", client.folder.name)
+    deployment.run("kmip object create seal --client", client.folder.name)
     (key,) = client.locate(name("seal"))
     wrap_and_unwrap = 0x30  # OpenBao checks only the bits that it needs
     expected = SYMMETRIC + attribute("Cryptographic Algorithm", CryptographicAlgorithm.AES) + usage(ENCRYPT | DECRYPT | wrap_and_unwrap)

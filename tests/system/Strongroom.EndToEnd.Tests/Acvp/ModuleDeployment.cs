@@ -19,7 +19,7 @@ public sealed class ModuleDeployment : QuickstartDeployment
         var settings = JsonNode.Parse(File.ReadAllText(path))!;
         settings["fips"] = new JsonObject { ["module"] = module, ["config"] = Environment.GetEnvironmentVariable("STRONGROOM_FIPS_CONFIG") };
         File.WriteAllText(path, settings.ToJsonString());
-        Strongroom("hsm", "restart", "--hsm", hsm).MustSucceed();
+        Strongroom("hsm", "restart", hsm).MustSucceed();
         var info = Programs.Run(Path.Combine(Dir, "bin", "cloudhsm-cli"), ["cluster", "hsm-info"], Variables).MustSucceed();
         Assert.Contains("\"fips-state\": \"2 ", info.Output, StringComparison.Ordinal);
     }

@@ -26,7 +26,7 @@ public sealed class EndpointTests(QuickstartDeployment deployment)
     [Fact]
     public void Access_key_works_until_it_is_deleted()
     {
-        deployment.Strongroom("iam", "user", "create", "--user", "app").MustSucceed();
+        deployment.Strongroom("iam", "user", "create", "app").MustSucceed();
         var key = JsonElement.Parse(deployment.Strongroom("iam", "access-key", "create", "--user", "app", "--json").MustSucceed().Output);
         var credentials = new Dictionary<string, string>
         {
@@ -35,7 +35,7 @@ public sealed class EndpointTests(QuickstartDeployment deployment)
         };
         Assert.Contains(":user/app", Aws(credentials, "sts", "get-caller-identity").MustSucceed().Output, StringComparison.Ordinal);
 
-        deployment.Strongroom("iam", "policy", "put", "--user", "app", "--name", "p", "--file", "/dev/null").MustFail("the file is empty");
+        deployment.Strongroom("iam", "policy", "create", "p", "--user", "app", "--policy-file", "/dev/null").MustFail("the file is empty");
         Assert.Contains(credentials["AWS_ACCESS_KEY_ID"], deployment.Strongroom("iam", "access-key", "list").MustSucceed().Output, StringComparison.Ordinal);
 
         // The manual's example, with another account.
@@ -44,17 +44,15 @@ public sealed class EndpointTests(QuickstartDeployment deployment)
             trust,
             """{"Statement": {"Effect": "Allow", "Principal": {"AWS": "arn:aws:iam::123456789012:user/app"}, "Action": "sts:AssumeRole"}}"""
         );
-        deployment
-            .Strongroom("iam", "role", "create", "--role", "backup", "--trust-policy-file", trust)
-            .MustFail("do not exist: arn:aws:iam::123456789012:user/app");
+        deployment.Strongroom("iam", "role", "create", "backup", "--trust-policy-file", trust).MustFail("do not exist: arn:aws:iam::123456789012:user/app");
         var account = Aws(credentials, "sts", "get-caller-identity", "--query", "Account", "--output", "text").MustSucceed().Output.Trim();
         File.WriteAllText(trust, File.ReadAllText(trust).Replace("123456789012", account, StringComparison.Ordinal));
-        deployment.Strongroom("iam", "role", "create", "--role", "backup", "--trust-policy-file", trust).MustSucceed();
-        deployment.Strongroom("iam", "role", "set", "--role", "backup").MustFail("Nothing would change");
-        deployment.Strongroom("iam", "role", "set", "--role", "backup", "--trust-policy-file", trust, "--longest-session", "7200").MustSucceed();
+        deployment.Strongroom("iam", "role", "create", "backup", "--trust-policy-file", trust).MustSucceed();
+        deployment.Strongroom("iam", "role", "set", "backup").MustFail("Nothing would change");
+        deployment.Strongroom("iam", "role", "set", "backup", "--trust-policy-file", trust, "--longest-session", "7200").MustSucceed();
         var role = JsonElement.Parse(deployment.Strongroom("iam", "role", "list", "--json").MustSucceed().Output)[0];
         Assert.Equal((7200, File.ReadAllText(trust)), (role.GetProperty("longest_session").GetInt32(), role.GetProperty("trust").GetString()));
-        deployment.Strongroom("iam", "user", "delete", "--user", "app").MustSucceed();
+        deployment.Strongroom("iam", "user", "delete", "app").MustSucceed();
         Aws(credentials, "sts", "get-caller-identity").MustFail("InvalidClientTokenId");
     }
 

@@ -42,7 +42,7 @@ public sealed class KeyStoreTests(QuickstartDeployment deployment) : IDisposable
             )
             .MustSucceed();
         Assert.Contains("\"healthStatus\":\"ACTIVE\"", run.Output, StringComparison.Ordinal);
-        Assert.Contains("backups", deployment.Strongroom("xks", "list").MustSucceed().Output, StringComparison.Ordinal);
+        Assert.Contains("backups", deployment.Strongroom("xks", "key-store", "list").MustSucceed().Output, StringComparison.Ordinal);
     }
 
     public void Dispose() => _scratch.Dispose();

@@ -37,7 +37,7 @@ public sealed partial class TrailListTests(QuickstartDeployment deployment)
         Assert.Empty(Operations("--key", key, "--until", "1d"));
         Assert.Empty(Operations("--key", key, "--user", "nobody"));
         deployment.Strongroom("trail", "list", "--since", "soon").MustFail("is not a time");
-        Assert.Matches($"key/{key} .* alias/listed\n", deployment.Strongroom("trail", "list", "--key", key, "--failures").MustSucceed().Output);
+        Assert.Matches($"key/{key} .* alias/listed\n", deployment.Strongroom("trail", "list", "--kms-key", key, "--failures").MustSucceed().Output);
         Assert.Matches("admin +Decrypt +alias/listed +Disabled", OnTerminal($"strongroom trail list --kms-key {key} --failures"));
         Assert.True((bool)JsonNode.Parse(deployment.Strongroom("trail", "verify", "--json").MustSucceed().Output)!["intact"]!);
     }
@@ -62,10 +62,10 @@ public sealed partial class TrailListTests(QuickstartDeployment deployment)
         Programs.Run("/usr/bin/python3", ["-c", Moves], deployment.Variables).MustSucceed();
 
         Assert.Equal(["Decrypt", "Decrypt"], Operations("--key", "alias/moved", "--operation", "Decrypt"));
-        Assert.InRange(deployment.Strongroom("trail", "list", "--json", "--key", "alias/moved", "--failures").MustSucceed().Output.Length, 500, 5000);
+        Assert.InRange(deployment.Strongroom("trail", "list", "--json", "--kms-key", "alias/moved", "--failures").MustSucceed().Output.Length, 500, 5000);
         Assert.Empty(Operations("--key", "alias/moved", "--since", "2099-01-01"));
 
-        string[] newest = ["trail", "list", "--json", "--key", "alias/moved", "--operation", "Decrypt", "--lines", "1"];
+        string[] newest = ["trail", "list", "--json", "--kms-key", "alias/moved", "--operation", "Decrypt", "--lines", "1"];
         var cut = deployment.Strongroom(newest);
         Assert.Equal(2, cut.ExitCode);
         var call = JsonNode.Parse(cut.Output)!;

@@ -10,7 +10,7 @@ public sealed class BackupOrderTests(QuickstartDeployment deployment)
     {
         using var scratch = new Scratch();
         string[] files = [scratch["1"], scratch["2"], scratch["3"]];
-        Array.ForEach(files, file => deployment.Strongroom("backup", "--out", file).MustSucceed());
+        Array.ForEach(files, file => deployment.Strongroom("backup", "create", "--out", file).MustSucceed());
         var times = Array.ConvertAll(files, file => File.ReadLines(file).First().Split(' ')[^1]);
         Assert.Equal(times.Distinct().Order(StringComparer.Ordinal), times);
     }

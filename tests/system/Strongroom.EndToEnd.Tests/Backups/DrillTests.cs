@@ -24,14 +24,14 @@ public sealed class DrillTests : IDisposable
             StoreThatFailsIsReported();
             var makers = new KeyMakers(token, "before the loss");
             makers.WaitForMore(20);
-            _old.Strongroom("backup", "--out", _safe["while-it-is-busy"]).MustSucceed();
+            _old.Strongroom("backup", "create", "--out", _safe["while-it-is-busy"]).MustSucceed();
             makers.Stop();
-            var made = _old.Strongroom("backup", "--out", _safe["cluster.backup"]).MustSucceed();
+            var made = _old.Strongroom("backup", "create", "--out", _safe["cluster.backup"]).MustSucceed();
             Assert.Contains("verified", made.Output, StringComparison.Ordinal);
-            _old.Strongroom("backup", "--out", _safe["cluster.backup"]).MustFail("already exists");
+            _old.Strongroom("backup", "create", "--out", _safe["cluster.backup"]).MustFail("already exists");
 
             Assert.Contains("leave out --drill", made.Output, StringComparison.Ordinal);
-            Assert.Contains("leave out --without-kms", _old.Strongroom("backup", "--without-kms").MustSucceed().Output, StringComparison.Ordinal);
+            Assert.Contains("leave out --without-kms", _old.Strongroom("backup", "create", "--without-kms").MustSucceed().Output, StringComparison.Ordinal);
             Assert.Contains("is without the KMS", _old.Strongroom("doctor").Errors, StringComparison.Ordinal);
 
             // The customer keeps copies of the root of trust, the admin's password and the ceremony's roots elsewhere. Then the host is lost.
@@ -51,7 +51,7 @@ public sealed class DrillTests : IDisposable
             _new.Strongroom([.. restore, "--root-key", _safe["root.key"]]).MustSucceed(); // repeated
             string[] another = ["restore", "--backup", _safe["while-it-is-busy"], "--ceremony", _safe["roots"], "--root-key", _safe["root.key"]];
             _new.Strongroom(another).MustFail("restored into a new HSM");
-            Assert.Contains(_safe["store"], _new.Strongroom("region", "list").Output, StringComparison.Ordinal);
+            Assert.Contains(_safe["store"], _new.Strongroom("backup", "repository", "list").Output, StringComparison.Ordinal);
             Assert.Equal("unaccepted", _new.OnlyHsm().GetProperty("state").GetString());
             _new.WaitForText("status", "strongroom store accept");
             string[] accept = ["store", "accept", "--as-password-file", _safe["admin.password"]];
@@ -86,9 +86,9 @@ public sealed class DrillTests : IDisposable
 
     private void StoreThatFailsIsReported()
     {
-        string[] backup = ["backup", "--region", "xx-central-1"];
+        string[] backup = ["backup", "create", "--region", "xx-central-1"];
         Directory.CreateDirectory(_safe["store"]);
-        _old.Strongroom("region", "store", "--region", "xx-central-1", "--store", _safe["store"], "--key", _safe["region.key"]).MustSucceed();
+        _old.Strongroom("backup", "repository", "set", _safe["store"], "--region", "xx-central-1", "--region-key", _safe["region.key"]).MustSucceed();
         Directory.Move(_safe["store"], _safe["unmounted"]);
         _old.Strongroom(backup).MustFail("has not reached");
         _old.Strongroom("status").MustFail("do not reach the repository");

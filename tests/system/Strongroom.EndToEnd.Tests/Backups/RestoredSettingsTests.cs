@@ -21,21 +21,21 @@ public sealed class RestoredSettingsTests : IDisposable
         var (cluster, hsm) = (_old.OnlyHsm().GetProperty("cluster").GetString()!, _old.OnlyHsm().GetProperty("hsm").GetString()!);
         _old.WaitForKms();
         Directory.CreateDirectory(_safe["store"]);
-        _old.Strongroom("region", "store", "--region", "xx-central-1", "--store", _safe["store"], "--key", _safe["region.key"]).MustSucceed();
+        _old.Strongroom("backup", "repository", "set", _safe["store"], "--region", "xx-central-1", "--region-key", _safe["region.key"]).MustSucceed();
         Run($$"""api ModifyCluster '{"ClusterId": "{{cluster}}", "BackupRetentionPolicy": {"Type": "DAYS", "Value": "365"} }'""");
         File.WriteAllText(Path.Combine(_old.Dir, "key-rules.json"), "{}");
-        _old.Strongroom("backup", "--out", _safe["backup"]).MustSucceed();
+        _old.Strongroom("backup", "create", "--out", _safe["backup"]).MustSucceed();
         _old.Strongroom("stop").MustSucceed();
 
         string[] secrets = ["--ceremony", Path.Combine(_old.Dir, "ceremony"), "--root-key", Path.Combine(_old.Dir, "hsms", hsm, "root.key")];
-        _new.Strongroom(["restore", "--backup", _safe["backup"], "--without-region-store", .. secrets]).MustSucceed();
+        _new.Strongroom(["restore", "--backup", _safe["backup"], "--drill", .. secrets]).MustSucceed();
         _new.Strongroom("store", "accept", "--as-password-file", Path.Combine(_old.Dir, "customer", "admin.password")).MustSucceed();
 
         Assert.Contains("\"365\"", Run("api DescribeClusters {}"), StringComparison.Ordinal);
         Assert.True(File.Exists(Path.Combine(_new.Dir, "key-rules.json")));
         _new.Strongroom("console").MustSucceed();
-        _new.Strongroom("backup", "--region", "xx-central-1").MustSucceed();
-        Assert.DoesNotContain(_safe["store"], _new.Strongroom("region", "list").MustSucceed().Output, StringComparison.Ordinal);
+        _new.Strongroom("backup", "create", "--region", "xx-central-1").MustSucceed();
+        Assert.DoesNotContain(_safe["store"], _new.Strongroom("backup", "repository", "list").MustSucceed().Output, StringComparison.Ordinal);
     }
 
     public void Dispose()

@@ -62,7 +62,7 @@ public sealed class CertificateTests : IDisposable
         Assert.Equal(before, Run(old, "key", "list").Output);
 
         // The deployment's own commands and servers pick up the change automatically.
-        _deployment.Strongroom("cluster", "list-users").MustSucceed();
+        _deployment.Strongroom("user", "list").MustSucceed();
     }
 
     [Fact]

@@ -74,10 +74,7 @@ public sealed class MfaTests : IDisposable
     private void UseStrongroom(string admin, string password, OpenSslSigner signer)
     {
         string[] login = ["--as", admin, "--as-password-file", _scratch.Write("admin-password", password)];
-        Sign(
-            ["cluster", "create-user", "--name", "mfa_made", .. login, "--password-file", _scratch.Write("password", "made-password-1")],
-            "created the crypto-user mfa_made"
-        );
+        Sign(["user", "create", "mfa_made", .. login, "--password-file", _scratch.Write("password", "made-password-1")], "created the crypto-user mfa_made");
         _cli.AsAdmin("user", "delete", "--username", "mfa_made", "--role", "crypto-user");
         Sign(["kms", "partner", "list", .. login], "(this one)");
 

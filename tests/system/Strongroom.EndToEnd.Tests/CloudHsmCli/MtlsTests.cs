@@ -98,7 +98,7 @@ public sealed class MtlsTests(QuickstartDeployment deployment) : IClassFixture<Q
         admin.LogIn("admin", _cli.AdminPin);
         admin.Data("cluster", "mtls", "set-enforcement", "--level", "cluster");
         FirstMessage.MustOpen(deployment.Dir, deployment.Dir);
-        deployment.Strongroom("kms", "servers", "--as-password-file", Path.Combine(deployment.Dir, "customer", "admin.password")).MustSucceed();
+        deployment.Strongroom("kms", "server", "list", "--as-password-file", Path.Combine(deployment.Dir, "customer", "admin.password")).MustSucceed();
         admin.Data("cluster", "mtls", "set-enforcement", "--level", "none");
         File.WriteAllText(configuration, before);
         _cli.AsAdmin("cluster", "mtls", "deregister-trust-anchor", "--certificate-reference", "0x01");

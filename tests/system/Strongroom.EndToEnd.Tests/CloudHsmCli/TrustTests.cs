@@ -17,7 +17,7 @@ public sealed class TrustTests(QuickstartDeployment deployment)
         File.WriteAllText(scratch["parcel"], "-----BEGIN STRONGROOM KEY PARCEL-----\nAAAA\n-----END STRONGROOM KEY PARCEL-----\n");
 
         // Most other commands take the CA from DIR.
-        Programs.Run(Path.Combine(deployment.Dir, "bin", "strongroom"), ["kms", "key", "import", "--file", scratch["parcel"]], environment).MustFail(answer);
+        Programs.Run(Path.Combine(deployment.Dir, "bin", "strongroom"), ["kms", "key", "import", scratch["parcel"]], environment).MustFail(answer);
     }
 
     [Fact]
@@ -34,7 +34,7 @@ public sealed class TrustTests(QuickstartDeployment deployment)
         watcher.EnableRaisingEvents = true;
 
         Assert.False(IsReadBy(CommandLine.Executable, "user", "list"));
-        Assert.False(IsReadBy(Path.Combine(deployment.Dir, "bin", "strongroom"), "kmip", "list-clients"));
+        Assert.False(IsReadBy(Path.Combine(deployment.Dir, "bin", "strongroom"), "kmip", "client", "list"));
 
         // This program does read them, since it may have to call the CloudHSM API. So the watcher works.
         Assert.True(

@@ -38,7 +38,7 @@ public sealed class UserTests(QuickstartDeployment deployment)
         using var scratch = new Scratch();
         var admin = Path.Combine(deployment.Dir, "customer", "admin.password");
         var file = scratch.Write("password", [.. Encoding.GetEncoding(encoding).GetPreamble(), .. Encoding.GetEncoding(encoding).GetBytes("Paßw0rd1\r\n")]);
-        deployment.Strongroom("cluster", "create-user", "--name", "cli_mark", "--as-password-file", admin, "--password-file", file).MustSucceed();
+        deployment.Strongroom("user", "create", "cli_mark", "--as-password-file", admin, "--password-file", file).MustSucceed();
         try
         {
             CommandLine.Data(_cli.Run(["key", "list"], "crypto-user", "cli_mark:Paßw0rd1"));
@@ -61,9 +61,8 @@ public sealed class UserTests(QuickstartDeployment deployment)
         void ChangePassword() =>
             deployment
                 .Strongroom(
-                    "cluster",
+                    "user",
                     "change-password",
-                    "--name",
                     "cli_mark",
                     "--as",
                     "cli_mark",

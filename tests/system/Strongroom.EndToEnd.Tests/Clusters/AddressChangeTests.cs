@@ -19,7 +19,7 @@ public sealed class AddressChangeTests(AddressChangeTests.Own own) : IClassFixtu
         var settings = Path.Combine(own.Dir, "hsms", hsm, "hsm.json");
         File.WriteAllText(settings, File.ReadAllText(settings).Replace(first, second, StringComparison.Ordinal));
         own.WaitForText("doctor", $"serves at {first}, but its hsm.json names {second}");
-        own.Strongroom("hsm", "restart", "--hsm", hsm).MustSucceed();
+        own.Strongroom("hsm", "restart", hsm).MustSucceed();
         MustServeAt(second);
     }
 

@@ -28,7 +28,7 @@ public sealed class ApplyTests : IDisposable
         Assert.Contains("repeat this command", done.Errors, StringComparison.Ordinal);
         Assert.Equal("uninitialized", _deployment.OnlyHsm().GetProperty("state").GetString());
         Waiting.Until(() => _deployment.Status().GetProperty("endpoint").GetProperty("is_serving").GetBoolean(), "the endpoint serves");
-        Assert.Contains("backups", _deployment.Strongroom("region", "list").MustSucceed().Output, StringComparison.Ordinal);
+        Assert.Contains("backups", _deployment.Strongroom("backup", "repository", "list").MustSucceed().Output, StringComparison.Ordinal);
 
         File.WriteAllText(file, manual.Replace("hsm_hour", "hsm_our", StringComparison.Ordinal));
         Assert.Contains("hsm_our", _deployment.Strongroom("apply", file, "--yes").Errors, StringComparison.Ordinal);

@@ -50,7 +50,7 @@ public sealed partial class DocumentedQuorumTests : IDisposable
 
         string[] login = ["--as-password-file", _scratch.Write("admin-password", admin)];
         Approve(
-            ["cluster", "create-user", "--name", "app2", .. login, "--password-file", _scratch.Write("password", Password)],
+            ["user", "create", "app2", .. login, "--password-file", _scratch.Write("password", Password)],
             "create the crypto-user app2",
             "created the crypto-user app2"
         );
@@ -71,7 +71,7 @@ public sealed partial class DocumentedQuorumTests : IDisposable
 
         // The quorum service "cluster" controls who gets the KMS's keys.
         Approve(
-            ["kms", "partner", "add", "--name", "paris", "--address", _scratch.Write("paris.address", KeyAddress), .. login],
+            ["kms", "partner", "create", "paris", "--address-file", _scratch.Write("paris.address", KeyAddress), .. login],
             "let multi-Region KMS keys be sent to the deployment paris",
             "multi-Region keys may be sent to paris"
         );
@@ -83,7 +83,6 @@ public sealed partial class DocumentedQuorumTests : IDisposable
             .Strongroom([
                 "user",
                 "create",
-                "--name",
                 "dana",
                 "--password-file",
                 _scratch["password"],
@@ -156,7 +155,7 @@ public sealed partial class DocumentedQuorumTests : IDisposable
     // Passwords approve an operation in a login, and a token file approves one at the control socket.
     private void ApproveInTheOtherWays(string[] login)
     {
-        string[] delete = ["user", "delete", "--name", "app2", "--as", "admin", .. login, "--as", "bob", "--as-password-file"];
+        string[] delete = ["user", "delete", "app2", "--as", "admin", .. login, "--as", "bob", "--as-password-file"];
         _deployment.Strongroom([.. delete, _scratch.Write("wrong", "wrong-password")]).MustFail("password is wrong");
         _deployment.Strongroom([.. delete, _scratch["password"]]).MustSucceed();
 

@@ -126,7 +126,7 @@ public sealed class EtcdClusterTests(EtcdClusterTests.Own own) : IClassFixture<E
         using var restored = new TestDeployment();
         using var scratch = new Scratch();
         own.Strongroom("kms", "rotate", "--as-password-file", Path.Combine(own.Dir, "customer", "admin.password")).MustSucceed();
-        own.Strongroom("backup", "--out", scratch["cluster.backup"]).MustSucceed();
+        own.Strongroom("backup", "create", "--out", scratch["cluster.backup"]).MustSucceed();
         var rootKey = Path.Combine(own.Dir, "hsms", own.OnlyHsm().GetProperty("hsm").GetString()!, "root.key");
         string[] restore = ["restore", "--backup", scratch["cluster.backup"], "--root-key", rootKey, "--ceremony", Path.Combine(own.Dir, "ceremony")];
         other.Strongroom([.. restore, .. own.Options()]).MustFail($"etcdctl del --prefix {own.Cluster}/");

@@ -25,10 +25,10 @@ public sealed class ExpiryTests : IDisposable
         Expire();
         _old.Strongroom("status").MustFail("the cluster certificate expired");
         _old.Strongroom("doctor").MustFail("the hardware-owner certificate expired");
-        _old.Strongroom("cluster", "list-users").MustFail("strongroom certificate list");
-        _old.Strongroom(["hsm", "add", .. Admin]).MustFail("ceremony renew");
+        _old.Strongroom("user", "list").MustFail("strongroom certificate list");
+        _old.Strongroom(["hsm", "create", .. Admin]).MustFail("ceremony renew");
         var first = _old.Status().GetProperty("hsms")[0].GetProperty("hsm").GetString()!;
-        _old.Strongroom("backup", "--out", _scratch["old.backup"]).MustSucceed();
+        _old.Strongroom("backup", "create", "--out", _scratch["old.backup"]).MustSucceed();
 
         // The same machine: cloudhsm-cli recognises the cluster by its key.
         Sign(_old);
@@ -40,9 +40,9 @@ public sealed class ExpiryTests : IDisposable
         string[] install = ["cluster", "certificate", "install", "--certificate", _scratch["cluster.crt"], "--trust-anchor", _scratch["renewedCA.crt"]];
         Programs.Run(Path.Combine(_old.Dir, "bin", "cloudhsm-cli"), install, admin).MustSucceed();
         _old.Strongroom("ceremony", "renew").MustSucceed();
-        _old.Strongroom(["hsm", "add", .. Admin]).MustFail("has expired");
+        _old.Strongroom(["hsm", "create", .. Admin]).MustFail("has expired");
         _old.Strongroom("hsm", "certificate", "renew").MustSucceed();
-        _old.Strongroom(["hsm", "add", .. Admin]).MustSucceed();
+        _old.Strongroom(["hsm", "create", .. Admin]).MustSucceed();
         _old.WaitUntilServing();
         Assert.Empty(Ending(_old));
         _old.Strongroom("stop").MustSucceed();

@@ -12,7 +12,7 @@ public sealed class ExternalKeyTests : IDisposable
 
     public ExternalKeyTests()
     {
-        string[] ceremony = ["ceremony", "shares", "--out", _scratch["shares"], "--holders", "ana,ben,cem", "--threshold", "2"];
+        string[] ceremony = ["shares", "create", "--out", _scratch["shares"], "--holders", "ana,ben,cem", "--threshold", "2"];
         Programs.Run(Path.Combine(Programs.Repository, "strongroom"), ceremony).MustSucceed();
         _shares = File.ReadAllText(_scratch["shares/share-1-ana.txt"]) + File.ReadAllText(_scratch["shares/share-3-cem.txt"]);
         WritePrivate("pin", SoftHsmToken.Pin);
@@ -34,9 +34,9 @@ public sealed class ExternalKeyTests : IDisposable
         site.Strongroom("root-of-trust", "set", "--external-key", "pkcs11:token=a?pin-value=1").MustFail("pin-source");
         site.StrongroomWith(_shares, [.. SetRoot(root), .. ShareSet]).MustSucceed();
         site.Strongroom("root-of-trust", "set", "--external-key", UriOf("token=mine;id=%01", "pkcs11-spy.so")).MustFail("present recovery shares");
-        site.Strongroom("evidence", "--out", _scratch["evidence"], "--as-password-file", Path.Combine(site.Dir, "customer", "admin.password"));
+        site.Strongroom("evidence", "create", "--out", _scratch["evidence"], "--as-password-file", Path.Combine(site.Dir, "customer", "admin.password"));
         Assert.Contains($"id=%01 can open {hsm}", File.ReadAllText(_scratch["evidence/evidence.html"]), StringComparison.Ordinal);
-        site.Strongroom("backup", "--without-kms", "--out", _scratch["backup"]).MustSucceed();
+        site.Strongroom("backup", "create", "--without-kms", "--out", _scratch["backup"]).MustSucceed();
         Restore(site, "", root).MustSucceed();
 
         var cluster = site.OnlyHsm().GetProperty("cluster").GetString()!;
@@ -115,7 +115,7 @@ public sealed class ExternalKeyTests : IDisposable
             WaitForStates(site, "kms active", "kms active");
             other.Aws($"kms.disable_key(KeyId='{arn}')");
             var hsm = site.Status().GetProperty("hsms")[0].GetProperty("hsm").GetString()!;
-            site.Strongroom("hsm", "restart", "--hsm", hsm).MustFail("DisabledException");
+            site.Strongroom("hsm", "restart", hsm).MustFail("DisabledException");
         }
 
         Recover(site, "does not answer");

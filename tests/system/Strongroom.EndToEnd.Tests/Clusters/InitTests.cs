@@ -65,22 +65,11 @@ public sealed class InitTests : IDisposable
         UseKms(done);
 
         var second = _deployment.Status().GetProperty("hsms")[1].GetProperty("hsm").GetString()!;
-        _deployment.Strongroom("hsm", "remove", "--hsm", second, "--as", "alice", "--as-password-file", _scratch["alice"]).MustFail("--as once for each admin");
+        _deployment.Strongroom("hsm", "delete", second, "--as", "alice", "--as-password-file", _scratch["alice"]).MustFail("--as once for each admin");
 
         // Two admins approve a change, with the keys that init has made.
         _deployment
-            .Strongroom(
-                "cluster",
-                "create-user",
-                "--name",
-                "other",
-                "--as",
-                "alice",
-                "--as-password-file",
-                _scratch["alice"],
-                "--password-file",
-                _scratch["bob"]
-            )
+            .Strongroom("user", "create", "other", "--as", "alice", "--as-password-file", _scratch["alice"], "--password-file", _scratch["bob"])
             .MustFail("2 admins must approve this");
         using var terminal = new PseudoTerminal(
             $"{Programs.Repository}/strongroom user create --dir {_deployment.Dir} other --as alice --as-password-file {_scratch["alice"]} --password-file {_scratch["bob"]} --approval {_scratch["other.token"]}",

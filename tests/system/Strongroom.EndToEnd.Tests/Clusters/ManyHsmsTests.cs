@@ -42,7 +42,7 @@ public sealed class ManyHsmsTests(Members own) : IClassFixture<Members>
         foreach (var member in own.List())
         {
             var before = member.Pid;
-            own.Strongroom("hsm", "restart", "--hsm", member.Hsm).MustSucceed();
+            own.Strongroom("hsm", "restart", member.Hsm).MustSucceed();
             Assert.True(member.IsServing);
             Assert.NotEqual(before, member.Pid);
             signers.WaitForMore();
@@ -124,19 +124,19 @@ public sealed class ManyHsmsTests(Members own) : IClassFixture<Members>
         var signers = new Signers(token, Key);
         var old = own.List();
 
-        own.Strongroom("hsm", "add", "--zone", "d").MustSucceed();
+        own.Strongroom("hsm", "create", "--zone", "d").MustSucceed();
         var added = Assert.Single(own.List().Except(old));
         var removed = Members.FindHome(old, signers.WaitForMore);
 
         // For a wrong password nothing is erased.
         Assert.Contains(
             "password",
-            own.Strongroom("hsm", "remove", "--hsm", removed.Hsm, "--as-password-file", Path.Combine(own.Dir, "customer", "crypto_user.password")).Errors,
+            own.Strongroom("hsm", "delete", removed.Hsm, "--as-password-file", Path.Combine(own.Dir, "customer", "crypto_user.password")).Errors,
             StringComparison.Ordinal
         );
         Assert.Contains(removed, own.List());
         signers.WaitForMore();
-        own.Strongroom("hsm", "remove", "--hsm", removed.Hsm, "--as-password-file", Path.Combine(own.Dir, "customer", "admin.password")).MustSucceed();
+        own.Strongroom("hsm", "delete", removed.Hsm, "--as-password-file", Path.Combine(own.Dir, "customer", "admin.password")).MustSucceed();
         signers.WaitForMore();
 
         // Now the new one is the only one that answers.
@@ -152,7 +152,7 @@ public sealed class ManyHsmsTests(Members own) : IClassFixture<Members>
     {
         var members = own.List();
         string[] admin = ["--as-password-file", Path.Combine(own.Dir, "customer", "admin.password")];
-        await Task.WhenAll(members.Select(member => Task.Run(() => own.Strongroom(["hsm", "remove", "--hsm", member.Hsm, .. admin]))));
+        await Task.WhenAll(members.Select(member => Task.Run(() => own.Strongroom(["hsm", "delete", member.Hsm, .. admin]))));
 
         var left = own.List();
         Assert.InRange(left.Length, 1, members.Length - 1);
@@ -165,11 +165,11 @@ public sealed class ManyHsmsTests(Members own) : IClassFixture<Members>
         // This is the state after a removal was killed in its last step.
         var gone = members.Except(left).First().Hsm;
         var leftover = Directory.CreateDirectory(Path.Combine(own.Dir, "hsms", gone));
-        Assert.Contains("removed from", own.Strongroom(["hsm", "remove", "--hsm", gone, .. admin]).MustSucceed().Output, StringComparison.Ordinal);
+        Assert.Contains("removed from", own.Strongroom(["hsm", "delete", gone, .. admin]).MustSucceed().Output, StringComparison.Ordinal);
         Assert.False(Directory.Exists(leftover.FullName));
         for (var zone = left.Length; zone < members.Length; zone++)
         {
-            own.Strongroom("hsm", "add", "--zone", "c").MustSucceed();
+            own.Strongroom("hsm", "create", "--zone", "c").MustSucceed();
         }
     }
 

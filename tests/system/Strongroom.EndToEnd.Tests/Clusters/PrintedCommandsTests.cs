@@ -98,7 +98,7 @@ public sealed class PrintedCommandsTests : IDisposable
         Assert.Empty(Directory.GetDirectories(Path.Combine(Restored, "hsms")));
         Assert.Empty(Directory.GetDirectories(Path.Combine(Restored, "clusters")));
         Assert.Empty(RunningProcesses.With("strongroom-hsm", Restored));
-        Run($"{Script} cluster csr --dir {Restored}").MustFail("There is no cluster");
+        Run($"{Script} cluster csr show --dir {Restored}").MustFail("There is no cluster");
 
         // One run is enough if the backup's passphrase follows that of the new HSM.
         Assert.Equal(accept, Only(Run(restore, RootsPassphrase, OtherPassphrase, Passphrase)));

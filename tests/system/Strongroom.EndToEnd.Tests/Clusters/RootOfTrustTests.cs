@@ -22,7 +22,7 @@ public sealed class RootOfTrustTests : IDisposable
         Programs
             .Run(
                 Path.Combine(Programs.Repository, "strongroom"),
-                ["ceremony", "shares", "--out", _scratch["shares"], "--holders", "ana,ben,cem", "--threshold", "2"]
+                ["shares", "create", "--out", _scratch["shares"], "--holders", "ana,ben,cem", "--threshold", "2"]
             )
             .MustSucceed();
         var (ana, cem) = (File.ReadAllText(_scratch["shares/share-1-ana.txt"]), File.ReadAllText(_scratch["shares/share-3-cem.txt"]));
@@ -36,8 +36,8 @@ public sealed class RootOfTrustTests : IDisposable
 
         // The new HSM takes the TPM and the recovery shares from the first one.
         var password = Path.Combine(_deployment.Dir, "customer", "admin.password");
-        _deployment.Strongroom("hsm", "add", "--tpm", _tpm.Device, "--as-password-file", password).MustSucceed();
-        _deployment.Strongroom("hsm", "restart", "--hsm", first).MustSucceed();
+        _deployment.Strongroom("hsm", "create", "--tpm", _tpm.Device, "--as-password-file", password).MustSucceed();
+        _deployment.Strongroom("hsm", "restart", first).MustSucceed();
         Assert.Equal(["tpm2 active", "tpm2 active"], States(_deployment));
         var health = Programs.Run(Path.Combine(_deployment.Dir, "bin", "cloudhsm-cli"), ["cluster", "health"], _deployment.Variables).MustSucceed();
         Assert.Contains("\"root-of-trust\": \"tpm2\"", health.Output, StringComparison.Ordinal);
@@ -50,13 +50,13 @@ public sealed class RootOfTrustTests : IDisposable
         AcceptsOneOlderDiskWhileTheOtherHsmWrites(first, ana + cem, password);
         IsRestoredWithShares(ana + cem);
 
-        _deployment.Strongroom("hsm", "zeroize", "--hsm", first).MustFail("--yes");
-        Assert.Matches("(?s)This destroys the keys.*is zeroized", _deployment.Strongroom("hsm", "zeroize", "--hsm", first, "--yes").MustSucceed().Errors);
+        _deployment.Strongroom("hsm", "zeroize", first).MustFail("--yes");
+        Assert.Matches("(?s)This destroys the keys.*is zeroized", _deployment.Strongroom("hsm", "zeroize", first, "--yes").MustSucceed().Errors);
         Assert.Equal(2, _tpm.Entries);
         Assert.Contains("was zeroized", _deployment.Strongroom("unseal").MustSucceed().Errors, StringComparison.Ordinal);
-        _deployment.Strongroom("hsm", "remove", "--hsm", first, "--as-password-file", password).MustSucceed();
+        _deployment.Strongroom("hsm", "delete", first, "--as-password-file", password).MustSucceed();
         Assert.Equal(["tpm2 active"], States(_deployment));
-        _deployment.Strongroom("cluster", "delete", "--cluster", _deployment.OnlyHsm().GetProperty("cluster").GetString()!, "--yes").MustSucceed();
+        _deployment.Strongroom("cluster", "delete", _deployment.OnlyHsm().GetProperty("cluster").GetString()!, "--yes").MustSucceed();
         Assert.Equal(0, _tpm.Entries);
     }
 
@@ -172,7 +172,7 @@ public sealed class RootOfTrustTests : IDisposable
         Shell(ChangeStore).MustSucceed();
         Waiting.Until(() => States(_deployment) is ["tpm2 active", "tpm2 active"], "the other HSM has restarted with the new epoch");
 
-        var evidence = _deployment.Strongroom("evidence", "--out", _scratch["evidence"], "--as-password-file", password);
+        var evidence = _deployment.Strongroom("evidence", "create", "--out", _scratch["evidence"], "--as-password-file", password);
         Assert.Equal(2, evidence.ExitCode);
         Assert.Contains("the disk was rolled back", evidence.Errors, StringComparison.Ordinal);
         Assert.Contains($"can open {hsm} and its backups: ana, ben, cem.", File.ReadAllText(_scratch["evidence/evidence.html"]), StringComparison.Ordinal);
@@ -181,7 +181,7 @@ public sealed class RootOfTrustTests : IDisposable
 
     private void IsRestoredWithShares(string shares)
     {
-        _deployment.Strongroom("backup", "--without-kms", "--out", _scratch["backup"]).MustSucceed();
+        _deployment.Strongroom("backup", "create", "--without-kms", "--out", _scratch["backup"]).MustSucceed();
         string[] restore = ["restore", "--without-kms", "--backup", _scratch["backup"], "--ceremony", Path.Combine(_deployment.Dir, "ceremony")];
         _restored.Strongroom(restore).MustFail("for its shares");
         Assert.Contains(" restore --dir", _restored.StrongroomWith(shares, "unseal").MustSucceed().Output, StringComparison.Ordinal);

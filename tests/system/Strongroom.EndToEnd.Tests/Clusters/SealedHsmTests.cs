@@ -20,7 +20,7 @@ public sealed class SealedHsmTests : IDisposable
         Claim();
         var password = _scratch.Write("password", "admin-password\n");
         _deployment.StrongroomWith($"{code}\nadmin-password\n", "cluster", "activate").MustSucceed();
-        _deployment.StrongroomWith("admin-password\nuser-password\n", "cluster", "create-user", "--name", "app", "--role", "crypto-user").MustSucceed();
+        _deployment.StrongroomWith("admin-password\nuser-password\n", "user", "create", "app", "--role", "crypto-user").MustSucceed();
         Assert.Equal("active", State());
         _first = StateDirectory();
         GetsNoSeededKeys(password);
@@ -30,38 +30,29 @@ public sealed class SealedHsmTests : IDisposable
         Process.GetProcessById(_deployment.HsmPid()).Kill();
         Waiting.Until(() => State() == "sealed", "the HSM is back and sealed");
         Assert.Equal(1, _deployment.WaitForText("status", $"strongroom unseal --dir {_deployment.Dir}").ExitCode);
-        _deployment.Strongroom("cluster", "list-users").MustFail("seal");
+        _deployment.Strongroom("user", "list").MustFail("seal");
 
         Unseal("a wrong passphrase").MustFail("passphrase");
         Assert.Equal("sealed", State());
 
         Unseal(Passphrase).MustSucceed();
         Waiting.Until(() => State() == "active", "the HSM is active");
-        string[] restart = ["hsm", "restart", "--hsm", _deployment.OnlyHsm().GetProperty("hsm").GetString()!];
+        string[] restart = ["hsm", "restart", _deployment.OnlyHsm().GetProperty("hsm").GetString()!];
         _deployment.StrongroomWith("a wrong passphrase\n", restart).MustFail("is sealed");
         _deployment.StrongroomWith(Passphrase + "\n", restart).MustSucceed();
         Assert.Equal("active", State());
-        Assert.Contains("app", _deployment.Strongroom("cluster", "list-users").MustSucceed().Output, StringComparison.Ordinal);
+        Assert.Contains("app", _deployment.Strongroom("user", "list").MustSucceed().Output, StringComparison.Ordinal);
         _deployment
-            .Strongroom(
-                "cluster",
-                "change-password",
-                "--name",
-                "app",
-                "--as-password-file",
-                password,
-                "--password-file",
-                _scratch.Write("new", "other-password\n")
-            )
+            .Strongroom("user", "change-password", "app", "--as-password-file", password, "--password-file", _scratch.Write("new", "other-password\n"))
             .MustSucceed();
-        _deployment.Strongroom("cluster", "delete-user", "--name", "app", "--as-password-file", password).MustSucceed();
-        Assert.DoesNotContain("app", _deployment.Strongroom("cluster", "list-users").MustSucceed().Output, StringComparison.Ordinal);
+        _deployment.Strongroom("user", "delete", "app", "--as-password-file", password).MustSucceed();
+        Assert.DoesNotContain("app", _deployment.Strongroom("user", "list").MustSucceed().Output, StringComparison.Ordinal);
         UnsealsItselfAsAService();
     }
 
     private void StaysUnsealedInAPlannedRestartUntilAdminsForbidIt(string adminPassword)
     {
-        _deployment.StrongroomWith("", "hsm", "restart", "--hsm", Path.GetFileName(_first)).MustSucceed();
+        _deployment.StrongroomWith("", "hsm", "restart", Path.GetFileName(_first)).MustSucceed();
         Assert.Equal("active", State());
         _deployment.Strongroom("setting", "set", "restart-unsealed", "off", "--as", "admin", "--as-password-file", adminPassword).MustSucceed();
     }
@@ -69,7 +60,7 @@ public sealed class SealedHsmTests : IDisposable
     // `hsm create` needs the passphrase in its pipe only once.
     private void AnotherHsmHasAPassphraseToo(string adminPassword)
     {
-        _deployment.StrongroomWith(Passphrase + "\n", "hsm", "add", "--zone", "b", "--as-password-file", adminPassword).MustSucceed();
+        _deployment.StrongroomWith(Passphrase + "\n", "hsm", "create", "--zone", "b", "--as-password-file", adminPassword).MustSucceed();
         var made = _deployment
             .Status()
             .GetProperty("hsms")
@@ -79,13 +70,13 @@ public sealed class SealedHsmTests : IDisposable
         Assert.Empty(Directory.GetFiles(Path.Combine(_deployment.Dir, "hsms"), "root.key", SearchOption.AllDirectories));
 
         // If both restarts began at once, each would find that the other HSM serves, and both HSMs would be sealed.
-        var restarts = new[] { made, Path.GetFileName(_first) }.Select(hsm => Task.Run(() => _deployment.Strongroom("hsm", "restart", "--hsm", hsm))).ToArray();
+        var restarts = new[] { made, Path.GetFileName(_first) }.Select(hsm => Task.Run(() => _deployment.Strongroom("hsm", "restart", hsm))).ToArray();
         Assert.Single(restarts, restart => restart.Result.Errors.Contains("No other HSM", StringComparison.Ordinal));
         _deployment.StrongroomWith(Passphrase + "\n", "unseal").MustSucceed();
 
         Assert.Contains(
             "has destroyed its keys",
-            _deployment.Strongroom("hsm", "remove", "--hsm", made, "--as-password-file", adminPassword).MustSucceed().Output,
+            _deployment.Strongroom("hsm", "delete", made, "--as-password-file", adminPassword).MustSucceed().Output,
             StringComparison.Ordinal
         );
         Assert.Equal([_first], Directory.GetDirectories(Path.Combine(_deployment.Dir, "hsms")));
@@ -101,7 +92,7 @@ public sealed class SealedHsmTests : IDisposable
             "keys.json",
             """{"keys":[{"id":"bc436485-5092-42b8-92a3-0aa8b93536dc","material":"5cdaead27fe7da2de47945d73cd6d79e36494e73802f3cd3869f1d2cb0b5d7a9"}]}"""
         );
-        _deployment.Strongroom("kms", "seed", "--file", keys).MustFail("is not for tests");
+        _deployment.Strongroom("kms", "seed", keys).MustFail("is not for tests");
         Assert.False(File.Exists(Path.Combine(_deployment.Dir, "kms", "seed.json")));
     }
 
@@ -156,7 +147,7 @@ public sealed class SealedHsmTests : IDisposable
 
     private void Claim()
     {
-        _deployment.Strongroom("cluster", "csr", "--out", _scratch["cluster.csr"]).MustSucceed();
+        _deployment.Strongroom("cluster", "csr", "show", "--out", _scratch["cluster.csr"]).MustSucceed();
         OpenSslCommand
             .Run(
                 "req",

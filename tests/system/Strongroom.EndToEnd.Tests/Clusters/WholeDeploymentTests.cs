@@ -37,8 +37,8 @@ public sealed class WholeDeploymentTests : IDisposable
             """
             start
             encrypt "$A"
-            a backup --out good.backup
-            a iam user create --name late
+            a backup create --out good.backup
+            a iam user create late
             late=$(kms "$A" CreateKey | field KeyId)
 
             b endpoint enable
@@ -54,7 +54,7 @@ public sealed class WholeDeploymentTests : IDisposable
             a store accept "${admin[@]}"
             eventually decrypts "$A"
             refused NotFound kms "$A" DescribeKey "\"KeyId\":\"$late\""
-            fails a iam user delete --user late
+            fails a iam user delete late
             ls "$A"/before-restore-*/{kms/records/kms.db,kms-anchor,endpoint/records.sealed}
             """
         );
@@ -66,11 +66,11 @@ public sealed class WholeDeploymentTests : IDisposable
             start
             encrypt "$A"
             echo '{"Statement":{"Effect":"Allow","Action":"*","Resource":"*"}}' >all.json
-            a iam user create --name web
-            a iam policy put --user web --name all --file all.json
+            a iam user create web
+            a iam policy create all --user web --policy-file all.json
             a iam access-key create --user web --json >key.json
             KEY=$(field access_key_id <key.json):$(field secret_access_key <key.json)
-            a iam user delete --user admin
+            a iam user delete admin
 
             new=(openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -days 365)
             "${new[@]}" -subj /CN=clients -keyout clients.key -out clients.crt
@@ -84,8 +84,8 @@ public sealed class WholeDeploymentTests : IDisposable
 
             # Readers ignore the padding, as they ignore the end of an interrupted write.
             truncate --size +3M "$A/endpoint/records.sealed"
-            a backup --region "$AWS_REGION"
-            a backup --out large.backup
+            a backup create --region "$AWS_REGION"
+            a backup create --out large.backup
             [ "$(stat -c %s large.backup)" -lt 3000000 ]
             test=(backup verify "${admin[@]}" --hsm-user crypto_user --password-file crypto_user.password)
             refused "requires a client certificate" a "${test[@]}"

@@ -38,7 +38,7 @@ public sealed class InterruptedCreationTests : IDisposable
         _deployment.Strongroom("cluster", "create").MustSucceed();
         var created = Cluster().GetProperty("cluster").GetString();
         Assert.StartsWith("-----BEGIN", Json("cluster", "csr").GetProperty("csr").GetString(), StringComparison.Ordinal);
-        Assert.Contains(Json("cluster", "certificates", "--out", _deployment.Dir).EnumerateArray(), path => File.Exists(path.GetString()));
+        Assert.Contains(Json("cluster", "certificate", "export", "--out", _deployment.Dir).EnumerateArray(), path => File.Exists(path.GetString()));
 
         _deployment.Strongroom("quickstart").MustFail("waits for its activation code");
 

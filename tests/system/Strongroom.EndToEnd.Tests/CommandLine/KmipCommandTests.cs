@@ -44,7 +44,7 @@ public sealed class KmipCommandTests : IDisposable
         File.WriteAllText(Path.Combine(_first.Dir, "kms", "records", "set-aside"), "kmip-clients/account/region/lost");
         Assert.Contains(
             "kmip client create",
-            _first.Strongroom("kms", "record", "restore", "--from", _restored.Dir).MustSucceed().Errors,
+            _first.Strongroom("kms", "record", "restore", "--from-dir", _restored.Dir).MustSucceed().Errors,
             StringComparison.Ordinal
         );
 
@@ -79,7 +79,7 @@ public sealed class KmipCommandTests : IDisposable
     {
         var create = $"create-client --user db --scope shop --days 30 --out {_files["a"]}";
         Kmip(create).MustFail("iam user create");
-        _first.Strongroom("iam", "user", "create", "--user", "db").MustSucceed();
+        _first.Strongroom("iam", "user", "create", "db").MustSucceed();
 
         Kmip($"{create} --key alias/missing").MustFail("NotFoundException");
         Assert.False(Directory.Exists(_files["a"]));
@@ -102,9 +102,9 @@ public sealed class KmipCommandTests : IDisposable
 
     private void CheckLogs(string id)
     {
-        var calls = _first.Strongroom("trail", "list", "--operation", "KmipGet", "--key", id).MustSucceed();
+        var calls = _first.Strongroom("trail", "list", "--operation", "KmipGet", "--kms-key", id).MustSucceed();
         Assert.Equal(("", true), (calls.Errors, calls.Output.Contains($"object/shop/{id}", StringComparison.Ordinal)));
-        _first.Strongroom("evidence", "--out", _files["evidence"], "--as", "admin", "--as-password-file", Password).MustSucceed();
+        _first.Strongroom("evidence", "create", "--out", _files["evidence"], "--as", "admin", "--as-password-file", Password).MustSucceed();
         var sections = JsonNode.Parse(File.ReadAllText(_files["evidence/evidence.json"]))!["sections"]!;
         Assert.Matches($"KMIP client db .*object/shop/{id} .*outside the HSMs", $"{sections["key_exports"]}");
         Assert.Matches($"called CreateKmipKey for .*object/shop/{id}", $"{sections["kms_calls"]}");
@@ -125,7 +125,7 @@ public sealed class KmipCommandTests : IDisposable
     // The first deployment still runs, so its address is taken.
     private string RestoreAtAnotherAddress()
     {
-        _first.Strongroom("backup", "--out", _files["backup"]).MustSucceed();
+        _first.Strongroom("backup", "create", "--out", _files["backup"]).MustSucceed();
         var rootKey = Assert.Single(Directory.GetFiles(Path.Combine(_first.Dir, "hsms"), "root.key", SearchOption.AllDirectories));
         _restored.Strongroom("restore", "--backup", _files["backup"], "--ceremony", Path.Combine(_first.Dir, "ceremony"), "--root-key", rootKey).MustSucceed();
         _restored.Strongroom("store", "accept", "--as-password-file", Password).MustSucceed();

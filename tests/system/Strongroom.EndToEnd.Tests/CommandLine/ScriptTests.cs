@@ -57,16 +57,6 @@ public sealed class ScriptTests : IDisposable
         );
 
     [Theory]
-    [InlineData("region store", "backup repository set")]
-    [InlineData("host leave", "hsm leave")]
-    [InlineData("cluster create-user", "user create")]
-    [InlineData("cluster --dir x list-users", "user list")]
-    [InlineData("--dir x cluster delete-user", "user delete")]
-    [InlineData("cluster change-password", "user change-password")]
-    public void Former_name_runs_the_moved_command(string former, string present) =>
-        Assert.Contains($"Example:\n  strongroom {present}", Run([.. former.Split(' '), "--help"]).MustSucceed().Output, StringComparison.Ordinal);
-
-    [Theory]
     [MemberData(nameof(Commands))]
     public void Help_ends_with_an_example_of_the_same_command(string command)
     {

@@ -7,14 +7,14 @@ namespace Strongroom.EndToEnd.Tests.CommandLine;
 public sealed class SideDoorRefusalTests(QuickstartDeployment deployment)
 {
     [Theory]
-    [InlineData("no port", "vault", "serve", "--port", "99999")]
-    [InlineData("no user", "vault", "create-token", "--user", "nobody", "--name", "x")]
-    [InlineData("no mount", "vault", "add-secret", "--mount", "sys", "--id", "1", "--key", "x")]
-    [InlineData("no store", "xks", "remove-store", "--prefix", "nowhere")]
-    [InlineData("no store", "xks", "add-credential", "--prefix", "nowhere")]
-    [InlineData("no store", "xks", "remove-credential", "--prefix", "nowhere", "--access-key-id", "X")]
-    [InlineData("not a valid prefix", "xks", "add-store", "--prefix", "a/b")]
-    [InlineData("not a month", "usage", "--month", "2026-13")]
+    [InlineData("no port", "vault", "enable", "--port", "99999")]
+    [InlineData("no user", "vault", "token", "create", "x", "--user", "nobody")]
+    [InlineData("no mount", "vault", "secret", "create", "1", "--mount", "sys", "--kms-key", "x")]
+    [InlineData("no store", "xks", "key-store", "delete", "nowhere")]
+    [InlineData("no store", "xks", "credential", "create", "--prefix", "nowhere")]
+    [InlineData("no store", "xks", "credential", "delete", "X", "--prefix", "nowhere")]
+    [InlineData("not a valid prefix", "xks", "key-store", "create", "a/b")]
+    [InlineData("not a month", "usage", "show", "--month", "2026-13")]
     public void A_wrong_name_or_number_is_refused(string what, params string[] command)
     {
         var run = deployment.Strongroom(command);

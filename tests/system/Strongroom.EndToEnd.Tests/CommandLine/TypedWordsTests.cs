@@ -24,13 +24,13 @@ public sealed class TypedWordsTests
 
     // Help refuses words that the command does not know.
     [Theory]
-    [InlineData("console --json")]
+    [InlineData("console login --json")]
     [InlineData("trail follow --json")]
-    [InlineData("xks add-credential --json")]
-    [InlineData("xks serve --name xks")]
-    [InlineData("kms partner address --out here.address")]
+    [InlineData("xks credential create --json")]
+    [InlineData("xks enable --hsm-user xks")]
+    [InlineData("kms address export --out here.address")]
     [InlineData("kms key export --out key.parcel")]
-    [InlineData("volume list --file data.volume")]
+    [InlineData("volume show data.volume")]
     public void The_command_knows_these_words(string typed) => Assert.Contains("Usage:", Run("help " + typed).MustSucceed().Output, StringComparison.Ordinal);
 
     [Fact]

@@ -61,10 +61,10 @@ public sealed class FailedSyncTests : IDisposable
         hsm.WaitFor("active");
         var backup = _scratch["cluster.backup"];
         _scratch.Write("fail-once", "/backups/cluster-"); // where the HSM writes it first
-        _own.Strongroom("backup", "--out", backup).MustFail("fsync failed");
+        _own.Strongroom("backup", "create", "--out", backup).MustFail("fsync failed");
         Assert.Empty(Directory.GetFiles(_scratch.Folder, "cluster.backup*"));
         Assert.Equal("active", _own.OnlyHsm().GetProperty("state").GetString());
-        _own.Strongroom("backup", "--out", backup).MustSucceed();
+        _own.Strongroom("backup", "create", "--out", backup).MustSucceed();
     }
 
     [Fact]

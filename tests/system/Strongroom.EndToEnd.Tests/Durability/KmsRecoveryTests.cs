@@ -21,7 +21,7 @@ public sealed class KmsRecoveryTests : IDisposable
 
         first=$(server)
         refused "already has a KMS" as_admin kms enable
-        as_admin kms withdraw --name "$first"
+        as_admin kms server delete "$first"
         refused "strongroom kms enable" as_admin store accept
         as_admin kms enable
         [ "$(server)" != "$first" ]
@@ -31,13 +31,13 @@ public sealed class KmsRecoveryTests : IDisposable
         aws kms disable-key --key-id "$key"
         put_back
         refused "strongroom kms enable" as_admin store accept
-        as_admin kms withdraw --name "$first"
+        as_admin kms server delete "$first"
         refused "strongroom store accept" as_admin kms enable
         as_admin store accept
         decrypts
 
         run stop; rm copy/*; cp -p d/clusters/*/store.db* d/kms/records/kms.db* copy; cp -a d/kms older-kms; run up
-        as_admin cluster create-user --name later --role crypto-user --password-file d/customer/admin.password
+        as_admin user create later --role crypto-user --password-file d/customer/admin.password
         aws kms disable-key --key-id "$key"
         run stop; rm -r d/kms; mv older-kms d/kms
         put_back

@@ -67,7 +67,7 @@ public sealed class KmsReleaseTests
         // a new epoch begins when its key is deleted.
         if (format == 3)
         {
-            string[] epochs = ["kms", "epochs", "--as-password-file", Path.Combine(deployment.Dir, "customer", "admin.password")];
+            string[] epochs = ["kms", "domain-key", "list", "--as-password-file", Path.Combine(deployment.Dir, "customer", "admin.password")];
             Waiting.Until(
                 () => Regex.Count(deployment.Strongroom(epochs).MustSucceed().Output, @"^\W*\d+\W+(before|20\d\d-)", RegexOptions.Multiline) >= 2,
                 "another epoch has begun"

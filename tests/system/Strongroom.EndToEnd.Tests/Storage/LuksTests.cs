@@ -36,7 +36,7 @@ public sealed class LuksTests : IDisposable
         cd /mnt
         mkdir data
         volume() { "$PROGRAMS/strongroom" volume "$@"; }
-        volume create --file luks.volume --size 64M --key test
+        volume create luks.volume --size 64M --kms-key test
         volume mount luks.volume data
         grep '^/dev/mapper/vol-.* /mnt/data ext4' /proc/mounts
         echo 'for our eyes only' >data/file

@@ -16,7 +16,7 @@ public sealed class OtherProgramFolderTests
         Assert.Single(RunningProcesses.With(scratch["second/strongroom"], "serve", deployment.Dir));
         Assert.Equal(before, deployment.HsmPid());
 
-        RunFrom("third", "hsm", "restart", "--hsm", hsm);
+        RunFrom("third", "hsm", "restart", hsm);
         Assert.Equal([deployment.HsmPid()], RunningProcesses.With(scratch["third/strongroom-hsm"]));
 
         deployment.Strongroom("stop").MustSucceed();

@@ -55,7 +55,7 @@ def planned(change: Harm) -> Event:
 def replace_machine(scene: Scene, machine: Machine) -> None:
     lab = scene.lab
     harms.lose_for_good(scene, machine)
-    lab.admins.run(lab["b"], f"strongroom machine remove {machine.name} --no-wait")
+    lab.admins.run(lab["b"], f"strongroom machine delete {machine.name} --no-wait")
     lab["d"].boot()
     lab.join(lab["d"], lab["b"])
     lab.members += "d"
@@ -122,7 +122,7 @@ EVENTS: dict[str, Event] = {
     "killed-servers": in_turn(send("KILL", SERVERS)),
     "killed-member": in_turn(send("KILL", ETCD)),
     "full-disk": in_turn(harms.fill_disk, harms.free_disk),
-    "restarted-hsm": in_turn(approved("hsm restart --hsm $(ls strongroom/hsms)")),
+    "restarted-hsm": in_turn(approved("hsm restart $(ls strongroom/hsms)")),
     "replaced-machine": planned(replace_machine),
     "new-cluster-key": planned(approved(f"cluster key rotate {ALICE}")),
     "new-metadata-key": planned(approved(f"kms rotate {ALICE}")),

@@ -52,13 +52,13 @@ class Login:
         self._scene, self._name = scene, name
 
     def create(self, machine: Machine) -> None:
-        run(self._scene, machine, f"user create --name {self._name} --password-file {VAULT}/new.password {ALICE}")
+        run(self._scene, machine, f"user create {self._name} --password-file {VAULT}/new.password {ALICE}")
 
     def use(self, machine: Machine) -> None:
         hsm_at(machine.address).log_in(self._scene.lab, f"{self._name}:{(self._scene.lab.media / 'vault/new.password').read_text()}")
 
     def withdraw(self, machine: Machine) -> None:
-        run(self._scene, machine, f"user delete --name {self._name} {ALICE}")
+        run(self._scene, machine, f"user delete {self._name} {ALICE}")
 
 
 class AccessKey:
@@ -68,15 +68,15 @@ class AccessKey:
         self._scene, self._name, self._key = scene, name, ""
 
     def create(self, machine: Machine) -> None:
-        run(self._scene, machine, f"iam user create --user {self._name}")
-        key = json.loads(run(self._scene, machine, f"iam key create --user {self._name} --json 2>/dev/null"))
+        run(self._scene, machine, f"iam user create {self._name}")
+        key = json.loads(run(self._scene, machine, f"iam access-key create --user {self._name} --json 2>/dev/null"))
         self._key = f"{key['access_key_id']}:{key['secret_access_key']}"
 
     def use(self, machine: Machine) -> None:
         Services(self._scene.lab, machine.address).aws(self._key, "sts", "get_caller_identity")
 
     def withdraw(self, machine: Machine) -> None:
-        run(self._scene, machine, f"iam key delete --access-key-id {self._key.split(':')[0]}")
+        run(self._scene, machine, f"iam access-key delete {self._key.split(':')[0]}")
 
 
 class KmsKey:

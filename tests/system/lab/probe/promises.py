@@ -60,12 +60,12 @@ class Promises:
         self.kms(lab, name, "create_alias", AliasName=f"alias/{alias}", TargetKeyId=key)
 
     def add_access_key(self, machine: Machine, user: str) -> None:
-        machine.run(f"strongroom iam user create --user {user}")
-        key = json.loads(machine.run(f"strongroom iam key create --user {user} --json"))
+        machine.run(f"strongroom iam user create {user}")
+        key = json.loads(machine.run(f"strongroom iam access-key create --user {user} --json"))
         self.access_keys[user] = f"{key['access_key_id']}:{key['secret_access_key']}"
 
     def withdraw_access_key(self, machine: Machine, user: str) -> None:
-        machine.run(f"strongroom iam key delete --access-key-id {self.access_keys[user].split(':')[0]}")
+        machine.run(f"strongroom iam access-key delete {self.access_keys[user].split(':')[0]}")
         self.withdrawn.append(user)
 
     def add_other_kinds(self, lab: Lab) -> None:
@@ -73,10 +73,10 @@ class Promises:
         a = lab["a"]
         self.add_kinds_of_servers(lab)
         self.add_hsm_key(lab, "former")
-        lab.admins.run(a, f"strongroom user create --name former --password-file {VAULT}/new.password {ALICE}")
+        lab.admins.run(a, f"strongroom user create former --password-file {VAULT}/new.password {ALICE}")
         self.logins["former"] = f"former:{(lab.media / 'vault/new.password').read_text()}"
 
-        lab.admins.run(a, f"strongroom user delete --name former {ALICE}")
+        lab.admins.run(a, f"strongroom user delete former {ALICE}")
         lab.client.run("cloudhsm-cli key delete --filter attr.label=former attr.class=private-key")
 
     def add_kinds_of_servers(self, lab: Lab) -> None:
@@ -88,8 +88,8 @@ class Promises:
         self._add_databases(lab)
         self.add_kms_key(lab, "a", "former")
         self.kms(lab, "a", "disable_key", KeyId=self.key_id(lab, "former"))
-        a.run("strongroom vault delete-token --name former")
-        a.run("strongroom kmip revoke-client --name former")
+        a.run("strongroom vault token delete former")
+        a.run("strongroom kmip client revoke former")
         self.withdrawn.append("former")
 
     def key_id(self, lab: Lab, alias: str) -> str:
@@ -103,33 +103,33 @@ class Promises:
         self.allowed.append("session")
 
     def add_kmip_key(self, lab: Lab, machine: Machine, client: str) -> None:
-        identifier = find(r"([0-9a-f-]{32,})", machine.run(f"strongroom kmip create-key --client {client} --name master"))
+        identifier = find(r"([0-9a-f-]{32,})", machine.run(f"strongroom kmip object create master --client {client}"))
         self.kmip_objects[identifier] = Services(lab, machine.address).kmip_object(client, identifier)
 
     def _add_group(self, machine: Machine) -> None:
         self.add_access_key(machine, "member")
-        machine.run("strongroom iam group create --group apps && strongroom iam group add --group apps --user member")
-        machine.run("strongroom iam policy put --group apps --name keys --file /media/allow.json")
+        machine.run("strongroom iam group create apps && strongroom iam group add apps --user member")
+        machine.run("strongroom iam policy create keys --group apps --policy-file /media/allow.json")
         self.allowed.append("member")
 
     def _add_session(self, lab: Lab) -> None:
         account, seconds = lab["a"].run("strongroom iam account list").strip(), 12 * 3600
         (lab.media / "trust.json").write_text(json.dumps({"Statement": {"Effect": "Allow", "Principal": {"AWS": account}, "Action": "sts:AssumeRole"}}))
-        lab["a"].run(f"strongroom iam role create --role job --trust /media/trust.json --longest-session {seconds}")
-        lab["a"].run("strongroom iam policy put --role job --name keys --file /media/allow.json")
+        lab["a"].run(f"strongroom iam role create job --trust-policy-file /media/trust.json --longest-session {seconds}")
+        lab["a"].run("strongroom iam policy create keys --iam-role job --policy-file /media/allow.json")
         self.begin_session(lab, lab["a"], seconds)
 
     def _add_databases(self, lab: Lab) -> None:
         a, services = lab["a"], Services(lab, lab["a"].address)
         self.kms(lab, "a", "create_alias", AliasName="alias/mariadb", TargetKeyId=self.kms(lab, "a", "create_key")["KeyMetadata"]["KeyId"])
-        a.run("strongroom iam user create --user db")
-        a.run("strongroom iam policy put --user db --name keys --file /media/allow.json")
-        a.run("strongroom vault serve")
-        a.run("strongroom vault add-secret --mount mariadb --id 1 --key alias/mariadb")
-        a.run("strongroom kmip serve")
+        a.run("strongroom iam user create db")
+        a.run("strongroom iam policy create keys --user db --policy-file /media/allow.json")
+        a.run("strongroom vault enable")
+        a.run("strongroom vault secret create 1 --mount mariadb --kms-key alias/mariadb")
+        a.run("strongroom kmip enable")
         for name in ("db", "former"):
-            self.vault_tokens[name] = a.run(f"strongroom vault create-token --user db --name {name} 2>/dev/null").strip()
-            a.run(f"strongroom kmip create-client --user db --name {name} --out /media/{name}")
+            self.vault_tokens[name] = a.run(f"strongroom vault token create {name} --user db 2>/dev/null").strip()
+            a.run(f"strongroom kmip client create {name} --user db --out /media/{name}")
             self.kmip_clients.append(name)
         self.vault_secret = services.vault_secret(self.vault_tokens["db"])
         self.add_kmip_key(lab, a, "db")

@@ -64,7 +64,7 @@ class Services:
         return str(json.loads(_get(server, f"/v1/{path}", {"X-Vault-Token": token}))["data"]["data"]["data"])
 
     def kmip_object(self, client: str, identifier: str) -> str:
-        """`client` is the folder in /media that `kmip create-client` has written."""
+        """`client` is the folder in /media that `kmip client create` has written."""
         files = (self._media / client / "client.crt", self._media / client / "client.key", self.ca)
         database = ProxyKmipClient(self.host, 5696, *map(str, files), config_file=os.devnull)
         database.proxy.timeout = PATIENCE

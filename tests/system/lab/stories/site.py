@@ -11,7 +11,7 @@ from probe.promises import Promises, access_key_of
 from probe.services import Services
 
 ADMIN = "--as admin --as-password-file /media/password"
-ADMIT = f"strongroom host admit {ADMIN} --out /media/admission --application"
+ADMIT = f"strongroom hsm admit {ADMIN} --out /media/admission"
 ENDPOINT_CA = "client/endpoint-ca.crt"
 ETCD_FILES = "--etcd-ca /media/ca.crt --etcd-cert /media/all.crt --etcd-key /media/all.key"
 NEW_CERTIFICATE = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -days 3650"
@@ -77,7 +77,7 @@ class Site:
         created = a.run(f"strongroom cluster create --store etcd {self.store} --address {a.address} --root-of-trust file --ceremony /media/roots --json")
         self.cluster = find(r"(cluster-[a-z2-7]{11,})", created)
         (a.disk / "code").write_text(json.loads(find(r'"activation_code": (".*")', created)))
-        a.run("strongroom cluster csr --out csr && openssl x509 -req -in csr -CA /media/ca.crt -CAkey /media/ca.key -days 3600 -out cluster.crt")
+        a.run("strongroom cluster csr show --out csr && openssl x509 -req -in csr -CA /media/ca.crt -CAkey /media/ca.key -days 3600 -out cluster.crt")
         a.run("strongroom cluster initialize --certificate cluster.crt --trust-anchor /media/ca.crt")
         a.run("strongroom cluster activate --code-file code --password-file /media/password")
 
@@ -92,13 +92,13 @@ class Site:
         return Promises.after_init(self.lab)
 
     def enrolment(self, new: Machine) -> str:
-        return f"strongroom host enroll --cluster {self.cluster} --zone {new.name} --address {new.address} {self.store} --out /media/application"
+        return f"strongroom hsm enroll --cluster {self.cluster} --zone {new.name} --address {new.address} {self.store} --out /media/application"
 
     def add_hsm(self, new: Machine, options: str = "") -> None:
         new.boot()
         new.run(f"{self.enrolment(new)} {options}")
         self.lab["a"].run(f"{ADMIT} {with_hash('/media/application')}")
-        new.run(f"strongroom host join --admission {with_hash('/media/admission')} && rm /media/application /media/admission")
+        new.run(f"strongroom hsm join {with_hash('/media/admission')} && rm /media/application /media/admission")
         self.lab.members += new.name
 
     def serve(self, machine: Machine, options: str = "") -> None:
@@ -111,7 +111,7 @@ class Site:
     def serve_proxy(self, machine: Machine) -> None:
         """The proxy's address, certificate and login are settings of each machine. Its key stores are not."""
         tls = "--certificate /media/all.crt --certificate-key /media/all.key"
-        machine.run(f"strongroom xks serve --listen {machine.address}:8443 {tls} --user proxy --password-file /media/proxy.password")
+        machine.run(f"strongroom xks enable --listen {machine.address}:8443 {tls} --hsm-user proxy --password-file /media/proxy.password")
 
     def call_cloudhsm(self, machine: Machine, operation: str, **members: object) -> Any:
         """Without a KMS, each machine has its own admin and its own CA."""
@@ -121,15 +121,15 @@ class Site:
         return next(iter(self.call_cloudhsm(machine, "describe_backups", Filters={"backupIds": [backup]})["Backups"]), None)
 
     def choose_repository(self, machine: Machine) -> None:
-        machine.run(f"strongroom backup region store --region {REGION} --store /media/offsite --key /media/region.key")
+        machine.run(f"strongroom backup repository set /media/offsite --region {REGION} --region-key /media/region.key")
 
     def change_settings(self) -> None:
         """Changes the shared settings that the probe does not ask for."""
         a = self.lab["a"]
-        a.run(f"strongroom endpoint origins --allow {ORIGIN}")
-        a.run(f"strongroom user create --name proxy --password-file /media/proxy.password {ADMIN}")
+        a.run(f"strongroom endpoint cors set {ORIGIN}")
+        a.run(f"strongroom user create proxy --password-file /media/proxy.password {ADMIN}")
         self.serve_proxy(a)
-        a.run("strongroom xks add-store --prefix team --key outer >/media/xks.json")
+        a.run("strongroom xks key-store create team --hsm-key outer >/media/xks.json")
         self.call_cloudhsm(a, "modify_cluster", ClusterId=self.cluster, BackupRetentionPolicy=RETENTION)
         self.call_cloudhsm(a, "tag_resource", ResourceId=self.cluster, TagList=TAGS)
         self.choose_repository(a)
@@ -148,7 +148,7 @@ class Site:
             (cluster.get("BackupRetentionPolicy"), cluster.get("TagList")) == (RETENTION, TAGS)
             and machine.succeeds(f"curl -sS {proxy} --json '{health}' https://{PROXY_NAME}:8443/team/kms/xks/v1/health | grep ACTIVE")
             and machine.succeeds(f"curl -sSi --cacert {at.ca} {preflight} https://{self._name}:2226 | grep -i ^access-control-allow-origin")
-            and machine.succeeds("strongroom backup region list | grep /offsite")
+            and machine.succeeds("strongroom backup repository list | grep /offsite")
         )
 
     def restore(self, lost: Machine, backup: str, options: str = "") -> Machine:

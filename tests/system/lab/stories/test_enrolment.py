@@ -62,7 +62,7 @@ def join_after_wrong_input(site: Site, new: Machine) -> None:
         settings["audit"]["capacityMiB"] = 777
     for _ in range(2):  # as after an interruption
         a.run(f"{ADMIT} {with_hash('/media/application')}")
-    new.run(f"strongroom host join --admission {with_hash('/media/admission')}")
+    new.run(f"strongroom hsm join {with_hash('/media/admission')}")
     new.run(f"curl -s http://{new.address}:9223/metrics | grep '^strongroom_audit_capacity_bytes.* {777 << 20}$'")
 
 
@@ -78,7 +78,7 @@ def test_hsm_joins_despite_wrong_input_and_is_removed(lab: Lab) -> None:
     assert "orders" in b.run(f'pkcs11-tool --module "$STRONGROOM_PKCS11_MODULE" --login --pin {pin} --list-objects --type privkey')
     assert b.address in a.run("strongroom hsm list")
     a.assert_refuses("strongroom cluster delete --yes", "on another machine")
-    assert "of the KMS" in b.run("strongroom backup")
+    assert "of the KMS" in b.run("strongroom backup create")
 
     # Both machines have the same keys, the same account and the same CA.
     site.serve(b, f"--name {OTHER_NAME}")
@@ -181,7 +181,7 @@ def test_backups_without_an_enrolled_kms_server_restore_everything(lab: Lab) -> 
     promises.add_hsm_key(lab, "old")
     promises.add_kms_key(lab, "a", "old")
     promises.add_kinds_of_servers(lab)
-    b.run(f"strongroom backup --out /media/no-server.backup && {BACK_UP}")
+    b.run(f"strongroom backup create --out /media/no-server.backup && {BACK_UP}")
     (b.disk / "web.password").write_text(promises.logins["web"].removeprefix("web:"))
     b.run(f"strongroom backup verify {ADMIN} --ceremony /media/roots --hsm-user web --password-file web.password")
 
@@ -198,7 +198,7 @@ def test_backups_without_an_enrolled_kms_server_restore_everything(lab: Lab) -> 
     a.run(f"strongroom kms server delete {server_of(b)} {ADMIN}")
     b.wait_until_refuses("AWS_MAX_ATTEMPTS=1 aws kms encrypt --key-id alias/old --plaintext aGk=", "withdrawn")
     a.run("strongroom iam user delete leaver")
-    b.run("strongroom backup --out /media/withdrawn.backup")
+    b.run("strongroom backup create --out /media/withdrawn.backup")
 
     # The HSMs are lost. etcd still has the KMS's records, with a key that is newer than the backup.
     late = promises.kms(lab, "a", "create_key")["KeyMetadata"]["KeyId"]

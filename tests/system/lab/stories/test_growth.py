@@ -105,7 +105,7 @@ def test_repeated_restore_refuses_changed_options(lab: Lab, snapshots: Snapshots
     x = lab["x"]
     x.boot()
     restore = f"strongroom restore --repository /media/offsite {ROOTS} {ADMINS}"
-    drill = f"{restore} --without-region-store"
+    drill = f"{restore} --drill"
     x.assert_refuses(f"{drill} --zone c", "for its shares")
 
     for option in ("--store etcd", f"--address {x.address}", "--zone b", "--root-of-trust passphrase"):

@@ -143,7 +143,7 @@ def test_newest_whole_backup_is_restored(lab: Lab) -> None:
     restore = f"strongroom restore {source} --address {x.address}"
     x.run(f"{restore} --dry-run && test ! -e strongroom")
     printed = x.run(restore)
-    x.assert_refuses(f"{restore} --without-region-store", "already restored")
+    x.assert_refuses(f"{restore} --drill", "already restored")
     x.run(f"{restore} {ADMIN}")
     for skipped in (f"{FORGED}: its card was changed", f"{of_b}: .* older than its card says", newest):
         assert re.search(f"Skipped {skipped}", printed)

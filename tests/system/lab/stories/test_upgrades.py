@@ -23,7 +23,7 @@ def test_release_in_another_folder_is_upgraded_under_load(lab: Lab, snapshots: S
     with no_call_fails(scene) as load:
         for name in lab.members:
             lab[name].run(f"{PROGRAMS}/strongroom up")
-            lab[name].run(f"{PROGRAMS}/strongroom hsm restart --hsm {lab[name].hsm}", lab.shares)
+            lab[name].run(f"{PROGRAMS}/strongroom hsm restart {lab[name].hsm}", lab.shares)
             lab[name].wait_until_succeeds(f"{PROGRAMS}/strongroom ready")
             add_keys(scene, name, f"after-{name}")
             load.wait_for_calls()

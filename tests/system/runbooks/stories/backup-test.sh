@@ -8,9 +8,9 @@ entry "Test a backup"
 no_process() { ! pgrep -f -- "--state $work/srv/a/backup-test/"; }
 nothing_left() { no_process && [ ! -e srv/a/backup-test ]; }
 fails() { refused "$@" && nothing_left; }
-back_up() { newest=$(strongroom backup --region "$AWS_REGION" --json | jq -r .file); }
+back_up() { newest=$(strongroom backup create --region "$AWS_REGION" --json | jq -r .file); }
 
-strongroom backup --out older.backup
+strongroom backup create --out older.backup
 as web key generate-symmetric aes --label data --key-length-bytes 32 --attributes encrypt=true >/dev/null
 back_up
 before=$(hsm epoch && hsm pid)
@@ -22,7 +22,7 @@ nothing_left
 [ "$(hsm epoch && hsm pid)" = "$before" ]
 
 fails "--hsm-user NAME" strongroom backup verify
-fails "unknown option --out" strongroom backup --out file test
+fails "unknown option --out" strongroom backup verify --out file
 fails "each admin" typed strongroom backup verify --as alice --hsm-user web
 fails password typed strongroom backup verify --as alice --as bob --hsm-user web --password-file secrets/bob
 strongroom ceremony create --out other-roots --no-passphrase
@@ -33,7 +33,7 @@ cp older.backup "$newest"
 fails "another backup" piped_test
 rm "$newest"
 fails "cannot fetch" piped_test
-strongroom backup --without-kms --out "$newest"
+strongroom backup create --without-kms --out "$newest"
 fails "not contain the cluster's KMS" piped_test
 
 block 2

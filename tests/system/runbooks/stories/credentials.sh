@@ -55,7 +55,7 @@ typed strongroom user create carol --role admin --as alice --approval carol.toke
 strongroom iam user create carol
 approved strongroom iam access-key create --user carol >carol.keys
 typed strongroom admin create dave
-typed strongroom admin create dave --from dave.admin --as alice
+typed strongroom admin create dave --from-file dave.admin --as alice
 typed strongroom admin delete carol --as alice
 block 1 2
 shows dave

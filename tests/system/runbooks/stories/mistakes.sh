@@ -41,7 +41,7 @@ restore=(strongroom restore --repository backups --backup "$backup" --ceremony v
 question='Is this a drill'
 has_repository() { strongroom backup repository list --dir "srv/$1" | grep -F "$work/backups"; } # MACHINE
 is_drill() { strongroom backup repository list --dir "srv/$1" && ! has_repository "$1" && grep -F '"is_of_drill": true' "srv/$1/endpoint/endpoint.json"; } # MACHINE
-typed "${restore[@]}" --dir srv/drill --without-region-store --address "$drill" --as alice --as bob 2>&1 | tee said
+typed "${restore[@]}" --dir srv/drill --drill --address "$drill" --as alice --as bob 2>&1 | tee said
 refused '^0$' grep -c "$question" said
 is_drill drill
 strongroom connect srv/a/customer/web.bundle --dir client --address "$drill"

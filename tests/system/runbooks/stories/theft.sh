@@ -18,7 +18,7 @@ admins_can_approve() { approved strongroom iam access-key create --user "$1" >/d
 admins_can_approve admin
 
 entry "A share or a passphrase leaks"
-typed strongroom ceremony shares --out "$work/shm/shares" --threshold 2 --holders ana,ben,dora
+typed strongroom shares create --out "$work/shm/shares" --threshold 2 --holders ana,ben,dora
 mv shm/shares secrets/shares.new
 cp secrets/shares.new/share-set.json .
 typed strongroom shares rotate share-set.json
@@ -61,11 +61,11 @@ entry "The whole site is lost"
 strongroom stop
 rm -r srv/a
 hash -r
-typed strongroom backup list --from "$work/backups"
-typed strongroom restore --dir "$work/srv/strongroom" --from "$work/backups" --ceremony "$work/vault/roots" --address "$network.21"
+typed strongroom backup list --repository "$work/backups"
+typed strongroom restore --dir "$work/srv/strongroom" --repository "$work/backups" --ceremony "$work/vault/roots" --address "$network.21"
 typed strongroom store accept --dir "$work/srv/strongroom" --as alice --as bob
 on strongroom
-typed strongroom backup --region "$AWS_REGION"
+typed strongroom backup create --region "$AWS_REGION"
 shows 'ok .*\.backup: .*verified'
 typed strongroom status
 shows 'hsm-.* cluster-.* active '

@@ -33,8 +33,8 @@ public sealed class LocalOptionsTests : IDisposable
     {
         WriteUsage();
 
-        Assert.Equal($"{Headings}\n{November}\n{December}\n", await RunAsync("usage", "--csv"));
-        Assert.Equal($"{Headings}\n{December}\n", await RunAsync("usage", "--csv", "--month", "2026-12"));
+        Assert.Equal($"{Headings}\n{November}\n{December}\n", await RunAsync("usage", "show", "--csv"));
+        Assert.Equal($"{Headings}\n{December}\n", await RunAsync("usage", "show", "--csv", "--month", "2026-12"));
     }
 
     [Fact]
@@ -43,7 +43,7 @@ public sealed class LocalOptionsTests : IDisposable
         WriteUsage();
         File.WriteAllText(_folder["list.json"], """{"currency":"EUR","hsm_hour":1.5,"million_operations":0,"backup_gib_month":0}""");
 
-        var printed = await RunAsync("usage", "--csv", "--prices", _folder["list.json"]);
+        var printed = await RunAsync("usage", "show", "--csv", "--prices", _folder["list.json"]);
 
         Assert.Equal($"{Headings},EUR\n{November},15.00\n{December},30.00\n", printed);
     }
@@ -55,10 +55,10 @@ public sealed class LocalOptionsTests : IDisposable
         new PriceList("USD", 7, 0, 0).Write(_layout);
         File.WriteAllText(_folder["list.json"], """{"currency":"EUR","hsm_hour":1.5}""");
 
-        var printed = await RunAsync("usage", "--csv", "--prices", _folder["list.json"]);
+        var printed = await RunAsync("usage", "show", "--csv", "--prices", _folder["list.json"]);
 
         Assert.Equal($"{Headings},EUR\n{November},15.00\n{December},30.00\n", printed);
-        Assert.Equal($"{Headings},USD\n{November},70.00\n{December},140.00\n", await RunAsync("usage", "--csv"));
+        Assert.Equal($"{Headings},USD\n{November},70.00\n{December},140.00\n", await RunAsync("usage", "show", "--csv"));
     }
 
     [Fact]
@@ -100,8 +100,8 @@ public sealed class LocalOptionsTests : IDisposable
     {
         new EndpointSetup(_layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
 
-        await RunAsync("iam", "account", "create", "--number", "444455556666");
-        await RunAsync("iam", "user", "create", "--user", "app", "--account", "444455556666");
+        await RunAsync("iam", "account", "create", "444455556666");
+        await RunAsync("iam", "user", "create", "app", "--account", "444455556666");
 
         var user = Assert.Single(new EndpointFiles(_layout).Identities.Read().Record.Users, one => one.Name == "app");
         Assert.Equal("444455556666", user.Account);
@@ -111,10 +111,10 @@ public sealed class LocalOptionsTests : IDisposable
     public async Task Endpoint_origins_removes_the_allowed_pages()
     {
         new EndpointSetup(_layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
-        await RunAsync("endpoint", "origins", "--allow", "https://app.example");
+        await RunAsync("endpoint", "cors", "set", "https://app.example");
         Assert.Equal("https://app.example", Assert.Single(new EndpointFiles(_layout).Read()!.AllOrigins));
 
-        await RunAsync("endpoint", "origins", "--none");
+        await RunAsync("endpoint", "cors", "set", "--none");
 
         Assert.Empty(new EndpointFiles(_layout).Read()!.AllOrigins);
     }

@@ -22,5 +22,5 @@ Example: strongroom vault token create db1
 $ printf '%s\n' --dir $STRONGROOM_DIR quorum show > words
 $ strongroom @words
 These admins can approve
-$ strongroom help hsm remove
+$ strongroom help hsm delete
 Example: strongroom hsm delete

@@ -39,8 +39,7 @@ public sealed class AuditorTests(ShopConsole shop)
         using var officer = await HttpPerson.LogInAsync(shop, "olivia");
         var (file, admin) = (Path.Combine(shop.Deployment.Dir, "audrey.password"), Path.Combine(shop.Layout.Customer, "admin.password"));
         File.WriteAllText(file, Password);
-        shop.Deployment.Strongroom("user", "create", "--name", "audrey", "--role", "auditor", "--password-file", file, "--as-password-file", admin)
-            .MustSucceed();
+        shop.Deployment.Strongroom("user", "create", "audrey", "--role", "auditor", "--password-file", file, "--as-password-file", admin).MustSucceed();
         foreach (var role in (string[])["admin", "auditor"])
         {
             await officer.PostAsync($"cluster/login?id={shop.Cluster}", $"user=audrey&role={role}&password={Password}");

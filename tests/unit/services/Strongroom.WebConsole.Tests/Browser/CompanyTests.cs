@@ -102,7 +102,7 @@ public sealed class CompanyTests(ServedConsole console) : IDisposable
             await tab.SeeAsync("None of your groups has a role here");
 
             // The ID token has this claim for groups, but only UserInfo has the address.
-            Connect("--groups-claim", "sub", "--role", "17=developer");
+            Connect("--groups-claim", "sub", "--group-role", "17=developer");
             await tab.GoAsync("login/company");
             await tab.SeeAsync("developer/devi@example.com");
             await tab.FollowAsync("Use a key");
@@ -231,13 +231,14 @@ public sealed class CompanyTests(ServedConsole console) : IDisposable
             .Deployment.Strongroom([
                 "console",
                 "oidc",
+                "enable",
                 "--issuer",
                 $"http://127.0.0.1:{_providerPort}",
-                "--role",
+                "--group-role",
                 "cn=security=auditor",
-                "--role",
+                "--group-role",
                 "shop=shop",
-                "--role",
+                "--group-role",
                 "others=others",
                 .. client,
                 .. more,

@@ -54,7 +54,7 @@ public sealed class LongListTests(ServedConsole console)
     [Fact]
     public async Task Overview_names_the_keys_that_the_last_backup_lacks()
     {
-        console.Deployment.Strongroom("backup", "--region", "xx-central-1", "--cluster", console.Cluster).MustSucceed();
+        console.Deployment.Strongroom("backup", "create", "--region", "xx-central-1", "--cluster", console.Cluster).MustSucceed();
         await console.KmsAsync("admin", "CreateKey", []);
         using var admin = await HttpPerson.LogInAsync(console);
         await admin.GetUntilAsync("./", page => page.Contains("Lacks keys", StringComparison.Ordinal));

@@ -84,7 +84,7 @@ public sealed class ShopConsole : ServedConsole
         await KmsAsync("olivia", "ScheduleKeyDeletion", new() { ["KeyId"] = Keys["test/exports"] });
         using var officer = await HttpPerson.LogInAsync(this, "olivia");
         await officer.PostAsync($"cluster/change?do=TagResource&id={Cluster}", "name=production");
-        Deployment.Strongroom("backup", "--region", "xx-central-1").MustSucceed();
+        Deployment.Strongroom("backup", "create", "--region", "xx-central-1").MustSucceed();
         await UseKeysAsync(int.TryParse(Environment.GetEnvironmentVariable("STRONGROOM_TRAFFIC_MINUTES"), out var minutes) ? minutes : 0);
     }
 

@@ -6,7 +6,7 @@ public sealed class UnknownStateTests(ServedConsole console) : IClassFixture<Ser
     [Fact]
     public async Task Backups_are_unknown_while_the_only_hsm_does_not_answer()
     {
-        console.Deployment.Strongroom("backup", "--region", "xx-central-1", "--cluster", console.Cluster).MustSucceed();
+        console.Deployment.Strongroom("backup", "create", "--region", "xx-central-1", "--cluster", console.Cluster).MustSucceed();
         await using var tab = await console.LogInAsync();
         await ReloadUntilAsync("Backed up");
         Assert.DoesNotContain("unknown", await tab.TextAsync(), StringComparison.OrdinalIgnoreCase);
