@@ -15,7 +15,7 @@ failed=0
 
 # The sources of each reader, and a pattern for those of their functions whose coverage counts.
 declare -A sources=([frame]="pkcs11/base/cbor.c pkcs11/base/protocol.g.c" [json]="pkcs11/base/json.c")
-declare -A readers=([frame]='(^|:)(sr_get_|sr_read_|get_|is_utf8)' [json]='.')
+declare -A readers=([frame]='(^|:)(sr_get_|sr_read_|get_|sr_is_utf8)' [json]='.')
 
 # The bugs that must be found. Each removes a check from a copy of the source. FUZZER FILE SED-EXPRESSION
 planted=(

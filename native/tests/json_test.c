@@ -3,8 +3,8 @@
 
 #include <unistd.h>
 
-#include "check.h"
 #include "base/text.h"
+#include "check.h"
 
 static void Only_well_formed_JSON_is_accepted(void) {
   char error[128];
@@ -17,31 +17,11 @@ static void Only_well_formed_JSON_is_accepted(void) {
     CHECK_EQUAL(sr_json_member(root, "a")->first->next->number, -2);
     sr_json_free(d);
   }
-  static const char *const bad[] = {"",
-                                    "{",
-                                    "[,]",
-                                    "{\"a\":}",
-                                    "{\"a\" 1}",
-                                    "[1 2]",
-                                    "\"\\x\"",
-                                    "\"\\ud800\"",
-                                    "\"\\u0000\"",
-                                    "tru",
-                                    "[1]]",
-                                    "nul",
-                                    "\"a",
-                                    "-",
-                                    "99999999999999999999",
-                                    "{a:1}",
-                                    "\"\t\"",
-                                    "[1,,]",
-                                    "[1 /* 2]",
-                                    "/",
-                                    "[1] /",
-                                    "\"Pr\374fung\"",
-                                    "\"\xE4\"",
-                                    "\"\xED\xA0\x80\"",
-                                    "\"\xC0\xAF\""};
+  static const char *const bad[] = {"",      "{",       "[,]",         "{\"a\":}",    "{\"a\" 1}",
+                                    "[1 2]", "\"\\x\"", "\"\\ud800\"", "\"\\u0000\"", "tru",
+                                    "[1]]",  "nul",     "\"a",         "-",           "99999999999999999999",
+                                    "{a:1}", "\"\t\"",  "[1,,]",       "[1 /* 2]",    "/",
+                                    "[1] /"};
   for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++) {
     d = sr_json_parse(bad[i], strlen(bad[i]), error, sizeof error);
     if (d != NULL) fprintf(stderr, "    taken for JSON: %s\n", bad[i]);
@@ -69,33 +49,56 @@ static void Only_well_formed_JSON_is_accepted(void) {
   CHECK(strstr(error, "too many values") != NULL);
 }
 
-// UTF-8 and UTF-16 of either byte order, with and without a byte order mark. SavedTextTests.cs has the same cases.
-static void Text_is_the_same_with_any_encoding(void) {
-  // w, sharp s, U+1D4AB, white space, U+FFFD. The texts in UTF-16 end with an incomplete surrogate pair, which is read
-  // as U+FFFD.
-  static const char text[] = "w\xC3\x9F\xF0\x9D\x92\xAB \t\r\n\xEF\xBF\xBD";
-#define LITTLE "w\0\xDF\0\x35\xD8\xAB\xDC \0\t\0\r\0\n\0\0\xD8"
-#define BIG "\0w\0\xDF\xD8\x35\xDC\xAB\0 \0\t\0\r\0\n\xD8\0"
-  static const struct {
-    const char *bytes;
-    size_t size;
-  } saved[] = {{text, sizeof text - 1},
-               {"\xEF\xBB\xBFw\xC3\x9F\xF0\x9D\x92\xAB \t\r\n\xEF\xBF\xBD", sizeof text - 1 + 3},
-               {"\xFF\xFE" LITTLE, sizeof LITTLE - 1 + 2},
-               {"\xFE\xFF" BIG, sizeof BIG - 1 + 2},
-               {LITTLE, sizeof LITTLE - 1},
-               {BIG, sizeof BIG - 1}};
-  char path[] = "/tmp/strongroom-text-XXXXXX", error[256];
+// w, sharp s, U+1D4AB and white space.
+#define TEXT "w\xC3\x9F\xF0\x9D\x92\xAB \t\r\n"
+#define LITTLE "w\0\xDF\0\x35\xD8\xAB\xDC \0\t\0\r\0\n\0"
+#define BIG "\0w\0\xDF\xD8\x35\xDC\xAB\0 \0\t\0\r\0\n"
+#define FORM(name, bytes, text) \
+  { name, bytes, sizeof bytes - 1, text }
+
+static const struct {
+  const char *name, *bytes;
+  size_t size;
+  const char *text;  // NULL: the file is refused
+} forms[] = {
+    FORM("UTF-8", TEXT, TEXT),
+    FORM("UTF-8 with a mark", "\xEF\xBB\xBF" TEXT, TEXT),
+    FORM("UTF-16LE with a mark", "\xFF\xFE" LITTLE, TEXT),
+    FORM("UTF-16BE with a mark", "\xFE\xFF" BIG, TEXT),
+    FORM("UTF-16 that grows most", "\xFE\xFF\x65\xE5\x65\xE5\x65\xE5\x65\xE5",
+         "\xE6\x97\xA5\xE6\x97\xA5\xE6\x97\xA5\xE6\x97\xA5"),
+    FORM("one letter", "w", "w"),
+    FORM("nothing", "", ""),
+    FORM("only a mark", "\xFF\xFE", ""),
+    FORM("UTF-16LE without a mark", "{\0}\0", NULL),
+    FORM("UTF-16BE without a mark", "\0{\0}", NULL),
+    FORM("UTF-16 with half a unit", "\xFF\xFEw\0w", NULL),
+    FORM("UTF-16 with a lone high surrogate", "\xFF\xFE" LITTLE "\0\xD8", NULL),
+    FORM("UTF-16 with a lone low surrogate", "\xFE\xFF\xDC\0" BIG, NULL),
+    FORM("UTF-32", "\xFF\xFE\0\0w\0\0\0", NULL),
+    FORM("Latin-1", "Pr\374fung", NULL),
+    FORM("Latin-1 after a mark", "\xEF\xBB\xBFPr\374fung", NULL),
+    FORM("an unfinished letter", "\xE4", NULL),
+    FORM("a surrogate in UTF-8", "\xED\xA0\x80", NULL),
+    FORM("an overlong form", "\xC0\xAF", NULL),
+};
+
+static void Text_is_UTF8_or_what_its_byte_order_mark_announces(void) {
+  char path[] = "/tmp/strongroom-text-XXXXXX";
   int fd = mkstemp(path);
-  for (size_t i = 0; i < sizeof saved / sizeof saved[0]; i++) {
+  for (size_t i = 0; i < sizeof forms / sizeof forms[0]; i++) {
     CHECK_EQUAL(ftruncate(fd, 0), 0);
     CHECK_EQUAL(lseek(fd, 0, SEEK_SET), 0);
-    CHECK_EQUAL(write(fd, saved[i].bytes, saved[i].size), (ssize_t)saved[i].size);
+    CHECK_EQUAL(write(fd, forms[i].bytes, forms[i].size), (ssize_t)forms[i].size);
+    char error[256] = "";
     size_t size = 0;
-    char *read = sr_text_read(path, 64, &size, error, sizeof error);
-    CHECK(read != NULL && size == sizeof text - 1 && memcmp(read, text, sizeof text) == 0);
-    sr_text_free(read, size);
-    CHECK(sr_text_read(path, saved[i].size - 1, &size, error, sizeof error) == NULL);
+    char *text = sr_text_read(path, forms[i].size, &size, error, sizeof error);
+    bool good = forms[i].text != NULL ? text != NULL && size == strlen(text) && strcmp(text, forms[i].text) == 0
+                                      : text == NULL && strstr(error, path) && strstr(error, "Save it as UTF-8");
+    if (!good) fprintf(stderr, "    %s: %s\n", forms[i].name, error);
+    CHECK(good);
+    sr_text_free(text, size);
+    CHECK(forms[i].size == 0 || sr_text_read(path, forms[i].size - 1, &size, error, sizeof error) == NULL);
   }
   close(fd);
   unlink(path);
@@ -103,6 +106,6 @@ static void Text_is_the_same_with_any_encoding(void) {
 
 int main(void) {
   RUN(Only_well_formed_JSON_is_accepted);
-  RUN(Text_is_the_same_with_any_encoding);
+  RUN(Text_is_UTF8_or_what_its_byte_order_mark_announces);
   return CHECK_END();
 }

@@ -154,8 +154,7 @@ static bool get_string(sr_reader *r, unsigned major, sr_bytes *out, size_t max) 
 
 bool sr_get_bytes(sr_reader *r, sr_bytes *out, size_t max) { return get_string(r, BYTES, out, max); }
 
-// RFC 3629: no overlong forms, no surrogates, nothing above U+10FFFF.
-static bool is_utf8(const uint8_t *p, size_t n) {
+bool sr_is_utf8(const uint8_t *p, size_t n) {
   for (size_t i = 0; i < n;) {
     uint8_t c = p[i];
     size_t more = c < 0x80                 ? 0
@@ -175,7 +174,7 @@ static bool is_utf8(const uint8_t *p, size_t n) {
 }
 
 bool sr_get_text(sr_reader *r, sr_bytes *out, size_t max) {
-  return get_string(r, TEXT, out, max) && is_utf8(out->data, out->size);
+  return get_string(r, TEXT, out, max) && sr_is_utf8(out->data, out->size);
 }
 
 bool sr_get_bool(sr_reader *r, bool *value) {

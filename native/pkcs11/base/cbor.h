@@ -82,4 +82,7 @@ void *sr_arena_take(sr_arena *a,
                     size_t size);  // zeroed and aligned; NULL if there is not enough memory or the limit is exceeded
 void sr_arena_free(sr_arena *a);   // clears the memory before freeing it
 
+// RFC 3629: no overlong forms, no surrogates, nothing above U+10FFFF.
+bool sr_is_utf8(const uint8_t *p, size_t n);
+
 #endif

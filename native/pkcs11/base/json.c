@@ -129,23 +129,6 @@ static bool parse_escape(struct parser *p) {
   return true;
 }
 
-// Returns the length of the UTF-8 sequence that begins at `at` (RFC 3629), or 0 if it is not valid. Without this check,
-// files in other encodings would silently change names and paths.
-static size_t utf8_length(const char *text, size_t left) {
-  const unsigned char *c = (const unsigned char *)text;
-  size_t length = c[0] < 0x80                   ? 1
-                  : c[0] >= 0xC2 && c[0] < 0xE0 ? 2
-                  : c[0] >= 0xE0 && c[0] < 0xF0 ? 3
-                  : c[0] >= 0xF0 && c[0] < 0xF5 ? 4
-                                                : 0;
-  if (length > left) return 0;
-  for (size_t i = 1; i < length; i++)
-    if ((c[i] & 0xC0) != 0x80) return 0;
-  bool too_long = (c[0] == 0xE0 && c[1] < 0xA0) || (c[0] == 0xF0 && c[1] < 0x90);
-  bool no_letter = (c[0] == 0xED && c[1] >= 0xA0) || (c[0] == 0xF4 && c[1] >= 0x90);
-  return too_long || no_letter ? 0 : length;
-}
-
 static const char *parse_string(struct parser *p) {
   if (!take(p, '"')) {
     fail(p, "a string was expected");
@@ -165,15 +148,7 @@ static const char *parse_string(struct parser *p) {
       fail(p, "a string contains a control character");
       return NULL;
     } else {
-      const char *letter = p->text + p->at - 1;
-      size_t length = utf8_length(letter, p->size - p->at + 1);
-      if (length == 0) {
-        fail(p, "a character is not valid UTF-8 (save the file as UTF-8)");
-        return NULL;
-      }
-      memcpy(d->strings + d->used, letter, length);
-      d->used += length;
-      p->at += length - 1;
+      d->strings[d->used++] = (char)c;
     }
   }
   fail(p, "unfinished string");
@@ -288,8 +263,7 @@ sr_json_document *sr_json_parse(const char *text, size_t size, char *error, size
     for (size_t i = 0; i < p.at && i < size; i++) line += text[i] == '\n';
     if (p.repeated != NULL)
       snprintf(error, error_size, "the member \"%.64s\" is given twice at line %u", p.repeated, line);
-    else
-      snprintf(error, error_size, "%s at line %u", p.problem, line);
+    else snprintf(error, error_size, "%s at line %u", p.problem, line);
     sr_json_free(d);
     return NULL;
   }

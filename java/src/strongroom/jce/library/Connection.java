@@ -1,5 +1,6 @@
 package strongroom.jce.library;
 
+import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.amazonaws.cloudhsm.jce.jni.exception.ProviderInitializationException;
@@ -39,21 +40,21 @@ public final class Connection {
     private final Deque<Long> idle = new ConcurrentLinkedDeque<>();
     private volatile boolean isClosed;
 
-    private Connection(long library, byte[] configuration) {
+    private Connection(long library, String configuration) {
         this.library = library;
-        allowsExtraction = Bridge.isEnabled(configuration, EXTRACTION_OPTION.getBytes(UTF_8));
+        allowsExtraction = Bridge.isEnabled(configuration.getBytes(UTF_8), EXTRACTION_OPTION.getBytes(UTF_8));
         login = new Login(library);
-        this.configuration = new String(configuration, UTF_8);
-        closing = closing(library, login, this.configuration, forgotten);
+        this.configuration = configuration;
+        closing = closing(library, login, configuration, forgotten);
         forgotten.then(this, closing);
     }
 
     /** Connects to the first cluster of a configuration file. */
     public static Connection open(Path file) throws IOException {
-        byte[] configuration = Files.readAllBytes(file);
+        String configuration = read(file);
         Connection connection = null;
         try {
-            connection = new Connection(NativeFiles.take(new String(configuration, UTF_8)), configuration);
+            connection = new Connection(NativeFiles.take(configuration), configuration);
             Bridge.start(connection.library, file.toString().getBytes(UTF_8));
             connection.idle.push(Bridge.openSession(connection.library));
             return connection;
@@ -73,6 +74,13 @@ public final class Connection {
         } finally {
             Files.delete(file);
         }
+    }
+
+    /** The library reads the file too, and refuses other encodings. */
+    private static String read(Path file) throws IOException {
+        byte[] saved = Files.readAllBytes(file);
+        boolean hasUtf16Mark = saved.length > 0 && (saved[0] == (byte) 0xFE || saved[0] == (byte) 0xFF);
+        return new String(saved, hasUtf16Mark ? UTF_16 : UTF_8).replaceFirst("^\uFEFF", "");
     }
 
     /** Whether the configuration lets the application read extractable keys. */

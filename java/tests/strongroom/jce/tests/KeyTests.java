@@ -233,6 +233,11 @@ final class KeyTests {
         same(null, Hsm.secret(open, "AES", KeyAttribute.WRAP_WITH_TRUSTED, true).getEncoded());
         ECPrivateKey key = (ECPrivateKey) KeyPairGenerator.getInstance("EC").generateKeyPair().getPrivate();
         same(key.getS(), ((ECPrivateKey) KeyFactory.getInstance("EC", open).translateKey(key)).getS());
+        String text = new String(Files.readAllBytes(Paths.get("open.cfg")), "UTF-8");
+        for (String encoding : new String[] {"UTF-8", "UTF-16LE", "UTF-16BE"}) {
+            Files.write(Paths.get("marked.cfg"), ("\uFEFF" + text).getBytes(encoding));
+            same(32, Hsm.secret(Hsm.implicit("marked.cfg", Hsm.PASSWORD), "AES", KeyAttribute.EXTRACTABLE, true).getEncoded().length);
+        }
     }
 
     public static void Destroy_deletes_a_persistent_key() throws Exception {

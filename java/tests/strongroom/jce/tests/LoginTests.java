@@ -164,6 +164,8 @@ final class LoginTests {
         refused(ProviderInitializationException.class, "configure-jce", () -> Hsm.implicit("absent.cfg", Hsm.PASSWORD));
         Files.write(Paths.get("empty.cfg"), "{}".getBytes(UTF_8));
         refused(ProviderInitializationException.class, "no cluster", () -> Hsm.implicit("empty.cfg", Hsm.PASSWORD));
+        Files.write(Paths.get("unmarked.cfg"), "{}".getBytes("UTF-16LE"));
+        refused(ProviderInitializationException.class, "unmarked.cfg: it is not UTF-8", () -> Hsm.implicit("unmarked.cfg", Hsm.PASSWORD));
         refused(ProviderInitializationException.class, "no \"such\" file", () -> Hsm.provider(Hsm.FIRST.cluster("x").withHsmCAFilePath("no \"such\" file")));
         refused(ProviderInitializationException.class, "certificate", () -> Hsm.provider(Hsm.FIRST.cluster("x").withHsmCAFilePath(Hsm.SECOND.caFile())));
         refused(ProviderInitializationException.class, "key", () -> Hsm.provider(Hsm.FIRST.cluster("x").withClusterKeySha256(Bytes.toHex(bytes(32)))));
