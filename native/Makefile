@@ -1,9 +1,10 @@
-# make            build/libstrongroom_pkcs11.so, build/cloudhsm.so, the OpenSSL engine, and
-#                 build/provider/cloudhsm.so, the OpenSSL provider
+# make            build/libstrongroom_pkcs11.so, build/provider/cloudhsm.so, the OpenSSL provider, and
+#                 build/cloudhsm.so, the OpenSSL engine, if OpenSSL has engines
 # make test       its tests against mock servers; with STRONGROOM_SYSTEM_TESTS=1 also those that need real time
 # make live       its tests against the HSM that $STRONGROOM_PKCS11_CONFIG names
 # make SAN=address,undefined test (or thread)   the same under sanitizers, in build/SAN
-# make CC=aarch64-linux-gnu-gcc OPENSSL_ROOT=FOLDER OUT=FOLDER   for another processor or OpenSSL; OPENSSL_ROOT has an unpacked libssl-dev
+# make CC=aarch64-linux-gnu-gcc OPENSSL_ROOT=FOLDER OUT=FOLDER   for another processor or OpenSSL
+#                 OPENSSL_ROOT has an unpacked libssl-dev, or the folders include and lib
 # make valgrind   those of them that run under valgrind in a minute
 # make -f windows.mk   the DLLs for Windows
 CC ?= gcc
@@ -14,6 +15,14 @@ MACHINE := $(shell $(CC) -dumpmachine)
 OBJCOPY := $(shell $(CC) -print-prog-name=objcopy)
 OPENSSL_HEADERS := $(if $(OPENSSL_ROOT),-isystem "$(OPENSSL_ROOT)/usr/include" -isystem "$(OPENSSL_ROOT)/usr/include/$(MACHINE)")
 OPENSSL_FOLDER := $(if $(OPENSSL_ROOT),$(OPENSSL_ROOT)/usr/lib/$(MACHINE)/,$(dir $(shell $(CC) -print-file-name=libcrypto.a)))
+ifneq ($(and $(OPENSSL_ROOT),$(wildcard $(OPENSSL_ROOT)/include/openssl)),)
+OPENSSL_HEADERS := -isystem "$(OPENSSL_ROOT)/include"
+OPENSSL_FOLDER := $(abspath $(OPENSSL_ROOT))/lib/
+# conda-forge's OpenSSL 4 has no static libraries.
+ifeq ($(wildcard $(OPENSSL_FOLDER)libcrypto.a),)
+SHARED_OPENSSL := -L"$(OPENSSL_FOLDER)" -Wl,-rpath,"$(OPENSSL_FOLDER)" -lssl -lcrypto
+endif
+endif
 include version.mk warnings.mk
 # char is signed on x86-64 and unsigned on ARM. With -fsigned-char, the sanitizers and the fuzzer check the code that runs on both.
 STRICT := -std=c11 -D_GNU_SOURCE -Wall -Wextra $(WERROR) -Wshadow -Wstrict-prototypes -fvisibility=hidden -fPIC \
@@ -39,12 +48,13 @@ LINK := -shared -Wl,--version-script=pkcs11/exports.map -Wl,--exclude-libs,ALL -
 OPENSSL_NEEDS := $(shell sed -n 's/^Libs.private://p' "$(OPENSSL_FOLDER)pkgconfig/libcrypto.pc" 2>/dev/null)
 GLIBC := $(filter -lm -lrt,$(OPENSSL_NEEDS)) -ldl -lpthread
 as_archive = $(if $(filter -l:%,$1),$1,$(patsubst -l%,-l:lib%.a,$1))
-ARCHIVES := -L"$(OPENSSL_FOLDER)" -l:libssl.a -l:libcrypto.a $(foreach entry,$(filter-out $(GLIBC) -pthread,$(OPENSSL_NEEDS)),$(call as_archive,$(entry)))
-OPENSSL := $(ARCHIVES) $(GLIBC)
+ARCHIVES := $(if $(SHARED_OPENSSL),,-L"$(OPENSSL_FOLDER)" -l:libssl.a -l:libcrypto.a $(foreach entry,$(filter-out $(GLIBC) -pthread,$(OPENSSL_NEEDS)),$(call as_archive,$(entry))))
+OPENSSL := $(ARCHIVES) $(SHARED_OPENSSL) $(GLIBC)
 
 # The engine is linked to the host's libcrypto, which has the same symbol names as the copy inside the core. So the core
 # is first linked into one object in which all names are local, except those that the engine calls.
-ENGINE := $(OUT)/cloudhsm.so
+# OpenSSL 4 has no engines, so ENGINE is empty there.
+ENGINE := $(if $(shell $(CC) $(OPENSSL_HEADERS) -dM -E -include openssl/opensslconf.h - </dev/null | grep -w OPENSSL_NO_ENGINE),,$(OUT)/cloudhsm.so)
 KEYS_OBJECTS := $(patsubst openssl-keys/%.c,$(OUT)/keys_%.o,$(wildcard openssl-keys/*.c))
 ENGINE_OBJECTS := $(patsubst openssl-engine/%.c,$(OUT)/engine_%.o,$(wildcard openssl-engine/*.c)) $(KEYS_OBJECTS)
 CORE_NAMES := C_* sr_text_* sr_log sr_refuse sr_last_cause sr_rv_name sr_pbkdf2 sr_preload
@@ -69,18 +79,18 @@ $(OUT)/checked: | $(OUT)
 include glibc/glibc.mk
 
 $(LIBRARY): $(OBJECTS) $(if $(SAN),,$(OLD_GLIBC)) pkcs11/exports.map
-	$(CC) $(SANITIZE) $(LINK) -o $@ $(OBJECTS) $(ARCHIVES) $(LINK_OLD_GLIBC) $(GLIBC)
+	$(CC) $(SANITIZE) $(LINK) -o $@ $(OBJECTS) $(ARCHIVES) $(LINK_OLD_GLIBC) $(SHARED_OPENSSL) $(GLIBC)
 
 $(OUT)/core.o: $(filter-out $(OUT)/pkcs11/base/default_config.o,$(OBJECTS))
 	$(CC) -r -nostdlib -o $@ $^ $(ARCHIVES)
 	$(OBJCOPY) --wildcard $(CORE_NAMES:%=--keep-global-symbol='%') $@
 
-$(ENGINE): $(ENGINE_OBJECTS) $(OUT)/core.o $(if $(SAN),,$(OLD_GLIBC)) openssl-engine/exports.map
-	$(CC) $(SANITIZE) $(subst pkcs11/exports.map,openssl-engine/exports.map,$(LINK)) -o $@ $(ENGINE_OBJECTS) $(OUT)/core.o $(LINK_OLD_GLIBC) -L"$(OPENSSL_FOLDER)" -lcrypto $(GLIBC)
+$(OUT)/cloudhsm.so: $(ENGINE_OBJECTS) $(OUT)/core.o $(if $(SAN),,$(OLD_GLIBC)) openssl-engine/exports.map
+	$(CC) $(SANITIZE) $(subst pkcs11/exports.map,openssl-engine/exports.map,$(LINK)) -o $@ $(ENGINE_OBJECTS) $(OUT)/core.o $(LINK_OLD_GLIBC) $(SHARED_OPENSSL) -L"$(OPENSSL_FOLDER)" -lcrypto $(GLIBC)
 
 $(PROVIDER): $(PROVIDER_OBJECTS) $(OUT)/core.o $(if $(SAN),,$(OLD_GLIBC)) openssl-provider/exports.map
 	mkdir -p $(@D)
-	$(CC) $(SANITIZE) $(subst pkcs11/exports.map,openssl-provider/exports.map,$(LINK)) -o $@ $(PROVIDER_OBJECTS) $(OUT)/core.o $(LINK_OLD_GLIBC) $(GLIBC)
+	$(CC) $(SANITIZE) $(subst pkcs11/exports.map,openssl-provider/exports.map,$(LINK)) -o $@ $(PROVIDER_OBJECTS) $(OUT)/core.o $(LINK_OLD_GLIBC) $(SHARED_OPENSSL) $(GLIBC)
 
 $(OUT)/keys_%.o: openssl-keys/%.c | $(OUT)
 	$(COMPILE) -Iopenssl-keys -c -o $@ $<

@@ -67,15 +67,20 @@ java_files() {
     done
 }
 
+# A build with OpenSSL 4 has no engine.
+has_engine() { [ -e "$libraries/cloudhsm.so" ]; }
+
 # library_files FOLDER: FOLDER is where the system's OpenSSL has its modules
 library_files() {
     put 644 "$libraries/libstrongroom_pkcs11.so" "$lib"
-    put 644 "$libraries/cloudhsm.so" "$lib/engines"
     put 644 "$libraries/provider/cloudhsm.so" "$lib/providers"
     put 644 packaging/strongroom.module /usr/share/p11-kit/modules
     put 644 native/include/strongroom_vendor.h /usr/include
     put 644 native/include/*.h /usr/include/strongroom
-    link "$lib/engines/cloudhsm.so" "$1/engines-3/cloudhsm.so"
+    if has_engine; then
+        put 644 "$libraries/cloudhsm.so" "$lib/engines"
+        link "$lib/engines/cloudhsm.so" "$1/engines-3/cloudhsm.so"
+    fi
     link "$lib/providers/cloudhsm.so" "$1/ossl-modules/cloudhsm.so"
     java_files "$lib"
     documents strongroom-pkcs11
@@ -122,7 +127,7 @@ portable_files() {
     for name in "${client_names[@]:1}"; do link cloudhsm-cli "/$name"; done
     for name in bash zsh fish; do put 644 "$texts/$name"/* "/completions/$name"; done
     put 644 "$libraries/libstrongroom_pkcs11.so" "$built/libe_sqlite3.so" "$texts/copyright" /
-    put 644 "$libraries/cloudhsm.so" /engines
+    if has_engine; then put 644 "$libraries/cloudhsm.so" /engines; fi
     put 644 "$libraries/provider/cloudhsm.so" /providers
     java_files ""
     put 755 packaging/prepare-service /

@@ -80,11 +80,11 @@ publish() {
 # Copies the programs and the C libraries into one folder, as they are installed.
 collect_programs() { # FOLDER FOLDER-OF-A-PROGRAM…
     local folder=$1 libraries=$root/native/build program
-    mkdir -p "$folder"/{engines,providers} || return
+    mkdir -p "$folder/providers" || return
     for program in "${@:2}"; do cp -r "$program/." "$folder" || return; done
-    cp "$libraries/libstrongroom_pkcs11.so" "$folder" &&
-        cp "$libraries/cloudhsm.so" "$folder/engines" &&
-        cp "$libraries/provider/cloudhsm.so" "$folder/providers"
+    cp "$libraries/libstrongroom_pkcs11.so" "$folder" && cp "$libraries/provider/cloudhsm.so" "$folder/providers" || return
+    # OpenSSL 4 has no engines.
+    [ ! -e "$libraries/cloudhsm.so" ] || install -D -t "$folder/engines" "$libraries/cloudhsm.so"
 }
 
 # A running process keeps the files of the build it started from. So directories are exchanged, and files are never overwritten.
@@ -108,7 +108,7 @@ build_programs() {
     say "building; the first time this takes $([ "$compiled" = ahead ] && echo "a few minutes" || echo "about a minute")"
 
     # The two builds run at the same time, because MSBuild leaves a core idle while it restores the packages.
-    build_log=$root/artifacts/build-c.log step "built the PKCS#11 library, the OpenSSL engine and provider" make -j2 -C "$root/native" &
+    build_log=$root/artifacts/build-c.log step "built the PKCS#11 library and the modules for OpenSSL" make -j2 -C "$root/native" &
     library=$!
     (step "built the programs" publish) || { wait "$library"; exit 1; }
     wait "$library" || exit 1

@@ -22,7 +22,7 @@ static void Only_the_standards_functions_are_exported(void) {
 static void The_engine_exports_only_what_OpenSSL_looks_for(void) {
   const char *engine = getenv("STRONGROOM_TEST_ENGINE");
   CHECK(engine != NULL);
-  if (engine == NULL) return;
+  if (engine == NULL || engine[0] == '\0') return;  // empty with OpenSSL 4, which has no engines
   char command[512];
   snprintf(command, sizeof command,
            "test \"$(nm -D --defined-only %s | awk '$2 == \"T\" {print $3}' | sort | tr '\n' ' ')\" = "

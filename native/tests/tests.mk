@@ -40,26 +40,26 @@ $(OUT)/ending: tests/hosts/ending.c tests/hosts/module.h | $(OUT)
 	$(CC) $(TEST_CFLAGS) -Itests -o $@ $< -ldl -lpthread
 
 $(OUT)/openssl_host: tests/hosts/openssl_host.c tests/hosts/module.h | $(OUT)
-	$(CC) $(TEST_CFLAGS) -DOPENSSL_SUPPRESS_DEPRECATED -Itests -o $@ $< -lssl -lcrypto -ldl
+	$(CC) $(TEST_CFLAGS) -DOPENSSL_SUPPRESS_DEPRECATED -Itests -o $@ $< $(SHARED_OPENSSL) -lssl -lcrypto -ldl
 
 $(OUT)/engine_host: tests/hosts/engine_host.c tests/known_keys.h | $(OUT)
-	$(CC) $(TEST_CFLAGS) -DOPENSSL_SUPPRESS_DEPRECATED -Itests -o $@ $< -lcrypto -lpthread
+	$(CC) $(TEST_CFLAGS) -DOPENSSL_SUPPRESS_DEPRECATED -Itests -o $@ $< $(SHARED_OPENSSL) -lcrypto -lpthread
 
 # -MF: provider_host.d belongs to openssl-provider/host.c.
 $(OUT)/provider_host: tests/hosts/provider_host.c tests/known_keys.h | $(OUT)
-	$(CC) $(TEST_CFLAGS) -MF $@_program.d -Itests -o $@ $< -lcrypto -lpthread
+	$(CC) $(TEST_CFLAGS) -MF $@_program.d -Itests -o $@ $< $(SHARED_OPENSSL) -lcrypto -lpthread
 
 HOST_OPENSSL := $(foreach name,libssl.so libcrypto.so,$(shell $(CC) -print-file-name=$(name)))
 $(OUT)/other_openssl.so: tests/hosts/other_openssl.sh | $(OUT)
 	$< $(CC) $@ $(HOST_OPENSSL)
 
-HOST_PROGRAMS := $(OUT)/mock_process $(OUT)/with_mock $(OUT)/ending $(OUT)/openssl_host $(OUT)/engine_host $(OUT)/provider_host $(OUT)/other_openssl.so
+HOST_PROGRAMS := $(OUT)/mock_process $(OUT)/with_mock $(OUT)/ending $(OUT)/openssl_host $(if $(ENGINE),$(OUT)/engine_host) $(OUT)/provider_host $(OUT)/other_openssl.so
 IN_HOST := STRONGROOM_TEST_LIBRARY=$(LIBRARY) STRONGROOM_TEST_ENGINE=$(ENGINE) STRONGROOM_TEST_PROVIDERS=$(dir $(PROVIDER)) timeout $(GUARD) $(OUT)/with_mock
 
 # Not beside another OpenSSL under the sanitizers: their libraries must be loaded first, and so must the other OpenSSL.
 hosts: $(LIBRARY) $(ENGINE) $(PROVIDER) $(HOST_PROGRAMS)
 	@failed=0; echo "== how applications end"; $(IN_HOST) $(OUT)/ending || failed=1; \
-	echo "== an application that uses the engine"; $(IN_HOST) $(OUT)/engine_host || failed=1; \
+	$(if $(ENGINE),echo "== an application that uses the engine"; $(IN_HOST) $(OUT)/engine_host || failed=1;) \
 	echo "== an application that uses the provider"; $(IN_HOST) $(OUT)/provider_host || failed=1; \
 	echo "== in an application with an OpenSSL configuration of its own"; \
 	for c in no_tls13 no_algorithms; do $(IN_HOST) env OPENSSL_CONF=tests/hosts/$$c.cnf $(OUT)/openssl_host || failed=1; done; \
@@ -94,7 +94,7 @@ UNDER_VALGRIND := cbor json parameters sessions objects operations transport
 valgrind: $(LIBRARY) $(ENGINE) $(PROVIDER) $(UNDER_VALGRIND:%=$(OUT)/%_test) $(HOST_PROGRAMS)
 	@failed=0; for t in $(UNDER_VALGRIND:%=%_test); do echo "== $$t"; timeout $(GUARD) $(VALGRIND) $(OUT)/$$t || failed=1; done; \
 	$(if $(STRONGROOM_SOAK),echo "== how applications end"; $(IN_HOST) $(VALGRIND) $(OUT)/ending || failed=1;) \
-	echo "== an application that uses the engine"; $(IN_HOST) $(VALGRIND) $(OUT)/engine_host || failed=1; \
+	$(if $(ENGINE),echo "== an application that uses the engine"; $(IN_HOST) $(VALGRIND) $(OUT)/engine_host || failed=1;) \
 	echo "== an application that uses the provider"; $(IN_HOST) $(VALGRIND) $(OUT)/provider_host || failed=1; exit $$failed
 
 # Against a running HSM, with DIR/env sourced.

@@ -91,8 +91,8 @@ check_format_of_changes() { # FOLDER…
 
 lint_scripts() {
     shellcheck --severity warning --external-sources tests/system/helm/{start-*,load-image,*.sh} && pyflakes3 tests/system/helm || return
-    shellcheck --severity warning --external-sources --check-sourced test strongroom .ci/run tools/test/{layer,coverage}.sh tests/system/{daemons,deployment,development,runner}.sh tests/system/runbooks/{run,stories/*.sh} tests/system/custody/persons.sh tests/system/fips/cluster.sh tests/system/Strongroom.Simulation/run \
-        package packaging/{preinst,libraries,outdated,container,container-index,container-start,helm/strongroom/{ceremony,files/start}} tests/system/containers/{engine,image.sh,start-docker,docker.sh} \
+    shellcheck --severity warning --external-sources --check-sourced test strongroom .ci/run tools/test/{layer,coverage}.sh tests/system/{daemons,deployment,development,openssl-4,runner}.sh tests/system/runbooks/{run,stories/*.sh} tests/system/custody/persons.sh tests/system/fips/cluster.sh tests/system/Strongroom.Simulation/run \
+        package packaging/{preinst,postrm,libraries,outdated,container,container-index,container-start,helm/strongroom/{ceremony,files/start}} tests/system/containers/{engine,image.sh,start-docker,docker.sh} \
         bench/machine-gaps docs/site tests/system/lab/build-{image,release} tests/system/debian/{release,clone,compilers}.sh tests/unit/libcrypto-needs.sh packaging/windows* tests/system/windows/{wine,*.sh}
 }
 

@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include "base/fork.h"
 #include "base/log.h"
@@ -116,13 +117,17 @@ static bool add_client(SSL_CTX *ssl, const struct sr_cluster_config *config) {
          (use_pem(ssl, &config->certificate, use_certificates) && use_pem(ssl, &config->key, use_key));
 }
 
+// A date that can't be read counts as past.
+static bool is_past(const ASN1_TIME *date) { return ASN1_TIME_cmp_time_t(date, time(NULL)) <= 0; }
+
 // For a client that follows the cluster. sr_trust_has_key identifies the server, so the CA can change.
 static int check_only_dates(X509_STORE_CTX *store, void *unused) {
   (void)unused;
   const X509 *certificate = X509_STORE_CTX_get0_cert(store);
   int verdict = X509_V_OK;
-  if (X509_cmp_current_time(X509_get0_notBefore(certificate)) >= 0) verdict = X509_V_ERR_CERT_NOT_YET_VALID;
-  if (X509_cmp_current_time(X509_get0_notAfter(certificate)) <= 0) verdict = X509_V_ERR_CERT_HAS_EXPIRED;
+  const ASN1_TIME *start = X509_get0_notBefore(certificate);
+  if (!ASN1_TIME_check(start) || !is_past(start)) verdict = X509_V_ERR_CERT_NOT_YET_VALID;
+  if (is_past(X509_get0_notAfter(certificate))) verdict = X509_V_ERR_CERT_HAS_EXPIRED;
   X509_STORE_CTX_set_error(store, verdict);
   return verdict == X509_V_OK;
 }
@@ -234,7 +239,7 @@ bool sr_tls_peer_key_hash(struct sr_tls *tls, uint8_t hash[32]) {
 bool sr_tls_is_own_certificate_expired(struct sr_tls *tls) {
   sr_openssl_enter();
   const X509 *own = SSL_get_certificate(tls->ssl);
-  bool is_expired = own != NULL && X509_cmp_current_time(X509_get0_notAfter(own)) < 0;
+  bool is_expired = own != NULL && is_past(X509_get0_notAfter(own));
   sr_openssl_leave();
   return is_expired;
 }

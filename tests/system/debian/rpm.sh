@@ -38,6 +38,7 @@ removed() { in_root --erase strongroom-client strongroom-pkcs11 && ! find root/u
 check "RHEL 8 (glibc 2.28, OpenSSL 1.1.1) takes the library" eval 'system 2.28 1.1 && in_root --install "$made"/strongroom-pkcs11-*.rpm'
 check "RHEL 8 refuses the client, which could not start there" refuses_client
 [ ! -d "$made/arm64" ] || check "RHEL 8 on arm64 takes the library" eval 'system 2.28 1.1 && in_root --install --ignorearch "$made"/arm64/strongroom-pkcs11-*.aarch64.rpm'
+check "a system with only OpenSSL 4 takes both" eval 'system 2.43 4 && in_root --install "$made"/*.rpm'
 check "RHEL 9 and Amazon Linux 2023 (glibc 2.34, OpenSSL 3) take both" eval 'system 2.34 3 && in_root --install "$made"/*.rpm && in_root --verify --nouser --nogroup strongroom-pkcs11 strongroom-client'
 check "the modules are where OpenSSL looks on these systems" test -L root/usr/lib64/ossl-modules/cloudhsm.so -a -L root/usr/lib64/engines-3/cloudhsm.so
 check "the library signs, and cloudhsm-cli finds the key" signs

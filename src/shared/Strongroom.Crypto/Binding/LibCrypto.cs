@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Strongroom.Crypto.Binding;
 
-// Bindings to libcrypto of OpenSSL 3. All calls use our own OSSL_LIB_CTX, which never reads the host's configuration. The names are those of
+// Bindings to libcrypto of OpenSSL 3 or 4. All calls use our own OSSL_LIB_CTX, which never reads the host's configuration. The names are those of
 // libcrypto, so its manual pages document them.
 internal static unsafe partial class LibCrypto
 {
