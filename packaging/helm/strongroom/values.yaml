@@ -127,8 +127,6 @@ etcd:
   # An upgrade does not restart etcd. Each of its pods gets changed values when it is next replaced.
   # Before you change to 3.6, all three pods must have run 3.5.26 or a later 3.5.
   image: registry.k8s.io/etcd:3.5.26-0
-  # Has no effect. Each pod finds out whether etcd exists.
-  initialClusterState: new
   storage: 8Gi
   resources:
     requests: { cpu: 100m, memory: 256Mi }

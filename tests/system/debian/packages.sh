@@ -26,19 +26,18 @@ upgrade() { # a later version of each package, with the same files
     dpkg -i /tmp/strongroom*.deb && sign && is_outdated && as_owner strongroom up --dir "$dir" && [ -n "$hsm" ] && [ "$hsm" = "$(hsm_process)" ] && ! is_outdated && sign && as_owner strongroom stop --dir "$dir" && as_owner strongroom up --dir "$dir" && sign
 }
 
-upgrade_from_0_9() { # there, `strongroom` was in the server's package
+moved_program() { # before 0.10.0, `strongroom` was in the server's package
     local package old=/tmp/old program=usr/lib/strongroom/strongroom
     mkdir -p "$old"
     for package in strongroom-pkcs11 strongroom-client strongroom; do
         dpkg-deb -R "$made/$package"_*.deb "$old/$package" &&
-            sed -i -E 's/^Version: .*/Version: 0.9.0/; s/\(= [^)]+\)/(= 0.9.0)/g; /^(Replaces|Conflicts):/d' "$old/$package/DEBIAN/control" || return 1
+            sed -i -E 's/^Version: .*/Version: 0.9.0/; s/\(= [^)]+\)/(= 0.9.0)/g; /^Replaces:/d' "$old/$package/DEBIAN/control" || return 1
     done
     mv "$old/strongroom-client/$program" "$old/strongroom/$program" || return 1
     for package in strongroom-pkcs11 strongroom-client strongroom; do
         dpkg-deb --root-owner-group -Znone --build "$old/$package" >/dev/null || return 1
     done
-    dpkg -i "$old"/*.deb && apt-get install "$made"/strongroom*.deb && dpkg -S "/$program" | grep '^strongroom-client:' && strongroom --version &&
-        apt-get install --allow-downgrades "$old"/*.deb && dpkg -S "/$program" | grep '^strongroom:' && strongroom --version
+    dpkg -i "$old"/*.deb && apt-get install "$made"/strongroom*.deb && dpkg -S "/$program" | grep '^strongroom-client:' && strongroom --version
 }
 
 removed() {
@@ -96,5 +95,5 @@ check "openssl finds the provider" eval 'openssl list -providers -provider cloud
 check "an upgrade keeps keys, and what runs" upgrade
 check "they are removed without a trace but the keys" removed
 check "what ran has ended" ended
-check "an upgrade from 0.9.0 moves strongroom to the package for clients, and going back keeps it" upgrade_from_0_9
+check "an upgrade from 0.9.0 moves strongroom to the package for clients" moved_program
 finish

@@ -32,5 +32,15 @@ upgrade() {
     no_call_failed
 }
 
-[ $# -gt 0 ] || set -- old_installation old_clients upgrade
+# The chart tells a release's age by its image's tag. No pod gets this image, because OnDelete replaces none.
+too_old() {
+    kubectl patch statefulset strongroom-hsm --patch '{"spec": {"updateStrategy": {"type": "OnDelete", "rollingUpdate": null}}}'
+    kubectl set image statefulset/strongroom-hsm strongroom=localhost/strongroom:0.10.0
+    kubectl patch configmap strongroom-hsm --patch '{"data": {"version": null}}'
+    refused "older than 0.11.0" change_values
+    follow "Upgrade from a version before 0.11.0"
+    decrypts "${hsms[@]}"
+}
+
+[ $# -gt 0 ] || set -- old_installation old_clients upgrade too_old
 run_parts "$@"

@@ -65,10 +65,12 @@ for dev in false true; do
     helm template json --set-file text=all.yaml | sed -n 's/^items: //p' | python3 "$here/policies.py"
 done
 
-# With --reuse-values, an upgrade from 0.9.0 lacks these values.
-newer=({enabled,{name,fullname}Override,{common,pod}Labels,serviceAccount,affinity,topologySpreadConstraints}"=null"
-    {imagePullPolicy,extraNames,{drain,minReady}Seconds,allowDowntimeInRevision}"=null")
-diff <(render) <(render "${newer[@]/#/--set=}")
+# An empty line in a file of values removes the default.
+optional=({enabled,{name,fullname}Override,{common,pod}Labels,serviceAccount,affinity,topologySpreadConstraints}"=null"
+    {imagePullPolicy,extraNames,allowDowntimeInRevision}"=null")
+diff <(render) <(render "${optional[@]/#/--set=}")
+for value in {drain,minReady}Seconds; do refused reset-then-reuse-values render --set "$value=null"; done
+shows '--repository' render_only --set backups.claim=backups
 
 mkdir -p parent/charts
 cp -r "$CHART" parent/charts

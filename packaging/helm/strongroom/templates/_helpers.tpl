@@ -1,5 +1,3 @@
-{{/* After an upgrade from 0.9.0 with --reuse-values, the newer values are missing. So the templates must not rely on their defaults. */}}
-
 {{/* The templates for labels, pods and sets take a list: the root context and a component (hsm, etcd or dev). */}}
 {{- define "strongroom.labels" -}}
 { app.kubernetes.io/name: {{ default "strongroom" (first .).Values.nameOverride | quote }}, app.kubernetes.io/instance: {{ (first .).Release.Name | quote }}, app.kubernetes.io/component: {{ last . }} }
@@ -17,7 +15,7 @@
 
 {{/* As a subchart, it must not take the names of its parent's objects. */}}
 {{- define "strongroom.name" -}}
-{{- if not .Values.replicas }}{{ fail "The values are those of an older chart. Use --reset-then-reuse-values in place of --reuse-values." }}{{ end }}
+{{- if not (and (hasKey .Values "drainSeconds") (hasKey .Values "minReadySeconds")) }}{{ fail "The values lack drainSeconds or minReadySeconds. Use --reset-then-reuse-values in place of --reuse-values." }}{{ end }}
 {{- if eq (toString .Values.enabled) "false" }}{{ fail "enabled=false works only in a subchart. Add `condition: strongroom.enabled` to the parent's dependency." }}{{ end }}
 {{- $chart := default "strongroom" .Values.nameOverride }}
 {{- $name := default (contains $chart .Release.Name | ternary .Release.Name (print .Release.Name "-" $chart)) .Values.fullnameOverride }}
@@ -101,7 +99,7 @@ topologySpreadConstraints:
 serviceName: {{ include "strongroom.name" (first .) }}-{{ last . }}
 replicas: {{ eq (last .) "etcd" | ternary 3 $values.replicas }}
 podManagementPolicy: Parallel # the first pod can't become ready alone
-minReadySeconds: {{ hasKey $values "minReadySeconds" | ternary $values.minReadySeconds 15 }}
+minReadySeconds: {{ $values.minReadySeconds }}
 selector:
   matchLabels: {{ include "strongroom.labels" . }}
 volumeClaimTemplates:

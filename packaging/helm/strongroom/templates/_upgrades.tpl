@@ -1,11 +1,16 @@
 {{/*
-Not empty during the first upgrade from 0.9.0. Kubernetes has added a partition to that StatefulSet, and refuses OnDelete beside it.
-Server-side apply can remove only fields that it has set. So this upgrade sets a partition that holds all pods, and the next one removes it.
+Pods are replaced one at a time only from 0.11.0. Its chart recorded no version, so the image's tag and ceremony.json must tell.
+Scaling to 0 is not enough: Helm can't change some fields of an existing StatefulSet.
 */}}
-{{- define "strongroom.etcdIsHeld" -}}
-{{- if include "strongroom.runsEtcd" . }}
-{{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace (print (include "strongroom.name" .) "-etcd") }}
-{{- if lt (dig "spec" "updateStrategy" "rollingUpdate" "partition" 3 $set | int) 3 }}true{{ end }}
+{{- define "strongroom.refuseTooOld" -}}
+{{- $name := include "strongroom.name" . }}
+{{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace (print $name "-hsm") }}
+{{- $data := lookup "v1" "ConfigMap" .Release.Namespace (print $name "-hsm") | dig "data" dict }}
+{{- if and $set $data (not $data.version) }}
+{{- $tag := (first $set.spec.template.spec.containers).image | regexFind ":v?0\\.[0-9]+\\.[0-9]+" | trimPrefix ":" | default "0.11.0" }}
+{{- if or (not (hasKey $data "ceremony.json")) (semverCompare "<0.11.0" $tag) }}
+{{- fail (printf "This release is older than 0.11.0, so it can't be upgraded while it serves. Make a backup, and stop all pods, which keeps their volumes: kubectl delete statefulset --namespace %s --cascade=foreground --ignore-not-found %s-hsm %s-etcd. Then repeat the upgrade. If the release has 0.11.0 under a tag of your own, add --set allowDowntimeInRevision=%d instead." .Release.Namespace $name $name .Release.Revision) }}
+{{- end }}
 {{- end }}
 {{- end }}
 
@@ -39,13 +44,9 @@ Server-side apply can remove only fields that it has set. So this upgrade sets a
 {{- end }}
 {{- end }}
 
-{{- define "strongroom.drainSeconds" -}}
-{{ hasKey .Values "drainSeconds" | ternary .Values.drainSeconds 5 }}
-{{- end }}
-
 {{/* The container serves until all nodes have taken it out of the Service. While the file exists, its servers close each connection after an answer. */}}
 {{- define "strongroom.drain" -}}
 preStop:
   exec:
-    command: [sh, -c, 'touch "$STRONGROOM_DRAIN_FILE"; sleep {{ include "strongroom.drainSeconds" . }}; rm "$STRONGROOM_DRAIN_FILE"']
+    command: [sh, -c, 'touch "$STRONGROOM_DRAIN_FILE"; sleep {{ .Values.drainSeconds }}; rm "$STRONGROOM_DRAIN_FILE"']
 {{- end }}

@@ -10,12 +10,7 @@ spec:
   {{- include "strongroom.set" (list . "etcd") | nindent 2 }}
   # A rolling update ignores the disruption budget, so it would stop a member while another is down.
   updateStrategy:
-    {{- if include "strongroom.etcdIsHeld" . }}
-    type: RollingUpdate
-    rollingUpdate: { partition: 3 }
-    {{- else }}
     type: OnDelete
-    {{- end }}
   template:
     metadata:
       labels: {{ include "strongroom.podLabels" (list . "etcd") }}

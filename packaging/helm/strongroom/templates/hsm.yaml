@@ -6,7 +6,7 @@
 {{- if and $serversUser (eq $serversUser (int (default .Values.podSecurityContext.runAsUser .Values.securityContext.runAsUser))) }}
 {{- fail "servers.runAsUser must differ from the HSM's user, or be null." }}
 {{- end }}
-{{- if ne (int .Values.allowDowntimeInRevision) .Release.Revision }}{{ include "strongroom.keepName" . }}{{ include "strongroom.keepLastHsm" . }}{{ end }}
+{{- if ne (int .Values.allowDowntimeInRevision) .Release.Revision }}{{ include "strongroom.keepName" . }}{{ include "strongroom.refuseTooOld" . }}{{ include "strongroom.keepLastHsm" . }}{{ end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -22,7 +22,7 @@ spec:
       annotations: {{ merge (dict "kubectl.kubernetes.io/default-container" "strongroom" "checksum/names" $names) .Values.podAnnotations | toJson }}
     spec:
       {{- include "strongroom.pod" (list . "hsm") | nindent 6 }}
-      terminationGracePeriodSeconds: {{ include "strongroom.drainSeconds" . | add 90 }}
+      terminationGracePeriodSeconds: {{ add .Values.drainSeconds 90 }}
       initContainers:
         # Otherwise Kubernetes would create the folder for the servers' mount, and root would own it.
         - name: folder

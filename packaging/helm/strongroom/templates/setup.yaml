@@ -33,7 +33,7 @@
 {{- else if $s3.location }}
 {{- $_ := required "Backups in S3 need backups.s3.secret." $s3.secret }}
 {{- $answers = merge $answers (dict "backups" $s3.location "s3_endpoint" $s3.endpoint "s3_region" $s3.region "s3_credentials" "/etc/backups/credentials") }}
-{{- $repository = list "--from" $s3.location "--s3-region" $s3.region "--s3-credentials" "/etc/backups/credentials" }}
+{{- $repository = list "--repository" $s3.location "--s3-region" $s3.region "--s3-credentials" "/etc/backups/credentials" }}
 {{- if ne $s3.endpoint "amazon" }}{{ $repository = concat $repository (list "--s3-endpoint" $s3.endpoint) }}{{ end }}
 {{- if $s3.privateCa }}
 {{- $_ := set $answers "s3_ca" "/etc/backups/ca.crt" }}
@@ -43,7 +43,7 @@
 {{- fail "backups.s3.privateCa needs backups.s3.location." }}
 {{- else if .Values.backups.claim }}
 {{- $_ := set $answers "backups" "/backups" }}
-{{- $repository = list "--from" "/backups" }}
+{{- $repository = list "--repository" "/backups" }}
 {{- else }}
 {{- $_ := set $answers "backups" "none" }}
 {{- end }}
@@ -77,6 +77,7 @@ data:
   {{- (.Files.Glob "files/*").AsConfig | nindent 2 }}
   answers.json: {{ toPrettyJson $answers | quote }}
   ceremony.json: {{ toPrettyJson $ceremony | quote }}
+  version: {{ quote .Chart.Version }}
   store: {{ quote $store }}
   replicas: {{ quote .Values.replicas }}
 {{- end }}

@@ -181,7 +181,7 @@ def test_new_cluster_needs_no_edit_of_its_units(lab: Lab, snapshots: Snapshots) 
     scene = build(lab, snapshots, PACKAGES)
     for name in lab.members:
         assert not lab[name].run("find /etc/systemd/system -path '*strongroom*' -type f")
-        lab[name].run("strongroom backup --region xx-central-1")
+        lab[name].run("strongroom backup create --region xx-central-1")
         lab[name].wait_until_succeeds("strongroom doctor")
         for process in ("$(systemctl show --value -p MainPID strongroom)", "$(pgrep -x strongroom-hsm)"):
             lab[name].assert_refuses(f"nsenter --mount --target {process} touch /etc/new /usr/new", "Read-only")
@@ -223,11 +223,11 @@ def test_each_way_to_store_a_passphrase_survives_failures_and_going_back(lab: La
             if not is_unattended:
                 a.wait_until_shows(STATUS, "hsm-sealed")
                 a.wait_until_succeeds("strongroom unseal </srv/secret")
-            a.wait_until_succeeds("strongroom backup --region xx-central-1")
+            a.wait_until_succeeds("strongroom backup create --region xx-central-1")
             assert ("stored-passphrase-failing" in findings_on(lab, "a")) == bool(warning)
             a.wait_until_shows(STATUS, warning or "active")
         a.offer(PACKAGES)
-        a.run("apt-get install /srv/packages/*.deb; sed -i 's/^# Load/Load/' /etc/systemd/system/strongroom.service.d/*.conf || :")
+        a.run("apt-get install /srv/packages/*.deb")
 
 
 def test_removal_is_a_way_back_with_a_stored_passphrase(lab: Lab) -> None:
@@ -237,7 +237,7 @@ def test_removal_is_a_way_back_with_a_stored_passphrase(lab: Lab) -> None:
     a.run(blocks("start/installing", "Start without a person")[0].replace("systemd-ask-password -n", "cat /srv/secret"))
     a.offer(RELEASED_PACKAGES)
     a.run("apt-get remove strongroom; apt-get install --allow-downgrades /srv/packages/*.deb; systemctl enable --now strongroom")
-    a.wait_until_succeeds("strongroom backup --region xx-central-1")
+    a.wait_until_succeeds("strongroom backup create --region xx-central-1")
 
     a.run("rm /etc/strongroom.cred; systemctl restart strongroom")
     a.wait_until_succeeds("strongroom unseal </srv/secret")
