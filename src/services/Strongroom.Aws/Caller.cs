@@ -10,7 +10,7 @@ public sealed record Caller(string AccountId, string Arn, string UserId)
     public string? RoleArn { get; init; }
 
     /// <summary>
-    /// ARN of the user who assumed the role, directly or through other roles. Null for a user, and in sessions from earlier releases.
+    /// ARN of the user who assumed the role, directly or through other roles. Null for a user.
     /// For a web identity, the ARN of its provider, a colon and its subject.
     /// </summary>
     public string? TakenOnBy { get; init; }

@@ -64,7 +64,7 @@ internal sealed class KmsAvailability : IDisposable
             return (false, trouble);
         }
 
-        string?[] parts = [running.Work.KeyCount == 1 ? "1 key" : $"{running.Work.KeyCount} keys", running.Api.Advice, _sync?.Advice];
+        string?[] parts = [running.Work.KeyCount == 1 ? "1 key" : $"{running.Work.KeyCount} keys", running.Api.Advice];
         return (true, string.Join("; ", parts.OfType<string>()));
     }
 

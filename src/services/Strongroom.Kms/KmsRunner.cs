@@ -8,8 +8,8 @@ using Strongroom.Kms.CustomKeyStores;
 using Strongroom.Kms.HsmCalls;
 using Strongroom.Kms.ImportAndRotation;
 using Strongroom.Kms.Machines;
+using Strongroom.Kms.Migrations;
 using Strongroom.Kms.Trail;
-using Strongroom.Kms.Upgrades;
 using Strongroom.Store;
 using Strongroom.Store.Anchors;
 using Strongroom.Store.Sealing;
@@ -25,6 +25,9 @@ internal sealed class KmsRunner(Func<CancellationToken, Task<KmsSetup?>> setup, 
 
     // Replaced before the setup is read.
     private volatile TaskCompletionSource _setupChanged = new();
+
+    // Only RunAsync uses it. An outdated machine keeps this process from starting, but never ends its service.
+    private bool _hasServed;
 
     /// <summary>Null if the deployment's records stay in their file.</summary>
     public RecordKeeper? Keeper { get; set; }
@@ -138,8 +141,7 @@ internal sealed class KmsRunner(Func<CancellationToken, Task<KmsSetup?>> setup, 
         records.RequirePermission = enrolment.RequireAsync;
         var isHsmForked = settings.Machine is not null && await settings.Machine.HasForkedHsmAsync(stop);
         var forks = new ForkWatch(records, settings.Machine, isHsmForked);
-        var sync = availability.Records is { } copy ? CreateSync(settings, fleet, records, copy, trail) : null;
-        await (sync?.StartAsync(stop) ?? Task.CompletedTask);
+        var sync = availability.Records is { } copy ? await StartSyncAsync(settings, fleet, records, copy, trail, stop) : null;
         await using var running = new RunningKms(settings, fleet, keys, records, availability.Records, trail, time, log);
         using var stopLoops = CancellationTokenSource.CreateLinkedTokenSource(stop);
         availability.Sync = sync;
@@ -161,6 +163,7 @@ internal sealed class KmsRunner(Func<CancellationToken, Task<KmsSetup?>> setup, 
         }
 
         Keeper?.ClearWithdrawal();
+        _hasServed = true;
         availability.BeginServing(running);
         try
         {
@@ -199,15 +202,30 @@ internal sealed class KmsRunner(Func<CancellationToken, Task<KmsSetup?>> setup, 
         }
     }
 
-    private RecordSync CreateSync(KmsSetup settings, KeyFleet fleet, RecordStore store, DeploymentRecords copy, TrailLog trail)
+    private async Task<RecordSync> StartSyncAsync(
+        KmsSetup settings,
+        KeyFleet fleet,
+        RecordStore store,
+        DeploymentRecords copy,
+        TrailLog trail,
+        CancellationToken stop
+    )
     {
         var machine = settings.Machine;
         var servers = new EnrolledServers(store, copy, machine);
-        var earlier = new EarlierServers(store, copy, machine);
+        await servers.RefreshAsync(stop);
+        if (!_hasServed)
+        {
+            await servers.RequireNoneOutdatedAsync(stop);
+        }
+
+        await RecordMigrations.RunAsync(RecordMigrations.Steps, store, servers, stop);
         var rights = new RightsGate(store, new RightsApproval(fleet, store), Calls is null ? null : new OwnEvents(trail, time));
         var withdrawals = new Withdrawals(store, Path.Combine(settings.Folder, "records"));
-        var reconciler = new CopyReconciler(store, copy, servers, earlier, rights, withdrawals, machine, time, log);
-        return new RecordSync(store, copy, servers, earlier, rights, reconciler, log);
+        var reconciler = new CopyReconciler(store, copy, rights, withdrawals, machine, time, log);
+        var sync = new RecordSync(store, copy, servers, rights, reconciler, log);
+        await sync.StartAsync(stop);
+        return sync;
     }
 
     // The HSMs that the deployment lists now. Null if it has no KMS any more.

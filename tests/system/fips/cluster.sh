@@ -77,11 +77,12 @@ all_use_the_module() {
 }
 
 servers_work() {
-    local host
+    local host login
     host=$(jq -r .host kmip.json)
     eventually aws kms generate-random --number-of-bytes 8 && /usr/bin/python3 -B "$here/clients.py" aws &&
         /usr/bin/python3 -B "$here/clients.py" vault "https://$host:8200" "$vault_token" && /usr/bin/python3 -B "$here/clients.py" kmip "$host" 5696 kmip &&
-        curl -sSfL -b cookies -c cookies -o /dev/null "$(strongroom console login | grep -o 'http.*')"
+        login=$(strongroom console login --json | jq -r .url) &&
+        curl -sSf -c cookies -o /dev/null -H "Origin: ${login%%/login/*}" -d "${login#*\?}" "${login%%\?*}"
 }
 
 in_s3() { AWS_ACCESS_KEY_ID=root AWS_SECRET_ACCESS_KEY=root-secret aws --endpoint-url https://127.0.0.9:9000 --ca-bundle s3/certs/public.crt s3 "$@"; }

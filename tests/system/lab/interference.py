@@ -109,7 +109,8 @@ def test_many_keys(scene: Scene, record_property: Record) -> None:
     a, busy = scene.lab["a"], kms_at(scene, "a", Config(max_pool_connections=32))
     at_once(lambda _: [busy.create_key() and None for _ in range(625)], range(32))
     a.run("strongroom console enable")
-    a.wait_until_succeeds("curl -fsS -L -c cookies -o /dev/null $(strongroom console login --user admin | grep -o 'http://[^ ]*' | head -n 1)")
+    code = "$(strongroom console login --user admin | grep -o 'code=[^ ]*' | head -n 1)"
+    a.wait_until_succeeds(f"curl -fsS -c cookies -o /dev/null -H 'Origin: http://127.0.0.1:2280' -d {code} http://127.0.0.1:2280/login/once")
     search = "curl -fsS -b cookies 'http://127.0.0.1:2280/keys?text=nothing' | grep -c 'No key matches'"
     with closing(Caller(scene, "a")) as caller:
         caller.report_beside(record_property, "a backup of 20,000 keys", lambda: a.run(BACK_UP))

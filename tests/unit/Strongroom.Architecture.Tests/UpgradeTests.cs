@@ -11,7 +11,6 @@ public sealed partial class UpgradeTests
     {
         ["manage/Strongroom.Deployment/Upgrades"] = "EarlierReleases",
         ["services/Strongroom.Aws/Upgrades"] = "EarlierIdentities",
-        ["services/Strongroom.Kms/Upgrades"] = "EarlierServers",
     };
 
     [Fact]

@@ -70,12 +70,6 @@ internal sealed class EarlierFiles(Layout layout)
         return new(records, HasFile(CommonIdentitiesFile) ? RecordHome.SharedKms : RecordHome.File) { IsWithdrawn = HasFile(WithdrawnMarkerFile) };
     }
 
-    /// <summary>
-    /// Whether a copy of the records has only the content of the old files. Backups leave such a copy out. Release 0.1
-    /// would restore it but keep using the files. After the next upgrade, the stale copy would hide their changes.
-    /// </summary>
-    public bool HaveAllOf(LocalRecords copy) => Exist && Read()?.Committed.WritesTo(copy.WithQueue()) is [];
-
     public void RequireUnused()
     {
         // Servers of an earlier release don't listen on the socket for records.

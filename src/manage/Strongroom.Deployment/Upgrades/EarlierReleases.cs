@@ -15,7 +15,6 @@ public sealed class EarlierReleases(Layout layout) : IEarlierFiles
     public const string ConsoleLogins = EarlierFiles.ConsoleLogins;
 
     private readonly EarlierFiles _files = new(layout);
-    private readonly ImportBackup _backup = new(layout);
 
     /// <summary>Whether the endpoint still has its files of release 0.1.</summary>
     public bool HasEndpointFiles => _files.Exist;
@@ -24,10 +23,7 @@ public sealed class EarlierReleases(Layout layout) : IEarlierFiles
 
     public void RequireUnused() => _files.RequireUnused();
 
-    /// <inheritdoc cref="EarlierFiles.HaveAllOf"/>
-    public bool HaveAllOf(LocalRecords copy) => _files.HaveAllOf(copy);
-
-    /// <summary>Retires the files of release 0.1 after their import. A KMS first needs them for its backup.</summary>
+    /// <summary>Retires the files of release 0.1 after their import.</summary>
     public void RetireIfImported(LocalRecords local, bool hasKms)
     {
         var isImportedByKms = local.Revision > 0;
@@ -46,11 +42,6 @@ public sealed class EarlierReleases(Layout layout) : IEarlierFiles
 
     /// <summary>Returns where the KMIP server listens, from a report without an address.</summary>
     internal static string KmipAddressIn(string cause) => EarlierReports.ParseKmipAddress(cause);
-
-    /// <summary>Makes a backup for a downgrade to release 0.1, if the files of that release are still in use.</summary>
-    /// <remarks>This object remembers the backup, so use the same object for retries.</remarks>
-    /// <returns>Null if the import can begin. Otherwise, why there is no backup.</returns>
-    internal Task<string?> BackUpBeforeImportAsync(DeployedCluster cluster, CancellationToken cancel) => _backup.RunAsync(cluster, cancel);
 
     /// <summary>Adds the id to an acceptance step of release 0.10.0, which records only the names of steps.</summary>
     /// <remarks>No code looks for the ids of other steps.</remarks>

@@ -115,12 +115,6 @@ internal sealed class IamAnswers(AwsCall call, IdentityCall found, DeploymentRec
     private JsonObject DescribeLastUse(string keyId)
     {
         var owner = _all.FindOwner(found.Account, keyId) ?? throw IdentityException.Missing($"The Access Key with id {keyId} cannot be found.");
-        if (records.Keeper is { LacksKeyUses: true })
-        {
-            // The answer could miss uses at an older machine, and a script might then delete a key that is in use.
-            throw new AwsException("InvalidAction", "A machine runs a release that does not share the uses of access keys. Finish the upgrade.");
-        }
-
         var use = new SharedKeyUses(records).Read().GetValueOrDefault(keyId);
         return new()
         {

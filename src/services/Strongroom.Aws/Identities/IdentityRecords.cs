@@ -4,8 +4,8 @@ namespace Strongroom.Aws.Identities;
 
 /// <summary>Stores each user, role and group as one of the deployment's records, with its policies and access keys.</summary>
 /// <remarks>
-/// Format 2 adds managed policies, providers, tags, paths of groups, descriptions and the IAM API. It is written only while one of them is in use. Its
-/// record of the accounts is an object instead of a list. So releases before 0.8.0 refuse all callers, and can't ignore or drop a restriction.
+/// Format 2 adds managed policies, providers, tags, paths of groups, descriptions and the IAM API. Its record of the accounts is an object instead of
+/// a list. Like 0.11.0, this release writes format 1 while none of them is in use.
 /// </remarks>
 public static class IdentityRecords
 {
@@ -37,8 +37,6 @@ public static class IdentityRecords
             ServesApi = head.ServesApi,
         };
     }
-
-    public static int IdentityFormat(this RecordSet records) => HeadOf(records)?.Format ?? 1;
 
     /// <summary>Finds one user without parsing the others.</summary>
     public static User? UserOfFirstAccount(this RecordSet records, string name) =>

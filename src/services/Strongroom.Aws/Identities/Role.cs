@@ -42,7 +42,7 @@ public sealed record Role(string Account, string Name, string Id, DateTimeOffset
 
     /// <summary>
     /// Whether the trust policy was set by a release that has web identities and session tags. Otherwise it allows neither, because its author could not
-    /// expect them. An earlier server that changes the role drops this mark.
+    /// expect them.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasCurrentTrust { get; init; }

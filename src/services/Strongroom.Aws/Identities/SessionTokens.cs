@@ -14,7 +14,7 @@ internal sealed class SessionTokens(IdentityStore identities)
     public const string KeyPrefix = "ASIA";
     private const string Purpose = "session";
 
-    // Format 2 has a scope. Earlier servers would ignore it, so they must not be able to open such a token.
+    // The purpose of tokens that have a scope.
     private const string ScopedPurpose = "session 2";
     private const int MaxCachedTokens = 1000;
 
@@ -27,7 +27,7 @@ internal sealed class SessionTokens(IdentityStore identities)
     /// session. For a web identity, the id of its provider.</param>
     /// <param name="RoleId">Unique id of the session's role. Null if it is a session of the user itself.</param>
     /// <param name="Name">The session name that the caller of AssumeRole chose.</param>
-    /// <param name="Began">When the session began. The year 1 in sessions from earlier releases.</param>
+    /// <param name="Began">When the session began.</param>
     public sealed record Session(
         string KeyId,
         string Secret,

@@ -3,9 +3,6 @@ namespace Strongroom.Aws.Records;
 /// <summary>The KMS server of this machine, which commits the deployment's records in its store.</summary>
 public interface IRecordKeeper
 {
-    /// <summary>Whether another server still runs a release that does not share the uses of access keys. Only the servers' process knows this.</summary>
-    bool LacksKeyUses => false;
-
     /// <summary>Commits writes, and updates this machine's copy before it returns. Without writes, it only updates the copy.</summary>
     /// <param name="version">The <see cref="LocalRecords.Version"/> from which the writes were computed.</param>
     Task<CommitAnswer> CommitAsync(long version, RecordWrite[] writes, CancellationToken cancel);

@@ -67,7 +67,7 @@ public sealed class RecordSocket(Func<string> findPath) : IRecordKeeper
         await Calls.AskAsync(findPath(), request with { Requester = Requester.Current }, cancel) switch
         {
             ({ } answer, _) => answer,
-            (_, IsSent: false) => new(CommitOutcome.Away, "the servers of this machine do not run, or still run an earlier release"),
+            (_, IsSent: false) => new(CommitOutcome.Away, "the servers of this machine do not run"),
             // The request was sent but not answered. That is harmless only if it changes nothing.
             _ when request is { Writes: [], Operation: null } => new(CommitOutcome.Away, "the servers of this machine did not answer"),
             _ => new(CommitOutcome.Failed, "The servers of this machine did not answer. The change may have been made: check that when they run."),

@@ -25,10 +25,7 @@ public sealed record VaultSecret(string Mount, string Id, string Key, string? Ci
     /// <summary>When an admin moved it away from another machine's secret at <see cref="FirstPath"/>. Its machine's earlier tokens still read it there.</summary>
     public DateTimeOffset? Separated { get; init; }
 
-    /// <summary>
-    /// Whether its data key awaits the first read. Data may still need that key after a downgrade, because servers
-    /// before release 0.11 ignore this field.
-    /// </summary>
+    /// <summary>Whether its data key awaits the first read.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsUnread { get; init; }
 

@@ -67,11 +67,10 @@ internal sealed class Authentication(IdentityStore identities, AccessKeyUses use
         }
 
         // A role session ends with its parent: the access key or OIDC provider that began it.
-        // Console credentials and chained sessions of earlier releases have a parent id with the session prefix.
-        // Their parent is not checked, because they expire within an hour.
+        // Console credentials have no parent, and expire within an hour.
         var hasParent =
             parentKey is not null
-            || session.ParentKeyId.StartsWith(SessionTokens.KeyPrefix, StringComparison.Ordinal)
+            || session.ParentKeyId == ConsoleCredentials.ParentKeyId
             || current.Record.AllProviders().Any(provider => provider.Id == session.ParentKeyId);
         if (!hasParent || Array.Find(current.Record.AllRoles(), role => role.Id == session.RoleId) is not { } role)
         {

@@ -10,7 +10,7 @@ namespace Strongroom.Aws.Sts;
 /// </summary>
 public sealed class ConsoleCredentials(IdentityStore identities, TimeProvider time)
 {
-    /// <summary>In place of the access key that began a session. With this prefix, servers of earlier releases treat the session in the same way.</summary>
+    /// <summary>In place of the access key that began a session.</summary>
     internal const string ParentKeyId = SessionTokens.KeyPrefix + "CONSOLE";
 
     private static readonly TimeSpan MaxLifetime = TimeSpan.FromHours(1);

@@ -101,7 +101,7 @@ internal sealed partial class RoleRequest
     }
 
     /// <summary>Reads the session's policies and tags. Authorise first: the errors show which policies exist.</summary>
-    /// <returns>Null if the scope is empty. Servers of earlier releases accept only sessions without one.</returns>
+    /// <returns>Null if the scope is empty.</returns>
     public SessionScope? BuildScope(IdentityRecord record, Role role, Dictionary<string, string[]>? claims)
     {
         var policy = _parameters.GetValueOrDefault("Policy");

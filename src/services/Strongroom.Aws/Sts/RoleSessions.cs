@@ -36,14 +36,6 @@ internal sealed class RoleSessions(SessionTokens sessions, TimeProvider time)
             throw StsException.Denied("Credentials from the console can't assume a role.");
         }
 
-        // A session from an earlier release does not record the access key that began it. A role session made from it
-        // would stay valid after that key is deleted.
-        if (caller.AccessKeyId.StartsWith(SessionTokens.KeyPrefix, StringComparison.Ordinal))
-        {
-            const string Message = "This session was created by an earlier release of this server. Create a new one with the access key.";
-            throw new StsException("ExpiredToken", StatusCodes.Status403Forbidden, Message);
-        }
-
         var now = time.GetUtcNow();
         var lifetime = request.ReadLifetime(role, isChained: caller.Caller.RoleArn is not null);
         var firstCaller = caller.Caller.TakenOnBy ?? caller.Caller.Arn;

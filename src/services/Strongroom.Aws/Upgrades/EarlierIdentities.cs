@@ -8,13 +8,10 @@ namespace Strongroom.Aws.Upgrades;
 /// <summary>The single document in which release 0.1 stored all identities.</summary>
 public static class EarlierIdentities
 {
-    /// <summary>Serializes identities. Equal identities give equal bytes.</summary>
-    public static byte[] Write(IdentityRecord record) => JsonSerializer.SerializeToUtf8Bytes(record, IdentityJson.Default.IdentityRecord);
-
     public static IdentityRecord Read(ReadOnlySpan<byte> written) =>
         JsonSerializer.Deserialize(written, IdentityJson.Default.IdentityRecord) is { Format: IdentityRecord.CurrentFormat } record
             ? record
-            : throw new IdentityException("The other servers store identities in a newer format. Upgrade this server.");
+            : throw new IdentityException("The identities are stored in a newer format. Upgrade this server.");
 
     /// <summary>Returns the identities that this machine last synchronized with the others under release 0.1.</summary>
     /// <returns>Null if it never did.</returns>

@@ -10,7 +10,7 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
     private const int MaxNameLength = 256;
     private const int MaxValueSize = 8192;
 
-    // Servers before 0.10.0 can't read a record with a certificate's attributes. So records have them as custom attributes of this vendor.
+    // Records store a certificate's attributes as custom attributes of this vendor.
     private const string OwnVendor = "Strongroom";
 
     /// <summary>Null for a custom attribute.</summary>

@@ -40,8 +40,7 @@ internal sealed class PolicyOperations(RecordStore records, KeyAccess access, Ke
         call.Rights.Require("kms:ReplaceKeyPolicy", key.Arn);
         ManagedKeys.RequireCustomerKey(key);
         var wanted = KeyPolicies.Apply(call, key);
-        var isShort = records.NeedsShortStatements(); // for servers of release 0.9.0
-        var statement = StatementOf(key, wanted, isShort);
+        var statement = StatementOf(key, wanted);
         if (call.Input.Blob("Approval") is { } approval)
         {
             records.RequireApproval(statement, approval);
@@ -58,7 +57,7 @@ internal sealed class PolicyOperations(RecordStore records, KeyAccess access, Ke
 
         KeyRecord Replace(KeyRecord newest)
         {
-            if (StatementOf(newest, wanted, isShort) != statement)
+            if (StatementOf(newest, wanted) != statement)
             {
                 throw KmsErrors.KeyInState(key.Arn, "changed by somebody else: its policy is not the one that the admins wanted to replace");
             }
@@ -70,12 +69,10 @@ internal sealed class PolicyOperations(RecordStore records, KeyAccess access, Ke
     private static KeyRecord WithPolicyOf(KeyRecord source, KeyRecord key) => key with { Policy = source.Policy, PrincipalIds = source.PrincipalIds };
 
     // The text that admins approve. It has both policies' hashes, so an approval is void after a policy change.
-    private static string StatementOf(KeyRecord old, KeyRecord wanted, bool isShort)
+    private static string StatementOf(KeyRecord old, KeyRecord wanted)
     {
         var hashes = $"replace the policy of KMS key {old.Arn}: SHA-256 of the new one {HashOf(wanted.Policy)}, of the old one {HashOf(old.Policy)}";
-        return isShort
-            ? hashes
-            : OperationTexts.Shorten($"{hashes}. The new policy: {OperationTexts.Escape(PolicyText.Format(wanted.Policy))}", OperationTexts.MaxLength);
+        return OperationTexts.Shorten($"{hashes}. The new policy: {OperationTexts.Escape(PolicyText.Format(wanted.Policy))}", OperationTexts.MaxLength);
     }
 
     private static string HashOf(string policy) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(policy)));

@@ -33,11 +33,12 @@ internal sealed class ScheduledDeletions(KmsState state, KeyChange changes, KeyF
     public async Task CompareAsync(bool isAsked, CancellationToken cancel)
     {
         var isDue = isAsked || _lastComparison is not { } last || time.GetElapsedTime(last) >= CompareEvery;
-        if (!isDue || await fleet.ListDeletionsAsync(cancel) is not { } endsInHsms)
+        if (!isDue)
         {
             return;
         }
 
+        var endsInHsms = await fleet.ListDeletionsAsync(cancel);
         foreach (var key in state.Keys.Select(entry => entry.Record).Where(key => key.Store is null))
         {
             var isEndingInHsms = endsInHsms.TryGetValue(key.Id, out var end) && end.IsEnding;

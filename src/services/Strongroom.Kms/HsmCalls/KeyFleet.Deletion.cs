@@ -8,19 +8,8 @@ internal sealed partial class KeyFleet
     /// <summary>Schedules or cancels a deletion. A scheduled key is refused at once, and later permanently.</summary>
     /// <param name="days">The waiting period in days; 0 if the key will not be deleted.</param>
     /// <param name="version"><see cref="KeyRecord.Decisions"/>. The HSMs ignore a number that has not grown.</param>
-    public async Task SetDeletionAsync(string request, string key, int days, int version, CancellationToken cancel)
-    {
-        var message = new SetKeyEndRequest(request, key, (ulong)days, (ulong)version);
-        if (await AskIfSupportedAsync<SetKeyEndRequest, SetKeyEndReply>(message, cancel) is null)
-        {
-            // HSMs of earlier releases have only these requests. They have no version, so the last one wins.
-            Task sending =
-                days == 0
-                    ? AskAsync<CancelKeyEndRequest, CancelKeyEndReply>(new(request, key), cancel)
-                    : AskAsync<ScheduleKeyEndRequest, ScheduleKeyEndReply>(new(request, key, (ulong)days), cancel);
-            await sending;
-        }
-    }
+    public Task SetDeletionAsync(string request, string key, int days, int version, CancellationToken cancel) =>
+        AskAsync<SetKeyEndRequest, SetKeyEndReply>(new(request, key, (ulong)days, (ulong)version), cancel);
 
     /// <summary>Whether the deletion of a key with this id was ever scheduled, as far as the HSMs remember.</summary>
     public async Task<bool> KnowsDeletionAsync(string key, CancellationToken cancel)
@@ -30,23 +19,18 @@ internal sealed partial class KeyFleet
         return Array.Exists(page.Ends, end => end.Key == key);
     }
 
-    /// <summary>Returns what the HSMs know about the deletion of keys, by key id. Null if the HSMs are of a release that can't report this.</summary>
-    public async Task<Dictionary<string, WireKeyEnd>?> ListDeletionsAsync(CancellationToken cancel)
+    /// <summary>Returns what the HSMs know about the deletion of keys, by key id.</summary>
+    public async Task<Dictionary<string, WireKeyEnd>> ListDeletionsAsync(CancellationToken cancel)
     {
         var ends = new Dictionary<string, WireKeyEnd>();
         var after = "";
-        while (await AskIfSupportedAsync<ListKeyEndsRequest, ListKeyEndsReply>(new(after), cancel) is { } page)
+        while (await AskAsync<ListKeyEndsRequest, ListKeyEndsReply>(new(after), cancel) is { Ends: [_, ..] } page)
         {
-            if (page.Ends is [])
-            {
-                return ends;
-            }
-
             Array.ForEach(page.Ends, end => ends[end.Key] = end);
             after = page.Ends[^1].Key;
         }
 
-        return null;
+        return ends;
     }
 
     /// <summary>Tells the HSMs that the KMS no longer has keys sealed under the domain keys before an epoch.</summary>

@@ -42,25 +42,6 @@ internal sealed partial class KeyFleet
         }
     }
 
-    // Like AskAsync, but returns null if the HSMs are of a release that does not have the function.
-    private async Task<TReply?> AskIfSupportedAsync<TRequest, TReply>(TRequest request, CancellationToken cancel)
-        where TRequest : IWireRequest<TRequest, TReply>
-        where TReply : struct, IWireFields<TReply>
-    {
-        try
-        {
-            return await Hsms.CallAsync<TRequest, TReply>(request, cancel);
-        }
-        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
-        {
-            return null;
-        }
-        catch (Exception failed) when (ToAwsError(failed) is { } error)
-        {
-            throw error;
-        }
-    }
-
     private AwsException? ToAwsError(Exception failed) =>
         failed switch
         {

@@ -48,10 +48,6 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
             var probe = await Hsms.CallAsync<ProbeRequest, ProbeReply>(new(), cancel);
             return probe.Failure is "" ? null : new Trouble("the HSM uses no key", probe.Failure);
         }
-        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
-        {
-            return null; // HSMs before release 0.10 have no probe.
-        }
         catch (Exception failed) when (failed is AwsException or HsmRefusedException or HsmUnreachableException or HsmNotTrustedException)
         {
             return new Trouble("the HSMs can't be used", failed.Message);
@@ -99,12 +95,8 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
 
     /// <summary>Reports the records' metadata key epoch to the HSMs, and returns which keys must be rotated.</summary>
     /// <param name="reached">The epoch of the key that seals the records' head. 0 reports nothing.</param>
-    public async Task<FollowKmsRotationReply> FollowRotationAsync(ulong reached, CancellationToken cancel)
-    {
-        var reply = await AskIfSupportedAsync<FollowKmsRotationRequest, FollowKmsRotationReply>(new(reached), cancel);
-        // HSMs without this function have only the first metadata key, and never ask for a rotation.
-        return reply ?? new FollowKmsRotationReply(Epoch: 1, Reached: 0, Oldest: 0, NextKey: default, IsDue: false);
-    }
+    public Task<FollowKmsRotationReply> FollowRotationAsync(ulong reached, CancellationToken cancel) =>
+        AskAsync<FollowKmsRotationRequest, FollowKmsRotationReply>(new(reached), cancel);
 
     /// <summary>Lets all further calls use another identity, once the HSMs accept it.</summary>
     public async Task SwitchAsync(HsmClientOptions next, CancellationToken cancel)
@@ -221,14 +213,12 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.MechanismInvalid && algorithm.EndsWith(AnySalt, StringComparison.Ordinal))
         {
-            // FIPS mode and HSMs before 0.8.0 accept only a salt that is as long as the hash.
+            // FIPS mode accepts only a salt that is as long as the hash.
             var fixedSalt = algorithm[..^AnySalt.Length];
             var isValid = await VerifyAsync(key, fixedSalt, isDigest, data, signature, cancel);
             if (!isValid && CryptoOperations.PssSalt.DiffersFromHashLength(key.Material.PublicKey, fixedSalt, signature.Span))
             {
-                throw KmsErrors.Unsupported(
-                    "The signature's salt is not as long as the hash. FIPS mode and HSMs before 0.8.0 can't verify it. Verify it with the public key."
-                );
+                throw KmsErrors.Unsupported("The signature's salt is not as long as the hash. FIPS mode can't verify it. Verify it with the public key.");
             }
 
             return isValid;

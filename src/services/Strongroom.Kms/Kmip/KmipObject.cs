@@ -11,7 +11,7 @@ namespace Strongroom.Kms.Kmip;
 /// <param name="Content">Encrypted under the data key.</param>
 internal sealed record KmipObject(KmipScope Scope, string Id, DateTimeOffset Created, string Key, byte[] DataKey, byte[] Content)
 {
-    /// <summary>The format of objects that releases before 0.8.0 would misread. All others keep format 1.</summary>
+    /// <summary>The format of certificates, split keys, wrapped keys, and objects with a salt length or a substitute id. All others have format 1.</summary>
     public const int NewerFormat = 2;
 
     /// <summary>How long an operator can undo Destroy.</summary>

@@ -107,7 +107,6 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
         var output = new byte[TtlvCodec.SizeOf(content) + Aead.TagSize];
         Aead.Seal(secrets.ClearAfterResponse(dataKey).Span, Nonce, context, secrets.ClearAfterResponse(TtlvCodec.WriteSecret(content)).Span, output);
 
-        // A wrapped key gets the newer format, because earlier releases would return it as if it were plain.
         return stored with
         {
             DataKey = encrypted.ToArray(),

@@ -80,16 +80,11 @@ internal sealed class ObjectWrites(RecordStore records, MissingObjects missing, 
         }
     }
 
-    // Checks an object's format, key, limit and names. Objects written together, like a pair, can share a name.
+    // Checks an object's key, limit and names. Objects written together, like a pair, can share a name.
     private void Check(ChangeSet set, KmipObject changed, KmipObject[] written)
     {
         var index = set.State.Kmip;
         var old = set.KmipObject(changed.Id);
-        if (changed.Format > (old?.Format ?? RecordJson.Format))
-        {
-            records.RequireUpgradedServers();
-        }
-
         if (old?.Key != changed.Key)
         {
             var key = set.Key(new KeyName(changed.Scope.Region, changed.Key)) ?? throw KmsErrors.NoKey(changed.Key);

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
-using Strongroom.Kms.Upgrades;
 
 namespace Strongroom.Kms.Machines;
 
@@ -12,8 +11,6 @@ namespace Strongroom.Kms.Machines;
 internal sealed class CopyReconciler(
     RecordStore store,
     DeploymentRecords records,
-    EnrolledServers servers,
-    EarlierServers earlier,
     RightsGate rights,
     Withdrawals withdrawals,
     IMachine? machine,
@@ -31,11 +28,6 @@ internal sealed class CopyReconciler(
     public async Task<LocalRecords?> TakeStepAsync(StoredDeployment stored, RecordHome home, CancellationToken cancel)
     {
         var local = records.TryReadLocal() ?? SetAsideDamagedCopy(stored);
-        if (stored.Head is null && local.Revision == 0 && earlier.WaitsFor is not null)
-        {
-            return earlier.Receive(stored.Identities, home);
-        }
-
         if (local.Home == RecordHome.File)
         {
             // From now on, commands no longer change the records that are about to be imported.
@@ -59,9 +51,8 @@ internal sealed class CopyReconciler(
 
                 return null;
             case null or DeploymentStage.Importing or DeploymentStage.WentBack:
-                // The store has no complete head yet. Write one, with the identities of release 0.1 if there are any.
-                var shared = stored.Identities is null ? [] : stored.Records.WritesTo(EarlierServers.RecordsOf(stored.Identities));
-                await _writer.WriteAsync(stored, shared, stored.Head?.Stage ?? DeploymentStage.Importing, copied: 0, cancel);
+                // The store has no complete head yet. Write one.
+                await _writer.WriteAsync(stored, [], stored.Head?.Stage ?? DeploymentStage.Importing, copied: 0, cancel);
                 return null;
         }
 
@@ -76,16 +67,6 @@ internal sealed class CopyReconciler(
         if (withSecrets is not null && withSecrets != stored.Records)
         {
             await CatchUpStoreAsync(stored, stored.Records.WritesTo(VaultSecret.AssumeRead(withSecrets)), cancel);
-            return null;
-        }
-
-        // Servers before 0.11.0 don't record that a secret was read. While one exists, mark all secrets as read.
-        // The stage Recovered is excluded: a commit would end it, and then no newer copy could replace the records.
-        var mayMissReads = servers.AnyIsBefore(new Version(0, 11, 0)) && stored.Head?.Stage == DeploymentStage.Complete;
-        var withReads = mayMissReads ? VaultSecret.AssumeRead(stored.Records) : stored.Records;
-        if (withReads != stored.Records)
-        {
-            await _writer.CommitAsync(stored, stored.Records.WritesTo(withReads), cancel);
             return null;
         }
 

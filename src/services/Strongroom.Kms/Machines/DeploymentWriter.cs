@@ -47,7 +47,7 @@ internal sealed class DeploymentWriter(RecordStore store)
             var head = getsLastHead ? FinalHead(expected, writes, interimStage, copied) : DeploymentHead.New(expected?.Revision ?? 0, interimStage);
             try
             {
-                if (!await store.ChangeAsync(set => TryPut(set, basis, expected, head, portion), cancel))
+                if (!await store.ChangeAsync(set => TryPut(set, expected, head, portion), cancel))
                 {
                     return false;
                 }
@@ -86,21 +86,14 @@ internal sealed class DeploymentWriter(RecordStore store)
         && writes.All(write => ObservedRecords.Contains(write.Path));
 
     // Returns false if another commit came first.
-    private static bool TryPut(ChangeSet set, StoredDeployment basis, DeploymentHead? expected, DeploymentHead head, List<RecordWrite> writes)
+    private static bool TryPut(ChangeSet set, DeploymentHead? expected, DeploymentHead head, List<RecordWrite> writes)
     {
-        var current = set.Deployment();
-        if (current.Head != expected || (expected is null && current.Identities != basis.Identities))
+        if (set.Deployment().Head != expected)
         {
             return false;
         }
 
         set.Put(head, writes);
-        var isImportFinished = head.Stage is DeploymentStage.Complete or DeploymentStage.Recovered;
-        if (current.Identities is not null && isImportFinished)
-        {
-            set.Delete(IdentitiesRecord.Path); // Release 0.1 stored the identities in this record.
-        }
-
         return true;
     }
 

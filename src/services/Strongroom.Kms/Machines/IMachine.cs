@@ -21,9 +21,8 @@ public interface IMachine
     /// <summary>Whether a fork of the cluster's store has stopped an HSM of this machine.</summary>
     Task<bool> HasForkedHsmAsync(CancellationToken cancel);
 
-    /// <summary>Makes a backup that release 0.1 can restore, and retires that release's files. Does nothing if there are none.</summary>
-    /// <returns>Null if the import can begin; otherwise why there is no backup.</returns>
-    Task<string?> BackUpAsync(CancellationToken cancel);
+    /// <summary>Describes the other machines that answer, and run a release before <see cref="ServerVersion.Oldest"/>.</summary>
+    Task<string[]> ListOutdatedAsync(CancellationToken cancel);
 
     /// <summary>Returns the store's records together with the data keys that only the copy has. Nothing deletes a data key, so the store has lost these.</summary>
     RecordSet KeepSecrets(RecordSet stored, RecordSet copy);

@@ -12,7 +12,7 @@ internal sealed record Receipt(string Id, DateTimeOffset Time)
     /// <summary>By <see cref="QueuedChange.Id"/>, including changes that were refused.</summary>
     public static RecordKind<Receipt> QueuedChanges { get; } = new("queued-changes", MachineJson.Default.Receipt, receipt => receipt.Id);
 
-    /// <summary>By the name of a KMS server that has announced its upgrade. Its import deletes the record.</summary>
+    /// <summary>By the name of a KMS server whose machine may have records that the store lacks. Its import deletes the record.</summary>
     public static RecordKind<Receipt> AwaitedImports { get; } = new("awaited-imports", MachineJson.Default.Receipt, receipt => receipt.Id);
 
     public static RecordWrite Write(RecordKind<Receipt> kind, string id, DateTimeOffset now)

@@ -13,8 +13,6 @@ internal sealed class RecordKeeper(KmsAvailability kms, DeploymentRecords record
     // In case the file can't be written. Cleared when the KMS serves again.
     private volatile bool _isWithdrawn;
 
-    public bool LacksKeyUses => kms.Sync?.Servers.AnyIsBefore(new Version(0, 11, 0)) == true;
-
     public async Task<CommitAnswer> CommitAsync(long version, RecordWrite[] writes, CancellationToken cancel)
     {
         try

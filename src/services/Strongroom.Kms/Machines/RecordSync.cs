@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Files;
-using Strongroom.Kms.Upgrades;
 
 namespace Strongroom.Kms.Machines;
 
@@ -12,7 +11,6 @@ internal sealed class RecordSync(
     RecordStore store,
     DeploymentRecords records,
     EnrolledServers servers,
-    EarlierServers earlier,
     RightsGate rights,
     CopyReconciler reconciler,
     ILogger log
@@ -21,7 +19,7 @@ internal sealed class RecordSync(
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan ServerRefreshInterval = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan PrepareEvery = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan SettingInterval = TimeSpan.FromSeconds(2);
 
     private readonly DeploymentWriter _writer = new(store);
 
@@ -37,10 +35,6 @@ internal sealed class RecordSync(
     /// <inheritdoc cref="Withdrawals.UndonePolicies"/>
     public string[] UndonePolicies => reconciler.UndonePolicies;
 
-    /// <summary>Says why the import waits; null if it does not.</summary>
-    public string? Advice =>
-        store.State.Deployment.Head is null && earlier.WaitsFor is { } cause ? $"the import of users, tokens and secrets waits for {cause}" : null;
-
     private bool IsSynced =>
         _synced is { } last
         && ReferenceEquals(last.Stored, store.State.Deployment)
@@ -48,14 +42,7 @@ internal sealed class RecordSync(
         && ReferenceEquals(last.Local, records.TryReadLocal());
 
     /// <summary>The first update, before the KMS answers a call.</summary>
-    public async Task StartAsync(CancellationToken cancel)
-    {
-        store.RequireUpgradedServers = servers.RequireUpgraded;
-        store.NeedsShortStatements = () => servers.AnyIsBefore(new Version(0, 10, 0));
-        await servers.RefreshAsync(cancel);
-        await RunStepAsync(PrepareUnlessImportedAsync, cancel);
-        await RunStepAsync(SyncAsync, cancel);
-    }
+    public Task StartAsync(CancellationToken cancel) => RunStepAsync(SyncAsync, cancel);
 
     /// <summary>The background work, for <see cref="Aws.Serving.WatchedLoops"/>.</summary>
     public (string Name, Func<CancellationToken, Task> Run)[] Loops =>
@@ -65,9 +52,8 @@ internal sealed class RecordSync(
             ),
             ("looking for other machines", stop => Background.RepeatAfterPauseAsync(ServerRefreshInterval, TimeProvider.System, servers.RefreshAsync, stop)),
             ("following the setting approve-rights", stop =>
-                Background.RepeatAsync(PrepareEvery, TimeProvider.System, cancel => RunStepAsync(rights.FollowSettingAsync, cancel), stop)
+                Background.RepeatAsync(SettingInterval, TimeProvider.System, cancel => RunStepAsync(rights.FollowSettingAsync, cancel), stop)
             ),
-            ("preparing the import", PrepareUntilImportedAsync),
         ];
 
     /// <summary>Ensures that this machine's copy of the records lags the store by at most a second.</summary>
@@ -93,12 +79,8 @@ internal sealed class RecordSync(
             return writes is []; // Nothing to write counts as committed.
         }
 
-        var before = stored.Head is null ? local.WithQueue() : stored.Records;
-        servers.RequireReadable(before, writes);
-        Func<Task<bool>> write = stored.Head is null
-            ? () => SendToOldServersAsync(stored, local, writes, cancel)
-            : () => _writer.CommitAsync(stored, writes, cancel);
-        var isCommitted = await rights.WriteApprovedAsync(RightsGain.Describe(before, writes), write, cancel);
+        var operation = RightsGain.Describe(stored.Records, writes);
+        var isCommitted = await rights.WriteApprovedAsync(operation, () => _writer.CommitAsync(stored, writes, cancel), cancel);
         await UpdateAfterCommitAsync();
         return isCommitted;
     }
@@ -137,41 +119,6 @@ internal sealed class RecordSync(
 
         return _synced!;
     }
-
-    // Ends once the import has written the store's head. If the KMS reopens the store, it starts this loop again.
-    private async Task PrepareUntilImportedAsync(CancellationToken stop)
-    {
-        while (store.State.Deployment.Head is null)
-        {
-            await Background.PauseAsync(PrepareEvery, TimeProvider.System, stop);
-            await RunStepAsync(PrepareUnlessImportedAsync, stop);
-        }
-    }
-
-    private async Task PrepareUnlessImportedAsync(CancellationToken cancel)
-    {
-        if (store.State.Deployment.Head is null)
-        {
-            await earlier.PrepareAsync(cancel);
-            _synced = null; // The import may be free to begin now, so the next update must not be skipped.
-            await SendUnsharedAsync(cancel);
-        }
-    }
-
-    // Sends the changes that release 0.1 has acknowledged, but not yet shared with the other servers.
-    private async Task SendUnsharedAsync(CancellationToken cancel)
-    {
-        await _lock.WaitAsync(cancel);
-        using var releasedOnExit = new EnteredSemaphore(_lock);
-        var (stored, local, _) = await UpdateAsync(cancel);
-        if (stored.Head is null)
-        {
-            await SendToOldServersAsync(stored, local, [], cancel);
-        }
-    }
-
-    private Task<bool> SendToOldServersAsync(StoredDeployment stored, LocalRecords local, RecordWrite[] writes, CancellationToken cancel) =>
-        DeploymentWriter.WithTimeLimitAsync(limit => earlier.SendAsync(stored, local, writes, limit), cancel);
 
     // Runs a background step, and logs each new failure once. It does not rethrow, because API calls
     // run into the same failure and report it.

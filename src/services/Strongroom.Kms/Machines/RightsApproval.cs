@@ -14,9 +14,6 @@ internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
 {
     public const string RefusalCode = "AccessDeniedException";
 
-    // HSMs before release 0.10 refuse a longer operation, even if the setting is off.
-    private const int MaxLengthOfOldHsms = 4000;
-
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(4);
 
     private readonly UnusedApprovals _unused = new(TimeProvider.System);
@@ -34,19 +31,15 @@ internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
             return unused;
         }
 
-        var length = Encoding.UTF8.GetByteCount(operation);
-        if (length > MaxLengthOfOldHsms)
+        if (Encoding.UTF8.GetByteCount(operation) > OperationTexts.MaxLength)
         {
-            // Older HSMs refuse such a long text even if approval is off. So ask only for the setting first.
+            // The HSMs refuse such a long text even if approval is off. So ask only for the setting.
             var needsApproval = await IsRequiredAsync(cancel) ?? RightsGain.NeedsApproval(store.State.Deployment.Records);
             if (!needsApproval)
             {
                 return null;
             }
-        }
 
-        if (length > OperationTexts.MaxLength)
-        {
             throw new AwsException(
                 RefusalCode,
                 "Admins must approve new credentials and rights (setting approve-rights), and this change is too long to show to them. Give fewer policies at a time."
@@ -120,8 +113,6 @@ internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
         {
             // A withdrawn server gets refusals while it is being stopped. Report those as a cancellation.
             cancel.ThrowIfCancellationRequested();
-
-            // HSMs of earlier releases refuse too. The setting can't be on while they are in the cluster.
             return (IsRequired: null, Refusal: null);
         }
     }

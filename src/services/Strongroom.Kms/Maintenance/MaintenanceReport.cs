@@ -11,10 +11,10 @@ public sealed record MaintenanceReport(byte[]? Older, string? Damaged, string[] 
     /// <summary>The keys, KMIP objects and data keys of Vault that were created or changed after a commit. 0 while the KMS does not serve.</summary>
     public ulong NewKeys { get; init; }
 
-    /// <summary>Whether the server accepts a statement that names each record of a long list. False before release 0.10.</summary>
+    /// <summary>Always true. Without it, the commands of 0.11.0 would have admins approve a statement that this server refuses.</summary>
     public bool AcceptsLongStatements { get; init; }
 
-    /// <summary>The sequence of the newest commit that a restore needs. Null while the KMS does not serve, and before release 0.10.</summary>
+    /// <summary>The sequence of the newest commit that a restore needs. Null while the KMS does not serve.</summary>
     public ulong? LastChange { get; init; }
 
     /// <summary>The sequence of the KMS's newest commit. Null while the KMS does not serve.</summary>
@@ -41,9 +41,9 @@ public sealed record MaintenanceReport(byte[]? Older, string? Damaged, string[] 
     /// <summary>Why the request was not carried out; null if it was.</summary>
     public string? Failure { get; init; }
 
-    /// <summary>The answer to <see cref="MaintenanceRequest.User"/>. Null if there is a <see cref="Failure"/>, and before release 0.11.</summary>
+    /// <summary>The answer to <see cref="MaintenanceRequest.User"/>. Null if there is a <see cref="Failure"/>.</summary>
     public UserReport? User { get; init; }
 
-    /// <summary>The alias <see cref="MaintenanceRequest.FindAliases"/> and those below it, in all regions. Null if there is a <see cref="Failure"/>, and before release 0.12.</summary>
+    /// <summary>The alias <see cref="MaintenanceRequest.FindAliases"/> and those below it, in all regions. Null if there is a <see cref="Failure"/>, and from 0.11.0.</summary>
     public string[]? Aliases { get; init; }
 }

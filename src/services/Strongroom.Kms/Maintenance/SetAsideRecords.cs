@@ -24,7 +24,7 @@ public sealed class SetAsideRecords(string folder, DeploymentRecords? records)
 
     private string[] PathsInFile => DamagedRecords.ReadIfPresent(PendingFile)?.Split('\n', StringSplitOptions.RemoveEmptyEntries) ?? [];
 
-    // Until the import, servers of release 0.1 may use the store, and each machine keeps its file.
+    // Until the KMS has imported this machine's records, the entries stay in the file.
     private bool IsShared => records?.Local.Revision > 0;
 
     public string[] Read()

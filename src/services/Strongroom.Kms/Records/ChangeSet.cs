@@ -37,8 +37,7 @@ internal sealed class ChangeSet(KmsState state, ISealedView view, ulong oldestEp
     /// <summary>Returns the deployment's records as they are now.</summary>
     public StoredDeployment Deployment()
     {
-        // Reading the versions makes the commit depend on these records.
-        _ = (view.Version(DeploymentHead.Path), view.Version(IdentitiesRecord.Path));
+        _ = view.Version(DeploymentHead.Path); // Reading the version makes the commit depend on it.
         return state.Deployment;
     }
 
@@ -52,9 +51,6 @@ internal sealed class ChangeSet(KmsState state, ISealedView view, ulong oldestEp
             _changes.Add(write.Content is { } content ? Change.Put(path, content) : Change.Delete(path));
         }
     }
-
-    public void Put(IdentitiesRecord identities) =>
-        Put(IdentitiesRecord.Path, JsonSerializer.SerializeToUtf8Bytes(identities, RecordJson.Default.IdentitiesRecord));
 
     /// <exception cref="AwsException">The key has new material of an old epoch, whose domain key the HSMs may destroy. The client retries.</exception>
     public void Put(KeyRecord key)
@@ -116,5 +112,5 @@ internal sealed class ChangeSet(KmsState state, ISealedView view, ulong oldestEp
 
     public void Delete(string path) => _changes.Add(Change.Delete(path));
 
-    private void Put(string path, byte[] content) => _changes.Add(Change.Put(path, content));
+    public void Put(string path, byte[] content) => _changes.Add(Change.Put(path, content));
 }

@@ -14,7 +14,6 @@ namespace Strongroom.Kms.Records;
 public sealed class DamagedRecords(string folder)
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-    private const int MaxShortNamesLength = 700;
     private const int MaxNamesBytes = OperationTexts.MaxLength - 200;
 
     private readonly string _foundFile = Path.Combine(folder, "records", "damaged");
@@ -26,18 +25,17 @@ public sealed class DamagedRecords(string folder)
     /// <summary>Returns the statement that admins approve, in one line.</summary>
     /// <param name="what">The beginning of the statement.</param>
     /// <param name="records">The paths and hashes of the records, one record per line.</param>
-    /// <param name="isShort">True for release 0.9.0, which replaces the names with a count at a lower limit.</param>
-    public static string StatementOf(string what, string records, bool isShort)
+    public static string StatementOf(string what, string records)
     {
         string[] paths = [.. Acceptance.OfDamage(records).DamagedPaths];
         var names = string.Join(", ", paths);
-        var fits = isShort ? names.Length <= MaxShortNamesLength : Encoding.UTF8.GetByteCount(names) <= MaxNamesBytes;
+        var fits = Encoding.UTF8.GetByteCount(names) <= MaxNamesBytes;
         var namesOrCount = fits ? names : $"{paths.Length} records";
         return $"{what} {namesOrCount}, SHA-256 {Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(records)))}";
     }
 
     /// <summary>Returns the statement that admins approve so that the KMS continues without these records.</summary>
-    public static string StatementOf(string damaged, bool isShort = false) => StatementOf("go on without the damaged KMS records", damaged, isShort);
+    public static string StatementOf(string damaged) => StatementOf("go on without the damaged KMS records", damaged);
 
     /// <summary>Returns the paths of the damaged deployment records, without their prefix in the store.</summary>
     public static IEnumerable<string> OfDeployment(string damaged) =>
@@ -59,11 +57,7 @@ public sealed class DamagedRecords(string folder)
             return null;
         }
 
-        // Release 0.9.0 approved a shorter statement. Accepting it is safe, because the KMS itself has listed
-        // the damaged records. So nobody can add a record to the list unnoticed.
-        var approval = File.ReadAllBytes(_approvalFile);
-        var isApproved =
-            RepairApproval.IsValid(keys, StatementOf(damaged), approval) || RepairApproval.IsValid(keys, StatementOf(damaged, isShort: true), approval);
+        var isApproved = RepairApproval.IsValid(keys, StatementOf(damaged), File.ReadAllBytes(_approvalFile));
         return isApproved ? Acceptance.OfDamage(damaged) : null;
     }
 

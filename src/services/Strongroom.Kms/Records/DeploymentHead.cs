@@ -23,7 +23,7 @@ internal enum DeploymentStage
 {
     Complete = 0,
 
-    /// <summary>The <see cref="IdentitiesRecord"/> is being split into single records.</summary>
+    /// <summary>The first records are being written.</summary>
     Importing = 1,
 
     /// <summary>The store is an older copy, and gets the newer records from a machine's copy.</summary>

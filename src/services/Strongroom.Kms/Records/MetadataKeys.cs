@@ -4,7 +4,6 @@ using System.Security.Cryptography;
 using Strongroom.Client;
 using Strongroom.Crypto;
 using Strongroom.Kms.HsmCalls;
-using Strongroom.Pkcs11;
 using Strongroom.Store;
 using Strongroom.Store.Sealing;
 using Strongroom.Wire;
@@ -47,10 +46,6 @@ internal sealed class MetadataKeys : IDisposable
             var reply = await _fleet.Hsms.CallAsync<GetMetadataKeysRequest, GetMetadataKeysReply>(new(epoch), cancel);
             Add(epoch, reply.Keys.Span);
             CryptographicOperations.ZeroMemory(MemoryMarshal.AsMemory(reply.Keys).Span);
-        }
-        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
-        {
-            // HSMs of an earlier release have only the first key.
         }
         catch (Exception failed) when (failed is HsmRefusedException or HsmUnreachableException or HsmNotTrustedException)
         {

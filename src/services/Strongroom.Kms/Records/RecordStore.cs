@@ -47,12 +47,6 @@ internal sealed class RecordStore(ClusterKeys keys, SealedStore store, KmsState 
     /// <summary>Runs before every change, and throws if this server may not make changes. Set before the first change.</summary>
     public Func<CancellationToken, Task> RequirePermission { get; set; } = _ => Task.CompletedTask;
 
-    /// <summary>Throws while an enrolled server is older than 0.8.0. Set before the first change.</summary>
-    public Action RequireUpgradedServers { get; set; } = () => { };
-
-    /// <summary>Whether repairs must use the statements of release 0.9.0, because a load balancer can send their approvals to such a server.</summary>
-    public Func<bool> NeedsShortStatements { get; set; } = () => false;
-
     /// <summary>Whether other servers change the records too.</summary>
     public bool IsShared => isShared;
 

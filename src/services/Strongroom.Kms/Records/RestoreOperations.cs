@@ -21,8 +21,7 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
         var mayLoseNames = call.Input.Flag("WithoutTakenNames");
         var statement = DamagedRecords.StatementOf(
             mayLoseNames ? "restore, without names that other objects have taken, the KMS records" : "restore the KMS records",
-            string.Join('\n', sealedRecords.Select(record => $"{record.Path} {Convert.ToHexStringLower(SHA256.HashData(record.Sealed))}")),
-            kmsStore.NeedsShortStatements()
+            string.Join('\n', sealedRecords.Select(record => $"{record.Path} {Convert.ToHexStringLower(SHA256.HashData(record.Sealed))}"))
         );
         var answer = new JsonObject { ["Statement"] = statement };
         if (call.Input.Blob("Approval") is not { } approval)
@@ -76,7 +75,6 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
         await kmsStore.ReadNewestAsync();
         if (kmsStore.State.Kmip.Object(stored.Id) is { } other && other.Scope != stored.Scope)
         {
-            kmsStore.RequireUpgradedServers();
             stored = await encryption.SubstituteAsync(call, stored, cancel);
         }
 

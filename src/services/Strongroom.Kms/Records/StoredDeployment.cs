@@ -3,8 +3,8 @@ using Strongroom.Aws.Records;
 namespace Strongroom.Kms.Records;
 
 /// <summary>The deployment's records in the KMS's store, after one commit.</summary>
-/// <param name="Head">Null until the import begins.</param>
-/// <param name="Identities">Null unless servers of release 0.1 have shared this store, and the import is not finished.</param>
+/// <param name="Head">Null in a new store.</param>
+/// <param name="Identities">Only for <see cref="Migrations.RecordMigrations"/>. Null afterwards.</param>
 internal sealed record StoredDeployment(DeploymentHead? Head, RecordSet Records, IdentitiesRecord? Identities)
 {
     public static StoredDeployment Empty { get; } = new(Head: null, RecordSet.Empty, Identities: null);

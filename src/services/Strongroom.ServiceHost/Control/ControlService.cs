@@ -65,6 +65,7 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
             ReadSpeed = () => _health.Speed.Speed,
         };
         using var forks = new ForkService(layout, loggers.CreateLogger("forks"));
+        answers.Add(ControlRequests.ListOutdatedMachines, (_, cancel) => OutdatedMachines.ListAsync(layout, cancel));
         answers.Add(ControlRequests.ListKmsHeads, (_, cancel) => forks.ListKmsHeadsAsync(cancel));
         answers.Add(ControlRequests.ListForkedHsms, (_, _) => Task.FromResult(forks.ListForkedHsms()));
         using var gate = Shared is null ? null : new KmsGate(layout, Shared.User);

@@ -24,7 +24,7 @@ internal sealed class ServersMachine(ControlPlaneClient control, string server) 
 
     public async Task<bool> HasForkedHsmAsync(CancellationToken cancel) => await TryListAsync(ControlRequests.ListForkedHsms, cancel) is not [];
 
-    public Task<string?> BackUpAsync(CancellationToken cancel) => control.AskAsync(ControlRequests.BackUpBeforeImport, cancel);
+    public Task<string[]> ListOutdatedAsync(CancellationToken cancel) => TryListAsync(ControlRequests.ListOutdatedMachines, cancel);
 
     public RecordSet KeepSecrets(RecordSet stored, RecordSet copy)
     {

@@ -3,7 +3,6 @@ using Strongroom.Client;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Files;
-using Strongroom.Pkcs11;
 using Strongroom.WebConsole.Logins;
 using Strongroom.Wire;
 
@@ -124,7 +123,8 @@ internal static class ApprovalsTab
         catch (HsmRefusedException refusal)
         {
             // The HSM keeps the approved token for another attempt, which the console does not make.
-            var failure = $"The change was approved, but the HSM refused to {entry.Change.Text}: {refusal.Cause}.{await DeleteTokenAsync(visit, entry)}";
+            await DeleteTokenAsync(entry);
+            var failure = $"The change was approved, but the HSM refused to {entry.Change.Text}: {refusal.Cause}.";
             entry.Session.SetMessage(Notice("bad", failure));
             return new Done(next, failure, "bad");
         }
@@ -143,7 +143,8 @@ internal static class ApprovalsTab
         }
 
         CryptographicOperations.ZeroMemory(entry.Change.Secret);
-        return new Done(ShownCluster.AddressOf(entry.Cluster, "approvals"), "The change was withdrawn." + await DeleteTokenAsync(visit, entry));
+        await DeleteTokenAsync(entry);
+        return new Done(ShownCluster.AddressOf(entry.Cluster, "approvals"), "The change was withdrawn.");
     }
 
     /// <summary>Returns only the logged-in user's signature, so that nobody can replace another approver's.</summary>
@@ -165,39 +166,12 @@ internal static class ApprovalsTab
 
     // Deletes an admin's quorum token, because it would block the admin's next request for the same service.
     // A crypto user's tokens block nothing, and can't be deleted.
-    // Returns a message about other waiting changes that had to end too, or "".
-    private static async Task<string> DeleteTokenAsync(Visit visit, WaitingChanges.Entry ended)
+    private static async Task DeleteTokenAsync(WaitingChanges.Entry ended)
     {
-        if (ended.Login.Role != Role.Admin)
+        if (ended.Login.Role == Role.Admin)
         {
-            return "";
+            await ended.Login.Client.CallAsync<DeleteQuorumTokenRequest, DeleteQuorumTokenReply>(new(ended.ApprovalData));
         }
-
-        try
-        {
-            var request = new DeleteQuorumTokenRequest(ended.ApprovalData);
-            await ended.Login.Client.CallAsync<DeleteQuorumTokenRequest, DeleteQuorumTokenReply>(request);
-            return "";
-        }
-        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
-        {
-            return await DeleteAllTokensAsync(visit, ended);
-        }
-    }
-
-    // An HSM before release 0.11 can only delete all tokens of an admin, so that admin's other changes end too.
-    private static async Task<string> DeleteAllTokensAsync(Visit visit, WaitingChanges.Entry ended)
-    {
-        var ofAdmins = visit.Site.Waiting.ListFor(ended.Cluster).Where(other => other.Login.Role == Role.Admin);
-        var ofRequester = ofAdmins.Where(other => other.Login.User == ended.Login.User).ToArray();
-        var removed = Array.FindAll(ofRequester, visit.Site.Waiting.TryRemove); // Also takes them off the waiting list.
-        Array.ForEach(removed, other => CryptographicOperations.ZeroMemory(other.Change.Secret));
-        foreach (var login in removed.Prepend(ended).Select(entry => entry.Login).Distinct())
-        {
-            await login.Client.DeleteQuorumTokensAsync(all: false);
-        }
-
-        return string.Concat(removed.Select(other => $" The request to {other.Change.Text} has ended too."));
     }
 
     private static async Task RunAsync(ClusterChange change)

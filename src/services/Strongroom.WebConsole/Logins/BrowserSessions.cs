@@ -13,12 +13,12 @@ internal sealed class BrowserSessions(TimeSpan idle, TimeProvider time)
 
     /// <summary>Adds a session. If the person has too many, the oldest ones end.</summary>
     /// <returns>The value of the cookie.</returns>
-    public async Task<string> BeginAsync(BrowserSession session, string? cookie = null)
+    public async Task<string> BeginAsync(BrowserSession session)
     {
         var ofPerson = _all.Values.Where(entry => entry.Session.Person == session.Person);
         var surplus = ofPerson.OrderBy(entry => entry.Began).SkipLast(MaxPerPerson - 1);
         await EndAsync(surplus.Select(entry => entry.Session).ToList().Contains);
-        cookie ??= Secrets.New();
+        var cookie = Secrets.New();
         _all[Secrets.Hash(cookie)] = new Entry(session, time.GetTimestamp()) { Used = time.GetTimestamp() };
         return cookie;
     }

@@ -126,12 +126,12 @@ internal static class LoginPages
     }
 
     /// <summary>Begins a session, which replaces the browser's previous one. A login that can't be written to the trail fails.</summary>
-    public static async Task<BrowserSession> BeginSessionAsync(Visit visit, Person person, string method, TimeSpan? life = null, string? cookie = null)
+    public static async Task<BrowserSession> BeginSessionAsync(Visit visit, Person person, string method, TimeSpan? life = null)
     {
         var session = NewSession(visit, person, method, life ?? DefaultLifetime);
         await visit.CallsOf(session).CallAsync("signin:ConsoleLogin", new() { ["Method"] = method }, session.Region, visit.Cancel);
         await visit.Site.Sessions.EndAsync(previous => visit.IsLoggedIn && previous == visit.Session);
-        var sessionCookie = await visit.Site.Sessions.BeginAsync(session, cookie);
+        var sessionCookie = await visit.Site.Sessions.BeginAsync(session);
         Cookies.Session.Write(visit, sessionCookie);
         return session;
     }

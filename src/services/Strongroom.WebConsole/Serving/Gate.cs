@@ -156,11 +156,6 @@ internal sealed class Gate(Site site)
             return await route.Run(visit);
         }
 
-        if (!visit.IsLoggedIn && route is not null)
-        {
-            await AddressLogin.ContinueScriptAsync(visit); // This may log the visitor in.
-        }
-
         if (!visit.IsLoggedIn || !await Withdrawals.CheckAsync(site, visit.Session, visit.Calls, visit.Cancel))
         {
             return isGet && !IsBackgroundPoll(visit.Http)

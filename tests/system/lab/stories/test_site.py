@@ -138,7 +138,7 @@ def unpack_release(lab: Lab) -> Promises:
     return promises
 
 
-def test_machines_of_release_0_1_are_upgraded_in_turn(lab: Lab) -> None:
+def test_machines_of_release_0_1_start_with_all_their_records(lab: Lab) -> None:
     promises = unpack_release(lab)
     site, a, b, c = Site(lab, PROXY_NAME), lab["a"], lab["b"], lab["c"]
 
@@ -146,16 +146,15 @@ def test_machines_of_release_0_1_are_upgraded_in_turn(lab: Lab) -> None:
         secret = Services(lab, machine.address).vault_secret((lab.media / f"{token}.token").read_text().strip(), f"{mount}/data/1")
         assert secret == (lab.media / f"{token}.secret").read_text().strip()
 
-    # The import waits for the last machine, and users can be changed meanwhile.
+    # A machine that is still off blocks nothing, and the status names it.
     site.start_etcd()
     lab.power_on("ab")
-    a.wait_until_shows(STATUS, f"waits for {server_of(c)}")
+    a.wait_until_shows(STATUS, f"secrets of {server_of(c)} are not imported")
     b.run("strongroom iam user create meanwhile")
     a.wait_until_shows("strongroom iam user list", "meanwhile")
     assert_secret(b, "other")
     for machine in (a, b):
         wait_for("the import", lambda: machine.files("endpoint/identities.sealed.imported"))
-        assert machine.files("backups/*-before-import.backup")
 
     lab.power_on("c")
     c.wait_until_shows(STATUS, "different secrets")

@@ -13,7 +13,7 @@ internal sealed class TestMachine(string server) : IMachine
 
     public string[] Servers { get; set; } = [server];
 
-    public string? BackupFault { get; set; }
+    public string[] Outdated { get; set; } = [];
 
     public Task<string[]?> ListServersAsync(CancellationToken cancel) => Task.FromResult<string[]?>(Servers);
 
@@ -23,7 +23,7 @@ internal sealed class TestMachine(string server) : IMachine
 
     public Task<bool> HasForkedHsmAsync(CancellationToken cancel) => Task.FromResult(false);
 
-    public Task<string?> BackUpAsync(CancellationToken cancel) => Task.FromResult(BackupFault);
+    public Task<string[]> ListOutdatedAsync(CancellationToken cancel) => Task.FromResult(Outdated);
 
     public RecordSet KeepSecrets(RecordSet stored, RecordSet copy) => stored;
 

@@ -7,7 +7,6 @@ using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Deployment.Servers.Endpoint.Certifying;
-using Strongroom.Deployment.Upgrades;
 using Strongroom.Store;
 using Strongroom.Store.Etcd;
 using Strongroom.Wire;
@@ -258,7 +257,7 @@ public sealed class KmsInBackups(Layout layout)
                 return false;
             }
 
-            return copy.Revision > 0 ? copy.IsWithdrawn || ServerFolders.IsTooLarge(file) : new EarlierReleases(layout).HaveAllOf(copy);
+            return copy.Revision > 0 && (copy.IsWithdrawn || ServerFolders.IsTooLarge(file));
         }
         catch (IdentityException damaged)
         {

@@ -25,7 +25,6 @@ public sealed class ClusterAnswers(Layout layout, TimeProvider time, KmsGate? ga
         answers.Add(ControlRequests.PlaceKms, _ => PlaceKms());
         answers.Add(ControlRequests.HasOtherMachines, _ => Machine.HasOtherMachines);
         answers.Add(ControlRequests.ListKmsServers, (_, cancel) => Machine.ListServersAsync(cancel));
-        answers.Add(ControlRequests.BackUpBeforeImport, (_, cancel) => Machine.BackUpAsync(cancel));
         answers.Add(ControlRequests.OwnsClusters, account => ApiFile.ReadFrom(layout).Clusters.Any(entry => !entry.IsAdopted && entry.Account == account));
         answers.Add(ControlRequests.ReadLoad, (_, cancel) => ReadLoadAsync(cancel));
     }

@@ -51,7 +51,8 @@ public static class ControlRequests
     /// <summary>Returns the HSMs of this machine and of the KMS's cluster that a fork has stopped.</summary>
     public static ControlRequest<string, string[]> ListForkedHsms { get; } = new(nameof(ListForkedHsms));
 
-    public static ControlRequest<string, string?> BackUpBeforeImport { get; } = new(nameof(BackUpBeforeImport));
+    /// <summary>Returns the other machines that answer, and run a release before 0.11.0.</summary>
+    public static ControlRequest<string, string[]> ListOutdatedMachines { get; } = new(nameof(ListOutdatedMachines));
 
     /// <summary>Takes an account.</summary>
     public static ControlRequest<string, bool> OwnsClusters { get; } = new(nameof(OwnsClusters));

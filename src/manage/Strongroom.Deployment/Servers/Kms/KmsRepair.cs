@@ -46,7 +46,7 @@ public sealed class KmsRepair(
         }
 
         progress.Line("It can't be verified that all other records are up to date.");
-        var statement = DamagedRecords.StatementOf(damaged, isShort: !report.AcceptsLongStatements);
+        var statement = DamagedRecords.StatementOf(damaged);
         var approval = await approve(kmsRecord, statement);
         await _kms.AskAsync(new() { AcceptDamage = approval.ToArray() }, cancel);
         var poll = new PollTimer(ServesWithin, time);

@@ -60,17 +60,6 @@ public sealed class EarlierFilesTests : IDisposable
         Assert.Equal(2, _files.Identities.Change(record => record.WithAccount(out _)).Accounts.Length);
     }
 
-    [Fact]
-    public void Copy_is_needless_only_while_the_files_have_all_of_it()
-    {
-        var earlier = new EarlierReleases(_layout);
-        Assert.True(earlier.HaveAllOf(_files.Records.Update(local => local)));
-
-        _files.Identities.Change(record => record.WithAccount(out _));
-
-        Assert.False(earlier.HaveAllOf(_files.Records.Local));
-    }
-
     private void Seal(string name, string json)
     {
         using var root = ServerRoot.OpenOrCreate(Path.Combine(_files.Folder, "root.key"));

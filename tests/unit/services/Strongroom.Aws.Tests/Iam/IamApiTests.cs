@@ -194,15 +194,15 @@ public sealed class IamApiTests(IamWorld world) : IClassFixture<IamWorld>
     }
 
     [Fact]
-    public void Earlier_releases_can_read_the_accounts_only_in_format_1()
+    public void Accounts_have_format_1_while_it_suffices()
     {
         var plain = new IdentityRecord(1, ["000000000001"], []);
         var newer = RecordSet.Empty.WithIdentities(plain with { ServesApi = true });
         Assert.Equal("""{"format":2,"accounts":["000000000001"],"serves_api":true}"""u8.ToArray(), newer.ContentOf("accounts/all"));
-        Assert.Throws<JsonException>(() => ReadAsBefore(newer));
-        Assert.Equal(plain.Accounts, ReadAsBefore(newer.WithIdentities(plain)));
+        Assert.Throws<JsonException>(() => ReadAsList(newer));
+        Assert.Equal(plain.Accounts, ReadAsList(newer.WithIdentities(plain)));
         Assert.Throws<IdentityException>(() => newer.Apply([new("accounts/all", """{"format":3}"""u8.ToArray())]).Identities());
 
-        static string[]? ReadAsBefore(RecordSet records) => JsonSerializer.Deserialize(records.ContentOf("accounts/all"), IdentityJson.Default.StringArray);
+        static string[]? ReadAsList(RecordSet records) => JsonSerializer.Deserialize(records.ContentOf("accounts/all"), IdentityJson.Default.StringArray);
     }
 }

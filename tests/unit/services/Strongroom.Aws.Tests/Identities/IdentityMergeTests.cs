@@ -1,5 +1,5 @@
+using System.Text.Json;
 using Strongroom.Aws.Identities;
-using Strongroom.Aws.Upgrades;
 
 namespace Strongroom.Aws.Tests.Identities;
 
@@ -128,9 +128,11 @@ public sealed class IdentityMergeTests
     {
         var (one, other) = (Common.WithoutKey(First.Id), Common.WithUser(Account, "carol", Now));
         var joined = IdentityMerge.Join(Common, one, other);
-        Assert.Equal(EarlierIdentities.Write(joined), EarlierIdentities.Write(IdentityMerge.Join(one, one, joined)));
-        Assert.Equal(EarlierIdentities.Write(joined), EarlierIdentities.Write(IdentityMerge.Join(joined, joined, joined)));
+        Assert.Equal(JsonOf(joined), JsonOf(IdentityMerge.Join(one, one, joined)));
+        Assert.Equal(JsonOf(joined), JsonOf(IdentityMerge.Join(joined, joined, joined)));
     }
+
+    private static string JsonOf(IdentityRecord record) => JsonSerializer.Serialize(record, IdentityJson.Default.IdentityRecord);
 
     private static void BothWays(Func<IdentityRecord, IdentityRecord> one, Func<IdentityRecord, IdentityRecord> other, Action<IdentityRecord> check)
     {

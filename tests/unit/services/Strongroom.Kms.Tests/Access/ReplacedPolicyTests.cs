@@ -28,7 +28,7 @@ public sealed class ReplacedPolicyTests(KmsWorld world)
         await Assert.ThrowsAsync<HsmRefusedException>(() => control.ApproveRepairAsync(statement, [], Cancel));
         var approval = await control.ApproveRepairAsync(statement, [Credential("adminpassword")], Cancel);
 
-        // Without a server of release 0.9.0, an approval of only the hashes is refused.
+        // An approval of only the hashes is refused.
         var blind = await control.ApproveRepairAsync(statement.Split(". The new policy")[0], [Credential("adminpassword")], Cancel);
         var unseen = new JsonObject { ["KeyId"] = key, ["Approval"] = Convert.ToBase64String(blind.Span) };
         Assert.Equal("AccessDeniedException", (await world.CallAsync("ReplaceKeyPolicy", unseen)).Result);

@@ -70,7 +70,7 @@ public sealed class KmipVersionTests(KmsWorld world)
     }
 
     [Fact]
-    public void Attribute_of_a_certificate_is_stored_as_a_custom_one_that_earlier_releases_read()
+    public void Attribute_of_a_certificate_is_stored_as_a_custom_one()
     {
         var attributes = new AttributeSet();
         attributes.Add(X509);

@@ -200,22 +200,6 @@ public sealed class RecordSyncTests(KmsWorld world) : IDisposable
     }
 
     [Fact]
-    public async Task Import_waits_for_the_backup_and_changes_work_meanwhile()
-    {
-        await using var server = await SharedServer.StartAsync(world, "only", new SqliteStoreKind(), _folder.File("kms.db"), server =>
-            server.Machine = new("only") { BackupFault = "the disk is full" }
-        );
-        await Waiting.UntilAsync(() => server.Kms.Status.IsServing);
-        Assert.EndsWith("waits for a backup, which has failed: the disk is full", server.Kms.Status.Text, StringComparison.Ordinal);
-        var added = server.AddUser("added");
-
-        await RestartAsync(server, () => server.Machine!.BackupFault = null);
-
-        Assert.True(server.IsImported);
-        Assert.Equal("OK", (await server.CallAsync(added, "ListKeys", [])).Result);
-    }
-
-    [Fact]
     public async Task Status_fails_until_each_upgraded_server_has_imported_its_records()
     {
         await using var first = await StartAsync("first", server => server.Machine = new("first") { Servers = ["first", "second"] });
@@ -228,19 +212,30 @@ public sealed class RecordSyncTests(KmsWorld world) : IDisposable
         Assert.Null(first.Kms.TroubleOfImport);
     }
 
-    [Theory]
-    [InlineData("0.10.0", false)]
-    [InlineData("0.11.0", true)]
-    public async Task New_secret_is_unread_only_when_all_servers_note_reads(string version, bool isUnread)
+    [Fact]
+    public async Task New_secret_is_unread()
     {
-        var machine = new TestMachine("first") { Servers = ["first", "second"] };
-        await using var first = await StartAsync("first", server => server.Machine = machine);
-        var records = first.Identities.Records;
-        records.Change(all => all.With(ServerVersion.Kind, new ServerVersion("second", version)));
+        await using var first = await StartAsync("first");
 
-        records.Change(all => all.With(VaultSecret.Kind, UnreadSecret));
+        first.Identities.Records.Change(all => all.With(VaultSecret.Kind, UnreadSecret));
 
-        Assert.Equal(isUnread, Assert.Single(records.ReadNewest().All(VaultSecret.Kind)).IsUnread);
+        Assert.True(Assert.Single(first.Identities.Records.ReadNewest().All(VaultSecret.Kind)).IsUnread);
+    }
+
+    [Fact]
+    public async Task Outdated_machine_keeps_a_server_from_starting_only_while_it_runs_and_never_stops_one()
+    {
+        var machine = new TestMachine("first") { Servers = ["first", "old"], Outdated = ["b (0.10.0)"] };
+        await using var server = await SharedServer.StartAsync(world, "first", new SqliteStoreKind(), _folder.File("kms.db"), one => one.Machine = machine);
+        await Waiting.UntilAsync(() => server.Kms.Status.Text.Contains("Run `strongroom stop` on b (0.10.0)", StringComparison.Ordinal));
+        Assert.False(server.IsImported);
+
+        machine.Outdated = [];
+        server.Kms.Wake();
+        await Waiting.UntilAsync(() => server.Kms.Status.IsServing);
+
+        await RestartAsync(server, () => machine.Outdated = ["b (0.10.0)"]);
+        Assert.Equal("OK", (await server.CallAsync(server.Admin, "ListKeys", [])).Result);
     }
 
     [Theory]

@@ -175,7 +175,7 @@ public sealed class WithdrawalsTests : IDisposable
 
         static bool PutAnything(ChangeSet set)
         {
-            set.Put(new IdentitiesRecord([1]));
+            set.Put(new AliasRecord("account", "region", "alias/any", "key", default, default));
             return true;
         }
     }

@@ -98,7 +98,7 @@ public sealed class AnchorCopyTests : IDisposable
         await records.ChangeAsync(
             set =>
             {
-                set.Put(new IdentitiesRecord([1]));
+                set.Put(new AliasRecord("account", "region", "alias/any", "key", default, default));
                 return true;
             },
             Cancel

@@ -32,7 +32,9 @@ public sealed class HttpPerson : IDisposable
     public static async Task<HttpPerson> LogInAsync(ServedConsole console, string user = "admin")
     {
         var (person, id) = (new HttpPerson(console), console.Identities(record => record.Users.Single(one => one.Name == user).Id));
-        using var answer = await person._http.GetAsync(new LoginAddresses(console.Layout, TimeProvider.System).Create(console.Settings, id), Cancel);
+        var address = new LoginAddresses(console.Layout, TimeProvider.System).Create(console.Settings, id);
+        using var form = new StringContent(address.Query[1..], Encoding.UTF8, "application/x-www-form-urlencoded");
+        using var answer = await person._http.PostAsync(new Uri("login/once", UriKind.Relative), form, Cancel);
         person._http.DefaultRequestHeaders.Add("Cookie", answer.Headers.GetValues("Set-Cookie").Single().Split(';')[0]);
         Assert.Equal(HttpStatusCode.OK, (await person.PostAsync("stay")).Status);
         return person;

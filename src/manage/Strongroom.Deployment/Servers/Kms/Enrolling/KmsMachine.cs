@@ -1,6 +1,5 @@
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Upgrades;
 
 namespace Strongroom.Deployment.Servers.Kms.Enrolling;
 
@@ -10,7 +9,6 @@ internal sealed class KmsMachine(Layout layout, DeployedCluster cluster)
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(2);
 
     private readonly ClusterControl _clusters = new(layout);
-    private readonly EarlierReleases _earlier = new(layout);
 
     public string Cluster => cluster.Cluster;
 
@@ -40,6 +38,4 @@ internal sealed class KmsMachine(Layout layout, DeployedCluster cluster)
 
         return null;
     }
-
-    public Task<string?> BackUpAsync(CancellationToken cancel) => _earlier.BackUpBeforeImportAsync(cluster, cancel);
 }

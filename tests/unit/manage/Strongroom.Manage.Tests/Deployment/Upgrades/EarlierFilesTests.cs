@@ -45,7 +45,6 @@ public sealed class EarlierFilesTests : EmptyDeployment
         var store = Assert.Single(alone.Committed.All(XksStore.Kind));
         Assert.Equal(("/shop", root.Id, RecordHome.File), (store.Path, store.Machine, alone.Home));
         Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(At("endpoint")));
-        Assert.False(files.HaveAllOf(alone));
 
         new EndpointFiles(Layout).Write(new(1, "127.0.0.1", 7, "xx-test-1", PlainHttp: true));
         Assert.Null(files.Read());
@@ -136,18 +135,6 @@ public sealed class EarlierFilesTests : EmptyDeployment
         Assert.Equal("own\nown key\n", Read(Setting.EndpointAuthority));
 
         string? Read(string name) => Setting.Read(new EarlierFiles(Layout).Read()!.Committed, name);
-    }
-
-    [Fact]
-    public void Copy_has_all_records_only_when_nothing_differs()
-    {
-        var files = new EarlierFiles(Layout);
-        Assert.False(files.HaveAllOf(LocalRecords.Empty));
-        Seal("endpoint/identities.sealed", "identities", IdentitiesOf("111122223333"));
-        var copy = files.Read()!;
-
-        Assert.True(files.HaveAllOf(copy));
-        Assert.False(files.HaveAllOf(copy with { Committed = Setting.Write(copy.Committed, Setting.EndpointNames, "later") }));
     }
 
     [Fact]

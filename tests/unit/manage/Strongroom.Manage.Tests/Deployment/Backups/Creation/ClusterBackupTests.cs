@@ -1,4 +1,3 @@
-using System.Text;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Client;
@@ -7,7 +6,6 @@ using Strongroom.Deployment.Backups.Creation;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Servers;
-using Strongroom.Deployment.Upgrades;
 using Strongroom.Manage.Tests.Deployment.Hsms;
 using Strongroom.Metrics;
 using Strongroom.Pkcs11;
@@ -158,52 +156,6 @@ public sealed class ClusterBackupTests : IAsyncDisposable
 
         Assert.False(written.HasKms);
         Assert.Contains(endpoint.Folder, written.KmsFault, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task Import_backs_up_the_files_of_the_first_release_before_it_retires_them()
-    {
-        SupervisedHsms.AddKms(_site.Layout);
-        var endpoint = new EndpointFiles(_site.Layout);
-        endpoint.CreateFolder();
-        using (var root = ServerRoot.OpenOrCreate(Path.Combine(endpoint.Folder, "root.key")))
-        {
-            var identities = root.Seal("identities", Encoding.UTF8.GetBytes("""{"format":1,"accounts":["111122223333"],"users":[]}"""));
-            await File.WriteAllBytesAsync(Path.Combine(endpoint.Folder, "identities.sealed"), identities, Cancel);
-        }
-
-        var earlier = new EarlierReleases(_site.Layout);
-
-        Assert.Null(await earlier.BackUpBeforeImportAsync(_site.Cluster, Cancel));
-
-        var file = Assert.Single(Directory.GetFiles(_site.Layout.Backups));
-        Assert.Matches($@"/{ClusterName}-\d{{8}}T\d{{6}}Z-before-import\.backup$", file);
-        Assert.True(BackupPosition.Find(_site.Layout, file) is { Epoch: 2, Sequence: 3, KmsSequence: 6 });
-        Assert.Contains("endpoint/identities.sealed", _files);
-        Assert.False(earlier.HasEndpointFiles);
-        Assert.Equal("111122223333", Assert.Single(new EndpointFiles(new(_site.Layout.Root)).Identities.Read().Record.Accounts));
-    }
-
-    [Theory]
-    [InlineData("identities", "the disk is full")]
-    [InlineData("another purpose", "can't be decrypted")]
-    public async Task Import_keeps_the_old_files_when_the_hsm_refuses_or_they_are_damaged(string purpose, string cause)
-    {
-        SupervisedHsms.AddKms(_site.Layout);
-        var endpoint = new EndpointFiles(_site.Layout);
-        endpoint.CreateFolder();
-        using var root = ServerRoot.OpenOrCreate(Path.Combine(endpoint.Folder, "root.key"));
-        var content = root.Seal(purpose, """{"format":1,"accounts":["111122223333"],"users":[]}"""u8);
-        await File.WriteAllBytesAsync(Path.Combine(endpoint.Folder, "identities.sealed"), content, Cancel);
-        if (purpose == "identities")
-        {
-            _hsm.Refuse(Function.BackupWithKms, Ckr.ArgumentsBad, cause);
-        }
-
-        var earlier = new EarlierReleases(_site.Layout);
-
-        Assert.Contains(cause, await earlier.BackUpBeforeImportAsync(_site.Cluster, Cancel));
-        Assert.True(earlier.HasEndpointFiles);
     }
 
     private void WriteHeader(string file, int form) =>

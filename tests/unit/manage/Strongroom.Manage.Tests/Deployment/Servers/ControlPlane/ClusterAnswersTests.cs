@@ -55,11 +55,6 @@ public sealed class ClusterAnswersTests : IAsyncDisposable
         kms.Write(kms.Require() with { Cluster = clusters[0].Cluster });
         _control.Ask(ControlRequests.PlaceKms);
         Assert.False(_control.Ask(ControlRequests.HasOtherMachines));
-
-        Assert.Null(_control.Ask(ControlRequests.BackUpBeforeImport));
-        _machine.Files.CreateFolder();
-        File.WriteAllText(Path.Combine(_machine.Files.Folder, "identities.sealed"), "");
-        Assert.Contains("has no HSM", _control.Ask(ControlRequests.BackUpBeforeImport));
     }
 
     [Fact]

@@ -190,18 +190,16 @@ public sealed class KmsRepairTests : IAsyncDisposable
         Assert.Contains("To approve: the statement.", _machine.Printed, StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task SetAside_lists_each_record_and_uses_a_statement_that_the_server_accepts(bool acceptsLong)
+    [Fact]
+    public async Task SetAside_lists_each_record_and_uses_a_statement_that_the_server_accepts()
     {
         var path = $"keys/{new string('b', 700)}";
         var damaged = $"{Damage}{path} 1\n";
-        _report = _report with { Damaged = damaged, AcceptsLongStatements = acceptsLong };
+        _report = _report with { Damaged = damaged };
 
         await Repair().SetAsideAsync("again", Cancel);
 
-        Assert.Equal(DamagedRecords.StatementOf(damaged, isShort: !acceptsLong), Assert.Single(_approved));
+        Assert.Equal(DamagedRecords.StatementOf(damaged), Assert.Single(_approved));
         Assert.Contains($"\n  keys/a\n  {path}\nIt can't be verified", _machine.Printed, StringComparison.Ordinal);
     }
 
